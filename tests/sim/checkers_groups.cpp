@@ -47,23 +47,35 @@ class old_generations_commit_nothing final : public checker {
  public:
   using checker::on;
   std::string_view rule() const override { return "members of an old generation commit nothing"; }
-  void on(const generation_begun& f) override {
-    auto& all = generations_[f.group];
-    // Whoever is told an older one afterwards has another coordinator: the newer one was never stored, and is nobody's.
-    std::erase_if(all, [&f](const auto& g) { return g.first > f.generation && g.second < f.asked; });
-    all.try_emplace(f.generation, f.when);  // the first who says so
+  // A generation counts from the answers to its joins on, but only if it is stored: as in Kafka, one that nobody got a
+  // share in may be lost with its coordinator, whose answers may still arrive.
+  void on(const share_assigned& f) override {
+    auto& begun = groups_[f.group].begun.try_emplace(f.generation, f.joined).first->second;
+    begun = std::min(begun, f.joined);
+    for (const auto& [generation, commit] : groups_[f.group].last_commits) check(commit);
   }
   void on(const member_committed& f) override {
     if (!f.is_acknowledged) return;
-    const auto& all = generations_[f.group];
+    auto& last = groups_[f.group].last_commits.try_emplace(f.generation, f).first->second;
+    if (f.sent > last.sent) last = f;
+    check(f);
+  }
+
+ private:
+  struct group {
+    std::map<std::int32_t, duration> begun;
+    std::map<std::int32_t, member_committed> last_commits;
+  };
+
+  void check(const member_committed& f) {
+    const auto& all = groups_[f.group].begun;
     const auto newer = all.upper_bound(f.generation);
     if (newer == all.end() || newer->second >= f.sent) return;
     violated(fmt::format("group {} took offset {} for log {} from generation {}, though {} had begun", f.group,
                          f.value.value(), f.log, f.generation, newer->first));
   }
 
- private:
-  std::map<std::uint32_t, std::map<std::int32_t, duration>> generations_;
+  std::map<std::uint32_t, group> groups_;
 };
 
 // Whatever became of the coordinator: members tell by it who is one of today's.

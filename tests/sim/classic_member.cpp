@@ -131,6 +131,7 @@ void classic_member::joined(const protocol::join_group_response* r, duration ask
   id_ = r->member_id;
   heard_ = world_.time().now();  // it was a member while it waited
   generation_ = r->generation_id;
+  joined_ = world_.time().now();
   world_.facts().add(generation_begun{group_, generation_, asked, world_.time().now()});
   std::vector<std::string> members;
   for (const auto& m : r->members) members.emplace_back(m.member_id);
@@ -170,7 +171,7 @@ void classic_member::synced(const protocol::sync_group_response* r) {
   }
   heard_ = calm_ = world_.time().now();
   is_stored_ = true;
-  share_assigned share{group_, generation_, id_, {}, world_.time().now()};
+  share_assigned share{group_, generation_, id_, {}, world_.time().now(), joined_};
   for (const auto b : r->assignment) share.logs.push_back(static_cast<log_number>(b));
   world_.facts().add(share);
   logs_ = share.logs;

@@ -73,6 +73,7 @@ class classic_member {
   bool is_stored_ = false;  // with that id
   std::int32_t generation_ = -1;
   std::uint64_t round_ = 0;  // what was begun in an earlier one leads to nothing any more
+  duration joined_{};        // when the answer to its last join came
   duration heard_{};         // when that question left which was answered last
   duration calm_{};          // the same, and there was no rebalance
   duration sleeps_until_{};

@@ -175,6 +175,7 @@ struct share_assigned {
   std::string member;
   std::vector<log_number> logs;
   duration when{};
+  duration joined = when;  // when the member heard of the generation
 };
 // A member that its coordinator assigns has these from `when` on, and no others; until it says something else, or its
 // session may be over.

@@ -86,16 +86,13 @@ class lost_disks final : public fault {
     const auto l = *found;
     losses_.erase(found);
     l.node->crash(testing::crash_kind::process, false);
-    // The operator first mounts the disk with the metadata log. Without that the node would take the new disk for the
-    // place of a new log, and refuse to start once the old one is there, too.
-    const auto has_metadata = [&l](const loss& other) {
-      return other.node == l.node && l.node->disk().exists(other.kept_at() + "/__cluster_metadata-0");
-    };
-    const auto other = std::find_if(losses_.begin(), losses_.end(), has_metadata);
-    if (l.what == "replaced" && other != losses_.end()) {
-      restore(*other);
-      losses_.erase(other);
-    }
+    // As the manual says, the operator mounts the other disks before formatting one: their mount points would be
+    // formatted, too, and what is written there would be hidden later.
+    std::erase_if(losses_, [&l](const loss& other) {
+      const bool is_mounted_first = l.what == "replaced" && other.node == l.node && other.what == "unmounted";
+      if (is_mounted_first) restore(other);
+      return is_mounted_first;
+    });
     restore(l);
     l.node->start();
   }

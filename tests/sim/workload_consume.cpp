@@ -122,7 +122,10 @@ class reader {
     }
     s.id = r->session_id;
     s.epoch = s.id == 0 ? 0 : s.epoch + 1;
+    // As Kafka's consumers do, it asks for metadata again while a partition has no leader.
     bool is_outdated = false;
+    for (log_number log = 0; log < world_.log_count(); ++log)
+      is_outdated = is_outdated || view_.of(log).leader == broker_id{};
     for (const auto& topic : r->responses) {
       for (const auto& row : topic.partitions) is_outdated = !take(s, topic.topic, row) || is_outdated;
     }

@@ -40,6 +40,7 @@ TEST_F(checkers, find_what_an_old_generation_still_does) {
   const std::chrono::seconds began(5);
   facts.add(member_committed{1, 0, 3, offset{7}, began, true});
   facts.add(generation_begun{1, 4, began, began});
+  facts.add(share_assigned{1, 4, "a", {0}, began});
   facts.add(member_committed{1, 0, 3, offset{8}, began, true});
   facts.add(member_offset_fetched{1, 0, 4, offset{8}});
   EXPECT_TRUE(rules.empty()) << "it was on its way";
@@ -50,9 +51,11 @@ TEST_F(checkers, find_what_an_old_generation_still_does) {
 TEST_F(checkers, know_that_a_generation_may_be_lost_with_its_coordinator) {
   const std::chrono::seconds began(5);
   facts.add(generation_begun{1, 4, began, began});
-  facts.add(generation_begun{1, 3, began * 2, began * 2});
-  facts.add(member_committed{1, 0, 3, offset{9}, began * 3, true});
-  EXPECT_TRUE(rules.empty());
+  facts.add(member_committed{1, 0, 3, offset{9}, began * 2, true});
+  facts.add(share_assigned{1, 4, "a", {0}, began * 4, began * 3});
+  EXPECT_TRUE(rules.empty()) << "the next coordinator began generation 4 again";
+  facts.add(share_assigned{1, 4, "b", {1}, began * 4, began});
+  EXPECT_EQ(broken(), only{"members of an old generation commit nothing"}) << "the first one wasn't lost";
 }
 
 TEST_F(checkers, find_an_owner_who_is_taken_back) {
