@@ -60,7 +60,7 @@ void explain_offline(const partition_state& p, const std::set<broker_id>& up, fi
   const broker_ids down = those(p.replicas, is_down);
   broker_ids last = p.in_sync;
   std::copy(p.eligible.begin(), p.eligible.end(), std::back_inserter(last));
-  if (last.empty()) last = p.last_known_eligible;
+  if (last.empty() && !p.last_known_eligible.empty()) last = {p.last_known_eligible.front()};  // the last leader
   if (down.empty() && last.empty()) {
     return out.add(kind::offline, p, "the broker that had everything has come back without its disk",
                    "bring that disk back" + std::string(if_gone_for_good));

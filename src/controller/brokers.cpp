@@ -37,10 +37,13 @@ bool has_unclean_end(const metadata::image& image, const metadata::broker_regist
   return before->unclean_end || kept != before->epoch;
 }
 
-// Disks that name an earlier epoch lack what the broker has written since.
+// Disks of the last registration that name an earlier one lack what the broker has written since.
 bool has_older_disks(const metadata::broker_registered* before, const registration& request) {
-  const auto kept = std::max(request.kept_epoch, request.previous_epoch);
-  return before != nullptr && before->is_noted && kept >= broker_epoch{0} && kept < before->epoch;
+  if (before == nullptr || !before->is_noted || before->incarnation == request.incarnation) return false;
+  const auto& had = before->directories;
+  const auto& has = request.directories;
+  return request.noted_epoch >= broker_epoch{0} && request.noted_epoch < before->epoch &&
+         std::find_first_of(had.begin(), had.end(), has.begin(), has.end()) != had.end();
 }
 
 constexpr std::size_t missing_directories_max = 16;

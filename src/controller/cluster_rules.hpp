@@ -39,6 +39,11 @@ class cluster_rules {
   bool may_lack_records(const metadata::partition_state& state, broker_id id) const noexcept {
     return state.replicas.size() > 1 && (has(unclean_, id) || !has_log(state, id));
   }
+  // Whether the broker has lost nothing, but lacks the data directory that the state names. A broker that comes back
+  // with less in that directory than it had registers as after an unclean end.
+  bool is_log_away(const metadata::partition_state& state, broker_id id) const noexcept {
+    return !has(unclean_, id) && metadata::is_a_directory(state.directories.of(id)) && !has_log(state, id);
+  }
   // Whether the cluster's state is to say from now on that the broker's replica is in this directory.
   bool names_directory(const metadata::partition_state& state, broker_id id, const uuid& directory) const noexcept;
   // One of the broker's data directories, for a log that it is yet to make; zero if they aren't known.

@@ -68,10 +68,10 @@ class replica_assigner {
 
   // Whether the broker's replica may be needed as it is in a directory that is away. Another log isn't that replica.
   bool waits_for_other_log(const metadata::partition_state& state) const {
-    const bool has_rights = state.isr.contains(of_) || state.elr.contains(of_) || state.last_known_elr.contains(of_);
-    const auto named = state.directories.of(of_);
-    const bool is_known = !named.is_zero() && named != metadata::moving_directory;
-    return state.replicas.size() > 1 && has_rights && is_known && !rules_.has_log(state, of_);
+    const bool may_lead_next = state.elr.contains(of_) || state.last_known_elr.contains(of_);
+    const bool is_needed = state.isr.contains(of_) || (may_lead_next && state.leader == broker_id{});
+    return state.replicas.size() > 1 && is_needed && metadata::is_a_directory(state.directories.of(of_)) &&
+           !rules_.has_log(state, of_);
   }
 
   const metadata::image& image_;

@@ -68,7 +68,8 @@ class partition_step {
       }
     }
     const auto has_replica = [&](broker_id id) { return next_.replicas.contains(id); };
-    next_.last_known_elr = filtered(next_.last_known_elr, has_replica);
+    auto& last = next_.last_known_elr;
+    last = last.empty() || has_replica(last[0]) ? filtered(last, has_replica) : broker_list{};
     next_.lost_replicas = filtered(next_.lost_replicas, has_replica);
     next_.directories.keep_only(next_.replicas);
   }
@@ -88,7 +89,7 @@ class partition_step {
     const bool was_below_min = is_below_min(before_.isr.size());
     const auto is_eligible = [&](broker_id id) {
       const bool had_all = before_.isr.contains(id) || (was_below_min && before_.elr.contains(id));
-      if (!had_all || next_.isr.contains(id) || rules_.may_lack_records(next_, id)) return false;
+      if (!had_all || next_.isr.contains(id) || !has_lost_nothing(id)) return false;
       return !next_.lost_replicas.contains(id) || is_read_only(id);
     };
     if (!rules_.has_eligible_replicas()) {
@@ -101,8 +102,16 @@ class partition_step {
     }
     next_.elr = filtered(next_.replicas, is_eligible);
     if (next_.isr.empty() && !before_.isr.empty()) remember_last();
-    if (report_.where == metadata::damaged_directory && next_.replicas.size() > 1)
-      next_.last_known_elr = without(next_.last_known_elr, report_.broker);
+    if (report_.where != metadata::damaged_directory || next_.replicas.size() == 1) return;
+    auto& last = next_.last_known_elr;
+    last = !last.empty() && last[0] == report_.broker ? broker_list{} : without(last, report_.broker);
+  }
+
+  // The right to lead belongs to a log on a disk: it waits for a disk that is away, and passes to no other log.
+  bool has_lost_nothing(broker_id id) const {
+    const bool names_its_log = id == report_.broker && !metadata::is_no_directory(report_.where);
+    if (names_its_log && next_.replicas.size() > 1 && !rules_.has_log(before_, id)) return false;
+    return !rules_.may_lack_records(next_, id) || rules_.is_log_away(next_, id);
   }
 
   // A replica whose log only takes no writes has everything: it is lost and eligible.
@@ -117,14 +126,15 @@ class partition_step {
   }
 
   // The last leader is back, maybe without its newest records. If nobody with rights comes back, whoever is there then
-  // is asked how long his log is (longest_logs.hpp).
+  // is asked how long his log is (longest_logs.hpp). The last leader stays the first in the list.
   void doubt_last_leader() {
     if (!next_.isr.empty() || next_.last_known_elr.size() != 1) return;
     const broker_id last = next_.last_known_elr[0];
     if (!rules_.can_serve(next_, last) || !rules_.may_lack_records(next_, last)) return;
     const auto is_other = [&](broker_id id) { return id != last && rules_.can_serve(next_, id); };
     const bool is_only_one = next_.elr.empty() && std::none_of(next_.replicas.begin(), next_.replicas.end(), is_other);
-    if (!is_only_one) next_.last_known_elr = next_.replicas;
+    if (is_only_one) return;
+    for (const broker_id id : without(next_.replicas, last)) next_.last_known_elr = with(next_.last_known_elr, id);
   }
 
   // Whether the broker can lead, and has every acknowledged record.
@@ -256,7 +266,8 @@ std::optional<partition_state> with_replica_in(cluster_rules& rules, const metad
 }
 
 bool leaves_records_behind(const partition_state& s, const broker_list& replicas) {
-  const auto& have_all = !s.isr.empty() ? s.isr : !s.elr.empty() ? s.elr : s.last_known_elr;
+  const auto last_leader = s.last_known_elr.empty() ? broker_list{} : broker_list{s.last_known_elr[0]};
+  const auto& have_all = !s.isr.empty() ? s.isr : !s.elr.empty() ? s.elr : last_leader;
   return !have_all.empty() &&
          std::none_of(have_all.begin(), have_all.end(), [&replicas](broker_id id) { return replicas.contains(id); });
 }

@@ -22,8 +22,7 @@ namespace jackdaw::broker {
 // For the log: a partition's directory was set aside.
 std::string sentence_of_orphan(const std::string& was, const std::string& path, std::uint64_t size_bytes);
 
-struct directory_note;
-struct known_directories;
+class directory_notes;
 struct surveyed_directory;
 
 class storage {
@@ -58,12 +57,18 @@ class storage {
   // The ids of directories that haven't failed.
   std::vector<uuid> usable_directories() const;
   bool was_clean(std::size_t i) const noexcept { return directories_[i]->was_clean(); }
+  // The epoch that the mark of the directory's clean end names; nothing: there was no such mark.
+  std::optional<broker_epoch> epoch_of_clean_end(std::size_t i) const noexcept {
+    return was_clean(i) ? std::optional(directories_[i]->previous_broker_epoch()) : std::nullopt;
+  }
   // The epoch under which this broker was registered last, if everything that it had written then is there: it closed
   // its logs, or was killed and the operating system has written them since.
   std::optional<broker_epoch> kept_epoch() const noexcept;
   // The same epoch, if the directories that are there have everything. A controller that knows which replicas were in
   // the missing ones needs no more.
-  std::optional<broker_epoch> kept_epoch_of_present() const noexcept { return kept_epoch_; }
+  std::optional<broker_epoch> kept_epoch_of_present() const noexcept;
+  // The last registration that the directories name, whatever they may have lost since; -1: none.
+  broker_epoch noted_epoch() const noexcept;
   // Notes that this broker is registered under this epoch, or that something that was written may be lost. On a worker
   // thread, any time until close_clean. False: not every directory that can be used notes this epoch.
   bool note_registered(broker_epoch epoch) const;
@@ -165,7 +170,7 @@ class storage {
   // ---- shard 0's thread only
   log::log_directory& directory(std::size_t i) noexcept { return *directories_[i]; }
   // After every log was closed: checkpoints and the clean-shutdown marker, which says the epoch that this broker had
-  // (-1: it was never registered).
+  // (-1: this process wasn't registered, and the marker says what the last one did).
   result<void> close_clean(broker_epoch epoch);
 
  private:
@@ -186,14 +191,8 @@ class storage {
     return metadata_only_ ? *metadata_only_ : *directories_[metadata_index_];
   }
   result<void> take_metadata_directory(std::unique_ptr<log::log_directory> opened);
-  void complete_known();
-  void store_known(known_directories& stored) const;
-  bool write_notes(broker_epoch epoch) const;
-  void note_registration(broker_epoch epoch) const;
-  void write_registration() const;
   void count_partitions();
   void find_vanished();
-  std::optional<broker_epoch> find_kept_epoch(const known_directories& before);
 
   // Parts of reconcile(): each of them renames, and notes what it did.
   std::optional<reconciliation::moved> rename_log(reconciliation& out, std::size_t directory, std::string from,
@@ -210,13 +209,10 @@ class storage {
   std::string cluster_id_;
   std::string metadata_path_;
   uuid metadata_id_{};
-  std::unique_ptr<known_directories> known_;   // as open() left them
-  std::unique_ptr<known_directories> stored_;  // as the file has them; of whoever has set is_writing_notes_
+  std::unique_ptr<directory_notes> notes_;
   std::vector<std::unique_ptr<log::log_directory>> directories_;
   std::unique_ptr<log::log_directory> metadata_only_;  // null when one of directories_ holds the metadata log
   std::size_t metadata_index_ = 0;                     // then this one
-  std::optional<broker_epoch> kept_epoch_;
-  bool lacks_directory_ = false;  // since the last run, or longer
   std::map<log::topic_partition, found_log> found_;
   std::vector<found_future> futures_;
   log::offset_checkpoint::table vanished_;
@@ -233,13 +229,7 @@ class storage {
     found_log log;
   };
   std::vector<namesake> namesakes_;
-  std::vector<namesake> older_copies_;                    // of the same topic
-  mutable std::atomic<std::int64_t> registered_as_ = -1;  // what the directories' notes are to say, as an epoch
-  mutable std::atomic<bool> is_writing_notes_ = false;
-  mutable std::atomic<bool> are_noted_ = false;       // all notes were written the last time
-  mutable std::atomic<bool> was_registered_ = false;  // by this process
-  mutable std::vector<directory_note>
-      notes_;  // as they were read or written last; of whoever has set is_writing_notes_
+  std::vector<namesake> older_copies_;                             // of the same topic
   std::unique_ptr<std::atomic<bool>[]> failed_;                    // as many as directories_
   std::unique_ptr<std::atomic<std::int64_t>[]> partition_counts_;  // as many
   std::vector<error> failed_at_start_;

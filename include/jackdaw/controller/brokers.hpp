@@ -28,7 +28,8 @@ struct registration {
   std::optional<metadata::config_map> coordinator_settings = {};  // as metadata::broker_registered has them
   // The same as previous_epoch of the directories that it names: what others had counts as missing.
   broker_epoch kept_epoch = {};
-  bool is_noted = false;  // its data directories name the epoch that it has now
+  bool is_noted = false;          // its data directories name the epoch that it has now
+  broker_epoch noted_epoch = {};  // the last one that they named at its start
 };
 
 // Takes over what the same process says of itself anew: an older controller may have left it out. False: it is known.

@@ -17,11 +17,15 @@ namespace jackdaw::metadata {
 // Ids that are no directory's, by which a broker says what has become of a log. The first one is KIP-858's, and stands
 // for any directory that isn't there, too; a controller of release 99aace6 knows no other.
 inline constexpr uuid lost_directory{0, 1};        // it can't be used
-inline constexpr uuid read_only_directory{0, 10};  // it takes no writes, and has all that the broker acknowledged
+inline constexpr uuid read_only_directory{0, 10};  // it takes no writes or is away, and has lost nothing
 inline constexpr uuid damaged_directory{0, 11};    // it can be used, but lacks records that the broker acknowledged
 inline constexpr uuid moving_directory{0, 12};     // it can be used, and may be in any directory that the broker has
 inline bool is_no_directory(const uuid& id) noexcept {
   return id == lost_directory || id == read_only_directory || id == damaged_directory;
+}
+// Whether the state knows by this id in which directory a log is.
+inline bool is_a_directory(const uuid& id) noexcept {
+  return !id.is_zero() && id != moving_directory && !is_no_directory(id);
 }
 
 class replica_directories {

@@ -6,22 +6,35 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/log/disk.hpp"
 
 namespace jackdaw::broker {
 
+// A process of the broker, as far as it wrote to the data directories.
+struct broker_run {
+  broker_epoch registered_as{};  // -1: never
+  bool is_kept = false;          // it runs, or was killed, and nothing that it wrote was lost before
+  bool operator==(const broker_run&) const = default;
+
+  // The lines `registered.as` and `kept`. They are always as long, so that they can be written over.
+  std::string encode() const;
+  // Takes over one of these lines. False: it is another one.
+  bool decode_line(std::string_view line);
+};
+
 struct directory_note {
-  broker_epoch registered_as{};  // -1: never, or something that was written since may be lost
-  std::string mount{};           // log::disk::mount_id() of the directory; empty: not known
-  std::string metadata_path{};   // of the directory with the metadata log; empty: not known
+  broker_run last_run{};
+  std::string mount{};          // log::disk::mount_id() of the directory; empty: not known
+  std::string metadata_path{};  // of the directory with the metadata log; empty: not known
   bool operator==(const directory_note&) const = default;
 };
 
 // As much as the file says; a release up to 99aace6 left it empty.
 directory_note read_note(log::disk& d, const std::string& directory);
-// Writes in place, beside the lock, and needs no room on the disk if only the epoch is another one. False: the note may
+// Writes in place, beside the lock, and needs no room on the disk if only the run is another one. False: the note may
 // be the old one, or empty. `durable`: it is on the disk then.
 bool write_note(log::disk& d, const std::string& directory, const directory_note& note, bool durable);
 

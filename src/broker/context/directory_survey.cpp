@@ -54,7 +54,7 @@ result<surveyed_directory> survey(log::disk& d, const std::string& path) {
   s.is_used = s.is_used || !meta->metadata_directory.is_zero();
   if (auto note = read_note(d, path); !was_used_by_99aace6(d, path)) {
     s.metadata_path = std::move(note.metadata_path);
-    s.registered_as = note.registered_as;
+    s.registered_as = note.last_run.registered_as;
   }
   s.meta = std::move(*meta);
   if (!s.has_metadata_log && s.partition.empty() && s.meta->metadata_directory == s.meta->directory_id) {
@@ -167,7 +167,7 @@ std::set<std::string> compare_directories(const std::vector<surveyed_directory>&
       k.state = directory_state::in_use;
       k.path = found->path;
     } else if (k.state != directory_state::given_up) {
-      k.state = directory_state::away;
+      k.leave(known.last_run);
       missing.push_back(&k);
     }
   }
@@ -193,16 +193,26 @@ std::set<std::string> compare_directories(const std::vector<surveyed_directory>&
   return unmounted;
 }
 
-std::set<std::string> find_older_copies(const std::vector<surveyed_directory>& all, const known_directories& before,
-                                        known_directories& now) {
+result<void> check_metadata_directory(const std::vector<surveyed_directory>& all, const std::string& path) {
+  const auto own = std::find_if(all.begin(), all.end(), [&path](const auto& s) { return s.path == path; });
+  const auto is_newer = [&own](const auto& s) { return s.registered_as > own->registered_as; };
+  const auto newer = std::find_if(all.begin(), all.end(), is_newer);
+  if (own->registered_as == broker_epoch{} || newer == all.end()) return {};
+  return fail(errc::invalid_argument,
+              path + " has the metadata log, and is an older copy than " + newer->path +
+                  ": mount the disk that has the newest one. If that is lost for good, remove " + path +
+                  "/.lock to go on with the copy");
+}
+
+std::set<std::string> find_older_copies(const std::vector<surveyed_directory>& all, known_directories& known) {
   std::set<std::string> copies;
-  for (const auto& s : all) {
-    const auto* known = s.meta ? before.find(s.meta->directory_id) : nullptr;
-    const bool was_in_use = known != nullptr && known->state == directory_state::in_use;
-    if (!was_in_use || s.registered_as < broker_epoch{0} || s.registered_as >= before.registered_as) continue;
-    copies.insert(s.path);
-    for (auto& k : now.all) {
-      if (k.id == known->id) k.state = directory_state::away;
+  for (auto& k : known.all) {
+    const auto last = k.left.value_or(known.last_run).registered_as;
+    for (const auto& s : all) {
+      const bool is_older = s.registered_as >= broker_epoch{0} && s.registered_as < last;
+      if (!s.meta || s.meta->directory_id != k.id || k.state != directory_state::in_use || !is_older) continue;
+      copies.insert(s.path);
+      k.leave(known.last_run);
     }
   }
   return copies;

@@ -53,10 +53,12 @@ result<std::string> find_metadata_directory(const std::vector<surveyed_directory
 // given up and lies under the mount point. What is written there would be hidden later.
 std::set<std::string> compare_directories(const std::vector<surveyed_directory>& all, known_directories& known);
 
-// The paths of directories that were in use when the broker was registered last, and have the note of an earlier
-// registration: their data was moved to another disk, which isn't mounted, or they were restored from a copy. In `now`
-// they become `away`.
-std::set<std::string> find_older_copies(const std::vector<surveyed_directory>& all, const known_directories& before,
-                                        known_directories& now);
+// errc::invalid_argument if the directory with the metadata log, which is one of `all`, has the note of an earlier
+// registration than another one: then `data-directories` in it is outdated, too.
+result<void> check_metadata_directory(const std::vector<surveyed_directory>& all, const std::string& path);
+
+// The paths of directories that have the note of an earlier registration than the last one that used them: their data
+// was moved to another disk, which isn't mounted, or they were restored from a copy. In `known` they become `away`.
+std::set<std::string> find_older_copies(const std::vector<surveyed_directory>& all, known_directories& known);
 
 }  // namespace jackdaw::broker

@@ -14,13 +14,6 @@ namespace {
 constexpr const char* file_name = "/data-directories";
 constexpr std::uint64_t size_max = 1 << 20;
 
-constexpr std::string_view registration_key = "registered.as=";
-
-// Always as long, so that the file's other bytes stay where they are.
-std::string registration_lines(const known_directories& known) {
-  return fmt::format("{}{:020}\nkept={}\n", registration_key, known.registered_as.value(), known.is_kept ? 1 : 0);
-}
-
 constexpr std::array<std::string_view, 3> state_names = {"in-use", "away", "given-up"};
 
 // Release 99aace6 named a file beside the metadata log by this prefix and the id of each other data directory, with the
@@ -41,10 +34,24 @@ result<known_directories> load_older(log::disk& d, const std::string& metadata_d
     const bool is_missing = name.ends_with(older_suffix);
     if (is_missing) name.remove_suffix(older_suffix.size());
     const auto id = parse_uuid(name);
-    if (id && known.find(*id) == nullptr)
-      known.all.push_back({*id, {}, is_missing ? directory_state::away : directory_state::in_use});
+    if (!id || known.find(*id) != nullptr) continue;
+    known.all.push_back({*id});
+    if (is_missing) known.all.back().leave({});
   }
   return known;
+}
+
+// False: the value makes no sense.
+bool decode_line(known_directory& d, std::string_view key, std::string_view value) {
+  if (key == "path") d.path = std::string(value);
+  if (key == "left.as") d.left = broker_run{broker_epoch{log::parse_number(value).value_or(-1)}};
+  if (key == "left.kept" && d.left) d.left->is_kept = value == "1";
+  if (key != "state") return true;
+  const auto at = std::find(state_names.begin(), state_names.end(), value);
+  if (at == state_names.end()) return false;
+  d.state = static_cast<directory_state>(at - state_names.begin());
+  if (d.state != directory_state::in_use) d.left.emplace();  // nothing is known of that run, unless lines follow
+  return true;
 }
 
 }  // namespace
@@ -54,8 +61,12 @@ const known_directory* known_directories::find(const uuid& id) const noexcept {
   return at == all.end() ? nullptr : &*at;
 }
 
+bool known_directories::has(directory_state state) const noexcept {
+  return std::any_of(all.begin(), all.end(), [state](const auto& d) { return d.state == state; });
+}
+
 std::string known_directories::encode() const {
-  std::string text = "version=0\n" + registration_lines(*this) + "cluster.id=" + cluster_id + '\n';
+  std::string text = "version=0\n" + last_run.encode() + "cluster.id=" + cluster_id + '\n';
   if (has_log) text += "metadata.log=yes\n";
   if (is_formatted) text += "formatted=yes\n";
   if (lacks_more) text += "lacks.more=yes\n";
@@ -63,6 +74,8 @@ std::string known_directories::encode() const {
     text += "directory.id=" + to_string(d.id) + "\nstate=";
     text += state_names[static_cast<std::size_t>(d.state)];
     text += "\npath=" + d.path + '\n';
+    if (d.left)
+      text += fmt::format("left.as={}\nleft.kept={}\n", d.left->registered_as.value(), d.left->is_kept ? 1 : 0);
   }
   return text;
 }
@@ -75,6 +88,7 @@ result<known_directories> known_directories::decode(std::string_view text) {
   if (!text.starts_with("version=0\n")) return damaged(text.substr(0, text.find('\n')));
   for (log::text_lines lines(text); !lines.at_end();) {
     const auto line = lines.next();
+    if (known.last_run.decode_line(line)) continue;
     const auto equals = line.find('=');
     if (equals == std::string_view::npos) return damaged(line);
     const auto key = line.substr(0, equals);
@@ -89,18 +103,10 @@ result<known_directories> known_directories::decode(std::string_view text) {
       known.has_log = value == "yes";
     } else if (key == "formatted") {
       known.is_formatted = value == "yes";
-    } else if (key == "kept") {
-      known.is_kept = value == "1";
     } else if (key == "lacks.more") {
       known.lacks_more = value == "yes";
-    } else if (key == "registered.as") {
-      known.registered_as = broker_epoch{log::parse_number(value).value_or(-1)};
-    } else if (!known.all.empty() && key == "state") {
-      const auto at = std::find(state_names.begin(), state_names.end(), value);
-      if (at == state_names.end()) return damaged(line);
-      known.all.back().state = static_cast<directory_state>(at - state_names.begin());
-    } else if (!known.all.empty() && key == "path") {
-      known.all.back().path = std::string(value);
+    } else if (!known.all.empty() && !decode_line(known.all.back(), key, value)) {
+      return damaged(line);
     }
   }
   return known;
@@ -121,15 +127,15 @@ result<known_directories> load_known_directories(log::disk& d, const std::string
   return known;
 }
 
-result<void> store_known_directories(log::disk& d, const std::string& metadata_directory, const known_directories& all,
-                                     bool durable) {
-  return log::replace_file(d, metadata_directory + file_name, as_bytes(all.encode()), durable);
+result<void> store_known_directories(log::disk& d, const std::string& metadata_directory,
+                                     const known_directories& all) {
+  return log::replace_file(d, metadata_directory + file_name, as_bytes(all.encode()), true);
 }
 
-result<void> store_registration(log::disk& d, const std::string& metadata_directory, const known_directories& known) {
+result<void> store_run(log::disk& d, const std::string& metadata_directory, const broker_run& last) {
   auto file = d.open(metadata_directory + file_name, log::open_mode::write_existing);
   if (!file) return file.error();
-  const auto lines = registration_lines(known);
+  const auto lines = last.encode();
   const bytes_view parts[] = {as_bytes(lines)};
   return (*file)->write_at(parts, std::string_view("version=0\n").size());
 }

@@ -6,10 +6,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "directory_note.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/log/disk.hpp"
@@ -22,7 +24,14 @@ struct known_directory {
   uuid id;
   std::string path{};  // where it was found last; empty: not known
   directory_state state = directory_state::in_use;
+  std::optional<broker_run> left{};  // the last run that used the directory, if a later one didn't
   bool operator==(const known_directory&) const = default;
+
+  // The directory is away; `last` is the node's last run.
+  void leave(const broker_run& last) {
+    state = directory_state::away;
+    if (!left) left = last;
+  }
 };
 
 struct known_directories {
@@ -34,14 +43,11 @@ struct known_directories {
   bool is_formatted = false;
   // The broker hasn't been registered since a directory went that was in use.
   bool lacks_more = false;
-  // The epoch of the broker's last registration; -1: never. A directory with the note of an earlier one
-  // (directory_note.hpp) is an older copy.
-  broker_epoch registered_as{};
-  // That process runs, or was killed, and nothing that it wrote was lost before.
-  bool is_kept = false;
+  broker_run last_run{};
   bool operator==(const known_directories&) const = default;
 
   const known_directory* find(const uuid& id) const noexcept;
+  bool has(directory_state state) const noexcept;
 
   std::string encode() const;
   static result<known_directories> decode(std::string_view text);
@@ -50,11 +56,10 @@ struct known_directories {
 // What earlier runs have left in the metadata log's directory, in the form of this release or of 99aace6. May wait for
 // the disk. errc::corrupt: the file is damaged.
 result<known_directories> load_known_directories(log::disk& d, const std::string& metadata_directory);
-// Replaces the file; `durable`: it is on the disk afterwards.
-result<void> store_known_directories(log::disk& d, const std::string& metadata_directory, const known_directories& all,
-                                     bool durable);
-// Changes `registered_as` and `is_kept` in place, which a full disk allows, and waits for no disk.
-result<void> store_registration(log::disk& d, const std::string& metadata_directory, const known_directories& known);
+// Replaces the file, which is on the disk afterwards.
+result<void> store_known_directories(log::disk& d, const std::string& metadata_directory, const known_directories& all);
+// Changes `last_run` in place, which a full disk allows, and waits for no disk.
+result<void> store_run(log::disk& d, const std::string& metadata_directory, const broker_run& last);
 // What release 99aace6 looks for, should the node go back to it: which data directories there were, and that `log_dirs`
 // were in use. Without these files it would format the mount point of a disk that is missing.
 void write_older_notes(log::disk& d, const std::string& metadata_directory, const known_directories& known,

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "directory_note.hpp"
+#include "directory_notes.hpp"
 #include "directory_survey.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
@@ -44,18 +44,9 @@ std::map<std::string, error> reasons_against(log::disk& d, const std::set<std::s
   return reasons;
 }
 
-// Whether a directory isn't there that was, or whose loss the cluster hasn't heard of.
-bool lacks_more(const known_directories& before, const known_directories& now) {
-  return std::any_of(now.all.begin(), now.all.end(), [&before](const auto& k) {
-    const auto* earlier = before.find(k.id);
-    const bool was_in_use = earlier != nullptr && earlier->state == directory_state::in_use;
-    return k.state != directory_state::in_use && (was_in_use || before.lacks_more);
-  });
-}
-
 }  // namespace
 
-storage::storage(log::disk& d) : disk_(d), known_(std::make_unique<known_directories>()) {}
+storage::storage(log::disk& d) : disk_(d) {}
 
 storage::~storage() = default;
 
@@ -65,6 +56,7 @@ result<std::unique_ptr<storage>> storage::open(log::disk& d, const broker_config
   if (!found) return found.error();
   auto metadata = find_metadata_directory(*found, config);
   if (!metadata) return metadata.error();
+  if (auto is_newest = check_metadata_directory(*found, *metadata); !is_newest) return is_newest.error();
   s->metadata_path_ = std::move(*metadata);
   s->cluster_id_ = config.cluster_id;
   s->metadata_id_ = random_uuid(random);
@@ -93,23 +85,17 @@ result<void> storage::open_all(const std::vector<surveyed_directory>& found, con
   if (!metadata) return metadata.error();
   auto known = load_known_directories(disk_, metadata_path_);
   if (!known) return known.error();
-  const auto before = *known;
-  *known_ = std::move(*known);
-  known_->cluster_id = cluster_id_;
-  const auto unmounted = compare_directories(found, *known_);
-  const auto unusable = reasons_against(disk_, unmounted, find_older_copies(found, before, *known_));
-  for (const auto& f : found) {
-    const bool holds_partitions =
-        std::find(config.log_dirs.begin(), config.log_dirs.end(), f.path) != config.log_dirs.end();
-    known_->is_formatted = known_->is_formatted || (f.path == metadata_path_ && holds_partitions && f.is_new());
-  }
-  known_->lacks_more = lacks_more(before, *known_);
-  // Once a node uses a directory that an operator has formatted, nothing else says what it replaces.
-  stored_ = std::make_unique<known_directories>(before);
-  store_known(*stored_);
-  failed_ = std::make_unique<std::atomic<bool>[]>(config.log_dirs.size());
+  auto now = *known;
+  now.cluster_id = cluster_id_;
+  const auto unmounted = compare_directories(found, now);
+  const auto unusable = reasons_against(disk_, unmounted, find_older_copies(found, now));
   const auto& all = config.log_dirs;
-  if (std::find(all.begin(), all.end(), metadata_path_) == all.end()) {
+  const bool holds_partitions = std::find(all.begin(), all.end(), metadata_path_) != all.end();
+  for (const auto& f : found)
+    now.is_formatted = now.is_formatted || (f.path == metadata_path_ && holds_partitions && f.is_new());
+  notes_ = std::make_unique<directory_notes>(*this, metadata_path_, std::move(*known), std::move(now));
+  failed_ = std::make_unique<std::atomic<bool>[]>(all.size());
+  if (!holds_partitions) {
     if (auto taken = take_metadata_directory(std::move(*metadata)); !taken) return taken;
   }
   for (const auto& path : all) {
@@ -119,17 +105,8 @@ result<void> storage::open_all(const std::vector<surveyed_directory>& found, con
   }
   JD_ASSERT(directories_.size() == all.size(), directories_.size(), all.size());
   if (failed_count() == all.size()) return failed_at_start_.back();
-  kept_epoch_ = find_kept_epoch(before);
-  for (const auto& k : known_->all) {
-    const auto* earlier = before.find(k.id);
-    const bool was_given_up = earlier != nullptr && earlier->state == directory_state::given_up;
-    lacks_directory_ = lacks_directory_ || (k.state != directory_state::in_use && !was_given_up);
-  }
-  known_->lacks_more = lacks_more(before, *known_);
-  complete_known();
-  registered_as_ = kept_epoch_.value_or(broker_epoch{}).value();
-  write_notes(broker_epoch{registered_as_});
-  write_older_notes(disk_, metadata_path_, *known_, all);
+  notes_->take_over();
+  write_older_notes(disk_, metadata_path_, notes_->known(), all);
   return {};
 }
 
@@ -149,9 +126,6 @@ result<void> storage::open_directory(const std::string& path, const std::map<std
     taken = opened ? take_directory(std::move(*opened)) : result<void>(opened.error());
   }
   if (taken || taken.error().code != errc::io) return taken;
-  for (auto& k : known_->all) {
-    if (k.path == path && k.state == directory_state::in_use) k.state = directory_state::away;
-  }
   // Logs that were found in the directory before it failed can't be used.
   std::erase_if(found_, [index](const auto& f) { return f.second.directory == index; });
   std::erase_if(futures_, [index](const auto& f) { return f.directory == index; });
@@ -310,13 +284,13 @@ std::vector<std::string> storage::remove_orphans_before(timestamp_ms before, tim
 }
 
 result<void> storage::close_clean(broker_epoch epoch) {
+  if (epoch == broker_epoch{}) epoch = notes_->untouched_epoch();
   for (std::size_t i = 0; i < directories_.size(); ++i) {
     if (is_failed(i)) continue;
     if (auto closed = directories_[i]->close_clean(epoch); !closed) return closed;
   }
   auto closed = metadata_only_ ? metadata_only_->close_clean(epoch) : result<void>{};
-  // Now the marks of this clean end count. Without one, a directory is an older copy, and not that of a killed process.
-  if (closed) note_registration(broker_epoch{});
+  if (closed) notes_->note_clean_end();
   return closed;
 }
 

@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "directory_notes.hpp"
 #include "directory_survey.hpp"
 #include "jackdaw/broker/storage.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
@@ -97,7 +98,7 @@ storage::reconciliation storage::reconcile(const metadata::image& image,
 }
 
 void storage::find_unaccounted(const metadata::image& image, broker_id self) {
-  if (!lacks_directory_) return;
+  if (!notes_->lacks_directory()) return;
   visit_partitions(image, [&](const metadata::topic& topic, partition_id p, const metadata::partition_state& state) {
     if (state.replicas.contains(self) && !found_.contains({topic.name(), p})) unaccounted_.emplace(topic.id(), p);
   });

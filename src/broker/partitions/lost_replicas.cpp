@@ -39,6 +39,15 @@ bool lost_replicas::is_away(const partition_key& key, const metadata::partition_
   return state.replicas.size() > 1 || !is_given_up;
 }
 
+void lost_replicas::report_away(const partition_key& key, const metadata::partition_state& state) {
+  const auto named = named_by(state);
+  const auto* self = home_.image->find_broker(home_.node_id());
+  const bool may_be_back = !named.is_zero() && self != nullptr && !metadata::has_its_directory(state, *self) &&
+                           !home_.storage().is_given_up(named);
+  const bool stays_eligible = may_be_back && state.replicas.size() > 1 && state.elr.contains(home_.node_id());
+  events_.replica_in(key, stays_eligible ? metadata::read_only_directory : metadata::lost_directory);
+}
+
 bool lost_replicas::is_older_copy(const metadata::partition_state& state) const {
   const auto* self = home_.image->find_broker(home_.node_id());
   const bool is_named = !state.directories.of(home_.node_id()).is_zero();
@@ -95,7 +104,7 @@ void lost_replicas::cannot_write(const partition_key& key) { static_cast<void>(g
 // After an unclean end the controller knows by the registration that it can't count on any replica here.
 void lost_replicas::lost_while_closed(hosted_partition& p) {
   const auto* state = home_.image->find_partition(p.topic_id, p.name.partition);
-  if (!home_.storage().kept_epoch() || state == nullptr) return;
+  if (!home_.storage().kept_epoch_of_present() || state == nullptr) return;
   if (!state->isr.contains(home_.node_id()) && !state->elr.contains(home_.node_id())) return;
   if (!lost_records(p)) return;
   home_.log(log_level::error,

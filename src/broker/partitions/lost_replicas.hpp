@@ -34,6 +34,8 @@ class lost_replicas {
   // This broker has no log of the partition. Whether the log is in a data directory that isn't there, and may be needed
   // as it is: a new log would be taken for it.
   bool is_away(const partition_key& key, const metadata::partition_state& state) const;
+  // Tells the controller of such a log. An eligible replica stays so until an operator gives its directory up.
+  void report_away(const partition_key& key, const metadata::partition_state& state);
   // The log in use is an older copy: the one that the state means is in a data directory that isn't there, and may be
   // back.
   bool is_older_copy(const metadata::partition_state& state) const;

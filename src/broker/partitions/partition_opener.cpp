@@ -289,7 +289,7 @@ open_outcome partition_opener::take_up(const partition_key& key, log_opening& o)
   p.committed_before = std::max(std::min(o.high_watermark, p.log->log_end_offset()), p.log->log_start_offset());
   progress_.recovery_point_moved(p);
   // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
-  if (o.has_vanished && !home_.storage().kept_epoch()) lost_.lost_records(p);
+  if (o.has_vanished && !home_.storage().kept_epoch_of_present()) lost_.lost_records(p);
   if (o.has_vanished || o.report.damaged_below_recovery_point || o.high_watermark > p.log->log_end_offset())
     lost_.lost_while_closed(p);
   roles_.follow(p, topic);

@@ -22,8 +22,7 @@ void partition_opener::open_followed() {
     const partition_key key{topic.id(), i};
     if (home_.owner_of(topic.id(), i) != home_.id()) return;
     const auto found = found_in({topic.name(), i});
-    if (!found && state.replicas.contains(home_.node_id()) && lost_.is_away(key, state))
-      events_.replica_in(key, metadata::lost_directory);
+    if (!found && state.replicas.contains(home_.node_id()) && lost_.is_away(key, state)) lost_.report_away(key, state);
     if (!held_here(key)) return;
     if (const auto* p = table_.find(key)) {
       if (!p->is_moving && !p->is_damaged) lost_.is_in(key, state, p->directory);

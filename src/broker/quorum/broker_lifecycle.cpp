@@ -73,6 +73,7 @@ registration_request broker_lifecycle::registration() const {
   r.who.incarnation = home_.server().incarnation;
   r.who.previous_epoch = home_.storage().kept_epoch().value_or(broker_epoch{});
   r.who.kept_epoch = home_.storage().kept_epoch_of_present().value_or(broker_epoch{});
+  r.who.noted_epoch = home_.storage().noted_epoch();
   r.who.directories = home_.storage().usable_directories();
   for (const auto& l : home_.server().advertised_listeners) {
     r.who.endpoints.push_back({l.name, l.host, l.port, static_cast<std::int16_t>(l.security)});

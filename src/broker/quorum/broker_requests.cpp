@@ -55,6 +55,7 @@ std::vector<std::byte> encode_one(const registration_request& r) {
   details.voter_directory = r.voter_directory;
   details.kept_epoch = r.who.kept_epoch;
   details.is_noted = r.who.is_noted;
+  details.noted_epoch = r.who.noted_epoch;
   if (r.who.coordinator_settings) {
     for (const auto& [name, value] : *r.who.coordinator_settings) {
       auto& setting = details.settings.emplace_back();
@@ -120,6 +121,7 @@ registration_request from_message(const broker_registration_request& message) {
     r.voter_directory = details->voter_directory;
     r.who.kept_epoch = details->kept_epoch;
     r.who.is_noted = details->is_noted;
+    r.who.noted_epoch = details->noted_epoch;
     auto& settings = r.who.coordinator_settings.emplace();
     for (const auto& s : details->settings) settings.emplace(s.name, s.value);
   }

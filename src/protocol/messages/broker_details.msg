@@ -13,3 +13,4 @@ fields
   voter_directory: uuid tag 0
   kept_epoch: int64 as broker_epoch = -1 tag 1
   is_noted: boolean tag 2
+  noted_epoch: int64 as broker_epoch = -1 tag 3

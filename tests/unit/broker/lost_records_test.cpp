@@ -94,6 +94,19 @@ TEST_P(lost_records, whoever_lost_its_end_while_it_was_stopped_does_not_lead) {
   expect_that_it_waits_for_n1();
 }
 
+TEST_P(lost_records, nor_does_one_that_lacks_another_disk_at_the_same_start) {
+  ASSERT_NO_FATAL_FAILURE(begin_with_two());
+  shut_down(n3);
+  cluster.set(n3, {"log.dirs=/data,/second"});
+  cluster.start(n3);
+  cluster.run_for(seconds(3));
+  ASSERT_TRUE(has_isr(n1, {n1, n3}));
+  shut_down(n3);
+  cut(n3);
+  ASSERT_TRUE(cluster.disk(n3).remove_all("/second"));
+  expect_that_it_waits_for_n1();
+}
+
 TEST_P(lost_records, nor_does_one_that_was_killed) {
   ASSERT_NO_FATAL_FAILURE(begin_with_two());
   cluster.run_for(seconds(6));  // the high watermark's checkpoint

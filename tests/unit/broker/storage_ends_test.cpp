@@ -85,6 +85,93 @@ TEST_F(storage_test, a_start_in_vain_takes_no_rights_from_a_disk_that_is_mounted
   EXPECT_EQ(open()->kept_epoch_of_present(), broker_epoch{12});
 }
 
+// /data/b is missing while the broker is registered as 13.
+class returning_disk : public storage_test {
+ protected:
+  void leave_out_once() {
+    ASSERT_TRUE(disk.rename("/data/b", "/unmounted"));
+    auto s = open();
+    EXPECT_EQ(s->kept_epoch_of_present(), broker_epoch{12});
+    s->note_registered(broker_epoch{13});
+    ASSERT_TRUE(s->close_clean(broker_epoch{13}));
+    ASSERT_TRUE(disk.rename("/unmounted", "/data/b"));
+  }
+};
+
+TEST_F(returning_disk, has_everything_after_a_clean_end) {
+  auto s = open();
+  s->note_registered(broker_epoch{12});
+  ASSERT_TRUE(s->close_clean(broker_epoch{12}));
+  s.reset();
+  leave_out_once();
+  disk.mount_again("/data/b", crash_kind::power);
+  EXPECT_EQ(open()->kept_epoch(), broker_epoch{13});
+  EXPECT_EQ(open()->kept_epoch(), broker_epoch{13}) << "the start before wasn't registered";
+}
+
+TEST_F(returning_disk, has_everything_after_a_kill_if_it_stayed_mounted) {
+  open()->note_registered(broker_epoch{12});
+  leave_out_once();
+  EXPECT_EQ(open()->kept_epoch(), broker_epoch{13});
+}
+
+TEST_F(returning_disk, may_lack_records_if_it_came_off_after_a_kill) {
+  open()->note_registered(broker_epoch{12});
+  leave_out_once();
+  disk.mount_again("/data/b", crash_kind::power);
+  EXPECT_FALSE(open()->kept_epoch_of_present());
+  EXPECT_FALSE(open()->kept_epoch_of_present()) << "the cluster hasn't heard of it yet";
+}
+
+TEST_F(returning_disk, is_not_used_at_any_start_if_it_is_an_older_copy) {
+  open()->note_registered(broker_epoch{11});
+  const auto copy = text("/data/b/.lock");
+  open()->note_registered(broker_epoch{12});
+  leave_out_once();
+  ASSERT_TRUE(log::replace_file(disk, "/data/b/.lock", as_bytes(copy), true));
+  for (const std::int64_t epoch : {14, 15}) {
+    const auto s = open();
+    EXPECT_TRUE(s->is_failed(1)) << epoch;
+    s->note_registered(broker_epoch{epoch});
+  }
+  ASSERT_TRUE(disk.remove("/data/b/.lock"));
+  const auto s = open();
+  EXPECT_FALSE(s->is_failed(1)) << "the operator's word";
+  EXPECT_FALSE(s->kept_epoch_of_present());
+}
+
+TEST_F(storage_test, a_start_in_vain_that_ends_in_order_keeps_the_epoch_of_a_clean_end) {
+  ASSERT_TRUE(open()->close_clean(broker_epoch{12}));
+  ASSERT_TRUE(open()->close_clean(broker_epoch{}));
+  EXPECT_EQ(open()->kept_epoch(), broker_epoch{12});
+}
+
+TEST_F(storage_test, the_last_registration_stays_noted_whatever_is_lost) {
+  auto s = open();
+  s->note_registered(broker_epoch{12});
+  s->note_loss();
+  s.reset();
+  ASSERT_TRUE(open()->close_clean(broker_epoch{}));
+  disk.crash(crash_kind::power);
+  s = open();
+  EXPECT_FALSE(s->kept_epoch_of_present());
+  EXPECT_EQ(s->noted_epoch(), broker_epoch{12});
+}
+
+TEST_F(storage_test, an_older_copy_of_the_metadata_logs_directory_ends_the_start) {
+  config.metadata_log_dir = "/data/a";
+  open()->note_registered(broker_epoch{12});
+  const auto note = text("/data/a/.lock");
+  const auto file = text("/data/a/data-directories");
+  open()->note_registered(broker_epoch{13});
+  ASSERT_TRUE(log::replace_file(disk, "/data/a/.lock", as_bytes(note), true));
+  ASSERT_TRUE(log::replace_file(disk, "/data/a/data-directories", as_bytes(file), true));
+  EXPECT_EQ(open(), nullptr);
+  EXPECT_NE(why.find("remove /data/a/.lock"), std::string::npos) << why;
+  ASSERT_TRUE(disk.remove("/data/a/.lock"));
+  EXPECT_FALSE(open()->kept_epoch_of_present());
+}
+
 // A start that ends before it is registered leaves what the cluster hasn't heard.
 TEST_F(storage_test, a_loss_stays_known_until_the_broker_is_registered) {
   open()->note_registered(broker_epoch{12});

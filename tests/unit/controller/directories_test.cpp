@@ -102,7 +102,7 @@ TEST_F(directories, are_named_where_a_broker_has_or_had_several) {
   c_.fence(1);
   ASSERT_EQ(now(), "leader 2 isr 2");
   restart(2, {disk(1)});
-  EXPECT_EQ(now(), "leader -1 last 2") << "its log was on the other disk";
+  EXPECT_EQ(now(), "leader -1 elr 2 last 2") << "its log was on the other disk";
   EXPECT_EQ(now("t", 1), "leader 2 isr 2");
 }
 
@@ -113,11 +113,11 @@ TEST_F(directories, another_log_does_not_stand_for_the_one_that_a_partition_wait
   c_.fence(1);
   restart(2, {disk(1)});
   EXPECT_EQ(report(2, disk(1)), error_code::ineligible_replica);
-  EXPECT_EQ(now(), "leader -1 last 2");
+  EXPECT_EQ(now(), "leader -1 elr 2 last 2");
   c_.unfence(1);
-  EXPECT_EQ(now(), "leader -1 last 2") << "broker 1 lacks what broker 2 took alone";
+  EXPECT_EQ(now(), "leader -1 elr 2 last 2") << "broker 1 lacks what broker 2 took alone";
   restart(2, {disk(2)});
-  EXPECT_EQ(now(), "leader 2 isr 2 recovering");
+  EXPECT_EQ(now(), "leader 2 isr 2");
   restart(2, {disk(3)});
   EXPECT_EQ(report(2, disk(3)), error_code::ineligible_replica);
 }
@@ -161,11 +161,72 @@ TEST_F(directories, a_replica_that_takes_no_writes_stays_eligible) {
   ASSERT_EQ(now(), "leader 2 isr 2 elr 1");
   c_.restart(2, false);
   c_.unfence(2);
-  EXPECT_EQ(now(), "leader -1 elr 1 last 1,2") << "broker 2 may have lost what it had";
+  EXPECT_EQ(now(), "leader -1 elr 1 last 2,1") << "broker 2 may have lost what it had";
   report(1, disk(1));
   EXPECT_EQ(now(), "leader 1 isr 1");
   report(1, metadata::damaged_directory);
   EXPECT_EQ(now(), "leader -1") << "and now nobody has all records for sure";
+}
+
+TEST_F(directories, an_older_copy_is_refused_whatever_it_has_kept) {
+  registration r;
+  r.id = broker_id(1);
+  r.incarnation = uuid{6, 600};
+  r.directories = {disk(1)};
+  r.features = features_of_registration();
+  r.is_noted = true;
+  c_.apply(register_broker(c_.image(), r, broker_epoch(6000), false).records);
+  r.incarnation = uuid{6, 601};
+  const auto is_taken = [&](std::int64_t noted) {
+    r.noted_epoch = broker_epoch(noted);
+    return register_broker(c_.image(), r, broker_epoch(6001), false).reply.outcome.ok();
+  };
+  EXPECT_FALSE(is_taken(5999));
+  EXPECT_TRUE(is_taken(6000));
+  EXPECT_TRUE(is_taken(-1)) << "an operator has removed the note";
+  r.directories = {disk(2)};
+  EXPECT_TRUE(is_taken(5999)) << "this disk was away then";
+}
+
+// Broker 2 is in sync when it restarts without its disk. Nothing is acknowledged from then on.
+class eligible_while_away : public directories {
+ protected:
+  eligible_while_away() {
+    c_.config(metadata::config_resource::topic, "t", "min.insync.replicas", "2");
+    restart(2, {disk(1), disk(2)});
+    report(2, disk(2));
+    join();
+    restart(2, {disk(1)});
+    report(2, metadata::read_only_directory);
+  }
+};
+
+TEST_F(eligible_while_away, a_replica_leads_when_its_disk_is_back_and_the_leaders_is_lost_for_good) {
+  ASSERT_EQ(now(), "leader 1 isr 1 elr 2");
+  restart(1, {disk(7)}, false);
+  EXPECT_EQ(now(), "leader -1 elr 2 last 1");
+  EXPECT_EQ(report(2, disk(1)), error_code::ineligible_replica) << "another log isn't that replica";
+  restart(2, {disk(1), disk(2)});
+  report(2, disk(2));
+  EXPECT_EQ(now(), "leader 2 isr 2");
+}
+
+TEST_F(eligible_while_away, a_disk_that_is_back_with_less_has_no_rights) {
+  restart(1, {disk(7)}, false);
+  restart(2, {disk(1), disk(2)}, false);
+  report(2, disk(2));
+  EXPECT_EQ(now(), "leader -1 last 1");
+}
+
+TEST_F(eligible_while_away, a_new_log_in_another_directory_has_no_rights) {
+  EXPECT_EQ(report(2, disk(1)), error_code::none);
+  EXPECT_EQ(named(2), disk(1));
+  EXPECT_EQ(now(), "leader 1 isr 1");
+}
+
+TEST_F(eligible_while_away, a_disk_that_is_given_up_has_no_rights) {
+  report(2, metadata::lost_directory);
+  EXPECT_EQ(now(), "leader 1 isr 1");
 }
 
 // Where nobody surely has all records.

@@ -86,6 +86,17 @@ TEST_F(eligible_replicas, when_all_ended_unclean_the_longest_log_leads_once_the_
   EXPECT_EQ(now(), "leader 2 isr 2 recovering");
 }
 
+TEST_F(eligible_replicas, no_logs_are_compared_while_that_of_the_last_leader_is_missing) {
+  c_.broker(4);
+  c_.fence(1).fence(3).fence(2).restart(2, false).unfence(1).unfence(2);
+  ASSERT_EQ(now(), "leader -1 elr 3 last 2,1,3");
+  c_.fence(2).restart(3, false).unfence(3);
+  ASSERT_EQ(now(), "leader -1 last 2,1,3");
+  EXPECT_TRUE(partitions_to_measure(c_.image(), c_.config_, 10).empty());
+  c_.unfence(2);
+  EXPECT_EQ(partitions_to_measure(c_.image(), c_.config_, 10).size(), 1u);
+}
+
 TEST_F(eligible_replicas, who_led_last_and_is_the_only_one_that_is_back_leads_and_recovers) {
   c_.broker(4);
   c_.fence(3).fence(2).fence(1).restart(2, false).restart(1, false).unfence(1);

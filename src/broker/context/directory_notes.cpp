@@ -1,0 +1,180 @@
+#include "directory_notes.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "jackdaw/broker/storage.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+// Whether a directory isn't there that was, or whose loss the cluster hasn't heard of.
+bool lacks_more(const known_directories& before, const known_directories& now) {
+  return std::any_of(now.all.begin(), now.all.end(), [&before](const auto& k) {
+    const auto* earlier = before.find(k.id);
+    const bool was_in_use = earlier != nullptr && earlier->state == directory_state::in_use;
+    return k.state != directory_state::in_use && (was_in_use || before.lacks_more);
+  });
+}
+
+void leave_failed(const storage& s, known_directories& known, const broker_run& run) {
+  for (auto& k : known.all) {
+    const auto at = s.find_directory(k.path);
+    if (at && s.is_failed(*at) && k.state == directory_state::in_use) k.leave(run);
+  }
+}
+
+}  // namespace
+
+directory_notes::directory_notes(const storage& of, std::string metadata_path, known_directories before,
+                                 known_directories now)
+    : storage_(of),
+      metadata_path_(std::move(metadata_path)),
+      before_(std::move(before)),
+      known_(std::move(now)),
+      stored_(before_) {
+  known_.lacks_more = lacks_more(before_, known_);
+  wanted_ = known_;
+  store_directories();
+}
+
+void directory_notes::take_over() {
+  leave_failed(storage_, known_, before_.last_run);
+  known_.lacks_more = lacks_more(before_, known_);
+  const auto add = [this](const uuid& id, const std::string& path) {
+    if (known_.find(id) == nullptr) known_.all.push_back({id, path});
+  };
+  notes_.resize(storage_.directory_count());
+  for (std::size_t i = 0; i < notes_.size(); ++i) {
+    if (storage_.is_failed(i)) continue;
+    notes_[i] = read_note(storage_.disk(), storage_.directory_path(i));
+    noted_epoch_ = std::max(noted_epoch_, notes_[i].last_run.registered_as);
+    add(storage_.directory_id(i), storage_.directory_path(i));
+  }
+  add(storage_.metadata_directory_id(), metadata_path_);
+  wanted_ = known_;
+  kept_epoch_ = find_kept_epoch();
+  write_in_turn();
+}
+
+// What a killed process wrote may not be on the disk yet, so a mark of a clean end mustn't speak for it.
+broker_epoch directory_notes::untouched_epoch() const noexcept {
+  bool is_untouched = registered_as_ == -1 && !has_lost_;
+  for (std::size_t i = 0; i < storage_.directory_count(); ++i)
+    is_untouched = is_untouched && (storage_.is_failed(i) || storage_.was_clean(i));
+  return is_untouched ? kept_epoch_.value_or(broker_epoch{}) : broker_epoch{};
+}
+
+bool directory_notes::lacks_directory() const {
+  return std::any_of(known_.all.begin(), known_.all.end(), [this](const auto& k) {
+    const auto* earlier = before_.find(k.id);
+    return k.state != directory_state::in_use && (earlier == nullptr || earlier->state != directory_state::given_up);
+  });
+}
+
+// The epoch up to which the directory has everything, if `run` used it last; -1: it may lack records.
+broker_epoch directory_notes::kept_by(std::size_t directory, const broker_run& run) const {
+  if (const auto clean = storage_.epoch_of_clean_end(directory)) return *clean;
+  const auto& path = storage_.directory_path(directory);
+  const auto& note = notes_[directory];
+  const auto mount = storage_.disk().mount_id(path);
+  const bool was_killed = run.is_kept && note.last_run == run && !mount.empty() && note.mount == mount &&
+                          !was_used_by_99aace6(storage_.disk(), path);
+  return was_killed ? run.registered_as : broker_epoch{};
+}
+
+std::optional<broker_epoch> directory_notes::find_kept_epoch() const {
+  const auto& found = storage_.found();
+  const auto last = before_.last_run.registered_as;
+  std::optional<broker_epoch> epoch;
+  for (std::size_t i = 0; i < notes_.size(); ++i) {
+    if (storage_.is_failed(i)) continue;
+    const auto* known = before_.find(storage_.directory_id(i));
+    const auto is_here = [i](const auto& log) { return log.second.directory == i; };
+    if (known == nullptr && !before_.all.empty() && std::none_of(found.begin(), found.end(), is_here)) continue;
+    // Without the file beside the metadata log, whose disk is lost, the notes have to do.
+    auto kept = kept_by(i, before_.all.empty() ? notes_[i].last_run : before_.last_run);
+    // Replicas stay eligible while their directory is away, so it has to come back with all that it had.
+    if (known != nullptr && known->left && (kept != last || *known->left == broker_run{last, false})) {
+      const auto left_as = known->left->registered_as;
+      kept = left_as != broker_epoch{} && kept_by(i, *known->left) == left_as ? last : broker_epoch{};
+    }
+    if (kept == broker_epoch{} || kept != epoch.value_or(kept)) return std::nullopt;
+    epoch = kept;
+  }
+  return epoch;
+}
+
+bool directory_notes::note_registered(broker_epoch epoch) {
+  auto before = registered_as_.load();
+  while (before < epoch.value() && !registered_as_.compare_exchange_weak(before, epoch.value())) {
+  }
+  write_in_turn();
+  return written_as_ == epoch.value();
+}
+
+void directory_notes::note_loss() {
+  has_lost_ = true;
+  write_in_turn();
+}
+
+// One worker writes at a time. A second one needn't wait: the first looks again afterwards.
+void directory_notes::write_in_turn() {
+  while (!is_writing_.exchange(true)) {
+    const broker_epoch registered{registered_as_};
+    const bool has_lost = has_lost_;
+    const auto epoch = registered != broker_epoch{} ? registered : kept_epoch_.value_or(broker_epoch{});
+    if (write({epoch, epoch != broker_epoch{} && !has_lost}, registered != broker_epoch{}))
+      written_as_ = registered.value();
+    is_writing_ = false;
+    if (registered_as_ == registered.value() && has_lost_ == has_lost) return;
+  }
+}
+
+// Without an epoch the note keeps its own, by which an older copy is told.
+bool directory_notes::write_note_of(std::size_t directory, const broker_run& run, bool durable) {
+  const auto& path = storage_.directory_path(directory);
+  directory_note note{run, storage_.disk().mount_id(path), metadata_path_};
+  if (run.registered_as == broker_epoch{}) note.last_run.registered_as = notes_[directory].last_run.registered_as;
+  if (notes_[directory] == note) return true;
+  const bool is_written = write_note(storage_.disk(), path, note, durable);
+  if (!is_written) note.metadata_path.clear();  // so that the next try writes it
+  notes_[directory] = std::move(note);
+  return is_written;
+}
+
+bool directory_notes::write(const broker_run& run, bool is_registered) {
+  // The metadata log's directory first: it would seem to be an older copy beside one with a newer note.
+  bool is_written = true;
+  for (const bool has_metadata : {true, false}) {
+    const auto epoch = is_written ? run.registered_as : broker_epoch{};
+    for (std::size_t i = 0; i < notes_.size(); ++i) {
+      if (storage_.is_failed(i) || (storage_.directory_path(i) == metadata_path_) != has_metadata) continue;
+      is_written = write_note_of(i, {epoch, run.is_kept && epoch != broker_epoch{}}, is_registered) && is_written;
+    }
+  }
+  wanted_.lacks_more = wanted_.lacks_more && !is_registered;
+  // A directory that is back counts like the others once its note of the new registration is on the disk.
+  for (auto& k : wanted_.all) {
+    const bool is_back = k.state == directory_state::in_use && storage_.has_directory(k.id);
+    if (is_back && is_registered && is_written) k.left.reset();
+  }
+  leave_failed(storage_, wanted_, {stored_.last_run.registered_as, false});
+  store_directories();
+  // Else a directory without its note would seem to be an older copy.
+  const bool is_noted = is_written && run.registered_as != broker_epoch{};
+  store_last_run(is_noted ? run : broker_run{stored_.last_run.registered_as, false});
+  return is_written;
+}
+
+void directory_notes::store_directories() {
+  wanted_.has_log = stored_.has_log || storage_.disk().exists(metadata_path_ + "/__cluster_metadata-0");
+  wanted_.last_run = stored_.last_run;
+  if (wanted_ != stored_ && store_known_directories(storage_.disk(), metadata_path_, wanted_)) stored_ = wanted_;
+}
+
+void directory_notes::store_last_run(const broker_run& run) {
+  if (run != stored_.last_run && store_run(storage_.disk(), metadata_path_, run)) stored_.last_run = run;
+}
+
+}  // namespace jackdaw::broker
