@@ -9,10 +9,10 @@
 namespace jackdaw::raft {
 
 inline bool is_alive(const progress& p, const raft_config& config, time_point now) {
-  return p.voter && now < p.heard + config.election_timeout;
+  return p.voter && p.heard >= p.found_dead && now < p.heard + config.election_timeout;
 }
 
-// Those of `set` that haven't answered this node, the leader, for an election timeout.
+// Those of `set` that are dead, or haven't answered this node, the leader, for an election timeout.
 inline std::vector<broker_id> silent_voters(const voter_set& set, const std::map<broker_id, progress>& followers,
                                             const raft_config& config, time_point now) {
   std::vector<broker_id> silent;

@@ -159,6 +159,8 @@ void raft_node::persisted(std::uint64_t persist_id, time_point now) {
 void raft_node::peer_changed(broker_id id, bool is_up, time_point now) {
   now_ = now;
   if (is_up && doubtful_.dead.id == id) doubtful_.dead = {};
+  if (const auto p = lead_.followers.find(id); p != lead_.followers.end())
+    p->second.found_dead = is_up ? time_point{} : now + duration(1);
   if (is_up || is_leader() || id == broker_id{} || id != leader_) return;
   doubtful_.dead = {id, hard_state_.term, now + config_.election_timeout};
   times_.election_due = std::min(times_.election_due, now + wait_for_turn(voters(), id, config_, random_));

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """A node that a cluster doesn't let in says why in its own log, once, and which setting mends it."""
 import re
+import signal
 import time
 import unittest
 
@@ -49,6 +50,24 @@ class RefusedNodes(unittest.TestCase):
                 time.sleep(2)   # some more tries
                 self.assertEqual(len(re.findall(line, newcomer.output())), 1, newcomer.output())
                 newcomer.kill()
+
+    def test_a_copied_node_id_ends_no_broker_while_the_controller_restarts(self):
+        healthy, double = (self.node(2, 'broker', 'node', 'n') for _ in range(2))
+        healthy.start()
+        double.launch()
+        double.said('runs with node.id 2, too')
+        self.first.said("isn't let in: it has node.id 2")
+        for _ in range(3):
+            self.first.kill()
+            healthy.process.send_signal(signal.SIGSTOP)   # so that the controller hears the double first
+            self.first.start()
+            time.sleep(0.7)
+            healthy.process.send_signal(signal.SIGCONT)
+            topic = f'made-{time.monotonic_ns()}'
+            with healthy.client() as client:
+                client.create_topic(topic, 1, nodes=[2])
+                client.produce(topic, 0, [b'x'])
+        self.assertIsNone(healthy.process.poll(), healthy.output())
 
     def test_the_right_login_gets_in(self):
         newcomer = self.node(2, 'broker', 'node', 'n')

@@ -30,6 +30,7 @@ struct progress {
   // When the node last answered, and when it last had all entries of the leader (KIP-595's last caught-up time).
   time_point heard{};
   time_point caught_up{};
+  time_point found_dead{};  // when the transport last said so
 
   // In mode snapshot: the one that is sent. It stays the same, and the shell keeps it, until the node has it whole or
   // is gone: a large one takes longer than the next one takes to come.

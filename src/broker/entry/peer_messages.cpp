@@ -59,14 +59,17 @@ void take_peer_message(shard_state& home, const caller& by, const buffer& frame,
   std::vector<std::byte> payload(m->payload.begin(), m->payload.end());
   const bool is_authenticated = !by.proof.empty() && !m->is_stranger;
   home.env.post(shard_zero, [from = std::move(from), is_authenticated, clock = timestamp_ms{m->wall_clock_ms},
-                             asked = m->do_you_reach, reached = m->i_reach, payload = std::move(payload)](shard& s) {
+                             asked = m->do_you_reach, reached = m->i_reach, missed = m->i_miss,
+                             taken_by = std::string(m->id_taken_by), payload = std::move(payload)](shard& s) {
     auto* member = s.state().metadata.get();
     if (member == nullptr) return;
+    if (!taken_by.empty()) return member->id_is_taken(taken_by);
     // An older program sends no time. A node that is elected by this message knows the time then.
     if (clock.value != 0) member->heard_clock(from.id, clock);
     member->on_peer_message(from, is_authenticated, payload);
     if (asked != broker_id{}) member->silence().asked(from.id, asked);
-    if (reached != broker_id{}) member->silence().told_of(reached);
+    if (reached != broker_id{}) member->silence().witness_reaches(reached);
+    if (missed != broker_id{}) member->silence().witness_misses(missed);
   });
 }
 

@@ -16,6 +16,25 @@ namespace {
 
 constexpr duration again_after_refusal = std::chrono::milliseconds(100);
 
+// Longer than a broker takes to find a new leader of the metadata log.
+constexpr duration brokers_follow_within = std::chrono::seconds(3);
+
+bool listens_at(const controller::registration& who, const std::string& host, std::uint16_t port) {
+  return std::any_of(who.endpoints.begin(), who.endpoints.end(),
+                     [&](const auto& e) { return e.host == host && e.port == port; });
+}
+
+bool is_elsewhere(const metadata::broker_registered& known, const controller::registration& asking) {
+  return !asking.endpoints.empty() && std::none_of(known.endpoints.begin(), known.endpoints.end(),
+                                                   [&](const auto& e) { return listens_at(asking, e.host, e.port); });
+}
+
+bool has_other_disks(const metadata::broker_registered& known, const controller::registration& asking) {
+  const auto& had = known.directories;
+  const auto& has = asking.directories;
+  return !had.empty() && std::find_first_of(had.begin(), had.end(), has.begin(), has.end()) == had.end();
+}
+
 }  // namespace
 
 broker_watch::broker_watch(shard_context& zero, const quorum& q, cluster_state& state, active_controller& decides,
@@ -61,10 +80,19 @@ bool broker_watch::has_double(const metadata::image& image, const registration_r
   const auto* known = image.find_broker(request.who.id);
   if (known == nullptr || known->fenced) return false;
   if (request.who.id == home_.node_id()) return request.who.incarnation != home_.server().incarnation;
+  // A controller that has just begun may not have heard the registered broker yet.
+  const auto since = known_since_.find(request.who.id);
+  const auto session = duration_of_ms(home_.config().broker_session_timeout_ms);
+  const auto patience = has_other_disks(*known, request.who) ? session : std::min(session, brokers_follow_within);
+  const bool is_early = since != known_since_.end() && home_.now.steady < since->second + patience;
+  if (is_early && is_elsewhere(*known, request.who)) return true;
   const auto& followers = quorum_.raft()->followers();
   const auto follower = followers.find(request.who.id);
   if (follower == followers.end() || home_.now.steady >= follower->second.heard + answers_within) return false;
-  // A broker that was restarted follows with the disk by which it asks.
+  // A broker that was restarted follows at the address, and with the disk, by which it asks.
+  if (const auto at = quorum_.address_of(request.who.id);
+      at && serves_at(known, *at) && is_elsewhere(*known, request.who))
+    return true;
   return !request.voter_directory.is_zero() && !follower->second.directory.is_zero() &&
          follower->second.directory != request.voter_directory;
 }

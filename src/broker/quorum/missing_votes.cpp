@@ -84,6 +84,14 @@ std::string majority_is_silent(const raft::voter_set& voters, const voter_list& 
       voters.majority(), voters.size(), names_of(silent));
 }
 
+// The others may know of a change of the voters that this node hasn't got.
+std::string silent_one_is_needed(const voter_list& silent) {
+  return fmt::format(
+      "nobody leads the metadata log, and {} can't be reached. If the voters were being changed, the others are no "
+      "majority: start it",
+      names_of(silent));
+}
+
 std::string reason(broker_id self, const raft::raft_node& raft, time_point now) {
   const auto& voters = raft.voters();
   if (voters.size() < 2 || !voters.contains(self)) return {};
@@ -95,7 +103,7 @@ std::string reason(broker_id self, const raft::raft_node& raft, time_point now) 
   const auto left =
       static_cast<std::size_t>(std::count_if(voters.voters.begin(), voters.voters.end(),
                                              [&](const auto& v) { return !has(all.lost, v) && !has(all.silent, v); }));
-  if (left >= voters.majority()) return {};
+  if (left >= voters.majority()) return all.silent.empty() ? "" : silent_one_is_needed(all.silent);
   return all.lost.empty() ? majority_is_silent(voters, all.silent) : majority_is_lost(voters, all.lost, left);
 }
 

@@ -26,8 +26,8 @@ class peer_addresses {
   // A node asked to be answered at this address. `is_authenticated`: by a connection on which it logged in or showed a
   // certificate.
   void learn(const peer_address& from, bool is_authenticated);
-  // It showed that it has the voter's disk, so that it isn't another node to which somebody gave the same id: from now
-  // on its own word counts more than the address that the log has of the voter.
+  // It speaks for the voter (node_claims.hpp), and isn't another node to which somebody gave the same id: from now on
+  // its own word counts more than the address that the log has of the voter.
   void note_voters_disk(broker_id id) { learned_[id].has_voters_disk = true; }
   // Nothing: the address isn't known.
   std::optional<peer_address> find(broker_id id, const raft::voter_set& voters) const;

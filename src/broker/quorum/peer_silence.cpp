@@ -16,6 +16,8 @@ constexpr duration late_look = milliseconds(100);
 // Sooner than the others can have found this node silent.
 constexpr duration cut_off_after = milliseconds(100);
 constexpr std::size_t asked_at_most = 5;
+// A witness knocks for 200 ms. It is asked twice.
+constexpr duration witnesses_answer_within = milliseconds(300);
 // Longer than two elections take.
 constexpr duration just_now = std::chrono::seconds(2);
 constexpr std::int16_t peer_message_version = 0;
@@ -92,13 +94,15 @@ void peer_silence::suspect(broker_id id) {
   const auto at = quorum_.address_of(id);
   if (p.suspected || raft == nullptr || !at) return;
   p.suspected = home_.now.steady;
+  p.lacks_own_knock = true;
+  p.lacks_witness = raft->is_leader() && !p.silent && ask_witnesses(id);
+  if (p.lacks_witness) wait_for_witness(id, home_.now.steady, 1);
   home_.env.knock(*at, [this, id, asked = home_.now.steady, alive = std::weak_ptr(alive_)](bool is_there) {
     if (!alive.expired()) knocked(id, asked, is_there);
   });
   home_.timers.schedule(home_.now.steady + cut_off_after, [this, alive = std::weak_ptr(alive_)] {
     if (!alive.expired()) judge_own_place();
   });
-  if (raft->is_leader() && !p.silent) return ask_others(id);
   // Who doesn't hear the active controller any more may be the one who is cut off.
   if (id != raft->leader()) return;
   for (const auto& v : raft->voters().voters) {
@@ -110,7 +114,9 @@ void peer_silence::knocked(broker_id id, time_point asked, bool is_there) {
   auto& p = peers_[id];
   if (p.suspected != asked) return;  // it was heard meanwhile
   p.patience = std::min(2 * p.patience, longest_patience);
-  is_there || p.reached_by_others >= asked ? host_answers(id) : falls_silent(p);
+  p.lacks_own_knock = false;
+  if (is_there) return host_answers(id);
+  if (!p.lacks_witness) falls_silent(p);
 }
 
 void peer_silence::falls_silent(peer& p) {
@@ -122,17 +128,36 @@ void peer_silence::falls_silent(peer& p) {
 
 // ---- what others see
 
-void peer_silence::ask_others(broker_id about) {
+// False: there is no node to ask.
+bool peer_silence::ask_witnesses(broker_id about) {
   std::size_t asked = 0;
   // Those after it, in turn, so that many silent nodes aren't all the same few nodes' business.
   std::vector<broker_id> others(expected_.upper_bound(about), expected_.end());
   others.insert(others.end(), expected_.begin(), expected_.lower_bound(about));
   for (const broker_id id : others) {
-    const auto& p = peers_[id];
-    if (p.silent || p.suspected) continue;
-    tell(id, about, true);
-    if (++asked == asked_at_most) return;
+    if (peers_[id].silent) continue;
+    tell(id, &protocol::peer_message::do_you_reach, about);
+    if (++asked == asked_at_most) break;
   }
+  return asked != 0;
+}
+
+void peer_silence::wait_for_witness(broker_id about, time_point suspected, int tries_left) {
+  home_.timers.schedule(home_.now.steady + witnesses_answer_within, [=, this, alive = std::weak_ptr(alive_)] {
+    if (alive.expired() || peers_[about].suspected != suspected) return;
+    tries_left > 0 && ask_witnesses(about) ? wait_for_witness(about, suspected, tries_left - 1) : witness_misses(about);
+  });
+}
+
+void peer_silence::witness_reaches(broker_id about) {
+  const auto& p = peers_[about];
+  if (p.suspected && !p.silent) host_answers(about);
+}
+
+void peer_silence::witness_misses(broker_id about) {
+  auto& p = peers_[about];
+  p.lacks_witness = false;
+  if (p.suspected && !p.lacks_own_knock) falls_silent(p);
 }
 
 void peer_silence::asked(broker_id by, broker_id about) {
@@ -140,18 +165,18 @@ void peer_silence::asked(broker_id by, broker_id about) {
   if (!at || about == home_.node_id()) return;
   home_.env.knock(*at, [this, by, about, asked = home_.now.steady, alive = std::weak_ptr(alive_)](bool is_there) {
     if (alive.expired()) return;
-    if (is_there) return tell(by, about, false);
+    tell(by, is_there ? &protocol::peer_message::i_reach : &protocol::peer_message::i_miss, about);
     // Whoever waits here for its answers needn't any longer.
-    if (peers_[about].heard < asked) falls_silent(peers_[about]);
+    if (!is_there && peers_[about].heard < asked) falls_silent(peers_[about]);
   });
 }
 
-void peer_silence::tell(broker_id to, broker_id about, bool is_question) {
+void peer_silence::tell(broker_id to, broker_id protocol::peer_message::*what, broker_id about) {
   const auto at = quorum_.address_of(to);
   if (!at) return;
   auto m = message_from(home_.server().cluster_id, quorum_.own_address_for(to));
   m.to_id = to;
-  (is_question ? m.do_you_reach : m.i_reach) = about;
+  m.*what = about;
   home_.env.send_to_peer(*at, peer_lane::quorum, protocol::encode_sized(m, peer_message_version));
 }
 

@@ -5,6 +5,9 @@
 //   heard --nothing came for 300 ms--> suspected --its host answers, or another node reaches it--> heard
 //                                          '--neither for 200 ms--> silent --its host answers--> heard
 //
+// The active controller asks other nodes, its witnesses, and needs the word of one that misses the host, too: a
+// question may be lost, and a witness may stand still. Without any word it waits 600 ms.
+//
 // The host's kernel is asked, not the process: one that stands still, or waits for a processor or a disk, hasn't
 // vanished. Raft's timeouts and broker sessions are for that.
 //
@@ -52,9 +55,10 @@ class peer_silence {
   void heard(broker_id id);
   // The transport has lost the connection, and the host doesn't answer.
   void suspect(broker_id id);
-  // Another node asks whether this one reaches the host of `about`; or says that it does.
+  // Another node asks whether this one reaches the host of `about`; or answers that question.
   void asked(broker_id by, broker_id about);
-  void told_of(broker_id reached) { peers_[reached].reached_by_others = home_.now.steady; }
+  void witness_reaches(broker_id about);
+  void witness_misses(broker_id about);
 
   // The nodes that have just fallen silent. Of others, silent for longer, a new active controller knows from the state;
   // it may have missed that they are back.
@@ -66,7 +70,8 @@ class peer_silence {
     time_point heard = time_point::min();  // or knocked at
     duration patience = silent_after;      // longer while the process says nothing
     std::optional<time_point> suspected{};
-    time_point reached_by_others = time_point::min();
+    bool lacks_own_knock = false;  // of this suspicion
+    bool lacks_witness = false;
     std::optional<time_point> silent{};  // since when
     bool is_told = false;                // that it is silent
   };
@@ -77,8 +82,9 @@ class peer_silence {
   void host_answers(broker_id id);
   void knocked(broker_id id, time_point asked, bool is_there);
   void falls_silent(peer& p);
-  void ask_others(broker_id about);
-  void tell(broker_id to, broker_id about, bool is_question);
+  bool ask_witnesses(broker_id about);
+  void wait_for_witness(broker_id about, time_point suspected, int tries_left);
+  void tell(broker_id to, broker_id protocol::peer_message::*what, broker_id about);
   void judge_own_place();
   bool may_be_cut_off() const;
 

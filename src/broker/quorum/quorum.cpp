@@ -77,7 +77,8 @@ result<loaded_snapshot> quorum::open() {
   activity_.voted_for = restored.state.hard_state.voted_for;
   raft_ = std::make_unique<raft::raft_node>(settings(), std::move(restored.state), *log_,
                                             random_source(home_.random.next()), home_.now.steady);
-  if (const auto& voters = raft_->voters().voters; voters.size() > 1) {
+  if (const auto& voters = raft_->voters().voters;
+      voters.size() > 1 || !(voters.empty() || raft_->voters().contains(home_.node_id()))) {
     std::vector<initial_controller> named;
     for (const auto& v : voters) named.push_back({v.id, {v.host, v.port}, v.directory});
     home_.log(log_level::info, "the voters of the metadata log are " + to_string(named));
@@ -123,10 +124,7 @@ result<raft::log_position> quorum::propose(raft::payload_ptr payload) {
 
 void quorum::on_message(const peer_address& from, bool is_authenticated, bytes_view message) {
   if (!raft_) return;
-  if (message.empty()) {
-    if (!from.host.empty() && !is_double(from, {})) peers_.learn(from, is_authenticated);
-    return;
-  }
+  if (message.empty()) return static_cast<void>(judge_sender(from, is_authenticated, {}));
   activity_.received(message.size());
   auto m = raft::decode_message(message);
   if (!m) {
@@ -136,13 +134,10 @@ void quorum::on_message(const peer_address& from, bool is_authenticated, bytes_v
     if (std::exchange(unreadable_, what) != what) home_.log(log_level::warning, what);
     return;
   }
-  if (is_double(from, raft::disk_of(*m))) return;
-  if (!from.host.empty()) peers_.learn(from, is_authenticated);
-  const auto* voter = raft_->voters().find(m->from);
-  // The log doesn't know the disk of a voter that was stopped right after the cluster's first start.
-  const bool is_voter = voter != nullptr && (voter->directory.is_zero() || voter->directory == m->directory);
-  if (!from.host.empty() && is_voter) peers_.note_voters_disk(from.id);
+  const auto sender = judge_sender(from, is_authenticated, raft::disk_of(*m));
   const bool asks_for_log = std::holds_alternative<raft::observe_request>(m->body);
+  const bool is_doubtful = sender == node_claims::verdict::is_double || sender == node_claims::verdict::left_to_leader;
+  if (is_doubtful && (!asks_for_log || raft_->is_leader())) return;
   if (asks_for_log && m->to == broker_id{}) m->to = home_.node_id();
   if (asks_for_log && !raft_->is_leader()) return pass_on(from, is_authenticated, std::move(*m));
   raft_->step(*m, home_.now.steady);

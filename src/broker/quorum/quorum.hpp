@@ -17,6 +17,7 @@
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/raft/raft_node.hpp"
 #include "missing_votes.hpp"
+#include "node_claims.hpp"
 #include "peer_addresses.hpp"
 #include "quorum_activity.hpp"
 #include "raft_log.hpp"
@@ -24,9 +25,6 @@
 #include "snapshot_transfer.hpp"
 
 namespace jackdaw::broker {
-
-// The leader of the metadata log sends every node something 10 times a second.
-inline constexpr duration answers_within = std::chrono::seconds(1);
 
 struct voter_change {
   enum class kind : std::uint8_t { add, remove, update };
@@ -80,8 +78,11 @@ class quorum {
   // From the outside: a message of raft (empty: a greeting), and what the transport knows of a peer.
   void on_message(const peer_address& from, bool is_authenticated, bytes_view message);
   void peer_changed(broker_id id, bool is_up) {
+    if (!is_up) claims_.forget(id);
     if (raft_) raft_->peer_changed(id, is_up, home_.now.steady);
   }
+  // The leader says that the node at this address has this node's id.
+  void id_is_taken(const std::string& by);
 
   // Performs what raft wants: writes, syncs on a worker, sends, hands out what is committed.
   void pump();
@@ -132,7 +133,8 @@ class quorum {
   std::vector<std::byte> to_frame(const raft::message& m, const peer_address& reply_to, bool is_stranger = false) const;
   void pass_on(const peer_address& from, bool is_authenticated, raft::message m);
   void look_for_voters();
-  bool is_double(const peer_address& from, const uuid& disk) const;
+  node_claims::verdict judge_sender(const peer_address& from, bool is_authenticated, const uuid& disk);
+  void tell_double(const peer_address& from);
   void tell_of_stranger(broker_id leader);
   void ask_everybody(raft::message m);
   raft_log::open_options log_options(raft::voter_set first) const;
@@ -171,6 +173,14 @@ class quorum {
   bool retry_due_ = false;
   broker_id stranger_;      // the last node that was told to lead another log
   std::string unreadable_;  // the log's last line about a message that can't be read
+  node_claims claims_;
+  struct {
+    std::string at;
+    time_point heard{};
+    time_point tell_at{};
+    bool is_logged = false;
+  } double_;  // the last node that wasn't let in
+  bool knows_id_is_taken_ = false;
   missing_votes missing_;
   std::size_t next_server_ = 0;  // of controller.quorum.bootstrap.servers
   std::uint64_t bytes_since_snapshot_ = 0;

@@ -37,7 +37,8 @@ void quorum::look_for_voters() {
   const bool has_leader = raft_->leader() != broker_id{};
   if (has_leader) {
     missing_.found_leader();
-  } else if (const auto why = missing_.look(home_.node_id(), *raft_, home_.now.steady)) {
+    knows_id_is_taken_ = false;
+  } else if (const auto why = missing_.look(home_.node_id(), *raft_, home_.now.steady); why && !knows_id_is_taken_) {
     home_.log(log_level::warning, *why);
   }
   if (!voters.empty() && !votes_alone && has_leader) return;

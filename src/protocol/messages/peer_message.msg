@@ -20,3 +20,5 @@ fields
   wall_clock_ms: int64 tag 10
   do_you_reach: int32 as broker_id = -1 tag 11
   i_reach: int32 as broker_id = -1 tag 12
+  i_miss: int32 as broker_id = -1 tag 13
+  id_taken_by: string tag 14

@@ -103,6 +103,21 @@ TEST_P(vanished_node, one_way_on_which_nothing_passes_moves_nobody) {
   EXPECT_EQ(*controller(), at);
 }
 
+TEST_P(vanished_node, a_witness_that_stands_still_is_waited_for) {
+  ASSERT_NO_FATAL_FAILURE(start());
+  const auto leader = let_lead(false);
+  const auto at = *controller();
+  const broker_id witness{n1.value() + n2.value() + n3.value() - leader.value() - at.value()};
+  const auto epoch = state_at(at)->leader_epoch;
+  cluster.cut_between(at, leader);
+  cluster.run_for(milliseconds(150));
+  cluster.pause(witness);
+  cluster.run_for(milliseconds(450));
+  cluster.go_on(witness);
+  cluster.run_for(seconds(2));
+  EXPECT_EQ(state_at(at)->leader_epoch, epoch);
+}
+
 TEST_P(vanished_node, a_process_that_stands_still_has_not_vanished) {
   ASSERT_NO_FATAL_FAILURE(start());
   const auto at = *controller();

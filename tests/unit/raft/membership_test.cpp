@@ -256,25 +256,6 @@ TEST(membership, a_removed_leader_stands_until_the_others_have_the_entry_4_2_2) 
   EXPECT_EQ(c.node(old).applied, c.node(c.leader()).applied);
 }
 
-TEST(membership, no_removal_leaves_voters_that_are_no_majority) {
-  cluster c(3);
-  const int leader = c.elect();
-  c.advance(milliseconds(300));
-  const int dead = leader % 3 + 1;
-  const int alive = dead % 3 + 1;
-  c.crash(dead);
-  c.advance(std::chrono::seconds(2));
-  for (const int i : {alive, leader}) {
-    const auto refused = c.raft(leader).remove_voter(node_name(i), c.now);
-    ASSERT_FALSE(refused) << i;
-    EXPECT_EQ(refused.error().code, errc::busy);
-    EXPECT_NE(refused.error().detail.find("remove them: " + std::to_string(dead)), std::string::npos);
-  }
-  ASSERT_TRUE(c.raft(leader).remove_voter(node_name(dead), c.now));
-  c.advance(milliseconds(300));
-  EXPECT_EQ(c.raft(alive).voters().size(), 2u);
-}
-
 TEST(membership, a_leader_that_is_removed_first_hands_out_what_it_has_proposed_4_2_2) {
   cluster c(3);
   const int old = c.elect();

@@ -1,0 +1,55 @@
+// Which senders of messages the quorum believes (node_claims.hpp).
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "jackdaw/protocol/frames.hpp"
+#include "quorum.hpp"
+
+namespace jackdaw::broker {
+
+node_claims::verdict quorum::judge_sender(const peer_address& from, bool is_authenticated, const uuid& disk) {
+  using verdict = node_claims::verdict;
+  if (from.host.empty()) return verdict::believed;
+  const auto leader = raft_->leader();
+  const bool follows_another = leader != broker_id{} && leader != from.id && !raft_->is_leader();
+  const auto judged = claims_.judge(from, disk, {raft_->voters(), *home_.image, follows_another}, home_.now.steady);
+  if (judged == verdict::is_double && raft_->is_leader()) tell_double(from);
+  if (judged == verdict::is_double || judged == verdict::left_to_leader) return judged;
+  peers_.learn(from, is_authenticated);
+  if (judged == verdict::believed_as_voter) peers_.note_voters_disk(from.id);
+  return judged;
+}
+
+// A node that has just been started again at another address is a double for a second. One that stays so hears no
+// leader, and would wait without a word.
+void quorum::tell_double(const peer_address& from) {
+  constexpr duration told_every = std::chrono::seconds(3);
+  const auto now = home_.now.steady;
+  const auto at = fmt::format("{}:{}", from.host, from.port);
+  if (double_.at != at || now > double_.heard + told_every) double_ = {at, now, now + told_every};
+  double_.heard = now;
+  if (now < double_.tell_at) return;
+  double_.tell_at = now + told_every;
+  const auto other = claims_.address_of(from.id);
+  if (!std::exchange(double_.is_logged, true)) {
+    home_.log(log_level::warning, fmt::format("the node at {} isn't let in: it has node.id {}, like the one at {}", at,
+                                              from.id.value(), other));
+  }
+  auto m = message_from(home_.server().cluster_id, {home_.node_id(), peers_.own().host, peers_.own().port});
+  m.to_id = from.id;
+  m.id_taken_by = other;
+  auto to = from;
+  to.id = broker_id{};  // the connection of this id leads to the other node
+  home_.env.send_to_peer(to, peer_lane::quorum, protocol::encode_sized(m, 0));
+}
+
+void quorum::id_is_taken(const std::string& by) {
+  if (!raft_ || raft_->leader() != broker_id{} || std::exchange(knows_id_is_taken_, true)) return;
+  home_.log(log_level::warning,
+            fmt::format("this node isn't let in: the node at {} runs with node.id {}, too. Give each node a node.id of "
+                        "its own, and a new one an empty data directory",
+                        by, home_.node_id().value()));
+}
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,66 @@
+// Several processes that say to be one node.
+#include "quorum/node_claims.hpp"
+
+#include <gtest/gtest.h>
+
+namespace jackdaw::broker {
+namespace {
+
+class node_claims_test : public ::testing::Test {
+ protected:
+  using verdict = node_claims::verdict;
+  static constexpr uuid own_disk{1, 1};
+  static constexpr uuid new_disk{1, 2};
+
+  verdict hear(const char* host, const uuid& disk, bool follows_another = false) {
+    return claims.judge({broker_id{2}, host, 9093}, disk, {voters, image, follows_another}, now);
+  }
+  void wait(int ms) { now += std::chrono::milliseconds(ms); }
+
+  node_claims claims;
+  raft::voter_set voters{{{broker_id{2}, own_disk, "old", 9093}}};
+  metadata::image image;
+  time_point now{};
+};
+
+TEST_F(node_claims_test, a_clone_is_a_double_as_long_as_the_original_is_heard) {
+  EXPECT_EQ(hear("old", own_disk), verdict::believed_as_voter);
+  wait(900);
+  EXPECT_EQ(hear("clone", own_disk), verdict::is_double);
+  EXPECT_EQ(hear("clone", {}), verdict::is_double);
+  wait(200);
+  EXPECT_EQ(hear("clone", own_disk), verdict::believed_as_voter) << "the voter has moved";
+}
+
+TEST_F(node_claims_test, a_voter_that_was_killed_may_be_back_elsewhere_at_once) {
+  hear("old", own_disk);
+  claims.forget(broker_id{2});
+  EXPECT_EQ(hear("new", own_disk), verdict::believed_as_voter);
+}
+
+TEST_F(node_claims_test, the_node_that_the_log_means_displaces_one_that_was_heard_first) {
+  for (const auto& disk : {own_disk, new_disk}) {
+    wait(2000);
+    EXPECT_NE(hear("other", disk), verdict::is_double);
+    EXPECT_EQ(hear("old", own_disk), verdict::believed_as_voter);
+    EXPECT_EQ(hear("other", disk), verdict::is_double);
+  }
+}
+
+TEST_F(node_claims_test, a_follower_takes_no_voter_of_a_restored_copy_for_its_own) {
+  EXPECT_EQ(hear("restored", own_disk, true), verdict::left_to_leader);
+  EXPECT_EQ(hear("old", own_disk, true), verdict::believed_as_voter);
+}
+
+TEST_F(node_claims_test, a_new_machine_speaks_for_a_voter_that_stays_silent) {
+  EXPECT_EQ(hear("new", new_disk), verdict::believed);
+  wait(6000);
+  hear("old", {});
+  wait(6000);
+  EXPECT_EQ(hear("new", new_disk), verdict::believed) << "the voter has greeted meanwhile";
+  wait(4000);
+  EXPECT_EQ(hear("new", new_disk), verdict::believed_as_voter);
+}
+
+}  // namespace
+}  // namespace jackdaw::broker
