@@ -248,6 +248,8 @@ result<void> sim_disk::remove(const std::string& path) {
   if (auto failed = fault(disk_operation::remove, path)) return *failed;
   const auto [parent, name] = parent_of(path);
   if (!parent || !parent->names.contains(name)) return fail(errc::not_found, "cannot remove " + path + ": not there");
+  // Trials of a full disk would take gigabytes until their directory is synced: a power cut brings them back empty.
+  if (name.starts_with("write-trial-")) *parent->names.at(name) = {};
   parent->change_names({{name, nullptr}});
   return {};
 }
