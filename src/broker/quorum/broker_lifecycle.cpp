@@ -98,12 +98,7 @@ void broker_lifecycle::image_published(const metadata::image& image) {
   // The registration of an earlier run of this node doesn't count, a later one of another process does.
   const bool is_this_run = self != nullptr && self->incarnation == home_.server().incarnation;
   if (!is_this_run) {
-    if (epoch_ && self != nullptr && self->epoch > *epoch_) {
-      state_ = state::ended;
-      home_.env.fail(fail(errc::fenced, fmt::format("another process has registered as broker {}: give each node a "
-                                                    "node.id of its own",
-                                                    home_.node_id().value())));
-    }
+    if (epoch_ && self != nullptr && self->epoch > *epoch_) end_as_replaced();
     if (epoch_ && self == nullptr) register_again();
     return;
   }
@@ -129,6 +124,14 @@ void broker_lifecycle::image_published(const metadata::image& image) {
     compare_settings(image);
   }
   complete_registration();
+}
+
+void broker_lifecycle::end_as_replaced() {
+  if (state_ != state::joining && state_ != state::serving) return;
+  state_ = state::ended;
+  home_.env.fail(fail(errc::fenced, fmt::format("another process has registered as broker {}: give each node a "
+                                                "node.id of its own",
+                                                home_.node_id().value())));
 }
 
 // An operator took this broker for dead, and it was only cut off.

@@ -85,14 +85,12 @@ bool broker_watch::has_double(const metadata::image& image, const registration_r
   const auto session = duration_of_ms(home_.config().broker_session_timeout_ms);
   const auto patience = has_other_disks(*known, request.who) ? session : std::min(session, brokers_follow_within);
   const bool is_early = since != known_since_.end() && home_.now.steady < since->second + patience;
-  if (is_early && is_elsewhere(*known, request.who)) return true;
+  if (is_early && !known->shutting_down && is_elsewhere(*known, request.who)) return true;
   const auto& followers = quorum_.raft()->followers();
   const auto follower = followers.find(request.who.id);
   if (follower == followers.end() || home_.now.steady >= follower->second.heard + answers_within) return false;
-  // A broker that was restarted follows at the address, and with the disk, by which it asks.
-  if (const auto at = quorum_.address_of(request.who.id);
-      at && serves_at(known, *at) && is_elsewhere(*known, request.who))
-    return true;
+  if (quorum_.has_double(request.who.id) && is_elsewhere(*known, request.who)) return true;
+  // A broker that was restarted follows with the disk by which it asks.
   return !request.voter_directory.is_zero() && !follower->second.directory.is_zero() &&
          follower->second.directory != request.voter_directory;
 }

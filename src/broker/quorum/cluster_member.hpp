@@ -100,7 +100,9 @@ class cluster_member final : quorum::listener, peer_silence::listener {
     silence_.heard(from.id);
     quorum_.on_message(from, is_authenticated, message);
   }
-  void id_is_taken(const std::string& by) { quorum_.id_is_taken(by); }
+  void id_is_taken(const std::string& by) {
+    if (quorum_.id_is_taken(by) && lifecycle_.epoch()) lifecycle_.end_as_replaced();
+  }
   // A broker's request. `done` runs once, at once or later; NOT_CONTROLLER unless this node is the active controller.
   using answer_function = unique_function<void(const broker_answer&)>;
   void on_request(const broker_request& request, answer_function done);

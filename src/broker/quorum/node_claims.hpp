@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "jackdaw/broker/environment.hpp"
 #include "jackdaw/metadata/image.hpp"
@@ -34,23 +35,42 @@ class node_claims {
     // A voter at an address that the log doesn't have. The leader will see whether the old one is alive.
     left_to_leader,
     // Another process with this id was heard within answers_within, and the cluster's state means that one no less.
+    // If the two were heard side by side, the other one keeps its id through ten seconds of a pause or a restart.
     is_double,
   };
 
   // A message comes from this address. `disk`: the sender's; zero in a greeting, and from an older program.
   verdict judge(const peer_address& from, const uuid& disk, const cluster_view& cluster, time_point now);
   // The process that was heard last under this id has ended.
-  void forget(broker_id id) { claims_[id].heard = time_point::min(); }
+  void forget(broker_id id) { claims_[id].has_ended = true; }
+  // Whether a double with this id was heard in the last seconds.
+  bool has_double(broker_id id, time_point now) const;
+  // How often the double at this address has been due a notice, if one is due now; else 0. A node that has just been
+  // started again at another address is a double for a second, and gets none.
+  int take_notice(const peer_address& to, time_point now);
   // The address of the process that was believed last, as host:port.
   std::string address_of(broker_id id) const;
 
  private:
+  struct rival {
+    peer_address at;
+    uuid disk;
+    time_point since;
+    time_point heard;
+    int due = 0;  // in which period since then it got its last notice
+    int notices = 0;
+  };
   struct claim {
     peer_address at{};
     uuid disk{};
     time_point heard = time_point::min();
+    bool has_ended = false;
+    std::vector<rival> rivals{};                 // a few of the doubles that were heard in the last seconds
     time_point voter_heard = time_point::min();  // with its disk or at its address; or the first claim of another one
   };
+
+  static bool turns_away(claim& known, const peer_address& from, const uuid& disk, time_point now);
+
   std::map<broker_id, claim> claims_;
 };
 

@@ -67,7 +67,14 @@ bool own_vote::is_settled() const {
   const auto* raft = quorum_.raft();
   if (!home_.config().is_controller) return true;
   if (raft == nullptr) return false;
-  if (raft->role() != raft::node_role::observer) return true;
+  if (raft->role() != raft::node_role::observer) {
+    // Brokers learn a voter's new address from the log. If all voters move before it is there, they find none.
+    const auto* known = raft->voters().find(home_.node_id());
+    const auto& here = home_.server().quorum_endpoint;
+    const bool has_moved = known != nullptr && raft->voters().size() > 1 && raft->last_index() > raft_index{0} &&
+                           !here.host.empty() && (known->host != here.host || known->port != here.port);
+    return !has_moved || home_.now.steady >= waits_since_ + settles_within;
+  }
   if (raft->leader() != broker_id{}) return raft->has_caught_up() && !wish();
   // The first nodes of a new cluster may be started one after the other, each when the one before is ready.
   const auto& words = raft->words();

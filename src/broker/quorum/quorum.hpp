@@ -81,8 +81,10 @@ class quorum {
     if (!is_up) claims_.forget(id);
     if (raft_) raft_->peer_changed(id, is_up, home_.now.steady);
   }
-  // The leader says that the node at this address has this node's id.
-  void id_is_taken(const std::string& by);
+  // The leader says that the node at this address has this node's id. False: that is known, or is over.
+  bool id_is_taken(const std::string& by);
+  // Whether a second process with this id is being turned away.
+  bool has_double(broker_id id) const { return claims_.has_double(id, home_.now.steady); }
 
   // Performs what raft wants: writes, syncs on a worker, sends, hands out what is committed.
   void pump();
@@ -174,12 +176,6 @@ class quorum {
   broker_id stranger_;      // the last node that was told to lead another log
   std::string unreadable_;  // the log's last line about a message that can't be read
   node_claims claims_;
-  struct {
-    std::string at;
-    time_point heard{};
-    time_point tell_at{};
-    bool is_logged = false;
-  } double_;  // the last node that wasn't let in
   bool knows_id_is_taken_ = false;
   missing_votes missing_;
   std::size_t next_server_ = 0;  // of controller.quorum.bootstrap.servers

@@ -21,18 +21,13 @@ node_claims::verdict quorum::judge_sender(const peer_address& from, bool is_auth
   return judged;
 }
 
-// A node that has just been started again at another address is a double for a second. One that stays so hears no
-// leader, and would wait without a word.
+// A double hears no leader, and would wait without a word.
 void quorum::tell_double(const peer_address& from) {
-  constexpr duration told_every = std::chrono::seconds(3);
-  const auto now = home_.now.steady;
+  const int notices = claims_.take_notice(from, home_.now.steady);
+  if (notices == 0) return;
   const auto at = fmt::format("{}:{}", from.host, from.port);
-  if (double_.at != at || now > double_.heard + told_every) double_ = {at, now, now + told_every};
-  double_.heard = now;
-  if (now < double_.tell_at) return;
-  double_.tell_at = now + told_every;
   const auto other = claims_.address_of(from.id);
-  if (!std::exchange(double_.is_logged, true)) {
+  if (notices == 1) {
     home_.log(log_level::warning, fmt::format("the node at {} isn't let in: it has node.id {}, like the one at {}", at,
                                               from.id.value(), other));
   }
@@ -44,12 +39,13 @@ void quorum::tell_double(const peer_address& from) {
   home_.env.send_to_peer(to, peer_lane::quorum, protocol::encode_sized(m, 0));
 }
 
-void quorum::id_is_taken(const std::string& by) {
-  if (!raft_ || raft_->leader() != broker_id{} || std::exchange(knows_id_is_taken_, true)) return;
+bool quorum::id_is_taken(const std::string& by) {
+  if (!raft_ || raft_->leader() != broker_id{} || std::exchange(knows_id_is_taken_, true)) return false;
   home_.log(log_level::warning,
             fmt::format("this node isn't let in: the node at {} runs with node.id {}, too. Give each node a node.id of "
                         "its own, and a new one an empty data directory",
                         by, home_.node_id().value()));
+  return true;
 }
 
 }  // namespace jackdaw::broker

@@ -32,6 +32,35 @@ TEST_F(node_claims_test, a_clone_is_a_double_as_long_as_the_original_is_heard) {
   EXPECT_EQ(hear("clone", own_disk), verdict::believed_as_voter) << "the voter has moved";
 }
 
+TEST_F(node_claims_test, a_clone_that_waits_gains_nothing_by_a_pause_or_a_restart_of_the_original) {
+  for (int i = 0; i < 4; ++i) {
+    hear("old", own_disk);
+    EXPECT_EQ(hear("clone", own_disk), verdict::is_double);
+    wait(500);
+  }
+  EXPECT_TRUE(claims.has_double(broker_id{2}, now));
+  wait(3000);
+  EXPECT_EQ(hear("clone", own_disk), verdict::is_double);
+  claims.forget(broker_id{2});
+  wait(3000);
+  EXPECT_EQ(hear("clone", own_disk), verdict::is_double);
+  wait(4000);
+  EXPECT_EQ(hear("clone", own_disk), verdict::believed_as_voter) << "the original is lost";
+  EXPECT_FALSE(claims.has_double(broker_id{2}, now));
+}
+
+TEST_F(node_claims_test, each_double_that_stays_gets_notices) {
+  std::map<std::string, std::vector<int>> notices;
+  for (int i = 0; i < 14; ++i, wait(500)) {
+    hear("old", own_disk);
+    for (const auto* host : {"a", "b"}) {
+      hear(host, new_disk);
+      if (const int n = claims.take_notice({broker_id{2}, host, 9093}, now)) notices[host].push_back(n);
+    }
+  }
+  for (const auto* host : {"a", "b"}) EXPECT_EQ(notices[host], (std::vector{1, 2})) << host;
+}
+
 TEST_F(node_claims_test, a_voter_that_was_killed_may_be_back_elsewhere_at_once) {
   hear("old", own_disk);
   claims.forget(broker_id{2});
