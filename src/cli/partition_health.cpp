@@ -60,7 +60,7 @@ void explain_offline(const partition_state& p, const std::set<broker_id>& up, fi
   const broker_ids down = those(p.replicas, is_down);
   broker_ids last = p.in_sync;
   std::copy(p.eligible.begin(), p.eligible.end(), std::back_inserter(last));
-  if (last.empty() && !p.last_known_eligible.empty()) last = {p.last_known_eligible.front()};  // the last leader
+  if (last.empty()) last = p.last_known_eligible;
   if (down.empty() && last.empty()) {
     return out.add(kind::offline, p, "the broker that had everything has come back without its disk",
                    "bring that disk back" + std::string(if_gone_for_good));
@@ -69,6 +69,11 @@ void explain_offline(const partition_state& p, const std::set<broker_id>& up, fi
   if (down.empty()) {
     return out.add(kind::offline, p, "its replicas are up, and no leader is elected yet",
                    "try again in a moment; if it stays so: jackdaw quorum describe");
+  }
+  const broker_ids without_disk = those(last, [&](broker_id b) { return up.contains(b); });
+  if (!last.empty() && without_disk == last) {
+    return out.add(kind::offline, p, "everything that was acknowledged is on a disk that " + named(last) + " can't use",
+                   "bring that disk back and restart the broker" + std::string(if_gone_for_good));
   }
   std::string reason = named(down) + are(down) + "down";
   if (!last.empty() && last != down) reason += ", and only " + named(last) + " had everything that was acknowledged";

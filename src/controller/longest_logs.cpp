@@ -13,20 +13,16 @@ bool has_nobody_with_rights(const metadata::partition_state& s) {
   return s.isr.empty() && s.elr.empty() && s.last_known_elr.empty();
 }
 
-// The last leader came back, maybe with less than it had, and the others in the list are compared with it.
-bool has_doubtful_last_leader(const metadata::partition_state& s) {
-  return s.isr.empty() && s.elr.empty() && s.last_known_elr.size() > 1;
+// Without the last leader's log the longest one may be any.
+bool compares_with_last_leader(const cluster_rules& rules, const metadata::partition_state& s) {
+  return s.elr.empty() && is_last_leader_in_doubt(s) && rules.can_serve(s, s.last_known_elr[0]);
 }
 
 bool needs_longest(cluster_rules& rules, const metadata::topic& topic, const metadata::partition_state& s) {
   if (s.leader != broker_id{}) return false;
-  const auto& last = s.last_known_elr;
-  if (has_doubtful_last_leader(s)) {
-    // A replica that is gone meanwhile may be gone for good. Without the last leader's log the longest may be any.
-    const auto is_there = [&](broker_id id) { return rules.can_serve(s, id); };
-    const auto is_leaving = [&](broker_id id) { return !is_there(id) && rules.is_stopping(id); };
-    if (is_there(last[0])) return std::none_of(last.begin(), last.end(), is_leaving);
-  }
+  // Another replica that is fenced meanwhile may be gone for good.
+  const auto is_stopping = [&](broker_id id) { return rules.is_stopping(id); };
+  if (compares_with_last_leader(rules, s)) return std::none_of(s.replicas.begin(), s.replicas.end(), is_stopping);
   const auto usable =
       std::count_if(s.replicas.begin(), s.replicas.end(), [&](broker_id id) { return rules.can_serve(s, id); });
   if (has_nobody_with_rights(s) && static_cast<std::size_t>(usable) == s.replicas.size()) return true;
@@ -67,8 +63,8 @@ decision<verdict> elect_longest(const metadata::image& image, const broker_confi
     if (first_silent(rules, state, extents) != broker_id{}) continue;
     const auto measured =
         std::count_if(extents.begin(), extents.end(), [](const auto& e) { return e.second.end >= offset{0}; });
-    const bool has_last_leader = has_doubtful_last_leader(state) && rules.can_serve(state, state.last_known_elr[0]);
-    const bool is_complete = has_last_leader || static_cast<std::size_t>(measured) == state.replicas.size();
+    const bool is_complete =
+        compares_with_last_leader(rules, state) || static_cast<std::size_t>(measured) == state.replicas.size();
     if (!is_complete && !rules.demands_of(*topic).allows_unclean_election) continue;
     if (auto next = in_line(rules, *topic, state, leader_choice::unclean, &extents))
       out.records.push_back(metadata::partition_changed{which.first, which.second, std::move(*next)});

@@ -68,8 +68,7 @@ class partition_step {
       }
     }
     const auto has_replica = [&](broker_id id) { return next_.replicas.contains(id); };
-    auto& last = next_.last_known_elr;
-    last = last.empty() || has_replica(last[0]) ? filtered(last, has_replica) : broker_list{};
+    next_.last_known_elr = filtered(next_.last_known_elr, has_replica);
     next_.lost_replicas = filtered(next_.lost_replicas, has_replica);
     next_.directories.keep_only(next_.replicas);
   }
@@ -102,9 +101,8 @@ class partition_step {
     }
     next_.elr = filtered(next_.replicas, is_eligible);
     if (next_.isr.empty() && !before_.isr.empty()) remember_last();
-    if (report_.where != metadata::damaged_directory || next_.replicas.size() == 1) return;
-    auto& last = next_.last_known_elr;
-    last = !last.empty() && last[0] == report_.broker ? broker_list{} : without(last, report_.broker);
+    if (report_.where == metadata::damaged_directory && next_.replicas.size() > 1)
+      next_.last_known_elr = without(next_.last_known_elr, report_.broker);
   }
 
   // The right to lead belongs to a log on a disk: it waits for a disk that is away, and passes to no other log.
@@ -123,18 +121,18 @@ class partition_step {
   void remember_last() {
     const broker_id last = before_.leader != broker_id{} ? before_.leader : before_.isr[0];
     if (next_.replicas.contains(last)) next_.last_known_elr = {last};
+    next_.leader_recovering = false;
   }
 
   // The last leader is back, maybe without its newest records. If nobody with rights comes back, whoever is there then
-  // is asked how long his log is (longest_logs.hpp). The last leader stays the first in the list.
+  // is asked how long his log is (longest_logs.hpp).
   void doubt_last_leader() {
     if (!next_.isr.empty() || next_.last_known_elr.size() != 1) return;
     const broker_id last = next_.last_known_elr[0];
     if (!rules_.can_serve(next_, last) || !rules_.may_lack_records(next_, last)) return;
     const auto is_other = [&](broker_id id) { return id != last && rules_.can_serve(next_, id); };
     const bool is_only_one = next_.elr.empty() && std::none_of(next_.replicas.begin(), next_.replicas.end(), is_other);
-    if (is_only_one) return;
-    for (const broker_id id : without(next_.replicas, last)) next_.last_known_elr = with(next_.last_known_elr, id);
+    if (!is_only_one) next_.leader_recovering = true;
   }
 
   // Whether the broker can lead, and has every acknowledged record.
@@ -160,7 +158,8 @@ class partition_step {
     const bool is_allowed = choice == leader_choice::unclean || demands_.allows_unclean_election;
     const auto& last = next_.last_known_elr;
     const bool is_last_hope = is_allowed || (next_.isr.empty() && next_.elr.empty());
-    if (is_last_hope && last.size() == 1 && rules_.can_serve(next_, last[0])) return last[0];
+    const bool is_trusted = last.size() == 1 && !is_last_leader_in_doubt(next_);
+    if (is_last_hope && is_trusted && rules_.can_serve(next_, last[0])) return last[0];
     if (!is_allowed) return std::nullopt;
     auto usable = filtered(next_.replicas, [this](broker_id id) { return rules_.can_serve(next_, id); });
     // An operator's word is needed for older copies, and for a log that begins anew: the newest one may be back.
@@ -189,6 +188,7 @@ class partition_step {
     next_.leader = id;
     if (next_.isr.contains(id)) return;
     next_.isr = {id};
+    next_.leader_recovering = false;
     next_.elr = is_below_min(1) ? without(next_.elr, id) : broker_list{};
   }
 
@@ -265,9 +265,12 @@ std::optional<partition_state> with_replica_in(cluster_rules& rules, const metad
   return next;
 }
 
+bool is_last_leader_in_doubt(const partition_state& s) {
+  return s.isr.empty() && s.leader_recovering && s.last_known_elr.size() == 1 && s.replicas.size() > 1;
+}
+
 bool leaves_records_behind(const partition_state& s, const broker_list& replicas) {
-  const auto last_leader = s.last_known_elr.empty() ? broker_list{} : broker_list{s.last_known_elr[0]};
-  const auto& have_all = !s.isr.empty() ? s.isr : !s.elr.empty() ? s.elr : last_leader;
+  const auto& have_all = !s.isr.empty() ? s.isr : !s.elr.empty() ? s.elr : s.last_known_elr;
   return !have_all.empty() &&
          std::none_of(have_all.begin(), have_all.end(), [&replicas](broker_id id) { return replicas.contains(id); });
 }

@@ -52,9 +52,21 @@ void directory_notes::take_over() {
     add(storage_.directory_id(i), storage_.directory_path(i));
   }
   add(storage_.metadata_directory_id(), metadata_path_);
-  wanted_ = known_;
+  if (!storage_.find_directory(metadata_path_)) clear_note_of_metadata_directory();
   kept_epoch_ = find_kept_epoch();
+  // The mark of a clean end is gone now, and the note says the same.
+  for (auto& k : known_.all) {
+    const bool is_back = k.left && storage_.has_directory(k.id);
+    if (is_back && k.left->registered_as == kept_epoch_) k.left->is_kept = true;
+  }
+  wanted_ = known_;
   write_in_turn();
+}
+
+// It may have held partitions before. Its note isn't written any more, and would make it seem an older copy.
+void directory_notes::clear_note_of_metadata_directory() const {
+  if (read_note(storage_.disk(), metadata_path_).last_run.registered_as != broker_epoch{})
+    write_note(storage_.disk(), metadata_path_, {{}, {}, metadata_path_}, true);
 }
 
 // What a killed process wrote may not be on the disk yet, so a mark of a clean end mustn't speak for it.
@@ -160,17 +172,18 @@ bool directory_notes::write(const broker_run& run, bool is_registered) {
     if (is_back && is_registered && is_written) k.left.reset();
   }
   leave_failed(storage_, wanted_, {stored_.last_run.registered_as, false});
-  store_directories();
-  // Else a directory without its note would seem to be an older copy.
-  const bool is_noted = is_written && run.registered_as != broker_epoch{};
+  // Else a directory without its note, or one that the file doesn't know to be away, would seem to be an older copy.
+  const bool is_noted = store_directories() && is_written && run.registered_as != broker_epoch{};
   store_last_run(is_noted ? run : broker_run{stored_.last_run.registered_as, false});
   return is_written;
 }
 
-void directory_notes::store_directories() {
+// False: the file couldn't be replaced, and says something else.
+bool directory_notes::store_directories() {
   wanted_.has_log = stored_.has_log || storage_.disk().exists(metadata_path_ + "/__cluster_metadata-0");
   wanted_.last_run = stored_.last_run;
   if (wanted_ != stored_ && store_known_directories(storage_.disk(), metadata_path_, wanted_)) stored_ = wanted_;
+  return wanted_ == stored_;
 }
 
 void directory_notes::store_last_run(const broker_run& run) {

@@ -49,7 +49,8 @@ class directory_notes {
   void write_in_turn();
   bool write(const broker_run& run, bool is_registered);
   bool write_note_of(std::size_t directory, const broker_run& run, bool durable);
-  void store_directories();
+  void clear_note_of_metadata_directory() const;
+  bool store_directories();
   void store_last_run(const broker_run& run);
 
   const storage& storage_;

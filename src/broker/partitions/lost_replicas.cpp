@@ -73,7 +73,7 @@ void lost_replicas::is_in(const partition_key& key, const metadata::partition_st
 bool lost_replicas::lost_records(hosted_partition& p) {
   const auto* state = home_.image->find_partition(p.topic_id, p.name.partition);
   if (state == nullptr || state->replicas.size() < 2) return false;
-  p.is_damaged = true;
+  p.is_damaged = p.lacks_records = true;
   events_.replica_in(p.key(), metadata::damaged_directory);
   return true;
 }
@@ -124,7 +124,11 @@ void lost_replicas::follow(hosted_partition& p, const metadata::partition_state&
   const bool is_heard = state.lost_replicas.contains(self) ||
                         (!state.isr.contains(self) && !metadata::all_know_lost_replicas(*home_.image));
   if (!is_heard) return;
-  p.is_damaged = false;  // the controller knows: this replica may lead if it decides so
+  // A replica that was away, or took no writes, is lost in the state already, and still eligible.
+  if (p.lacks_records && metadata::all_know_directories(*home_.image) &&
+      !metadata::has_heard(state, self, metadata::damaged_directory))
+    return events_.replica_in(p.key(), metadata::damaged_directory);
+  p.is_damaged = p.lacks_records = false;  // the controller knows: this replica may lead if it decides so
   // While there is no leader, a replica that can only be read is better than none.
   const bool can_serve = !p.is_unwritable || state.leader == broker_id{};
   if (!p.log->needs_repair() && can_serve) events_.replica_in(p.key(), home_.storage().directory_id(p.directory));

@@ -26,7 +26,8 @@ void partition_opener::open_followed() {
     if (!held_here(key)) return;
     if (const auto* p = table_.find(key)) {
       if (!p->is_moving && !p->is_damaged) lost_.is_in(key, state, p->directory);
-    } else if (found) {
+    } else if (found && !state.lost_replicas.contains(home_.node_id())) {
+      // A lost replica is reported back when its log is open, and has shown what it has.
       lost_.is_in(key, state, *found);
     }
     make(key, topic);

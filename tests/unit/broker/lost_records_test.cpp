@@ -107,6 +107,29 @@ TEST_P(lost_records, nor_does_one_that_lacks_another_disk_at_the_same_start) {
   expect_that_it_waits_for_n1();
 }
 
+TEST_P(lost_records, nor_does_one_whose_disk_was_away_and_is_back_with_less) {
+  ASSERT_NO_FATAL_FAILURE(begin_with_two());
+  const auto restart = [this](const std::string& directories) {
+    cluster.set(n3, {"log.dirs=" + directories});
+    cluster.start(n3);
+    cluster.run_for(seconds(3));
+    shut_down(n3);
+  };
+  shut_down(n3);
+  ASSERT_TRUE(cluster.disk(n3).create_directories("/second"));
+  restart("/data,/second");
+  // The metadata log and the file of directories go to the other disk, so that the partition's can be left out.
+  for (const std::string name : {"/__cluster_metadata-0", "/data-directories"})
+    ASSERT_TRUE(cluster.disk(n3).rename("/data" + name, "/second" + name));
+  restart("/second,/data");
+  ASSERT_TRUE(cluster.disk(n3).rename("/data", "/unmounted"));
+  restart("/second,/data");
+  ASSERT_TRUE(cluster.disk(n3).rename("/unmounted", "/data"));
+  ASSERT_TRUE(state_at(n1)->lost_replicas.contains(n3));
+  cut(n3);
+  expect_that_it_waits_for_n1();
+}
+
 TEST_P(lost_records, nor_does_one_that_was_killed) {
   ASSERT_NO_FATAL_FAILURE(begin_with_two());
   cluster.run_for(seconds(6));  // the high watermark's checkpoint

@@ -172,6 +172,41 @@ TEST_F(storage_test, an_older_copy_of_the_metadata_logs_directory_ends_the_start
   EXPECT_FALSE(open()->kept_epoch_of_present());
 }
 
+TEST_F(storage_test, a_disk_that_is_kept_for_the_metadata_log_alone_is_no_older_copy) {
+  config.metadata_log_dir = "/data/a";
+  open()->note_registered(broker_epoch{12});
+  config.log_dirs = {"/data/b"};
+  for (const std::int64_t epoch : {13, 14}) {
+    const auto s = open();
+    ASSERT_NE(s, nullptr) << why;
+    s->note_registered(broker_epoch{epoch});
+  }
+}
+
+TEST_F(storage_test, nor_is_one_that_was_away_while_the_file_could_not_be_replaced) {
+  open()->note_registered(broker_epoch{12});
+  ASSERT_TRUE(disk.rename("/data/b", "/unmounted"));
+  disk.set_fault_hook([](testing::disk_operation, const std::string& path) {
+    return path.starts_with("/data/meta/data-directories.") ? std::optional(errc::no_space) : std::nullopt;
+  });
+  open()->note_registered(broker_epoch{13});
+  disk.set_fault_hook({});
+  ASSERT_TRUE(disk.rename("/unmounted", "/data/b"));
+  EXPECT_FALSE(open()->is_failed(1));
+}
+
+TEST_F(storage_test, starts_in_vain_without_a_disk_and_with_it_lose_nothing_of_a_clean_end) {
+  auto s = open();
+  s->note_registered(broker_epoch{12});
+  ASSERT_TRUE(s->close_clean(broker_epoch{12}));
+  s.reset();
+  ASSERT_TRUE(disk.rename("/data/b", "/unmounted"));
+  open();
+  ASSERT_TRUE(disk.rename("/unmounted", "/data/b"));
+  open();
+  EXPECT_EQ(open()->kept_epoch(), broker_epoch{12});
+}
+
 // A start that ends before it is registered leaves what the cluster hasn't heard.
 TEST_F(storage_test, a_loss_stays_known_until_the_broker_is_registered) {
   open()->note_registered(broker_epoch{12});

@@ -102,6 +102,15 @@ TEST(partition_health, says_who_leads_in_place_of_the_preferred_replica) {
   EXPECT_EQ(found[0].reason, "broker 2 leads instead of 1, which is in sync again");
 }
 
+TEST(partition_health, a_broker_that_runs_without_a_disk_is_not_called_down) {
+  auto p = health_of(0, -1, {1, 2}, {});
+  p.eligible = p.offline = health_ids({1});
+  const auto found = explain({p}, serving({1, 2}));
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_TRUE(mentions(found[0].reason, "on a disk that broker 1 can't use")) << found[0].reason;
+  EXPECT_TRUE(mentions(found[0].way_out, "--unclean"));
+}
+
 TEST(partition_health, says_what_stopping_a_broker_would_do) {
   auto tight = health_of(1, 1, {1, 2, 3}, {1, 3});
   tight.min_in_sync = 2;

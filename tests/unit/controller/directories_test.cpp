@@ -161,7 +161,7 @@ TEST_F(directories, a_replica_that_takes_no_writes_stays_eligible) {
   ASSERT_EQ(now(), "leader 2 isr 2 elr 1");
   c_.restart(2, false);
   c_.unfence(2);
-  EXPECT_EQ(now(), "leader -1 elr 1 last 2,1") << "broker 2 may have lost what it had";
+  EXPECT_EQ(now(), "leader -1 elr 1 last 2 recovering") << "broker 2 may have lost what it had";
   report(1, disk(1));
   EXPECT_EQ(now(), "leader 1 isr 1");
   report(1, metadata::damaged_directory);

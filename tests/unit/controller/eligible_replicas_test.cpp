@@ -62,7 +62,7 @@ TEST_F(eligible_replicas, who_comes_back_from_an_unclean_end_is_none_any_more) {
   EXPECT_TRUE(c_.image().find_broker(broker_id(1))->unclean_end);
   EXPECT_EQ(now(), "leader -1 elr 2 last 1");
   c_.unfence(1);
-  EXPECT_EQ(now(), "leader -1 elr 2 last 1,2,3");
+  EXPECT_EQ(now(), "leader -1 elr 2 last 1 recovering");
   EXPECT_FALSE(c_.image().find_broker(broker_id(1))->unclean_end);
   c_.restart(2, true).unfence(2);
   EXPECT_EQ(now(), "leader 2 isr 2");
@@ -73,9 +73,9 @@ TEST_F(eligible_replicas, when_all_ended_unclean_the_longest_log_leads_once_the_
   c_.fence(3).fence(2).fence(1).restart(2, false).restart(1, false).unfence(2);
   EXPECT_EQ(now(), "leader -1 last 1");
   c_.unfence(1);
-  EXPECT_EQ(now(), "leader -1 last 1,2,3") << "it may have lost more than broker 2";
+  EXPECT_EQ(now(), "leader -1 last 1 recovering") << "it may have lost more than broker 2";
   c_.unfence(1).unfence(2).settle();
-  EXPECT_EQ(now(), "leader -1 last 1,2,3");
+  EXPECT_EQ(now(), "leader -1 last 1 recovering");
   const auto asked = partitions_to_measure(c_.image(), c_.config_, 10);
   ASSERT_EQ(asked.size(), 1u);
   log_extents found;
@@ -89,9 +89,9 @@ TEST_F(eligible_replicas, when_all_ended_unclean_the_longest_log_leads_once_the_
 TEST_F(eligible_replicas, no_logs_are_compared_while_that_of_the_last_leader_is_missing) {
   c_.broker(4);
   c_.fence(1).fence(3).fence(2).restart(2, false).unfence(1).unfence(2);
-  ASSERT_EQ(now(), "leader -1 elr 3 last 2,1,3");
+  ASSERT_EQ(now(), "leader -1 elr 3 last 2 recovering");
   c_.fence(2).restart(3, false).unfence(3);
-  ASSERT_EQ(now(), "leader -1 last 2,1,3");
+  ASSERT_EQ(now(), "leader -1 last 2 recovering");
   EXPECT_TRUE(partitions_to_measure(c_.image(), c_.config_, 10).empty());
   c_.unfence(2);
   EXPECT_EQ(partitions_to_measure(c_.image(), c_.config_, 10).size(), 1u);
@@ -125,7 +125,7 @@ TEST_F(eligible_replicas, who_has_copied_everything_to_its_new_disk_is_a_replica
   c_.fence(3).fence(2).fence(1).restart(2, false).restart(1, false, 2).unfence(2);
   EXPECT_EQ(now(), "leader -1 last 1");
   c_.unfence(1);
-  EXPECT_EQ(now(), "leader -1 last 1,2,3");
+  EXPECT_EQ(now(), "leader -1 last 1 recovering");
 }
 
 TEST_F(eligible_replicas, a_leader_that_was_killed_and_is_back_before_anybody_noticed_leads_no_more) {
