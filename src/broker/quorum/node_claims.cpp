@@ -31,7 +31,8 @@ bool serves_at(const metadata::broker_registered* broker, const peer_address& at
 }
 
 bool node_claims::turns_away(claim& known, const peer_address& from, const uuid& disk, time_point now) {
-  std::erase_if(known.rivals, [now](const rival& r) { return r.heard < now - node_is_lost_after; });
+  // A double asks many times a second. One that has paused may be a later process of a node that changes its address.
+  std::erase_if(known.rivals, [now](const rival& r) { return r.heard < now - answers_within; });
   const auto same = std::find_if(known.rivals.begin(), known.rivals.end(), [&](const rival& r) {
     return is_same_place(r.at, from) && (disk.is_zero() || r.disk.is_zero() || r.disk == disk);
   });
@@ -72,7 +73,7 @@ node_claims::verdict node_claims::judge(const peer_address& from, const uuid& di
 bool node_claims::has_double(broker_id id, time_point now) const {
   const auto known = claims_.find(id);
   return known != claims_.end() && std::any_of(known->second.rivals.begin(), known->second.rivals.end(),
-                                               [now](const rival& r) { return r.heard > now - notice_every; });
+                                               [now](const rival& r) { return r.heard > now - answers_within; });
 }
 
 int node_claims::take_notice(const peer_address& to, time_point now) {

@@ -39,14 +39,21 @@ TEST_F(node_claims_test, a_clone_that_waits_gains_nothing_by_a_pause_or_a_restar
     wait(500);
   }
   EXPECT_TRUE(claims.has_double(broker_id{2}, now));
-  wait(3000);
-  EXPECT_EQ(hear("clone", own_disk), verdict::is_double);
-  claims.forget(broker_id{2});
-  wait(3000);
-  EXPECT_EQ(hear("clone", own_disk), verdict::is_double);
-  wait(4000);
+  for (int i = 1; i < 20; ++i, wait(500)) {
+    if (i == 6) claims.forget(broker_id{2});
+    EXPECT_EQ(hear("clone", own_disk), verdict::is_double) << i;
+  }
   EXPECT_EQ(hear("clone", own_disk), verdict::believed_as_voter) << "the original is lost";
   EXPECT_FALSE(claims.has_double(broker_id{2}, now));
+}
+
+TEST_F(node_claims_test, a_node_that_changes_its_address_to_and_fro_is_no_double_of_itself) {
+  hear("old", own_disk);
+  EXPECT_EQ(hear("new", own_disk), verdict::is_double);
+  wait(3000);
+  hear("old", own_disk);
+  wait(2000);
+  EXPECT_EQ(hear("new", own_disk), verdict::believed_as_voter);
 }
 
 TEST_F(node_claims_test, each_double_that_stays_gets_notices) {
