@@ -60,7 +60,7 @@ constexpr config_key broker_log_table[] = {
      "the default of `log.flush.interval.ms`; each sync has a timer of its own, so nothing is looked for",
      "How often the broker looks for partitions that are due for a sync."},
     {"log.flush.start.offset.checkpoint.interval.ms", int32, "60000", at_least(0), read_only, high, honoured, "",
-     "How often the log start offsets are written down."},
+     "How often the log start offsets are written down; one that moves is written at once."},
     {"log.index.interval.bytes", int32, "4096", at_least(0), cluster_wide, medium, honoured, "",
      "About this many bytes of log lie between two entries of the offset index."},
     {"log.index.size.max.bytes", int32, "10485760", at_least(4), cluster_wide, medium, honoured, "",

@@ -20,24 +20,27 @@ namespace {
 
 using checkpoint_of = log::offset_checkpoint& (log::log_directory::*)();
 
-void write_checkpoints(shard_state& zero, checkpoint_of which) {
+// `then` follows each write that succeeded.
+void write_checkpoints(shard_state& zero, checkpoint_of which, void (*then)(shard_state&) = nullptr) {
   const auto& storage = zero.options.server->storage;
   for (std::size_t i = 0; i < storage->directory_count(); ++i) {
     if (storage->is_failed(i)) continue;
     auto job = (storage->directory(i).*which)().prepare_write();
     if (!job) continue;
     auto shared = std::make_shared<log::offset_checkpoint::write_job>(std::move(*job));
+    auto is_written = std::make_shared<bool>(false);
     zero.env.run_on_worker(
-        work_class::bulk, [shared, storage] { static_cast<void>(shared->run(storage->disk())); },
-        [shared, storage, i, which]() { (storage->directory(i).*which)().write_done(std::move(*shared)); });
+        work_class::bulk, [shared, storage, is_written] { *is_written = shared->run(storage->disk()).has_value(); },
+        [&zero, shared, storage, i, which, is_written, then] {
+          (storage->directory(i).*which)().write_done(std::move(*shared));
+          if (*is_written && then != nullptr) then(zero);
+        });
   }
 }
 
 void write_recovery_points(shard_state& zero) { write_checkpoints(zero, &log::log_directory::recovery_points); }
 
 void write_cleaned(shard_state& zero) { write_checkpoints(zero, &log::log_directory::cleaned); }
-
-void write_log_starts(shard_state& zero) { write_checkpoints(zero, &log::log_directory::log_starts); }
 
 void write_high_watermarks(shard_state& zero) { write_checkpoints(zero, &log::log_directory::high_watermarks); }
 
@@ -75,6 +78,8 @@ void repeat(shard_state& s, duration first, duration period, void (*task)(shard_
 }
 
 }  // namespace
+
+void write_log_starts(shard_state& zero) { write_checkpoints(zero, &log::log_directory::log_starts, write_log_starts); }
 
 void start_housekeeping(shard_state& s) {
   const auto every = [&s](std::int64_t ms, auto task) {

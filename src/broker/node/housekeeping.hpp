@@ -9,4 +9,8 @@ class shard_state;
 // Called once, at the start; the tasks repeat as long as the shard is there.
 void start_housekeeping(shard_state& s);
 
+// On shard 0: writes where the logs of each data directory begin, if that has changed. One write of a directory runs at
+// a time, and the changes of meanwhile follow it at once.
+void write_log_starts(shard_state& zero);
+
 }  // namespace jackdaw::broker

@@ -4,6 +4,7 @@
 #include "entry/shard_state.hpp"
 #include "handlers/fetch_operation.hpp"
 #include "handlers/share_groups.hpp"
+#include "housekeeping.hpp"
 #include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
@@ -38,15 +39,22 @@ void shard_state::throttled_bytes(replication_side side, std::int64_t bytes) {
 
 void shard_state::checkpoints_moved(std::vector<checkpoint_row> rows) {
   env.post(shard_zero, [storage = options.server->storage, rows = std::move(rows)](shard& s) {
+    bool has_start_moved = false;
     for (const auto& r : rows) {
       // A late row of a topic that was deleted: another topic may have its name.
       if (s.state().image->find_topic(r.topic) == nullptr) continue;
       auto& directory = storage->directory(r.directory);
       if (r.recovery_point) directory.recovery_points().set(r.name, r.topic, *r.recovery_point);
-      if (r.log_start) directory.log_starts().set(r.name, r.topic, *r.log_start);
+      if (r.log_start) {
+        const auto known = directory.log_starts().find(r.name).value_or(log::checkpointed{});
+        has_start_moved = has_start_moved || *r.log_start != known.of(r.topic);
+        directory.log_starts().set(r.name, r.topic, *r.log_start);
+      }
       if (r.high_watermark) directory.high_watermarks().set(r.name, r.topic, *r.high_watermark);
       if (r.cleaned_to) directory.cleaned().set(r.name, r.topic, *r.cleaned_to);
     }
+    // Else a crash would bring deleted records back on some replicas, and each new leader might tell another start.
+    if (has_start_moved) write_log_starts(s.state());
   });
 }
 

@@ -40,6 +40,22 @@ TEST_F(restarts, topics_that_were_deleted_and_made_again_keep_their_records) {
   }
 }
 
+TEST_F(restarts, deleted_records_stay_deleted_when_the_process_is_killed) {
+  test_broker b;
+  ASSERT_EQ(create_topic(b, "t"), error_code::none);
+  for (const auto* value : {"a", "b", "c", "d"}) produce(b, "t", 0, {value});
+  // The second deletion comes while the first one is being written.
+  b.hold_workers(0);
+  delete_records(b, "t", 1);
+  delete_records(b, "t", 3);
+  b.release_workers();
+  b.crash(crash_kind::process);
+  b.start();
+  const auto from_deleted = b.call<protocol::fetch_response>(fetch_version, fetch_request("t", 0, 2));
+  EXPECT_EQ(from_deleted.responses.at(0).partitions.at(0).error_code, error_code::offset_out_of_range);
+  EXPECT_EQ(read_all(b, "t", 0, 3), (values{"3:d"}));
+}
+
 TEST_F(restarts, a_killed_process_takes_no_log_start_of_an_earlier_topic_for_a_new_ones) {
   test_broker b;
   ASSERT_EQ(create_topic(b, "t"), error_code::none);
