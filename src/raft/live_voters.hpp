@@ -12,7 +12,7 @@ inline bool is_alive(const progress& p, const raft_config& config, time_point no
   return p.voter && p.heard >= p.found_dead && now < p.heard + config.election_timeout;
 }
 
-// Those of `set` that are dead, or haven't answered this node, the leader, for an election timeout.
+// The voters of `set` that are dead, or haven't answered this node, the leader, for an election timeout.
 inline std::vector<broker_id> silent_voters(const voter_set& set, const std::map<broker_id, progress>& followers,
                                             const raft_config& config, time_point now) {
   std::vector<broker_id> silent;

@@ -14,8 +14,6 @@
 namespace jackdaw::broker {
 namespace {
 
-constexpr std::int16_t message_version = 0;
-
 std::int16_t version_of(bytes_view frame) noexcept {
   protocol::reader in(frame);
   static_cast<void>(in.fixed<std::int16_t>());  // the key
@@ -46,12 +44,12 @@ bool is_peer_message(bytes_view frame) noexcept {
 
 void take_peer_message(shard_state& home, const caller& by, const buffer& frame, reply_sink sink) {
   // What follows may look different in another version.
-  if (const auto theirs = version_of(frame.view()); theirs != message_version) {
+  if (const auto theirs = version_of(frame.view()); theirs != peer_message_version) {
     return sink(reply::refuse_node(
         fmt::format("version {} of what nodes send each other isn't known here, {} is: run neighbouring versions",
-                    theirs, message_version)));
+                    theirs, peer_message_version)));
   }
-  const auto m = protocol::decode_message<protocol::peer_message>(frame.view(), message_version);
+  const auto m = protocol::decode_message<protocol::peer_message>(frame.view(), peer_message_version);
   if (!m) return sink(reply::close_connection(m.error().detail));
   if (auto why = why_not_for(home, *m); !why.empty()) return sink(reply::refuse_node(std::move(why)));
   sink(reply::nothing());
@@ -85,7 +83,7 @@ void greet_others(shard_state& zero) {
     auto greeting = message_from(zero.server().cluster_id, member.own_address_for(id));
     greeting.wall_clock_ms = zero.now.wall.value;
     greeting.to_id = id;
-    zero.env.send_to_peer(*at, peer_lane::quorum, protocol::encode_sized(greeting, message_version));
+    zero.env.send_to_peer(*at, peer_lane::quorum, protocol::encode_sized(greeting, peer_message_version));
   }
 }
 

@@ -85,7 +85,7 @@ struct hosted_partition {
   bool is_syncing = false;
   bool is_repairing = false;
   bool is_damaged = false;     // the log lacks records, or takes none, and the controller doesn't know yet
-  bool lacks_records = false;  // the first of these two
+  bool lacks_records = false;  // is_damaged is set because the log lacks records
   bool is_unwritable = false;  // its disk refuses writes: other replicas lead and are in sync instead, if there are any
   std::optional<time_point> refusal_told;  // when the broker's log last had a line about a failed write
   offset compared_to{0};                   // up to where the log was compared with those of the other replicas

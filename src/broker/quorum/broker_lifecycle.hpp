@@ -42,7 +42,8 @@ class broker_lifecycle {
   }
   // Every shard has this image.
   void image_published(const metadata::image& image);
-  // Another process has this broker's id now: what this one would acknowledge, nobody else would have.
+  // Ends this process, since another one has the broker's id now: no replica would have the records that it
+  // acknowledges.
   void end_as_replaced();
   // The controller's answer to a request. Refused requests are sent again, since the reason may pass.
   void answered(const broker_answer& answer);

@@ -15,6 +15,13 @@ bool is_same_place(const A& a, const B& b) {
   return a.host == b.host && a.port == b.port;
 }
 
+// Whether the broker is registered with this address, and not fenced.
+bool serves_at(const metadata::broker_registered* broker, const peer_address& at) {
+  const auto is_there = [&at](const auto& e) { return is_same_place(e, at); };
+  return broker != nullptr && !broker->fenced &&
+         std::any_of(broker->endpoints.begin(), broker->endpoints.end(), is_there);
+}
+
 // How well a process fits what the cluster's state says of its id: a voter's disk counts more than its address.
 int fit_of(const peer_address& at, const uuid& disk, const node_claims::cluster_view& cluster) {
   const auto* voter = cluster.voters.find(at.id);
@@ -23,12 +30,6 @@ int fit_of(const peer_address& at, const uuid& disk, const node_claims::cluster_
 }
 
 }  // namespace
-
-bool serves_at(const metadata::broker_registered* broker, const peer_address& at) {
-  const auto is_there = [&at](const auto& e) { return is_same_place(e, at); };
-  return broker != nullptr && !broker->fenced &&
-         std::any_of(broker->endpoints.begin(), broker->endpoints.end(), is_there);
-}
 
 bool node_claims::turns_away(claim& known, const peer_address& from, const uuid& disk, time_point now) {
   // A double asks many times a second. One that has paused may be a later process of a node that changes its address.

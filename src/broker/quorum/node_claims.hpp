@@ -17,9 +17,6 @@ namespace jackdaw::broker {
 // The leader of the metadata log sends every node something 10 times a second.
 inline constexpr duration answers_within = std::chrono::seconds(1);
 
-// Whether the broker is registered with this address, and not fenced.
-bool serves_at(const metadata::broker_registered* broker, const peer_address& at);
-
 class node_claims {
  public:
   struct cluster_view {
@@ -29,8 +26,8 @@ class node_claims {
   };
   enum class verdict : std::uint8_t {
     believed,
-    // It speaks for the voter, whatever address the log has: it has the voter's disk, or the voter has been silent for
-    // ten seconds, and may be lost for good.
+    // The sender speaks for the voter, whatever address the log has: it has the voter's disk, or the voter has been
+    // silent for ten seconds, and may be lost for good.
     believed_as_voter,
     // A voter at an address that the log doesn't have. The leader will see whether the old one is alive.
     left_to_leader,
@@ -43,7 +40,7 @@ class node_claims {
   verdict judge(const peer_address& from, const uuid& disk, const cluster_view& cluster, time_point now);
   // The process that was heard last under this id has ended.
   void forget(broker_id id) { claims_[id].has_ended = true; }
-  // Whether a double with this id was heard in the last seconds.
+  // Whether a double with this id was heard within answers_within.
   bool has_double(broker_id id, time_point now) const;
   // How often the double at this address has been due a notice, if one is due now; else 0. A node that has just been
   // started again at another address is a double for a second, and gets none.

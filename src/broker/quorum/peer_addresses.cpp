@@ -70,7 +70,7 @@ std::optional<peer_address> peer_addresses::find(broker_id id, const raft::voter
   const auto* voter = voters.find(id);
   if (voter != nullptr && !voter->host.empty()) {
     peer_address by_log{id, voter->host, voter->port};
-    if (said == learned_.end() || !said->second.has_voters_disk) return by_log;
+    if (said == learned_.end() || !said->second.speaks_for_voter) return by_log;
     const auto& at = said->second.at;
     if (at.host != by_log.host || at.port != by_log.port) return at;
     // The log proves the address, so this node may log in there by its own user, too.
@@ -90,7 +90,7 @@ std::optional<peer_address> peer_addresses::find(broker_id id, const raft::voter
 void peer_addresses::learn(const peer_address& from, bool is_authenticated) {
   auto& known = learned_[from.id];
   const bool is_same = known.at.host == from.host && known.at.port == from.port;
-  known = {from, is_authenticated, known.has_voters_disk && is_same};
+  known = {from, is_authenticated, known.speaks_for_voter && is_same};
 }
 
 const peer_address& peer_addresses::own_for(broker_id id, const raft::voter_set& voters) const {

@@ -13,6 +13,8 @@
 
 namespace jackdaw::broker {
 
+inline constexpr std::int16_t peer_message_version = 0;
+
 // An empty message of the node that is reached there. `from` and the cluster's id outlive it.
 protocol::peer_message message_from(const std::string& cluster_id, const peer_address& from);
 // The address that a message names.
@@ -26,9 +28,9 @@ class peer_addresses {
   // A node asked to be answered at this address. `is_authenticated`: by a connection on which it logged in or showed a
   // certificate.
   void learn(const peer_address& from, bool is_authenticated);
-  // It speaks for the voter (node_claims.hpp), and isn't another node to which somebody gave the same id: from now on
-  // its own word counts more than the address that the log has of the voter.
-  void note_voters_disk(broker_id id) { learned_[id].has_voters_disk = true; }
+  // The process that was heard last speaks for this voter (node_claims.hpp): from now on the address that it names
+  // counts more than the one that the log has.
+  void believe_as_voter(broker_id id) { learned_[id].speaks_for_voter = true; }
   // Nothing: the address isn't known.
   std::optional<peer_address> find(broker_id id, const raft::voter_set& voters) const;
   // What that node is told of this one's address: the password only if it is no stranger.
@@ -44,7 +46,7 @@ class peer_addresses {
   struct learned {
     peer_address at;
     bool is_authenticated = false;
-    bool has_voters_disk = false;
+    bool speaks_for_voter = false;
   };
 
   const shard_context& home_;

@@ -20,7 +20,6 @@ constexpr std::size_t asked_at_most = 5;
 constexpr duration witnesses_answer_within = milliseconds(300);
 // Longer than two elections take.
 constexpr duration just_now = std::chrono::seconds(2);
-constexpr std::int16_t peer_message_version = 0;
 
 }  // namespace
 

@@ -230,7 +230,7 @@ std::vector<std::byte> quorum::to_frame(const raft::message& m, const peer_addre
   message.payload = payload;
   message.is_stranger = is_stranger;
   if (m.from == home_.node_id()) message.wall_clock_ms = home_.now.wall.value;
-  return protocol::encode_sized(message, 0);
+  return protocol::encode_sized(message, peer_message_version);
 }
 
 // A node that was away while the voters changed may hear who leads, and not where: a controller apart from brokers

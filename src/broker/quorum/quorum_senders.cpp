@@ -17,7 +17,7 @@ node_claims::verdict quorum::judge_sender(const peer_address& from, bool is_auth
   if (judged == verdict::is_double && raft_->is_leader()) tell_double(from);
   if (judged == verdict::is_double || judged == verdict::left_to_leader) return judged;
   peers_.learn(from, is_authenticated);
-  if (judged == verdict::believed_as_voter) peers_.note_voters_disk(from.id);
+  if (judged == verdict::believed_as_voter) peers_.believe_as_voter(from.id);
   return judged;
 }
 
@@ -36,7 +36,7 @@ void quorum::tell_double(const peer_address& from) {
   m.id_taken_by = other;
   auto to = from;
   to.id = broker_id{};  // the connection of this id leads to the other node
-  home_.env.send_to_peer(to, peer_lane::quorum, protocol::encode_sized(m, 0));
+  home_.env.send_to_peer(to, peer_lane::quorum, protocol::encode_sized(m, peer_message_version));
 }
 
 bool quorum::id_is_taken(const std::string& by) {
