@@ -129,7 +129,12 @@ class partition_step {
   void doubt_last_leader() {
     if (!next_.isr.empty() || next_.last_known_elr.size() != 1) return;
     const broker_id last = next_.last_known_elr[0];
-    if (!rules_.can_serve(next_, last) || !rules_.may_lack_records(next_, last)) return;
+    if (!rules_.is_active(last) || !rules_.may_lack_records(next_, last)) return;
+    if (!rules_.can_serve(next_, last)) {
+      // The broker's unclean end is forgotten when it is unfenced, and the log may be reported later.
+      if (rules_.has_unclean_end(last) && rules_.has_log(next_, last)) next_.leader_recovering = true;
+      return;
+    }
     const auto is_other = [&](broker_id id) { return id != last && rules_.can_serve(next_, id); };
     const bool is_only_one = next_.elr.empty() && std::none_of(next_.replicas.begin(), next_.replicas.end(), is_other);
     if (!is_only_one) next_.leader_recovering = true;
