@@ -78,6 +78,7 @@ struct peer_address {
   bool is_proven = true;
   // The peer has sent it to this node, which logs in with it there. Empty: this node's own name and password are used.
   std::string password = {};
+  uuid incarnation = {};  // of the process that named the address in a message; zero: not known
 
   bool operator==(const peer_address&) const = default;
 };

@@ -30,7 +30,9 @@ void hold_until_up_to_date(shard_state& s) {
 
 void hold_requests_after_pause(shard_state& s, now_t before) {
   const auto pause = time_between(before, s.now);
-  if (pause < harmless_pause || !s.is_in_service || s.image->brokers().size() < 2) return;
+  if (pause < harmless_pause) return;
+  if (s.metadata) s.metadata->did_not_listen(s.now.steady - before.steady);
+  if (!s.is_in_service || s.image->brokers().size() < 2) return;
   // Shard 0 knows whether the process stood still; another shard may have had nothing to do.
   if (s.metadata) s.metadata->stood_still(pause);
   hold_until_up_to_date(s);

@@ -80,11 +80,12 @@ bool broker_watch::has_double(const metadata::image& image, const registration_r
   const auto* known = image.find_broker(request.who.id);
   if (known == nullptr || known->fenced) return false;
   if (request.who.id == home_.node_id()) return request.who.incarnation != home_.server().incarnation;
-  // A controller that has just begun may not have heard the registered broker yet.
+  // A controller that has just begun, or stood still, may not have heard the registered broker yet.
   const auto since = known_since_.find(request.who.id);
   const auto session = duration_of_ms(home_.config().broker_session_timeout_ms);
   const auto patience = has_other_disks(*known, request.who) ? session : std::min(session, brokers_follow_within);
-  const bool is_early = since != known_since_.end() && home_.now.steady < since->second + patience;
+  const bool is_early = (since != known_since_.end() && home_.now.steady < since->second + patience) ||
+                        home_.now.steady < listens_since_ + answers_within;
   if (is_early && !known->shutting_down && is_elsewhere(*known, request.who)) return true;
   const auto& followers = quorum_.raft()->followers();
   const auto follower = followers.find(request.who.id);

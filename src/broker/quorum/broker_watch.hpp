@@ -42,6 +42,8 @@ class broker_watch {
   void take_back(broker_id id);
   // More entries are applied: brokers may have come, gone or changed, or settings that decide on leaders.
   void applied();
+  // This process stood still until now, and what registered brokers sent meanwhile may not be read yet.
+  void listens_again() { listens_since_ = home_.now.steady; }
   // Whether the registered broker with this id is alive, and the request comes from another node with the same id.
   bool has_double(const metadata::image& image, const registration_request& request) const;
   // `done` runs when partitions are in line with everything that was submitted before, or at the watch's end.
@@ -71,6 +73,7 @@ class broker_watch {
   std::set<broker_id> left_out_;  // by this controller; a later one is told by the broker itself
   std::map<broker_id, time_point> known_since_;
   time_point looked_at_;
+  time_point listens_since_ = time_point::min();
   timer_queue::handle next_look_{};
   timer_queue::handle next_step_{};
   timer_queue::handle next_balance_{};

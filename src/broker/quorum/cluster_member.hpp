@@ -90,6 +90,11 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void when_published(raft_index index, unique_function<void()> done);
   // The process has just stood still for so long: other brokers may have taken over partitions that this one led.
   void stood_still(duration pause);
+  // Shard 0 has read no message for so long, so the silence of other nodes in that time says nothing about them.
+  void did_not_listen(duration time) {
+    quorum_.did_not_listen(time);
+    if (roles_) roles_->watch.listens_again();
+  }
   // `done` runs once this node knows what was decided while it stood still or was cut off; at once unless it did.
   void when_up_to_date(unique_function<void()> done) { pause_.when_over(std::move(done)); }
   std::optional<broker_epoch> epoch() const noexcept { return lifecycle_.epoch(); }

@@ -15,17 +15,19 @@ bool is_same_place(const A& a, const B& b) {
   return a.host == b.host && a.port == b.port;
 }
 
-// Whether the broker is registered with this address, and not fenced.
-bool serves_at(const metadata::broker_registered* broker, const peer_address& at) {
+// Whether the sender is the registered broker, or has its address, and the broker isn't fenced. A broker that is a
+// controller, too, names an address in its messages that the registration doesn't have.
+bool is_registered(const metadata::broker_registered* broker, const peer_address& at) {
+  if (broker == nullptr || broker->fenced) return false;
   const auto is_there = [&at](const auto& e) { return is_same_place(e, at); };
-  return broker != nullptr && !broker->fenced &&
+  return (!at.incarnation.is_zero() && at.incarnation == broker->incarnation) ||
          std::any_of(broker->endpoints.begin(), broker->endpoints.end(), is_there);
 }
 
 // How well a process fits what the cluster's state says of its id: a voter's disk counts more than its address.
 int fit_of(const peer_address& at, const uuid& disk, const node_claims::cluster_view& cluster) {
   const auto* voter = cluster.voters.find(at.id);
-  if (voter == nullptr) return serves_at(cluster.image.find_broker(at.id), at) ? 1 : 0;
+  if (voter == nullptr) return is_registered(cluster.image.find_broker(at.id), at) ? 1 : 0;
   return (!disk.is_zero() && voter->directory == disk ? 2 : 0) + (is_same_place(*voter, at) ? 1 : 0);
 }
 
@@ -61,6 +63,7 @@ node_claims::verdict node_claims::judge(const peer_address& from, const uuid& di
   if (fit > 0 || known.voter_heard == time_point::min()) known.voter_heard = now;
   if (is_other) std::erase_if(known.rivals, [&from](const rival& r) { return is_same_place(r.at, from); });
   if (has_moved) known.at = from;
+  if (!from.incarnation.is_zero()) known.at.incarnation = from.incarnation;
   if (disk.is_zero()) return verdict::believed;
   known.disk = disk;
   known.heard = now;
@@ -69,6 +72,18 @@ node_claims::verdict node_claims::judge(const peer_address& from, const uuid& di
   const bool is_voter = voter != nullptr && (voter->directory.is_zero() || voter->directory == disk ||
                                              now >= known.voter_heard + node_is_lost_after);
   return is_voter ? verdict::believed_as_voter : verdict::believed;
+}
+
+void node_claims::did_not_listen(duration time) {
+  for (auto& [id, known] : claims_) {
+    for (auto* when : {&known.heard, &known.voter_heard}) {
+      if (*when != time_point::min()) *when += time;
+    }
+    for (auto& r : known.rivals) {
+      r.since += time;
+      r.heard += time;
+    }
+  }
 }
 
 bool node_claims::has_double(broker_id id, time_point now) const {

@@ -40,6 +40,8 @@ class node_claims {
   verdict judge(const peer_address& from, const uuid& disk, const cluster_view& cluster, time_point now);
   // The process that was heard last under this id has ended.
   void forget(broker_id id) { claims_[id].has_ended = true; }
+  // This node's own process has just stood still for so long: that time is nobody's silence.
+  void did_not_listen(duration time);
   // Whether a double with this id was heard within answers_within.
   bool has_double(broker_id id, time_point now) const;
   // How often the double at this address has been due a notice, if one is due now; else 0. A node that has just been

@@ -18,6 +18,7 @@ const listener_config* listener_of_quorum(const broker_config& config) {
 peer_address own_address(const server_info& server) {
   const auto& config = server.config;
   peer_address own{config.node_id, server.quorum_endpoint.host, server.quorum_endpoint.port};
+  own.incarnation = server.incarnation;
   if (const auto* l = listener_of_quorum(config)) {
     own.listener = config.controller_listeners.empty() ? peer_listener::brokers : peer_listener::controllers;
     own.security_protocol = static_cast<std::int16_t>(l->security);
@@ -49,6 +50,7 @@ protocol::peer_message message_from(const std::string& cluster_id, const peer_ad
   m.reply_listener = static_cast<std::int8_t>(from.listener);
   m.reply_protocol = from.security_protocol;
   m.reply_password = from.password;
+  m.incarnation = from.incarnation;
   return m;
 }
 
@@ -56,6 +58,7 @@ peer_address address_in(const protocol::peer_message& m) {
   peer_address at{m.from_id, std::string(m.reply_host), m.reply_port};
   at.is_proven = false;
   at.password = std::string(m.reply_password);
+  at.incarnation = m.incarnation;
   const bool is_known = m.reply_protocol >= static_cast<std::int16_t>(security_protocol::plaintext) &&
                         m.reply_protocol <= static_cast<std::int16_t>(security_protocol::sasl_ssl);
   if (!is_known) return at;
@@ -91,6 +94,7 @@ void peer_addresses::learn(const peer_address& from, bool is_authenticated) {
   auto& known = learned_[from.id];
   const bool is_same = known.at.host == from.host && known.at.port == from.port;
   known = {from, is_authenticated, known.speaks_for_voter && is_same};
+  known.at.incarnation = {};  // the way to the node is the same for its next process
 }
 
 const peer_address& peer_addresses::own_for(broker_id id, const raft::voter_set& voters) const {

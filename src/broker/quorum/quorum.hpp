@@ -83,6 +83,7 @@ class quorum {
   }
   // The leader says that the node at this address has this node's id. False: that is known, or is over.
   bool id_is_taken(const std::string& by);
+  void did_not_listen(duration time) { claims_.did_not_listen(time); }
   // Whether a second process with this id is being turned away.
   bool has_double(broker_id id) const { return claims_.has_double(id, home_.now.steady); }
 

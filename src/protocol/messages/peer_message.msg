@@ -22,3 +22,4 @@ fields
   i_reach: int32 as broker_id = -1 tag 12
   i_miss: int32 as broker_id = -1 tag 13
   id_taken_by: string tag 14
+  incarnation: uuid tag 15

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "jackdaw/metadata/image_builder.hpp"
+
 namespace jackdaw::broker {
 namespace {
 
@@ -45,6 +47,30 @@ TEST_F(node_claims_test, a_clone_that_waits_gains_nothing_by_a_pause_or_a_restar
   }
   EXPECT_EQ(hear("clone", own_disk), verdict::believed_as_voter) << "the original is lost";
   EXPECT_FALSE(claims.has_double(broker_id{2}, now));
+}
+
+TEST_F(node_claims_test, a_clone_that_waits_gains_nothing_by_a_pause_of_the_node_that_judges) {
+  for (int i = 0; i < 4; ++i, wait(500)) {
+    hear("old", own_disk);
+    hear("clone", own_disk);
+  }
+  wait(20'000);
+  claims.did_not_listen(std::chrono::seconds(20));
+  EXPECT_EQ(hear("clone", own_disk), verdict::is_double);
+}
+
+TEST_F(node_claims_test, the_registered_process_displaces_a_double_at_whatever_address_it_names) {
+  constexpr uuid registered{7, 7};
+  metadata::image_builder builder(metadata::image::empty());
+  ASSERT_TRUE(builder.apply(metadata::broker_registered{broker_id{4}, broker_epoch{1}, registered, {}, {}}));
+  const auto judge = [&](const char* host, const uuid& incarnation) {
+    peer_address from{broker_id{4}, host, 9093};
+    from.incarnation = incarnation;
+    return claims.judge(from, own_disk, {voters, builder.current()}, now);
+  };
+  EXPECT_EQ(judge("clone", uuid{8, 8}), verdict::believed);
+  EXPECT_EQ(judge("original", registered), verdict::believed);
+  EXPECT_EQ(judge("clone", uuid{8, 8}), verdict::is_double);
 }
 
 TEST_F(node_claims_test, a_node_that_changes_its_address_to_and_fro_is_no_double_of_itself) {
