@@ -42,6 +42,9 @@ struct tls_options {
   bool operator==(const tls_options&) const = default;
 };
 
+// The names in `cipher_suites` that contexts pass over.
+std::vector<std::string> unknown_cipher_suites(const tls_options& options);
+
 // Shared by all connections of a listener, on any thread.
 class tls_context {
  public:

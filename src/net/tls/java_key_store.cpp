@@ -9,8 +9,10 @@
 
 #include <array>
 #include <optional>
+#include <utility>
 
 #include "jackdaw/base/endian.hpp"
+#include "jackdaw/base/utf8.hpp"
 
 namespace jackdaw::net {
 namespace {
@@ -51,13 +53,22 @@ class store_reader {
   bool is_whole_ = true;
 };
 
-// As Java digests it: two bytes a character. Passwords are ASCII, or bytes that are taken as they are.
-std::string wide(const std::string& password) {
+// Java digests two bytes for each character. Kafka takes each byte of its settings for one, unless it is an escape.
+std::string wide_by_bytes(const std::string& password) {
   std::string out;
-  for (const char c : password) {
-    out += '\0';
-    out += c;
-  }
+  for (const char c : password) out += {'\0', c};
+  return out;
+}
+
+// Empty: the password isn't UTF-8.
+std::string wide_by_characters(const std::string& password) {
+  unsigned char* bytes = nullptr;
+  int size = 0;
+  if (!is_utf8(password) ||
+      OPENSSL_utf82uni(password.data(), static_cast<int>(password.size()), &bytes, &size) == nullptr)
+    return {};
+  std::string out(reinterpret_cast<const char*>(bytes), static_cast<std::size_t>(size) - 2);  // without the last zeros
+  OPENSSL_free(bytes);
   return out;
 }
 
@@ -73,9 +84,8 @@ std::string_view view_of(const sha1_digest& digest) {
 }
 
 // salt, key XOR stream, digest of the key.
-std::optional<std::string> unprotect(std::string_view sealed, const std::string& password) {
+std::optional<std::string> unprotect(std::string_view sealed, const std::string& secret) {
   if (sealed.size() < 2 * SHA_DIGEST_LENGTH) return std::nullopt;
-  const std::string secret = wide(password);
   std::string key(sealed.substr(SHA_DIGEST_LENGTH, sealed.size() - 2 * SHA_DIGEST_LENGTH));
   auto stream = digest_of(secret, sealed.substr(0, SHA_DIGEST_LENGTH));
   for (std::size_t i = 0; i < key.size(); ++i) {
@@ -93,39 +103,38 @@ result<owned_key> open_key(std::string_view block, const tls_store& store) {
   if (!outer) return fail(errc::corrupt, "a key of the JKS store can't be read: " + take_openssl_error());
   const ASN1_OCTET_STRING* sealed = nullptr;
   X509_SIG_get0(outer.get(), nullptr, &sealed);
-  const auto key = unprotect({reinterpret_cast<const char*>(ASN1_STRING_get0_data(sealed)),
-                              static_cast<std::size_t>(ASN1_STRING_length(sealed))},
-                             store.key_password.empty() ? store.password : store.key_password);
-  if (!key) return fail(errc::invalid_argument, "the password doesn't open the key in the JKS store");
-  const auto* key_at = reinterpret_cast<const unsigned char*>(key->data());
-  const owned_pkcs8 info(d2i_PKCS8_PRIV_KEY_INFO(nullptr, &key_at, static_cast<long>(key->size())));
-  owned_key made(info ? EVP_PKCS82PKEY(info.get()) : nullptr);
-  if (!made) return fail(errc::corrupt, "a key of the JKS store isn't understood: " + take_openssl_error());
-  return made;
+  const std::string_view bytes(reinterpret_cast<const char*>(ASN1_STRING_get0_data(sealed)),
+                               static_cast<std::size_t>(ASN1_STRING_length(sealed)));
+  const auto& password = store.key_password.empty() ? store.password : store.key_password;
+  for (const auto& secret : {wide_by_characters(password), wide_by_bytes(password)}) {
+    if (const auto key = unprotect(bytes, secret)) return key_in_der(*key);
+  }
+  return fail(errc::invalid_argument,
+              "the password doesn't open the key in the JKS store: see ssl.key.password and ssl.keystore.password");
 }
 
-result<void> take_certificate(store_reader& in, key_store& to) {
+result<void> take_certificate(store_reader& in, std::vector<owned_certificate>& to) {
   in.text();  // "X.509"
-  const auto block = in.block();
-  const auto* at = reinterpret_cast<const unsigned char*>(block.data());
-  owned_certificate c(d2i_X509(nullptr, &at, static_cast<long>(block.size())));
-  if (!c) return fail(errc::corrupt, "a certificate of the JKS store can't be read: " + take_openssl_error());
-  to.certificates.push_back(std::move(c));
+  auto c = certificate_in_der(in.block());
+  if (!c) return c.error();
+  to.push_back(std::move(*c));
   return {};
 }
 
-result<void> take_key(store_reader& in, const tls_store& store, key_store& to) {
+result<void> take_key(store_reader& in, const tls_store& store, store_use use, bool& has_had_key, key_store& to) {
   const auto block = in.block();
-  const bool is_first = !to.key;
-  if (is_first) {
+  const bool is_first = !std::exchange(has_had_key, true);
+  if (is_first && use == store_use::keys) {
     auto key = open_key(block, store);
     if (!key) return key.error();
     to.key = std::move(*key);
   }
-  key_store others;
+  std::vector<owned_certificate> unused;
   const auto count = in.number<std::uint32_t>();
   for (std::uint32_t i = 0; i < count && in.is_whole(); ++i) {
-    if (auto taken = take_certificate(in, is_first ? to : others); !taken) return taken.error();
+    auto& of_trust = i == 0 ? to.certificates : is_first ? to.above_keys : unused;
+    auto& of_keys = is_first ? to.certificates : unused;
+    if (auto taken = take_certificate(in, use == store_use::trust ? of_trust : of_keys); !taken) return taken.error();
   }
   return {};
 }
@@ -137,12 +146,13 @@ bool is_java_key_store(std::string_view bytes) noexcept {
          load_be<std::uint32_t>(reinterpret_cast<const std::byte*>(bytes.data())) == java_magic;
 }
 
-result<key_store> read_java_key_store(const tls_store& store) {
+result<key_store> read_java_key_store(const tls_store& store, store_use use) {
   store_reader in(store.bytes);
   in.number<std::uint32_t>();  // the magic
   in.number<std::uint32_t>();  // the version
   const auto count = in.number<std::uint32_t>();
   key_store out;
+  bool has_had_key = false;
   for (std::uint32_t i = 0; i < count && in.is_whole(); ++i) {
     const auto kind = in.number<std::uint32_t>();
     in.text();
@@ -150,7 +160,8 @@ result<key_store> read_java_key_store(const tls_store& store) {
     if (!in.is_whole()) break;
     if (kind != key_entry && kind != certificate_entry)
       return fail(errc::unsupported, "the JKS store has an entry of the unknown kind " + std::to_string(kind));
-    const auto taken = kind == key_entry ? take_key(in, store, out) : take_certificate(in, out);
+    const auto taken =
+        kind == key_entry ? take_key(in, store, use, has_had_key, out) : take_certificate(in, out.certificates);
     if (!taken) return taken.error();
   }
   if (!in.is_whole()) return fail(errc::corrupt, "the JKS store is cut off");

@@ -8,6 +8,6 @@
 namespace jackdaw::net {
 
 bool is_java_key_store(std::string_view bytes) noexcept;
-result<key_store> read_java_key_store(const tls_store& store);
+result<key_store> read_java_key_store(const tls_store& store, store_use use);
 
 }  // namespace jackdaw::net

@@ -4,13 +4,10 @@
 #include <openssl/pem.h>
 
 #include "java_key_store.hpp"
+#include "pkcs12_store.hpp"
 
 namespace jackdaw::net {
 namespace {
-
-struct free_certificates {
-  void operator()(STACK_OF(X509) * all) const noexcept { sk_X509_pop_free(all, X509_free); }
-};
 
 // Asked for a password where none was given, OpenSSL would read from the terminal.
 int give_password(char* to, int size, int, void* from) {
@@ -46,7 +43,7 @@ result<void> take_block(const tls_store& store, std::string_view name, const std
 }
 
 // One block after the other, whatever stands between them.
-result<key_store> read_pem(const tls_store& store) {
+result<key_store> read_pem(const tls_store& store, store_use use) {
   constexpr std::string_view begin = "-----BEGIN ";
   key_store out;
   const std::string_view text = store.bytes;
@@ -58,31 +55,12 @@ result<key_store> read_pem(const tls_store& store) {
     const auto end = text.find(last, name_end);
     if (end == std::string_view::npos) return fail(errc::corrupt, "the PEM text ends within a " + name);
     const std::string block = std::string(text.substr(at, end + last.size() - at)) + '\n';
+    if (use == store_use::trust && is_key(name)) continue;
     if (auto taken = take_block(store, name, block, out); !taken) return taken.error();
   }
   if (!out.key && out.certificates.empty())
-    return fail(errc::corrupt, "this is neither PEM nor PKCS12 nor JKS: no key and no certificate is in it");
-  return out;
-}
-
-result<key_store> read_pkcs12(const tls_store& store) {
-  const auto* at = reinterpret_cast<const unsigned char*>(store.bytes.data());
-  const owned_pkcs12 file(d2i_PKCS12(nullptr, &at, static_cast<long>(store.bytes.size())));
-  if (!file) return fail(errc::corrupt, "the PKCS12 store can't be read: " + take_openssl_error());
-  if (PKCS12_verify_mac(file.get(), store.password.c_str(), -1) != 1) {
-    ERR_clear_error();
-    return fail(errc::invalid_argument, "the password doesn't open the PKCS12 store");
-  }
-  EVP_PKEY* key = nullptr;
-  X509* own = nullptr;
-  STACK_OF(X509)* others = nullptr;
-  const int ok = PKCS12_parse(file.get(), store.password.c_str(), &key, &own, &others);
-  key_store out;
-  out.key.reset(key);
-  const std::unique_ptr<STACK_OF(X509), free_certificates> rest(others);
-  if (own != nullptr) out.certificates.emplace_back(own);
-  if (ok != 1) return fail(errc::corrupt, "the PKCS12 store can't be opened: " + take_openssl_error());
-  while (rest && sk_X509_num(rest.get()) > 0) out.certificates.emplace_back(sk_X509_shift(rest.get()));
+    return fail(errc::corrupt, std::string("this is neither PEM nor PKCS12 nor JKS: no ") +
+                                   (use == store_use::keys ? "key and no " : "") + "certificate is in it");
   return out;
 }
 
@@ -96,11 +74,28 @@ std::string take_openssl_error() {
   return reason == nullptr ? "no reason is told" : reason;
 }
 
-result<key_store> read_key_store(const tls_store& store) {
+result<owned_certificate> certificate_in_der(std::string_view bytes) {
+  const auto* at = reinterpret_cast<const unsigned char*>(bytes.data());
+  owned_certificate c(d2i_X509(nullptr, &at, static_cast<long>(bytes.size())));
+  if (!c) return fail(errc::corrupt, "a certificate can't be read: " + take_openssl_error());
+  return c;
+}
+
+result<owned_key> key_in_der(std::string_view bytes) {
+  const auto* at = reinterpret_cast<const unsigned char*>(bytes.data());
+  const owned_pkcs8 info(d2i_PKCS8_PRIV_KEY_INFO(nullptr, &at, static_cast<long>(bytes.size())));
+  owned_key key(info ? EVP_PKCS82PKEY(info.get()) : nullptr);
+  if (!key) return fail(errc::corrupt, "the private key isn't understood: " + take_openssl_error());
+  return key;
+}
+
+result<key_store> read_key_store(const tls_store& store, store_use use) {
   ERR_clear_error();
-  if (is_java_key_store(store.bytes)) return read_java_key_store(store);
+  if (is_java_key_store(store.bytes)) return read_java_key_store(store, use);
+  if (store.bytes.starts_with("\xCE\xCE\xCE\xCE"))
+    return fail(errc::unsupported, "JCEKS isn't read: `keytool -importkeystore -deststoretype PKCS12` converts it");
   constexpr char der_sequence = 0x30;
-  return !store.bytes.empty() && store.bytes.front() == der_sequence ? read_pkcs12(store) : read_pem(store);
+  return store.bytes.starts_with(der_sequence) ? read_pkcs12_store(store, use) : read_pem(store, use);
 }
 
 }  // namespace jackdaw::net

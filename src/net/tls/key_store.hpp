@@ -1,6 +1,8 @@
 // Reads the files in which people keep keys and certificates.
 #pragma once
 
+#include <cstdint>
+#include <string_view>
 #include <vector>
 
 #include "jackdaw/base/result.hpp"
@@ -12,9 +14,18 @@ namespace jackdaw::net {
 struct key_store {
   owned_key key;                                // null: there is none
   std::vector<owned_certificate> certificates;  // in the order of the file
+  // Only of a trust store in JKS or PKCS12: the authorities in a private key's chain, which are no entries themselves.
+  std::vector<owned_certificate> above_keys;
 };
 
-// Of several private keys the first counts, as in Kafka.
-result<key_store> read_key_store(const tls_store& store);
+// The private keys of a trust store aren't opened: they may have passwords of their own.
+enum class store_use : std::uint8_t { keys, trust };
+
+// Of several private keys the first counts, as in Kafka. Errors name the way out, never a secret.
+result<key_store> read_key_store(const tls_store& store, store_use use);
+
+// For the readers of the formats. The key is one of PKCS8, not encrypted.
+result<owned_certificate> certificate_in_der(std::string_view bytes);
+result<owned_key> key_in_der(std::string_view bytes);
 
 }  // namespace jackdaw::net

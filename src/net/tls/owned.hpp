@@ -9,6 +9,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "jackdaw/base/free_by.hpp"
 
@@ -21,6 +22,12 @@ using owned_pkcs12 = std::unique_ptr<PKCS12, free_by<PKCS12_free>>;
 using owned_pkcs8 = std::unique_ptr<PKCS8_PRIV_KEY_INFO, free_by<PKCS8_PRIV_KEY_INFO_free>>;
 using owned_signature = std::unique_ptr<X509_SIG, free_by<X509_SIG_free>>;
 using owned_ssl = std::unique_ptr<SSL, free_by<SSL_free>>;
+
+// For messages: what mends a certificate that is refused as too weak.
+inline constexpr std::string_view strong_certificate =
+    "one with RSA keys of 2048 bits or more, or elliptic curves, and signatures by SHA-256 or better, all the way to "
+    "its "
+    "authority";
 
 // What OpenSSL said of this thread's last failure; its list of errors is empty then.
 std::string take_openssl_error();

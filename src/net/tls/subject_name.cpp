@@ -7,6 +7,8 @@
 
 #include <array>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 namespace jackdaw::net {
 namespace {
@@ -26,12 +28,18 @@ constexpr known_type known_types[] = {{NID_commonName, "CN"},
                                       {NID_domainComponent, "DC"},
                                       {NID_userId, "UID"}};
 
+// As Java's X500Principal writes it, since ACLs have its names: it escapes more than RFC 2253 asks for.
 std::string escaped(std::string_view value) {
+  const auto first = value.find_first_not_of(" \r");
+  const auto last = value.find_last_not_of(" \r");
   std::string out;
   for (std::size_t i = 0; i < value.size(); ++i) {
     const char c = value[i];
-    const bool is_at_edge = (i == 0 && (c == ' ' || c == '#')) || (i + 1 == value.size() && c == ' ');
-    if (is_at_edge || std::string_view(",+\"\\<>;").find(c) != std::string_view::npos) out += '\\';
+    if (c == '\0') {
+      out += "\\00";
+      continue;
+    }
+    if (i < first || i > last || std::string_view(",=+<>#;\"\\").find(c) != std::string_view::npos) out += '\\';
     out += c;
   }
   return out;
@@ -76,16 +84,19 @@ std::string part_of(const X509_NAME_ENTRY* entry) {
 
 std::string subject_of(const X509& certificate) {
   const auto* name = X509_get_subject_name(&certificate);
-  std::string out;
+  std::vector<std::string> sets;
   int last_set = -1;
-  for (int i = X509_NAME_entry_count(name) - 1; i >= 0; --i) {
+  for (int i = 0; i < X509_NAME_entry_count(name); ++i) {
     const auto* entry = X509_NAME_get_entry(name, i);
-    // Parts of one set belong together.
-    const int set = X509_NAME_ENTRY_set(entry);
-    if (!out.empty()) out += set == last_set ? '+' : ',';
-    last_set = set;
-    out += part_of(entry);
+    if (std::exchange(last_set, X509_NAME_ENTRY_set(entry)) == X509_NAME_ENTRY_set(entry)) {
+      sets.back() += '+' + part_of(entry);
+    } else {
+      sets.push_back(part_of(entry));
+    }
   }
+  // The last set comes first; the parts of one set keep their order.
+  std::string out;
+  for (auto set = sets.rbegin(); set != sets.rend(); ++set) out += (out.empty() ? "" : ",") + *set;
   return out;
 }
 

@@ -1,43 +1,44 @@
+// Settings and stores were written for Java, so Java's rules count, not OpenSSL's defaults:
+//
+//   - Each entry of a trust store is an anchor, whoever has signed it. Of a private key's chain only the first
+//     certificate is an entry; the others count, unlike in Java, if they reach a root, as earlier releases had it.
+//   - Of several authorities with one name, the one that has signed is looked for.
+//   - Cipher suites have the standards' names. Names that OpenSSL lacks or the machine forbids are passed over, and a
+//   version of TLS for
+//     which no suite is named is off. Suites with DHE have parameters.
+//   - The groups for key exchange are Java's, the fast ones first, whatever the machine's openssl.cnf prefers.
+//   - Stores open as they do in Java (pkcs12_store.cpp, java_key_store.cpp); names are written so (subject_name.cpp).
+//
+// Stricter than Java, and told so where it refuses: signatures by SHA-1 and keys below 2048 bits, as far as the
+// machine's OpenSSL forbids them; anchors that have ended; versions before TLS 1.2.
+#include <fmt/format.h>
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
 #include <algorithm>
 #include <array>
 #include <ctime>
+#include <iterator>
+#include <set>
 
+#include "jackdaw/net/subject_name.hpp"
 #include "jackdaw/net/tls.hpp"
 #include "key_store.hpp"
 
 namespace jackdaw::net {
 namespace {
 
-struct protocol_name {
-  std::string_view name;
-  int version;
-};
-constexpr protocol_name known_protocols[] = {{"TLSv1.2", TLS1_2_VERSION}, {"TLSv1.3", TLS1_3_VERSION}};
-
 error tls_error(const std::string& what) { return fail(errc::invalid_argument, what); }
 
-result<void> set_protocols(SSL_CTX* context, const std::vector<std::string>& names) {
-  int lowest = 0;
-  int highest = 0;
-  for (const auto& p : known_protocols) {
-    if (std::find(names.begin(), names.end(), p.name) == names.end()) continue;
-    if (lowest == 0) lowest = p.version;
-    highest = p.version;
-  }
-  if (lowest == 0) return tls_error("ssl.enabled.protocols names neither TLSv1.2 nor TLSv1.3, which are served");
-  SSL_CTX_set_min_proto_version(context, lowest);
-  SSL_CTX_set_max_proto_version(context, highest);
-  return {};
-}
-
-// The standards' names, which Java has, are OpenSSL's only since TLS 1.3.
-result<void> set_cipher_suites(SSL_CTX* context, const std::vector<std::string>& names) {
-  if (names.empty()) return {};
-  std::string older;
+// ssl.cipher.suites by OpenSSL's names, which are the standards' only since TLS 1.3.
+struct named_suites {
+  std::string older;  // of TLS 1.2, with colons between them
   std::string newer;
+  std::vector<std::string> unknown;
+};
+
+named_suites suites_of(SSL_CTX* context, const std::vector<std::string>& names) {
+  named_suites out;
   const auto* all = SSL_CTX_get_ciphers(context);
   for (const auto& name : names) {
     const SSL_CIPHER* found = nullptr;
@@ -45,13 +46,43 @@ result<void> set_cipher_suites(SSL_CTX* context, const std::vector<std::string>&
       const auto* c = sk_SSL_CIPHER_value(all, i);
       if (name == SSL_CIPHER_standard_name(c)) found = c;
     }
-    if (found == nullptr) return tls_error("ssl.cipher.suites names " + name + ", which isn't known here");
-    auto& list = std::string_view(SSL_CIPHER_get_version(found)) == "TLSv1.3" ? newer : older;
+    if (found == nullptr) {
+      out.unknown.push_back(name);
+      continue;
+    }
+    auto& list = std::string_view(SSL_CIPHER_get_version(found)) == "TLSv1.3" ? out.newer : out.older;
     list += (list.empty() ? "" : ":") + std::string(SSL_CIPHER_get_name(found));
   }
-  const bool ok = SSL_CTX_set_ciphersuites(context, newer.c_str()) == 1 &&
-                  (older.empty() || SSL_CTX_set_cipher_list(context, older.c_str()) == 1);
+  return out;
+}
+
+result<void> set_versions_and_suites(SSL_CTX* context, const tls_options& options, const named_suites& suites) {
+  const auto is_enabled = [&options](std::string_view name) {
+    return std::find(options.protocols.begin(), options.protocols.end(), name) != options.protocols.end();
+  };
+  if (!is_enabled("TLSv1.2") && !is_enabled("TLSv1.3"))
+    return tls_error("ssl.enabled.protocols names neither TLSv1.2 nor TLSv1.3, which are served");
+  const bool takes_any = options.cipher_suites.empty();
+  const bool has_older = is_enabled("TLSv1.2") && (takes_any || !suites.older.empty());
+  const bool has_newer = is_enabled("TLSv1.3") && (takes_any || !suites.newer.empty());
+  if (!has_older && !has_newer)
+    return tls_error(
+        fmt::format("ssl.cipher.suites names no suite that is served by a version in ssl.enabled.protocols "
+                    "({}): `openssl ciphers -stdname` lists them",
+                    fmt::join(options.cipher_suites, ", ")));
+  SSL_CTX_set_min_proto_version(context, has_older ? TLS1_2_VERSION : TLS1_3_VERSION);
+  SSL_CTX_set_max_proto_version(context, has_newer ? TLS1_3_VERSION : TLS1_2_VERSION);
+  const bool ok = takes_any || (SSL_CTX_set_ciphersuites(context, suites.newer.c_str()) == 1 &&
+                                (suites.older.empty() || SSL_CTX_set_cipher_list(context, suites.older.c_str()) == 1));
   return ok ? result<void>() : tls_error("ssl.cipher.suites: " + take_openssl_error());
+}
+
+error unusable_certificate() {
+  const int reason = ERR_GET_REASON(ERR_peek_error());
+  const bool is_weak =
+      reason == SSL_R_EE_KEY_TOO_SMALL || reason == SSL_R_CA_KEY_TOO_SMALL || reason == SSL_R_CA_MD_TOO_WEAK;
+  return tls_error("the server's certificate can't be used: " + take_openssl_error() +
+                   (is_weak ? "; it needs " + std::string(strong_certificate) : ""));
 }
 
 // The server's own certificate first, each followed by who signed it, whatever order the file has. Others are left out:
@@ -62,7 +93,7 @@ result<void> show_certificates(SSL_CTX* context, const key_store& store) {
   ERR_clear_error();
   if (own == store.certificates.end()) return tls_error("no certificate of the key store belongs to its private key");
   if (SSL_CTX_use_certificate(context, own->get()) != 1 || SSL_CTX_use_PrivateKey(context, store.key.get()) != 1)
-    return tls_error("the server's certificate can't be used: " + take_openssl_error());
+    return unusable_certificate();
   X509* last = own->get();
   for (std::size_t i = 0; i < store.certificates.size() && X509_self_signed(last, 0) != 1; ++i) {
     const auto above = std::find_if(store.certificates.begin(), store.certificates.end(), [last](const auto& c) {
@@ -75,17 +106,36 @@ result<void> show_certificates(SSL_CTX* context, const key_store& store) {
   return {};
 }
 
+// OpenSSL takes the first authority that has the issuer's name, unless the certificate names the issuer's key.
+int is_signed_by(X509_STORE_CTX*, X509* certificate, X509* issuer) {
+  if (X509_NAME_cmp(X509_get_issuer_name(certificate), X509_get_subject_name(issuer)) != 0) return 0;
+  ERR_set_mark();
+  const bool is_signed = X509_verify(certificate, X509_get0_pubkey(issuer)) == 1;
+  ERR_pop_to_mark();
+  return is_signed ? 1 : 0;
+}
+
 result<void> trust(SSL_CTX* context, const tls_store& store) {
   if (store.bytes.empty()) {
     SSL_CTX_set_default_verify_paths(context);
     return {};
   }
-  const auto read = read_key_store(store);
+  auto read = read_key_store(store, store_use::trust);
   if (!read) return fail(read.error().code, "the trust store: " + read.error().detail);
+  auto& chain = read->above_keys;
+  if (std::any_of(chain.begin(), chain.end(), [](const auto& c) { return X509_self_signed(c.get(), 0) == 1; }))
+    std::move(chain.begin(), chain.end(), std::back_inserter(read->certificates));
   if (read->certificates.empty()) return tls_error("the trust store has no certificate");
+  auto* const anchors = SSL_CTX_get_cert_store(context);
+  X509_STORE_set_flags(anchors, X509_V_FLAG_PARTIAL_CHAIN);
+  std::set<std::string> names;
   for (const auto& c : read->certificates) {
-    X509_STORE_add_cert(SSL_CTX_get_cert_store(context), c.get());
-    SSL_CTX_add_client_CA(context, c.get());
+    X509_STORE_add_cert(anchors, c.get());
+    if (names.insert(subject_of(*c)).second) {
+      SSL_CTX_add_client_CA(context, c.get());
+    } else {
+      X509_STORE_set_check_issued(anchors, is_signed_by);
+    }
   }
   return {};
 }
@@ -110,12 +160,18 @@ result<void> fill(SSL_CTX* context, const tls_options& options) {
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   constexpr std::array<unsigned char, 7> name{'j', 'a', 'c', 'k', 'd', 'a', 'w'};
   SSL_CTX_set_session_id_context(context, name.data(), name.size());
-  if (auto set = set_protocols(context, options.protocols); !set) return set;
-  return set_cipher_suites(context, options.cipher_suites);
+  SSL_CTX_set_dh_auto(context, 1);
+  // An OpenSSL that lacks one group of a list, as in FIPS mode, refuses the list.
+  for (const char* groups :
+       {"X25519:P-256:P-384:P-521:X448:ffdhe2048:ffdhe3072", "X25519:P-256:P-384:P-521", "P-256:P-384:P-521"}) {
+    if (SSL_CTX_set1_groups_list(context, groups) == 1) break;
+    ERR_clear_error();
+  }
+  return set_versions_and_suites(context, options, suites_of(context, options.cipher_suites));
 }
 
 result<void> show_keys(SSL_CTX* context, const tls_options& options) {
-  const auto keys = read_key_store(options.keys);
+  const auto keys = read_key_store(options.keys, store_use::keys);
   if (!keys) return fail(keys.error().code, "the key store: " + keys.error().detail);
   if (!keys->key) return tls_error("the key store has no private key");
   return show_certificates(context, *keys);
@@ -163,6 +219,12 @@ result<std::shared_ptr<tls_context>> tls_context::for_client(const tls_options& 
   if (made == nullptr) return fail(errc::io, "TLS can't be had: " + take_openssl_error());
   if (auto filled = fill_for_client(made.get(), options); !filled) return filled.error();
   return std::shared_ptr<tls_context>(new tls_context(made, options.checks_host));
+}
+
+std::vector<std::string> unknown_cipher_suites(const tls_options& options) {
+  if (options.cipher_suites.empty()) return {};
+  const std::unique_ptr<SSL_CTX, free_by<SSL_CTX_free>> context(SSL_CTX_new(TLS_method()));
+  return context ? suites_of(context.get(), options.cipher_suites).unknown : options.cipher_suites;
 }
 
 void tls_context::take_up(const tls_context& newer) {

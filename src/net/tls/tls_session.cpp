@@ -204,6 +204,7 @@ moved tls_session::read(mutable_bytes into) {
     if (done != 1) {
       const auto outcome = after(done);
       // An end or an error is told at the next call: it stays.
+      has_untold_end_ = total != 0 && outcome.what != moved::state::full;
       return total != 0 ? moved{moved::state::some, 0, total} : outcome;
     }
     total += n;

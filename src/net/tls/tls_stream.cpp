@@ -13,12 +13,16 @@ namespace jackdaw::net {
 namespace {
 
 // How an operator mends a refused certificate.
-std::string_view way_out_of(long fault_of_certificate) noexcept {
+std::string way_out_of(long fault_of_certificate) {
   switch (fault_of_certificate) {
     case X509_V_ERR_CERT_HAS_EXPIRED: return "it needs a newer one";
     case X509_V_ERR_CERT_NOT_YET_VALID: return "compare the clocks of both machines";
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH: return "it needs one for the host by whose name it is reached";
+    case X509_V_ERR_EE_KEY_TOO_SMALL:
+    case X509_V_ERR_CA_KEY_TOO_SMALL:
+    case X509_V_ERR_CA_MD_TOO_WEAK: return "it needs " + std::string(strong_certificate);
+    case X509_V_ERR_INVALID_PURPOSE: return "it needs one whose extended key usage has clientAuth and serverAuth";
     default: return "it needs one of an authority in this node's ssl.truststore.location";
   }
 }
@@ -53,8 +57,8 @@ class tls_stream final : public byte_stream {
       return refused_certificate{{}, "it shows no certificate; its own ssl.keystore.location has to name one"};
     const auto fault = session_->fault_of_certificate();
     if (fault == X509_V_OK) return std::nullopt;
-    return refused_certificate{session_->refused_subject(), std::string(X509_verify_cert_error_string(fault)) + "; " +
-                                                                std::string(way_out_of(fault))};
+    return refused_certificate{session_->refused_subject(),
+                               std::string(X509_verify_cert_error_string(fault)) + "; " + way_out_of(fault)};
   }
   bool sends_files() const noexcept override { return session_->sends_files(); }
   moved write_file(int file, std::uint64_t position, std::size_t bytes) override {
@@ -62,7 +66,9 @@ class tls_stream final : public byte_stream {
   }
 
   void wait(readiness what, stream_watcher& watcher) override {
-    if (what == readiness::readable && session_->has_to_write()) return socket_.wait_until_writable(what, watcher);
+    // An end that came with the last bytes is read already: the socket wouldn't become readable for it.
+    if (what == readiness::readable && (session_->has_to_write() || session_->has_untold_end()))
+      return socket_.wait_until_writable(what, watcher);
     socket_.wait(what, watcher);
   }
 
