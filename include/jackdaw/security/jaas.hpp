@@ -20,7 +20,7 @@ using jaas_modules = std::vector<jaas_module>;
 // By name: KafkaServer, internal.KafkaServer, ...
 using jaas_entries = std::map<std::string, jaas_modules, std::less<>>;
 
-// "MODULE required a="b" c="d";", once or more: the value of sasl.jaas.config. Errors name no option's value.
+// "MODULE required a="b" c="d";", once or more: the value of sasl.jaas.config. Errors repeat no word of the text.
 result<jaas_modules> parse_jaas_modules(std::string_view text);
 // NAME { modules };, once or more: a whole file.
 result<jaas_entries> parse_jaas_file(std::string_view text);

@@ -1,6 +1,7 @@
 #include "jackdaw/security/jaas.hpp"
 #include "jackdaw/security/jaas_file.hpp"
 
+#include <algorithm>
 #include <optional>
 
 namespace jackdaw::security {
@@ -10,6 +11,23 @@ constexpr std::string_view user_prefix = "user_";
 
 bool is_space(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f'; }
 bool is_sign(char c) { return c == '=' || c == ';' || c == '{' || c == '}'; }
+
+// What follows a backslash, as Java's StreamTokenizer reads it. Returns how much of `rest` that is.
+std::size_t add_escaped(std::string_view rest, std::string& to) {
+  constexpr std::string_view letters = "abfnrtv";
+  constexpr std::string_view meanings = "\a\b\f\n\r\t\v";
+  const auto digits = std::min({rest.find_first_not_of("01234567"), rest.size(), rest[0] <= '3' ? std::size_t{3} : 2});
+  if (digits == 0) {
+    const auto letter = letters.find(rest[0]);
+    to += letter == std::string_view::npos ? rest[0] : meanings[letter];
+    return 1;
+  }
+  unsigned code = 0;
+  for (const char digit : rest.substr(0, digits)) code = code * 8 + static_cast<unsigned>(digit - '0');
+  if (code >= 0x80) to += static_cast<char>(0xc0U | code >> 6U);  // clients send UTF-8
+  to += static_cast<char>(code >= 0x80 ? 0x80U | (code & 0x3fU) : code);
+  return digits;
+}
 
 struct jaas_token {
   enum class kind { word, text, sign, end };
@@ -80,9 +98,13 @@ class jaas_reader {
   void read_quoted(char quote) {
     std::string text;
     std::size_t i = 1;
-    for (; i < rest_.size() && rest_[i] != quote; ++i) {
-      if (rest_[i] == '\\' && i + 1 < rest_.size()) ++i;
-      text += rest_[i];
+    while (i < rest_.size() && rest_[i] != quote) {
+      const char c = rest_[i++];
+      if (c == '\\' && i < rest_.size()) {
+        i += add_escaped(rest_.substr(i), text);
+      } else {
+        text += c;
+      }
     }
     drop(i + 1);
     next_ = {jaas_token::kind::text, std::move(text)};
@@ -93,22 +115,28 @@ class jaas_reader {
   jaas_token next_;
 };
 
+// `what` repeats no word of the text: where quotes are missing, any word may be a part of a password.
 error bad_jaas(const jaas_reader& in, std::string_view what) {
   return fail(errc::invalid_argument, "line " + std::to_string(in.line()) + " of the JAAS text: " + std::string(what) +
                                           R"(; written is MODULE required NAME="VALUE" ...;)");
+}
+
+bool is_control_flag(jaas_token word) {
+  for (char& c : word.text) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c;
+  return word.text == "required" || word.text == "requisite" || word.text == "sufficient" || word.text == "optional";
 }
 
 // Up to and with its semicolon.
 result<jaas_module> read_module(jaas_reader& in) {
   jaas_module out;
   out.name = in.take().text;
-  if (in.next().what != jaas_token::kind::word) return bad_jaas(in, "the module " + out.name + " has no control flag");
-  in.take();
-  while (!in.take(';')) {
-    if (!in.next().is_value()) return bad_jaas(in, "the module " + out.name + " doesn't end with a semicolon");
+  if (!is_control_flag(in.take())) return bad_jaas(in, "a module has no control flag");
+  for (int number = 1; !in.take(';'); ++number) {
+    const auto option = "option " + std::to_string(number) + " of a module";
+    if (!in.next().is_value()) return bad_jaas(in, "a module doesn't end with a semicolon");
     auto name = in.take().text;
-    if (!in.take('=')) return bad_jaas(in, "no equals sign follows the option " + name);
-    if (!in.next().is_value()) return bad_jaas(in, "the option " + name + " has no value");
+    if (!in.take('=')) return bad_jaas(in, option + " has no equals sign, or the value before it no quotes");
+    if (!in.next().is_value()) return bad_jaas(in, option + " has no value");
     out.options.insert_or_assign(std::move(name), in.take().text);
   }
   return out;
@@ -133,14 +161,14 @@ result<jaas_entries> parse_jaas_file(std::string_view text) {
   jaas_entries all;
   while (in.next().is_value()) {
     const auto name = in.take().text;
-    if (!in.take('{')) return bad_jaas(in, "no brace follows the entry " + name);
+    if (!in.take('{')) return bad_jaas(in, "no brace follows an entry's name");
     auto& modules = all[name];
     while (in.next().what == jaas_token::kind::word) {
       auto module = read_module(in);
       if (!module) return module.error();
       modules.push_back(std::move(*module));
     }
-    if (!in.take('}') || !in.take(';')) return bad_jaas(in, "the entry " + name + " doesn't end with };");
+    if (!in.take('}') || !in.take(';')) return bad_jaas(in, "an entry doesn't end with };");
   }
   if (in.next().what != jaas_token::kind::end) return bad_jaas(in, "an entry's name is expected");
   return all;

@@ -124,5 +124,21 @@ TEST(login_policy, controllers_know_each_others_user_of_scram_before_there_is_a_
   EXPECT_FALSE(is_password_of(metadata::scram_mechanism::sha_512, known.begin()->second, "other"));
 }
 
+TEST(jaas, escapes_are_those_of_java) {
+  const auto read = parse_jaas_modules(R"(PlainLoginModule required user_a="a\tb\101\0\3771\477\d\\\"";)");
+  ASSERT_TRUE(read) << read.error().detail;
+  EXPECT_EQ(users_of(*read).at("a"), std::string("a\tbA") + '\0' +
+                                         "\xc3\xbf"
+                                         "1'7d\\\"");
+}
+
+TEST(jaas, no_part_of_a_password_without_quotes_is_told) {
+  for (const std::string password : {"open sesame", "open;sesame", "open;sesame x", "a sesame=", "x};sesame"}) {
+    const auto read = parse_jaas_file("a { m required user_alice=" + password + "; };");
+    ASSERT_FALSE(read) << password;
+    EXPECT_EQ(read.error().detail.find("sesame"), std::string::npos) << read.error().detail;
+  }
+}
+
 }  // namespace
 }  // namespace jackdaw::security
