@@ -77,10 +77,6 @@ std::vector<const security::login_policy*> policies_of_clients(const broker::ser
   return all;
 }
 
-bool serves(const security::login_policy& p, std::string_view mechanism) {
-  return std::find(p.mechanisms.begin(), p.mechanisms.end(), mechanism) != p.mechanisms.end();
-}
-
 // "127.0.0.1:4711" without the port.
 std::string_view host_of(std::string_view endpoint) noexcept { return endpoint.substr(0, endpoint.rfind(':')); }
 
@@ -132,7 +128,7 @@ void http_logins::check_on_worker(std::unique_ptr<attempt> a, asker from) {
 std::optional<broker::outside_caller> http_logins::caller_by_token(attempt& a) const {
   a.reason = "no listener takes tokens that somebody signed";
   for (const auto* p : policies_) {
-    if (!serves(*p, security::oauth_mechanism) || p->tokens.keys_url.empty()) continue;
+    if (!p->serves(security::oauth_mechanism) || p->tokens.keys_url.empty()) continue;
     const auto token = security::verify_token(a.given.secret, p->tokens, net::system_now().wall);
     if (token) return user_named(token->subject, "a token");
     a.reason = "the token isn't taken: " + token.error().detail;
@@ -144,7 +140,7 @@ std::optional<broker::outside_caller> http_logins::caller_by_password(attempt& a
   const auto& [by, user, password] = a.given;
   const std::string message = '\0' + user + '\0' + password;
   for (const auto* p : policies_) {
-    if (serves(*p, security::plain_mechanism) &&
+    if (p->serves(security::plain_mechanism) &&
         security::make_plain_exchange(p->users)->step(message).what == security::sasl_outcome::state::done)
       return user_named(user, "a password");
   }

@@ -36,7 +36,7 @@ result<std::string> get_keys(const security::token_rules& rules) {
 
 key_fetcher::key_fetcher(const std::vector<security::login_policy>& policies) {
   for (const auto& p : policies) {
-    if (std::find(p.mechanisms.begin(), p.mechanisms.end(), security::oauth_mechanism) == p.mechanisms.end()) continue;
+    if (!p.serves(security::oauth_mechanism)) continue;
     if (p.tokens.keys_url.empty()) {
       net::log_of(net::log_component::security)
           ->warn(

@@ -111,7 +111,8 @@ class http_client::connection {
                   server.host + ": its answer has more than " + std::to_string(body_bytes_max) + " bytes");
     if (wrong) return failed(server, wrong);
     stays_open_ = parser.keep_alive();
-    return http_answer{static_cast<int>(parser.get().result_int()), std::move(parser.get().body())};
+    return http_answer{static_cast<int>(parser.get().result_int()), std::move(parser.get().body()),
+                       std::string(parser.get()[beast_http::field::location])};
   }
 
  private:

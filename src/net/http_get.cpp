@@ -4,17 +4,40 @@
 
 namespace jackdaw::net {
 
+namespace {
+
+constexpr int redirections_max = 5;
+
+// Where a redirection leads. What was asked for by https is never fetched without it.
+result<web_address> redirected(web_address from, const std::string& location) {
+  if (location.find("://") == std::string::npos) {
+    const std::string folder = from.path.substr(0, from.path.rfind('/', from.path.find('?')) + 1);
+    from.path = location.starts_with('/') ? location : folder + location;
+    return from;
+  }
+  auto to = parse_web_address(location);
+  if (to && from.is_secure && !to->is_secure)
+    return fail(errc::invalid_argument, from.host + " redirects to a place without https");
+  return to;
+}
+
+}  // namespace
+
 result<std::string> http_get(const std::string& url, const http_get_options& options) {
   constexpr std::string_view local = "file://";
   if (url.starts_with(local)) return disk::whole_file(url.substr(local.size()));
   auto address = parse_web_address(url);
   if (!address) return fail(errc::invalid_argument, address.error().detail + "; or with file://");
-  const std::string host = address->host;
-  const http_question question{.target = address->path, .headers = {{"Accept", "application/json, */*"}}};
-  auto answer = http_client(std::move(*address), options).ask(question);
-  if (!answer) return answer.error();
-  if (answer->status != 200) return fail(errc::not_found, host + " answers " + std::to_string(answer->status));
-  return std::move(answer->body);
+  for (int redirections = 0; address; ++redirections) {
+    const http_question question{.target = address->path, .headers = {{"Accept", "application/json, */*"}}};
+    auto answer = http_client(*address, options).ask(question);
+    if (!answer) return answer.error();
+    if (answer->status == 200) return std::move(answer->body);
+    if (answer->status / 100 != 3 || answer->location.empty() || redirections == redirections_max)
+      return fail(errc::not_found, address->host + " answers " + std::to_string(answer->status));
+    address = redirected(std::move(*address), answer->location);
+  }
+  return address.error();
 }
 
 }  // namespace jackdaw::net

@@ -42,6 +42,7 @@ class HttpLogin(unittest.TestCase):
         self.registry = free_port()
         settings = settings.replace('https://:8081', f'https://localhost:{self.registry}')
         settings += f'listener.name.http.ssl.client.auth=requested\n{oauth}=file://{self.public_keys()}\n'
+        settings += 'sasl.oauthbearer.expected.audience=kafka\nsasl.oauthbearer.expected.issuer=issuer\n'
         self.broker = Broker((), properties=settings)
         self.addCleanup(self.broker.__exit__)
         self.broker.launch()
@@ -66,7 +67,7 @@ class HttpLogin(unittest.TestCase):
         return path
 
     def token(self, user, expires_in_s=600):
-        claims = {'sub': user, 'exp': int(time.time()) + expires_in_s}
+        claims = {'sub': user, 'aud': 'kafka', 'iss': 'issuer', 'exp': int(time.time()) + expires_in_s}
         signed = '.'.join(base64url(json.dumps(part).encode()) for part in ({'alg': 'RS256', 'kid': 'one'}, claims))
         signature = subprocess.run(['openssl', 'dgst', '-sha256', '-sign', self.issuer], input=signed.encode(), check=True,
                                    capture_output=True)

@@ -43,6 +43,7 @@ struct http_question {
 struct http_answer {
   int status = 0;
   std::string body;
+  std::string location = {};  // the header of a redirection
 };
 
 // Used by one thread at a time.

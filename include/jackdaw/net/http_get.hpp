@@ -9,8 +9,8 @@ namespace jackdaw::net {
 
 using http_get_options = http_client_options;
 
-// The body behind http://, https:// or file://. Waits: not on a shard. Another status than 200 is an error;
-// redirections aren't followed, since the setting can name the right place itself.
+// The body behind http://, https:// or file://. Waits: not on a shard. Follows a few redirections,
+// but none from https to http; another status than 200 is an error.
 result<std::string> http_get(const std::string& url, const http_get_options& options = {});
 
 }  // namespace jackdaw::net

@@ -2,6 +2,7 @@
 // there by password, and how certificates name users.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -31,6 +32,10 @@ struct login_policy {
   principal_mapping certificates;
   // How long a login lasts, by mechanism (KIP-368); none or 0: as long as the connection.
   std::map<std::string, std::int64_t, std::less<>> longest_ms;
+
+  bool serves(std::string_view mechanism) const noexcept {
+    return std::find(mechanisms.begin(), mechanisms.end(), mechanism) != mechanisms.end();
+  }
 };
 
 // "listener.name.internal.plain.sasl.jaas.config"

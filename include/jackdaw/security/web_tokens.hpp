@@ -22,10 +22,11 @@ inline constexpr std::string_view oauth_mechanism = "OAUTHBEARER";
 // The public keys of an issuer, by their ids. Immutable.
 class issuer_keys {
  public:
-  // The text of a JSON web key set (RFC 7517): keys for RS256 and ES256; others are left out. Errors say what is wrong.
+  // The text of a JSON web key set (RFC 7517): keys for RS256 to ES512; others are left out. Errors say what is wrong.
   static result<std::shared_ptr<const issuer_keys>> parse(std::string_view json);
   virtual ~issuer_keys() = default;
 
+  // `id` is a token's `kid`, which several keys may have; empty: any key may be meant.
   virtual bool has(std::string_view id) const noexcept = 0;
   // `algorithm` as the token names it.
   virtual bool is_signed(std::string_view id, std::string_view algorithm, std::string_view text,

@@ -2,6 +2,7 @@
 #include "delegation_tokens.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "decisions.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -179,16 +180,21 @@ void handle_describe_delegation_token(request_ptr r) {
   const auto& home = r->home();
   const auto image = home.image;
   const auto& who = r->from().name;
-  const auto is_asked_for = [&asked](std::string_view owner) {
-    return !asked.owners || std::any_of(asked.owners->begin(), asked.owners->end(), [owner](const auto& o) {
-      return parts_of_principal(owner) == std::pair(o.principal_type, o.principal_name);
-    });
+  // Kafka's tool names its own user as owner, and is told the tokens that this user may renew, too.
+  std::set<std::string> named;
+  if (asked.owners) {
+    for (const auto& o : *asked.owners)
+      named.insert(std::string(o.principal_type) + ':' + std::string(o.principal_name));
+  }
+  const auto is_asked_for = [&](const delegation_token& t) {
+    return !asked.owners || named.contains(t.owner) || named.contains(t.requester) ||
+           std::any_of(t.renewers.begin(), t.renewers.end(), [&named](const auto& one) { return named.contains(one); });
   };
   for (const auto& [id, token] : image->tokens()) {
     const bool may_see = controller::is_renewer(*token, who) ||
                          is_allowed(*r, acl_operation::describe, resource_type::delegation_token, id) ||
                          is_allowed(*r, acl_operation::describe_tokens, resource_type::user, token->owner);
-    if (!is_asked_for(token->owner) || !may_see) continue;
+    if (!is_asked_for(*token) || !may_see) continue;
     auto& row = message.tokens.emplace_back();
     std::tie(row.principal_type, row.principal_name) = parts_of_principal(token->owner);
     std::tie(row.token_requester_principal_type, row.token_requester_principal_name) =

@@ -3,9 +3,11 @@
 #include <openssl/ecdsa.h>
 #include <openssl/evp.h>
 #include <openssl/param_build.h>
+#include <openssl/rsa.h>
 
+#include <algorithm>
 #include <boost/json/parse.hpp>
-#include <map>
+#include <vector>
 
 #include "digests.hpp"
 #include "jackdaw/base/free_by.hpp"
@@ -52,25 +54,48 @@ owned_key rsa_key(const json::object& from) {
   return key_of("RSA", parts.get());
 }
 
+// RFC 7518, 3.1.
+struct signing_algorithm {
+  std::string_view name;
+  const EVP_MD* (*digest)();
+  std::string_view curve;        // empty: the key is one of RSA
+  std::size_t number_bytes = 0;  // of a coordinate, and of each half of a signature
+  bool is_pss = false;
+};
+constexpr signing_algorithm signing_algorithms[] = {
+    {"RS256", EVP_sha256, {}},          {"RS384", EVP_sha384, {}},          {"RS512", EVP_sha512, {}},
+    {"PS256", EVP_sha256, {}, 0, true}, {"PS384", EVP_sha384, {}, 0, true}, {"PS512", EVP_sha512, {}, 0, true},
+    {"ES256", EVP_sha256, "P-256", 32}, {"ES384", EVP_sha384, "P-384", 48}, {"ES512", EVP_sha512, "P-521", 66}};
+
+template <class Matches>
+const signing_algorithm* find_algorithm(Matches matches) {
+  const auto* found = std::find_if(std::begin(signing_algorithms), std::end(signing_algorithms), matches);
+  return found == std::end(signing_algorithms) ? nullptr : found;
+}
+
 owned_key ec_key(const json::object& from) {
-  constexpr std::size_t coordinate_bytes = 32;
-  const auto x = bytes_in(from, "x");
-  const auto y = bytes_in(from, "y");
-  if (text_in(from, "crv") != "P-256" || x.size() != coordinate_bytes || y.size() != coordinate_bytes) return nullptr;
-  const std::string point = '\x04' + x + y;  // uncompressed
+  const auto curve = text_in(from, "crv");
+  const auto* algorithm = find_algorithm([&curve](const auto& a) { return !curve.empty() && a.curve == curve; });
+  if (algorithm == nullptr) return nullptr;
+  std::string point = "\x04";  // uncompressed
+  for (const char* name : {"x", "y"}) {
+    // Some issuers leave out leading zeros.
+    const auto number = bytes_in(from, name);
+    if (number.empty() || number.size() > algorithm->number_bytes) return nullptr;
+    point.append(algorithm->number_bytes - number.size(), '\0').append(number);
+  }
   const owned_builder parts(OSSL_PARAM_BLD_new());
-  OSSL_PARAM_BLD_push_utf8_string(parts.get(), OSSL_PKEY_PARAM_GROUP_NAME, "P-256", 0);
+  OSSL_PARAM_BLD_push_utf8_string(parts.get(), OSSL_PKEY_PARAM_GROUP_NAME, curve.c_str(), 0);
   OSSL_PARAM_BLD_push_octet_string(parts.get(), OSSL_PKEY_PARAM_PUB_KEY, point.data(), point.size());
   return key_of("EC", parts.get());
 }
 
 // Tokens have two numbers one after the other, OpenSSL wants them in DER. Empty: they aren't that.
-std::string der_of(std::string_view two_numbers) {
-  constexpr std::size_t number_bytes = 32;
+std::string der_of(std::string_view two_numbers, std::size_t number_bytes) {
   if (two_numbers.size() != 2 * number_bytes) return {};
   const owned_signature signature(ECDSA_SIG_new());
-  auto* r = BN_bin2bn(octets(two_numbers), number_bytes, nullptr);
-  auto* s = BN_bin2bn(octets(two_numbers.substr(number_bytes)), number_bytes, nullptr);
+  auto* r = BN_bin2bn(octets(two_numbers), static_cast<int>(number_bytes), nullptr);
+  auto* s = BN_bin2bn(octets(two_numbers.substr(number_bytes)), static_cast<int>(number_bytes), nullptr);
   ECDSA_SIG_set0(signature.get(), r, s);  // they are the signature's now
   unsigned char* encoded = nullptr;
   const int size = i2d_ECDSA_SIG(signature.get(), &encoded);
@@ -80,35 +105,47 @@ std::string der_of(std::string_view two_numbers) {
   return out;
 }
 
+bool verifies(EVP_PKEY& key, const signing_algorithm& by, std::string_view text, std::string_view signature) {
+  const std::string wanted = by.curve.empty() ? std::string(signature) : der_of(signature, by.number_bytes);
+  const owned_digest digest(EVP_MD_CTX_new());
+  EVP_PKEY_CTX* how = nullptr;  // the digest's
+  return !wanted.empty() && digest && EVP_DigestVerifyInit(digest.get(), &how, by.digest(), nullptr, &key) == 1 &&
+         (!by.is_pss || EVP_PKEY_CTX_set_rsa_padding(how, RSA_PKCS1_PSS_PADDING) == 1) &&
+         EVP_DigestVerify(digest.get(), octets(wanted), wanted.size(), octets(text), text.size()) == 1;
+}
+
 class parsed_keys final : public issuer_keys {
  public:
   void add(const json::object& from) {
     const bool is_rsa = text_in(from, "kty") == "RSA";
     auto key = is_rsa ? rsa_key(from) : text_in(from, "kty") == "EC" ? ec_key(from) : nullptr;
-    if (key) keys_[text_in(from, "kid")] = {std::move(key), is_rsa ? "RS256" : "ES256"};
+    if (!key || text_in(from, "use") == "enc") return;
+    keys_.push_back({text_in(from, "kid"), is_rsa ? "" : text_in(from, "crv"), std::move(key)});
   }
   bool is_empty() const noexcept { return keys_.empty(); }
 
-  bool has(std::string_view id) const noexcept override { return keys_.find(id) != keys_.end(); }
+  bool has(std::string_view id) const noexcept override {
+    return std::any_of(keys_.begin(), keys_.end(), [id](const one& k) { return k.may_be(id); });
+  }
 
-  // A key is for one algorithm: whoever makes a token doesn't choose how it is checked.
+  // An algorithm is for one type of keys: whoever makes a token can't have a public key taken for a secret.
   bool is_signed(std::string_view id, std::string_view algorithm, std::string_view text,
                  std::string_view signature) const override {
-    const auto found = keys_.find(id);
-    if (found == keys_.end() || found->second.algorithm != algorithm) return false;
-    const std::string wanted = algorithm == "ES256" ? der_of(signature) : std::string(signature);
-    const owned_digest digest(EVP_MD_CTX_new());
-    return !wanted.empty() && digest &&
-           EVP_DigestVerifyInit(digest.get(), nullptr, EVP_sha256(), nullptr, found->second.key.get()) == 1 &&
-           EVP_DigestVerify(digest.get(), octets(wanted), wanted.size(), octets(text), text.size()) == 1;
+    const auto* by = find_algorithm([algorithm](const auto& a) { return a.name == algorithm; });
+    return by != nullptr && std::any_of(keys_.begin(), keys_.end(), [&](const one& k) {
+             return k.may_be(id) && k.curve == by->curve && verifies(*k.key, *by, text, signature);
+           });
   }
 
  private:
   struct one {
+    std::string id;
+    std::string curve;
     owned_key key;
-    std::string_view algorithm;
+
+    bool may_be(std::string_view named) const noexcept { return named.empty() || named == id; }
   };
-  std::map<std::string, one, std::less<>> keys_;
+  std::vector<one> keys_;
 };
 
 }  // namespace
@@ -122,7 +159,8 @@ result<std::shared_ptr<const issuer_keys>> issuer_keys::parse(std::string_view t
   for (const auto& key : keys->as_array()) {
     if (key.is_object()) parsed->add(key.as_object());
   }
-  if (parsed->is_empty()) return fail(errc::invalid_argument, "it has no key for RS256 or ES256");
+  if (parsed->is_empty())
+    return fail(errc::invalid_argument, "it has no key that signs by RSA, or by the curves P-256, P-384 and P-521");
   return std::shared_ptr<const issuer_keys>(std::move(parsed));
 }
 

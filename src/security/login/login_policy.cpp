@@ -36,7 +36,7 @@ result<void> read_mechanisms(const broker_config& config, const listener_config&
 
 result<void> read_users(const broker_config& config, const listener_config& l, const jaas_entries& jaas,
                         login_policy& to) {
-  if (std::find(to.mechanisms.begin(), to.mechanisms.end(), plain_mechanism) == to.mechanisms.end()) return {};
+  if (!to.serves(plain_mechanism)) return {};
   const auto modules = login_modules(config, l, plain_mechanism, jaas);
   if (!modules) return modules.error();
   if (!modules->empty()) {
@@ -47,6 +47,31 @@ result<void> read_users(const broker_config& config, const listener_config& l, c
               "PLAIN is enabled on the listener " + l.name + ", but nobody has a password there: set " +
                   key_of_modules(l, plain_mechanism) +
                   R"(=org.apache.kafka.common.security.plain.PlainLoginModule required user_NAME="PASSWORD";)");
+}
+
+// Without these checks a token that the issuer has made for another service would be a login (RFC 8725, 3.8 and 3.9).
+result<void> check_token_rules(const broker_config& config, const listener_config& l, const token_rules& rules) {
+  const auto value = [&](std::string_view key) { return value_of_listener(config, l.name, key, oauth_mechanism); };
+  if (rules.keys_url.empty()) {
+    // A class that would have verified tokens can't be loaded, and unsigned ones would be taken instead.
+    for (const std::string_view key : {"sasl.server.callback.handler.class", "sasl.oauthbearer.jwt.validator.class"}) {
+      const auto name = value(key);
+      if (name.is_null() || name.text().ends_with("UnsecuredValidatorCallbackHandler") ||
+          name.text().ends_with("DefaultJwtValidator"))
+        continue;
+      return about(
+          key, l,
+          "no Java class can be loaded, so nothing would verify tokens: set sasl.oauthbearer.jwks.endpoint.url");
+    }
+    return {};
+  }
+  const bool lacks_audience = rules.audiences.empty() && !value("sasl.oauthbearer.allow.unverified.audience").boolean();
+  const bool lacks_issuer = rules.issuer.empty() && !value("sasl.oauthbearer.allow.unverified.issuer").boolean();
+  if (!lacks_audience && !lacks_issuer) return {};
+  return about("sasl.oauthbearer.jwks.endpoint.url", l,
+               "a token that was made for another service would be a login. Set sasl.oauthbearer.expected.audience and "
+               "sasl.oauthbearer.expected.issuer; or, to take any, sasl.oauthbearer.allow.unverified.audience=true and "
+               "sasl.oauthbearer.allow.unverified.issuer=true");
 }
 
 result<void> read_token_rules(const broker_config& config, const listener_config& l, const jaas_entries& jaas,
@@ -62,7 +87,7 @@ result<void> read_token_rules(const broker_config& config, const listener_config
   to.issuer = text("sasl.oauthbearer.expected.issuer");
   to.subject_claim = text("sasl.oauthbearer.sub.claim.name");
   to.skew_ms = value("sasl.oauthbearer.clock.skew.seconds").integer() * 1000;
-  if (to.keys_url.empty()) return {};
+  if (auto checked = check_token_rules(config, l, to); !checked || to.keys_url.empty()) return checked;
   const auto modules = login_modules(config, l, oauth_mechanism, jaas);
   if (!modules) return modules.error();
   if (!modules->empty()) to.keys_options = modules->front().options;
@@ -133,7 +158,9 @@ result<std::vector<login_policy>> login_policies(const broker_config& config, co
       if (!has_sasl(l.security)) continue;
       if (auto read = read_mechanisms(config, l, policy); !read) return read.error();
       if (auto read = read_users(config, l, jaas, policy); !read) return read.error();
-      if (auto read = read_token_rules(config, l, jaas, policy.tokens); !read) return read.error();
+      if (policy.serves(oauth_mechanism)) {
+        if (auto read = read_token_rules(config, l, jaas, policy.tokens); !read) return read.error();
+      }
       if (group == &config.controller_listeners) {
         if (auto read = read_controllers(config, l, jaas, secret, policy); !read) return read.error();
       }

@@ -1,11 +1,13 @@
 #include "jackdaw/security/web_tokens.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/string/predicate.hpp>
 #include <boost/json/parse.hpp>
 #include <cmath>
 #include <optional>
 
 #include "digests.hpp"
+#include "jackdaw/base/utf8.hpp"
 #include "json_text.hpp"
 
 namespace jackdaw::security {
@@ -56,26 +58,25 @@ result<void> check_signature(std::string_view signed_text, std::string_view sign
   const auto keys = rules.source->keys();
   if (!keys) return wrong("the issuer's keys aren't known yet");
   const auto id = text_in(header, "kid");
-  if (!keys->has(id)) {
-    rules.source->miss();
-    return wrong(id.empty() ? "it names no key that it is signed by"
-                            : "it is signed by the key " + id + ", which isn't the issuer's");
-  }
   const auto bytes = from_base64url(signature);
-  return bytes && keys->is_signed(id, algorithm, signed_text, *bytes) ? result<void>()
-                                                                      : wrong("its signature isn't the issuer's");
+  if (bytes && keys->is_signed(id, algorithm, signed_text, *bytes)) return {};
+  if (id.empty() || !keys->has(id)) rules.source->miss();
+  return wrong(keys->has(id)
+                   ? "its signature isn't the issuer's"
+                   : "it is signed by the key " + std::string(utf8_prefix(id, 100)) + ", which isn't the issuer's");
 }
 
 // auth=Bearer TOKEN, among fields that \x01 ends, behind the header of GS2.
 std::optional<std::string_view> token_in(std::string_view message) {
   constexpr char end = 1;
-  constexpr std::string_view field = "auth=Bearer ";
+  constexpr std::string_view field = "auth=bearer ";  // in any case (RFC 7628, 3.1)
   const auto at = message.find(end);
   if (!message.starts_with("n,") || at == std::string_view::npos) return std::nullopt;
   for (auto rest = message.substr(at + 1); !rest.empty();) {
     const auto size = std::min(rest.find(end), rest.size());
     const auto one = rest.substr(0, size);
-    if (one.size() > field.size() && one.substr(0, field.size()) == field) return one.substr(field.size());
+    const auto token = one.find_first_not_of(' ', field.size());
+    if (token != std::string_view::npos && boost::istarts_with(one, field)) return one.substr(token);
     rest.remove_prefix(std::min(size + 1, rest.size()));
   }
   return std::nullopt;
@@ -131,9 +132,7 @@ result<verified_token> verify_token(std::string_view token, const token_rules& r
   const auto expires = time_of(*claims, "exp");
   if (!expires || expires->value + rules.skew_ms <= now.value) return wrong("it has expired");
   const auto begins = time_of(*claims, "nbf");
-  const auto issued = time_of(*claims, "iat");
-  if ((begins && begins->value - rules.skew_ms > now.value) || (issued && issued->value - rules.skew_ms > now.value))
-    return wrong("it isn't valid yet");
+  if (begins && begins->value - rules.skew_ms > now.value) return wrong("it isn't valid yet");
   if (!rules.issuer.empty() && text_in(*claims, "iss") != rules.issuer) return wrong("it is of another issuer");
   if (!rules.audiences.empty() && !names_one_of(*claims, rules.audiences)) return wrong("it is meant for others");
   out.expires = *expires;

@@ -6,6 +6,7 @@
 #include "jackdaw/protocol/messages/alter_user_scram_credentials.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
 #include "jackdaw/protocol/messages/create_delegation_token.hpp"
+#include "jackdaw/protocol/messages/describe_delegation_token.hpp"
 #include "jackdaw/protocol/messages/describe_user_scram_credentials.hpp"
 #include "jackdaw/protocol/messages/envelope.hpp"
 #include "jackdaw/protocol/messages/metadata.hpp"
@@ -159,6 +160,20 @@ TEST_F(login, a_newer_token_of_the_same_user_goes_on) {
   EXPECT_EQ(log_in(c, "SCRAM-SHA-256", token_of("alice", "a")).error_code, error_code::none);
   EXPECT_EQ(log_in(c, "SCRAM-SHA-256", token_of("alice", "a")).error_code, error_code::none);
   EXPECT_EQ(log_in(c, "SCRAM-SHA-256", token_of("bob", "b")).error_code, error_code::sasl_authentication_failed);
+}
+
+TEST_F(login, a_renewer_is_told_of_a_token_when_it_asks_for_its_own) {
+  const auto alice = b.connect(0, "INTERNAL");
+  const auto bob = b.connect(0, "INTERNAL");
+  log_in(alice, "PLAIN", "alice", "a");
+  log_in(bob, "PLAIN", "bob", "b");
+  protocol::create_delegation_token_request make;
+  make.owner_principal_type = make.owner_principal_name = std::nullopt;
+  make.renewers.push_back({"User", "bob", {}});
+  ask<protocol::create_delegation_token_response>(alice, 3, make);
+  protocol::describe_delegation_token_request asked;
+  asked.owners.emplace().push_back({"User", "bob", {}});
+  EXPECT_EQ(ask<protocol::describe_delegation_token_response>(bob, 3, asked).tokens.size(), 1U);
 }
 
 TEST_F(login, mechanisms_that_arent_served_are_refused_with_those_that_are) {

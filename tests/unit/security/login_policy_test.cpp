@@ -140,5 +140,26 @@ TEST(jaas, no_part_of_a_password_without_quotes_is_told) {
   }
 }
 
+TEST(login_policy, signed_tokens_need_an_audience_and_an_issuer) {
+  const auto starts = [](std::vector<std::string> settings) {
+    for (auto& s : settings) s.insert(0, "sasl.oauthbearer.");
+    settings.insert(settings.end(),
+                    {"sasl.enabled.mechanisms=OAUTHBEARER", "sasl.oauthbearer.jwks.endpoint.url=file:///k"});
+    return policies(std::move(settings)).has_value();
+  };
+  EXPECT_FALSE(starts({}));
+  EXPECT_FALSE(starts({"expected.audience=kafka"}));
+  EXPECT_FALSE(starts({"expected.issuer=i", "allow.unverified.issuer=true"}));
+  EXPECT_TRUE(starts({"expected.audience=kafka", "expected.issuer=i"}));
+  EXPECT_TRUE(starts({"allow.unverified.audience=true", "allow.unverified.issuer=true"}));
+}
+
+TEST(login_policy, unsigned_tokens_are_not_taken_in_place_of_a_java_class) {
+  const std::string key = "listener.name.internal.oauthbearer.sasl.server.callback.handler.class=";
+  EXPECT_FALSE(policies({"sasl.enabled.mechanisms=OAUTHBEARER", key + "com.example.Validator"}));
+  EXPECT_TRUE(
+      policies({"sasl.enabled.mechanisms=OAUTHBEARER", key + "a.OAuthBearerUnsecuredValidatorCallbackHandler"}));
+}
+
 }  // namespace
 }  // namespace jackdaw::security

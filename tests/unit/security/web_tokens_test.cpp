@@ -39,11 +39,13 @@ class issuer {
                       number(OSSL_PKEY_PARAM_EC_PUB_Y, 32);
     return R"({"keys":[{"kty":"oct","kid":"k","k":"AA"},{"kid":"k",)" + key + R"("}]})";
   }
-  std::string sign(const std::string& claims, std::string algorithm = "") const {
+  std::string sign(const std::string& claims, std::string algorithm = "",
+                   const std::string& kid = R"(,"kid":"k")") const {
     if (algorithm.empty()) algorithm = is_rsa_ ? "RS256" : "ES256";
-    const auto text = base64url(R"({"alg":")" + algorithm + R"(","kid":"k"})") + '.' + base64url(claims);
+    const auto text = base64url(R"({"alg":")" + algorithm + "\"" + kid + "}") + '.' + base64url(claims);
     std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> digest(EVP_MD_CTX_new(), EVP_MD_CTX_free);
-    EVP_DigestSignInit(digest.get(), nullptr, EVP_sha256(), nullptr, key_.get());
+    EVP_DigestSignInit(digest.get(), nullptr, algorithm.ends_with("512") ? EVP_sha512() : EVP_sha256(), nullptr,
+                       key_.get());
     std::string signature(512, '\0');
     std::size_t size = signature.size();
     EVP_DigestSign(digest.get(), reinterpret_cast<unsigned char*>(signature.data()), &size,
@@ -121,7 +123,8 @@ TEST(web_tokens, meant_for_this_server_and_this_time) {
   EXPECT_EQ(with("https://issuer", "https://other"), "it is of another issuer");
   EXPECT_EQ(with("1800000060", "1799999971"), "alice") << "clocks may differ by half a minute";
   EXPECT_EQ(with("1800000060", "1799999969"), "it has expired");
-  EXPECT_EQ(with("\"iat\":1800000000", "\"iat\":1800000031"), "it isn't valid yet");
+  EXPECT_EQ(with("\"iat\":1800000000", "\"iat\":1800000031"), "alice") << "the issuer's clock is ahead";
+  EXPECT_EQ(with("\"iat\":1800000000", "\"nbf\":1800000031"), "it isn't valid yet");
   EXPECT_EQ(with("\"exp\":1800000060", "\"ex\":1"), "it has expired");
   EXPECT_EQ(with("\"sub\"", "\"su\""), "it has no claim sub");
   EXPECT_NE(verdict("a.b", rules), "alice");
@@ -144,7 +147,7 @@ TEST(web_tokens, an_exchange_tells_why_before_it_refuses) {
   const auto exchange = make_oauth_exchange(rules, now);
   const auto done = exchange->step(
       "n,,\x01"
-      "auth=Bearer " +
+      "auth=bearer " +
       ours.sign(good) + "\x01\x01");
   EXPECT_EQ(done.what, state::done);
   EXPECT_EQ(done.user, "alice");
@@ -157,6 +160,22 @@ TEST(web_tokens, an_exchange_tells_why_before_it_refuses) {
   EXPECT_EQ(told.answer, R"({"status":"invalid_token"})");
   EXPECT_EQ(other->step("\x01").what, state::failed);
   EXPECT_EQ(make_oauth_exchange(rules, now)->step("nonsense").what, state::failed);
+}
+
+TEST(web_tokens, the_key_is_found_among_several_with_one_id_or_without_any) {
+  const issuer rsa(true);
+  const issuer ec(false);
+  auto rules = trusting(rsa);
+  auto both = rsa.jwks();
+  both.replace(both.size() - 2, 2, ',' + ec.jwks().substr(std::string_view(R"({"keys":[)").size()));
+  rules.source->put(*issuer_keys::parse(both));
+  for (const auto* who : {&rsa, &ec}) {
+    EXPECT_EQ(verdict(who->sign(good), rules), "alice");
+    EXPECT_EQ(verdict(who->sign(good, "", ""), rules), "alice");
+  }
+  EXPECT_EQ(verdict(rsa.sign(good, "RS512"), rules), "alice");
+  EXPECT_NE(verdict(rsa.sign(good, "ES256"), rules), "alice");
+  EXPECT_NE(verdict(issuer(false).sign(good, "", ""), rules), "alice");
 }
 
 }  // namespace
