@@ -71,6 +71,9 @@ void end_process(const error& why) {
   std::_Exit(1);
 }
 
+// The others are for logs, which close files to stay within three quarters of them, and for connections to other nodes.
+std::size_t descriptors_for_connections() { return open_files_max() / 2; }
+
 net::server_options network_options(const broker_config& config, std::uint32_t shards, secure_listeners secured) {
   net::server_options o;
   o.shards = shards;
@@ -78,6 +81,8 @@ net::server_options network_options(const broker_config& config, std::uint32_t s
   o.peers.brokers = std::move(secured.to_brokers);
   o.peers.controllers = std::move(secured.to_controllers);
   set_limits(o.admission, config.dynamic);
+  o.admission.descriptors =
+      static_cast<std::uint32_t>(std::min<std::size_t>(descriptors_for_connections(), UINT32_MAX));
   o.admission.ip_window = broker::quota_window_of(config);
   o.sockets.backlog = config.socket_listen_backlog_size;
   o.sockets.send_buffer_bytes = buffer_bytes(config, "socket.send.buffer.bytes", config.socket_send_buffer_bytes);
@@ -105,7 +110,15 @@ std::vector<disk::worker_pool::options> worker_threads(const broker_config& conf
   constexpr int behind_others = 10;
   const std::size_t all = disk_threads(config);
   const std::size_t half = std::max<std::size_t>(1, all / 2);
-  return {{1}, {broker::sync_threads(config)}, {half}, {half}, {half, behind_others}, {1, behind_others}, {half}};
+  return {{1},
+          {broker::sync_threads(config)},
+          {half},
+          {half},
+          {half, behind_others},
+          {1, behind_others},
+          {half},
+          {std::max<std::size_t>(1, usable_cores() / 2), behind_others},
+          {2, behind_others}};
 }
 
 // Whether other nodes have to reach this one before it can be ready.
@@ -231,7 +244,7 @@ broker::node_options broker_process::parts::options_of(broker_config config, con
   o.random_seed = random_seed();
   o.login_policies = std::move(policies);
   o.login_secret = random_secret();
-  o.open_files_max = open_files_max();
+  o.open_files_max = open_files_max() - descriptors_for_connections();
   o.loggers = std::move(loggers);
   o.advertised_listeners = with_host_names(with_bound_ports(config, config.advertised_listeners, server));
   o.quorum_endpoint = quorum_endpoint_of(

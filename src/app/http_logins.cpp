@@ -117,7 +117,7 @@ void http_logins::check_on_worker(std::unique_ptr<attempt> a, asker from) {
   auto& one = *a;
   if (!one.digest.empty()) under_way_.emplace(one.digest, &one);
   env_.run_on_worker(
-      broker::work_class::checks,
+      broker::work_class::logins,
       [this, &one] {
         one.caller =
             one.given.by == security::http_credentials::scheme::token ? caller_by_token(one) : caller_by_password(one);

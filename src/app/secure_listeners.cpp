@@ -121,14 +121,14 @@ result<secure_listeners> open_secure_listeners(const broker_config& config, std:
   if (!policies) return policies.error();
   secure_listeners out;
   out.policies = std::move(*policies);
-  for (const bool is_for_nodes : {false, true}) {
-    for (const auto& l : is_for_nodes ? config.controller_listeners : config.listeners) {
-      net::listener_options o{l.name, l.host, l.port, is_for_nodes, nullptr, has_sasl(l.security)};
+  for (const auto* group : {&config.listeners, &config.controller_listeners}) {
+    for (const auto& l : *group) {
+      net::listener_options o{l.name, l.host, l.port, use_of(config, l.name), nullptr, has_sasl(l.security)};
       if (has_tls(l.security)) {
         auto keys = open_keys(config, l, false);
         if (!keys) return keys.error();
         o.tls = keys->context;
-        o.takes_plain_text = is_for_nodes && config.controllers_tls != "required";
+        o.takes_plain_text = o.use == listener_use::controllers && config.controllers_tls != "required";
         out.keys.push_back(std::move(*keys));
       }
       out.options.push_back(std::move(o));

@@ -11,6 +11,7 @@ constexpr auto unlimited = std::numeric_limits<std::int32_t>::max();
 
 void admission::set_limits(const limits& l) {
   all_ = l.all;
+  descriptors_ = l.descriptors;
   per_ip_ = l.per_ip;
   overrides_.clear();
   for (const auto& [ip, limit] : l.per_ip_overrides) overrides_[ip] = limit;

@@ -103,6 +103,8 @@ class byte_stream {
   virtual bool has_refused() const noexcept { return false; }
   // Nothing if the peer's certificate, or the lack of one, isn't what broke the handshake.
   virtual std::optional<refused_certificate> certificate_refusal() const { return std::nullopt; }
+  // greet() takes milliseconds. It may be called on any thread, while nothing else is.
+  virtual bool has_handshake() const noexcept { return false; }
   // What comes before the peer's bytes, such as a TLS handshake. `some`: it is over, as where there is none; `full`:
   // call again when the stream is readable.
   virtual moved greet() { return {}; }

@@ -30,50 +30,10 @@ connection::connection(connection_table& table, broker::connection_id id, accept
       id_(id),
       socket_(std::move(from)),
       stream_(std::move(stream)),
+      budget_(&table.budgets_.of(socket_.use, is_stranger)),
       reader_(is_stranger ? table.options().stranger_frame_bytes : table.options().max_frame_bytes),
       is_stranger_(is_stranger) {
-  if (!is_stranger_) return;
-  const auto patience = table_.options().stranger_patience;
-  stranger_end_ = table_.timers_.schedule(table_.now().steady + patience, [this, patience] {
-    end_after_flush(fmt::format("it didn't say who it is within {} s",
-                                std::chrono::duration_cast<std::chrono::seconds>(patience).count()),
-                    true);
-  });
-}
-
-bool connection::greet() {
-  if (is_greeted_) return true;
-  const auto outcome = stream_->greet();
-  if (outcome.what == moved::state::full) {
-    is_readable_ = false;
-    if (stream_->has_refused()) end_soon(outcome);
-    wait_until_readable();
-    return false;
-  }
-  if (outcome.what != moved::state::some) {
-    is_readable_ = false;
-    const bool is_end = outcome.what == moved::state::end;
-    end_after_flush(is_end ? "the peer closed it" : stream_->trouble(outcome), !is_end);
-    return false;
-  }
-  is_greeted_ = true;
-  table_.introduce(*this, stream_->peer_subject());
-  return true;
-}
-
-// Some clients never close what was refused.
-void connection::end_soon(const moved& outcome) {
-  constexpr duration time_to_read = std::chrono::seconds(1);
-  if (!is_stranger_ || std::exchange(is_refused_, true)) return;
-  table_.timers_.cancel(stranger_end_);
-  stranger_end_ = table_.timers_.schedule(table_.now().steady + time_to_read,
-                                          [this, why = stream_->trouble(outcome)] { end_after_flush(why, true); });
-}
-
-void connection::admit() {
-  if (!std::exchange(is_stranger_, false)) return;
-  table_.timers_.cancel(stranger_end_);
-  reader_.allow(table_.options().max_frame_bytes);
+  if (is_stranger_) wait_for_name();
 }
 
 void connection::on_ready(readiness what) {
@@ -201,9 +161,10 @@ std::size_t connection::appetite() const noexcept {
   return std::max(held_bytes_, static_cast<std::size_t>(std::max(reader_.claimed(), 0)));
 }
 
-// What other nodes send doesn't wait for clients to give memory back.
+// What comes in for the quorum never waits for memory: one connection's limits hold all the same.
 bool connection::may_read() {
-  return socket_.is_for_nodes || table_.budget().may_read(*this, appetite(), reader_.growth());
+  return (socket_.use == listener_use::controllers && !is_stranger_) ||
+         budget_->may_read(*this, appetite(), reader_.growth());
 }
 
 bool connection::may_start_request() const noexcept {
@@ -216,7 +177,7 @@ bool connection::may_start_request() const noexcept {
 }
 
 void connection::start(std::shared_ptr<buffer> frame) {
-  table_.budget().end_exemption(*this);
+  budget_->end_exemption(*this);
   const auto ticket = replies_.reserve();
   const std::size_t cost = frame->size() + request_overhead;
   replies_[ticket].cost = cost;
@@ -280,6 +241,10 @@ void connection::tell_late(reply_queue::ticket first) {
 
 void connection::flush() {
   if (is_closed_) return;
+  if (is_in_handshake_queue_) {
+    if (is_ending_ || is_parting_ || !is_reading_) table_.close(*this, is_ending_ ? end_reason_ : "the server stops");
+    return;
+  }
   std::size_t sent = 0;
   std::size_t freed = 0;
   auto outcome = reply_writer::status::drained;
@@ -338,12 +303,12 @@ void connection::end_after_flush(std::string why, bool is_protocol_error) {
 
 void connection::hold(std::size_t bytes) noexcept {
   held_bytes_ += bytes;
-  table_.budget().take(bytes);
+  budget_->take(bytes);
 }
 
 void connection::let_go(std::size_t bytes) noexcept {
   held_bytes_ -= bytes;
-  table_.budget().give_back(bytes);
+  budget_->give_back(bytes);
 }
 
 }  // namespace jackdaw::net

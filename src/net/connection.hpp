@@ -83,8 +83,11 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   friend class connection_table;
   friend class reply_ticket;
 
+  // connection_greeting.cpp
+  void wait_for_name();
   // The TLS handshake, if there is one. True once it is over.
   bool greet();
+  bool take_greeting(const moved& outcome);
   void end_soon(const moved& outcome);
   // No stranger any more.
   void admit();
@@ -117,21 +120,24 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   connection_table& table_;
   broker::connection_id id_;
   accepted_socket socket_;
-  std::unique_ptr<byte_stream> stream_;  // null once closed
+  std::shared_ptr<byte_stream> stream_;  // null once closed; a worker may have it for a step of the handshake
+  memory_budget* budget_;                // one of the table's
   frame_reader reader_;
   reply_queue replies_;
   reply_writer writer_;
-  std::size_t held_bytes_ = 0;    // of the table's budget
+  std::size_t held_bytes_ = 0;    // of `budget_`
   std::size_t reader_bytes_ = 0;  // of held_bytes_, what the reader holds
   std::size_t writer_bytes_ = 0;  // the same of the writer
   std::size_t unsent_bytes_ = 0;  // of held_bytes_, answers
   std::uint32_t ready_ = 0;       // answers that are not sent whole
   time_point last_left_{};        // the batch in which the last answer left
   std::uint32_t place_in_table_ = 0;
-  std::uint32_t tickets_ = 0;  // not dropped yet
+  std::uint32_t tickets_ = 0;  // not dropped yet; a step of the handshake has one, too
   bool is_orphan_ = false;     // out of the table: goes with its last ticket and its last wait
   bool is_reading_ = true;
   bool is_greeted_ = false;
+  bool has_begun_handshake_ = false;
+  bool is_in_handshake_queue_ = false;  // the stream may not be used
   bool is_stranger_ = false;
   bool is_refused_ = false;   // and told so: it has a moment to read that
   bool is_readable_ = false;  // as far as known: there may be bytes in the kernel

@@ -17,14 +17,17 @@ namespace {
 constexpr int turn = 64;
 // Descriptors that connections which come too fast may hold; more are refused at once.
 constexpr std::size_t refused_later_max = 1000;
+// While connections have all their descriptors, those of clients that were idle for so long give way to new ones.
+constexpr duration forgotten_after = std::chrono::seconds(10);
+constexpr std::size_t give_way_at_once = 8;  // on each shard
 constexpr duration pause_without_descriptors = std::chrono::milliseconds(100);
 }  // namespace
 
 // One listening socket.
 class connection_acceptor::listener {
  public:
-  listener(connection_acceptor& owner, std::uint16_t of, bool for_nodes)
-      : number(of), is_for_nodes(for_nodes), owner_(owner), acceptor_(owner.home_.loop().context()) {}
+  listener(connection_acceptor& owner, std::uint16_t of, listener_use its_use)
+      : number(of), use(its_use), owner_(owner), acceptor_(owner.home_.loop().context()) {}
 
   boost::system::error_code take(unique_fd& fd) {
     boost::system::error_code error;
@@ -52,8 +55,10 @@ class connection_acceptor::listener {
     return waited_ + (waits_since_ != time_point::max() ? owner_.home_.now().steady - waits_since_ : duration{});
   }
 
+  bool has_caller() const noexcept { return somebody_knocks_; }
+
   const std::uint16_t number;
-  const bool is_for_nodes;
+  const listener_use use;
 
  private:
   void wait() {
@@ -86,14 +91,14 @@ class connection_acceptor::listener {
 };
 
 connection_acceptor::connection_acceptor(shard_thread& home, std::size_t shard_count, const admission::limits& limits)
-    : home_(home), admission_(limits), load_(shard_count) {}
+    : home_(home), admission_(limits), load_(shard_count), clients_(shard_count) {}
 
 connection_acceptor::~connection_acceptor() = default;
 
 void connection_acceptor::open(std::vector<bound_listener> listeners) {
   for (std::size_t i = 0; i < listeners.size(); ++i) {
     for (auto& fd : listeners[i].sockets) {
-      listeners_.push_back(std::make_unique<listener>(*this, static_cast<std::uint16_t>(i), listeners[i].is_for_nodes));
+      listeners_.push_back(std::make_unique<listener>(*this, static_cast<std::uint16_t>(i), listeners[i].use));
       const auto error = listeners_.back()->take(fd);
       if (error) log_of(log_component::network)->error("A listener can't accept connections: {}", error.message());
     }
@@ -127,7 +132,36 @@ void connection_acceptor::go_on(listener& l) {
   home_.run_at(shard_id{0}, [&l] { l.accept_all(); });
 }
 
-bool connection_acceptor::may_accept() {
+bool connection_acceptor::has_descriptor(const listener& at) {
+  if (admission_.has_descriptor(at.use == listener_use::brokers)) return true;
+  is_full_ = true;
+  if (!at.has_caller() || is_paused_) return false;
+  std::uint64_t left_out = 0;
+  if (allow(line::full, left_out)) {
+    log_of(log_component::network)
+        ->warn(
+            "{} connections are open, and logs need the other descriptors: new ones wait until some close or are idle. "
+            "Raise the limit of open files (ulimit -n)",
+            admission_.open());
+  }
+  for (std::uint32_t i = 0; i < load_.size(); ++i)
+    home_.make_room(shard_id{i}, give_way_at_once, forgotten_after, "a new one needs its descriptor (ulimit -n)");
+  pause_until(home_.now().steady + pause_without_descriptors);
+  return false;
+}
+
+// As in Kafka a broker comes in beyond max.connections, and a client's connection is closed for it.
+void connection_acceptor::make_room_for_broker() {
+  const auto fullest = std::max_element(clients_.begin(), clients_.end());
+  if (*fullest == 0) return;
+  home_.make_room(shard_id{static_cast<std::uint32_t>(fullest - clients_.begin())}, 1, duration::zero(),
+                  "one at the listener for brokers needs its place (max.connections)");
+}
+
+bool connection_acceptor::may_accept(const listener& at) {
+  if (at.use == listener_use::controllers) return true;
+  if (!has_descriptor(at)) return false;
+  if (at.use == listener_use::brokers) return true;
   std::uint64_t left_out = 0;
   if (is_paused_) return false;
   if (!admission_.has_room()) {
@@ -145,13 +179,13 @@ bool connection_acceptor::may_accept() {
 }
 
 connection_acceptor::outcome connection_acceptor::accept_one(int listening, const listener& at) {
-  if (!at.is_for_nodes && !may_accept()) return outcome::not_now;
+  if (!may_accept(at)) return outcome::not_now;
   sockaddr_storage from{};
   socklen_t size = sizeof from;
   unique_fd fd(::accept4(listening, reinterpret_cast<sockaddr*>(&from), &size, SOCK_NONBLOCK | SOCK_CLOEXEC));
   if (!fd) return on_accept_failed(errno);
-  accepted_socket socket{std::move(fd), ip_of(from), endpoint_text(from), at.number, at.is_for_nodes};
-  if (at.is_for_nodes) {
+  accepted_socket socket{std::move(fd), ip_of(from), endpoint_text(from), at.number, at.use};
+  if (at.use == listener_use::controllers) {
     admission_.admit_always(socket.ip);
   } else {
     const auto delay = admission_.delay_of(socket.ip, home_.now().steady);
@@ -159,10 +193,13 @@ connection_acceptor::outcome connection_acceptor::accept_one(int listening, cons
       refuse_later(std::move(socket), delay);
       return outcome::more;
     }
+    const bool was_full = !admission_.has_room();
     if (!admit(socket)) return outcome::more;
+    if (was_full) make_room_for_broker();
   }
   const shard_id to = pick_shard();
   ++load_[to.value()];
+  if (at.use == listener_use::clients) ++clients_[to.value()];
   home_.give_socket(to, std::move(socket));
   return outcome::more;
 }
@@ -223,8 +260,9 @@ shard_id connection_acceptor::pick_shard() {
   return shard_id{static_cast<std::uint32_t>(best)};
 }
 
-void connection_acceptor::on_closed(shard_id shard, const ip_address& ip) {
+void connection_acceptor::on_closed(shard_id shard, const ip_address& ip, listener_use use) {
   --load_[shard.value()];
+  if (use == listener_use::clients) --clients_[shard.value()];
   admission_.release(ip);
   if (std::exchange(is_full_, false)) accept_everywhere();
 }

@@ -33,7 +33,7 @@ class connection_acceptor {
   // How long somebody has waited at a listener, by its number, while limits allowed no more connections.
   std::map<std::uint16_t, duration> waits() const;
   // A connection that was given to `shard` is closed.
-  void on_closed(shard_id shard, const ip_address& ip);
+  void on_closed(shard_id shard, const ip_address& ip, listener_use use);
 
   // The descriptors of the process ran out, or the limits say no: tries again later.
   void pause_until(time_point when);
@@ -49,7 +49,9 @@ class connection_acceptor {
   // Whether the limits let it in.
   bool admit(const accepted_socket& socket);
   void refuse_later(accepted_socket socket, duration delay);
-  bool may_accept();
+  bool may_accept(const listener& at);
+  bool has_descriptor(const listener& at);
+  void make_room_for_broker();
   bool allow(line kind, std::uint64_t& left_out);
   // In the next batch.
   void go_on(listener& l);
@@ -58,7 +60,8 @@ class connection_acceptor {
 
   shard_thread& home_;
   admission admission_;
-  std::vector<std::uint32_t> load_;  // open connections by shard
+  std::vector<std::uint32_t> load_;     // open connections by shard
+  std::vector<std::uint32_t> clients_;  // of those, the ones at listeners for clients
   std::size_t next_shard_ = 0;
   std::vector<std::unique_ptr<listener>> listeners_;
   bool is_paused_ = false;

@@ -19,14 +19,16 @@ duration idle_grain(const connection_options& options) {
 }  // namespace
 
 connection_table::connection_table(identity self, const connection_options& options, batch_loop& loop,
-                                   timer_queue& timers, request_handler& handler, closed_sink on_closed)
+                                   timer_queue& timers, request_handler& handler, closed_sink on_closed,
+                                   handshake_queue::run_function run_on_worker)
     : self_(std::move(self)),
       options_(options),
       loop_(loop),
       timers_(timers),
       handler_(handler),
       on_closed_(std::move(on_closed)),
-      budget_(options.shard_bytes),
+      budgets_(options.shard_bytes),
+      handshakes_(std::move(run_on_worker)),
       scratch_(scratch_bytes),
       idle_(idle_grain(options)) {}
 
@@ -36,6 +38,7 @@ connection_table::~connection_table() {
     c->is_closed_ = true;
     c->stream_.reset();
   }
+  handshakes_.clear();
   bury();
 }
 
@@ -135,7 +138,7 @@ void connection_table::close(connection& c, const std::string& why, bool is_prot
   }
   c.unmute();
   timers_.cancel(c.stranger_end_);
-  budget_.forget(c);
+  c.budget_->forget(c);
   idle_.remove(c);
   if (c.is_greeted_) handler_.close_connection(c.id(), now_);
   waiting_answers_ -= std::exchange(c.ready_, 0);
@@ -187,12 +190,29 @@ void connection_table::close_idle() {
   }
 }
 
+void connection_table::make_room(std::size_t count, duration idle_for, std::string_view why) {
+  std::vector<connection*> chosen;
+  for (auto* hook = idle_.oldest(); hook != nullptr && chosen.size() < count; hook = idle_.after(*hook)) {
+    if (hook->touched + idle_for > now_.steady) break;
+    auto& c = static_cast<connection&>(*hook);
+    const bool waits_for_us = c.has_requests() && !c.has_unsent();
+    // Clients may use the listener for brokers, too; a broker makes an idle connection anew.
+    const bool is_forgotten = c.socket().use != listener_use::controllers && !waits_for_us;
+    if (idle_for == duration::zero() ? c.socket().use == listener_use::clients : is_forgotten) chosen.push_back(&c);
+  }
+  for (connection* c : chosen) {
+    tell(line::gave_way,
+         fmt::format("Connection from {} closed: it was idle for longest, and {}", c->socket().peer, why));
+    close(*c, "it gives way");
+  }
+}
+
 void connection_table::watch_pressure() {
-  if (pressure_timer_armed_ || !budget_.has_waiting()) return;
+  if (pressure_timer_armed_ || !budgets_.has_waiting()) return;
   pressure_timer_armed_ = true;
   timers_.schedule(now_.steady + options_.stall_under_pressure / 4, [this] {
     pressure_timer_armed_ = false;
-    if (budget_.has_waiting()) close_stalled();
+    if (budgets_.has_waiting()) close_stalled();
     watch_pressure();
   });
 }
@@ -201,7 +221,7 @@ void connection_table::close_stalled() {
   std::vector<connection*> stalled;
   for (const auto& c : open_) {
     const bool is_still = c->touched + options_.stall_under_pressure <= now_.steady;
-    if (is_still && c->waits_for_peer()) stalled.push_back(c.get());
+    if (is_still && c->budget_->has_waiting() && c->waits_for_peer()) stalled.push_back(c.get());
   }
   for (connection* c : stalled) {
     tell(line::stalled, fmt::format("Connection from {} closed: it held {} bytes without moving while others waited "
@@ -212,20 +232,23 @@ void connection_table::close_stalled() {
 }
 
 void connection_table::resume_waiting() {
-  if (!budget_.has_waiting()) return;
-  budget_.resume_waiting([](budget_hook& h) { return static_cast<connection&>(h).is_inside_frame(); },
-                         [this](budget_hook& h) { take_turn_later(static_cast<connection&>(h)); });
+  if (!budgets_.has_waiting()) return;
+  for (auto& budget : budgets_) {
+    budget.resume_waiting([](budget_hook& h) { return static_cast<connection&>(h).is_inside_frame(); },
+                          [this](budget_hook& h) { take_turn_later(static_cast<connection&>(h)); });
+  }
   watch_pressure();
 }
 
 void connection_table::part_with_clients() {
   for (const auto& c : open_) {
-    if (!c->socket().is_for_nodes) c->part();
+    if (c->socket().use != listener_use::controllers) c->part();
   }
 }
 
 bool connection_table::has_clients() const noexcept {
-  return std::any_of(open_.begin(), open_.end(), [](const auto& c) { return !c->socket().is_for_nodes; });
+  return std::any_of(open_.begin(), open_.end(),
+                     [](const auto& c) { return c->socket().use != listener_use::controllers; });
 }
 
 void connection_table::stop_reading() {

@@ -1,4 +1,4 @@
-// The connections of one shard, and what they share: the scratch area that is received into, the memory budget, the
+// The connections of one shard, and what they share: the scratch area that is received into, the memory budgets, the
 // list of idle ones, and who has something to do in this batch.
 #pragma once
 
@@ -8,11 +8,13 @@
 
 #include "batch_loop.hpp"
 #include "connection.hpp"
+#include "handshake_queue.hpp"
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/broker/environment.hpp"
 #include "jackdaw/net/options.hpp"
 #include "jackdaw/net/request_handler.hpp"
 #include "log_limiter.hpp"
+#include "memory_budgets.hpp"
 
 namespace jackdaw::net {
 
@@ -28,7 +30,7 @@ class connection_table {
   using closed_sink = unique_function<void(const accepted_socket&)>;
 
   connection_table(identity self, const connection_options& options, batch_loop& loop, timer_queue& timers,
-                   request_handler& handler, closed_sink on_closed);
+                   request_handler& handler, closed_sink on_closed, handshake_queue::run_function run_on_worker);
   ~connection_table();
 
   // Before anything else in a batch.
@@ -53,16 +55,19 @@ class connection_table {
   void stop_reading();
   bool has_unsent() noexcept;
   void close_all(const std::string& why);
+  // Closes the connections on which nothing has happened for longest, `count` at most: those that were forgotten for
+  // `idle_for`, or if that is zero, any at listeners for clients. `why` goes to the log.
+  void make_room(std::size_t count, duration idle_for, std::string_view why);
   std::size_t size() const noexcept { return open_.size(); }
   const std::string& name_of_listener(std::size_t number) const { return self_.listeners[number].name; }
-  broker::network_use use() const { return {received_bytes_, sent_bytes_, budget_.use(), waiting_answers_}; }
+  broker::network_use use() const { return {received_bytes_, sent_bytes_, budgets_.use(), waiting_answers_}; }
 
   // For connections.
   // The handler hears of one that was greeted.
   void introduce(connection& c, std::string certificate_subject);
   const connection_options& options() const noexcept { return options_; }
   request_handler& handler() noexcept { return handler_; }
-  memory_budget& budget() noexcept { return budget_; }
+  memory_budgets& budgets() noexcept { return budgets_; }
   mutable_bytes scratch() noexcept { return scratch_.span(); }
   now_t now() const noexcept { return now_; }
   void touch(connection& c) noexcept;
@@ -71,7 +76,7 @@ class connection_table {
   void watch_pressure();
 
  private:
-  enum class line : std::uint8_t { protocol_error, failed, idle, stalled, count };
+  enum class line : std::uint8_t { protocol_error, failed, idle, stalled, gave_way, count };
 
   void close(connection& c, const std::string& why, bool is_protocol_error = false);
   void tell_fault(const connection& c, const std::string& why);
@@ -97,7 +102,8 @@ class connection_table {
   request_handler& handler_;
   closed_sink on_closed_;
   now_t now_;
-  memory_budget budget_;
+  memory_budgets budgets_;
+  handshake_queue handshakes_;
   buffer scratch_;
   std::uint64_t opened_ = 0;
   std::uint64_t received_bytes_ = 0;

@@ -89,7 +89,7 @@ error about(const listener_options& l, const error& e) {
 result<bound_listener> bind_all_interfaces(const listener_options& listener, const socket_options& options) {
   bound_listener bound;
   bound.port = listener.port;
-  bound.is_for_nodes = listener.is_for_nodes;
+  bound.use = listener.use;
   const auto both = bind_one(any_address(AF_INET6), true, options, bound);
   if (both || both.error().code == errc::busy)
     return both ? result<bound_listener>(std::move(bound)) : about(listener, both.error());
@@ -118,7 +118,7 @@ result<bound_listener> bind_listener(const listener_options& listener, const soc
   if (is_all_interfaces(**found)) return bind_all_interfaces(listener, options);
   bound_listener bound;
   bound.port = listener.port;
-  bound.is_for_nodes = listener.is_for_nodes;
+  bound.use = listener.use;
   std::optional<error> first_error;
   for (const addrinfo* a = found->get(); a != nullptr; a = a->ai_next) {
     if (a->ai_family != AF_INET && a->ai_family != AF_INET6) continue;

@@ -14,7 +14,7 @@ namespace jackdaw::net {
 struct bound_listener {
   std::vector<unique_fd> sockets;  // one for each address of the host
   std::uint16_t port = 0;
-  bool is_for_nodes = false;
+  listener_use use = listener_use::clients;
 };
 
 // Binds every address that the listener's host has here, all to the same port, without listening yet. No host, and

@@ -37,7 +37,8 @@ admission::limits limits_of(const admission_options& o) {
           .new_per_second = o.max_new_per_second,
           .ip_new_per_second = o.ip_new_per_second,
           .ip_new_per_second_overrides = by_address(o.ip_new_per_second_overrides, "connection_creation_rate"),
-          .ip_window = o.ip_window};
+          .ip_window = o.ip_window,
+          .descriptors = o.descriptors};
 }
 
 }  // namespace
@@ -80,7 +81,9 @@ void server::start(const std::vector<request_handler*>& handlers, stop_function 
     shard_thread& shard = *shards_[i];
     shard.serve(*handlers[i], options_.connections, options_.peers, options_.listeners,
                 [&shard, i, acceptor = acceptor_.get()](const accepted_socket& socket) {
-                  shard.run_at(shard_id{0}, [acceptor, i, ip = socket.ip] { acceptor->on_closed(shard_id{i}, ip); });
+                  shard.run_at(shard_id{0}, [acceptor, i, ip = socket.ip, use = socket.use] {
+                    acceptor->on_closed(shard_id{i}, ip, use);
+                  });
                 });
   }
   shards_.front()->set_connection_acceptor(*acceptor_);

@@ -53,7 +53,8 @@ void shard_thread::serve(request_handler& handler, const connection_options& opt
   handler_ = &handler;
   connections_ = std::make_unique<connection_table>(
       connection_table::identity{id_, static_cast<std::uint32_t>(everybody_.size()), std::move(listeners)}, options,
-      loop_, timers_, handler, std::move(on_closed));
+      loop_, timers_, handler, std::move(on_closed),
+      [this](auto work, auto done) { run_on_worker(broker::work_class::logins, std::move(work), std::move(done)); });
   peers_ = std::make_unique<peer_links>(peers, loop_, timers_, handler, [this](auto work, auto done) {
     run_on_worker(broker::work_class::bulk, std::move(work), std::move(done));
   });
@@ -144,7 +145,7 @@ void shard_thread::finish_batch() {
   connections_->bury();
   peers_->bury();
   if (parted_ && !connections_->has_clients()) end_parting();
-  if (!is_memory_watched_ && connections_->budget().is_busy() && connections_->options().on_calm != nullptr) {
+  if (!is_memory_watched_ && connections_->budgets().is_busy() && connections_->options().on_calm != nullptr) {
     watch_memory();
   }
 }
@@ -153,9 +154,9 @@ void shard_thread::finish_batch() {
 // system.
 void shard_thread::watch_memory() {
   is_memory_watched_ = true;
-  connections_->budget().set_calm();
+  connections_->budgets().set_calm();
   timers_.schedule(now_.steady + calm_after, [this] {
-    if (connections_->budget().is_busy()) return watch_memory();
+    if (connections_->budgets().is_busy()) return watch_memory();
     is_memory_watched_ = false;
     connections_->options().on_calm();
   });
@@ -202,6 +203,11 @@ void shard_thread::run_at(shard_id to, unique_function<void()> what) {
 void shard_thread::give_socket(shard_id to, accepted_socket socket) {
   connection_table& table = *everybody_[to.value()]->connections_;
   run_at(to, [&table, socket = std::move(socket)]() mutable { table.adopt(std::move(socket)); });
+}
+
+void shard_thread::make_room(shard_id at, std::size_t count, duration idle_for, std::string_view why) {
+  connection_table& table = *everybody_[at.value()]->connections_;
+  run_at(at, [&table, count, idle_for, why] { table.make_room(count, idle_for, why); });
 }
 
 void shard_thread::part_with_clients(duration at_most, unique_function<void()> parted) {

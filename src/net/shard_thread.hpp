@@ -62,6 +62,8 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   void run_at(shard_id to, unique_function<void()> task);
   // The connection lives at `to` (which may be this one) from its next batch on.
   void give_socket(shard_id to, accepted_socket socket);
+  // connection_table::make_room on that shard; `why` lives for ever.
+  void make_room(shard_id at, std::size_t count, duration idle_for, std::string_view why);
   // Clients leave as soon as they have no question open. `parted` runs once none is left, or after `at_most`.
   void part_with_clients(duration at_most, unique_function<void()> parted);
   // Connections go on answering, but begin no more requests.

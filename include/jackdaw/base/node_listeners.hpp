@@ -1,11 +1,17 @@
-// Listeners of other nodes that this one connects to without having one of that name itself.
+// Listeners for nodes: which of this node's own are, and those of other nodes that it connects to without having one of
+// that name itself.
 #pragma once
 
 #include <optional>
 
 #include "jackdaw/base/config_broker.hpp"
+#include "jackdaw/base/listener_use.hpp"
 
 namespace jackdaw {
+
+listener_use use_of(const broker_config& config, std::string_view listener);
+// Whether messages and requests of other nodes are taken there: at the listeners for them, and at a broker's only one.
+bool takes_nodes(const broker_config& config, std::string_view listener);
 
 // The first of controller.listener.names, by which this node reaches controllers: its name and its protocol. Nothing:
 // the settings don't name it, or not its protocol.

@@ -40,8 +40,10 @@ enum class work_class : std::uint8_t {
   upkeep,   // compaction: much work that no request waits for, so it gets the processor's time that others leave
   checks,   // of batches that unpack to gigabytes: one at a time, which bounds their memory
   removal,  // of files that nobody uses: slow on a hard disk, and nothing waits for it
+  logins,   // TLS handshakes, and what is derived from passwords: milliseconds each, and any stranger can ask for them
+  schemas,  // requests to the schema registry that bring a schema: seconds for some
 };
-inline constexpr std::size_t work_classes = 7;
+inline constexpr std::size_t work_classes = 9;
 
 // What a shard sends to another node keeps its order within a lane, and no lane waits for another.
 enum class peer_lane : std::uint8_t {

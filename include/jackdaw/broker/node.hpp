@@ -33,7 +33,7 @@ struct node_options {
   std::string version;  // of this program
   std::uint32_t shard_count = 1;
   std::uint64_t random_seed = 0;
-  std::size_t open_files_max = 1 << 20;     // of this process
+  std::size_t open_files_max = 1 << 20;     // beside accepted connections
   std::shared_ptr<logger_control> loggers;  // null: nothing to control
   // Where clients reach this broker, ports as bound: same names as config.listeners.
   std::vector<listener_config> advertised_listeners;

@@ -35,7 +35,7 @@ struct server_info {
   uuid incarnation;     // drawn at each start
   std::uint32_t shard_count = 1;
   std::shared_ptr<broker::storage> storage;
-  std::size_t open_files_max = 1 << 20;     // of this process; logs use at most three quarters of them
+  std::size_t open_files_max = 1 << 20;     // beside accepted connections; logs use at most three quarters of them
   std::shared_ptr<logger_control> loggers;  // null: nothing to control
   // Where clients reach this broker, ports as bound: same names as config.listeners.
   std::vector<listener_config> advertised_listeners;

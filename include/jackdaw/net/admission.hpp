@@ -24,6 +24,7 @@ class admission {
     double ip_new_per_second = std::numeric_limits<double>::infinity();
     std::vector<std::pair<ip_address, double>> ip_new_per_second_overrides{};
     security::rate_window ip_window{};
+    std::uint32_t descriptors = std::numeric_limits<std::uint32_t>::max();
   };
   explicit admission(const limits& l) { set_limits(l); }
   // Who is in stays in, and counts.
@@ -31,6 +32,10 @@ class admission {
 
   // Whether one more may be accepted now; if not, it waits in the kernel's backlog until a connection closes.
   bool has_room() const noexcept { return open_ < all_; }
+  // The same by the descriptors for connections, of which the last eighth is kept for brokers.
+  bool has_descriptor(bool is_for_broker) const noexcept {
+    return open_ < descriptors_ - (is_for_broker ? 0 : descriptors_ / 8);
+  }
   // When the rate of new connections allows the next one; any time in the past for at once.
   time_point next_allowed() const noexcept {
     return spacing_ == duration::zero() ? time_point::min() : paid_until_ - allowance_;
@@ -52,6 +57,7 @@ class admission {
 
  private:
   std::uint32_t all_ = 0;
+  std::uint32_t descriptors_ = 0;
   std::uint32_t per_ip_ = 0;
   std::unordered_map<ip_address, std::uint32_t> overrides_;
   duration spacing_{};       // between new connections, on average; zero: no limit

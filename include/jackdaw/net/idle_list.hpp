@@ -42,6 +42,8 @@ class idle_list {
     hook.previous = hook.next = nullptr;
   }
 
+  // The hook that was touched next; null after the newest.
+  idle_hook* after(const idle_hook& hook) noexcept { return hook.next == &ends_ ? nullptr : hook.next; }
   // Null when the list is empty.
   idle_hook* oldest() noexcept { return ends_.next == &ends_ ? nullptr : ends_.next; }
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "jackdaw/base/listener_use.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/security/rate.hpp"
 
@@ -21,9 +22,7 @@ struct listener_options {
   std::string name;        // as in listeners=: PLAINTEXT
   std::string host;        // name, IPv4 or IPv6 address; empty: all interfaces
   std::uint16_t port = 0;  // 0: the system picks one, see server::bound_port
-  // What the cluster needs comes in here: neither the limits of connections nor the memory that clients use up keep it
-  // waiting. What one connection may hold is limited all the same.
-  bool is_for_nodes = false;
+  listener_use use = listener_use::clients;
   std::shared_ptr<const tls_context> tls = {};  // null: plain text
   bool has_login = false;                       // clients say who they are before they ask for anything
   bool takes_plain_text = false;                // beside TLS, while a running cluster changes to that
@@ -38,7 +37,9 @@ struct admission_options {
   std::uint32_t max_new_per_second = std::numeric_limits<std::uint32_t>::max();
   double ip_new_per_second = std::numeric_limits<double>::infinity();       // of each address that has no own rate
   std::vector<std::pair<std::string, double>> ip_new_per_second_overrides;  // host name or address, rate
-  security::rate_window ip_window;                                          // that these rates are measured over
+  // Descriptors of the process that connections may have. At this limit idle connections of clients give way.
+  std::uint32_t descriptors = std::numeric_limits<std::uint32_t>::max();
+  security::rate_window ip_window;  // that these rates are measured over
 };
 
 struct socket_options {
@@ -55,7 +56,7 @@ struct connection_options {
   std::size_t connection_bytes = 32 * 1024 * 1024;
   std::size_t unsent_reply_bytes = 8 * 1024 * 1024;  // of connection_bytes, what may wait for a slow reader
   std::size_t requests_in_flight = 1024;
-  std::size_t shard_bytes = 256 * 1024 * 1024;
+  std::size_t shard_bytes = 256 * 1024 * 1024;  // of clients; nodes have as much (memory_budgets.hpp)
   // While a shard's budget is spent, whoever doesn't move for this long (a request begun, an answer not taken) is
   // closed, so that a few stalled peers can't hold the memory that others wait for.
   duration stall_under_pressure = std::chrono::seconds(10);

@@ -20,7 +20,6 @@ namespace jackdaw::security {
 
 struct login_policy {
   std::string listener;
-  bool is_open = true;  // neither TLS nor SASL: whoever connects is taken for whom he says he is
   // As the client is told them; empty: nobody logs in here.
   std::vector<std::string> mechanisms;
   std::vector<std::string> left_out;  // mechanisms that the settings name and that aren't served

@@ -257,6 +257,16 @@ std::vector<listener_config> read_http_listeners(settings& from, std::string_vie
 
 }  // namespace config_loader
 
+listener_use use_of(const broker_config& config, std::string_view listener) {
+  if (config_loader::find_listener(config.controller_listeners, listener) != nullptr) return listener_use::controllers;
+  const bool is_apart = listener == config.inter_broker_listener && config.listeners.size() > 1;
+  return is_apart ? listener_use::brokers : listener_use::clients;
+}
+
+bool takes_nodes(const broker_config& config, std::string_view listener) {
+  return use_of(config, listener) != listener_use::clients || listener == config.inter_broker_listener;
+}
+
 std::optional<listener_config> listener_of_controllers(const broker_config& config) {
   using namespace config_loader;
   if (!config.controller_listeners.empty()) return config.controller_listeners.front();

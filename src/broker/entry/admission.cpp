@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/base/node_listeners.hpp"
 #include "jackdaw/security/access.hpp"
 
 namespace jackdaw::broker {
@@ -11,11 +12,12 @@ namespace jackdaw::broker {
 // Notes how the client has to log in on this listener, and who it is if a certificate says so.
 void meet_client(const shard_state& home, connection& c) {
   c.from = home.caller_on(c.info, {}, {});
+  c.is_for_controller = use_of(home.config(), c.info.listener) == listener_use::controllers;
+  c.is_for_nodes = takes_nodes(home.config(), c.info.listener);
   const auto& policies = home.server().login_policies;
   const auto policy =
       std::find_if(policies.begin(), policies.end(), [&c](const auto& p) { return p.listener == c.info.listener; });
   if (policy == policies.end()) return;
-  c.is_for_nodes = policy->is_open || c.is_for_controller || c.info.listener == home.config().inter_broker_listener;
   if (!policy->mechanisms.empty()) {
     c.login = std::make_unique<client_login>(*policy);
   } else if (!c.info.certificate_subject.empty()) {
@@ -39,6 +41,11 @@ std::string why_not_asked(const connection& c, const api_entry& entry, const pro
 // Why this caller isn't taken for a node of the cluster; empty if it is. With ACLs a node needs CLUSTER_ACTION, the
 // right to speak for the whole cluster.
 std::string why_no_node(const shard_state& home, const connection& c, time_point now) {
+  if (!c.is_for_nodes)
+    return fmt::format(
+        "the listener {} is for clients: nodes reach each other at those that controller.listener.names and "
+        "inter.broker.listener.name name",
+        c.info.listener);
   const auto why = c.login ? c.login->why_not(protocol::api_key::vote, now) : std::string_view();
   if (!why.empty())
     return fmt::format(

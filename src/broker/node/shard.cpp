@@ -35,11 +35,7 @@ shard_id shard::id() const noexcept { return state_->id(); }
 void shard::open_connection(connection_info info, now_t now) {
   set_now(now);
   const auto id = info.id;
-  const auto& for_controllers = state_->config().controller_listeners;
-  const bool is_for_controller = std::any_of(for_controllers.begin(), for_controllers.end(),
-                                             [&info](const auto& l) { return l.name == info.listener; });
-  const auto [at, added] =
-      state_->connections.emplace(id, connection{.info = std::move(info), .is_for_controller = is_for_controller});
+  const auto [at, added] = state_->connections.emplace(id, connection{.info = std::move(info)});
   JD_ASSERT(added, id.value());
   meet_client(*state_, at->second);
   ++state_->activity.accepted;
@@ -82,7 +78,7 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   if (c == nullptr) return sink(reply::close_connection("its connection is closed already"));
   if (!c->refusal.empty()) return sink(reply::close_connection(c->refusal));
   if (c->login && c->login->takes_tokens()) return take_sasl_token(*state_, *c, *frame, std::move(sink));
-  if (c->is_for_nodes && is_peer_message(frame->view())) {
+  if (is_peer_message(frame->view())) {
     if (auto why = why_no_node(*state_, *c, now.steady); !why.empty()) return sink(reply::refuse_node(std::move(why)));
     return take_peer_message(*state_, *c->from, *frame, std::move(sink));
   }

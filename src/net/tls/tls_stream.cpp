@@ -41,6 +41,7 @@ class tls_stream final : public byte_stream {
     if (!session_) error.assign(ENOMEM, boost::system::generic_category());
   }
 
+  bool has_handshake() const noexcept override { return true; }
   moved greet() override {
     if (takes_plain_text_ && !look_at_first_byte()) return {moved::state::full};
     return is_plain_ ? moved{} : session_->greet();

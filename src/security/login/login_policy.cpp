@@ -147,7 +147,6 @@ result<std::vector<login_policy>> login_policies(const broker_config& config, co
     for (const auto& l : *group) {
       auto& policy = all.emplace_back();
       policy.listener = l.name;
-      policy.is_open = l.security == security_protocol::plaintext;
       if (has_tls(l.security)) {
         constexpr std::string_view key = "ssl.principal.mapping.rules";
         const auto rules = value_of_listener(config, l.name, key);

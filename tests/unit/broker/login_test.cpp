@@ -10,6 +10,7 @@
 #include "jackdaw/protocol/messages/describe_user_scram_credentials.hpp"
 #include "jackdaw/protocol/messages/envelope.hpp"
 #include "jackdaw/protocol/messages/metadata.hpp"
+#include "jackdaw/protocol/messages/peer_message.hpp"
 #include "jackdaw/protocol/messages/sasl_authenticate.hpp"
 #include "jackdaw/protocol/messages/sasl_handshake.hpp"
 #include "jackdaw/security/node_login.hpp"
@@ -275,6 +276,18 @@ TEST(login_of_nodes, waits_for_the_clusters_state_only_where_users_are_part_of_i
   EXPECT_FALSE(waits("PLAIN"));
   EXPECT_FALSE(waits("JACKDAW-NODE"));
   EXPECT_TRUE(waits("SCRAM-SHA-512"));
+}
+
+TEST_F(login, messages_of_nodes_are_refused_at_an_open_listener_for_clients) {
+  b.stop();
+  b.set("inter.broker.listener.name=INTERNAL");
+  b.start();
+  protocol::peer_message m;
+  m.cluster_id = b.server().cluster_id;
+  const auto frame = protocol::encode_sized(m, 0);
+  auto bytes = std::make_shared<buffer>(frame.size() - sizeof(std::int32_t));
+  std::copy(frame.begin() + sizeof(std::int32_t), frame.end(), bytes->data());
+  EXPECT_NE(b.send_bytes(b.connect(0), bytes)->closed.find("PLAINTEXT is for clients"), std::string::npos);
 }
 
 }  // namespace

@@ -207,7 +207,8 @@ void test_cluster::deliver_request(packet p) {
   auto& connection = to.connections[{p.from.node, p.from.shard, p.lane}];
   if (connection == broker::connection_id{}) {
     connection = broker::connection_id{++last_connection_};
-    const char* listener = broker::is_for_brokers(p.lane) ? "PLAINTEXT" : "CONTROLLER";
+    const bool is_for_brokers = broker::is_for_brokers(p.lane) || s.state().config().controller_listeners.empty();
+    const char* listener = is_for_brokers ? "PLAINTEXT" : "CONTROLLER";
     s.open_connection({connection, listener, "node" + std::to_string(p.from.node.value()) + ":1"}, now_of(to));
   }
   auto frame = p.bytes;

@@ -21,7 +21,7 @@ struct certified_server {
     tls.trust.bytes = root.certificate_pem();
     tls.from_clients = wanted;
     server_options o;
-    o.listeners = {{"SSL", "127.0.0.1", 0, false, *tls_context::for_server(tls)}};
+    o.listeners = {{"SSL", "127.0.0.1", 0, listener_use::clients, *tls_context::for_server(tls)}};
     running = std::make_unique<testing::running_server>(std::vector<testing::fake_handler*>{&handler}, std::move(o));
   }
 

@@ -37,7 +37,7 @@ tls_options showing(const certified* own) {
 
 server_options listening_with(const certified& own) {
   server_options o;
-  o.listeners = {{"CONTROLLER", "127.0.0.1", 0, true, *tls_context::for_server(showing(&own))}};
+  o.listeners = {{"CONTROLLER", "127.0.0.1", 0, listener_use::controllers, *tls_context::for_server(showing(&own))}};
   return o;
 }
 
@@ -174,7 +174,7 @@ TEST(refused_nodes, hear_that_the_listener_has_another_protocol) {
   heard_log log(log_component::nodes);
   const auto own = certify("node", &trusted());
   server_options plain_options;
-  plain_options.listeners = {{"CONTROLLER", "127.0.0.1", 0, true}};
+  plain_options.listeners = {{"CONTROLLER", "127.0.0.1", 0, listener_use::controllers}};
   fake_handler plain_handler;
   running_server plain({&plain_handler}, plain_options);
   linked_shard with_tls(linked_with(own));

@@ -262,7 +262,8 @@ class running_server {
  public:
   explicit running_server(std::vector<fake_handler*> handlers, server_options options = {},
                           clock_function clock = system_now)
-      : workers_({{2}, {2}, {2}, {2}, {2}}), server_(complete(std::move(options), handlers.size()), workers_, clock) {
+      : workers_(std::vector<disk::worker_pool::options>(broker::work_classes, {2})),
+        server_(complete(std::move(options), handlers.size()), workers_, clock) {
     const auto bound = server_.bind();
     EXPECT_TRUE(bound) << bound.error().detail;
     server_.start({handlers.begin(), handlers.end()},

@@ -84,7 +84,7 @@ server_options options_with(const tls_options& tls) {
   server_options o;
   auto context = tls_context::for_server(tls);
   EXPECT_TRUE(context) << context.error().detail;
-  o.listeners = {{"SSL", "127.0.0.1", 0, false, context ? *context : nullptr}};
+  o.listeners = {{"SSL", "127.0.0.1", 0, listener_use::clients, context ? *context : nullptr}};
   return o;
 }
 
@@ -313,7 +313,7 @@ TEST(login, strangers_send_one_small_request_at_a_time) {
     return body == "slow" ? std::nullopt : std::optional(std::move(r));
   });
   server_options options;
-  options.listeners = {{"SASL", "127.0.0.1", 0, false, nullptr, true}};
+  options.listeners = {{"SASL", "127.0.0.1", 0, listener_use::clients, nullptr, true}};
   options.connections.stranger_frame_bytes = 100;
   running_server server({&handler}, options);
   client large(server.port());

@@ -90,8 +90,6 @@ TEST(login_policy, a_listeners_own_settings_go_before_those_of_all) {
   EXPECT_EQ(internal.users, (password_map{{"eve", "e"}}));
   EXPECT_EQ(internal.longest_ms.at("PLAIN"), 5000);
   EXPECT_EQ(internal.longest_ms.at("SCRAM-SHA-256"), 7000);
-  EXPECT_FALSE(internal.is_open);
-  EXPECT_TRUE(made->at(1).is_open);
   EXPECT_TRUE(made->at(1).mechanisms.empty());
   EXPECT_EQ(made->at(2).certificates.user_of("CN=Ann"), "ann");
 }

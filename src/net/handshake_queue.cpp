@@ -1,0 +1,51 @@
+#include "handshake_queue.hpp"
+
+#include <cerrno>
+
+namespace jackdaw::net {
+namespace {
+
+// Enough to keep a worker busy. The other steps wait here, where those of closed connections cost nothing, and where
+// logins don't wait behind them.
+constexpr std::size_t running_max = 2;
+constexpr moved given_up{moved::state::failed, ECONNABORTED};
+
+}  // namespace
+
+void handshake_queue::add(const std::shared_ptr<byte_stream>& stream, place where, done_function done) {
+  auto& line = where == place::last ? waiting_ : ahead_;
+  line.insert(where == place::begun ? line.begin() : line.end(), step{stream, std::move(done)});
+  begin_next();
+}
+
+void handshake_queue::clear() {
+  for (auto* line : {&ahead_, &waiting_}) {
+    for (auto& one : std::exchange(*line, {})) one.done(given_up);
+  }
+}
+
+void handshake_queue::begin_next() {
+  while (running_ < running_max && !(ahead_.empty() && waiting_.empty())) {
+    auto& line = ahead_.empty() ? waiting_ : ahead_;
+    auto next = std::move(line.front());
+    line.pop_front();
+    auto stream = next.stream.lock();
+    if (!stream) {
+      next.done(given_up);
+      continue;
+    }
+    ++running_;
+    auto outcome = std::make_unique<moved>();
+    // Only the function that runs on the shard owns the stream: its socket belongs to the shard's loop.
+    auto work = [stream = stream.get(), outcome = outcome.get()] { *outcome = stream->greet(); };
+    run_on_worker_(
+        work, [this, stream = std::move(stream), outcome = std::move(outcome), done = std::move(next.done)]() mutable {
+          --running_;
+          stream.reset();
+          done(*outcome);
+          begin_next();
+        });
+  }
+}
+
+}  // namespace jackdaw::net
