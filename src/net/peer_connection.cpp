@@ -9,6 +9,8 @@
 #include <cstring>
 #include <utility>
 
+#include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/endian.hpp"
 #include "peer_names.hpp"
 
 namespace jackdaw::net {
@@ -103,6 +105,7 @@ void peer_connection::on_ready(readiness what) {
     case readiness::writable:
       waits_writable_ = false;
       if (stage_ == stage::connecting) return finish_connecting();
+      if (login_) return write_login();
       if (stage_ == stage::up) user_->on_writable();
       return;
     case readiness::broken: return;
@@ -136,24 +139,46 @@ void peer_connection::log_in() {
   send_login(login_->begin());
 }
 
-// Few bytes, on a socket that has taken none yet.
+void peer_connection::renew_login() {
+  login_ = std::make_unique<peer_login>(*security_);
+  auto first = login_->begin();
+  JD_ASSERT(first.has_value(), security_->mechanism);  // the first login began by the same frame
+  unsent_login_ = std::move(*first);
+  // The caller is in the middle of a flush, and must not hear of an end now.
+  wait(readiness::writable, waits_writable_);
+}
+
 void peer_connection::send_login(const result<std::vector<std::byte>>& frame) {
   if (!frame) return end(EACCES, frame.error().detail);
-  iovec part{const_cast<std::byte*>(frame->data()), frame->size()};
+  unsent_login_ = *frame;
+  write_login();
+}
+
+void peer_connection::write_login() {
+  if (unsent_login_.empty()) return;
+  iovec part{unsent_login_.data(), unsent_login_.size()};
   const auto outcome = stream_->write({&part, 1}, false);
-  if (outcome.what != moved::state::some || outcome.bytes != frame->size())
-    return end(outcome.error, "the login can't be sent");
+  if (outcome.what == moved::state::failed) return end(outcome.error, "the login can't be sent");
+  unsent_login_.erase(unsent_login_.begin(), unsent_login_.begin() + static_cast<std::ptrdiff_t>(outcome.bytes));
+  if (!unsent_login_.empty()) wait(readiness::writable, waits_writable_);
   if (!is_readable_) wait(readiness::readable, waits_readable_);
 }
 
 void peer_connection::go_on_logging_in(bytes_view answer) {
   const auto next = login_->next(answer);
-  if (next && next->empty()) return become_up();
-  send_login(next);
+  if (!next || !next->empty()) return send_login(next);
+  login_lasts_ = login_->lasts();
+  login_.reset();
+  stage_ == stage::up ? user_->on_writable() : become_up();
+}
+
+// While a login is renewed, answers to calls come in between.
+bool peer_connection::is_for_login(const buffer& frame) const noexcept {
+  if (!login_ || stage_ != stage::up) return login_ != nullptr;
+  return frame.size() >= sizeof(std::int32_t) && load_be<std::int32_t>(frame.data()) == 0;
 }
 
 void peer_connection::become_up() {
-  login_.reset();
   stage_ = stage::up;
   if (!is_readable_) wait(readiness::readable, waits_readable_);
   user_->on_connected();
@@ -188,7 +213,7 @@ bool peer_connection::hand_over_answers() {
     std::shared_ptr<buffer> frame;
     switch (reader_.next(frame)) {
       case frame_reader::status::frame:
-        login_ ? go_on_logging_in(frame->view()) : user_->on_answer(std::move(frame));
+        is_for_login(*frame) ? go_on_logging_in(frame->view()) : user_->on_answer(std::move(frame));
         break;
       case frame_reader::status::need_more: return true;
       case frame_reader::status::bad_size:

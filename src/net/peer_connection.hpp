@@ -61,6 +61,10 @@ class peer_connection final : public stream_watcher {
   void read();
   // As byte_stream::write; when it is full, on_writable follows.
   moved write(std::span<const iovec> parts);
+  // How long a login lasts here; zero: as long as the connection.
+  duration login_lasts() const noexcept { return login_lasts_; }
+  // Logs in anew, between two frames. Nothing may be written until on_writable; answers go on coming.
+  void renew_login();
   // Its user hears nothing more. Hand it to bury_peer_connection.
   void close() noexcept;
   std::size_t held_bytes() const noexcept { return reader_.held_bytes(); }
@@ -81,6 +85,8 @@ class peer_connection final : public stream_watcher {
   void log_in();
   void go_on_logging_in(bytes_view answer);
   void send_login(const result<std::vector<std::byte>>& frame);
+  void write_login();
+  bool is_for_login(const buffer& frame) const noexcept;
   void become_up();
   bool hand_over_answers();
   void wait(readiness what, bool& is_waiting);
@@ -94,6 +100,8 @@ class peer_connection final : public stream_watcher {
   stage stage_ = stage::connecting;
   const peer_security* security_ = nullptr;
   std::unique_ptr<peer_login> login_;  // while it logs in
+  std::vector<std::byte> unsent_login_;
+  duration login_lasts_{};
   bool is_readable_ = false;
   bool waits_readable_ = false;
   bool waits_writable_ = false;

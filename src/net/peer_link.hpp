@@ -83,6 +83,7 @@ class peer_link final : peer_connection::user {
   void tell_absence(const std::string& why, bool is_refused);
   // sending
   void write();
+  bool renews_login();
   void written(std::size_t bytes);
   // Whoever waits is told; what is queued is dropped.
   void drop_all(const std::string& why);
@@ -112,9 +113,10 @@ class peer_link final : peer_connection::user {
   std::uint32_t short_lives_ = 0;
   peer_status_log status_log_;  // on other lanes only of refused logins
   time_point connected_at_{};
+  time_point logged_in_at_{};
   time_point failed_at_ = time_point::min();
   time_point used_at_{};
-  bool is_blocked_ = false;  // the socket takes no more for now
+  bool is_blocked_ = false;  // the socket takes no more for now, or the login is being renewed
   bool has_more_to_read_ = false;
   int failed_write_ = 0;  // the errno
   int failed_connect_ = 0;

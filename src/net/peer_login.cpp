@@ -22,6 +22,7 @@ template <class Request>
 result<std::vector<std::byte>> frame_of(const Request& body) {
   protocol::request_header header;
   header.api_version = peer_login_version;
+  header.correlation_id = correlation_id{0};  // which no call of a link has
   header.client_id = "node";
   return protocol::encode_request_frame(std::move(header), body);
 }
@@ -75,9 +76,10 @@ result<std::string> peer_login::agree(bytes_view answer) {
   return std::string();
 }
 
-result<std::string> peer_login::challenge_in(bytes_view answer) const {
+result<std::string> peer_login::challenge_in(bytes_view answer) {
   const auto told = protocol::decode_response<protocol::sasl_authenticate_response>(answer, peer_login_version);
   if (!told) return told.error();
+  lasts_ = duration_of_ms(told->body.session_lifetime_ms);
   if (told->body.error_code == protocol::error_code::none) return std::string(as_text(told->body.auth_bytes));
   std::string why = fmt::format("it refuses the login of {} by {}: {}", as_.user, as_.mechanism,
                                 told->body.error_message.value_or(std::string_view()));

@@ -22,13 +22,16 @@ class peer_login {
   result<std::vector<std::byte>> begin();
   // What to send after this answer, which comes without its size; nothing once the login is over.
   result<std::vector<std::byte>> next(bytes_view answer);
+  // Once it is over: how long the login lasts (KIP-368); zero: as long as the connection.
+  duration lasts() const noexcept { return lasts_; }
 
  private:
   result<std::string> agree(bytes_view answer);
-  result<std::string> challenge_in(bytes_view answer) const;
+  result<std::string> challenge_in(bytes_view answer);
 
   const peer_security& as_;
   std::unique_ptr<security::sasl_client> exchange_;  // null until the other side has agreed to the mechanism
+  duration lasts_{};
 };
 
 }  // namespace jackdaw::net

@@ -1,0 +1,179 @@
+// A link's attempts to connect, and what they tell of the other node.
+#include <cerrno>
+#include <cstring>
+#include <utility>
+
+#include "jackdaw/base/assert.hpp"
+#include "jackdaw/net/log.hpp"
+#include "peer_entry.hpp"
+#include "peer_link.hpp"
+#include "peer_links.hpp"
+
+namespace jackdaw::net {
+namespace {
+
+using std::chrono::milliseconds;
+
+// A node that is there answers within this, or it is taken for dead.
+constexpr duration answer_patience = milliseconds(200);
+// An attempt goes on for longer, since the first packet may have been lost.
+constexpr duration connect_patience = milliseconds(1000);
+// For the TLS handshake and the login, once the node was reached.
+constexpr duration greeting_patience = std::chrono::seconds(10);
+// A timer that comes so late says that this process stood still, not that the other node is silent.
+constexpr duration late_wake = milliseconds(100);
+constexpr duration first_pause = milliseconds(20);
+constexpr std::uint32_t doublings = 6;  // up to 1280 ms
+// A connection that ended sooner than this after it began isn't made again at once: the node may refuse this one.
+constexpr duration short_life = milliseconds(1000);
+constexpr duration wanted_for = std::chrono::minutes(1);
+// Attempts in a row, a few seconds together, after which a node that was never there is missed: some start late.
+constexpr std::uint32_t failures_until_missed = 8;
+
+duration pause_after(std::uint32_t failures) noexcept {
+  return first_pause * (1U << std::min(failures > 0 ? failures - 1 : 0, doublings));
+}
+
+// Nobody is there, as far as the network can say. Others are troubles of this node.
+bool means_dead(int error) noexcept {
+  return error == ECONNREFUSED || error == EHOSTUNREACH || error == ENETUNREACH || error == EHOSTDOWN ||
+         error == ETIMEDOUT || error == ECONNRESET;
+}
+
+}  // namespace
+
+void peer_link::begin_attempt() {
+  table_.timers().cancel(timer_);
+  stage_ = stage::looking_up;
+  is_known_dead_ = true;
+  table_.names().find(to_.host, table_.now(), [this, attempt = ++attempt_](const auto& found) {
+    if (attempt == attempt_ && stage_ == stage::looking_up) addresses_found(found);
+  });
+}
+
+void peer_link::addresses_found(const result<std::vector<ip_address>>& found) {
+  stage_ = stage::connecting;
+  if (!found || found->empty()) {
+    is_known_dead_ = false;
+    return attempt_failed(found ? "its name has no address" : found.error().detail);
+  }
+  addresses_ = *found;
+  next_address_ = addresses_.size();
+  auto how = security_at(table_.options(), to_, lane_, was_refused_);
+  if (!how) return connect_failed(0, how.error().detail);
+  security_ = std::move(*how);
+  is_login_old_ = false;
+  next_address_ = 0;
+  connect_to_next();
+}
+
+void peer_link::connect_to_next() {
+  const auto& ip = addresses_[next_address_++];
+  int error = 0;
+  connection_ =
+      peer_connection::open(table_.loop(), table_.reading(), *this, {ip, to_.port, &to_.host, &security_}, error);
+  if (connection_) return watch_attempt(answer_patience);
+  failed_connect_ = error;
+  table_.take_turn_later(*this);
+}
+
+void peer_link::connect_failed(int error, const std::string& why) {
+  table_.timers().cancel(timer_);
+  if (is_quorum() || error == EACCES) status_log_.add_refusal(error, why, false, table_.now());
+  is_known_dead_ = is_known_dead_ && means_dead(error);
+  if (!means_dead(error)) was_refused_ = !was_refused_;
+  drop_connection();
+  stage_ = stage::connecting;
+  if (next_address_ < addresses_.size()) return connect_to_next();
+  attempt_failed(why, error == ECONNREFUSED || error == ECONNRESET);
+}
+
+void peer_link::attempt_failed(const std::string& why, bool is_refused) {
+  drop_connection();
+  failed_at_ = table_.now();
+  ++failures_;
+  if (is_known_dead_) tell_absence(why, is_refused);
+  if (is_quorum() && failures_ == failures_until_missed && connected_at_ == time_point{}) status_log_.add_absence(why);
+  drop_all(why);
+  if (is_quorum()) retry_after(pause_after(failures_));
+}
+
+void peer_link::watch_attempt(duration patience) {
+  const time_point due = table_.now() + patience;
+  timer_ = table_.timers().schedule(due, [this, due, patience] { attempt_is_late(due, patience); });
+}
+
+void peer_link::attempt_is_late(time_point due, duration patience) {
+  if (table_.now() - due > late_wake) return watch_attempt(patience);
+  // An address that never worked may be the wrong one of several.
+  const bool is_telling = presence_ == presence::up || addresses_.size() == 1;
+  if (patience != answer_patience) return connect_failed(ETIMEDOUT, std::strerror(ETIMEDOUT));
+  if (is_telling && is_known_dead_) tell_absence("it doesn't answer", false);
+  watch_attempt(connect_patience - answer_patience);
+}
+
+void peer_link::retry_after(duration pause) {
+  if (table_.now() >= used_at_ + wanted_for) return;
+  table_.timers().cancel(timer_);
+  timer_ = table_.timers().schedule(table_.now() + pause, [this] {
+    if (stage_ == stage::idle) begin_attempt();
+  });
+}
+
+void peer_link::on_reached() {
+  is_known_dead_ = false;
+  table_.timers().cancel(timer_);
+  watch_attempt(greeting_patience);
+}
+
+void peer_link::on_connected() {
+  table_.timers().cancel(timer_);
+  stage_ = stage::up;
+  connected_at_ = logged_in_at_ = table_.now();
+  failures_ = 0;
+  std::swap(addresses_.front(), addresses_[next_address_ - 1]);
+  tell_up();
+  table_.flush_later(*this);
+}
+
+void peer_link::on_end(int error, const std::string& why) {
+  if (stage_ == stage::connecting) return connect_failed(error, why);
+  JD_ASSERT(stage_ == stage::up, static_cast<int>(stage_));
+  log_of(log_component::nodes)
+      ->debug("The connection to node {} at {}:{} ended: {}", to_.id.value(), to_.host, to_.port, why);
+  const bool lasted = table_.now() - connected_at_ >= short_life;
+  short_lives_ = lasted ? 0 : short_lives_ + 1;
+  if (lasted) status_log_.reset_refusals();
+  if (!lasted && error != 0 && is_quorum()) status_log_.add_refusal(error, why, true, table_.now());
+  drop_connection();
+  drop_all(why);
+  if (!is_quorum()) return;
+  if (short_lives_ > 1) {
+    failed_at_ = table_.now();
+    return retry_after(pause_after(short_lives_ - 1));
+  }
+  if (is_login_old_) return begin_attempt();
+  // Where it just was: whether its name still leads there can wait.
+  stage_ = stage::connecting;
+  is_known_dead_ = true;
+  addresses_.resize(1);
+  next_address_ = 0;
+  connect_to_next();
+}
+
+void peer_link::tell_up() {
+  if (!is_quorum()) return;
+  status_log_.add_return();
+  presence_ = presence::up;
+  table_.tell_presence_later(to_.id, &request_handler::on_peer_up);
+}
+
+void peer_link::tell_absence(const std::string& why, bool is_refused) {
+  const auto found = is_refused ? presence::down : presence::silent;
+  if (!is_quorum() || presence_ == found || presence_ == presence::down) return;
+  if (presence_ != presence::silent) status_log_.add_loss(why, presence_ == presence::up);
+  presence_ = found;
+  table_.tell_presence_later(to_.id, is_refused ? &request_handler::on_peer_down : &request_handler::on_peer_silent);
+}
+
+}  // namespace jackdaw::net
