@@ -16,6 +16,8 @@ namespace jackdaw::app {
 // for long.
 constexpr std::size_t checks_waiting_max = 64;
 
+constexpr std::string_view wrong_password = "unknown user, or a wrong password";
+
 struct http_logins::asker {
   std::string address;
   outcome_function done;
@@ -39,24 +41,11 @@ struct http_logins::attempt {
 
 namespace {
 
-// An unknown user's password is checked against this one, so that the refusal takes as long as for a known user.
-const std::vector<broker::known_password>& nobodys_password() {
-  static const std::vector<broker::known_password> one{
-      {metadata::scram_mechanism::sha_512, {"nobody", "", "", metadata::scram_iterations_min}}};
-  return one;
-}
-
 broker::outside_caller user_named(std::string name, std::string proof) {
   broker::outside_caller who;
   who.name = std::move(name);
   who.proof = std::move(proof);
   return who;
-}
-
-std::string digest_of_stored(const std::vector<broker::known_password>& stored) {
-  std::string all;
-  for (const auto& [mechanism, credential] : stored) all += credential.stored_key;
-  return all;
 }
 
 http::response busy(int status, duration wait, std::string_view why) {
@@ -87,7 +76,8 @@ http_logins::http_logins(const broker::server_info& server, broker::shard& home,
       refusals_take_(duration_of_ms(server.config.failed_authentication_delay_ms)),
       home_(home),
       env_(env),
-      right_(server.login_secret) {}
+      right_(server.login_secret),
+      refused_(server.login_secret) {}
 
 bool http_logins::is_busy() const noexcept { return being_checked_ >= checks_waiting_max; }
 
@@ -100,8 +90,13 @@ void http_logins::check(security::http_credentials given, std::string address, o
   if (auto holder = broker::holder_of_token(home_, user, password)) return from.let_in(std::move(*holder));
   const auto now = env_.read_clock();
   a->stored = broker::passwords_of(home_, user);
-  a->digest = right_.digest_of(user, password, digest_of_stored(a->stored));
+  a->digest = right_.digest_of(user, password, security::digest_of_stored(a->stored));
   if (right_.has(a->digest, now)) return from.let_in(user_named(user, "a password"));
+  if (refused_.has(a->digest, now)) {
+    a->reason = wrong_password;
+    a->askers.push_back(std::move(from));
+    return refuse(*a);
+  }
   if (const auto same = under_way_.find(a->digest); same != under_way_.end())
     return same->second->askers.push_back(std::move(from));
   const auto wait = is_busy() ? duration::zero() : wrong_.try_one(host_of(from.address), user, now);
@@ -144,10 +139,8 @@ std::optional<broker::outside_caller> http_logins::caller_by_password(attempt& a
         security::make_plain_exchange(p->users)->step(message).what == security::sasl_outcome::state::done)
       return user_named(user, "a password");
   }
-  for (const auto& [mechanism, stored] : a.stored.empty() ? nobodys_password() : a.stored) {
-    if (security::is_password_of(mechanism, stored, password)) return user_named(user, "a password");
-  }
-  a.reason = "unknown user, or a wrong password";
+  if (security::is_password_of_one(a.stored, password)) return user_named(user, "a password");
+  a.reason = wrong_password;
   return std::nullopt;
 }
 
@@ -163,6 +156,12 @@ void http_logins::finish(attempt& a) {
     for (auto& one : a.askers) one.let_in(*a.caller);
     return;
   }
+  if (!a.digest.empty()) refused_.add(a.digest, env_.read_clock());
+  refuse(a);
+}
+
+void http_logins::refuse(attempt& a) {
+  const auto& first = a.askers.front().address;
   const bool has_token = a.given.by == security::http_credentials::scheme::token;
   broker::tell_refused_login(home_, {"HTTP", has_token ? "a token" : "a password", first, a.given.user, a.reason});
   auto refusal = login_refusal("Nobody logs in with these credentials");

@@ -38,6 +38,7 @@ class http_logins {
   bool is_busy() const noexcept;
   void check_on_worker(std::unique_ptr<attempt> a, asker from);
   void finish(attempt& a);
+  void refuse(attempt& a);
   // Run on a worker. Nothing if the credentials are wrong: then the attempt has the reason.
   std::optional<broker::outside_caller> caller_by_token(attempt& a) const;
   std::optional<broker::outside_caller> caller_by_password(attempt& a) const;
@@ -46,7 +47,8 @@ class http_logins {
   const duration refusals_take_;
   broker::shard& home_;
   broker::environment& env_;
-  security::right_passwords right_;
+  security::checked_passwords right_;
+  security::checked_passwords refused_;  // a program with an old password doesn't guess
   security::wrong_passwords wrong_;
   std::size_t being_checked_ = 0;
   std::unordered_map<std::string, attempt*> under_way_;  // passwords that are being checked, by their digests

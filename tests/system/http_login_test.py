@@ -113,6 +113,9 @@ class HttpLogin(unittest.TestCase):
         self.a_wrong_password_tells_nothing()
         self.admin('user', 'add', 'prometheus')
         self.assertEqual(self.get('/metrics', known)[0], 401, 'a password that was changed is no longer known')
+        with concurrent.futures.ThreadPoolExecutor(4) as programs:
+            old = set(programs.map(lambda _: self.get('/metrics', known)[0], range(60)))
+        self.assertEqual(old, {401}, 'programs with an old password are no guessers')
         self.other_proofs()
         self.assertEqual(self.broker.stop(), 0)
         told = [line for line in self.broker.output().splitlines() if 'A login from' in line and '(guessed)' in line]

@@ -1,4 +1,4 @@
-// What is remembered of passwords that come with each request, as HTTP has them. One thread each.
+// What is remembered of passwords that come again and again, as with each request of HTTP. One thread each.
 #pragma once
 
 #include <cstddef>
@@ -10,11 +10,12 @@
 
 namespace jackdaw::security {
 
-// Right ones, so that the milliseconds that a check takes are spent once in a while, not at each request. Of a password
-// it keeps only a digest that means nothing to who doesn't know this process's secret.
-class right_passwords {
+// Passwords that were found right, or those found wrong, so that the milliseconds that a check takes are spent once in
+// five minutes, not at each request. Of a password it keeps only a digest that means nothing to who doesn't know this
+// process's secret.
+class checked_passwords {
  public:
-  explicit right_passwords(std::string secret) : secret_(std::move(secret)) {}
+  explicit checked_passwords(std::string secret) : secret_(std::move(secret)) {}
 
   // `stored` is what the password is compared with: once that has changed, nobody is known by the old one.
   std::string digest_of(std::string_view user, std::string_view password, std::string_view stored) const;
@@ -26,8 +27,8 @@ class right_passwords {
   std::unordered_map<std::string, time_point> until_;
 };
 
-// Wrong ones, so that guessing takes long: who tries from one address to be one user may be wrong ten times in a row,
-// and then once a second.
+// Wrong ones, so that guessing takes long: who tries from one address to be one user may try ten different wrong
+// passwords in a row, and then one a second.
 class wrong_passwords {
  public:
   // Zero: the password may be checked, and counts as wrong until it was right. Else how long to wait.

@@ -24,6 +24,8 @@ struct login_policy {
   std::vector<std::string> mechanisms;
   std::vector<std::string> left_out;  // mechanisms that the settings name and that aren't served
   password_map users;                 // by PLAIN
+  // By these mechanisms of SCRAM users get in here, and TLS hides passwords: such a user may say the password by PLAIN.
+  std::vector<metadata::scram_mechanism> stored_for_plain;
   // On a controller's listener, the user by which this node logs in to other controllers by SCRAM. All nodes have the
   // same, so it can be checked before there is a leader, from whom the cluster's users are known.
   std::map<metadata::scram_user, metadata::scram_credential> controllers;

@@ -37,18 +37,27 @@ struct sasl_outcome {
   std::string reason;         // of a failure, without secrets and without `user`
 };
 
+// What step() will ask its owner, whose answer takes milliseconds: a worker can find it first.
+struct sasl_question {
+  std::string user;                     // or a delegation token's id, whose credential is needed
+  std::optional<std::string> password;  // by PLAIN: whether it is that user's
+};
+
 // One thread. Bytes that come in any order and number are answered, never trusted.
 class sasl_exchange {
  public:
   virtual ~sasl_exchange() = default;
+  virtual std::optional<sasl_question> question_in(std::string_view) const { return std::nullopt; }
   virtual sasl_outcome step(std::string_view token) = 0;
 };
 
 // Names and passwords, as JAAS lists them.
 using password_map = std::map<std::string, std::string, std::less<>>;
 
-// PLAIN (RFC 4616). `users` outlives it.
-std::unique_ptr<sasl_exchange> make_plain_exchange(const password_map& users);
+// PLAIN (RFC 4616). `users` outlives it. `is_stored`, if there is one, is asked about names and passwords that `users`
+// doesn't have.
+using check_password = std::function<bool(const std::string& user, std::string_view password)>;
+std::unique_ptr<sasl_exchange> make_plain_exchange(const password_map& users, check_password is_stored = {});
 
 // For one SCRAM exchange: nobody who doesn't know `secret` can tell it before, if `unique` was never used.
 std::string nonce_of(std::string_view secret, std::string_view unique);

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "jackdaw/metadata/credential_records.hpp"
 
@@ -18,5 +20,12 @@ metadata::scram_credential credential_of(metadata::scram_mechanism mechanism, st
 // Whether `stored` was made of this password. Takes those milliseconds, too.
 bool is_password_of(metadata::scram_mechanism mechanism, const metadata::scram_credential& stored,
                     std::string_view password);
+
+// A user's credentials: none, or one for each mechanism.
+using stored_passwords = std::vector<std::pair<metadata::scram_mechanism, metadata::scram_credential>>;
+// Takes as long for a user who has none, so that nobody learns which names exist.
+bool is_password_of_one(const stored_passwords& stored, std::string_view password);
+// Changes when the password does: for checked_passwords.
+std::string digest_of_stored(const stored_passwords& stored);
 
 }  // namespace jackdaw::security

@@ -34,7 +34,13 @@ class client_login {
   // The client has logged in, even if its login has ended since.
   bool is_in() const noexcept { return is_in_; }
   // While it is exchanging.
+  std::optional<security::sasl_question> question_in(std::string_view token) const {
+    return exchange_->question_in(token);
+  }
   security::sasl_outcome step(std::string_view token, time_point now);
+  // A worker derives what the next step needs. Clients wait for the answer: one that asks on is refused.
+  void set_waiting(bool waits) noexcept { is_waiting_ = waits; }
+  bool is_waiting() const noexcept { return is_waiting_; }
   // A refused client has to connect anew.
   void refuse() noexcept;
   // How long the login lasts; 0: as long as the connection.
@@ -51,6 +57,7 @@ class client_login {
   bool is_in_ = false;
   bool takes_tokens_ = false;
   bool is_refused_ = false;
+  bool is_waiting_ = false;
 };
 
 }  // namespace jackdaw::broker

@@ -56,6 +56,10 @@ void request::deliver(reply r) {
   const auto* from = client();
   if (from == nullptr) return;
   if (r.what != reply::action::close && !is_untold_) note_answer(*from, r);
+  if (!last_words_.empty()) {
+    r.what = reply::action::close;
+    r.reason = last_words_;
+  }
   sink(std::move(r));
 }
 

@@ -101,6 +101,8 @@ class request {
   void let_others_pass() { sink_(reply::others_first()); }
   // For bytes that no client of Kafka sends, or a failure that has no place in the answer: the log gets the reason.
   void close_connection(std::string reason);
+  // The connection ends once the answer is sent.
+  void close_after_answer(std::string reason) { last_words_ = keep(std::move(reason)); }
 
   // ---- quotas: what the answer says, and what the client is held to
   // Counts what the client used of a quota; it waits accordingly once it is answered.
@@ -230,6 +232,7 @@ class request {
   std::size_t body_at_;
   reply_sink sink_;
   std::deque<std::string> kept_;
+  std::string_view last_words_;                 // why the connection ends after the answer; empty: it doesn't
   error_counts errors_;                         // of its answer
   std::shared_ptr<const struck_names> struck_;  // null: none
   protocol::error_code refusal_ = protocol::error_code::none;

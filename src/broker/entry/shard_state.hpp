@@ -11,6 +11,7 @@
 #include "clients/activity.hpp"
 #include "clients/client_quotas.hpp"
 #include "clients/connection.hpp"
+#include "clients/derived_secrets.hpp"
 #include "clients/fetch_session.hpp"
 #include "clients/telemetry/client_telemetry.hpp"
 #include "context/shard_context.hpp"
@@ -85,6 +86,7 @@ class shard_state final : public shard_context, private partition_events {
   security::access_policy access;  // which callers need ACLs
   broker::denials denials;
   broker::refused_logins refused_logins;
+  derived_secrets secrets;
   partition_store partitions;
   fetch_session_cache sessions;
   isr_changes isr;

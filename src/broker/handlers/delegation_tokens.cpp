@@ -94,21 +94,6 @@ bool may_not_use_tokens(const request& r) {
   return r.came_directly() && (r.from().proof.empty() || r.from().proof == token_proof);
 }
 
-std::string token_secret_of(const shard_state& home) {
-  const auto& settings = home.config().settings;
-  const auto found = settings.find("delegation.token.secret.key");
-  return found == settings.end() ? std::string() : found->second;
-}
-
-std::optional<metadata::scram_credential> credential_of_token(const shard_state& home,
-                                                              metadata::scram_mechanism mechanism,
-                                                              const std::string& id) {
-  const auto* token = home.image->tokens().find(id);
-  const auto now = home.now.wall;
-  if (token == nullptr || (*token)->expires < now || token_secret_of(home).empty()) return std::nullopt;
-  return security::credential_of_token(mechanism, hmac_of_token(home, id), id);
-}
-
 void handle_create_delegation_token(request_ptr r) {
   auto c = std::make_unique<token_creation>();
   c->r = std::move(r);

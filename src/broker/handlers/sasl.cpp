@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "clients/client_login.hpp"
-#include "delegation_tokens.hpp"
+#include "entry/logged_lines.hpp"
 #include "handlers.hpp"
 #include "jackdaw/protocol/messages/sasl_authenticate.hpp"
 #include "jackdaw/protocol/messages/sasl_handshake.hpp"
@@ -38,7 +38,13 @@ std::unique_ptr<security::sasl_exchange> exchange_of(shard_state& home, const se
     return security::make_node_exchange(security::password_for_nodes(home.server().login_secret));
   if (mechanism == security::oauth_mechanism) return security::make_oauth_exchange(policy.tokens, home.now.wall);
   const auto scram = security::scram_mechanism_named(mechanism);
-  if (!scram) return security::make_plain_exchange(policy.users);
+  if (!scram && policy.stored_for_plain.empty()) return security::make_plain_exchange(policy.users);
+  if (!scram) {
+    return security::make_plain_exchange(policy.users,
+                                         [&home, &policy](const std::string& user, std::string_view password) {
+                                           return home.secrets.is_password_of(policy, user, password);
+                                         });
+  }
   const auto& secret = home.server().login_secret;
   return security::make_scram_exchange(
       *scram,
@@ -46,7 +52,9 @@ std::unique_ptr<security::sasl_exchange> exchange_of(shard_state& home, const se
         return credential_of_user(home, policy, {user, *scram});
       },
       security::nonce_of(secret, to_string(random_uuid(home.random))), secret,
-      [&home, scram](const std::string& id) { return credential_of_token(home, *scram, id); });
+      [&home, scram](const std::string& id) {
+        return home.secrets.credential_of_token({id, *scram});
+      });
 }
 
 // Kafka's words: the same for a wrong password and for an unknown user.
@@ -113,7 +121,73 @@ sasl_outcome step(const shard_state& home, connection& c, bytes_view token) {
   return outcome;
 }
 
+constexpr std::string_view login_given_up = "it goes on before a step of its login is answered";
+
+// `then` gets the connection once step() can take the token without delay; null if the connection or its login has
+// ended meanwhile.
+void when_derived(shard_state& home, connection& c, bytes_view token, unique_function<void(connection*)> then) {
+  const auto question = c.login->question_in(as_text(token));
+  if (!question) return then(&c);
+  c.login->set_waiting(true);
+  home.secrets.derive(c.login->policy(), c.login->mechanism(), *question,
+                      [&home, id = c.info.id, then = std::move(then)]() mutable {
+                        auto* now = home.find_connection(id);
+                        if (now != nullptr) now->login->set_waiting(false);
+                        then(now != nullptr && now->login->is_exchanging() ? now : nullptr);
+                      });
+}
+
+void answer_token(request_ptr r, connection& c, bytes_view token) {
+  auto& home = r->home();
+  protocol::sasl_authenticate_response message;
+  message.error_message.reset();
+  const auto outcome = step(home, c, token);
+  if (outcome.what == sasl_outcome::state::failed) {
+    log_refusal(home, c, outcome);
+    message.error_code = error_code::sasl_authentication_failed;
+    message.error_message = r->keep(told_reason(c.login->mechanism()));
+    home.timers.schedule(home.now.steady + delay_of_refusal(home),
+                         [r = std::move(r), message] { r->respond(message); });
+    return;
+  }
+  if (outcome.what == sasl_outcome::state::done) {
+    r->admit_client();
+    message.session_lifetime_ms = c.login->lasts_ms();
+  }
+  message.auth_bytes = as_bytes(outcome.answer);
+  r->respond(message);
+}
+
+void answer_bare_token(shard_state& home, connection& from, bytes_view token, reply_sink sink) {
+  const auto outcome = step(home, from, token);
+  if (outcome.what == sasl_outcome::state::failed) {
+    log_refusal(home, from, outcome);
+    home.timers.schedule(home.now.steady + delay_of_refusal(home), [sink = std::move(sink)]() mutable {
+      sink(reply::close_connection("its login was refused"));
+    });
+    return;
+  }
+  reply r;
+  r.bytes = buffer(sizeof(std::int32_t) + outcome.answer.size());
+  store_be<std::int32_t>(r.bytes.data(), static_cast<std::int32_t>(outcome.answer.size()));
+  std::copy_n(as_bytes(outcome.answer).begin(), outcome.answer.size(), r.bytes.data() + sizeof(std::int32_t));
+  r.admits = outcome.what == sasl_outcome::state::done;
+  sink(std::move(r));
+}
+
 }  // namespace
+
+bool needs_stored_password(const connection& from, const protocol::request_header& header, bytes_view body) {
+  if (!from.login || from.login->policy().stored_for_plain.empty()) return false;
+  const auto key = static_cast<protocol::api_key>(header.api_key);
+  // Bare tokens follow this version, and can't be held.
+  if (key == protocol::api_key::sasl_handshake) return header.api_version < handshake_version_requests;
+  if (key != protocol::api_key::sasl_authenticate || !from.login->is_exchanging()) return false;
+  protocol::reader in(body);
+  protocol::sasl_authenticate_request asked;
+  asked.decode(in, header.api_version);
+  return in.ok() && from.login->question_in(as_text(asked.auth_bytes)).has_value();
+}
 
 void handle_sasl_handshake(request_ptr r) {
   protocol::sasl_handshake_request asked;
@@ -132,6 +206,8 @@ void handle_sasl_handshake(request_ptr r) {
       std::find(policy.mechanisms.begin(), policy.mechanisms.end(), asked.mechanism) == policy.mechanisms.end()) {
     c->login->refuse();
     message.error_code = error_code::unsupported_sasl_mechanism;
+    r->close_after_answer(fmt::format("it asks for the SASL mechanism {}, and sasl.enabled.mechanisms has {}",
+                                      shown_name(asked.mechanism), fmt::join(policy.mechanisms, ", ")));
     return r->respond(message);
   }
   c->login->begin(std::string(asked.mechanism), r->version() < handshake_version_requests,
@@ -144,46 +220,26 @@ void handle_sasl_authenticate(request_ptr r) {
   if (!r->decode(asked)) return;
   auto* c = r->client();
   if (c == nullptr) return;
-  protocol::sasl_authenticate_response message;
-  message.error_message.reset();
   if (!c->login || !c->login->is_exchanging()) {
+    protocol::sasl_authenticate_response message;
     message.error_code = error_code::illegal_sasl_state;
     message.error_message = "SaslAuthenticate request received without a SaslHandshake before it";
     return r->respond(message);
   }
   auto& home = r->home();
-  const auto outcome = step(home, *c, asked.auth_bytes);
-  if (outcome.what == sasl_outcome::state::failed) {
-    log_refusal(home, *c, outcome);
-    message.error_code = error_code::sasl_authentication_failed;
-    message.error_message = r->keep(told_reason(c->login->mechanism()));
-    home.timers.schedule(home.now.steady + delay_of_refusal(home),
-                         [r = std::move(r), message] { r->respond(message); });
-    return;
-  }
-  if (outcome.what == sasl_outcome::state::done) {
-    r->admit_client();
-    message.session_lifetime_ms = c->login->lasts_ms();
-  }
-  message.auth_bytes = as_bytes(outcome.answer);
-  r->respond(message);
+  when_derived(home, *c, asked.auth_bytes, [r = std::move(r), token = asked.auth_bytes](connection* now) mutable {
+    now != nullptr ? answer_token(std::move(r), *now, token) : r->close_connection(std::string(login_given_up));
+  });
 }
 
-void take_sasl_token(shard_state& home, connection& from, const buffer& token, reply_sink sink) {
-  const auto outcome = step(home, from, token.view());
-  if (outcome.what == sasl_outcome::state::failed) {
-    log_refusal(home, from, outcome);
-    home.timers.schedule(home.now.steady + delay_of_refusal(home), [sink = std::move(sink)]() mutable {
-      sink(reply::close_connection("its login was refused"));
-    });
-    return;
-  }
-  reply r;
-  r.bytes = buffer(sizeof(std::int32_t) + outcome.answer.size());
-  store_be<std::int32_t>(r.bytes.data(), static_cast<std::int32_t>(outcome.answer.size()));
-  std::copy_n(as_bytes(outcome.answer).begin(), outcome.answer.size(), r.bytes.data() + sizeof(std::int32_t));
-  r.admits = outcome.what == sasl_outcome::state::done;
-  sink(std::move(r));
+void take_sasl_token(shard_state& home, connection& from, std::shared_ptr<buffer> token, reply_sink sink) {
+  if (from.login->is_waiting()) return sink(reply::close_connection(std::string(login_given_up)));
+  const auto bytes = token->view();
+  when_derived(home, from, bytes,
+               [&home, id = from.info.id, token = std::move(token), sink = std::move(sink)](connection* now) mutable {
+                 if (now != nullptr) return answer_bare_token(home, *now, token->view(), std::move(sink));
+                 if (home.find_connection(id) != nullptr) sink(reply::close_connection(std::string(login_given_up)));
+               });
 }
 
 }  // namespace jackdaw::broker

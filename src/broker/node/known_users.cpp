@@ -2,7 +2,6 @@
 
 #include "clients/caller.hpp"
 #include "entry/shard_state.hpp"
-#include "handlers/delegation_tokens.hpp"
 #include "jackdaw/security/access.hpp"
 #include "jackdaw/security/token.hpp"
 

@@ -67,7 +67,8 @@ bool is_to_wait(const shard_state& s, const connection& c, const api_entry& api,
                 bytes_view body) {
   const bool is_login = api.key == protocol::api_key::sasl_handshake || api.key == protocol::api_key::sasl_authenticate;
   const bool is_exempt = c.is_for_controller && (is_login || !s.held.is_first());
-  return s.held.is_holding() && !is_exempt && waits_for_readiness(api, header, body);
+  return s.held.is_holding() && !is_exempt &&
+         (waits_for_readiness(api, header, body) || needs_stored_password(c, header, body));
 }
 
 }  // namespace
@@ -77,7 +78,7 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   auto* c = state_->find_connection(id);
   if (c == nullptr) return sink(reply::close_connection("its connection is closed already"));
   if (!c->refusal.empty()) return sink(reply::close_connection(c->refusal));
-  if (c->login && c->login->takes_tokens()) return take_sasl_token(*state_, *c, *frame, std::move(sink));
+  if (c->login && c->login->takes_tokens()) return take_sasl_token(*state_, *c, std::move(frame), std::move(sink));
   if (is_peer_message(frame->view())) {
     if (auto why = why_no_node(*state_, *c, now.steady); !why.empty()) return sink(reply::refuse_node(std::move(why)));
     return take_peer_message(*state_, *c->from, *frame, std::move(sink));

@@ -45,6 +45,7 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
       access(security::access_policy_of(config())),
       denials(*this),
       refused_logins(*this),
+      secrets(*this),
       partitions(*this, *this),
       sessions(static_cast<std::size_t>(config().max_incremental_fetch_session_cache_slots) / shard_count() + 1,
                static_cast<std::size_t>(config().memory_fetch_sessions_bytes) / shard_count(), std::chrono::minutes(2),

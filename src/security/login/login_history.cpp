@@ -7,8 +7,8 @@
 namespace jackdaw::security {
 namespace {
 
-constexpr duration right_for = std::chrono::minutes(5);
-constexpr std::size_t right_ones_max = 4096;
+constexpr duration remembered_for = std::chrono::minutes(5);
+constexpr std::size_t remembered_max = 4096;
 
 constexpr duration each_wrong_one_costs = std::chrono::seconds(1);
 constexpr int wrong_in_a_row = 10;
@@ -25,22 +25,22 @@ std::string key_of(std::string_view address, std::string_view user) {
 
 }  // namespace
 
-std::string right_passwords::digest_of(std::string_view user, std::string_view password,
-                                       std::string_view stored) const {
+std::string checked_passwords::digest_of(std::string_view user, std::string_view password,
+                                         std::string_view stored) const {
   std::string all;
   for (const auto part : {user, password, stored}) append(all, part);
   return hmac_of(metadata::scram_mechanism::sha_256, secret_, all);
 }
 
-bool right_passwords::has(const std::string& digest, time_point now) const {
+bool checked_passwords::has(const std::string& digest, time_point now) const {
   const auto found = until_.find(digest);
   return found != until_.end() && now < found->second;
 }
 
-void right_passwords::add(std::string digest, time_point now) {
-  if (until_.size() >= right_ones_max) std::erase_if(until_, [now](const auto& one) { return one.second <= now; });
-  if (until_.size() >= right_ones_max) until_.clear();  // each is checked once more
-  until_.insert_or_assign(std::move(digest), now + right_for);
+void checked_passwords::add(std::string digest, time_point now) {
+  if (until_.size() >= remembered_max) std::erase_if(until_, [now](const auto& one) { return one.second <= now; });
+  if (until_.size() >= remembered_max) until_.clear();  // each is checked once more
+  until_.insert_or_assign(std::move(digest), now + remembered_for);
 }
 
 duration wrong_passwords::try_one(std::string_view address, std::string_view user, time_point now) {

@@ -37,9 +37,13 @@ result<void> read_mechanisms(const broker_config& config, const listener_config&
 result<void> read_users(const broker_config& config, const listener_config& l, const jaas_entries& jaas,
                         login_policy& to) {
   if (!to.serves(plain_mechanism)) return {};
+  for (const auto& name : to.mechanisms) {
+    if (const auto scram = scram_mechanism_named(name); scram && has_tls(l.security))
+      to.stored_for_plain.push_back(*scram);
+  }
   const auto modules = login_modules(config, l, plain_mechanism, jaas);
   if (!modules) return modules.error();
-  if (!modules->empty()) {
+  if (!modules->empty() || !to.stored_for_plain.empty()) {
     to.users = users_of(*modules);
     return {};
   }

@@ -12,25 +12,39 @@ sasl_outcome fail_plain(std::string reason, std::string_view user = {}) {
   return out;
 }
 
+struct plain_message {
+  std::string_view acts_as;
+  std::string_view name;
+  std::string_view password;
+};
+
+std::optional<plain_message> parts_of_plain(std::string_view token) {
+  const auto first = token.find('\0');
+  const auto second = first == std::string_view::npos ? first : token.find('\0', first + 1);
+  if (second == std::string_view::npos || token.find('\0', second + 1) != std::string_view::npos) return std::nullopt;
+  return plain_message{token.substr(0, first), token.substr(first + 1, second - first - 1), token.substr(second + 1)};
+}
+
 class plain_exchange final : public sasl_exchange {
  public:
-  explicit plain_exchange(const password_map& users) : users_(users) {}
+  plain_exchange(const password_map& users, check_password is_stored)
+      : users_(users), is_stored_(std::move(is_stored)) {}
+
+  std::optional<sasl_question> question_in(std::string_view token) const override {
+    const auto said = parts_of_plain(token);
+    if (!is_stored_ || !said || is_listed(*said)) return std::nullopt;
+    return sasl_question{std::string(said->name), std::string(said->password)};
+  }
 
   sasl_outcome step(std::string_view token) override {
-    const auto first = token.find('\0');
-    const auto second = first == std::string_view::npos ? first : token.find('\0', first + 1);
-    if (second == std::string_view::npos || token.find('\0', second + 1) != std::string_view::npos)
-      return fail_plain("a PLAIN token isn't three texts with zeros between them");
-    const auto acts_as = token.substr(0, first);
-    const auto name = token.substr(first + 1, second - first - 1);
-    const auto password = token.substr(second + 1);
+    const auto said = parts_of_plain(token);
+    if (!said) return fail_plain("a PLAIN token isn't three texts with zeros between them");
+    const auto& [acts_as, name, password] = *said;
     if (name.empty()) return fail_plain("the user name is empty");
     if (password.empty()) return fail_plain("the password is empty", name);
     if (!acts_as.empty() && acts_as != name) return fail_plain("the user wants to act as somebody else", name);
-    const auto known = users_.find(name);
-    // Who isn't known is compared, too.
-    const bool is_right = are_same_secrets(known == users_.end() ? std::string_view() : known->second, password);
-    if (known == users_.end() || !is_right) return fail_plain("unknown user, or a wrong password", name);
+    if (!is_listed(*said) && !(is_stored_ && is_stored_(std::string(name), password)))
+      return fail_plain("unknown user, or a wrong password", name);
     sasl_outcome out;
     out.what = sasl_outcome::state::done;
     out.user = std::string(name);
@@ -38,13 +52,21 @@ class plain_exchange final : public sasl_exchange {
   }
 
  private:
+  bool is_listed(const plain_message& said) const {
+    const auto known = users_.find(said.name);
+    // An unknown user's password is compared, too.
+    return are_same_secrets(known == users_.end() ? std::string_view() : known->second, said.password) &&
+           known != users_.end();
+  }
+
   const password_map& users_;
+  check_password is_stored_;
 };
 
 }  // namespace
 
-std::unique_ptr<sasl_exchange> make_plain_exchange(const password_map& users) {
-  return std::make_unique<plain_exchange>(users);
+std::unique_ptr<sasl_exchange> make_plain_exchange(const password_map& users, check_password is_stored) {
+  return std::make_unique<plain_exchange>(users, std::move(is_stored));
 }
 
 }  // namespace jackdaw::security

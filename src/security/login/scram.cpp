@@ -33,6 +33,13 @@ class scram_exchange final : public sasl_exchange {
         nonce_(std::move(nonce)),
         secret_(secret) {}
 
+  std::optional<sasl_question> question_in(std::string_view token) const override {
+    const auto parts = scram_parts(token);
+    if (next_ != message::first || parts.size() < 4 || !names_token(parts)) return std::nullopt;
+    const auto id = name_from(scram_attribute(parts[2], 'n').value_or(""));
+    return id ? std::optional(sasl_question{*id, {}}) : std::nullopt;
+  }
+
   sasl_outcome step(std::string_view token) override {
     switch (next_) {
       case message::first: return begin(token);
@@ -44,6 +51,10 @@ class scram_exchange final : public sasl_exchange {
 
  private:
   enum class message { first, proof, none };
+
+  static bool names_token(const std::vector<std::string_view>& first_message) {
+    return std::find(first_message.begin() + 4, first_message.end(), "tokenauth=true") != first_message.end();
+  }
 
   sasl_outcome refuse(std::string reason) {
     next_ = message::none;
@@ -67,7 +78,7 @@ class scram_exchange final : public sasl_exchange {
     const auto acts_as = parts[1].empty() ? std::optional<std::string_view>(*name) : scram_attribute(parts[1], 'a');
     user_ = *user;
     if (acts_as != name) return refuse("the user wants to act as somebody else");
-    has_token_ = std::find(parts.begin() + 4, parts.end(), "tokenauth=true") != parts.end();
+    has_token_ = names_token(parts);
     const std::size_t header_size = parts[0].size() + parts[1].size() + 2;
     header_ = std::string(token.substr(0, header_size));
     client_first_ = std::string(token.substr(header_size));
@@ -109,7 +120,7 @@ class scram_exchange final : public sasl_exchange {
     if (nonce != nonce_)
       return refuse(
           "a final SCRAM message has another nonce, as librdkafka before 2.6.1 sends it: a newer one can log in, and "
-          "so can this one by PLAIN");
+          "so can this one by PLAIN, on a listener with TLS that has both mechanisms");
     const auto proof = from_base64(token.substr(proof_at + 3));
     const std::string said = client_first_ + ',' + server_first_ + ',' + std::string(without_proof);
     if (!proof || !is_proved(*proof, said))
@@ -147,6 +158,20 @@ class scram_exchange final : public sasl_exchange {
 };
 
 }  // namespace
+
+bool is_password_of_one(const stored_passwords& stored, std::string_view password) {
+  static const stored_passwords of_nobody{
+      {scram_mechanism::sha_512, {"nobody", "", "", metadata::scram_iterations_min}}};
+  const auto& all = stored.empty() ? of_nobody : stored;
+  return std::any_of(all.begin(), all.end(),
+                     [password](const auto& one) { return is_password_of(one.first, one.second, password); });
+}
+
+std::string digest_of_stored(const stored_passwords& stored) {
+  std::string all;
+  for (const auto& [mechanism, credential] : stored) all += credential.stored_key;
+  return all;
+}
 
 std::string nonce_of(std::string_view secret, std::string_view unique) {
   return to_base64(hmac_of(scram_mechanism::sha_256, secret, unique));

@@ -177,10 +177,70 @@ TEST_F(login, a_renewer_is_told_of_a_token_when_it_asks_for_its_own) {
   EXPECT_EQ(ask<protocol::describe_delegation_token_response>(bob, 3, asked).tokens.size(), 1U);
 }
 
+TEST_F(login, a_tokens_credential_is_derived_once_and_by_a_worker) {
+  const auto owner = b.connect(0, "INTERNAL");
+  log_in(owner, "PLAIN", "alice", "a");
+  protocol::create_delegation_token_request make;
+  make.owner_principal_type = make.owner_principal_name = std::nullopt;
+  const auto made = ask<protocol::create_delegation_token_response>(owner, 3, make);
+  const std::string first = "n,,n=" + std::string(made.token_id) + ",r=x,tokenauth=true";
+  protocol::sasl_authenticate_request asked;
+  asked.auth_bytes = as_bytes(first);
+  const auto begin = [&](broker::connection_id c) {
+    shake_hands(c, "SCRAM-SHA-256");
+    return b.send(c, 2, asked);
+  };
+  b.hold_workers(1);
+  const auto hasty = b.connect(1, "INTERNAL");
+  const auto leaving = b.connect(1, "INTERNAL");
+  const auto waiting = begin(b.connect(1, "INTERNAL"));
+  begin(hasty);
+  begin(leaving);
+  EXPECT_NE(b.send(hasty, 2, asked)->closed, "");
+  b.disconnect(leaving);
+  EXPECT_FALSE(waiting->arrived);
+  EXPECT_EQ(b.waiting_jobs(1), 1U);
+  b.release_workers();
+  EXPECT_EQ(b.decode<protocol::sasl_authenticate_response>(waiting, 2).error_code, error_code::none);
+  b.hold_workers(1);
+  EXPECT_TRUE(begin(b.connect(1, "INTERNAL"))->arrived);
+  b.release_workers();
+}
+
+TEST_F(login, plain_takes_users_of_scram_only_behind_tls_and_where_scram_is_served) {
+  ASSERT_EQ(alter("new", "one"), error_code::none);
+  const auto comes_in = [this](const char* password) {
+    return log_in(b.connect(1, "INTERNAL"), "PLAIN", "new", password).error_code == error_code::none;
+  };
+  const auto restart_with = [this](const char* setting) {
+    b.stop();
+    b.set(setting);
+    b.start();
+  };
+  EXPECT_FALSE(comes_in("one"));
+  restart_with("listener.security.protocol.map=PLAINTEXT:PLAINTEXT,INTERNAL:SASL_SSL");
+  EXPECT_TRUE(comes_in("one"));
+  EXPECT_FALSE(comes_in("two"));
+  ASSERT_EQ(alter("new", "two"), error_code::none);
+  EXPECT_FALSE(comes_in("one"));
+  EXPECT_TRUE(comes_in("two"));
+  const auto early = b.connect(0, "INTERNAL");
+  b.state(0).held.begin_again();
+  shake_hands(early, "PLAIN");
+  protocol::sasl_authenticate_request asked;
+  asked.auth_bytes = as_bytes(std::string_view("\0new\0two", 8));
+  EXPECT_FALSE(b.send(early, 2, asked)->arrived) << "a node that isn't ready may not know the user";
+  b.disconnect(early);
+  restart_with("sasl.enabled.mechanisms=PLAIN");
+  EXPECT_FALSE(comes_in("two"));
+}
+
 TEST_F(login, mechanisms_that_arent_served_are_refused_with_those_that_are) {
   protocol::sasl_handshake_request asked;
   asked.mechanism = "GSSAPI";
-  const auto answer = ask<protocol::sasl_handshake_response>(b.connect(0, "INTERNAL"), 1, asked);
+  const auto sent = b.send(b.connect(0, "INTERNAL"), 1, asked);
+  EXPECT_NE(sent->closed.find("GSSAPI"), std::string::npos) << "the connection ends after the answer";
+  const auto answer = b.decode<protocol::sasl_handshake_response>(sent, 1);
   EXPECT_EQ(answer.error_code, error_code::unsupported_sasl_mechanism);
   EXPECT_EQ(answer.mechanisms, (std::vector<std::string_view>{"PLAIN", "SCRAM-SHA-256"}));
   EXPECT_EQ(shake_hands(b.connect(0), "PLAIN"), error_code::illegal_sasl_state) << "nobody logs in there";

@@ -210,7 +210,7 @@ void test_broker::take(answer& a, broker::reply r) {
   a.muted_ms = std::chrono::duration_cast<std::chrono::milliseconds>(r.mute_for).count();
   a.skipped = r.what == broker::reply::action::skip;
   if (r.what == broker::reply::action::close) a.closed = r.reason;
-  if (r.what != broker::reply::action::send) return;
+  if (r.bytes.size() == 0) return;
   a.arrived = true;
   std::size_t at = 0;
   const auto copy = [&](std::size_t to) {

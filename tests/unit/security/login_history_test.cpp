@@ -10,7 +10,7 @@ using namespace std::chrono_literals;
 constexpr time_point start{1h};
 
 TEST(login_history, a_right_password_is_known_for_a_while_and_not_kept) {
-  right_passwords right("secret of the process");
+  checked_passwords right("secret of the process");
   const auto digest = right.digest_of("alice", "wonderland", "stored");
   EXPECT_EQ(digest.find("wonderland"), std::string::npos);
   EXPECT_FALSE(right.has(digest, start));
@@ -20,12 +20,12 @@ TEST(login_history, a_right_password_is_known_for_a_while_and_not_kept) {
 }
 
 TEST(login_history, only_the_same_password_of_the_same_user_is_known_until_it_is_changed) {
-  right_passwords right("secret of the process");
+  checked_passwords right("secret of the process");
   right.add(right.digest_of("alice", "wonderland", "stored"), start);
   for (const auto& other :
        {right.digest_of("alice", "wonderlan", "dstored"), right.digest_of("alicew", "onderland", "stored"),
         right.digest_of("alice", "wonderland", "newer"), right.digest_of("bob", "wonderland", "stored"),
-        right_passwords("another").digest_of("alice", "wonderland", "stored")}) {
+        checked_passwords("another").digest_of("alice", "wonderland", "stored")}) {
     EXPECT_FALSE(right.has(other, start));
   }
 }
