@@ -29,14 +29,19 @@ bool may_create_queues(const shard_state& home) {
   return effective_parsed(config_scope::broker, *row, layers_for_broker(*home.image, home.config())).boolean();
 }
 
-void create_queue(shard_state& home, const std::string& name, queue_use use, unique_function<void(error_code)> done) {
+bool takes_dead_letters(const shard_state& home, const std::string& topic) {
+  const auto* row = find_key(config_scope::topic, "errors.deadletterqueue.group.enable");
+  return effective_parsed(config_scope::topic, *row, layers_for_topic(*home.image, home.config(), topic)).boolean();
+}
+
+void create_queue(shard_state& home, const std::string& name, unique_function<void(error_code)> done) {
   protocol::create_topics_request asked;
   asked.timeout_ms = 30'000;
   auto& topic = asked.topics.emplace_back();
   topic.name = name;
   topic.num_partitions = -1;
   topic.replication_factor = -1;
-  if (use == queue_use::share_groups) topic.configs.push_back({"errors.deadletterqueue.group.enable", "true", {}});
+  topic.configs.push_back({"errors.deadletterqueue.group.enable", "true", {}});
   topic.configs.push_back({"message.timestamp.type", "CreateTime", {}});
   ask_here(home, {}, creation_version, protocol::message_ref::of(asked),
            [done = std::move(done)](bytes_view frame) mutable {

@@ -14,11 +14,12 @@ namespace jackdaw::broker {
 // Whether a queue that isn't there is to be created.
 bool may_create_queues(const shard_state& home);
 
-enum class queue_use : bool { refused_records, share_groups };
+// Whether the topic's owner allows brokers to write dead letters into it (KIP-1191). They do so in their own name, for
+// whoever has named the topic as a queue.
+bool takes_dead_letters(const shard_state& home, const std::string& topic);
 
 // `done` gets the controller's code, once, on this thread, now or later.
-void create_queue(shard_state& home, const std::string& name, queue_use use,
-                  unique_function<void(protocol::error_code)> done);
+void create_queue(shard_state& home, const std::string& name, unique_function<void(protocol::error_code)> done);
 
 // Writes the batch at the partition's leader, whichever broker that is, acknowledged by all in-sync replicas. `done`
 // gets Produce's code, or LEADER_NOT_AVAILABLE or NETWORK_EXCEPTION if the leader couldn't be asked.

@@ -35,11 +35,6 @@ std::string prefix_of_queues(const shard_state& home) {
   return effective_parsed(config_scope::broker, *row, layers_for_broker(*home.image, home.config())).text();
 }
 
-bool takes_dead_letters(const shard_state& home, const std::string& topic) {
-  const auto* row = find_key(config_scope::topic, "errors.deadletterqueue.group.enable");
-  return effective_parsed(config_scope::topic, *row, layers_for_topic(*home.image, home.config(), topic)).boolean();
-}
-
 std::optional<std::vector<std::byte>> to_copy(const std::optional<bytes_view>& bytes) {
   if (!bytes) return std::nullopt;
   return std::vector<std::byte>(bytes->begin(), bytes->end());
@@ -133,7 +128,7 @@ const metadata::topic* dead_letters::find_queue(const letters_ptr& l) {
 }
 
 void dead_letters::create(const letters_ptr& l) {
-  create_queue(home_, l->config.dead_letter_topic, queue_use::share_groups, [this, l](error_code code) {
+  create_queue(home_, l->config.dead_letter_topic, [this, l](error_code code) {
     if (code == error_code::none && home_.image->find_topic(l->config.dead_letter_topic) != nullptr) return go_on(l);
     failed(l, "it could not be created: " + std::string(protocol::name_of(code)), tries_max);
   });

@@ -113,6 +113,10 @@ class schema_lookups final : public schema_sources {
     const auto layers = layers_for_topic(*home_.image, home_.config(), l->queue);
     if (effective_record_validation(layers).is_on())
       return end(l, fail(errc::invalid_argument, "it validates schemas itself"));
+    // Without ACLs the producer may write there anyway.
+    if ((home_.access.is_enforced || home_.has_authorizer()) && !takes_dead_letters(home_, l->queue))
+      return end(
+          l, fail(errc::invalid_argument, "its owner has to allow that by errors.deadletterqueue.group.enable=true"));
     const partition_id to{l->from.partition.value() % queue->partition_count()};
     write_to_queue(home_, *queue, to, l->batches[l->next], [this, l](error_code code) {
       if (code != error_code::none) return failed(l, code);
@@ -127,7 +131,7 @@ class schema_lookups final : public schema_sources {
       return end(l, fail(errc::invalid_argument,
                          "there is no such topic, and errors.deadletterqueue.auto.create.topics.enable is false"));
     }
-    create_queue(home_, l->queue, queue_use::refused_records, [this, l](error_code code) {
+    create_queue(home_, l->queue, [this, l](error_code code) {
       const bool is_there = code == error_code::none || code == error_code::topic_already_exists;
       is_there&& home_.image->find_topic(l->queue) != nullptr ? write(l) : failed(l, code);
     });
