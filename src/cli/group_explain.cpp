@@ -24,7 +24,8 @@ using described = protocol::describe_groups_response::described_group;
 
 failure no_history(std::string_view name) {
   return {exit_status::failed, group_named(name) +
-                                   ": this broker keeps no history of its rebalances (Jackdaw does); "
+                                   ": this broker tells no history of its rebalances (Jackdaw does, to users who may "
+                                   "describe the group's topics); "
                                    "see what there is with: jackdaw group describe " +
                                    std::string(name)};
 }

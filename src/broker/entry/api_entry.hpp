@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "access_list.hpp"
 #include "jackdaw/protocol/apis.hpp"
@@ -44,6 +45,8 @@ struct api_entry {
   // Null, or: the coordinator's node answers for the whole cluster (`answer`, header included), and each broker gives
   // its clients its own part of that.
   void (*answer_own_part)(request&, bytes_view answer) = nullptr;
+  // The right for what Jackdaw adds to the answer in `addition_tag`; nothing: it adds nothing.
+  std::optional<access> addition = {};
 };
 
 // Whether requests of this kind are answered on the connection's listener.

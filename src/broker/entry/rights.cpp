@@ -84,6 +84,12 @@ bool is_allowed_anywhere(const request& r, acl_operation what, resource_type on)
   return who.may_do_everything || security::may_anywhere(*r.home().image, policy_for(r), asker_of(who), what, on);
 }
 
+bool may_see_addition(const request& r, std::string_view name) {
+  const auto& needed = r.home().find_api(static_cast<std::int16_t>(r.api().key))->addition;
+  JD_ASSERT(needed, r.api().name);
+  return is_allowed_or_told(r, needed->what, needed->on, name);
+}
+
 std::int32_t operations_on(const request& r, resource_type type, std::string_view name) {
   std::int32_t bits = 0;
   for (const auto what : security::operations_of(type)) {

@@ -21,6 +21,15 @@ bool is_allowed(const request& r, acl_operation what, resource_type on, std::str
 bool is_allowed_or_told(const request& r, acl_operation what, resource_type on, std::string_view name);
 // Whether the sender may do this with any resource of this type.
 bool is_allowed_anywhere(const request& r, acl_operation what, resource_type on);
+// Jackdaw's command line asks by this tagged field, empty, for more than Kafka tells, and is told in the same field.
+inline constexpr std::uint32_t addition_tag = 10000;
+// Whether the sender has the right that stands beside the addition of this api, for the resource of this name. A
+// refusal is told in the log.
+bool may_see_addition(const request& r, std::string_view name = metadata::cluster_resource);
+template <class Request>
+bool asks_for_addition(const Request& asked) {
+  return asked.unknown_tags.find(addition_tag) != nullptr;
+}
 // Bits by the numbers of Kafka's operations: what the sender may do with the resource (KIP-430).
 std::int32_t operations_on(const request& r, resource_type type, std::string_view name);
 

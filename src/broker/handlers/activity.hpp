@@ -8,9 +8,6 @@
 
 namespace jackdaw::broker {
 
-// The tag by which a DescribeCluster request asks for the report, and in which the answer has it.
-constexpr std::uint32_t activity_tag = 10000;
-
 // Asks all shards for their part; `done` runs at home.
 void gather_activity(shard_state& home, unique_function<void(const activity_report&)> done);
 // The message has views of `report`.

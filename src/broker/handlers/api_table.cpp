@@ -67,6 +67,11 @@ constexpr api_entry in_parts(void (*answer_own_part)(request&, bytes_view), api_
   return e;
 }
 
+constexpr api_entry with_addition(access needed, api_entry e) {
+  e.addition = needed;
+  return e;
+}
+
 constexpr api_entry api_rows[] = {
     {api_key::produce, 3, 13, handle_produce, 0, {{write, topic}, {write, transactional_id}}},
     row(api_key::fetch, 4, 18, handle_fetch, {{read, topic}, {cluster_action, cluster}}),
@@ -82,7 +87,8 @@ constexpr api_entry api_rows[] = {
     repeatable(by_coordinator(row(api_key::heartbeat, 0, 4, handle_heartbeat, {{read, group}}))),
     by_coordinator(row(api_key::leave_group, 0, 5, handle_leave_group, {{read, group}})),
     by_coordinator(row(api_key::sync_group, 0, 5, handle_sync_group, {{read, group}})),
-    repeatable(by_coordinator(row(api_key::describe_groups, 0, 6, handle_describe_groups, {{describe, group}}))),
+    with_addition({describe, topic}, repeatable(by_coordinator(row(api_key::describe_groups, 0, 6,
+                                                                   handle_describe_groups, {{describe, group}})))),
     in_parts(answer_own_groups, repeatable(by_coordinator(row(api_key::list_groups, 0, 5, handle_list_groups,
                                                               {{describe, cluster}, {describe, group}})))),
     on_both(row(api_key::sasl_handshake, 0, 1, handle_sasl_handshake, {})),
@@ -113,7 +119,8 @@ constexpr api_entry api_rows[] = {
     unless(has_part_for_this_broker, on_both(by_controller(row(api_key::alter_configs, 0, 2, handle_alter_configs,
                                                                {{alter_configs, topic}, {alter_configs, cluster}})))),
     row(api_key::alter_replica_log_dirs, 1, 2, handle_alter_replica_log_dirs, {{alter, cluster}}),
-    row(api_key::describe_log_dirs, 1, 5, handle_describe_log_dirs, {{describe, cluster}}),
+    with_addition({describe, cluster},
+                  row(api_key::describe_log_dirs, 1, 5, handle_describe_log_dirs, {{describe, cluster}})),
     on_both(row(api_key::sasl_authenticate, 0, 2, handle_sasl_authenticate, {})),
     on_both(by_controller(row(api_key::create_partitions, 0, 3, handle_create_partitions, {{alter, topic}}))),
     unless(may_not_use_tokens,
@@ -145,7 +152,7 @@ constexpr api_entry api_rows[] = {
     node_row(api_key::alter_partition, 2, 3, handle_alter_partition),
     on_both(by_controller(row(api_key::update_features, 0, 2, handle_update_features, {{alter, cluster}}))),
     node_row(api_key::envelope, 0, 0, handle_envelope),
-    on_both(row(api_key::describe_cluster, 0, 2, handle_describe_cluster, {})),
+    with_addition({describe, cluster}, on_both(row(api_key::describe_cluster, 0, 2, handle_describe_cluster, {}))),
     row(api_key::describe_producers, 0, 0, handle_describe_producers, {{read, topic}}),
     node_row(api_key::broker_registration, 0, 4, handle_broker_registration),
     node_row(api_key::broker_heartbeat, 0, 1, handle_broker_heartbeat),

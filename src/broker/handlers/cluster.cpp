@@ -23,11 +23,7 @@ void add_activity(request& r, protocol::describe_cluster_response& answer, const
   const std::span<std::byte> into(reinterpret_cast<std::byte*>(const_cast<char*>(kept.data())), kept.size());
   protocol::writer out(into);
   message.encode(out, 0);
-  answer.unknown_tags.add({activity_tag, into});
-}
-
-bool asks_for_activity(const protocol::describe_cluster_request& asked) {
-  return asked.unknown_tags.find(activity_tag) != nullptr;
+  answer.unknown_tags.add({addition_tag, into});
 }
 
 enum class endpoint_type : std::int8_t { broker = 1, controller = 2 };
@@ -115,7 +111,7 @@ void handle_describe_cluster(request_ptr r) {
   const auto image = r->home().image;
   answer.controller_id = r->home().node_id();
   add_brokers(answer, *image, c->info.listener, asked.include_fenced_brokers);
-  if (!asks_for_activity(asked)) return r->respond(answer);
+  if (!asks_for_addition(asked) || !may_see_addition(*r)) return r->respond(answer);
   // The answer has views of the frame, which the request keeps, and of the image.
   auto& home = r->home();
   gather_activity(home, [r = std::move(r), answer, image](const activity_report& report) mutable {

@@ -23,8 +23,6 @@ using coordinator::group_listing;
 using protocol::error_code;
 
 constexpr std::int16_t describe_version_says_unknown = 6;
-// docs/formats/group_history.md
-constexpr std::uint32_t history_tag = 10000;
 
 bool same_word(std::string_view a, std::string_view b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(),
@@ -124,20 +122,20 @@ protocol::group_history to_message(const std::vector<coordinator::rebalance_repo
   return h;
 }
 
-bool asks_for_history(const protocol::describe_groups_request& asked) {
-  return asked.unknown_tags.find(history_tag) != nullptr;
-}
-
 using described_row = protocol::describe_groups_response::described_group;
 
+// docs/formats/group_history.md. It names members, which the newer protocols hide from a caller who may not see their
+// topics.
 void add_history(request& r, described_row& row, const group_description& d) {
+  if (!std::all_of(d.topics.begin(), d.topics.end(), [&r](const auto& topic) { return may_see_addition(r, topic); }))
+    return;
   const auto history = to_message(d.history);
   std::string bytes(history.encoded_size(0), '\0');
   const auto kept = r.keep(std::move(bytes));
   const std::span<std::byte> into(reinterpret_cast<std::byte*>(const_cast<char*>(kept.data())), kept.size());
   protocol::writer out(into);
   history.encode(out, 0);
-  row.unknown_tags.add({history_tag, into});
+  row.unknown_tags.add({addition_tag, into});
 }
 
 void fill(request& r, described_row& row, const described_group& found, bool with_operations, bool with_history) {
@@ -188,7 +186,7 @@ void handle_describe_groups(request_ptr r) {
       [asked](request& it, const described_groups& found) {
         protocol::describe_groups_response message;
         for (const auto& d : found.groups) {
-          fill(it, message.groups.emplace_back(), d, asked.include_authorized_operations, asks_for_history(asked));
+          fill(it, message.groups.emplace_back(), d, asked.include_authorized_operations, asks_for_addition(asked));
         }
         if (found.error != error_code::none) {
           for (const auto name : asked.groups) {

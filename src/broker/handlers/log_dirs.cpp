@@ -156,7 +156,7 @@ void answer(request& r, const std::vector<size_question>& filled, const std::vec
       row.partition_size = static_cast<std::int64_t>(is_coming ? q.move->size_bytes : q.size_bytes);
       row.is_future_key = is_coming;
       if (is_coming) row.offset_lag = q.move->lag;
-      if (!q.outlook.empty() && !is_coming) row.unknown_tags.add({log_outlook_tag, as_bytes(r.keep(q.outlook))});
+      if (!q.outlook.empty() && !is_coming) row.unknown_tags.add({addition_tag, as_bytes(r.keep(q.outlook))});
     }
     for (auto& [name, topic] : topics) directory.topics.push_back(std::move(topic));
   }
@@ -170,7 +170,7 @@ void handle_describe_log_dirs(request_ptr r) {
   if (!r->decode(asked)) return;
   auto& home = r->home();
   auto items = questions(home, asked);
-  const bool wants_outlook = asked.topics && asks_for_outlook(asked);
+  const bool wants_outlook = asked.topics && asks_for_addition(asked) && may_see_addition(*r);
   for (auto& q : items) q.wants_outlook = wants_outlook;
   scatter<size_question>::run(
       home, std::move(items), measure, [r = std::move(r)](std::vector<size_question> filled) mutable {

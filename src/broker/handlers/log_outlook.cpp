@@ -59,10 +59,6 @@ void add(outlook_message& m, const log::log_outlook& told, const log::log_config
 
 }  // namespace
 
-bool asks_for_outlook(const protocol::describe_log_dirs_request& asked) {
-  return asked.unknown_tags.find(log_outlook_tag) != nullptr;
-}
-
 void tell_outlook(shard_state& owner, const hosted_partition& p, unique_function<void(std::string)> done) {
   struct question {
     log::outlook_job job;

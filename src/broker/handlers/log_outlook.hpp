@@ -5,13 +5,8 @@
 #include <string>
 
 #include "entry/shard_state.hpp"
-#include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 
 namespace jackdaw::broker {
-
-inline constexpr std::uint32_t log_outlook_tag = 10000;
-
-bool asks_for_outlook(const protocol::describe_log_dirs_request& asked);
 
 // Runs on the partition's shard: `done` gets the encoded message, or nothing when the log's files can't be read.
 void tell_outlook(shard_state& owner, const hosted_partition& p, unique_function<void(std::string)> done);

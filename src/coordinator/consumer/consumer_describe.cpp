@@ -36,8 +36,10 @@ group_description describe(const consumer_group& group) {
   if (group.stored()) {
     for (const auto& [id, m] : group.stored()->members()) {
       d.members.push_back({id, m->instance_id, m->client_id, m->client_host, 0, m->rebalance_timeout_ms, {}, {}});
+      d.topics.insert(m->topics.begin(), m->topics.end());
     }
   }
+  if (auto with_patterns = group.topics_read()) d.topics = std::move(*with_patterns);
   d.history.assign(group.history().reports().begin(), group.history().reports().end());
   return d;
 }

@@ -256,8 +256,10 @@ group_description describe(const share_group& group) {
   d.type = type_name(group);
   d.protocol_type = group.protocol_type();
   if (const auto* state = group.stored()) {
-    for (const auto& [id, m] : state->members())
+    for (const auto& [id, m] : state->members()) {
       d.members.push_back({id, std::nullopt, m->client_id, m->client_host, 0, 0, {}, {}});
+      d.topics.insert(m->topics.begin(), m->topics.end());
+    }
   }
   d.history.assign(group.history().reports().begin(), group.history().reports().end());
   return d;

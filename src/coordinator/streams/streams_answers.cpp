@@ -170,6 +170,7 @@ group_description describe(const streams_group& group) {
   d.protocol_type = group.protocol_type();
   for (const auto& [id, m] : group.stored().members())
     d.members.push_back({id, m->instance_id, m->client_id, m->client_host, 0, m->rebalance_timeout_ms, {}, {}});
+  d.topics = use_of_offsets(group).topics.value_or(std::set<std::string>{});
   d.history.assign(group.history().reports().begin(), group.history().reports().end());
   return d;
 }

@@ -1,6 +1,7 @@
 // A group as an administrator sees it, whatever its kind.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@ struct group_description {
   std::string protocol_name;
   std::vector<metadata::group_member> members;
   std::vector<rebalance_report> history{};  // the newest last
+  std::set<std::string> topics{};  // that members read; empty in a classic group, whose members only clients understand
 };
 
 }  // namespace jackdaw::coordinator
