@@ -3,6 +3,7 @@
 
 #include "ask_coordinator.hpp"
 #include "entry/group_coordinators.hpp"
+#include "group_answers.hpp"
 #include "jackdaw/coordinator/transactions/transaction_filter.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/describe_transactions.hpp"
@@ -73,6 +74,7 @@ void respond_own(request& r, protocol::list_transactions_response message) {
 void handle_describe_transactions(request_ptr r) {
   protocol::describe_transactions_request asked;
   if (!r->decode(asked)) return;
+  keep_first_of_each(asked.transactional_ids);
   std::vector<std::string> ids(asked.transactional_ids.begin(), asked.transactional_ids.end());
   look_up(
       std::move(r),
