@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/broker/known_users.hpp"
 #include "jackdaw/security/acl_words.hpp"
 
@@ -16,8 +17,8 @@ http::response not_serving() {
 
 http::response not_allowed(const broker::outside_caller& who, metadata::acl_operation what) {
   if (who.proof.empty()) return login_refusal("Nobody may do this without a login");
-  return http::error_response(403, fmt::format("{0}:{1} may not do this: `jackdaw acl add {1} {2} --cluster` lets him",
-                                               who.type, who.name, security::word_of(what)));
+  return http::error_response(403, fmt::format("{0}:{1} may not do this: `jackdaw acl add {3} {2} --cluster` lets him",
+                                               who.type, who.name, security::word_of(what), word_for_shell(who.name)));
 }
 
 }  // namespace

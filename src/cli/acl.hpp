@@ -15,9 +15,6 @@ void add_acl_explain(command noun, context& ctx);
 // "alice" is "User:alice".
 std::string principal_named(const std::string& user);
 
-// So that a shell takes it as one word.
-std::string word_for_shell(const std::string& name);
-
 outcome<std::vector<metadata::acl>> fetch_acls(context& ctx);
 void print_acls(const context& ctx, const std::vector<metadata::acl>& entries);
 

@@ -4,6 +4,7 @@
 
 #include "acl.hpp"
 #include "configs.hpp"
+#include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "jackdaw/security/needed_rights.hpp"
@@ -187,16 +188,6 @@ outcome<void> explain(context& ctx, const explain_options& o) {
 }
 
 }  // namespace
-
-std::string word_for_shell(const std::string& name) {
-  const bool is_plain = std::all_of(name.begin(), name.end(), [](unsigned char c) {
-    return std::isalnum(c) != 0 || std::string_view("._-:/=,@+").find(static_cast<char>(c)) != std::string_view::npos;
-  });
-  if (is_plain && !name.empty()) return name;
-  std::string out = "'";
-  for (const char c : name) out += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
-  return out + '\'';
-}
 
 void add_acl_explain(command noun, context& ctx) {
   add_verb<explain_options>(

@@ -5,6 +5,7 @@
 
 #include "acl.hpp"
 #include "consuming.hpp"
+#include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/cli/record_format.hpp"
 #include "jackdaw/cli/terminal.hpp"
 #include "registered_values.hpp"

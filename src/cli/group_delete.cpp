@@ -2,6 +2,7 @@
 #include "group.hpp"
 #include "groups.hpp"
 #include "jackdaw/base/counted.hpp"
+#include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/protocol/messages/delete_groups.hpp"
 #include "jackdaw/protocol/messages/offset_delete.hpp"
 #include "share_groups.hpp"
@@ -74,7 +75,7 @@ outcome<void> delete_offsets(context& ctx, coordinators& directory, const std::s
   if (!partitions) return partitions.error();
   if (partitions->empty()) {
     return failure{exit_status::not_found,
-                   group_named(name) + " has no such offsets; see: jackdaw group offsets " + name};
+                   group_named(name) + " has no such offsets; see: jackdaw group offsets " + word_for_shell(name)};
   }
   protocol::offset_delete_request request;
   request.group_id = name;

@@ -3,6 +3,7 @@
 
 #include "group.hpp"
 #include "groups.hpp"
+#include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/cli/group_story.hpp"
 #include "jackdaw/protocol/messages/describe_groups.hpp"
 
@@ -27,7 +28,7 @@ failure no_history(std::string_view name) {
                                    ": this broker tells no history of its rebalances (Jackdaw does, to users who may "
                                    "describe the group's topics); "
                                    "see what there is with: jackdaw group describe " +
-                                   std::string(name)};
+                                   word_for_shell(name)};
 }
 
 bool has_history(const described& group) { return group.unknown_tags.find(history_tag) != nullptr; }

@@ -5,6 +5,7 @@
 #include "group.hpp"
 #include "groups.hpp"
 #include "jackdaw/base/counted.hpp"
+#include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/cli/offset_reset.hpp"
 #include "jackdaw/cli/terminal.hpp"
@@ -175,7 +176,7 @@ outcome<void> commit(coordinators& directory, const std::string& group, bool is_
     return failure{exit_status::failed, group_named(group) +
                                             " got a member meanwhile, nothing is changed; stop its members first, see "
                                             "them with: jackdaw group describe " +
-                                            group};
+                                            word_for_shell(group)};
   }
   if (code != error_code::none) return refused(group_named(group), code);
   return boost::system::in_place_value;
@@ -210,7 +211,7 @@ outcome<bool> check_members(context& ctx, coordinators& directory, const reset_o
   if (group->is_inactive()) return is_share;
   const std::string why = group_named(o.name) + " is " + group->state + " with " +
                           counted(group->members.size(), "member") + ", and only a group without members can be " +
-                          "reset; stop them, see them with: jackdaw group describe " + o.name;
+                          "reset; stop them, see them with: jackdaw group describe " + word_for_shell(o.name);
   if (o.execute) return failure{exit_status::failed, why};
   ctx.note(why);
   return is_share;

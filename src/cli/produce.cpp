@@ -9,6 +9,7 @@
 
 #include "acl.hpp"
 #include "jackdaw/base/counted.hpp"
+#include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/cli/terminal.hpp"
 #include "jackdaw/net/client_producer.hpp"

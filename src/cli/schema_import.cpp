@@ -3,6 +3,7 @@
 #include <set>
 
 #include "jackdaw/base/counted.hpp"
+#include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/cli/terminal.hpp"
 #include "registry_import.hpp"
 #include "schema.hpp"
@@ -96,8 +97,8 @@ void note_closed_scopes(const context& ctx, const registry_contents& contents) {
     const bool is_of_subject = !scope.empty() && !scope.ends_with(':');
     if (is_of_subject || mode == "READWRITE") continue;
     ctx.note((scope.empty() ? "the registry" : "context " + scope) + " is in mode " + mode +
-             ", as in the other registry; to register schemas: jackdaw schema mode " + scope +
-             (scope.empty() ? "" : " ") + "--set READWRITE");
+             ", as in the other registry; to register schemas: jackdaw schema mode " +
+             (scope.empty() ? "" : word_for_shell(scope) + ' ') + "--set READWRITE");
   }
 }
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "shard_state.hpp"
 
@@ -25,9 +26,11 @@ void denials::tell(const caller& who, metadata::acl_operation what, metadata::re
   }
   ++counts_[on];
   if (!is_new) return;
+  const auto user = word_for_shell(who.name);
+  const auto what_on = fmt::format("{} {} {}", operation, type, word_for_shell(name));
   home_.log(log_level::warning,
-            fmt::format("{} from {} may not {} {} {}: `jackdaw acl explain {}` says why, and what to add", who.name,
-                        who.host, operation, type, name, key));
+            fmt::format("{0} from {1} may not {2}: `jackdaw acl explain {0} {2}` says why, and what to add", user,
+                        who.host, what_on));
 }
 
 }  // namespace jackdaw::broker

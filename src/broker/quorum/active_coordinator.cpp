@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/shell_words.hpp"
 
 namespace jackdaw::broker {
 
@@ -81,7 +82,7 @@ void active_coordinator::tell_of(const coordinator::broken_part& b) {
       fmt::format("what is known of group or transactional id {} makes no sense, and is set aside: {}. Its clients "
                   "get an error, then it goes on from what is stored. If this comes again, delete it: "
                   "`jackdaw group delete {}`. Please report it with this line",
-                  b.name, b.why, b.name));
+                  b.name, b.why, word_for_shell(b.name)));
 }
 
 void active_coordinator::perform(coordinator::coordinator_effects effects) {

@@ -1,0 +1,13 @@
+// Names in commands that logs and messages offer for pasting. Clients choose those names.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace jackdaw {
+
+// Quoted so that a shell takes it as one word, and runs nothing of it. Control characters become '?': a terminal would
+// act on them.
+std::string word_for_shell(std::string_view name);
+
+}  // namespace jackdaw
