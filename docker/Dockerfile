@@ -22,10 +22,9 @@ COPY --from=build /src/build/release/bin/jackdawd /src/build/release/bin/jackdaw
 RUN jackdawd --version && jackdaw --version
 USER jackdaw
 # What the server needs to be told comes by variables (KAFKA_NODE_ID, KAFKA_LISTENERS, CLUSTER_ID ...) or a file that is
-# mounted and named as the command. Without either it is a single node on localhost:9092. Data is in ./data.
+# mounted: as /mnt/shared/config/server.properties, or named as the command. Without either it is a single node on
+# localhost:9092. Data is in ./data.
 ENV JACKDAW_CONTAINER=1
-# Health checks, metrics and the schema registry, also for other containers.
-ENV KAFKA_JACKDAW_HTTP_LISTENERS=http://:9644 KAFKA_JACKDAW_SCHEMA_REGISTRY_LISTENERS=http://:8081
 WORKDIR /var/lib/kafka
 VOLUME /var/lib/kafka/data
 EXPOSE 9092 9644 8081

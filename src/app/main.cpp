@@ -25,6 +25,7 @@ result<loaded_config> load(const command_line& called) {
   config_input input;
   input.environment = environment_variables(environ);
   input.overrides = called.overrides;
+  input.read_file = disk::whole_file;
   if (!called.properties_file.empty()) {
     auto text = disk::whole_file(called.properties_file);
     if (!text) return fail(text.error().code, text.error().detail + ": give the path of a server.properties, or none");

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/config_broker.hpp"
+#include "jackdaw/disk/whole_file.hpp"
 
 namespace jackdaw::cli {
 
@@ -19,9 +20,13 @@ std::string address_of(const listener_config& l) {
 
 std::string default_bootstrap(const std::vector<std::pair<std::string, std::string>>& environment) {
   std::string local = "localhost:9092";
-  if (settings_from_environment(environment).empty()) return local;
+  const auto is_of_image = [](const auto& variable) { return variable.first == "JACKDAW_CONTAINER"; };
+  if (settings_from_environment(environment).empty() &&
+      std::none_of(environment.begin(), environment.end(), is_of_image))
+    return local;
   config_input input;
   input.environment = environment;
+  input.read_file = disk::whole_file;
   const auto server = load_broker_config(input);
   if (!server) return local;
   // A server that is no broker has those for controllers only.

@@ -1,12 +1,15 @@
 #include "client_properties.hpp"
 
+#include <unistd.h>
+
 #include <boost/algorithm/string/case_conv.hpp>
 #include <boost/algorithm/string/trim.hpp>
 #include <cstdlib>
 #include <filesystem>
 
-#include "config_variables.hpp"
 #include "jackdaw/base/config_broker.hpp"
+#include "jackdaw/base/config_providers.hpp"
+#include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/net/tls_settings.hpp"
 #include "login_settings.hpp"
@@ -29,7 +32,12 @@ result<client_settings> read_properties(const std::string& path) {
   if (!lines) return lines.error();
   client_settings all;
   for (const auto& line : *lines) all.insert_or_assign(line.key, boost::trim_copy(line.value));
-  if (auto done = look_up_variables(all); !done) return fail(done.error().code, path + ": " + done.error().detail);
+  const config_providers providers(all, environment_variables(environ), disk::whole_file);
+  for (auto& [key, value] : all) {
+    auto found = providers.resolve(value);
+    if (!found) return fail(found.error().code, path + ": " + key + ": " + found.error().detail);
+    value = std::move(*found);
+  }
   return all;
 }
 

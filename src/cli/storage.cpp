@@ -6,7 +6,9 @@
 #include <sstream>
 
 #include "by_chance.hpp"
+#include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/disk/posix_disk.hpp"
+#include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/log/log_directory.hpp"
 #include "storage.hpp"
 #include "storage_format.hpp"
@@ -27,12 +29,8 @@ struct random_uuid_options {};
 // As jackdawd reads them: the file, then variables.
 outcome<broker_config> settings_of(const std::string& file) {
   config_input input;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string_view text(*entry);
-    const auto equals = text.find('=');
-    if (equals != std::string_view::npos)
-      input.environment.emplace_back(text.substr(0, equals), text.substr(equals + 1));
-  }
+  input.environment = environment_variables(environ);
+  input.read_file = disk::whole_file;
   if (!file.empty()) {
     std::ifstream in(file, std::ios::binary);
     std::ostringstream text;

@@ -203,6 +203,8 @@ struct config_input {
   std::string file_text;
   std::vector<std::pair<std::string, std::string>> environment;
   std::vector<std::string> overrides;  // key=value, in order
+  // For config.providers, and the file that a container has mounted; null: no file is read.
+  result<std::string> (*read_file)(const std::string& path) = nullptr;
 };
 
 struct loaded_config {

@@ -7,7 +7,7 @@
 
 namespace jackdaw::disk {
 
-// Its bytes. Waits for the disk: not on a shard. errc::not_found names the path.
+// Its bytes. Waits for the disk: not on a shard. Errors name the path; errc::not_found: there is no such file.
 result<std::string> whole_file(const std::string& path);
 
 }  // namespace jackdaw::disk

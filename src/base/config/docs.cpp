@@ -39,7 +39,13 @@ works in the same way without the last two rules. Variables for start scripts an
 id. When only `KAFKA_ADVERTISED_LISTENERS` is set, the server listens on those ports on all interfaces.
 
 Jackdaw's own image sets `JACKDAW_CONTAINER`: without any configuration the server then listens on all interfaces and is
-called `localhost:9092`, so that `docker run -p 9092:9092` is enough.
+called `localhost:9092`, so that `docker run -p 9092:9092` is enough. Metrics and the schema registry are on all
+interfaces there, and without a file as argument `/mnt/shared/config/server.properties` is read if it exists, as in
+Apache's image.
+
+A value may stand elsewhere: `${file:PATH:KEY}`, `${directory:PATH:FILE}` or `${env:NAME}`, with `config.providers=file`
+and `config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider`, or `DirectoryConfigProvider`
+or `EnvVarConfigProvider`. A reference that can't be looked up ends the start.
 
 ## While the server runs
 

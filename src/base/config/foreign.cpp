@@ -187,7 +187,6 @@ constexpr prefix_rule prefixes[] = {
     {"ssl.", "TLS has no such setting here"},
     {"rlmm.config.", "there is no remote storage"},
     {"rsm.config.", "there is no remote storage"},
-    {"config.providers.", "Java classes can't be loaded"},
     {"metrics.jmx.", "there is no JVM"},
     {"log4j.", "there is no JVM"},
     {"producer.", "it is a setting of clients"},

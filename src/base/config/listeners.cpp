@@ -25,6 +25,15 @@ std::string listener_prefix(std::string_view listener) {
   return "listener.name." + config_text::to_lower(listener) + '.';
 }
 
+namespace {
+
+bool has_login(const broker_config& config, std::string_view listener) {
+  const auto is_it = [listener](const auto& l) { return l.name == listener && has_sasl(l.security); };
+  return std::ranges::any_of(config.listeners, is_it) || std::ranges::any_of(config.controller_listeners, is_it);
+}
+
+}  // namespace
+
 config_value value_of_listener(const broker_config& config, std::string_view listener, std::string_view key,
                                std::string_view mechanism) {
   const config_key* row = find_key(config_scope::broker, key);
@@ -32,6 +41,8 @@ config_value value_of_listener(const broker_config& config, std::string_view lis
   const std::string prefix = listener_prefix(listener);
   std::vector<std::string> names{prefix + std::string(key), std::string(key)};
   if (!mechanism.empty()) names.insert(names.begin(), prefix + config_text::to_lower(mechanism) + '.' + names.back());
+  // KIP-684: the broker's value is for listeners on which a certificate is the login.
+  if (key == "ssl.client.auth" && has_login(config, listener)) names.pop_back();
   for (const auto& name : names) {
     const auto set = config.settings.find(name);
     if (set == config.settings.end()) continue;

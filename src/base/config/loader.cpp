@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/assert.hpp"
+#include "sources.hpp"
 #include "text.hpp"
 
 namespace jackdaw {
@@ -206,16 +207,16 @@ void default_listeners(settings& s, bool outside_configuration, bool in_containe
   if (!out.empty()) s.fill_in("listeners", config_text::join(out, ","));
 }
 
-// Jackdaw's container image sets this variable.
-bool is_in_container(const config_input& input) {
-  return std::any_of(input.environment.begin(), input.environment.end(),
-                     [](const auto& variable) { return variable.first == "JACKDAW_CONTAINER"; });
-}
-
-// Compose files for Kafka's image give no cluster id, since that image has the same default id for all clusters.
-void default_cluster_id(settings& s) {
-  constexpr std::string_view key = "jackdaw.cluster.id.of.new";
-  if (!s.has(key)) s.fill_in(key, "5L6g3nShT-eMCtK--X86sw");
+void default_in_container(settings& s) {
+  // Compose files for Kafka's image give no cluster id, since that image has the same default id for all clusters.
+  // Health checks, metrics and the schema registry are for other containers, too.
+  constexpr std::pair<std::string_view, const char*> defaults[] = {
+      {"jackdaw.cluster.id.of.new", "5L6g3nShT-eMCtK--X86sw"},
+      {"jackdaw.http.listeners", "http://:9644"},
+      {"jackdaw.schema.registry.listeners", "http://:8081"}};
+  for (const auto& [key, value] : defaults) {
+    if (!s.has(key)) s.fill_in(key, value);
+  }
 }
 
 }  // namespace
@@ -223,30 +224,16 @@ void default_cluster_id(settings& s) {
 
 result<loaded_config> load_broker_config(const config_input& input) {
   using namespace config_loader;
+  auto given = read_sources(input);
+  if (!given) return given.error();
   settings s;
-  if (!input.file_name.empty()) {
-    auto lines = parse_properties(input.file_text, input.file_name);
-    if (!lines) return lines.error();
-    for (const config_setting& line : *lines) s.add(line, false);
-  }
-  const auto variables = settings_from_environment(input.environment);
-  for (const config_setting& variable : variables) s.add(variable, false);
-  std::vector<std::string> bad_overrides;
-  for (const std::string& text : input.overrides) {
-    const auto equals = text.find('=');
-    if (equals == std::string::npos) {
-      bad_overrides.push_back("--override " + text + ": allowed is key=value");
-      continue;
-    }
-    s.add({std::string(config_text::trim(text.substr(0, equals))), text.substr(equals + 1), "--override"}, true);
-  }
+  for (const config_setting& setting : given->settings) s.add(setting, setting.origin == override_origin);
   s.settle_unknown();
 
   loaded_config out;
-  const bool in_container = is_in_container(input);
-  if (in_container) default_cluster_id(s);
+  if (given->is_in_container) default_in_container(s);
   read_identity(s, out.config);
-  default_listeners(s, !input.file_name.empty() || !variables.empty(), in_container);
+  default_listeners(s, given->has_file_or_variables, given->is_in_container);
   read_listeners(s, out.config);
   read_quorum(s, out.config);
   read_connections(s, out.config);
@@ -254,9 +241,10 @@ result<loaded_config> load_broker_config(const config_input& input) {
   read_replication(s, out.config);
   read_topics_and_logs(s, out.config);
   read_own(s, out.config);
+  warn_of_unread_keys(s, out.config);
 
   std::vector<std::string> problems = s.problems();
-  problems.insert(problems.end(), bad_overrides.begin(), bad_overrides.end());
+  problems.insert(problems.end(), given->problems.begin(), given->problems.end());
   if (!problems.empty()) return fail(errc::invalid_argument, config_text::join(problems, "\n"));
   out.config.settings = s.plain();
   out.config.dynamic = effective_dynamic_config({.static_broker = &out.config.settings});

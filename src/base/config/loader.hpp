@@ -58,6 +58,8 @@ class settings {
 
 // listeners, advertised.listeners, the protocol map, and which listeners are for controllers and between brokers.
 void read_listeners(settings& from, broker_config& to);
+// After read_listeners: keys that are written for a listener, and not read there.
+void warn_of_unread_keys(settings& from, const broker_config& config);
 // http://HOST:PORT and https://HOST:PORT, all under one `name`.
 std::vector<listener_config> read_http_listeners(settings& from, std::string_view key, const std::string& name);
 

@@ -1,0 +1,74 @@
+#include "sources.hpp"
+
+#include <algorithm>
+
+#include "jackdaw/base/config_providers.hpp"
+#include "text.hpp"
+
+namespace jackdaw::config_loader {
+namespace {
+
+// Where Apache's image takes its settings from. They may ask for logins, so the file is never passed over.
+constexpr const char* mounted_file = "/mnt/shared/config/server.properties";
+
+// Nothing: there is no file.
+result<std::optional<std::vector<config_setting>>> lines_of_file(const config_input& input, bool is_in_container) {
+  const bool is_named = !input.file_name.empty();
+  if (!is_named && (!is_in_container || input.read_file == nullptr))
+    return std::optional<std::vector<config_setting>>();
+  const auto text = is_named ? result<std::string>(input.file_text) : input.read_file(mounted_file);
+  if (!text && text.error().code == errc::not_found) return std::optional<std::vector<config_setting>>();
+  if (!text) return text.error();
+  auto lines = parse_properties(*text, is_named ? input.file_name : mounted_file);
+  if (!lines) return lines.error();
+  return std::optional(std::move(*lines));
+}
+
+void add_overrides(const config_input& input, given_settings& to) {
+  for (const std::string& text : input.overrides) {
+    const auto equals = text.find('=');
+    if (equals == std::string::npos) {
+      to.problems.push_back("--override " + text + ": allowed is key=value");
+      continue;
+    }
+    to.settings.push_back({std::string(config_text::trim(text.substr(0, equals))), text.substr(equals + 1),
+                           std::string(override_origin)});
+  }
+}
+
+void resolve_references(const config_input& input, given_settings& given) {
+  config_map last;
+  for (const auto& s : given.settings) last.insert_or_assign(s.key, s.value);
+  const config_providers providers(last, input.environment, input.read_file);
+  std::vector<config_setting> resolved;
+  for (auto& s : given.settings) {
+    if (s.key.starts_with("config.providers.")) continue;
+    auto value = providers.resolve(s.value);
+    if (value) {
+      resolved.push_back({std::move(s.key), std::move(*value), std::move(s.origin)});
+    } else if (last.at(s.key) == s.value) {
+      given.problems.push_back(s.origin + ": " + s.key + ": " + value.error().detail);
+    }
+  }
+  given.settings = std::move(resolved);
+}
+
+}  // namespace
+
+result<given_settings> read_sources(const config_input& input) {
+  given_settings given;
+  // Jackdaw's container image sets this variable.
+  given.is_in_container = std::any_of(input.environment.begin(), input.environment.end(),
+                                      [](const auto& variable) { return variable.first == "JACKDAW_CONTAINER"; });
+  auto lines = lines_of_file(input, given.is_in_container);
+  if (!lines) return lines.error();
+  const auto variables = settings_from_environment(input.environment);
+  given.has_file_or_variables = lines->has_value() || !variables.empty();
+  if (auto& of_file = *lines) given.settings = std::move(*of_file);
+  given.settings.insert(given.settings.end(), variables.begin(), variables.end());
+  add_overrides(input, given);
+  resolve_references(input, given);
+  return given;
+}
+
+}  // namespace jackdaw::config_loader

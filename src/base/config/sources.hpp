@@ -1,0 +1,24 @@
+// Where a server's settings come from: a file, variables and overrides, with the values that config.providers look up.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "jackdaw/base/config_broker.hpp"
+
+namespace jackdaw::config_loader {
+
+inline constexpr std::string_view override_origin = "--override";
+
+struct given_settings {
+  std::vector<config_setting> settings;  // of one key the last counts
+  std::vector<std::string> problems;     // a sentence for each setting that is left out
+  bool has_file_or_variables = false;
+  bool is_in_container = false;
+};
+
+// An error: the file can't be read, or isn't one of properties.
+result<given_settings> read_sources(const config_input& input);
+
+}  // namespace jackdaw::config_loader
