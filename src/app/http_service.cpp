@@ -62,6 +62,7 @@ void http_service::serves(broker::node& node) {
 void http_service::stop() {
   node_ = nullptr;
   server_.stop();
+  metrics_.stop();
 }
 
 void http_service::answer_readiness(http::responder respond) const {

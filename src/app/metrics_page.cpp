@@ -1,5 +1,7 @@
 #include "metrics_page.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "process_metrics.hpp"
@@ -9,32 +11,68 @@ namespace jackdaw::app {
 metrics_page::metrics_page(const broker_config& config, broker::node_host& host)
     : host_(host), directories_(config.log_dirs), usual_(metrics::name_choice::without(config.metrics_excludes)) {}
 
-metrics_page::wish metrics_page::read(const http::request& asked) const {
+metrics_page::wish metrics_page::read(const http::request& asked) {
   std::vector<std::string> names;
   for (const auto& [key, value] : asked.query) {
     if (key == "name[]") names.push_back(value);
   }
   const auto* accept = asked.header("accept");
-  return {names.empty() ? usual_ : metrics::name_choice(names),
-          metrics::format_for(accept == nullptr ? std::string_view() : std::string_view(*accept)),
+  return {std::move(names), metrics::format_for(accept == nullptr ? std::string_view() : std::string_view(*accept)),
           http::takes_gzip(asked)};
 }
 
 void metrics_page::answer(broker::node& node, const http::request& asked, http::responder respond) {
-  const auto wanted = read(asked);
-  node.gather_metrics(wanted.chosen,
-                      [this, wanted, respond = std::move(respond)](broker::node::finish_metrics finish) mutable {
-                        host_.environment_of(shard_id{0})
-                            .run_on_worker(
-                                broker::work_class::upkeep,
-                                [this, wanted, respond = std::move(respond), finish = std::move(finish)]() mutable {
-                                  respond(written(std::move(finish), wanted));
-                                },
-                                [] {});
-                      });
+  ask(node, {read(asked), std::move(respond)});
 }
 
-http::response metrics_page::written(broker::node::finish_metrics finish, const wish& wanted) {
+void metrics_page::ask(broker::node& node, scrape one) {
+  {
+    const std::lock_guard lock(waiting_mutex_);
+    waiting_.push_back(std::move(one));
+    if (std::exchange(is_walking_, true)) return;
+  }
+  walk(node);
+}
+
+void metrics_page::stop() {
+  const std::lock_guard lock(waiting_mutex_);
+  is_stopped_ = true;
+}
+
+// For the scrape that has waited longest, and all that want the same.
+void metrics_page::walk(broker::node& node) {
+  std::vector<scrape> served;
+  {
+    const std::lock_guard lock(waiting_mutex_);
+    is_walking_ = !waiting_.empty() && !is_stopped_;
+    if (!is_walking_) return;
+    for (auto& one : std::exchange(waiting_, {}))
+      (served.empty() || one.wanted == served.front().wanted ? served : waiting_).push_back(std::move(one));
+  }
+  const auto& names = served.front().wanted.names;
+  const auto chosen = names.empty() ? usual_ : metrics::name_choice(names);
+  node.gather_metrics(
+      chosen, [this, &node, chosen, served = std::move(served)](broker::node::finish_metrics finish) mutable {
+        auto write = [this, &node, chosen, served = std::move(served), finish = std::move(finish)]() mutable {
+          walk(node);  // before the disks are asked, which may never answer
+          auto page = written(std::move(finish), served.front().wanted, chosen);
+          hand_out(node, std::move(page), std::move(served));
+        };
+        host_.environment_of(shard_id{0}).run_on_worker(broker::work_class::upkeep, std::move(write), [] {});
+      });
+}
+
+// Each scrape gets a copy. Of a very large page there are few at a time: the other scrapes wait for the next walk.
+void metrics_page::hand_out(broker::node& node, http::response page, std::vector<scrape> served) {
+  constexpr std::size_t copies_bytes_max = 32 * 1024 * 1024;
+  for (std::size_t i = 1; i < served.size(); ++i) {
+    i* page.body.size() <= copies_bytes_max ? served[i].respond(page) : ask(node, std::move(served[i]));
+  }
+  served.front().respond(std::move(page));
+}
+
+http::response metrics_page::written(broker::node::finish_metrics finish, const wish& wanted,
+                                     const metrics::name_choice& chosen) {
   metrics::samples all;
   add_process_metrics(all);
   add_disks(all);
@@ -43,10 +81,10 @@ http::response metrics_page::written(broker::node::finish_metrics finish, const 
   http::response r;
   r.content_type = metrics::content_type_of(wanted.format);
   if (wanted.is_packed) {
-    r.body = packed_.write(all, wanted.format, wanted.chosen);
+    r.body = packed_.write(all, wanted.format, chosen);
     r.headers = {{"Content-Encoding", "gzip"}, {"Vary", "Accept-Encoding"}};
   } else {
-    r.body = metrics::write(all, wanted.format, wanted.chosen);
+    r.body = metrics::write(all, wanted.format, chosen);
   }
   return r;
 }

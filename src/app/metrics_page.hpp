@@ -19,24 +19,41 @@ class metrics_page {
   // `host` runs the node's shards, and outlives this.
   metrics_page(const broker_config& config, broker::node_host& host);
 
-  // Called on the HTTP server's thread. The shards only take some short steps; a worker puts the page together.
+  // Called on the HTTP server's thread. The shards only take some short steps; a worker puts the page together. One
+  // walk over the partitions runs at a time, and the next one serves the scrapes that came meanwhile.
   void answer(broker::node& node, const http::request& asked, http::responder respond);
+
+  // Before the node stops: no further walk begins.
+  void stop();
 
  private:
   struct wish {
-    metrics::name_choice chosen;
+    std::vector<std::string> names;  // empty: the usual metrics
     metrics::exposition_format format;
     bool is_packed;
+
+    bool operator==(const wish&) const = default;
+  };
+  struct scrape {
+    wish wanted;
+    http::responder respond;
   };
 
-  wish read(const http::request& asked) const;
-  http::response written(broker::node::finish_metrics finish, const wish& wanted);
+  static wish read(const http::request& asked);
+  void walk(broker::node& node);
+  void hand_out(broker::node& node, http::response page, std::vector<scrape> served);
+  void ask(broker::node& node, scrape one);
   void add_disks(metrics::samples& all);
+  http::response written(broker::node::finish_metrics finish, const wish& wanted, const metrics::name_choice& chosen);
 
   broker::node_host& host_;
   const std::vector<std::string> directories_;
   const metrics::name_choice usual_;
   std::atomic<bool> is_asking_disks_ = false;
+  std::mutex waiting_mutex_;  // guards the next three
+  std::vector<scrape> waiting_;
+  bool is_walking_ = false;
+  bool is_stopped_ = false;
   std::mutex mutex_;  // guards the state kept from earlier scrapes
   metrics::group_paces paces_;
   metrics::packed_exposition packed_;

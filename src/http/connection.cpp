@@ -163,16 +163,36 @@ void connection::send_answer(response answer, bool stays_open) {
   let_go_of_body();
   stays_open_ = stays_open && !table_.is_stopping();
   set_deadline(table_.limits().send_time);
-  outgoing_ =
-      write_answer(std::move(answer), head_.terms, stays_open_, std::chrono::system_clock::now(), table_.packer());
+  const auto now = std::chrono::system_clock::now();
+  outgoing_ = write_answer(std::move(answer), head_.terms, stays_open_, now, table_.packer());
+  if (!hold_outgoing()) {
+    auto refusal = error_response(503, "Other clients haven't taken their large answers yet: try again");
+    let_go_of_outgoing();
+    outgoing_ = write_answer(std::move(refusal), head_.terms, stays_open_, now, table_.packer());
+  }
   stream_->write({boost::asio::buffer(outgoing_.head), boost::asio::buffer(outgoing_.body)},
                  [self = shared_from_this()](auto wrong, auto) { self->on_sent(wrong); });
+}
+
+// False: there is no room for the answer.
+bool connection::hold_outgoing() {
+  constexpr std::size_t small_bytes = 64 * 1024;  // the limit of connections bounds those
+  if (outgoing_.body.size() <= small_bytes) return true;
+  if (!table_.count_answer(outgoing_.body.size())) return false;
+  answer_bytes_ = outgoing_.body.size();
+  answered_at_ = std::chrono::steady_clock::now();
+  return true;
+}
+
+void connection::let_go_of_outgoing() {
+  std::string().swap(outgoing_.body);  // assigning a short text would keep the long one's memory
+  table_.forget_answer(std::exchange(answer_bytes_, 0));
 }
 
 void connection::on_sent(boost::system::error_code wrong) {
   if (phase_ != phase::sending) return;
   if (wrong) return close();
-  outgoing_ = {};
+  let_go_of_outgoing();
   if (stays_open_ && !table_.is_stopping()) return await_request(table_.limits().idle_time);
   end_politely();
 }
@@ -210,6 +230,7 @@ void connection::close() {
   const auto self = shared_from_this();  // the table lets go of it
   phase_ = phase::closed;
   let_go_of_body();
+  table_.forget_answer(std::exchange(answer_bytes_, 0));
   deadline_.cancel();
   boost::system::error_code wrong;
   stream_->socket().close(wrong);

@@ -45,6 +45,10 @@ class connection : public std::enable_shared_from_this<connection>, public net::
   void close();
 
   std::uint64_t id() const noexcept { return id_; }
+  // Whether its client hasn't taken a large answer that was there by this time.
+  bool holds_answer_since(std::chrono::steady_clock::time_point when) const noexcept {
+    return answer_bytes_ != 0 && answered_at_ <= when;
+  }
 
  private:
   enum class phase : std::uint8_t { greeting, idle, reading, inviting, answering, sending, ending, closed };
@@ -62,6 +66,8 @@ class connection : public std::enable_shared_from_this<connection>, public net::
   void ask_handler();
   void hold_answer(response answer);
   void send_answer(response answer, bool stays_open);
+  bool hold_outgoing();
+  void let_go_of_outgoing();
   void on_sent(boost::system::error_code wrong);
   void end_politely();
   void wait_for_end();
@@ -87,6 +93,8 @@ class connection : public std::enable_shared_from_this<connection>, public net::
   checked_head head_;
   std::chrono::steady_clock::time_point asked_at_;
   answer_text outgoing_;
+  std::size_t answer_bytes_ = 0;  // that the table counts
+  std::chrono::steady_clock::time_point answered_at_;
   bool stays_open_ = false;
 };
 

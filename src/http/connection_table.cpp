@@ -55,6 +55,19 @@ void connection_table::for_all(Action action) {
   for (const auto& one : all) action(*one);
 }
 
+bool connection_table::count_answer(std::size_t bytes) {
+  const auto fits = [&] { return answer_bytes_ == 0 || answer_bytes_ + bytes <= limits_.answers_bytes_max; };
+  if (!fits()) {
+    const auto before = std::chrono::steady_clock::now() - limits_.send_time_when_short;
+    for_all([&](connection& one) {
+      if (!fits() && one.holds_answer_since(before)) one.close();
+    });
+  }
+  if (!fits()) return false;
+  answer_bytes_ += bytes;
+  return true;
+}
+
 void connection_table::stop(unique_function<void()> stopped) {
   is_stopping_ = true;
   stopped_ = std::move(stopped);

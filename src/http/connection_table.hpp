@@ -39,6 +39,9 @@ class connection_table {
     body_bytes_ += bytes - before;
     return body_bytes_ <= limits_.bodies_bytes_max;
   }
+  // Whether an answer of this size may be sent now; if so it counts until forget_answer().
+  bool count_answer(std::size_t bytes);
+  void forget_answer(std::size_t bytes) noexcept { answer_bytes_ -= bytes; }
 
  private:
   bool make_room();
@@ -49,6 +52,7 @@ class connection_table {
   std::unordered_map<std::uint64_t, std::shared_ptr<connection>> connections_;
   std::uint64_t last_id_ = 0;
   std::size_t body_bytes_ = 0;
+  std::size_t answer_bytes_ = 0;
   net::idle_list wait_for_clients_{duration::zero()};
   rare_event refusal_;
   gzip packer_;

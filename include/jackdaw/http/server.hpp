@@ -31,8 +31,12 @@ struct listener_options {
 // What one connection may take. A client that reaches a limit is told by a status (408, 413, 431) and cut off.
 struct connection_limits {
   std::size_t header_bytes_max = 16 * 1024;
-  std::size_t body_bytes_max = 16 * 1024 * 1024;     // as it is sent, and unpacked
-  std::size_t bodies_bytes_max = 64 * 1024 * 1024;   // of all requests, until they are answered; then 503
+  std::size_t body_bytes_max = 16 * 1024 * 1024;    // as it is sent, and unpacked
+  std::size_t bodies_bytes_max = 64 * 1024 * 1024;  // of all requests, until they are answered; then 503
+  // Of large answers that clients haven't taken yet; one alone may be larger. Then clients that have had theirs for
+  // `send_time_when_short` are cut off, and if that isn't enough a new answer becomes 503.
+  std::size_t answers_bytes_max = 64 * 1024 * 1024;
+  duration send_time_when_short = std::chrono::seconds(2);
   duration header_time = std::chrono::seconds(10);   // from its first byte on; for a TLS handshake as long
   duration body_time = std::chrono::seconds(30);     // for all of it
   duration idle_time = std::chrono::seconds(60);     // between an answer and the next request

@@ -27,6 +27,7 @@ cluster_member::cluster_member(shard_context& zero, cluster_state::publish_funct
           [this](raft_index index, unique_function<void()> done) { when_published(index, std::move(done)); },
           [this](auto done) { confirm_lead(std::move(done)); }),
       schema_reader_(zero, state_, nullptr),
+      schema_checker_(zero, state_, nullptr),
       moved_(std::move(moved)),
       markers_(std::move(markers)),
       neighbours_(std::move(neighbours)) {}

@@ -204,6 +204,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   controlled_shutdown controlled_shutdown_;
   pause_recovery pause_;
   registry_requests schema_reader_;
+  registry_requests schema_checker_;  // for calls that bring a schema, which may take seconds to parse and compare
   std::unique_ptr<roles> roles_;
   std::vector<metadata::record> first_users_;  // for the cluster that this node may begin
   std::set<broker_id> down_;                   // peers that are dead as far as the transport can tell

@@ -9,7 +9,8 @@ namespace jackdaw::broker {
 void cluster_member::call_registry(registry::rest_call call, bool is_for_newest, registry::right_check may,
                                    registry_requests::answer_function done) {
   const bool changes = registry::may_change(call);
-  if (!changes && !is_for_newest) return schema_reader_.ask(std::move(call), std::move(may), std::move(done));
+  auto& reader = call.body.empty() ? schema_reader_ : schema_checker_;
+  if (!changes && !is_for_newest) return reader.ask(std::move(call), std::move(may), std::move(done));
   if (!roles_) return done({protocol::error_code::not_controller, "this node is not the active controller"});
   // Brokers that pass calls on wait until they have the image that this node's shards have then.
   auto answer = [this, done = std::move(done)](registry_answer given) mutable {

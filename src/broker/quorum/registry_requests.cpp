@@ -90,7 +90,7 @@ void registry_requests::begin() {
   };
   auto w = std::make_shared<work>(work{std::move(running_->calls), state_.schemas().share()});
   home_.env.run_on_worker(
-      work_class::read,
+      bytes == 0 ? work_class::read : work_class::schemas,
       [w, r = running_, by = interface_, now = home_.now.wall] {
         decide(*by, std::move(w->table), now, w->calls, r->answers, r->changes);
       },

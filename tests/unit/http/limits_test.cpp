@@ -180,6 +180,26 @@ TEST(http_limits, who_is_slow_to_take_an_answer_gives_way_to_others) {
   EXPECT_EQ(next.receive().value_or(reply{}).body, "soon");
 }
 
+TEST(http_limits, large_answers_that_nobody_takes_are_limited_together) {
+  const std::string large(40'000'000, 'l');  // more than sockets hold
+  for (const bool is_patient : {true, false}) {
+    kept_requests requests;
+    running_server server(requests.keep(), {.send_time_when_short = std::chrono::seconds(is_patient ? 100 : 0)});
+    const auto ask = [&](client& c, const std::string& body) {
+      EXPECT_TRUE(c.send("GET /x HTTP/1.1\r\nHost: localhost\r\n\r\n"));
+      requests.take().second({.body = body});
+    };
+    client slow(server.port);
+    client next(server.port);
+    ask(slow, large);
+    ask(next, large);
+    EXPECT_EQ(next.receive().value_or(reply{}).status, is_patient ? 503 : 200);
+    EXPECT_EQ(slow.receive().value_or(reply{}).body.size() == large.size(), is_patient);
+    ask(next, large);
+    EXPECT_EQ(next.receive().value_or(reply{}).status, 200);
+  }
+}
+
 TEST(http_limits, a_server_that_stops_lets_answers_finish) {
   kept_requests requests;
   running_server server(requests.keep());
