@@ -99,9 +99,11 @@ void classic_group::add_member(join_request& r, waiter w, const std::string& id,
   prepare({cause_kind::joined, id, r.reason}, s, now, out);
 }
 
-// An earlier join of the same member that still waits is refused: this one takes its place.
+// An earlier join of the same member that still waits is refused: this one takes its place. The member keeps its id,
+// since this join may be the older one, passed on by another broker, and the client may wait for the refused one.
 void classic_group::update_member(member& m, join_request& r, waiter w, now_t now, group_effects& out) {
-  if (m.joining != no_waiter) out.answers.emplace_back(m.joining, refused_join(error_code::unknown_member_id, m.id));
+  if (m.joining != no_waiter)
+    out.answers.emplace_back(m.joining, refused_join(error_code::rebalance_in_progress, m.id));
   known_protocols_.remove(m.protocols);
   m.protocols = std::move(r.protocols);
   known_protocols_.add(m.protocols);

@@ -181,7 +181,7 @@ std::optional<sync_answer> classic_group::sync(sync_request r, waiter w, now_t n
     }
     case group_state::completing_rebalance: break;
   }
-  if (m.syncing != no_waiter) answer_sync(m, error_code::unknown_member_id, now, out);  // overtaken by this one
+  if (m.syncing != no_waiter) answer_sync(m, error_code::rebalance_in_progress, now, out);  // overtaken by this one
   m.syncing = w;
   m.has_synced = true;
   if (r.member_id != leader_ || is_storing_) return std::nullopt;

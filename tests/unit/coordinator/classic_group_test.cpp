@@ -330,7 +330,7 @@ TEST_F(classic_group_test, a_new_coordinator_goes_on_with_what_was_stored) {
 TEST_F(classic_group_test, a_join_that_overtakes_another_of_the_same_member_answers_the_first) {
   const auto first = join(request(""), "a");
   const auto second = join(request("a"));
-  EXPECT_EQ(joins[first].error, error_code::unknown_member_id);
+  EXPECT_EQ(joins[first].error, error_code::rebalance_in_progress);
   advance(3000);
   EXPECT_EQ(joins[second].error, error_code::none);
 }
