@@ -6,6 +6,7 @@
 #include <charconv>
 #include <optional>
 
+#include "dead_letter_queue.hpp"
 #include "decisions.hpp"
 #include "entry/own_requests.hpp"
 #include "jackdaw/controller/configs.hpp"
@@ -262,6 +263,7 @@ bool has_part_for_this_broker(const request& r) {
 }
 
 void handle_alter_configs(request_ptr r) {
+  guard_queues<protocol::alter_configs_request>(*r);
   auto c = std::make_unique<alter_change>();
   c->r = std::move(r);
   if (!c->r->decode(c->asked)) return;
@@ -277,6 +279,7 @@ void handle_alter_configs(request_ptr r) {
 }
 
 void handle_incremental_alter_configs(request_ptr r) {
+  guard_queues<protocol::incremental_alter_configs_request>(*r);
   auto c = std::make_unique<increment_change>();
   c->r = std::move(r);
   if (!c->r->decode(c->asked)) return;

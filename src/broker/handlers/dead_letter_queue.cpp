@@ -34,6 +34,14 @@ bool takes_dead_letters(const shard_state& home, const std::string& topic) {
   return effective_parsed(config_scope::topic, *row, layers_for_topic(*home.image, home.config(), topic)).boolean();
 }
 
+bool may_set(const request& r, std::string_view topic, std::string_view key, std::string_view value) {
+  if (key != "errors.deadletterqueue.topic.name" || value.empty()) return true;
+  const auto& now = r.home().image->configs(metadata::config_resource::topic, topic);
+  const auto named = now.find(key);
+  return (named != now.end() && named->second == value) ||
+         is_allowed_or_told(r, acl_operation::read, resource_type::topic, topic);
+}
+
 void create_queue(shard_state& home, const std::string& name, unique_function<void(error_code)> done) {
   protocol::create_topics_request asked;
   asked.timeout_ms = 30'000;

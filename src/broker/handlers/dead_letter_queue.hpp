@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "entry/request.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/metadata/topic.hpp"
@@ -17,6 +18,31 @@ bool may_create_queues(const shard_state& home);
 // Whether the topic's owner allows brokers to write dead letters into it (KIP-1191). They do so in their own name, for
 // whoever has named the topic as a queue.
 bool takes_dead_letters(const shard_state& home, const std::string& topic);
+
+// Whether the sender may give the topic this setting. Who names a topic's queue decides where its refused records can
+// be read, and needs READ on the topic for that.
+bool may_set(const request& r, std::string_view topic, std::string_view key, std::string_view value);
+
+// Before a request that creates or alters topics is decoded: it is refused whole unless may_set() allows all of it.
+template <class Request>
+void guard_queues(request& r) {
+  Request asked;
+  if (r.from().may_do_everything || !r.peek(asked)) return;
+  const auto guard = [&r](std::string_view topic, const auto& configs) {
+    for (const auto& c : configs) {
+      if (!may_set(r, topic, c.name, c.value.value_or("")))
+        r.refuse_with(protocol::error_code::topic_authorization_failed);
+    }
+  };
+  if constexpr (requires { asked.topics; }) {
+    for (const auto& t : asked.topics) guard(t.name, t.configs);
+  } else {
+    for (const auto& resource : asked.resources) {
+      if (resource.resource_type == static_cast<std::int8_t>(metadata::config_resource::topic))
+        guard(resource.resource_name, resource.configs);
+    }
+  }
+}
 
 // `done` gets the controller's code, once, on this thread, now or later.
 void create_queue(shard_state& home, const std::string& name, unique_function<void(protocol::error_code)> done);

@@ -129,6 +129,10 @@ using described_row = protocol::describe_groups_response::described_group;
 void add_history(request& r, described_row& row, const group_description& d) {
   if (!std::all_of(d.topics.begin(), d.topics.end(), [&r](const auto& topic) { return may_see_addition(r, topic); }))
     return;
+  // Which topics members read that have all left isn't known any more.
+  const bool is_unknown = d.type != "classic" && d.topics.empty();
+  if (is_unknown && !is_allowed_or_told(r, acl_operation::describe, resource_type::cluster, metadata::cluster_resource))
+    return;
   const auto history = to_message(d.history);
   std::string bytes(history.encoded_size(0), '\0');
   const auto kept = r.keep(std::move(bytes));

@@ -2,6 +2,7 @@
 #include <type_traits>
 
 #include "auto_create.hpp"
+#include "dead_letter_queue.hpp"
 #include "decisions.hpp"
 #include "entry/own_requests.hpp"
 #include "jackdaw/controller/topics.hpp"
@@ -96,6 +97,7 @@ void take_sizes_of_brokers(const shard_state& home, protocol::create_topics_requ
 }  // namespace
 
 void handle_create_topics(request_ptr r) {
+  guard_queues<protocol::create_topics_request>(*r);
   auto c = std::make_unique<create_change>();
   c->r = std::move(r);
   if (!c->r->decode(c->asked)) return;

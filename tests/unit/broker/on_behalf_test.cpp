@@ -50,6 +50,15 @@ TEST_F(on_behalf, refused_records_go_only_into_a_queue_whose_owner_allows_it) {
   }
 }
 
+TEST_F(on_behalf, only_who_may_read_a_topic_names_its_queue) {
+  constexpr std::string_view key = "errors.deadletterqueue.topic.name";
+  ASSERT_EQ(create_topic(b, "secret", 1, {{key, "dlq.owner"}}), error_code::none);
+  for (const auto* topic : {"secret", "new"}) deny(acl_operation::read, resource_type::topic, topic);
+  EXPECT_EQ(alter(b, topic_type, "secret", key, "dlq.mine"), error_code::topic_authorization_failed);
+  EXPECT_EQ(alter(b, topic_type, "secret", key, "dlq.owner"), error_code::none) << "tools send what is set already";
+  EXPECT_EQ(create_topic(b, "new", 1, {{key, "dlq.mine"}}), error_code::topic_authorization_failed);
+}
+
 TEST_F(on_behalf, the_activity_is_told_to_who_may_describe_the_cluster) {
   const auto is_told = [this] {
     protocol::describe_cluster_request asked;
@@ -82,6 +91,10 @@ TEST_F(on_behalf, a_groups_history_is_told_to_who_may_describe_its_topics) {
   EXPECT_FALSE(is_told());
   EXPECT_THAT(test_broker::take_log(),
               ::testing::Contains(::testing::HasSubstr("explain User:ANONYMOUS describe topic 't;touch${IFS}x'`")));
+  join.member_epoch = -1;
+  ASSERT_EQ(b.call<protocol::consumer_group_heartbeat_response>(1, join).error_code, error_code::none);
+  deny(acl_operation::describe, resource_type::cluster, metadata::cluster_resource);
+  EXPECT_FALSE(is_told()) << "the member has left";
 }
 
 }  // namespace
