@@ -207,6 +207,17 @@ void default_listeners(settings& s, bool outside_configuration, bool in_containe
   if (!out.empty()) s.fill_in("listeners", config_text::join(out, ","));
 }
 
+// Earlier releases didn't read the mounted file, and kept their data in the image's volume.
+void check_data_of_image(settings& s, const config_input& input, const broker_config& config) {
+  const auto has_data = [&input](const std::string& directory) {
+    return input.read_file(directory + "/meta.properties").has_value();
+  };
+  if (!has_data("data") || std::any_of(config.log_dirs.begin(), config.log_dirs.end(), has_data)) return;
+  s.problem("log.dirs", std::string("there is no data, but ./data has that of a start which didn't read ") +
+                            mounted_file +
+                            ". Set log.dirs=./data to go on with it, or remove ./data/meta.properties to begin anew");
+}
+
 void default_in_container(settings& s) {
   // Compose files for Kafka's image give no cluster id, since that image has the same default id for all clusters.
   // Health checks, metrics and the schema registry are for other containers, too.
@@ -242,6 +253,7 @@ result<loaded_config> load_broker_config(const config_input& input) {
   read_topics_and_logs(s, out.config);
   read_own(s, out.config);
   warn_of_unread_keys(s, out.config);
+  if (given->has_mounted_file) check_data_of_image(s, input, out.config);
 
   std::vector<std::string> problems = s.problems();
   problems.insert(problems.end(), given->problems.begin(), given->problems.end());

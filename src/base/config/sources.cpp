@@ -8,9 +8,6 @@
 namespace jackdaw::config_loader {
 namespace {
 
-// Where Apache's image takes its settings from. They may ask for logins, so the file is never passed over.
-constexpr const char* mounted_file = "/mnt/shared/config/server.properties";
-
 // Nothing: there is no file.
 result<std::optional<std::vector<config_setting>>> lines_of_file(const config_input& input, bool is_in_container) {
   const bool is_named = !input.file_name.empty();
@@ -63,6 +60,7 @@ result<given_settings> read_sources(const config_input& input) {
   auto lines = lines_of_file(input, given.is_in_container);
   if (!lines) return lines.error();
   const auto variables = settings_from_environment(input.environment);
+  given.has_mounted_file = lines->has_value() && input.file_name.empty();
   given.has_file_or_variables = lines->has_value() || !variables.empty();
   if (auto& of_file = *lines) given.settings = std::move(*of_file);
   given.settings.insert(given.settings.end(), variables.begin(), variables.end());

@@ -20,6 +20,22 @@ error about(std::string_view setting, const listener_config& l, const std::strin
   return fail(errc::invalid_argument, std::string(setting) + " of the listener " + l.name + ": " + what);
 }
 
+// The text of a reference is no secret, and must not become a password.
+result<jaas_modules> without_references(jaas_modules modules, const std::string& where) {
+  for (const auto& m : modules) {
+    for (const auto& [name, value] : m.options) {
+      const bool is_password = name == "password" || name.starts_with("user_");
+      if (!is_password || !value.starts_with("${") || !value.ends_with('}') || value.find(':') == std::string::npos)
+        continue;
+      return fail(errc::invalid_argument,
+                  where + ": " + name +
+                      " is a reference that nothing has looked up. Write it in the setting "
+                      "sasl.jaas.config of a listener and mechanism, and name its provider in config.providers");
+    }
+  }
+  return modules;
+}
+
 result<void> read_mechanisms(const broker_config& config, const listener_config& l, login_policy& to) {
   constexpr std::string_view key = "sasl.enabled.mechanisms";
   const auto value = value_of_listener(config, l.name, key);
@@ -136,10 +152,11 @@ result<jaas_modules> login_modules(const broker_config& config, const listener_c
   if (const auto given = config.settings.find(key); given != config.settings.end()) {
     auto modules = parse_jaas_modules(given->second);
     if (!modules) return fail(modules.error().code, key + ": " + modules.error().detail);
-    return modules;
+    return without_references(std::move(*modules), key);
   }
   for (const auto& name : {lower_case(l.name) + ".KafkaServer", std::string("KafkaServer")}) {
-    if (const auto entry = jaas.find(name); entry != jaas.end()) return entry->second;
+    if (const auto entry = jaas.find(name); entry != jaas.end())
+      return without_references(entry->second, "the JAAS file's entry " + name);
   }
   return jaas_modules{};
 }

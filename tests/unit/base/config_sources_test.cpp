@@ -60,6 +60,18 @@ TEST(config_sources, a_container_reads_the_file_that_is_mounted_for_apaches_imag
   EXPECT_THAT(problems(in), HasSubstr("/mnt/shared/config/server.properties"));
 }
 
+TEST(config_sources, a_mounted_file_does_not_lead_away_from_the_data_of_an_earlier_release) {
+  config_input in;
+  in.environment = {{"JACKDAW_CONTAINER", "1"}};
+  in.read_file = [](const std::string& path) -> result<std::string> {
+    if (path.ends_with("data/meta.properties")) return std::string("x");
+    return some_files(path);
+  };
+  EXPECT_EQ(problems(in), "");
+  in.overrides = {"log.dirs=/tmp/logs"};
+  EXPECT_THAT(problems(in), HasSubstr("log.dirs=./data"));
+}
+
 constexpr const char* two_listeners = "listeners=A://:1,B://:2\nlistener.security.protocol.map=A:SSL,B:SASL_SSL\n";
 
 TEST(config_sources, client_certificates_are_asked_for_beside_sasl_only_by_the_listeners_own_key) {

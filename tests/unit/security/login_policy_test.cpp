@@ -159,5 +159,11 @@ TEST(login_policy, unsigned_tokens_are_not_taken_in_place_of_a_java_class) {
       policies({"sasl.enabled.mechanisms=OAUTHBEARER", key + "a.OAuthBearerUnsecuredValidatorCallbackHandler"}));
 }
 
+TEST(login_policy, the_text_of_a_reference_is_no_password) {
+  const std::string module = R"(PlainLoginModule required user_alice="${file:/secrets:alice}";)";
+  EXPECT_FALSE(policies({"sasl.enabled.mechanisms=PLAIN", "listener.name.internal.plain.sasl.jaas.config=" + module}));
+  EXPECT_FALSE(policies({"sasl.enabled.mechanisms=PLAIN"}, "KafkaServer { " + module + " };"));
+}
+
 }  // namespace
 }  // namespace jackdaw::security
