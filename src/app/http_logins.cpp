@@ -90,7 +90,8 @@ void http_logins::check(security::http_credentials given, std::string address, o
   if (auto holder = broker::holder_of_token(home_, user, password)) return from.let_in(std::move(*holder));
   const auto now = env_.read_clock();
   a->stored = broker::passwords_of(home_, user);
-  a->digest = right_.digest_of(user, password, security::digest_of_stored(a->stored));
+  // Remembered for one address only: else a guesser who is told to wait would still learn which guess is right.
+  a->digest = right_.digest_of(user, password, security::digest_of_stored(a->stored).append(host_of(from.address)));
   if (right_.has(a->digest, now)) return from.let_in(user_named(user, "a password"));
   if (refused_.has(a->digest, now)) {
     a->reason = wrong_password;
