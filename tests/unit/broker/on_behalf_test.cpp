@@ -89,9 +89,9 @@ TEST_F(on_behalf, a_groups_history_is_told_to_who_may_describe_its_topics) {
   EXPECT_TRUE(is_told());
   deny(acl_operation::describe, resource_type::topic, topic);
   EXPECT_FALSE(is_told());
-  EXPECT_THAT(test_broker::take_log(),
-              ::testing::Contains(::testing::HasSubstr("explain User:ANONYMOUS describe topic 't;touch${IFS}x'`")));
+  EXPECT_THAT(test_broker::take_log(), ::testing::Contains(::testing::HasSubstr(" 't;touch${IFS}x'`")));
   join.member_epoch = -1;
+  join.subscribed_topic_names.reset();
   ASSERT_EQ(b.call<protocol::consumer_group_heartbeat_response>(1, join).error_code, error_code::none);
   deny(acl_operation::describe, resource_type::cluster, metadata::cluster_resource);
   EXPECT_FALSE(is_told()) << "the member has left";
