@@ -20,7 +20,6 @@
 #include "jackdaw/disk/posix_disk.hpp"
 #include "jackdaw/disk/worker_pool.hpp"
 #include "jackdaw/net/server.hpp"
-#include "jackdaw/security/access.hpp"
 #include "key_fetcher.hpp"
 #include "listener_addresses.hpp"
 #include "logging.hpp"
@@ -126,38 +125,6 @@ bool needs_others(const broker_config& config) { return !begins_alone(config) ||
 
 }  // namespace
 
-result<void> check_supported(const broker_config& config) {
-  if (config.is_broker && config.listeners.empty())
-    return fail(errc::invalid_argument, "listeners names no listener for clients");
-  if (!config.is_controller && config.controller_quorum_voters.empty() &&
-      config.controller_quorum_bootstrap_servers.empty()) {
-    return fail(errc::invalid_argument,
-                "process.roles has no controller, so this node needs others: name them in "
-                "controller.quorum.bootstrap.servers or controller.quorum.voters");
-  }
-  const std::size_t voters = config.controller_quorum_voters.size();
-  if (config.is_controller && voters > 1 && config.controller_listeners.empty()) {
-    return fail(errc::invalid_argument,
-                fmt::format("controller.quorum.voters names {} nodes, so controllers need a listener to meet on: name "
-                            "one in listeners and in controller.listener.names",
-                            voters));
-  }
-  return {};
-}
-
-std::string warning_of_open_listeners(const broker_config& config) {
-  const auto supers = security::parse_super_users(config.super_users);
-  const bool is_anybody_super = std::find(supers.begin(), supers.end(), "User:ANONYMOUS") != supers.end();
-  if (config.is_authorization_enforced && !is_anybody_super) return {};  // ACLs say what anonymous clients may do
-  auto open = all_listeners(config);
-  std::erase_if(open, [](const auto& l) { return is_loopback(l.host) || l.security != security_protocol::plaintext; });
-  if (open.empty()) return {};
-  return fmt::format(
-      "There is no login and no encryption on {}: whoever can reach it may read and change everything. "
-      "Give clients a listener with SASL_SSL, and keep this one to a network that you trust",
-      listener_list(open));
-}
-
 // The members are in the order in which they are made; they are destroyed in reverse.
 struct broker_process::parts final : broker::node_host {
   parts(const broker_config& config, std::uint32_t shard_count, secure_listeners secured, stop_question stop_wanted)
@@ -226,8 +193,6 @@ result<void> broker_process::parts::open(broker_config config, const std::string
   }
   if (auto ready = start_node(); !ready) return ready;
   if (auto open = open_listeners(); !open) return open;
-  http_callers.serves(*node);
-  registry.serves(*node);
   http->serves(*node);
   return {};
 }
@@ -267,7 +232,14 @@ broker::node_options broker_process::parts::options_of(broker_config config, con
 result<void> broker_process::parts::start_node() {
   const auto ready = std::make_shared<std::promise<result<void>>>();
   auto outcome = ready->get_future();
-  node->start([ready](result<void> came) { ready->set_value(std::move(came)); });
+  node->start([this, ready](result<void> came) {
+    // On shard 0, before a client that waited is answered: that client may ask the registry next.
+    if (came) {
+      http_callers.serves(*node);
+      registry.serves(*node);
+    }
+    ready->set_value(std::move(came));
+  });
   // The other nodes may be away for long.
   while (outcome.wait_for(look_for_stop_every) != std::future_status::ready) {
     if (is_stop_wanted != nullptr && is_stop_wanted())
