@@ -142,10 +142,11 @@ result<std::string> find_metadata_directory(const std::vector<surveyed_directory
   if (made != all.end() && !is_named(config)) return begin_in(made->path, all, config);
   const auto begun = std::find_if(all.begin(), all.end(), [](const auto& s) { return s.awaits_metadata_log; });
   if (begun != all.end() && !is_named(config)) return begin_in(begun->path, all, config);
-  const auto used = std::find_if(all.begin(), all.end(), [](const auto& s) { return s.is_used; });
+  const auto used = std::find_if(all.begin(), all.end(), [](const auto& s) { return s.is_used || !s.is_readable; });
   if (used == all.end()) return named->path;
-  return fail(errc::invalid_argument,
-              "no data directory has the metadata log, and " + used->path + " is in use" + way_out);
+  // Empty directories beside one that can't be read may be mount points of a node that has a past.
+  return fail(errc::invalid_argument, "no data directory has the metadata log, and " + used->path +
+                                          (used->is_used ? " is in use" : " can't be read") + way_out);
 }
 
 std::set<std::string> compare_directories(const std::vector<surveyed_directory>& all, known_directories& known) {

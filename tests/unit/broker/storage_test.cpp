@@ -161,6 +161,16 @@ TEST_F(storage_test, the_metadata_log_is_found_wherever_it_is_among_log_dirs) {
   EXPECT_THAT(why, HasSubstr("in two data directories"));
 }
 
+TEST_F(storage_test, no_new_node_begins_on_mount_points_beside_a_disk_that_cannot_be_read) {
+  ASSERT_NE(open(), nullptr) << why;
+  for (const std::string path : {"/data/a", "/data/meta"}) ASSERT_TRUE(disk.rename(path, path + "-away"));
+  disk.set_fault_hook([](auto, const std::string& path) -> std::optional<errc> {
+    return path.starts_with("/data/b") ? std::optional(errc::io) : std::nullopt;
+  });
+  EXPECT_EQ(open(), nullptr);
+  EXPECT_THAT(why, HasSubstr("/data/b can't be read"));
+}
+
 TEST_F(storage_test, an_empty_directory_in_the_place_of_one_that_is_missing_is_not_used) {
   const log::topic_partition there{"t", partition_id{1}};
   ASSERT_NE(open(), nullptr) << why;
