@@ -121,20 +121,23 @@ const api_entry* find_enveloped(const shard_state& home, const protocol::request
 }
 
 // Kafka's brokers coordinate groups and transactions, so their settings say what clients may do there. For requests to
-// the controller its own settings do; where these name no authorizer, and some broker has one (`has_authorizer`), the
+// the controller its own settings do; where these name no authorizer, and some broker has one, the
 // brokers' settings count, too: else ACLs would end once controllers run apart.
-caller_ptr as_its_broker_says(const caller_ptr& here, const protocol::envelope_request& asked, bool has_authorizer) {
+caller_ptr as_its_broker_says(const caller_ptr& here, const protocol::envelope_request& asked,
+                              const shard_state& home) {
   static const security::access_policy with_acls{true, {}, false};
   static const security::access_policy open_without_acls{true, {}, true};
   const auto* tag = asked.unknown_tags.find(caller_tag);
   if (tag == nullptr) return here;  // from a broker of an older release
   const auto told = protocol::decode_message<protocol::forwarded_caller>(tag->value, 0);
   if (!told) return here;
+  // A broker without an authorizer would open the groups of all others, which keep ACLs. It may be the next one to be
+  // restarted with an authorizer, so this node's settings count; if they name none either, only entries of ACLs refuse.
+  if (!told->has_authorizer && home.access.is_enforced) return here;
   auto made = *here;
-  // A broker without an authorizer would open the groups of all others, which keep ACLs.
-  const bool is_free = !told->has_authorizer && !has_authorizer;
+  const bool is_free = !told->has_authorizer && !home.has_authorizer();
   made.may_do_everything = told->is_super_user || is_free || made.who.type == node_principal_type;
-  made.policy = told->is_open_without_acls ? &open_without_acls : &with_acls;
+  made.policy = told->is_open_without_acls || !told->has_authorizer ? &open_without_acls : &with_acls;
   return std::make_shared<const caller>(std::move(made));
 }
 
@@ -147,8 +150,7 @@ std::unique_ptr<connection> client_of(const shard_state& home, const protocol::e
   client->info.peer_address.assign(reinterpret_cast<const char*>(address.data()), address.size());
   client->from = home.caller_on(client->info, std::move(who), {});
   const bool is_open_here = !home.access.is_enforced && home.has_authorizer();
-  if (by == answerer::coordinator || is_open_here)
-    client->from = as_its_broker_says(client->from, asked, home.has_authorizer());
+  if (by == answerer::coordinator || is_open_here) client->from = as_its_broker_says(client->from, asked, home);
   return client;
 }
 
