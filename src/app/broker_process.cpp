@@ -109,15 +109,15 @@ std::vector<disk::worker_pool::options> worker_threads(const broker_config& conf
   constexpr int behind_others = 10;
   const std::size_t all = disk_threads(config);
   const std::size_t half = std::max<std::size_t>(1, all / 2);
-  return {{1},
-          {broker::sync_threads(config)},
-          {half},
-          {half},
-          {half, behind_others},
-          {1, behind_others},
-          {half},
-          {std::max<std::size_t>(1, usable_cores() / 2), behind_others},
-          {2, behind_others}};
+  return {{1},                                                            // quorum
+          {broker::sync_threads(config)},                                 // sync
+          {half},                                                         // read
+          {half},                                                         // bulk
+          {half, behind_others},                                          // upkeep
+          {1, behind_others},                                             // checks
+          {half},                                                         // removal
+          {std::max<std::size_t>(1, usable_cores() / 2), behind_others},  // logins
+          {2, behind_others}};                                            // schemas
 }
 
 // Whether other nodes have to reach this one before it can be ready.

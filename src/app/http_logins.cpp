@@ -32,7 +32,7 @@ struct http_logins::attempt {
   security::http_credentials given;
   std::vector<asker> askers;  // the first one, and others that sent the same password while it was checked
   // Set if a password is checked:
-  std::vector<broker::known_password> stored;
+  security::stored_passwords stored;
   std::string digest;
   // Set by the worker:
   std::optional<broker::outside_caller> caller;

@@ -30,12 +30,6 @@ bool is_loopback(std::string_view host) noexcept {
   return host == "localhost" || host == "::1" || host == "[::1]" || host.starts_with("127.");
 }
 
-std::vector<listener_config> all_listeners(const broker_config& config) {
-  auto all = config.listeners;
-  all.insert(all.end(), config.controller_listeners.begin(), config.controller_listeners.end());
-  return all;
-}
-
 std::vector<listener_config> with_bound_ports(const broker_config& config, std::vector<listener_config> listeners,
                                               const net::server& server) {
   const auto all = all_listeners(config);

@@ -16,8 +16,6 @@ std::string listener_list(const std::vector<listener_config>& listeners);
 std::string url_of(const listener_config& l);
 // Whether only this machine can reach the host, judged by its name.
 bool is_loopback(std::string_view host) noexcept;
-// The listeners for clients, then those for controllers: the order in which the server has them.
-std::vector<listener_config> all_listeners(const broker_config& config);
 // Replaces port 0 by the port that the system picked.
 std::vector<listener_config> with_bound_ports(const broker_config& config, std::vector<listener_config> listeners,
                                               const net::server& server);

@@ -60,7 +60,8 @@ result<keys_in_use> open_keys(const broker_config& config, const listener_config
   auto context = make(keys);
   if (!context) return about(context.error(), files_of(settings));
   keys.context = std::move(*context);
-  if (const auto unknown = net::unknown_cipher_suites(keys.made_of); !unknown.empty() && !is_for_peers) {
+  if (is_for_peers) return keys;
+  if (const auto unknown = net::unknown_cipher_suites(keys.made_of); !unknown.empty()) {
     net::log_of(net::log_component::security)
         ->warn("The listener {} passes over these names in ssl.cipher.suites, which aren't served here: {}", l.name,
                fmt::join(unknown, ", "));

@@ -1,7 +1,5 @@
 #include "metrics_page.hpp"
 
-#include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "process_metrics.hpp"
@@ -66,7 +64,11 @@ void metrics_page::walk(broker::node& node) {
 void metrics_page::hand_out(broker::node& node, http::response page, std::vector<scrape> served) {
   constexpr std::size_t copies_bytes_max = 32 * 1024 * 1024;
   for (std::size_t i = 1; i < served.size(); ++i) {
-    i* page.body.size() <= copies_bytes_max ? served[i].respond(page) : ask(node, std::move(served[i]));
+    if (i * page.body.size() <= copies_bytes_max) {
+      served[i].respond(page);
+    } else {
+      ask(node, std::move(served[i]));
+    }
   }
   served.front().respond(std::move(page));
 }

@@ -20,10 +20,7 @@ std::string address_of(const listener_config& l) {
 
 std::string default_bootstrap(const std::vector<std::pair<std::string, std::string>>& environment) {
   std::string local = "localhost:9092";
-  const auto is_of_image = [](const auto& variable) { return variable.first == "JACKDAW_CONTAINER"; };
-  if (settings_from_environment(environment).empty() &&
-      std::none_of(environment.begin(), environment.end(), is_of_image))
-    return local;
+  if (settings_from_environment(environment).empty() && !is_in_container(environment)) return local;
   config_input input;
   input.environment = environment;
   input.read_file = disk::whole_file;

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "acl.hpp"
 #include "consuming.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/cli/record_format.hpp"

@@ -1,6 +1,5 @@
 #include "missing_rights.hpp"
 
-#include "acl.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/security/web_tokens.hpp"
 

@@ -7,7 +7,6 @@
 #include <cstring>
 #include <random>
 
-#include "acl.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/cli/arguments.hpp"

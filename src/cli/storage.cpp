@@ -2,8 +2,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <fstream>
-#include <sstream>
 
 #include "by_chance.hpp"
 #include "jackdaw/base/environment_variables.hpp"
@@ -32,11 +30,10 @@ outcome<broker_config> settings_of(const std::string& file) {
   input.environment = environment_variables(environ);
   input.read_file = disk::whole_file;
   if (!file.empty()) {
-    std::ifstream in(file, std::ios::binary);
-    std::ostringstream text;
-    if (!in || !(text << in.rdbuf())) return failure{exit_status::not_found, "can't read " + file};
+    auto text = disk::whole_file(file);
+    if (!text) return failure{exit_status::not_found, "can't read " + file};
     input.file_name = file;
-    input.file_text = text.str();
+    input.file_text = std::move(*text);
   }
   auto loaded = load_broker_config(input);
   if (!loaded) return failure{exit_status::failed, loaded.error().detail};

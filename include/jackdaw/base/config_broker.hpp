@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "jackdaw/base/config.hpp"
+#include "jackdaw/base/config_providers.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/result.hpp"
 
@@ -194,6 +195,8 @@ result<std::vector<config_setting>> parse_properties(std::string_view text, std:
 // KAFKA_HEAP_OPTS ...) are left out; CLUSTER_ID is the setting "cluster.id". Pairs are name and value.
 std::vector<config_setting> settings_from_environment(
     const std::vector<std::pair<std::string, std::string>>& environment);
+// Jackdaw's container image sets JACKDAW_CONTAINER.
+bool is_in_container(const std::vector<std::pair<std::string, std::string>>& environment);
 
 // "HOST:COUNT,HOST:COUNT": the value of max.connections.per.ip.overrides, which may change while the server runs.
 result<std::vector<std::pair<std::string, std::int32_t>>> parse_connection_overrides(std::string_view text);
@@ -204,8 +207,11 @@ struct config_input {
   std::vector<std::pair<std::string, std::string>> environment;
   std::vector<std::string> overrides;  // key=value, in order
   // For config.providers, and the file that a container has mounted; null: no file is read.
-  result<std::string> (*read_file)(const std::string& path) = nullptr;
+  read_file_function read_file = nullptr;
 };
+
+// The listeners for clients, then those for controllers: the order in which the server has them.
+std::vector<listener_config> all_listeners(const broker_config& config);
 
 struct loaded_config {
   broker_config config;

@@ -1,5 +1,5 @@
 // Values of settings that stand elsewhere, as ${env:PASSWORD} and ${file:/run/secrets/kafka:password} do (KIP-297,
-// KIP-421, KIP-887): what Kafka's own providers look up, for whoever keeps passwords out of the file.
+// KIP-421, KIP-887): Kafka's own providers, for operators who keep passwords out of server.properties.
 #pragma once
 
 #include <string>
@@ -17,7 +17,7 @@ using read_file_function = result<std::string> (*)(const std::string& path);
 
 class config_providers {
  public:
-  // The providers are those that config.providers names in `settings`. `read_file`: null if no file may be read.
+  // config.providers in `settings` names the providers. `read_file`: null if no file may be read.
   config_providers(const config_map& settings, std::vector<std::pair<std::string, std::string>> environment,
                    read_file_function read_file);
 

@@ -1,5 +1,5 @@
-// Listeners for nodes: which of this node's own are, and those of other nodes that it connects to without having one of
-// that name itself.
+// Which of this node's listeners are for other nodes, and by which listener's settings this node connects to brokers
+// and controllers.
 #pragma once
 
 #include <optional>

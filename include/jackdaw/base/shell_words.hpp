@@ -1,4 +1,5 @@
-// Names in commands that logs and messages offer for pasting. Clients choose those names.
+// Quoting for the commands that logs and messages offer for pasting, since clients choose the names of topics and
+// groups.
 #pragma once
 
 #include <string>

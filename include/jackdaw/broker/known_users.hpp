@@ -5,18 +5,15 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
-#include <vector>
 
 #include "jackdaw/broker/shard.hpp"
 #include "jackdaw/metadata/acl_records.hpp"
-#include "jackdaw/metadata/credential_records.hpp"
+#include "jackdaw/security/scram.hpp"
 
 namespace jackdaw::broker {
 
 // The SCRAM credentials of a user: none, or one for each mechanism.
-using known_password = std::pair<metadata::scram_mechanism, metadata::scram_credential>;
-std::vector<known_password> passwords_of(shard& home, const std::string& user);
+security::stored_passwords passwords_of(shard& home, const std::string& user);
 
 // The user in whose name a delegation token speaks (KIP-48), by the id and the password that clients log in with.
 // Nothing: there is no such token, or it has ended.

@@ -33,8 +33,8 @@ struct connection_limits {
   std::size_t header_bytes_max = 16 * 1024;
   std::size_t body_bytes_max = 16 * 1024 * 1024;    // as it is sent, and unpacked
   std::size_t bodies_bytes_max = 64 * 1024 * 1024;  // of all requests, until they are answered; then 503
-  // Of large answers that clients haven't taken yet; one alone may be larger. Then clients that have had theirs for
-  // `send_time_when_short` are cut off, and if that isn't enough a new answer becomes 503.
+  // Bytes of all large answers that clients haven't taken yet; a single answer may be larger. At this limit a client
+  // whose answer has waited for `send_time_when_short` is cut off; if room is still short, a new answer becomes 503.
   std::size_t answers_bytes_max = 64 * 1024 * 1024;
   duration send_time_when_short = std::chrono::seconds(2);
   duration header_time = std::chrono::seconds(10);   // from its first byte on; for a TLS handshake as long

@@ -37,9 +37,10 @@ struct admission_options {
   std::uint32_t max_new_per_second = std::numeric_limits<std::uint32_t>::max();
   double ip_new_per_second = std::numeric_limits<double>::infinity();       // of each address that has no own rate
   std::vector<std::pair<std::string, double>> ip_new_per_second_overrides;  // host name or address, rate
-  // Descriptors of the process that connections may have. At this limit idle connections of clients give way.
+  // Descriptors of the process that connections may have. At this limit idle connections give way, except at
+  // the listeners for controllers.
   std::uint32_t descriptors = std::numeric_limits<std::uint32_t>::max();
-  security::rate_window ip_window;  // that these rates are measured over
+  security::rate_window ip_window;  // over which the rates of addresses are measured
 };
 
 struct socket_options {

@@ -54,9 +54,7 @@ void warn_of_unread_keys(settings& from, const broker_config& config) {
     if (!why.empty()) from.warn(from.origin(key) + ": " + key + " has no effect: " + why);
   }
   if (from.text("ssl.client.auth") == "none") return;
-  auto all = config.listeners;
-  all.insert(all.end(), config.controller_listeners.begin(), config.controller_listeners.end());
-  for (const auto& l : all) {
+  for (const auto& l : all_listeners(config)) {
     const auto own = listener_prefix(l.name) + "ssl.client.auth";
     if (l.security != security_protocol::sasl_ssl || from.has(own)) continue;
     from.warn(from.origin("ssl.client.auth") + ": ssl.client.auth has no effect on the listener " + l.name +

@@ -268,6 +268,12 @@ std::vector<listener_config> read_http_listeners(settings& from, std::string_vie
 
 }  // namespace config_loader
 
+std::vector<listener_config> all_listeners(const broker_config& config) {
+  auto all = config.listeners;
+  all.insert(all.end(), config.controller_listeners.begin(), config.controller_listeners.end());
+  return all;
+}
+
 listener_use use_of(const broker_config& config, std::string_view listener) {
   if (config_loader::find_listener(config.controller_listeners, listener) != nullptr) return listener_use::controllers;
   const bool is_apart = listener == config.inter_broker_listener && config.listeners.size() > 1;

@@ -5,7 +5,13 @@
 #include "jackdaw/base/config_providers.hpp"
 #include "text.hpp"
 
-namespace jackdaw::config_loader {
+namespace jackdaw {
+
+bool is_in_container(const std::vector<std::pair<std::string, std::string>>& environment) {
+  return std::ranges::any_of(environment, [](const auto& variable) { return variable.first == "JACKDAW_CONTAINER"; });
+}
+
+namespace config_loader {
 namespace {
 
 // Nothing: there is no file.
@@ -54,9 +60,7 @@ void resolve_references(const config_input& input, given_settings& given) {
 
 result<given_settings> read_sources(const config_input& input) {
   given_settings given;
-  // Jackdaw's container image sets this variable.
-  given.is_in_container = std::any_of(input.environment.begin(), input.environment.end(),
-                                      [](const auto& variable) { return variable.first == "JACKDAW_CONTAINER"; });
+  given.is_in_container = is_in_container(input.environment);
   auto lines = lines_of_file(input, given.is_in_container);
   if (!lines) return lines.error();
   const auto variables = settings_from_environment(input.environment);
@@ -69,4 +73,5 @@ result<given_settings> read_sources(const config_input& input) {
   return given;
 }
 
-}  // namespace jackdaw::config_loader
+}  // namespace config_loader
+}  // namespace jackdaw

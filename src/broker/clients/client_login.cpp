@@ -15,7 +15,7 @@ bool client_login::is_part_of(api_key key) noexcept {
 
 std::string_view client_login::why_not(api_key key, time_point now) const noexcept {
   if (is_refused_) return "it goes on after its login was refused";
-  if (is_waiting_) return "it goes on before a step of its login is answered";
+  if (is_waiting_) return login_given_up;
   if (is_part_of(key)) return {};
   if (!is_in_) return "it hasn't logged in";
   return now < until_ ? std::string_view() : "its login is over (connections.max.reauth.ms)";

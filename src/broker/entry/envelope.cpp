@@ -121,8 +121,8 @@ const api_entry* find_enveloped(const shard_state& home, const protocol::request
 }
 
 // Kafka's brokers coordinate groups and transactions, so their settings say what clients may do there. For requests to
-// the controller its own settings do; where these name no authorizer, and some broker has one, the
-// brokers' settings count, too: else ACLs would end once controllers run apart.
+// the controller its own settings do; where these name no authorizer, and some broker has one, the brokers' settings
+// count, too: else ACLs would end once controllers run apart.
 caller_ptr as_its_broker_says(const caller_ptr& here, const protocol::envelope_request& asked,
                               const shard_state& home) {
   static const security::access_policy with_acls{true, {}, false};

@@ -121,8 +121,6 @@ sasl_outcome step(const shard_state& home, connection& c, bytes_view token) {
   return outcome;
 }
 
-constexpr std::string_view login_given_up = "it goes on before a step of its login is answered";
-
 // `then` gets the connection once step() can take the token without delay; null if the connection or its login has
 // ended meanwhile.
 void when_derived(shard_state& home, connection& c, bytes_view token, unique_function<void(connection*)> then) {
@@ -202,8 +200,7 @@ void handle_sasl_handshake(request_ptr r) {
   const auto& policy = c->login->policy();
   message.mechanisms.assign(policy.mechanisms.begin(), policy.mechanisms.end());
   const bool is_node = c->is_for_nodes && asked.mechanism == security::node_mechanism;
-  if (!is_node &&
-      std::find(policy.mechanisms.begin(), policy.mechanisms.end(), asked.mechanism) == policy.mechanisms.end()) {
+  if (!is_node && !policy.serves(asked.mechanism)) {
     c->login->refuse();
     message.error_code = error_code::unsupported_sasl_mechanism;
     r->close_after_answer(fmt::format("it asks for the SASL mechanism {}, and sasl.enabled.mechanisms has {}",

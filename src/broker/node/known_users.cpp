@@ -7,8 +7,8 @@
 
 namespace jackdaw::broker {
 
-std::vector<known_password> passwords_of(shard& home, const std::string& user) {
-  std::vector<known_password> all;
+security::stored_passwords passwords_of(shard& home, const std::string& user) {
+  security::stored_passwords all;
   for (const auto mechanism : {metadata::scram_mechanism::sha_256, metadata::scram_mechanism::sha_512}) {
     if (const auto* known = home.state().image->find_credential({user, mechanism})) all.emplace_back(mechanism, *known);
   }

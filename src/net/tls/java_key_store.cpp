@@ -105,7 +105,7 @@ result<owned_key> open_key(std::string_view block, const tls_store& store) {
   X509_SIG_get0(outer.get(), nullptr, &sealed);
   const std::string_view bytes(reinterpret_cast<const char*>(ASN1_STRING_get0_data(sealed)),
                                static_cast<std::size_t>(ASN1_STRING_length(sealed)));
-  const auto& password = store.key_password.empty() ? store.password : store.key_password;
+  const auto& password = key_password_of(store);
   for (const auto& secret : {wide_by_characters(password), wide_by_bytes(password)}) {
     if (const auto key = unprotect(bytes, secret)) return key_in_der(*key);
   }

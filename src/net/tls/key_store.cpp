@@ -17,10 +17,6 @@ int give_password(char* to, int size, int, void* from) {
   return static_cast<int>(n);
 }
 
-const std::string& key_password_of(const tls_store& store) {
-  return store.key_password.empty() ? store.password : store.key_password;
-}
-
 bool is_key(std::string_view name) { return name.ends_with("PRIVATE KEY"); }
 
 result<void> take_block(const tls_store& store, std::string_view name, const std::string& block, key_store& to) {

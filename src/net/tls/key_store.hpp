@@ -27,5 +27,9 @@ result<key_store> read_key_store(const tls_store& store, store_use use);
 // For the readers of the formats. The key is one of PKCS8, not encrypted.
 result<owned_certificate> certificate_in_der(std::string_view bytes);
 result<owned_key> key_in_der(std::string_view bytes);
+// ssl.key.password, else the store's.
+inline const std::string& key_password_of(const tls_store& store) {
+  return store.key_password.empty() ? store.password : store.key_password;
+}
 
 }  // namespace jackdaw::net

@@ -3,9 +3,8 @@
 //   - Each entry of a trust store is an anchor, whoever has signed it. Of a private key's chain only the first
 //     certificate is an entry; the others count, unlike in Java, if they reach a root, as earlier releases had it.
 //   - Of several authorities with one name, the one that has signed is looked for.
-//   - Cipher suites have the standards' names. Names that OpenSSL lacks or the machine forbids are passed over, and a
-//   version of TLS for
-//     which no suite is named is off. Suites with DHE have parameters.
+//   - Cipher suites have the standards' names. Names that OpenSSL lacks or the machine forbids are passed over.
+//     A version of TLS for which no suite is named is off. Suites with DHE have parameters.
 //   - The groups for key exchange are Java's, the fast ones first, whatever the machine's openssl.cnf prefers.
 //   - Stores open as they do in Java (pkcs12_store.cpp, java_key_store.cpp); names are written so (subject_name.cpp).
 //

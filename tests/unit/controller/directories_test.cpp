@@ -122,7 +122,6 @@ TEST_F(directories, another_log_does_not_stand_for_the_one_that_a_partition_wait
   EXPECT_EQ(report(2, disk(3)), error_code::ineligible_replica);
 }
 
-// An older copy of the log is on disk 2, since a move to disk 1 ended when disk 2 had just failed.
 TEST_F(directories, a_last_leader_whose_disk_is_back_one_start_late_with_less_is_compared_first) {
   restart(1, {disk(1), disk(3)});
   report(1, disk(3));
@@ -138,6 +137,7 @@ TEST_F(directories, a_last_leader_whose_disk_is_back_one_start_late_with_less_is
   EXPECT_FALSE(partitions_to_measure(c_.image(), c_.config_, 10).empty());
 }
 
+// An older copy of the log is on disk 2, since a move to disk 1 ended when disk 2 had just failed.
 TEST_F(directories, an_older_copy_that_moves_does_not_become_the_log) {
   restart(1, {disk(1), disk(2)});
   report(1, disk(1), "alone");
