@@ -79,7 +79,7 @@ outcome<json::object> read_schema(const schema_file& file) {
   const bool is_input = file.path.empty() || file.path == "-";
   const auto text = disk::whole_file(is_input ? standard_input : file.path);
   if (!text && is_input) return usage("there is no schema on standard input; name a file with one");
-  if (!text) return failure(text.error());
+  if (!text) return failure{exit_status::not_found, text.error().detail};
   const auto type = type_of(file, *text);
   if (!type) return type.error();
   json::array references;

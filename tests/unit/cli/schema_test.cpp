@@ -92,6 +92,12 @@ TEST_F(schema_verbs, check_says_what_is_wrong_and_where) {
   expect({"check", "orders-value", bad}, "");
 }
 
+TEST_F(schema_verbs, a_file_that_gives_no_text_is_not_found) {
+  const auto empty = file("empty.avsc", "");
+  for (const auto& path : {empty, empty + "-absent", fs::path(empty).parent_path().string()})
+    EXPECT_EQ(ask({"register", "orders-value", path}).status, 4) << path;
+}
+
 TEST_F(schema_verbs, diff_shows_the_last_two_versions) {
   add("orders-value", order_1);
   auto seen = ask({"diff", "orders-value"});
