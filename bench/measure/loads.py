@@ -24,10 +24,10 @@ def rdkafka_performance():
     return RDKAFKA_PERFORMANCE
 
 
-def run(command, **environment):
+def run(command, statuses=(0,), **environment):
     done = subprocess.run([str(word) for word in command], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
                           env={**os.environ, **environment})
-    if done.returncode != 0:
+    if done.returncode not in statuses:
         sys.exit(f'side-by-side: {" ".join(str(word) for word in command)}: {done.stdout[-2000:]}{done.stderr[-2000:]}')
     return done.stdout + done.stderr
 
@@ -40,7 +40,8 @@ def listener(server, tls):
 def produce(server, topic, records, acks=1, codec='none', size=100, tls=False):
     """Records a second. Each record goes to a random partition, so that all six are busy all the time."""
     said = run([rdkafka_performance(), '-P', '-t', topic, *listener(server, tls), '-s', size, '-c', records,
-                '-a', acks, '-z', codec, '-q', '-X', 'sticky.partitioning.linger.ms=0'])
+                '-a', acks, '-z', codec, '-q', '-X', 'sticky.partitioning.linger.ms=0'],
+               statuses=(0, 1))   # the program now and then counts one record too few as produced; deliveries count here
     found = re.search(r'(\d+) delivered .*, (\d+) failed\) in (\d+)ms', said)
     if not found or int(found.group(1)) != records or found.group(2) != '0':
         sys.exit(f'side-by-side: {server.name} did not take all records: {said[-2000:]}')
