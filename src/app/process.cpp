@@ -1,5 +1,6 @@
 #include "process.hpp"
 
+#include <fcntl.h>
 #include <malloc.h>
 #include <pthread.h>
 #include <sched.h>
@@ -45,6 +46,17 @@ std::size_t quota_cores() {
   return static_cast<std::size_t>((quota + period - 1) / period);
 }
 
+// Each time that Linux doubles the table of descriptors of a process with threads, the thread that accepts waits for a
+// grace period of RCU, 10 to 20 ms. Before the first thread the table grows without a wait, by 8 bytes an entry.
+void reserve_descriptors() {
+  constexpr std::size_t reserved = 16'384;
+  const int any = ::open("/", O_PATH | O_CLOEXEC);
+  if (any < 0) return;
+  const int last = ::fcntl(any, F_DUPFD_CLOEXEC, static_cast<int>(std::min(open_files_max(), reserved)) - 1);
+  if (last >= 0) ::close(last);
+  ::close(any);
+}
+
 }  // namespace
 
 void prepare_process() {
@@ -57,6 +69,7 @@ void prepare_process() {
     files.rlim_cur = files.rlim_max;
     ::setrlimit(RLIMIT_NOFILE, &files);
   }
+  reserve_descriptors();
 }
 
 std::size_t open_files_max() {

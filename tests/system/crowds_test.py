@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Connections that clients forget take no descriptors from logs, and keep no new client out for good."""
+import pathlib
 import unittest
 
 import kafka
@@ -22,6 +23,12 @@ class Crowds(unittest.TestCase):
                 self.assertEqual(first.produce('t', partition, [b'x']), 0)
             with broker.client() as late:
                 self.assertEqual(list(late.read('t', 59, 0, 1)), [(0, b'x')])
+
+    def test_the_table_of_descriptors_has_room_before_a_crowd_comes(self):
+        broker = Broker([])
+        broker.command = ('prlimit', '--nofile=1024:1024')
+        with broker:
+            self.assertIn('FDSize:\t1024\n', pathlib.Path(f'/proc/{broker.process.pid}/status').read_text())
 
 
 if __name__ == '__main__':
