@@ -2,6 +2,8 @@
 """HTTP asks for the login that clients of the broker need: what `jackdaw security init` makes serves metrics to who may see them."""
 import base64
 import concurrent.futures
+import contextlib
+import http.client
 import json
 import pathlib
 import shutil
@@ -111,6 +113,7 @@ class HttpLogin(unittest.TestCase):
         self.assertEqual(status, 200, text)
         self.assertIn('kafka_', text)
         self.a_wrong_password_tells_nothing()
+        self.a_guesser_who_has_to_wait_learns_nothing(known)
         self.admin('user', 'add', 'prometheus')
         self.assertEqual(self.get('/metrics', known)[0], 401, 'a password that was changed is no longer known')
         with concurrent.futures.ThreadPoolExecutor(4) as programs:
@@ -133,6 +136,21 @@ class HttpLogin(unittest.TestCase):
         with concurrent.futures.ThreadPoolExecutor(40) as guessers:
             tried = list(guessers.map(lambda number: self.get('/metrics', basic('guessed', str(number)))[0], range(40)))
         self.assertEqual(set(tried), {401, 429}, tried)
+
+    def a_guesser_who_has_to_wait_learns_nothing(self, known):
+        context = ssl.create_default_context(cafile=self.keys / 'ca.pem')
+
+        def from_elsewhere(authorization):
+            other = http.client.HTTPSConnection('localhost', self.port, timeout=30, source_address=('127.0.0.2', 0), context=context)
+            with contextlib.closing(other):
+                other.request('GET', '/metrics', headers={'Authorization': authorization})
+                return other.getresponse().status
+
+        guesses = (basic('prometheus', f'guess {number}') for number in range(1000))
+        self.assertIn(429, map(from_elsewhere, guesses))
+        # If the wait happens to end just now, the right password gets in, and the next guess is looked at, too.
+        self.assertNotEqual((from_elsewhere(known), from_elsewhere(next(guesses))), (200, 429))
+        self.assertEqual(self.get('/metrics', known)[0], 200, 'at its own address the password is remembered')
 
     def other_proofs(self):
         admins = (self.keys / 'node-1.properties').read_text().split('user_admin="')[1].split('"')[0]

@@ -1,4 +1,5 @@
 """Health checks and metrics over HTTP: what they say while a broker serves, and that a port that is taken is no reason to end."""
+import concurrent.futures
 import json
 import re
 import sys
@@ -36,6 +37,15 @@ def value(text, name, **labels):
     raise SystemExit(f'no {name} {labels}')
 
 
+def scrapes_at_once_get_what_each_asked_for(port):
+    """One walk over the partitions serves all scrapes that want the same."""
+    names = ['kafka_topic_partition_current_offset', 'kafka_server_brokertopicmetrics_messagesin_total'] * 20
+    with concurrent.futures.ThreadPoolExecutor(len(names)) as scrapers:
+        pages = scrapers.map(lambda name: get(port, f'/metrics?name[]={name}')[2], names)
+    for name, page in zip(names, pages):
+        assert {re.split('[{ ]', line)[0] for line in page.splitlines() if not line.startswith('#')} == {name}, page
+
+
 def main():
     port = free_port()
     with Broker([f'jackdaw.http.listeners=http://localhost:{port}']) as broker:
@@ -51,8 +61,7 @@ def main():
         assert status == 200 and kind.startswith('text/plain'), kind
         assert value(text, 'kafka_server_brokertopicmetrics_messagesin_total', topic='counted') == 3, text[:2000]
         assert value(text, 'kafka_topic_partition_current_offset', topic='counted', partition='0') == 3
-        chosen = get(port, '/metrics?name[]=kafka_topic_partition_current_offset')[2]
-        assert {line.split('{')[0] for line in chosen.splitlines() if not line.startswith('#')} == {'kafka_topic_partition_current_offset'}
+        scrapes_at_once_get_what_each_asked_for(port)
         assert get(port, '/metrics', Accept='application/openmetrics-text; version=1.0.0')[2].endswith('# EOF\n')
         with Broker([f'jackdaw.http.listeners=http://localhost:{port}']) as second:
             with second.client() as client:

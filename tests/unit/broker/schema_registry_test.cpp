@@ -136,5 +136,20 @@ TEST_F(schema_registry, divides_what_short_calls_store_among_entries) {
   EXPECT_EQ(entries() - before, 4) << "each has 3 MiB to store, and to answer";
 }
 
+TEST_F(schema_registry, a_call_that_brings_a_schema_holds_up_no_read) {
+  test_broker b;
+  ASSERT_EQ(call(b, registration("a", "string")).status, 200);
+  auto check = registration("a", "int");
+  check.segments = {"compatibility", "subjects", "a", "versions", "latest"};
+  b.hold_workers(0);
+  const auto checked = send(b, check);
+  const auto before = b.waiting_jobs(0);
+  const auto read = send(b, look({"subjects"}));
+  EXPECT_EQ(b.waiting_jobs(0), before + 1) << "the read has a worker while the check isn't over";
+  b.release_workers();
+  EXPECT_EQ((*read)->body, R"(["a"])");
+  EXPECT_EQ((*checked)->body, R"({"is_compatible":false})");
+}
+
 }  // namespace
 }  // namespace jackdaw::testing

@@ -1,6 +1,8 @@
 // The project's HTTP client against its server.
 #include "jackdaw/net/http_client.hpp"
 
+#include <atomic>
+
 #include "jackdaw/net/http_get.hpp"
 #include "support.hpp"
 
@@ -103,6 +105,27 @@ TEST(http_client, a_file_by_url_is_what_the_server_has_there) {
   ASSERT_FALSE(missing);
   EXPECT_EQ(missing.error().code, errc::not_found);
   EXPECT_FALSE(net::http_get("ftp://host/file"));
+}
+
+TEST(http_client, a_file_that_has_moved_is_followed_but_not_in_circles) {
+  const std::map<std::string, std::string> moved{{"/old/keys", "newer"}, {"/old/newer", "/keys"}, {"/loop", "/loop"}};
+  std::atomic<int> questions = 0;
+  running_server server([&](const request& asked, responder respond) {
+    ++questions;
+    const auto to = moved.find(asked.path);
+    if (to == moved.end()) return respond({.status = 200, .body = asked.path});
+    response away{.status = 302};
+    away.headers.emplace_back("Location", to->second);
+    respond(std::move(away));
+  });
+  const std::string url = "http://127.0.0.1:" + std::to_string(server.port);
+  const auto found = net::http_get(url + "/old/keys");
+  ASSERT_TRUE(found) << found.error().detail;
+  EXPECT_EQ(*found, "/keys");
+  const auto never = net::http_get(url + "/loop");
+  ASSERT_FALSE(never);
+  EXPECT_EQ(never.error().detail, "127.0.0.1 answers 302");
+  EXPECT_EQ(questions, 3 + 6);
 }
 
 }  // namespace

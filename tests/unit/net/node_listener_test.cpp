@@ -78,5 +78,22 @@ TEST(node_listener, neither_clients_nor_brokers_wait_for_memory_that_strangers_h
   EXPECT_EQ(broker.receive_frame(), "fetch");
 }
 
+TEST(node_listener, a_controller_that_logged_in_waits_for_no_stranger_at_its_listener) {
+  fake_handler handler(
+      [](const std::string& body) { return body.starts_with("keep") ? std::nullopt : std::optional(reply_of(body)); });
+  server_options options;
+  options.listeners = {{"SASL", "127.0.0.1", 0, listener_use::controllers},
+                       {"KNOWN", "127.0.0.1", 0, listener_use::controllers}};
+  options.listeners[0].has_login = true;
+  options.connections.shard_bytes = 100'000;
+  running_server server({&handler}, options);
+  client stranger(server.port(0));
+  ASSERT_TRUE(stranger.send(framed("keep" + std::string(200'000, 'x'))));
+  ASSERT_TRUE(handler.saw.wait([](const auto& s) { return s.requests == 1; }));
+  client voter(server.port(1));
+  ASSERT_TRUE(voter.send(framed("vote")));
+  EXPECT_EQ(voter.receive_frame(), "vote");
+}
+
 }  // namespace
 }  // namespace jackdaw::net

@@ -29,14 +29,17 @@ std::string base64url(std::string_view bytes) {
 
 class issuer {
  public:
-  explicit issuer(bool is_rsa)
-      : is_rsa_(is_rsa), key_(is_rsa ? EVP_RSA_gen(2048) : EVP_EC_gen("P-256"), EVP_PKEY_free) {}
+  explicit issuer(bool is_rsa, std::string curve = "P-256")
+      : is_rsa_(is_rsa),
+        curve_(std::move(curve)),
+        key_(is_rsa ? EVP_RSA_gen(2048) : EVP_EC_gen(curve_.c_str()), EVP_PKEY_free),
+        number_bytes_((EVP_PKEY_get_bits(key_.get()) + 7) / 8) {}
 
   std::string jwks() const {
     const std::string key =
         is_rsa_ ? R"("kty":"RSA","n":")" + number(OSSL_PKEY_PARAM_RSA_N) + R"(","e":")" + number(OSSL_PKEY_PARAM_RSA_E)
-                : R"("kty":"EC","crv":"P-256","x":")" + number(OSSL_PKEY_PARAM_EC_PUB_X, 32) + R"(","y":")" +
-                      number(OSSL_PKEY_PARAM_EC_PUB_Y, 32);
+                : R"("kty":"EC","crv":")" + curve_ + R"(","x":")" + number(OSSL_PKEY_PARAM_EC_PUB_X, number_bytes_) +
+                      R"(","y":")" + number(OSSL_PKEY_PARAM_EC_PUB_Y, number_bytes_);
     return R"({"keys":[{"kty":"oct","kid":"k","k":"AA"},{"kid":"k",)" + key + R"("}]})";
   }
   std::string sign(const std::string& claims, std::string algorithm = "",
@@ -44,8 +47,15 @@ class issuer {
     if (algorithm.empty()) algorithm = is_rsa_ ? "RS256" : "ES256";
     const auto text = base64url(R"({"alg":")" + algorithm + "\"" + kid + "}") + '.' + base64url(claims);
     std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> digest(EVP_MD_CTX_new(), EVP_MD_CTX_free);
-    EVP_DigestSignInit(digest.get(), nullptr, algorithm.ends_with("512") ? EVP_sha512() : EVP_sha256(), nullptr,
-                       key_.get());
+    const auto* hash = algorithm.ends_with("512")   ? EVP_sha512()
+                       : algorithm.ends_with("384") ? EVP_sha384()
+                                                    : EVP_sha256();
+    EVP_PKEY_CTX* padding = nullptr;
+    EVP_DigestSignInit(digest.get(), &padding, hash, nullptr, key_.get());
+    if (algorithm.starts_with("PS")) {
+      EVP_PKEY_CTX_set_rsa_padding(padding, RSA_PKCS1_PSS_PADDING);
+      EVP_PKEY_CTX_set_rsa_pss_saltlen(padding, RSA_PSS_SALTLEN_DIGEST);
+    }
     std::string signature(512, '\0');
     std::size_t size = signature.size();
     EVP_DigestSign(digest.get(), reinterpret_cast<unsigned char*>(signature.data()), &size,
@@ -63,18 +73,21 @@ class issuer {
     BN_free(n);
     return base64url(out);
   }
-  static std::string two_numbers(const std::string& der) {
+  std::string two_numbers(const std::string& der) const {
     const auto* at = reinterpret_cast<const unsigned char*>(der.data());
     std::unique_ptr<ECDSA_SIG, decltype(&ECDSA_SIG_free)> s(d2i_ECDSA_SIG(nullptr, &at, static_cast<long>(der.size())),
                                                             ECDSA_SIG_free);
-    std::string out(64, '\0');
-    BN_bn2binpad(ECDSA_SIG_get0_r(s.get()), reinterpret_cast<unsigned char*>(out.data()), 32);
-    BN_bn2binpad(ECDSA_SIG_get0_s(s.get()), reinterpret_cast<unsigned char*>(out.data()) + 32, 32);
+    std::string out(2 * static_cast<std::size_t>(number_bytes_), '\0');
+    BN_bn2binpad(ECDSA_SIG_get0_r(s.get()), reinterpret_cast<unsigned char*>(out.data()), number_bytes_);
+    BN_bn2binpad(ECDSA_SIG_get0_s(s.get()), reinterpret_cast<unsigned char*>(out.data()) + number_bytes_,
+                 number_bytes_);
     return out;
   }
 
   bool is_rsa_;
+  std::string curve_;
   std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key_;
+  int number_bytes_;
 };
 
 token_rules trusting(const issuer& who) {
@@ -176,6 +189,17 @@ TEST(web_tokens, the_key_is_found_among_several_with_one_id_or_without_any) {
   EXPECT_EQ(verdict(rsa.sign(good, "RS512"), rules), "alice");
   EXPECT_NE(verdict(rsa.sign(good, "ES256"), rules), "alice");
   EXPECT_NE(verdict(issuer(false).sign(good, "", ""), rules), "alice");
+}
+
+TEST(web_tokens, each_algorithm_of_rfc_7518_with_a_public_key) {
+  const issuer rsa(true);
+  for (const char* algorithm : {"RS384", "PS256", "PS384", "PS512"})
+    EXPECT_EQ(verdict(rsa.sign(good, algorithm), trusting(rsa)), "alice") << algorithm;
+  for (const auto& [algorithm, curve] : {std::pair{"ES384", "P-384"}, {"ES512", "P-521"}}) {
+    const issuer ours(false, curve);
+    EXPECT_EQ(verdict(ours.sign(good, algorithm), trusting(ours)), "alice") << algorithm;
+    EXPECT_NE(verdict(issuer(false, curve).sign(good, algorithm), trusting(ours)), "alice") << algorithm;
+  }
 }
 
 }  // namespace

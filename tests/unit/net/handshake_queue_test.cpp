@@ -1,0 +1,77 @@
+// In which order a shard gives the steps of TLS handshakes to workers.
+#include "handshake_queue.hpp"
+
+#include <gtest/gtest.h>
+
+#include <deque>
+#include <map>
+#include <string>
+
+namespace jackdaw::net {
+namespace {
+
+// Notes its letter when a worker greets for it.
+class noting_stream final : public byte_stream {
+ public:
+  noting_stream(std::string& greeted, char letter) : greeted_(greeted), letter_(letter) {}
+  moved greet() override {
+    greeted_ += letter_;
+    return {};
+  }
+  moved read(mutable_bytes) override { return {}; }
+  moved write(std::span<const iovec>, bool) override { return {}; }
+  bool sends_files() const noexcept override { return false; }
+  moved write_file(int, std::uint64_t, std::size_t) override { return {}; }
+  void wait(readiness, stream_watcher&) override {}
+
+ private:
+  std::string& greeted_;
+  char letter_;
+};
+
+class handshake_order : public ::testing::Test {
+ protected:
+  using place = handshake_queue::place;
+
+  void add(std::string_view letters, place where) {
+    for (const char letter : letters) {
+      streams[letter] = std::make_shared<noting_stream>(greeted, letter);
+      queue.add(streams[letter], where, [this, letter](const moved& outcome) {
+        if (outcome.what == moved::state::failed) given_up += letter;
+      });
+    }
+  }
+  void let_workers_end() {
+    for (; !on_workers.empty(); on_workers.pop_front()) {
+      on_workers.front().first();
+      on_workers.front().second();
+    }
+  }
+
+  std::string greeted;
+  std::string given_up;
+  std::map<char, std::shared_ptr<byte_stream>> streams;
+  std::deque<std::pair<unique_function<void()>, unique_function<void()>>> on_workers;
+  handshake_queue queue{[this](auto work, auto done) { on_workers.emplace_back(std::move(work), std::move(done)); }};
+};
+
+TEST_F(handshake_order, begun_ones_go_first_then_brokers_then_clients) {
+  add("abcd", place::last);
+  add("XY", place::of_broker);
+  add("1", place::begun);
+  EXPECT_EQ(on_workers.size(), 2u) << "logins share the workers, and must not wait behind the whole crowd";
+  let_workers_end();
+  EXPECT_EQ(greeted, "ab1XYcd");
+}
+
+TEST_F(handshake_order, a_connection_that_closed_while_it_waited_costs_no_worker) {
+  add("abcd", place::last);
+  streams.erase('a');
+  streams.erase('c');
+  let_workers_end();
+  EXPECT_EQ(greeted, "abd") << "a worker had the first stream already, and keeps it alive";
+  EXPECT_EQ(given_up, "c");
+}
+
+}  // namespace
+}  // namespace jackdaw::net
