@@ -14,6 +14,8 @@ namespace jackdaw::coordinator {
 namespace {
 
 constexpr std::string_view authorizer_key = "authorizer.class.name";
+constexpr std::string_view super_users_key = "super.users";
+constexpr std::string_view open_key = "allow.everyone.if.no.acl.found";
 constexpr std::string_view migration_key = "group.consumer.migration.policy";
 
 const config_key& row(std::string_view name) {
@@ -26,6 +28,8 @@ const config_key& row(std::string_view name) {
 bool is_for_new_topics(const config_key& key) noexcept {
   return key.name == "num.partitions" || key.name == "default.replication.factor";
 }
+
+bool is_for_acls(const config_key& key) noexcept { return key.name == super_users_key || key.name == open_key; }
 
 std::string lower(std::string text) {
   std::transform(text.begin(), text.end(), text.begin(),
@@ -116,7 +120,7 @@ std::vector<const config_key*> keys_in_use(const metadata::image& image) {
     if (!b->coordinator_settings) continue;
     for (const auto& [name, value] : *b->coordinator_settings) {
       const auto* key = find_key(config_scope::broker, name);  // null: of a later release
-      if (key != nullptr) keys.push_back(key);
+      if (key != nullptr && !is_for_acls(*key)) keys.push_back(key);
     }
   }
   const auto by_name = [](const config_key* a, const config_key* b) { return a->name < b->name; };
@@ -171,11 +175,25 @@ consumer_settings consumer_settings_from(const reader& from) {
 
 config_map settings_to_register(const config_map& configuration) {
   config_map told;
+  const auto authorizer = configuration.find(authorizer_key);
+  const bool has_acls = authorizer != configuration.end() && !authorizer->second.empty();
   for (const auto& [name, value] : configuration) {
     const auto* key = find_key(config_scope::broker, name);
-    if (key != nullptr && (is_for_coordinator(*key) || is_for_new_topics(*key))) told.emplace(name, value);
+    if (key == nullptr) continue;
+    if (is_for_coordinator(*key) || is_for_new_topics(*key) || (has_acls && is_for_acls(*key)))
+      told.emplace(name, value);
   }
   return told;
+}
+
+std::optional<acl_settings> acl_settings_of_brokers(const metadata::image& image) {
+  const metadata::broker_registered* newest = nullptr;
+  for (const auto& [id, b] : image.brokers()) {
+    if (!b->coordinator_settings || value_on(*b, row(authorizer_key)).empty()) continue;
+    if (newest == nullptr || b->epoch > newest->epoch) newest = b.get();
+  }
+  if (newest == nullptr) return std::nullopt;
+  return acl_settings{value_on(*newest, row(super_users_key)), lower(value_on(*newest, row(open_key))) == "true"};
 }
 
 bool have_brokers_settings(const metadata::image& image) noexcept {

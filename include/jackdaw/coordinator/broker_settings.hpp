@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,7 +18,7 @@
 namespace jackdaw::coordinator {
 
 // The part of a broker's configuration (broker_config::settings) that its registration carries: what is set there of
-// groups, offsets and transactions, and whether ACLs are enforced.
+// groups, offsets and transactions, and whether and how ACLs are enforced.
 config_map settings_to_register(const config_map& configuration);
 
 // The value of each key for the whole cluster, as far as any broker sets it. Where brokers differ, nothing is refused
@@ -28,6 +29,14 @@ config_map settings_of_brokers(const metadata::image& image);
 
 // One such key, as text; the default if no broker sets it. O(brokers).
 std::string setting_of_brokers(const metadata::image& image, std::string_view key);
+
+// super.users and allow.everyone.if.no.acl.found of the broker with an authorizer that started last. Nothing: no
+// registered broker has an authorizer.
+struct acl_settings {
+  std::string super_users;
+  bool is_open_without_acls = false;
+};
+std::optional<acl_settings> acl_settings_of_brokers(const metadata::image& image);
 
 // A setting on which the registered brokers don't agree.
 struct differing_setting {

@@ -6,6 +6,7 @@
 
 #include "api_entry.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/coordinator/broker_settings.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/default_principal.hpp"
 #include "jackdaw/protocol/messages/envelope.hpp"
@@ -131,13 +132,19 @@ caller_ptr as_its_broker_says(const caller_ptr& here, const protocol::envelope_r
   if (tag == nullptr) return here;  // from a broker of an older release
   const auto told = protocol::decode_message<protocol::forwarded_caller>(tag->value, 0);
   if (!told) return here;
-  // A broker without an authorizer would open the groups of all others, which keep ACLs. It may be the next one to be
-  // restarted with an authorizer, so this node's settings count; if they name none either, only entries of ACLs refuse.
-  if (!told->has_authorizer && home.access.is_enforced) return here;
   auto made = *here;
-  const bool is_free = !told->has_authorizer && !home.has_authorizer();
-  made.may_do_everything = told->is_super_user || is_free || made.who.type == node_principal_type;
-  made.policy = told->is_open_without_acls || !told->has_authorizer ? &open_without_acls : &with_acls;
+  bool is_exempt = told->is_super_user;
+  bool is_open = told->is_open_without_acls;
+  if (!told->has_authorizer) {
+    // Such a broker would open what all others guard by ACLs. It may be the next one to be restarted with an
+    // authorizer, so the settings of a node that has one count.
+    const auto others = home.has_authorizer() ? coordinator::acl_settings_of_brokers(*home.image) : std::nullopt;
+    if (others && home.access.is_enforced) return here;
+    is_exempt = !others || std::ranges::binary_search(security::parse_super_users(others->super_users), made.name);
+    is_open = others && others->is_open_without_acls;
+  }
+  made.may_do_everything = is_exempt || made.who.type == node_principal_type;
+  made.policy = is_open ? &open_without_acls : &with_acls;
   return std::make_shared<const caller>(std::move(made));
 }
 
