@@ -55,6 +55,12 @@ duration admission::delay_of(const ip_address& ip, time_point now) {
 }
 
 bool admission::admit(const ip_address& ip, time_point now) {
+  if (!admit_beside_rate(ip)) return false;
+  paid_until_ = std::max(paid_until_, now) + spacing_;
+  return true;
+}
+
+bool admission::admit_beside_rate(const ip_address& ip) {
   // Counted without a limit, too: one may come.
   const auto it = by_ip_.try_emplace(ip, 0).first;
   if (it->second >= limit_of(ip)) {
@@ -62,7 +68,6 @@ bool admission::admit(const ip_address& ip, time_point now) {
     return false;
   }
   ++it->second;
-  paid_until_ = std::max(paid_until_, now) + spacing_;
   ++open_;
   return true;
 }

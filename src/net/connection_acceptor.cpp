@@ -219,7 +219,9 @@ connection_acceptor::outcome connection_acceptor::on_accept_failed(int error) {
 }
 
 bool connection_acceptor::admit(const accepted_socket& socket) {
-  if (admission_.admit(socket.ip, home_.now().steady)) return true;
+  const bool is_of_broker = socket.use == listener_use::brokers;
+  if (is_of_broker ? admission_.admit_beside_rate(socket.ip) : admission_.admit(socket.ip, home_.now().steady))
+    return true;
   std::uint64_t left_out = 0;
   if (allow(line::too_many_of_ip, left_out)) {
     log_of(log_component::network)

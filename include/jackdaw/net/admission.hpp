@@ -43,6 +43,8 @@ class admission {
 
   // Counts a connection; false, and not counted, when its address has as many as it may.
   [[nodiscard]] bool admit(const ip_address& ip, time_point now);
+  // The same for a connection that doesn't wait for the rate of new ones: others must not wait in its place.
+  [[nodiscard]] bool admit_beside_rate(const ip_address& ip);
   // Counts one that no limit holds for.
   void admit_always(const ip_address& ip);
   void release(const ip_address& ip);

@@ -53,7 +53,7 @@ TEST(node_listener, a_broker_comes_in_at_the_limit_and_the_client_that_was_idle_
   ASSERT_TRUE(is_answered(newer));
   client broker(server.port(1));
   EXPECT_TRUE(is_answered(broker));
-  EXPECT_EQ(older.receive_frame(), std::nullopt);
+  EXPECT_TRUE(older.at_end());
   EXPECT_TRUE(is_answered(newer));
 }
 
@@ -93,6 +93,17 @@ TEST(node_listener, a_controller_that_logged_in_waits_for_no_stranger_at_its_lis
   client voter(server.port(1));
   ASSERT_TRUE(voter.send(framed("vote")));
   EXPECT_EQ(voter.receive_frame(), "vote");
+}
+
+TEST(node_listener, connections_of_brokers_use_up_none_of_the_clients_rate) {
+  fake_handler handler([](const std::string& body) { return std::optional(reply_of(body)); });
+  server_options options;
+  options.listeners = {{"PLAINTEXT", "127.0.0.1", 0}, {"BROKERS", "127.0.0.1", 0, listener_use::brokers}};
+  options.admission.max_new_per_second = 1;
+  running_server server({&handler}, options);
+  const auto is_answered = [](client c) { return c.send(framed("x")) && c.receive_frame() == "x"; };
+  for (int i = 0; i < 200; ++i) ASSERT_TRUE(is_answered(client(server.port(1))));
+  EXPECT_TRUE(is_answered(client(server.port(0)))) << "else it waits 200 s";
 }
 
 }  // namespace
