@@ -21,6 +21,7 @@ constexpr std::string_view wrong_password = "unknown user, or a wrong password";
 struct http_logins::asker {
   std::string address;
   outcome_function done;
+  bool is_counted = false;  // among the wrong passwords of its address, until the password proves right
 
   void let_in(broker::outside_caller who) {
     who.address = std::move(address);
@@ -69,6 +70,8 @@ std::vector<const security::login_policy*> policies_of_clients(const broker::ser
 // "127.0.0.1:4711" without the port.
 std::string_view host_of(std::string_view endpoint) noexcept { return endpoint.substr(0, endpoint.rfind(':')); }
 
+std::string at_host(std::string digest, std::string_view host) { return digest.append(host); }
+
 }  // namespace
 
 http_logins::http_logins(const broker::server_info& server, broker::shard& home, broker::environment& env)
@@ -90,20 +93,38 @@ void http_logins::check(security::http_credentials given, std::string address, o
   if (auto holder = broker::holder_of_token(home_, user, password)) return from.let_in(std::move(*holder));
   const auto now = env_.read_clock();
   a->stored = broker::passwords_of(home_, user);
-  // Remembered for one address only: else a guesser who is told to wait would still learn which guess is right.
-  a->digest = right_.digest_of(user, password, security::digest_of_stored(a->stored).append(host_of(from.address)));
-  if (right_.has(a->digest, now)) return from.let_in(user_named(user, "a password"));
+  a->digest = right_.digest_of(user, password, security::digest_of_stored(a->stored));
+  // Only what its own address has sent spares an asker the wait: else a guesser who is told to wait would still learn
+  // which guess is right.
+  const auto host = host_of(from.address);
+  if (right_.has(at_host(a->digest, host), now)) return from.let_in(user_named(user, "a password"));
   if (refused_.has(a->digest, now)) {
     a->reason = wrong_password;
     a->askers.push_back(std::move(from));
     return refuse(*a);
   }
-  if (const auto same = under_way_.find(a->digest); same != under_way_.end())
+  const auto same = under_way_.find(a->digest);
+  const auto is_of_host = [host](const asker& other) { return host_of(other.address) == host; };
+  if (same != under_way_.end() && std::ranges::any_of(same->second->askers, is_of_host))
     return same->second->askers.push_back(std::move(from));
-  const auto wait = is_busy() ? duration::zero() : wrong_.try_one(host_of(from.address), user, now);
-  if (wait > duration::zero())
+  if (const auto wait = wrong_.try_one(host, user, now); wait > duration::zero())
     return from.done(busy(429, wait, "There were too many wrong passwords for this user from your address: wait"));
+  from.is_counted = true;
+  if (same != under_way_.end()) return same->second->askers.push_back(std::move(from));
+  if (right_.has(a->digest, now)) {
+    a->caller = user_named(user, "a password");
+    return let_in(*a, from);
+  }
+  if (is_busy()) wrong_.was_right(host, user);  // the password isn't looked at, so it is no guess
   check_on_worker(std::move(a), std::move(from));
+}
+
+void http_logins::let_in(const attempt& a, asker& one) {
+  if (one.is_counted) {
+    right_.add(at_host(a.digest, host_of(one.address)), env_.read_clock());
+    wrong_.was_right(host_of(one.address), a.given.user);
+  }
+  one.let_in(*a.caller);
 }
 
 void http_logins::check_on_worker(std::unique_ptr<attempt> a, asker from) {
@@ -148,13 +169,9 @@ std::optional<broker::outside_caller> http_logins::caller_by_password(attempt& a
 void http_logins::finish(attempt& a) {
   --being_checked_;
   under_way_.erase(a.digest);
-  const auto& first = a.askers.front().address;
   if (a.caller) {
-    if (!a.digest.empty()) {
-      right_.add(std::move(a.digest), env_.read_clock());
-      wrong_.was_right(host_of(first), a.given.user);
-    }
-    for (auto& one : a.askers) one.let_in(*a.caller);
+    if (!a.digest.empty()) right_.add(a.digest, env_.read_clock());
+    for (auto& one : a.askers) let_in(a, one);
     return;
   }
   if (!a.digest.empty()) refused_.add(a.digest, env_.read_clock());

@@ -3,6 +3,7 @@
 import base64
 import concurrent.futures
 import contextlib
+import functools
 import http.client
 import json
 import pathlib
@@ -105,6 +106,9 @@ class HttpLogin(unittest.TestCase):
         self.assertEqual((status, headers['WWW-Authenticate'].split()[0]), (401, 'Basic'))
         password = self.admin('user', 'add', 'prometheus').strip().removeprefix('password: ')
         known = basic('prometheus', password)
+        with concurrent.futures.ThreadPoolExecutor(150) as fleet:
+            told = set(fleet.map(lambda number: self.status_at(f'127.0.1.{number}', known), range(1, 151)))
+        self.assertEqual(told, {403}, 'programs that start at once share the check of their password')
         status, _, text = self.get('/metrics', known)
         self.assertEqual(status, 403)
         self.assertIn('jackdaw acl add prometheus DESCRIBE --cluster', text)
@@ -137,15 +141,15 @@ class HttpLogin(unittest.TestCase):
             tried = list(guessers.map(lambda number: self.get('/metrics', basic('guessed', str(number)))[0], range(40)))
         self.assertEqual(set(tried), {401, 429}, tried)
 
-    def a_guesser_who_has_to_wait_learns_nothing(self, known):
+    def status_at(self, address, authorization):
         context = ssl.create_default_context(cafile=self.keys / 'ca.pem')
+        other = http.client.HTTPSConnection('localhost', self.port, timeout=30, source_address=(address, 0), context=context)
+        with contextlib.closing(other):
+            other.request('GET', '/metrics', headers={'Authorization': authorization})
+            return other.getresponse().status
 
-        def from_elsewhere(authorization):
-            other = http.client.HTTPSConnection('localhost', self.port, timeout=30, source_address=('127.0.0.2', 0), context=context)
-            with contextlib.closing(other):
-                other.request('GET', '/metrics', headers={'Authorization': authorization})
-                return other.getresponse().status
-
+    def a_guesser_who_has_to_wait_learns_nothing(self, known):
+        from_elsewhere = functools.partial(self.status_at, '127.0.0.2')
         guesses = (basic('prometheus', f'guess {number}') for number in range(1000))
         self.assertIn(429, map(from_elsewhere, guesses))
         # If the wait happens to end just now, the right password gets in, and the next guess is looked at, too.
