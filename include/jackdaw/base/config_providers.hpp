@@ -25,6 +25,9 @@ class config_providers {
   // name the reference, never a value.
   result<std::string> resolve(std::string_view text) const;
 
+  // Whether `text` has a reference that resolve() leaves as it is.
+  bool has_unknown_reference(std::string_view text) const;
+
  private:
   result<std::string> look_up(std::string_view provider, const std::string& path, const std::string& key) const;
 

@@ -53,6 +53,18 @@ result<std::string> config_providers::look_up(std::string_view provider, const s
   return is("FileConfigProvider") ? value_in_properties(read_file_(path), path, key) : read_file_(path + '/' + key);
 }
 
+bool config_providers::has_unknown_reference(std::string_view text) const {
+  for (auto begin = text.find("${"); begin != std::string_view::npos; begin = text.find("${")) {
+    text.remove_prefix(begin + 2);
+    const auto end = text.find('}');
+    if (end == std::string_view::npos) return false;
+    const auto colon = text.substr(0, end).find(':');
+    if (colon != std::string_view::npos && !classes_.contains(text.substr(0, colon))) return true;
+    text.remove_prefix(end);
+  }
+  return false;
+}
+
 // ${PROVIDER:KEY} or ${PROVIDER:PATH:KEY}.
 result<std::string> config_providers::resolve(std::string_view text) const {
   std::string out;

@@ -39,6 +39,20 @@ void add_overrides(const config_input& input, given_settings& to) {
   }
 }
 
+// With a listener's prefix, too.
+bool is_secret(std::string_view key) {
+  for (;; key.remove_prefix(key.find('.') + 1)) {
+    if (const auto* row = find_key(config_scope::broker, key)) return row->is_sensitive();
+    if (key.find('.') == std::string_view::npos) return false;
+  }
+}
+
+// Kafka keeps the text of a reference without a provider. Everybody can guess that text, so it becomes no secret here.
+result<std::string> resolved_value(const config_providers& providers, const config_setting& s) {
+  if (!providers.has_unknown_reference(s.value) || !is_secret(s.key)) return providers.resolve(s.value);
+  return fail(errc::invalid_argument, "it has a reference ${NAME:...}, and config.providers names no such provider");
+}
+
 void resolve_references(const config_input& input, given_settings& given) {
   config_map last;
   for (const auto& s : given.settings) last.insert_or_assign(s.key, s.value);
@@ -46,7 +60,7 @@ void resolve_references(const config_input& input, given_settings& given) {
   std::vector<config_setting> resolved;
   for (auto& s : given.settings) {
     if (s.key.starts_with("config.providers.")) continue;
-    auto value = providers.resolve(s.value);
+    auto value = resolved_value(providers, s);
     if (value) {
       resolved.push_back({std::move(s.key), std::move(*value), std::move(s.origin)});
     } else if (last.at(s.key) == s.value) {

@@ -35,8 +35,12 @@ bool takes_dead_letters(const shard_state& home, const std::string& topic) {
 }
 
 bool may_set(const request& r, std::string_view topic, std::string_view key, std::string_view value) {
-  if (key != "errors.deadletterqueue.topic.name" || value.empty()) return true;
+  constexpr std::string_view queue_key = "errors.deadletterqueue.topic.name";
   const auto& now = r.home().image->configs(metadata::config_resource::topic, topic);
+  const auto queue = now.find(queue_key);
+  const bool has_queue = queue != now.end() && !queue->second.empty();
+  const bool decides_refusals = key.starts_with("confluent.") || key == "jackdaw.schema.validation";
+  if (key == queue_key ? value.empty() : !(has_queue && decides_refusals)) return true;
   const auto named = now.find(key);
   return (named != now.end() && named->second == value) ||
          is_allowed_or_told(r, acl_operation::read, resource_type::topic, topic);

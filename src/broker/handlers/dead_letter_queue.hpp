@@ -19,8 +19,8 @@ bool may_create_queues(const shard_state& home);
 // whoever has named the topic as a queue.
 bool takes_dead_letters(const shard_state& home, const std::string& topic);
 
-// Whether the sender may give the topic this setting. Who names a topic's queue decides where its refused records can
-// be read, and needs READ on the topic for that.
+// Whether the sender may give the topic this setting. Who names a topic's queue, or says which records go there,
+// decides where they can be read, and needs READ on the topic for that.
 bool may_set(const request& r, std::string_view topic, std::string_view key, std::string_view value);
 
 // Before a request that creates or alters topics is decoded: it is refused whole unless may_set() allows all of it.

@@ -20,16 +20,16 @@ error about(std::string_view setting, const listener_config& l, const std::strin
   return fail(errc::invalid_argument, std::string(setting) + " of the listener " + l.name + ": " + what);
 }
 
-// The text of a reference is no secret, and must not become a password.
-result<jaas_modules> without_references(jaas_modules modules, const std::string& where) {
+// Java puts its system properties in the place of ${NAME} in a JAAS file. The text of a reference is no secret, and
+// must not become a password.
+result<jaas_modules> without_references(jaas_modules modules, const std::string& entry) {
   for (const auto& m : modules) {
     for (const auto& [name, value] : m.options) {
       const bool is_password = name == "password" || name.starts_with("user_");
-      if (!is_password || !value.starts_with("${") || !value.ends_with('}') || value.find(':') == std::string::npos)
-        continue;
+      if (!is_password || value.find('}', value.find("${")) == std::string::npos) continue;
       return fail(errc::invalid_argument,
-                  where + ": " + name +
-                      " is a reference that nothing has looked up. Write it in the setting "
+                  "the JAAS file's entry " + entry + ": " + name +
+                      " has a reference that nothing looks up. Write it in the setting "
                       "sasl.jaas.config of a listener and mechanism, and name its provider in config.providers");
     }
   }
@@ -152,11 +152,10 @@ result<jaas_modules> login_modules(const broker_config& config, const listener_c
   if (const auto given = config.settings.find(key); given != config.settings.end()) {
     auto modules = parse_jaas_modules(given->second);
     if (!modules) return fail(modules.error().code, key + ": " + modules.error().detail);
-    return without_references(std::move(*modules), key);
+    return modules;
   }
   for (const auto& name : {lower_case(l.name) + ".KafkaServer", std::string("KafkaServer")}) {
-    if (const auto entry = jaas.find(name); entry != jaas.end())
-      return without_references(entry->second, "the JAAS file's entry " + name);
+    if (const auto entry = jaas.find(name); entry != jaas.end()) return without_references(entry->second, name);
   }
   return jaas_modules{};
 }

@@ -31,13 +31,18 @@ config_input with_providers(const std::string& lines) {
 
 TEST(config_sources, providers_look_up_values) {
   const auto in = with_providers(
-      "ssl.key.password=in ${file:/secrets/users:alice} ${other:x}\n"
+      "client.quota.callback.class=in ${file:/secrets/users:alice} ${other:x}\n"
       "num.partitions=${dir:/secrets:partitions}\nbroker.rack=${env:RACK}\n");
   const auto c = loaded(in);
-  EXPECT_EQ(c.settings.at("ssl.key.password"), "in wonderland ${other:x}");
+  EXPECT_EQ(c.settings.at("client.quota.callback.class"), "in wonderland ${other:x}");
   EXPECT_EQ(c.num_partitions, 7);
   EXPECT_EQ(c.rack, "west");
-  EXPECT_THAT(warnings(in), IsEmpty());
+  EXPECT_THAT(warnings(with_providers("ssl.key.password=${env:RACK}")), IsEmpty());
+}
+
+TEST(config_sources, a_reference_without_a_provider_is_no_secret) {
+  for (const std::string key : {"delegation.token.secret.key", "listener.name.a.plain.sasl.jaas.config"})
+    EXPECT_THAT(problems(file(key + "=prod-${file:/secrets/users:alice} x")), HasSubstr(key + ": it has a reference"));
 }
 
 TEST(config_sources, a_reference_that_leads_nowhere_is_no_password) {

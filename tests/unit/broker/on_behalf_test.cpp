@@ -56,6 +56,9 @@ TEST_F(on_behalf, only_who_may_read_a_topic_names_its_queue) {
   for (const auto* topic : {"secret", "new"}) deny(acl_operation::read, resource_type::topic, topic);
   EXPECT_EQ(alter(b, topic_type, "secret", key, "dlq.mine"), error_code::topic_authorization_failed);
   EXPECT_EQ(alter(b, topic_type, "secret", key, "dlq.owner"), error_code::none) << "tools send what is set already";
+  EXPECT_EQ(alter(b, topic_type, "secret", "confluent.value.schema.validation", "true"),
+            error_code::topic_authorization_failed);
+  EXPECT_EQ(alter(b, topic_type, "secret", "retention.ms", "1000"), error_code::none);
   EXPECT_EQ(create_topic(b, "new", 1, {{key, "dlq.mine"}}), error_code::topic_authorization_failed);
 }
 

@@ -160,9 +160,10 @@ TEST(login_policy, unsigned_tokens_are_not_taken_in_place_of_a_java_class) {
 }
 
 TEST(login_policy, the_text_of_a_reference_is_no_password) {
-  const std::string module = R"(PlainLoginModule required user_alice="${file:/secrets:alice}";)";
-  EXPECT_FALSE(policies({"sasl.enabled.mechanisms=PLAIN", "listener.name.internal.plain.sasl.jaas.config=" + module}));
-  EXPECT_FALSE(policies({"sasl.enabled.mechanisms=PLAIN"}, "KafkaServer { " + module + " };"));
+  for (const std::string password : {"${file:/secrets:alice}", "${alice.password}", "prod-${a} ", "a}${"}) {
+    const auto text = "KafkaServer { PlainLoginModule required user_alice=\"" + password + "\"; };";
+    EXPECT_EQ(policies({"sasl.enabled.mechanisms=PLAIN"}, text).has_value(), password == "a}${") << password;
+  }
 }
 
 }  // namespace
