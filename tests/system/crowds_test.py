@@ -1,10 +1,21 @@
 #!/usr/bin/env python3
 """Connections that clients forget take no descriptors from logs, and keep no new client out for good."""
+import contextlib
+import os
 import pathlib
+import time
 import unittest
 
 import kafka
 from broker import Broker, free_port
+
+
+def open_segments(broker):
+    count = 0
+    for descriptor in pathlib.Path(f'/proc/{broker.process.pid}/fd').iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            count += os.readlink(descriptor).endswith('.log')
+    return count
 
 
 class Crowds(unittest.TestCase):
@@ -21,6 +32,11 @@ class Crowds(unittest.TestCase):
             first.create_topic('t', 60)
             for partition in range(60):
                 self.assertEqual(first.produce('t', partition, [b'x']), 0)
+            # Small logs open no indexes. With those each takes three descriptors, of the 100 that connections leave.
+            deadline = time.monotonic() + 10
+            while open_segments(broker) > 100 // 4:
+                self.assertLess(time.monotonic(), deadline, 'logs count on descriptors of connections')
+                time.sleep(0.05)
             with broker.client() as late:
                 self.assertEqual(list(late.read('t', 59, 0, 1)), [(0, b'x')])
 
@@ -29,6 +45,17 @@ class Crowds(unittest.TestCase):
         broker.command = ('prlimit', '--nofile=1024:1024')
         with broker:
             self.assertIn('FDSize:\t1024\n', pathlib.Path(f'/proc/{broker.process.pid}/status').read_text())
+
+    def test_a_client_is_closed_for_a_broker_beyond_the_limit(self):
+        broker = Broker(['max.connections=2', 'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,OTHER:PLAINTEXT'])
+        of_clients = free_port()
+        broker.arguments += ['--override', f'listeners=PLAINTEXT://127.0.0.1:{broker.port},OTHER://127.0.0.1:{of_clients}']
+        with broker, kafka.Client(of_clients, timeout_s=10) as idle:
+            idle.api_versions()
+            with broker.client() as one, broker.client() as beyond:
+                one.api_versions()
+                beyond.api_versions()
+                self.assertEqual(idle.socket.recv(1), b'')
 
 
 if __name__ == '__main__':

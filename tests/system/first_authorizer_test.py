@@ -69,6 +69,15 @@ class FirstAuthorizer(unittest.TestCase):
             add_acl(cluster, 'bob', 'read', '--group', 'g')
             client.commit_offset('g', 't', 0, 1)
 
+    def test_a_broker_without_one_writes_into_no_closed_queue(self):
+        with Jackdaws() as cluster:
+            restart_with_authorizer(cluster, 1, 'allow.everyone.if.no.acl.found=true')
+            with cluster.client(3) as client:
+                client.create_topic('dlq.closed', 1, nodes=[3])
+                validated = [('confluent.value.schema.validation', 'true'), ('errors.deadletterqueue.topic.name', 'dlq.closed')]
+                client.create_topic('t', 1, validated, nodes=[3])
+                self.assertRaisesRegex(ValueError, 'error 87', client.produce, 't', 0, [b'no schema'])
+
 
 if __name__ == '__main__':
     unittest.main()

@@ -82,11 +82,13 @@ class KeyStores(unittest.TestCase):
     @unittest.skipUnless(shutil.which('keytool'), 'keytool is not installed')
     def test_jks_stores_open_with_any_password(self):
         self.openssl('pkcs12', '-export', '-in', 'alice.pem', '-name', 'a', '-out', 'alice.p12', '-passout', 'pass:changeit')
-        subprocess.run(['keytool', '-importkeystore', '-srckeystore', 'alice.p12', '-srcstorepass', 'changeit', '-srcalias', 'a',
-                        '-destkeystore', 'both.jks', '-deststoretype', 'JKS', '-deststorepass', 'changeit', '-destkeypass', 'größe77'],
-                       cwd=self.folder, check=True, capture_output=True, env={'LC_ALL': 'C.UTF-8'}, executable=shutil.which('keytool'))
-        with self.broker('ssl.key.password=größe77', 'ssl.truststore.password=changeit', keys='both.jks', trust='both.jks'):
-            self.connect()
+        # Kafka takes each byte of its settings for a character, and a store that works with it has that password.
+        for store, password in ('characters.jks', 'grün77'), ('bytes.jks', 'grün77'.encode().decode('latin-1')):
+            subprocess.run(['keytool', '-importkeystore', '-srckeystore', 'alice.p12', '-srcstorepass', 'changeit', '-srcalias', 'a',
+                            '-destkeystore', store, '-deststoretype', 'JKS', '-deststorepass', 'changeit', '-destkeypass', password],
+                           cwd=self.folder, check=True, capture_output=True, env={'LC_ALL': 'C.UTF-8'}, executable=shutil.which('keytool'))
+            with self.subTest(store), self.broker('ssl.key.password=grün77', 'ssl.truststore.password=changeit', keys=store, trust=store):
+                self.connect()
 
     def test_what_does_not_open_names_the_way_out(self):
         self.openssl('pkcs12', '-export', *RC2, '-in', 'broker.pem', '-out', 'keys.p12', '-passout', 'pass:right')
@@ -151,6 +153,18 @@ class KeyStores(unittest.TestCase):
                          r'super.users=User:CN=a\=b+OU=team C\#,C=DE'):
             self.connect('odd').create_topic('t', 1)
             self.assertRaisesRegex(ValueError, 'error 29', self.connect('alice').create_topic, 'u', 1)
+
+    def test_spaces_at_the_ends_of_a_name_are_escaped(self):
+        self.certify('spaced', '/C=DE/CN= bob ', 'ca')
+        with self.broker('authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+                         r'super.users=User:CN=\ bob\ ,C=DE'):
+            self.connect('spaced').create_topic('t', 1)
+
+    def test_advice_quotes_the_name_of_a_certificate(self):
+        self.certify('odd', '/CN=two words', 'ca')
+        with self.broker('authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer') as broker:
+            self.assertRaisesRegex(ValueError, 'error 29', self.connect('odd').create_topic, 't', 1)
+            broker.said("jackdaw acl explain 'User:CN=two words' ")
 
     def test_a_client_that_closes_with_its_last_request_is_answered_at_once(self):
         with self.broker():

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "config_support.hpp"
+#include "jackdaw/base/node_listeners.hpp"
 
 namespace jackdaw {
 namespace {
@@ -12,6 +13,7 @@ using ::testing::IsEmpty;
 
 result<std::string> some_files(const std::string& path) {
   if (path == "/secrets/users") return std::string("alice=wonderland\n");
+  if (path == "/secrets/changed") return std::string("alice=old\nalice=new\n");
   if (path == "/secrets/partitions") return std::string("7");
   if (path == "/mnt/shared/config/server.properties")
     return std::string("listeners=PLAINTEXT://:1\njackdaw.http.listeners=\n");
@@ -45,6 +47,11 @@ TEST(config_sources, a_reference_without_a_provider_is_no_secret) {
     EXPECT_THAT(problems(file(key + "=prod-${file:/secrets/users:alice} x")), HasSubstr(key + ": it has a reference"));
 }
 
+TEST(config_sources, the_last_line_of_a_key_counts_in_a_providers_file) {
+  const auto in = with_providers("ssl.key.password=${file:/secrets/changed:alice}\n");
+  EXPECT_EQ(loaded(in).settings.at("ssl.key.password"), "new");
+}
+
 TEST(config_sources, a_reference_that_leads_nowhere_is_no_password) {
   for (const std::string reference : {"${file:/secrets/users:bob}", "${file:/none:a}", "${env:NONE}", "${vault:a:b}"})
     EXPECT_THAT(problems(with_providers("ssl.key.password=" + reference)), HasSubstr("ssl.key.password: "))
@@ -75,6 +82,8 @@ TEST(config_sources, a_mounted_file_does_not_lead_away_from_the_data_of_an_earli
   EXPECT_EQ(problems(in), "");
   in.overrides = {"log.dirs=/tmp/logs"};
   EXPECT_THAT(problems(in), HasSubstr("log.dirs=./data"));
+  in.file_name = "named.properties";
+  EXPECT_EQ(problems(in), "") << "a file that is named was always read";
 }
 
 constexpr const char* two_listeners = "listeners=A://:1,B://:2\nlistener.security.protocol.map=A:SSL,B:SASL_SSL\n";
@@ -87,6 +96,17 @@ TEST(config_sources, client_certificates_are_asked_for_beside_sasl_only_by_the_l
   in.file_text += "listener.name.b.ssl.client.auth=requested\n";
   EXPECT_EQ(value_of_listener(loaded(in), "B", "ssl.client.auth").text(), "requested");
   EXPECT_THAT(warnings(in), IsEmpty());
+}
+
+TEST(config_sources, controllers_that_log_in_by_sasl_are_not_asked_for_certificates_by_the_brokers_key) {
+  const auto c = loaded(file(std::string(two_listeners) + "controller.listener.names=B\nssl.client.auth=required\n"));
+  EXPECT_EQ(value_of_listener(c, "B", "ssl.client.auth").text(), "none");
+}
+
+TEST(config_sources, the_only_listener_takes_nodes_and_keeps_the_limits_of_clients) {
+  const auto c = loaded(file("listeners=PLAINTEXT://:1\n"));
+  EXPECT_TRUE(takes_nodes(c, "PLAINTEXT"));
+  EXPECT_EQ(use_of(c, "PLAINTEXT"), listener_use::clients);
 }
 
 TEST(config_sources, keys_of_a_listener_that_nothing_reads_get_a_warning) {

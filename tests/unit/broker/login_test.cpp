@@ -82,6 +82,16 @@ class login : public ::testing::Test {
     }
     return b.call<protocol::alter_user_scram_credentials_response>(0, asked).results.at(0).error_code;
   }
+  security::sasl_identity token_of(const char* user, const char* password, std::int64_t lasts_ms = -1) {
+    const auto c = b.connect(0, "INTERNAL");
+    EXPECT_EQ(log_in(c, "PLAIN", user, password).error_code, error_code::none);
+    protocol::create_delegation_token_request asked;
+    asked.owner_principal_type = asked.owner_principal_name = std::nullopt;
+    asked.max_lifetime_ms = lasts_ms;
+    const auto made = ask<protocol::create_delegation_token_response>(c, 3, asked);
+    EXPECT_EQ(made.error_code, error_code::none);
+    return {std::string(made.token_id), security::password_of_token(as_text(made.hmac)), true};
+  }
   std::string why_closed(broker::connection_id c) { return b.send(c, 12, protocol::metadata_request())->closed; }
 
   test_broker b;
@@ -148,15 +158,6 @@ TEST_F(login, it_lasts_as_long_as_it_may_and_goes_on_as_the_same_user) {
 }
 
 TEST_F(login, a_newer_token_of_the_same_user_goes_on) {
-  const auto token_of = [this](const char* user, const char* password) {
-    const auto c = b.connect(0, "INTERNAL");
-    EXPECT_EQ(log_in(c, "PLAIN", user, password).error_code, error_code::none);
-    protocol::create_delegation_token_request asked;
-    asked.owner_principal_type = asked.owner_principal_name = std::nullopt;
-    const auto made = ask<protocol::create_delegation_token_response>(c, 3, asked);
-    EXPECT_EQ(made.error_code, error_code::none);
-    return security::sasl_identity{std::string(made.token_id), security::password_of_token(as_text(made.hmac)), true};
-  };
   const auto c = b.connect(0, "INTERNAL");
   EXPECT_EQ(log_in(c, "SCRAM-SHA-256", token_of("alice", "a")).error_code, error_code::none);
   EXPECT_EQ(log_in(c, "SCRAM-SHA-256", token_of("alice", "a")).error_code, error_code::none);
@@ -178,12 +179,8 @@ TEST_F(login, a_renewer_is_told_of_a_token_when_it_asks_for_its_own) {
 }
 
 TEST_F(login, a_tokens_credential_is_derived_once_and_by_a_worker) {
-  const auto owner = b.connect(0, "INTERNAL");
-  log_in(owner, "PLAIN", "alice", "a");
-  protocol::create_delegation_token_request make;
-  make.owner_principal_type = make.owner_principal_name = std::nullopt;
-  const auto made = ask<protocol::create_delegation_token_response>(owner, 3, make);
-  const std::string first = "n,,n=" + std::string(made.token_id) + ",r=x,tokenauth=true";
+  const std::string first = "n,,n=" + token_of("alice", "a").user + ",r=x,tokenauth=true";
+  const std::string of_bob = "n,,n=" + token_of("bob", "b").user + ",r=x,tokenauth=true";
   protocol::sasl_authenticate_request asked;
   asked.auth_bytes = as_bytes(first);
   const auto begin = [&](broker::connection_id c) {
@@ -200,11 +197,21 @@ TEST_F(login, a_tokens_credential_is_derived_once_and_by_a_worker) {
   b.disconnect(leaving);
   EXPECT_FALSE(waiting->arrived);
   EXPECT_EQ(b.waiting_jobs(1), 1U);
+  asked.auth_bytes = as_bytes(of_bob);
+  begin(b.connect(1, "INTERNAL"));
+  EXPECT_EQ(b.waiting_jobs(1), 2U) << "another token has another credential";
   b.release_workers();
   EXPECT_EQ(b.decode<protocol::sasl_authenticate_response>(waiting, 2).error_code, error_code::none);
   b.hold_workers(1);
   EXPECT_TRUE(begin(b.connect(1, "INTERNAL"))->arrived);
   b.release_workers();
+}
+
+TEST_F(login, a_token_that_has_ended_is_refused_though_its_credential_was_derived) {
+  const auto token = token_of("alice", "a", 1000);
+  EXPECT_EQ(log_in(b.connect(0, "INTERNAL"), "SCRAM-SHA-256", token).error_code, error_code::none);
+  b.advance(1000);
+  EXPECT_NE(log_in(b.connect(0, "INTERNAL"), "SCRAM-SHA-256", token).error_code, error_code::none);
 }
 
 TEST_F(login, plain_takes_users_of_scram_only_behind_tls_and_where_scram_is_served) {

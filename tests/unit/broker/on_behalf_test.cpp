@@ -3,10 +3,12 @@
 
 #include "broker_fixture.hpp"
 #include "entry/rights.hpp"
+#include "jackdaw/protocol/messages/alter_configs.hpp"
 #include "jackdaw/protocol/messages/consumer_group_heartbeat.hpp"
 #include "jackdaw/protocol/messages/create_acls.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/protocol/messages/describe_groups.hpp"
+#include "jackdaw/protocol/messages/share_group_heartbeat.hpp"
 
 namespace jackdaw::testing {
 namespace {
@@ -30,6 +32,13 @@ class on_behalf : public broker_test {
       row.permission_type = static_cast<std::int8_t>(permission);
     }
     ASSERT_EQ(b.call<protocol::create_acls_response>(3, asked).results.at(0).error_code, error_code::none);
+  }
+  bool is_history_told() {
+    protocol::describe_groups_request asked;
+    asked.groups.emplace_back("g");
+    asked.unknown_tags.add({broker::addition_tag, {}});
+    const auto told = b.call<protocol::describe_groups_response>(6, asked);
+    return told.groups.at(0).unknown_tags.find(broker::addition_tag) != nullptr;
   }
 
   test_broker b{2,
@@ -62,6 +71,18 @@ TEST_F(on_behalf, only_who_may_read_a_topic_names_its_queue) {
   EXPECT_EQ(create_topic(b, "new", 1, {{key, "dlq.mine"}}), error_code::topic_authorization_failed);
 }
 
+TEST_F(on_behalf, the_older_request_for_all_settings_names_no_queue_without_that_right) {
+  ASSERT_EQ(create_topic(b, "secret"), error_code::none);
+  deny(acl_operation::read, resource_type::topic, "secret");
+  protocol::alter_configs_request asked;
+  auto& resource = asked.resources.emplace_back();
+  resource.resource_type = topic_type;
+  resource.resource_name = "secret";
+  resource.configs.push_back({"errors.deadletterqueue.topic.name", "dlq.mine", {}});
+  EXPECT_EQ(b.call<protocol::alter_configs_response>(2, asked).responses.at(0).error_code,
+            error_code::topic_authorization_failed);
+}
+
 TEST_F(on_behalf, the_activity_is_told_to_who_may_describe_the_cluster) {
   const auto is_told = [this] {
     protocol::describe_cluster_request asked;
@@ -82,22 +103,26 @@ TEST_F(on_behalf, a_groups_history_is_told_to_who_may_describe_its_topics) {
   join.subscribed_topic_names.emplace().push_back(topic);
   join.topic_partitions.emplace();
   ASSERT_EQ(b.call<protocol::consumer_group_heartbeat_response>(1, join).error_code, error_code::none);
-  const auto is_told = [this] {
-    protocol::describe_groups_request asked;
-    asked.groups.emplace_back("g");
-    asked.unknown_tags.add({broker::addition_tag, {}});
-    return b.call<protocol::describe_groups_response>(6, asked).groups.at(0).unknown_tags.find(broker::addition_tag) !=
-           nullptr;
-  };
-  EXPECT_TRUE(is_told());
+  EXPECT_TRUE(is_history_told());
   deny(acl_operation::describe, resource_type::topic, topic);
-  EXPECT_FALSE(is_told());
+  EXPECT_FALSE(is_history_told());
   EXPECT_THAT(test_broker::take_log(), ::testing::Contains(::testing::HasSubstr(" 't;touch${IFS}x'`")));
   join.member_epoch = -1;
   join.subscribed_topic_names.reset();
   ASSERT_EQ(b.call<protocol::consumer_group_heartbeat_response>(1, join).error_code, error_code::none);
   deny(acl_operation::describe, resource_type::cluster, metadata::cluster_resource);
-  EXPECT_FALSE(is_told()) << "the member has left";
+  EXPECT_FALSE(is_history_told()) << "the member has left";
+}
+
+TEST_F(on_behalf, a_share_groups_history_is_guarded_by_its_topics_too) {
+  protocol::share_group_heartbeat_request join;
+  join.group_id = "g";
+  join.member_id = "m";
+  join.subscribed_topic_names.emplace().push_back("t");
+  ASSERT_EQ(b.call<protocol::share_group_heartbeat_response>(1, join).error_code, error_code::none);
+  EXPECT_TRUE(is_history_told());
+  deny(acl_operation::describe, resource_type::topic, "t");
+  EXPECT_FALSE(is_history_told());
 }
 
 }  // namespace

@@ -243,5 +243,31 @@ TEST(peer_link, a_server_answers_another_servers_shards) {
   asking.stop();
 }
 
+TEST(peer_link, a_call_is_answered_while_the_login_is_renewed) {
+  server_options options;
+  options.peers.brokers = options.peers.controllers = {nullptr, "PLAIN", "node", "secret", "", ""};
+  other_node node;
+  linked_shard shard(options);
+  shard.call(shard.at(node.port()), "one");
+  auto peer = node.accept();
+  const auto let_in = [&peer](char lasts_ms) {
+    EXPECT_TRUE(peer.send(answer_to(0, std::string(6, '\0'))));  // SaslHandshake: no error, no mechanisms
+    EXPECT_TRUE(receive_request(peer));
+    EXPECT_TRUE(peer.send(answer_to(0, std::string(15, '\0') + lasts_ms)));  // SaslAuthenticate ends with the lifetime
+  };
+  ASSERT_TRUE(receive_request(peer));
+  let_in(100);
+  auto asked = receive_request(peer).value();
+  // On a busy machine the login may be old before the first call leaves.
+  for (; asked.correlation_id == 0; asked = receive_request(peer).value()) let_in(100);
+  std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  shard.call(shard.at(node.port()), "two");
+  ASSERT_EQ(receive_request(peer).value().correlation_id, 0) << "the login comes before the call";
+  EXPECT_TRUE(peer.send(answer_to(asked.correlation_id, "1")));
+  let_in(0);
+  EXPECT_TRUE(peer.send(answer_to(receive_request(peer).value().correlation_id, "2")));
+  EXPECT_TRUE(shard.wait_for_outcomes({"one: 1", "two: 2"}));
+}
+
 }  // namespace
 }  // namespace jackdaw::net

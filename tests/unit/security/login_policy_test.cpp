@@ -130,8 +130,15 @@ TEST(jaas, escapes_are_those_of_java) {
                                          "1'7d\\\"");
 }
 
+TEST(jaas, each_letter_behind_a_backslash_has_its_meaning) {
+  const auto read = parse_jaas_modules(R"(PlainLoginModule required user_a="\a\b\f\n\r\t\v";)");
+  ASSERT_TRUE(read) << read.error().detail;
+  EXPECT_EQ(users_of(*read).at("a"), "\a\b\f\n\r\t\v");
+}
+
 TEST(jaas, no_part_of_a_password_without_quotes_is_told) {
-  for (const std::string password : {"open sesame", "open;sesame", "open;sesame x", "a sesame=", "x};sesame"}) {
+  for (const std::string password :
+       {"open sesame", "open;sesame", "open;sesame x", "a sesame=", "x};sesame", "x;};sesame"}) {
     const auto read = parse_jaas_file("a { m required user_alice=" + password + "; };");
     ASSERT_FALSE(read) << password;
     EXPECT_EQ(read.error().detail.find("sesame"), std::string::npos) << read.error().detail;
@@ -148,6 +155,7 @@ TEST(login_policy, signed_tokens_need_an_audience_and_an_issuer) {
   EXPECT_FALSE(starts({}));
   EXPECT_FALSE(starts({"expected.audience=kafka"}));
   EXPECT_FALSE(starts({"expected.issuer=i", "allow.unverified.issuer=true"}));
+  EXPECT_FALSE(starts({"allow.unverified.audience=true"}));
   EXPECT_TRUE(starts({"expected.audience=kafka", "expected.issuer=i"}));
   EXPECT_TRUE(starts({"allow.unverified.audience=true", "allow.unverified.issuer=true"}));
 }
