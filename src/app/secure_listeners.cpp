@@ -18,7 +18,7 @@ namespace {
 result<security::jaas_entries> jaas_of(std::string_view java_options) {
   const auto path = security::jaas_file_in(java_options);
   if (path.empty()) return security::jaas_entries{};
-  const auto text = disk::whole_file(path);
+  const auto text = disk::text_file(path);
   if (!text) return fail(text.error().code, "KAFKA_OPTS names the JAAS file: " + text.error().detail);
   auto entries = security::parse_jaas_file(*text);
   if (!entries) return fail(entries.error().code, path + ": " + entries.error().detail);

@@ -1,7 +1,4 @@
 // jackdaw group reset
-#include <fstream>
-#include <iterator>
-
 #include "group.hpp"
 #include "groups.hpp"
 #include "jackdaw/base/counted.hpp"
@@ -12,6 +9,7 @@
 #include "jackdaw/protocol/messages/offset_commit.hpp"
 #include "offsets.hpp"
 #include "share_groups.hpp"
+#include "text_input.hpp"
 
 namespace jackdaw::cli {
 
@@ -64,10 +62,9 @@ outcome<reset_target> parse_target(const reset_options& o) {
 }
 
 outcome<file_offsets> read_file(const reset_options& o) {
-  std::ifstream in(o.from_file == "-" ? "/dev/stdin" : o.from_file, std::ios::binary);
-  if (!in) return failure{exit_status::not_found, "the file '" + o.from_file + "' can't be read"};
-  const std::string text{std::istreambuf_iterator<char>(in), {}};
-  auto offsets = parse_offsets_file(text, o.name);
+  const auto text = read_text(o.from_file);
+  if (!text) return text.error();
+  auto offsets = parse_offsets_file(*text, o.name);
   if (!offsets) return failure{exit_status::usage, o.from_file + ": " + offsets.error().detail};
   return std::move(*offsets);
 }

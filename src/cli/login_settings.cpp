@@ -26,7 +26,7 @@ result<security::jaas_modules> modules_of(const client_settings& all) {
   const char* const java_options = std::getenv("KAFKA_OPTS");
   const auto path = security::jaas_file_in(java_options == nullptr ? "" : java_options);
   if (path.empty()) return fail(errc::invalid_argument, std::string(modules_key) + " isn't set: it says who logs in");
-  const auto text = disk::whole_file(path);
+  const auto text = disk::text_file(path);
   if (!text) return fail(text.error().code, "KAFKA_OPTS names the JAAS file: " + text.error().detail);
   const auto entries = security::parse_jaas_file(*text);
   if (!entries) return fail(entries.error().code, path + ": " + entries.error().detail);
@@ -50,7 +50,7 @@ result<security::sasl_identity> read_token(const client_settings& all, const cli
     return fail(errc::unsupported,
                 std::string(endpoint_key) + ": only a token in a file is taken here, as in file:///run/secrets/token");
   const auto path = url.substr(file_url.size());
-  auto text = disk::whole_file(path);
+  auto text = disk::text_file(path);
   if (!text) return fail(text.error().code, std::string(endpoint_key) + ": " + text.error().detail);
   text->erase(text->find_last_not_of(" \r\n") + 1);
   if (text->empty()) return fail(errc::invalid_argument, std::string(endpoint_key) + ": " + path + " has no token");

@@ -16,6 +16,7 @@
 #include "offsets.hpp"
 #include "producing.hpp"
 #include "registered_values.hpp"
+#include "text_input.hpp"
 #include "verbs.hpp"
 
 namespace jackdaw::cli {
@@ -30,7 +31,8 @@ struct produce_options {
   std::vector<std::string> files;
   std::string key_separator;
   std::string header_separator;
-  std::string delimiter = "\\n";
+  std::string delimiter;
+  bool has_delimiter = false;
   std::string key;
   std::vector<std::string> headers;
   std::string value;
@@ -50,7 +52,7 @@ struct produce_options {
 // What the options say about every record.
 struct record_plan {
   line_format lines;
-  std::string delimiter;
+  std::optional<std::string> delimiter;  // nothing: records are lines of text
   std::optional<std::string> key;
   std::vector<std::pair<std::string, std::string>> headers;
   std::optional<partition_id> partition;
@@ -75,9 +77,9 @@ outcome<record_plan> plan_for(const produce_options& o) {
   if (!header_separator) return header_separator.error();
   auto delimiter = unescaped(o.delimiter);
   if (!delimiter) return delimiter.error();
-  if (!*delimiter) return usage("the delimiter is empty");
+  if (o.has_delimiter && !*delimiter) return usage("the delimiter is empty");
   plan.lines = {*key_separator, *header_separator, o.empty_is_null};
-  plan.delimiter = **delimiter;
+  plan.delimiter = *delimiter;
   if (!o.key.empty()) plan.key = o.key;
   if (plan.key && plan.lines.key_separator) return usage("give one of --key and --key-separator");
   for (const auto& text : o.headers) {
@@ -144,7 +146,7 @@ class feed {
   }
 
   outcome<void> read_lines(int fd) {
-    std::string pending;
+    record_splitter records(plan_.delimiter);
     std::vector<char> chunk(64 * 1024);
     while (!interrupted() && !to_.producer.is_refused()) {
       if (!to_.producer.step(milliseconds(1000), fd)) continue;
@@ -152,25 +154,26 @@ class feed {
       if (got < 0 && errno == EINTR) continue;
       if (got < 0) return failure{exit_status::failed, std::string("the input can't be read, ") + std::strerror(errno)};
       if (got == 0) break;
-      pending.append(chunk.data(), static_cast<std::size_t>(got));
-      if (auto done = take_lines(pending); !done) return done;
+      if (auto added = records.add({chunk.data(), static_cast<std::size_t>(got)}); !added)
+        return no_text(added.error());
+      if (auto done = take_lines(records); !done) return done;
     }
-    if (!pending.empty() && !interrupted()) return add_line(pending);
-    return boost::system::in_place_value;
+    if (auto finished = records.finish(); !finished && !interrupted()) return no_text(finished.error());
+    return take_lines(records);
   }
 
  private:
-  outcome<void> take_lines(std::string& pending) {
-    std::size_t at = 0;
-    while (true) {
-      const auto end = pending.find(plan_.delimiter, at);
-      if (end == std::string::npos) break;
-      if (auto done = add_line(std::string_view(pending).substr(at, end - at)); !done) return done;
-      at = end + plan_.delimiter.size();
-      if (interrupted()) break;
+  outcome<void> take_lines(record_splitter& records) {
+    while (!interrupted()) {
+      const auto line = records.next();
+      if (!line) break;
+      if (auto done = add_line(*line); !done) return done;
     }
-    pending.erase(0, at);
     return boost::system::in_place_value;
+  }
+
+  static failure no_text(const error& why) {
+    return {exit_status::failed, "the input: " + why.detail + ", or have its bytes written as they are: -d '\\n'"};
   }
 
   failure misfit(const std::string& why) const {
@@ -182,7 +185,7 @@ class feed {
     const auto write = [](const std::optional<registered_writer>& writer, std::optional<std::string_view>& part,
                           std::vector<std::byte>& bytes) -> result<void> {
       if (!writer || !part) return {};
-      auto written = writer->write(*part);
+      auto written = writer->write(line_in_utf8(*part));
       if (!written) return written.error();
       bytes = std::move(*written);
       part = as_text(bytes);
@@ -254,7 +257,7 @@ outcome<std::string> read_file(const std::string& path) {
 outcome<void> feed_files(feed& to, const produce_options& o) {
   for (const auto& path : o.files) {
     if (o.whole_files) {
-      auto content = read_file(path);
+      const auto content = o.schema.empty() ? read_file(path) : read_text(path);
       if (!content) return content.error();
       if (auto done = to.add({std::nullopt, *content, {}}); !done) return done;
       continue;
@@ -310,7 +313,9 @@ void declare(command verb, produce_options& o) {
   verb.add_option("-k,--key-separator", o.key_separator, "In a line, what stands before it is the key: '\\t', ':'");
   verb.add_option("--header-separator", o.header_separator,
                   "In a line, what stands before it is headers: name=value,name=value");
-  verb.add_option("-d,--delimiter", o.delimiter, "What ends a record").show_default();
+  verb.add_option("-d,--delimiter", o.delimiter,
+                  "What ends a record, whose bytes then stay as they are; else lines of text")
+      .notes_given(o.has_delimiter);
   verb.add_option("--key", o.key, "The key of every record");
   verb.add_option("-H,--header", o.headers, "name=value for every record, may be given again").repeatable();
   verb.add_option("-v,--value", o.value, "Write one record with this value").notes_given(o.has_value);

@@ -2,12 +2,12 @@
 #include "reassign.hpp"
 
 #include <algorithm>
-#include <fstream>
 #include <iterator>
 
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/cli/arguments.hpp"
 #include "offsets.hpp"
+#include "text_input.hpp"
 
 namespace jackdaw::cli {
 
@@ -18,10 +18,9 @@ using state = plan_broker::state;
 bool is_forced(const plan_options& o) { return !o.remove.empty() || o.replicas != 0; }
 
 outcome<std::vector<partition_move>> read_plan(net::client& client, const std::string& file) {
-  std::ifstream in(file == "-" ? "/dev/stdin" : file, std::ios::binary);
-  if (!in) return failure{exit_status::not_found, "the file '" + file + "' can't be read"};
-  const std::string text{std::istreambuf_iterator<char>(in), {}};
-  auto moves = parse_moves(text);
+  const auto text = read_text(file);
+  if (!text) return text.error();
+  auto moves = parse_moves(*text);
   if (!moves) return failure{exit_status::usage, file + ": " + moves.error().detail};
   if (auto fresh = client.refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
   std::vector<partition_move> out;

@@ -77,7 +77,8 @@ outcome<std::int32_t> parse_schema_id(const std::string& text) {
 
 outcome<json::object> read_schema(const schema_file& file) {
   const bool is_input = file.path.empty() || file.path == "-";
-  const auto text = disk::whole_file(is_input ? standard_input : file.path);
+  const auto text = disk::text_file(is_input ? standard_input : file.path);
+  if (!text && text.error().code == errc::invalid_argument) return failure{exit_status::failed, text.error().detail};
   if (!text && is_input) return usage("there is no schema on standard input; name a file with one");
   if (!text) return failure{exit_status::not_found, text.error().detail};
   const auto type = type_of(file, *text);

@@ -4,6 +4,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "jackdaw/base/text_file.hpp"
+
 namespace jackdaw::disk {
 
 result<std::string> whole_file(const std::string& path) {
@@ -13,6 +15,14 @@ result<std::string> whole_file(const std::string& path) {
   if (in && text << in.rdbuf()) return text.str();
   if (is_absent) return fail(errc::not_found, "the file " + path + " can't be read");
   return fail(errc::io, "the file " + path + " can't be read: it is empty, a directory, or not for this user");
+}
+
+result<std::string> text_file(const std::string& path) {
+  const auto bytes = whole_file(path);
+  if (!bytes) return bytes.error();
+  auto text = decode_text(*bytes);
+  if (!text) return fail(text.error().code, path + ": " + text.error().detail);
+  return text;
 }
 
 }  // namespace jackdaw::disk

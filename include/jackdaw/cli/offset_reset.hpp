@@ -39,7 +39,8 @@ std::optional<reset_plan> plan_reset(const reset_target& target, const reset_inp
 
 using file_offsets = std::map<std::pair<std::string, partition_id>, offset>;
 // Lines of "topic,partition,offset" or "group,topic,partition,offset", of which only those of `group` count; as Kafka's
-// tools and --export write them. Empty lines and quotes around fields are fine. errc::invalid_argument names the line.
+// tools and --export write them. Semicolons, tabs or bars may stand for the commas, and a header row may name the
+// columns. Empty lines and quotes around fields are fine. errc::invalid_argument names the line.
 result<file_offsets> parse_offsets_file(std::string_view text, std::string_view group);
 std::string format_offsets_file(const file_offsets& offsets);
 

@@ -10,4 +10,7 @@ namespace jackdaw::disk {
 // Its bytes. Waits for the disk: not on a shard. Errors name the path; errc::not_found: there is no such file.
 result<std::string> whole_file(const std::string& path);
 
+// Its text, as decode_text gives it; errc::invalid_argument: it has no text.
+result<std::string> text_file(const std::string& path);
+
 }  // namespace jackdaw::disk

@@ -1,5 +1,9 @@
 // Java's .properties syntax.
+#include <boost/locale/utf.hpp>
+#include <iterator>
+
 #include "jackdaw/base/config_broker.hpp"
+#include "jackdaw/base/text_file.hpp"
 #include "text.hpp"
 
 namespace jackdaw {
@@ -8,9 +12,7 @@ namespace {
 // A logical line: natural lines joined where one ends in an odd number of backslashes, leading blanks dropped.
 class line_reader {
  public:
-  explicit line_reader(std::string_view text) : rest_(text) {
-    if (rest_.starts_with("\xef\xbb\xbf")) rest_.remove_prefix(3);  // the mark that Windows editors put in front
-  }
+  explicit line_reader(std::string_view text) : rest_(text) {}
 
   // False at the end. Blank lines and comments are skipped.
   bool next(std::string& line, int& number) {
@@ -31,10 +33,9 @@ class line_reader {
  private:
   bool take(std::string_view& natural) {
     if (rest_.empty()) return false;
-    const auto end = rest_.find_first_of("\r\n");
+    const auto end = rest_.find('\n');
     natural = rest_.substr(0, end);
     rest_.remove_prefix(end == std::string_view::npos ? rest_.size() : end + 1);
-    if (end != std::string_view::npos && natural.data()[end] == '\r' && rest_.starts_with('\n')) rest_.remove_prefix(1);
     ++taken_;
     while (!natural.empty() && config_text::is_blank(natural.front())) natural.remove_prefix(1);
     return true;
@@ -50,20 +51,27 @@ class line_reader {
   int taken_ = 0;
 };
 
-void append_utf8(std::string& out, std::uint32_t c) {
-  if (c < 0x80) {
-    out += static_cast<char>(c);
-  } else if (c < 0x800) {
-    out += static_cast<char>(0xc0 | (c >> 6));
-    out += static_cast<char>(0x80 | (c & 0x3f));
-  } else {
-    out += static_cast<char>(0xe0 | (c >> 12));
-    out += static_cast<char>(0x80 | ((c >> 6) & 0x3f));
-    out += static_cast<char>(0x80 | (c & 0x3f));
+// Takes the escapes \uXXXX from the front of `rest`. They are units of UTF-16, so two may be one character.
+bool take_unicode_escapes(std::string_view& rest, std::string& out) {
+  namespace utf = boost::locale::utf;
+  constexpr std::size_t escape_size = 6;
+  std::u16string units;
+  for (; rest.starts_with("\\u"); rest.remove_prefix(escape_size)) {
+    if (rest.size() < escape_size) return false;
+    std::uint16_t unit = 0;
+    if (std::from_chars(rest.data() + 2, rest.data() + escape_size, unit, 16).ptr != rest.data() + escape_size)
+      return false;
+    units += static_cast<char16_t>(unit);
   }
+  for (auto next = units.cbegin(); next != units.cend();) {
+    const auto character = utf::utf_traits<char16_t>::decode(next, units.cend());
+    if (character == utf::illegal || character == utf::incomplete) return false;
+    utf::utf_traits<char>::encode(character, std::back_inserter(out));
+  }
+  return true;
 }
 
-// False if a \u isn't followed by four hexadecimal digits.
+// False if a \u isn't followed by four hexadecimal digits, or is half a character.
 bool unescape(std::string_view s, std::string& out) {
   out.clear();
   for (std::size_t i = 0; i < s.size(); ++i) {
@@ -77,12 +85,9 @@ bool unescape(std::string_view s, std::string& out) {
       case 'r': out += '\r'; break;
       case 'f': out += '\f'; break;
       case 'u': {
-        std::uint32_t code = 0;
-        const std::string_view digits = s.substr(i + 1, 4);
-        const auto [end, ec] = std::from_chars(digits.data(), digits.data() + digits.size(), code, 16);
-        if (digits.size() != 4 || ec != std::errc{} || end != digits.data() + 4) return false;
-        append_utf8(out, code);
-        i += 4;
+        auto rest = s.substr(i - 1);
+        if (!take_unicode_escapes(rest, out)) return false;
+        i = s.size() - rest.size() - 1;
         break;
       }
       default: out += c;
@@ -119,7 +124,9 @@ std::string_view after_separator(std::string_view rest) {
 
 result<std::vector<config_setting>> parse_properties(std::string_view text, std::string_view file) {
   std::vector<config_setting> out;
-  line_reader lines(text);
+  const auto decoded = decode_text(text, code_page::latin_1);
+  if (!decoded) return fail(decoded.error().code, std::string(file) + ": " + decoded.error().detail);
+  line_reader lines(*decoded);
   std::string line;
   int number = 0;
   while (lines.next(line, number)) {
@@ -129,7 +136,8 @@ result<std::vector<config_setting>> parse_properties(std::string_view text, std:
     const std::string_view view = line;
     if (!unescape(view.substr(0, length), setting.key) ||
         !unescape(after_separator(view.substr(length)), setting.value))
-      return fail(errc::invalid_argument, setting.origin + ": \\u must be followed by four hexadecimal digits");
+      return fail(errc::invalid_argument,
+                  setting.origin + ": \\u must be followed by four hexadecimal digits of a character");
     out.push_back(std::move(setting));
   }
   return out;

@@ -4,6 +4,7 @@
 #include <boost/algorithm/string/split.hpp>
 #include <boost/algorithm/string/trim.hpp>
 
+#include "jackdaw/base/text_file.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 
 namespace jackdaw::net {
@@ -30,7 +31,9 @@ result<tls_store> store_of(const ssl_settings& settings, const std::string& pref
   if (has_text) return fail(errc::invalid_argument, prefix + "location is set beside PEM text: one of them is enough");
   auto bytes = disk::whole_file(path);
   if (!bytes) return fail(bytes.error().code, prefix + "location: " + bytes.error().detail);
-  store.bytes = std::move(*bytes);
+  auto text = decode_text(*bytes);
+  const bool is_pem = text && text->find("-----BEGIN ") != std::string::npos;
+  store.bytes = std::move(is_pem ? *text : *bytes);
   return store;
 }
 

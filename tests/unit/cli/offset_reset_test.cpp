@@ -61,11 +61,15 @@ TEST(offset_reset, files_are_read_as_kafka_writes_them) {
   EXPECT_EQ(parse_offsets_file("\"g\",\"a\",0,5\r\n\ng, b ,12,7\nother,c,0,1", "g").value(), wanted);
   EXPECT_EQ(parse_offsets_file(format_offsets_file(wanted), "g").value(), wanted);
   EXPECT_TRUE(parse_offsets_file("", "g")->empty());
+  for (const auto* saved :
+       {"topic,partition,offset\na,0,5\nb,12,7", "sep=;\na;0;5;\n;;\nb;12;7;\n", "a\t0\t5\nb\t12\t7",
+        "Offset;Note;Topic;Partition\n5;\"x;y\";a;0\n7;;b;12\n", "a,0,5,\nb,12,7,"})
+    EXPECT_EQ(parse_offsets_file(saved, "g").value(), wanted) << saved;
 }
 
 TEST(offset_reset, a_line_that_makes_no_sense_is_named) {
-  for (const auto* text :
-       {"a,0,5\na,0\n", "a,0,5\na,-1,5", "a,0,5\na,0,x", "a,0,5\n,0,5", "a,0,5\ntopic,partition,offset"}) {
+  for (const auto* text : {"a,0,5\na,0\n", "a,0,5\na,-1,5", "a,0,5\na,0,x", "a,0,5\n,0,5", "a,0,5\na,0,\"1,234\"",
+                           "a;0;5\na;0;1,234", "a,0,5\ntopic,partition,offset"}) {
     const auto read = parse_offsets_file(text, "g");
     ASSERT_FALSE(read.has_value()) << text;
     EXPECT_EQ(read.error().code, errc::invalid_argument);

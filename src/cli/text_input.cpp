@@ -1,0 +1,57 @@
+#include "text_input.hpp"
+
+#include <algorithm>
+#include <fstream>
+#include <sstream>
+
+#include "jackdaw/base/utf8.hpp"
+
+namespace jackdaw::cli {
+
+outcome<std::string> read_text(const std::string& path) {
+  std::ifstream in(path == "-" ? "/dev/stdin" : path, std::ios::binary);
+  const bool is_empty = in && in.peek() == std::ifstream::traits_type::eof() && !in.bad();
+  std::ostringstream bytes;
+  if (!is_empty && !(in && bytes << in.rdbuf()))
+    return failure{exit_status::not_found, "the file '" + path + "' can't be read"};
+  auto text = decode_text(bytes.view());
+  if (!text) return failure{exit_status::usage, path + ": " + text.error().detail};
+  return std::move(*text);
+}
+
+result<void> record_splitter::add(std::string_view bytes) {
+  pending_.erase(0, taken_);
+  searched_ -= std::exchange(taken_, 0);
+  if (!delimiter_) return decoder_.add(bytes, pending_);
+  pending_ += bytes;
+  return {};
+}
+
+result<void> record_splitter::finish() {
+  is_finished_ = true;
+  if (delimiter_) return {};
+  if (auto finished = decoder_.finish(pending_); !finished) return finished;
+  // A \r alone ends lines only in a text that has no other line end.
+  if (!has_records_ && pending_.find('\n') == std::string::npos && is_utf8(pending_)) {
+    std::ranges::replace(pending_, '\r', '\n');
+    searched_ = 0;
+  }
+  return {};
+}
+
+std::optional<std::string_view> record_splitter::next() {
+  const std::string_view delimiter = delimiter_ ? std::string_view(*delimiter_) : "\n";
+  const auto end = pending_.find(delimiter, searched_);
+  const bool is_ended = end != std::string::npos;
+  if (!is_ended && (!is_finished_ || taken_ == pending_.size())) {
+    searched_ = std::max(taken_, pending_.size() - std::min(pending_.size(), delimiter.size() - 1));
+    return std::nullopt;
+  }
+  auto record = std::string_view(pending_).substr(taken_, end - taken_);
+  searched_ = taken_ = is_ended ? end + delimiter.size() : pending_.size();
+  has_records_ = true;
+  if (!delimiter_ && is_ended && record.ends_with('\r')) record.remove_suffix(1);
+  return record;
+}
+
+}  // namespace jackdaw::cli
