@@ -139,6 +139,12 @@ class feed {
   }
 
   outcome<void> add_line(std::string_view text) {
+    ++line_number_;
+    // Editors leave blank lines, which have neither a key nor JSON.
+    const bool needs_text = plan_.lines.key_separator || (plan_.values && !plan_.lines.empty_is_null);
+    const bool has_key = plan_.lines.key_separator && text.find(*plan_.lines.key_separator) != std::string_view::npos;
+    if (needs_text && !has_key && text.find_first_not_of(" \t") == std::string_view::npos)
+      return boost::system::in_place_value;
     const auto parsed = parse_line(text, plan_.lines);
     if (!parsed) return misfit(parsed.error().detail);
     const auto line = as_registered(*parsed);
@@ -177,7 +183,7 @@ class feed {
   }
 
   failure misfit(const std::string& why) const {
-    return {exit_status::failed, "line " + std::to_string(sent_ + 1) + ": " + why};
+    return {exit_status::failed, "line " + std::to_string(line_number_) + ": " + why};
   }
 
   // What it returns shows bytes that live until the next call.
@@ -236,6 +242,7 @@ class feed {
   double rate_;
   clock::time_point started_;
   std::uint64_t sent_ = 0;
+  std::uint64_t line_number_ = 0;
   std::vector<std::byte> key_;
   std::vector<std::byte> value_;
   progress progress_;

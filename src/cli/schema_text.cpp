@@ -123,8 +123,10 @@ schema::schema_type guess_type(std::string_view path, std::string_view text) {
   const bool is_json =
       first != std::string_view::npos && std::string_view("{[\"").find(text[first]) != std::string::npos;
   boost::system::error_code bad;
-  const auto parsed = json::parse(text, bad);
-  if (bad) return is_json ? schema::schema_type::avro : schema::schema_type::protobuf;
+  json::parse_options as_the_registry;
+  as_the_registry.allow_comments = true;
+  const auto parsed = json::parse(text, bad, {}, as_the_registry);
+  if (bad) return is_json || path.ends_with(".json") ? schema::schema_type::avro : schema::schema_type::protobuf;
   return is_json_schema(parsed) ? schema::schema_type::json : schema::schema_type::avro;
 }
 

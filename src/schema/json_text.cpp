@@ -127,7 +127,8 @@ result<json::value> read_json(std::string_view text, std::size_t depth_max) {
   options.allow_comments = true;
   json::basic_parser<value_builder> parser(options);
   json::error_code failure;
-  const std::size_t read = parser.write_some(false, text.data(), text.size(), failure);
+  // Boost 1.81 returns an address instead of a count when the text ends within a comment.
+  const std::size_t read = std::min(text.size(), parser.write_some(false, text.data(), text.size(), failure));
   if (failure == json::error::too_deep)
     return fail(errc::too_large, fmt::format("the JSON is nested deeper than {} levels", depth_max));
   if (failure) return fail(errc::invalid_argument, fmt::format("not JSON: {} at byte {}", failure.message(), read));

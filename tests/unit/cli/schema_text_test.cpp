@@ -43,6 +43,7 @@ TEST(schema_text, tells_its_type) {
   EXPECT_EQ(guess_type("order.json", R"({"type":"record",)"), avro);
   EXPECT_EQ(guess_type("order.json", "\"string\""), avro);
   EXPECT_EQ(guess_type("order.json", R"({"type":"object"})"), json);
+  EXPECT_EQ(guess_type("", "// orders\n{\"type\":\"object\"}"), json);
   EXPECT_EQ(guess_type("order.json", R"({"$schema":"http://json-schema.org/draft-07/schema#"})"), json);
 }
 
