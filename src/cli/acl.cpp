@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/protocol/messages/create_acls.hpp"
 #include "jackdaw/protocol/messages/delete_acls.hpp"
 #include "jackdaw/protocol/messages/describe_acls.hpp"
@@ -181,10 +182,29 @@ Row row_of(const acl& e) {
           {}};
 }
 
+// The entry is added all the same, as by Kafka's tool: scripts go on, and a group may have a star in its name.
+void warn_of_stars(const context& ctx, const resource_options& o) {
+  for (const auto& r : resources_of(o)) {
+    const auto star = r.name.find('*');
+    if (star == std::string::npos || (r.name == metadata::any_name && !o.is_prefix)) continue;
+    const bool is_topic = r.type == metadata::resource_type::topic;
+    const std::string option = is_topic                                   ? "--topic "
+                               : r.type == metadata::resource_type::group ? "--group "
+                                                                          : "--transactional-id ";
+    const std::string way_out =
+        star == 0 ? "for all, write " + option + "'*' without --prefix"
+                  : "for all that begin so, write " + option + word_for_shell(r.name.substr(0, star)) + " --prefix";
+    ctx.note("warning: " + option + word_for_shell(r.name) +
+             (is_topic ? " matches nothing" : " matches only a name with that very star") +
+             ": * is no wildcard there; " + way_out);
+  }
+}
+
 outcome<void> add(context& ctx, const change_options& o) {
   auto entries = entries_of(o);
   if (!entries) return entries.error();
   if (!security::is_host(o.host)) return usage("'" + o.host + "' is neither an address nor a range like 10.0.0.0/8");
+  warn_of_stars(ctx, o.of);
   auto client = ctx.client();
   if (!client) return client.error();
   protocol::create_acls_request request;

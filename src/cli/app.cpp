@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "client_properties.hpp"
 #include "completion.hpp"
 #include "health.hpp"
 #include "jackdaw/base/environment_variables.hpp"
@@ -23,7 +24,8 @@ constexpr const char* footer =
     "4 not found, 5 exists already.";
 
 void add_globals(CLI::App& app, context& ctx) {
-  app.add_option("-b,--bootstrap", ctx.bootstrap, "Brokers to ask first: host:port, several with commas")
+  app.add_option("-b,--bootstrap,--bootstrap-server", ctx.bootstrap,
+                 "Brokers to ask first: host:port, several with commas")
       ->envname("JACKDAW_BOOTSTRAP")
       ->capture_default_str();
   app.add_option("--config,--command-config", ctx.config,
@@ -61,6 +63,17 @@ int fail_with(const failure& f) {
   std::fflush(stdout);
   std::fprintf(stderr, "jackdaw: %s\n", f.text.c_str());
   return static_cast<int>(f.status);
+}
+
+// A variable that was exported for another cluster is easily forgotten, and it counts before the file.
+failure with_source_of_address(const context& ctx, failure why) {
+  const char* const exported = std::getenv("JACKDAW_BOOTSTRAP");
+  if (why.status != exit_status::unreachable || ctx.config.empty() || exported == nullptr || ctx.bootstrap != exported)
+    return why;
+  std::string in_file = ctx.bootstrap;
+  if (read_client_properties(ctx.config, in_file) && in_file != ctx.bootstrap)
+    why.text += "; JACKDAW_BOOTSTRAP=" + ctx.bootstrap + " was used, not " + in_file + " of " + ctx.config;
+  return why;
 }
 
 void add_nouns(const command& program, context& ctx) {
@@ -117,7 +130,8 @@ int run(int argc, char** argv, const char* version) {
   ctx.is_bootstrap_given = app.get_option("--bootstrap")->count() != 0;
   const auto done = ctx.verb();
   if (std::fflush(stdout) != 0) return fail_with(output_lost());
-  return done ? static_cast<int>(exit_status::ok) : fail_with(with_way_to_rights(ctx, done.error()));
+  if (done) return static_cast<int>(exit_status::ok);
+  return fail_with(with_source_of_address(ctx, with_way_to_rights(ctx, done.error())));
 }
 
 }  // namespace jackdaw::cli

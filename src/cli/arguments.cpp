@@ -42,19 +42,12 @@ std::optional<std::int64_t> with_unit(std::string_view text, std::span<const uni
 }
 
 constexpr std::int64_t kibi = 1024;
-constexpr unit byte_units[] = {{"", 1},
-                               {"B", 1},
-                               {"k", kibi},
-                               {"K", kibi},
-                               {"kB", kibi},
-                               {"KB", kibi},
-                               {"KiB", kibi},
-                               {"M", kibi* kibi},
-                               {"MB", kibi* kibi},
-                               {"MiB", kibi* kibi},
-                               {"G", kibi* kibi* kibi},
-                               {"GB", kibi* kibi* kibi},
-                               {"GiB", kibi* kibi* kibi}};
+constexpr std::int64_t mebi = kibi * kibi;
+constexpr std::int64_t gibi = kibi * mebi;
+constexpr std::int64_t tebi = kibi * gibi;
+constexpr unit byte_units[] = {{"", 1},       {"B", 1},    {"k", kibi},  {"K", kibi},   {"kB", kibi}, {"KB", kibi},
+                               {"KiB", kibi}, {"M", mebi}, {"MB", mebi}, {"MiB", mebi}, {"G", gibi},  {"GB", gibi},
+                               {"GiB", gibi}, {"T", tebi}, {"TB", tebi}, {"TiB", tebi}};
 constexpr unit time_units[] = {{"", 1000}, {"ms", 1}, {"s", 1000}, {"m", 60'000}, {"h", 3'600'000}, {"d", 86'400'000}};
 
 // Takes an amount of `u` off the front of `text`, if it is one; false when that is too large.

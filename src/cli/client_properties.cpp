@@ -126,6 +126,12 @@ outcome<net::client_security> read_client_properties(const std::string& path, st
   return std::move(*read);
 }
 
+std::string pem_truststore_of(const std::string& path) {
+  const auto all = read_properties(file_of(path));
+  if (!all || boost::to_upper_copy(setting_of(*all, "ssl.truststore.type")) != "PEM") return {};
+  return setting_of(*all, "ssl.truststore.location");
+}
+
 outcome<registry_properties> read_registry_properties(const std::string& path) {
   auto read = read_registry(file_of(path));
   if (!read) return usage(read.error().detail);

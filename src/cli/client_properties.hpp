@@ -16,6 +16,9 @@ std::string file_of_cluster(const std::string& name);
 // bootstrap.servers, if it has any.
 outcome<net::client_security> read_client_properties(const std::string& path, std::string& bootstrap);
 
+// The file's ssl.truststore.location, if that is PEM, which clients of all languages read; else empty.
+std::string pem_truststore_of(const std::string& path);
+
 // How to reach the schema registry, by the names that Confluent's clients have for it.
 struct registry_properties {
   std::string urls = {};                             // schema.registry.url, with commas; empty: it isn't said

@@ -3,6 +3,7 @@
 
 #include "configs.hpp"
 #include "jackdaw/base/config.hpp"
+#include "jackdaw/base/shell_words.hpp"
 #include "verbs.hpp"
 
 namespace jackdaw::cli {
@@ -48,8 +49,9 @@ outcome<void> describe(context& ctx, const describe_configs_options& o) {
     rows.add(std::move(row));
   }
   if (rows.empty() && !o.keys.empty()) {
-    return failure{exit_status::not_found,
-                   of->describe() + " has no setting '" + o.keys.front() + "'; see: jackdaw config describe --all"};
+    return failure{exit_status::not_found, of->describe() + " has no setting '" + o.keys.front() +
+                                               "'; see: jackdaw config describe " + o.type + ' ' +
+                                               word_for_shell(o.name) + " --all"};
   }
   if (rows.empty()) ctx.note(of->describe() + " has no settings of its own; --all shows the defaults, too");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);

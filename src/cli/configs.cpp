@@ -121,7 +121,7 @@ outcome<std::vector<config_change>> parse_changes(const std::vector<std::string>
                                                   const std::vector<std::string>& unset) {
   std::vector<config_change> out;
   for (const auto& text : set) {
-    auto pair = parse_pair(text);
+    auto pair = parse_setting(text);
     if (!pair) return failure(pair.error());
     auto& [name, value] = *pair;
     config_operation operation = config_operation::set;

@@ -80,12 +80,24 @@ std::vector<std::string> files_of(const std::string& path) {
   return out;
 }
 
+// "orders-0". A data directory may have such a name, too, but it has meta.properties.
+bool is_named_like_partition(const fs::path& directory) {
+  std::error_code ignored;
+  const std::string name = fs::canonical(directory, ignored).filename().string();
+  const auto dash = name.find_last_not_of("0123456789");
+  return dash != std::string::npos && name[dash] == '-' && dash + 1 < name.size() &&
+         !fs::exists(directory / "meta.properties", ignored);
+}
+
 outcome<void> dump(context& ctx, const dump_options& o) {
   std::optional<failure> failed;
   for (const auto& given : o.paths) {
     const auto files = files_of(given);
-    if (files.empty())
-      return failure{exit_status::not_found, given + " holds no .log files; name a partition's directory"};
+    if (files.empty()) {
+      const char* const why =
+          is_named_like_partition(given) ? ": the partition has no records yet" : "; name a partition's directory";
+      return failure{exit_status::not_found, given + " holds no .log files" + why};
+    }
     for (const auto& path : files) {
       const dump_function function = function_for(path);
       if (function == nullptr) return usage(path + " is none of .log, .index, .timeindex, .txnindex, .snapshot, .cut");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "client_properties.hpp"
 #include "configs.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 
@@ -81,9 +82,14 @@ outcome<client_login> find_login(context& ctx, const std::string& authority) {
     ctx.note("no listener takes logins yet: docs/security.md says how to open one");
     found.bootstrap = ctx.bootstrap;
   }
-  // Whoever gets these settings may be in another directory.
-  if (!authority.empty()) found.authority = std::filesystem::absolute(authority).string();
+  found.authority = authority_for_clients(ctx, authority);
   return found;
+}
+
+std::string authority_for_clients(const context& ctx, const std::string& given) {
+  const std::string file = given.empty() && !ctx.config.empty() ? pem_truststore_of(ctx.config) : given;
+  // The client that gets these settings may run in another directory.
+  return file.empty() ? file : std::filesystem::absolute(file).string();
 }
 
 std::string servers_for_clients(const context& ctx, net::client& client) {

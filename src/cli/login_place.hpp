@@ -18,4 +18,7 @@ outcome<client_login> find_login(context& ctx, const std::string& authority);
 // one broker of several.
 std::string servers_for_clients(const context& ctx, net::client& client);
 
+// The file of certificates that a client is told to trust: that of --ca, else that of --config; empty: none.
+std::string authority_for_clients(const context& ctx, const std::string& given);
+
 }  // namespace jackdaw::cli

@@ -94,9 +94,13 @@ cause why_missing(const partition_state& p, const std::set<broker_id>& up, const
   if (!down.empty()) {
     std::string ids;
     for (const broker_id b : down) ids += (ids.empty() ? "" : ",") + std::to_string(b.value());
-    return {named(down) + are(down) + "down", "start " + std::string(down.size() == 1 ? "it" : "them") +
-                                                  "; or let others have the replicas: jackdaw reassign run --remove " +
-                                                  ids};
+    // A broker holds one replica of a partition at most.
+    const std::size_t wanted = p.replicas.size() - p.adding.size();
+    const char* const others = up.size() >= wanted       ? "let others"
+                               : up.size() + 1 == wanted ? "add a broker, and let it"
+                                                         : "add brokers, and let them";
+    return {named(down) + are(down) + "down", "start " + std::string(down.size() == 1 ? "it" : "them") + "; or " +
+                                                  others + " have the replicas: jackdaw reassign run --remove " + ids};
   }
   const broker_ids failed = those(missing, [&](broker_id b) { return contains(p.offline, b); });
   if (!failed.empty()) {

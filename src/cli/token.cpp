@@ -1,6 +1,5 @@
 // jackdaw token create|list|renew|remove: delegation tokens (KIP-48), with which workers log in as who made them.
 #include <algorithm>
-#include <filesystem>
 
 #include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/protocol/messages/create_delegation_token.hpp"
@@ -80,7 +79,7 @@ outcome<void> create_token(context& ctx, const new_token_options& o) {
   const auto& own = (*client)->options().security;
   login.bootstrap = servers_for_clients(ctx, **client);
   login.has_tls = own.tls != nullptr;
-  if (!o.authority.empty()) login.authority = std::filesystem::absolute(o.authority).string();
+  login.authority = authority_for_clients(ctx, o.authority);
   login.mechanism = security::scram_mechanism_named(own.mechanism) ? own.mechanism : "SCRAM-SHA-512";
   login.user = made.token_id;
   login.password = secret;
@@ -174,7 +173,8 @@ void add_token(command app, context& ctx) {
         verb.add_option("--lifetime", o.lifetime,
                         "Until when it can be renewed at most: 7d; else as the cluster has it");
         verb.add_option("--print-client", o.client, "How a client logs in with it: java, go");
-        verb.add_option("--ca", o.authority, "The file of certificates that this client is to trust");
+        verb.add_option("--ca", o.authority,
+                        "The file of certificates that this client is to trust; else that of --config");
       },
       create_token);
   add_verb<list_tokens_options>(

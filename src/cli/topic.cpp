@@ -53,7 +53,7 @@ outcome<void> create(context& ctx, const create_options& o) {
   if (!client) return client.error();
   std::vector<std::pair<std::string, std::string>> configs;
   for (const auto& text : o.configs) {
-    auto pair = parse_pair(text);
+    auto pair = parse_setting(text);
     if (!pair) return failure(pair.error());
     configs.push_back(std::move(*pair));
   }

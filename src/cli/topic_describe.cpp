@@ -25,7 +25,7 @@ outcome<void> list_topics(context& ctx, const list_topics_options& o) {
     rows.add({name, static_cast<std::int64_t>(topic.partitions.size()), static_cast<std::int64_t>(replicas),
               std::int64_t{lagging}, to_string(topic.id)});
   }
-  if (rows.empty()) ctx.note("there are no topics yet; make one with: jackdaw topic create NAME");
+  if (rows.empty()) ctx.note("there are no topics, or none that you may see; make one with: jackdaw topic create NAME");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
   return boost::system::in_place_value;
 }

@@ -117,8 +117,10 @@ void add_user_noun(command app, context& ctx) {
       [](command verb, user_options& o) {
         add_name(verb, o);
         verb.add_option("-p,--password", o.password, "Else one is made and told");
-        verb.add_option("--print-client", o.client, "How a client logs in: java, librdkafka, python, kafkajs, go");
-        verb.add_option("--ca", o.authority, "The file of certificates that this client is to trust");
+        verb.add_option("--print-client", o.client,
+                        "How a client logs in: java, librdkafka, python (confluent-kafka), kafkajs, go");
+        verb.add_option("--ca", o.authority,
+                        "The file of certificates that this client is to trust; else that of --config");
       },
       add_user);
   add_verb<user_options>(noun, ctx, "remove", "Takes a user's password away", add_name, remove_user);

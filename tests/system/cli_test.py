@@ -67,6 +67,14 @@ class CommandLine(unittest.TestCase):
     def lag(self, group):
         return sum(row['lag'] for row in self.rows('group', 'offsets', group))
 
+    def test_settings_take_units(self) -> None:
+        self.jackdaw('topic', 'create', self.name, '-c', 'retention.ms=7d')
+        self.jackdaw('topic', 'alter', self.name, '--set', 'retention.bytes=50G')
+        values = {row['name']: row['value'] for row in self.rows('config', 'describe', 'topic', self.name)}
+        self.assertEqual((values['retention.ms'], values['retention.bytes']), ('604800000', '53687091200'))
+        said = self.jackdaw('config', 'describe', 'topic', self.name, 'no.such.key', status=NOT_FOUND)[1]
+        self.assertIn('retention.ms', self.jackdaw(*said.split('see: jackdaw ')[1].split())[0], 'the advice can be run')
+
     def test_health_is_that_of_the_server_that_variables_configure(self):
         self.jackdaw('health')
         env = {'KAFKA_LISTENERS': f'PLAINTEXT://127.0.0.1:{self.broker.port}'}

@@ -23,10 +23,10 @@ class SecurityInit(unittest.TestCase):
         made = self.jackdaw('security', 'init', '--directory', self.keys, '--nodes', '3', '--port', str(self.port), '--name', 'tested')
         self.assertEqual(made.returncode, 0, made.stderr)
 
-    def jackdaw(self, *arguments, user=None, text=''):
+    def jackdaw(self, *arguments, user=None, text='', **variables: str):
         login = ('--config', user) if user else ()
         return subprocess.run([BIN / 'jackdaw', *login, *arguments], input=text, capture_output=True, text=True, timeout=90, check=False,
-                              env={**os.environ, 'XDG_CONFIG_HOME': str(self.folder)})
+                              env={**os.environ, 'XDG_CONFIG_HOME': str(self.folder), **variables})
 
     def admin(self, *arguments, text=''):
         return self.jackdaw(*arguments, user=self.keys / 'admin.properties', text=text)
@@ -46,8 +46,27 @@ class SecurityInit(unittest.TestCase):
         wait_until_each(self.servers, lambda server: self.admin('-b', server, '-o', 'json', 'cluster', 'brokers'), are_all_up)
         made = self.admin('topic', 'create', 'orders', '-r', '3')
         self.assertEqual(made.returncode, 0, made.stderr + ''.join(node.output()[-1500:] for node in nodes))
+        self.mistakes_of_a_first_hour()
         self.one_user(nodes)
         self.newer_certificate(nodes)
+
+    def mistakes_of_a_first_hour(self) -> None:
+        forgotten = self.jackdaw('--bootstrap-server', self.servers[0], 'topic', 'list')
+        self.assertEqual(forgotten.returncode, 3, forgotten.stderr)
+        self.assertIn('TLS or a login: --config', forgotten.stderr)
+        elsewhere = f'localhost:{free_port()}'
+        misled = self.jackdaw('topic', 'list', user='tested', JACKDAW_BOOTSTRAP=elsewhere)
+        self.assertEqual(misled.returncode, 3, misled.stderr)
+        self.assertIn(f'JACKDAW_BOOTSTRAP={elsewhere} was used, not {self.servers[0]}', misled.stderr)
+        settings = self.admin('user', 'add', 'bob', '--password', 'right', '--print-client', 'java').stdout
+        self.assertIn(f'ssl.truststore.location={self.keys}/ca.pem', settings, 'the authority comes from --config')
+        bob = self.folder / 'bob.properties'
+        bob.write_text(settings)
+        wait_until_each(self.servers, lambda server: self.jackdaw('-b', server, 'topic', 'list', user=bob),
+                        lambda said: 'none that you may see' in said.stderr)
+        bob.write_text(settings.replace('"right"', '"wrong"'))
+        refused = self.jackdaw('topic', 'list', user=bob)
+        self.assertEqual(refused.returncode, 1, refused.stderr)
 
     def one_user(self, nodes):
         added = self.admin('user', 'add', 'alice', '--print-client', 'java', '--ca', self.keys / 'ca.pem')

@@ -19,6 +19,9 @@ std::vector<std::string> split_list(std::string_view list);
 
 // "key=value"; the value may hold further '=' and may be empty.
 result<std::pair<std::string, std::string>> parse_pair(std::string_view text);
+// The same for a setting. Where the key says bytes or ms, "50G" and "7d" become the numbers that brokers take. Other
+// values stay as they are, for the broker to judge.
+result<std::pair<std::string, std::string>> parse_setting(std::string_view text);
 // "0,3,5-7", sorted, each once.
 result<std::vector<partition_id>> parse_partitions(std::string_view text);
 // The same the other way round; `partitions` are sorted.

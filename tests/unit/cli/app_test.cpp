@@ -103,7 +103,8 @@ TEST(completion, offers_nouns_verbs_and_options) {
   EXPECT_EQ(offered({"group", "de"}), (word_list{"describe", "delete"}));
   EXPECT_EQ(offered({"-o", "json", "--timeout", "5s", "group", "of"}), word_list{"offsets"});
   EXPECT_EQ(offered({"consume", "t", "--from-"}), word_list{"--from-beginning"});
-  EXPECT_EQ(offered({"consume", "--boot"}), word_list{"--bootstrap"}) << "options for every verb";
+  EXPECT_EQ(offered({"consume", "--boot"}), (word_list{"--bootstrap", "--bootstrap-server"}))
+      << "options for every verb";
   EXPECT_TRUE(offered({"fly", "aw"}).empty());
   EXPECT_TRUE(offered({}).empty());
 }

@@ -54,6 +54,15 @@ TEST(partition_health, partitions_with_the_same_reason_come_together) {
   EXPECT_TRUE(mentions(found[0].way_out, "reassign run --remove 3"));
 }
 
+TEST(partition_health, replicas_of_a_broker_that_is_down_need_a_broker_that_has_none) {
+  const auto way_out = [](std::initializer_list<std::int32_t> up) {
+    return explain({health_of(0, 1, {1, 2, 3}, {1})}, serving(up)).at(0).way_out;
+  };
+  EXPECT_TRUE(mentions(way_out({1}), "add brokers"));
+  EXPECT_TRUE(mentions(way_out({1, 2}), "add a broker"));
+  EXPECT_TRUE(mentions(way_out({1, 2, 4}), "let others have the replicas"));
+}
+
 TEST(partition_health, a_partition_without_leader_names_who_has_everything) {
   auto p = health_of(0, -1, {1, 2, 3}, {});
   p.eligible = health_ids({2});
