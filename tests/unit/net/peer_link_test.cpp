@@ -246,8 +246,14 @@ TEST(peer_link, a_server_answers_another_servers_shards) {
 TEST(peer_link, a_call_is_answered_while_the_login_is_renewed) {
   server_options options;
   options.peers.brokers = options.peers.controllers = {nullptr, "PLAIN", "node", "secret", "", ""};
+  static std::atomic<duration> skipped;
+  skipped = duration::zero();
   other_node node;
-  linked_shard shard(options);
+  linked_shard shard(options, [] {
+    auto now = system_now();
+    now.steady += skipped.load();
+    return now;
+  });
   shard.call(shard.at(node.port()), "one");
   auto peer = node.accept();
   const auto let_in = [&peer](char lasts_ms) {
@@ -260,7 +266,7 @@ TEST(peer_link, a_call_is_answered_while_the_login_is_renewed) {
   auto asked = receive_request(peer).value();
   // On a busy machine the login may be old before the first call leaves.
   for (; asked.correlation_id == 0; asked = receive_request(peer).value()) let_in(100);
-  std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  skipped = std::chrono::milliseconds(100);
   shard.call(shard.at(node.port()), "two");
   ASSERT_EQ(receive_request(peer).value().correlation_id, 0) << "the login comes before the call";
   EXPECT_TRUE(peer.send(answer_to(asked.correlation_id, "1")));
