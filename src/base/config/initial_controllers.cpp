@@ -73,7 +73,10 @@ bool begins_alone(const broker_config& config) {
   const auto is_own = [&config](const endpoint_config& server) {
     return std::any_of(config.controller_listeners.begin(), config.controller_listeners.end(),
                        [&server](const auto& l) {
-                         return l.port == server.port && (l.host == server.host || is_this_machine(server.host));
+                         // Nodes on one machine may have the same port at different addresses of loopback.
+                         const bool is_other_address = l.host.starts_with("127.") && server.host.starts_with("127.");
+                         return l.port == server.port &&
+                                (l.host == server.host || (is_this_machine(server.host) && !is_other_address));
                        });
   };
   const auto& servers = config.controller_quorum_bootstrap_servers;

@@ -52,6 +52,8 @@ TEST(initial_controllers, are_this_node_alone_where_its_settings_name_nobody_els
   EXPECT_TRUE(alone({"controller.quorum.voters=1@localhost:9093"}));
   EXPECT_TRUE(alone({"controller.quorum.bootstrap.servers=localhost:9093"})) << "as in Kafka's own server.properties";
   EXPECT_FALSE(alone({"controller.quorum.bootstrap.servers=localhost:9095"}));
+  EXPECT_FALSE(alone({"controller.quorum.bootstrap.servers=127.0.0.11:9093",
+                      "listeners=PLAINTEXT://:9092,CONTROLLER://127.0.0.12:9093"}));
   EXPECT_FALSE(alone({"controller.quorum.bootstrap.servers=localhost:9093,other:9093"}));
   EXPECT_FALSE(alone({"controller.quorum.voters=1@localhost:9093,2@localhost:9095"}));
 }
