@@ -6,7 +6,6 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "client_properties.hpp"
 #include "completion.hpp"
 #include "health.hpp"
 #include "jackdaw/base/environment_variables.hpp"
@@ -25,8 +24,7 @@ constexpr const char* footer =
 
 void add_globals(CLI::App& app, context& ctx) {
   app.add_option("-b,--bootstrap,--bootstrap-server", ctx.bootstrap,
-                 "Brokers to ask first: host:port, several with commas")
-      ->envname("JACKDAW_BOOTSTRAP")
+                 "Brokers to ask first: host:port, several with commas; else those of --config, or JACKDAW_BOOTSTRAP")
       ->capture_default_str();
   app.add_option("--config,--command-config", ctx.config,
                  "Client properties as Kafka's tools take them: how to encrypt and log in; or the name of a cluster")
@@ -65,15 +63,9 @@ int fail_with(const failure& f) {
   return static_cast<int>(f.status);
 }
 
-// A variable that was exported for another cluster is easily forgotten, and it counts before the file.
-failure with_source_of_address(const context& ctx, failure why) {
-  const char* const exported = std::getenv("JACKDAW_BOOTSTRAP");
-  if (why.status != exit_status::unreachable || ctx.config.empty() || exported == nullptr || ctx.bootstrap != exported)
-    return why;
-  std::string in_file = ctx.bootstrap;
-  if (read_client_properties(ctx.config, in_file) && in_file != ctx.bootstrap)
-    why.text += "; JACKDAW_BOOTSTRAP=" + ctx.bootstrap + " was used, not " + in_file + " of " + ctx.config;
-  return why;
+std::string_view variable_named(const char* name) {
+  const char* const value = std::getenv(name);
+  return value == nullptr ? std::string_view() : value;
 }
 
 void add_nouns(const command& program, context& ctx) {
@@ -114,8 +106,9 @@ int run(int argc, char** argv, const char* version) {
   add_globals(app, ctx);
   const command program(app);
   add_nouns(program, ctx);
+  const auto exported = variable_named("JACKDAW_BOOTSTRAP");
+  if (!exported.empty()) ctx.bootstrap = exported;
   if (argc > 1 && std::string_view(argv[1]) == completion_word) {
-    if (const char* brokers = std::getenv("JACKDAW_BOOTSTRAP")) ctx.bootstrap = brokers;
     if (const char* registry = std::getenv("JACKDAW_REGISTRY")) ctx.registry = registry;
     print_candidates(app, ctx, {argv + 2, argv + argc});
     return static_cast<int>(exit_status::ok);
@@ -127,11 +120,13 @@ int run(int argc, char** argv, const char* version) {
   } catch (const CLI::ParseError& e) {
     return fail_with(misuse(app, e));
   }
-  ctx.is_bootstrap_given = app.get_option("--bootstrap")->count() != 0;
+  // A file that is typed counts before a variable that may have been exported for another cluster.
+  const bool is_config_typed = ctx.config != variable_named("JACKDAW_CONFIG");
+  ctx.is_bootstrap_given = app.get_option("--bootstrap")->count() != 0 || (!exported.empty() && !is_config_typed);
   const auto done = ctx.verb();
   if (std::fflush(stdout) != 0) return fail_with(output_lost());
   if (done) return static_cast<int>(exit_status::ok);
-  return fail_with(with_source_of_address(ctx, with_way_to_rights(ctx, done.error())));
+  return fail_with(with_way_to_rights(ctx, done.error()));
 }
 
 }  // namespace jackdaw::cli

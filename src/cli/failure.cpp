@@ -31,13 +31,6 @@ exit_status status_of(error_code code) {
   }
 }
 
-// The client reports a refused login and a missing right as invalid_argument, which it never retries. The command line
-// was right all the same.
-bool is_denial(const error& e) {
-  const auto says = [&e](std::string_view words) { return e.detail.find(words) != std::string::npos; };
-  return e.code == errc::invalid_argument && (says(" refuses the login of ") || says("_AUTHORIZATION_FAILED"));
-}
-
 const char* advice(error_code code) {
   switch (code) {
     case error_code::unknown_topic_or_partition: return "see what there is with: jackdaw topic list";
@@ -63,7 +56,7 @@ const char* advice(error_code code) {
 
 }  // namespace
 
-failure::failure(const error& e) : status(is_denial(e) ? exit_status::failed : status_of(e.code)), text(e.detail) {
+failure::failure(const error& e) : status(status_of(e.code)), text(e.detail) {
   if (e.code == errc::closed)
     text +=
         "; check the address given with --bootstrap, that the broker runs, and whether it wants TLS or a login: "

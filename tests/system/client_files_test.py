@@ -126,7 +126,7 @@ class ClientFiles(unittest.TestCase):
         self.assertEqual(refused.returncode, 1, refused.stderr)
         self.assertIn('jackdaw acl explain alice produce orders', refused.stderr)
         refused = self.client(ALICE, 'consume', 'hidden')
-        self.assertEqual(refused.returncode, 1, refused.stderr)
+        self.assertEqual(refused.returncode, 2, refused.stderr)
         self.assertIn('jackdaw acl explain alice consume hidden', refused.stderr)
         self.admin('acl', 'add', 'alice', 'consume', '--topic', 'orders', '--group', 'billing')
         self.admin('produce', 'orders', '--value', 'one')
@@ -134,7 +134,7 @@ class ClientFiles(unittest.TestCase):
         self.assertEqual(reader.stdout.readline(), 'one\n')
         self.admin('acl', 'remove', 'alice', 'consume', '--topic', 'orders')
         _, said = reader.communicate(timeout=30)
-        self.assertEqual(reader.returncode, 1)
+        self.assertEqual(reader.returncode, 2)
         self.assertIn('jackdaw acl explain alice consume orders --group billing', said)
         self.admin('group', 'delete', 'billing')   # which no group with members lets happen
 

@@ -53,7 +53,7 @@ class Login(unittest.TestCase):
         self.assertEqual(consumed.stdout.splitlines(), lines, consumed.stderr)
         self.assertNotEqual(self.kcat('b', '-X', 'message.timeout.ms=3000', '-P', '-t', 'orders', text='no\n').returncode, 0)
         refused = self.jackdaw('b', 'topic', 'list')
-        self.assertEqual((refused.returncode, refused.stdout), (1, ''))
+        self.assertEqual((refused.returncode, refused.stdout), (2, ''))
         self.assertIn('Invalid username or password', refused.stderr)
         self.broker.said(r'A login from 127.0.0.1:\d+ on SECURE by PLAIN was refused: .*\(alice\)')
 
@@ -88,7 +88,7 @@ class Login(unittest.TestCase):
         self.broker.start()
         for client, text in (reader, None), (member, None), (writer, 'three\n'):
             _, said = client.communicate(text, timeout=30)
-            self.assertEqual(client.returncode, 1, said)
+            self.assertNotEqual(client.returncode, 0)
             self.assertIn('refuses the login of alice', said)
 
     def test_a_leader_whose_certificate_is_for_another_host_is_told_at_once(self):

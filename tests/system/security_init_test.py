@@ -55,9 +55,9 @@ class SecurityInit(unittest.TestCase):
         self.assertEqual(forgotten.returncode, 3, forgotten.stderr)
         self.assertIn('TLS or a login: --config', forgotten.stderr)
         elsewhere = f'localhost:{free_port()}'
-        misled = self.jackdaw('topic', 'list', user='tested', JACKDAW_BOOTSTRAP=elsewhere)
-        self.assertEqual(misled.returncode, 3, misled.stderr)
-        self.assertIn(f'JACKDAW_BOOTSTRAP={elsewhere} was used, not {self.servers[0]}', misled.stderr)
+        by_file = self.jackdaw('topic', 'list', user='tested', JACKDAW_BOOTSTRAP=elsewhere)
+        self.assertIn('orders', by_file.stdout, by_file.stderr)
+        self.assertEqual(self.jackdaw('topic', 'list', JACKDAW_CONFIG='tested', JACKDAW_BOOTSTRAP=elsewhere).returncode, 3)
         settings = self.admin('user', 'add', 'bob', '--password', 'right', '--print-client', 'java').stdout
         self.assertIn(f'ssl.truststore.location={self.keys}/ca.pem', settings, 'the authority comes from --config')
         bob = self.folder / 'bob.properties'
@@ -66,7 +66,7 @@ class SecurityInit(unittest.TestCase):
                         lambda said: 'none that you may see' in said.stderr)
         bob.write_text(settings.replace('"right"', '"wrong"'))
         refused = self.jackdaw('topic', 'list', user=bob)
-        self.assertEqual(refused.returncode, 1, refused.stderr)
+        self.assertEqual(refused.returncode, 2, refused.stderr)
 
     def one_user(self, nodes):
         added = self.admin('user', 'add', 'alice', '--print-client', 'java', '--ca', self.keys / 'ca.pem')
