@@ -206,3 +206,28 @@ function(jackdaw_divided_test NAME COUNT)
   endforeach()
   set_tests_properties(${NAME} PROPERTIES ENVIRONMENT "GTEST_TOTAL_SHARDS=${COUNT};GTEST_SHARD_INDEX=0")
 endfunction()
+
+# jackdaw_embed_protos(TARGET FOLDER): defines embedded_files() of src/schema/protobuf/embedded_files.hpp with the .proto
+# files below FOLDER.
+function(jackdaw_embed_protos TARGET FOLDER)
+  set(dir ${CMAKE_SOURCE_DIR}/${FOLDER})
+  file(GLOB_RECURSE names CONFIGURE_DEPENDS RELATIVE ${dir} ${dir}/*.proto)
+  set(rows "")
+  foreach(name ${names})
+    file(READ ${dir}/${name} text)
+    string(APPEND rows "{\"${name}\", R\"embedded(${text})embedded\"},\n")
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${dir}/${name})
+  endforeach()
+  set(out ${CMAKE_BINARY_DIR}/generated/embedded_files.cpp)
+  file(CONFIGURE OUTPUT ${out} @ONLY CONTENT [[
+#include "protobuf/embedded_files.hpp"
+namespace jackdaw::schema::proto {
+std::span<const embedded_file> embedded_files() noexcept {
+  static constexpr embedded_file files[] = {
+@rows@};
+  return files;
+}
+}
+]])
+  target_sources(${TARGET} PRIVATE ${out})
+endfunction()

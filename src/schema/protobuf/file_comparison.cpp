@@ -7,7 +7,7 @@
 #include <unordered_set>
 
 #include "protobuf/field_kinds.hpp"
-#include "protobuf/type_pool.hpp"
+#include "protobuf/substitutes.hpp"
 
 namespace jackdaw::schema::proto {
 namespace {
@@ -68,8 +68,8 @@ std::string_view type_text(const pb::FieldDescriptor& field) {
 }
 
 std::string types_text(const pb::FieldDescriptor& reader, const pb::FieldDescriptor& writer) {
-  return fmt::format("{} is of the type {} in the {{reader}} schema and of {} in the {{writer}} one", reader.name(),
-                     type_text(reader), type_text(writer));
+  return fmt::format("{} is of the type {} in the {{reader}} schema and of {} in the {{writer}} one",
+                     written_name(reader.name()), type_text(reader), type_text(writer));
 }
 
 std::string field_part(const pb::FieldDescriptor& field) {
@@ -165,19 +165,19 @@ void file_comparison::compare_fields(const pb::Descriptor& reader, const pb::Des
     if (!now.is_required() || writer.FindFieldByNumber(now.number()) != nullptr) continue;
     const entered_path path(path_, field_part(now));
     add("REQUIRED_FIELD_ADDED",
-        fmt::format("the {{reader}} schema requires {}, which the {{writer}} one hasn't", now.name()));
+        fmt::format("the {{reader}} schema requires {}, which the {{writer}} one hasn't", written_name(now.name())));
   }
 }
 
 void file_comparison::report_missing(const pb::FieldDescriptor& field, const std::vector<bool>& is_gone) {
   if (field.is_required()) {
     add("REQUIRED_FIELD_REMOVED",
-        fmt::format("the {{reader}} schema hasn't {}, which the {{writer}} one requires", field.name()));
+        fmt::format("the {{reader}} schema hasn't {}, which the {{writer}} one requires", written_name(field.name())));
   }
   const pb::OneofDescriptor* oneof = field.real_containing_oneof();
   if (oneof == nullptr || is_gone[static_cast<std::size_t>(oneof->index())]) return;
-  add("ONEOF_FIELD_REMOVED",
-      fmt::format("the {{reader}} schema hasn't {}, which the oneof has in the {{writer}} one", field.name()));
+  add("ONEOF_FIELD_REMOVED", fmt::format("the {{reader}} schema hasn't {}, which the oneof has in the {{writer}} one",
+                                         written_name(field.name())));
 }
 
 void file_comparison::compare_field(const pb::FieldDescriptor& reader, const pb::FieldDescriptor& writer) {
@@ -204,7 +204,7 @@ void file_comparison::compare_scalars(const pb::FieldDescriptor& reader, const p
   if (group_of(reader) == scalar_group::text) return;
   add("FIELD_NUMERIC_LABEL_CHANGED",
       fmt::format("the number {} has another label in the {{reader}} schema than in the {{writer}} one",
-                  reader.name()));
+                  written_name(reader.name())));
 }
 
 void file_comparison::compare_references(const pb::FieldDescriptor& reader, const pb::FieldDescriptor& writer) {
@@ -214,7 +214,7 @@ void file_comparison::compare_references(const pb::FieldDescriptor& reader, cons
     return add("FIELD_NAMED_TYPE_CHANGED", types_text(reader, writer));
   }
   const bool are_declared_here = now.file() == &reader_ && before.file() == &writer_;
-  const bool are_known = now.file()->name() == before.file()->name() && is_known_file(now.file()->name());
+  const bool are_known = &now == &before;  // all pools share the known files
   if (are_declared_here || are_known) return;
   const auto [pair, is_new] = known_.emplace(message_pair(&now, &before), imported_.size() + 1);
   if (is_new) {

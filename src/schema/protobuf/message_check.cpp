@@ -6,6 +6,7 @@
 
 #include "jackdaw/base/utf8.hpp"
 #include "protobuf/record_value.hpp"
+#include "protobuf/substitutes.hpp"
 
 namespace jackdaw::schema::proto {
 namespace {
@@ -70,7 +71,7 @@ bool message_checker::check_message(const pb::Descriptor& type, std::uint32_t en
         return refuse(fmt::format("has an unknown field {} that doesn't end", number));
       continue;
     }
-    if (!check_field(*field, tag)) return refuse_in(field->name());
+    if (!check_field(*field, tag)) return refuse_in(written_name(field->name()));
     if (field->is_required()) seen.push_back(number);
   }
   --depth_;

@@ -5,6 +5,8 @@
 #include <google/protobuf/util/type_resolver.h>
 #include <google/protobuf/util/type_resolver_util.h>
 
+#include <optional>
+#include <unordered_map>
 #include <utility>
 
 #include "jackdaw/schema/schema.hpp"
@@ -12,6 +14,8 @@
 #include "protobuf/options.hpp"
 #include "protobuf/printer.hpp"
 #include "protobuf/record_value.hpp"
+#include "protobuf/reference_imports.hpp"
+#include "protobuf/substitutes.hpp"
 #include "protobuf/type_pool.hpp"
 
 namespace jackdaw::schema {
@@ -27,7 +31,16 @@ struct declared_types {
   std::unique_ptr<pb::DescriptorPool> pool = make_type_pool();
   const pb::FileDescriptor* file = nullptr;  // the schema's own
   required_fields required;
+  std::optional<error> fault_if_new;  // of the schema's own file: new schemas may refer to old ones
+  bool has_substitutes = false;       // in any file
+  value_substitutes substitutes;
 };
+
+std::unique_ptr<pb::util::TypeResolver> make_resolver(const declared_types& types) {
+  std::unique_ptr<pb::util::TypeResolver> resolver(
+      pb::util::NewTypeResolverForDescriptorPool(type_url_prefix, types.pool.get()));
+  return types.has_substitutes ? with_written_names(std::move(resolver)) : std::move(resolver);
+}
 
 class protobuf_schema final : public parsed_schema {
  public:
@@ -37,10 +50,11 @@ class protobuf_schema final : public parsed_schema {
         canonical_(std::move(canonical)),
         types_(std::move(types)),
         messages_(index_messages(written_, *types_.file)),
-        resolver_(pb::util::NewTypeResolverForDescriptorPool(type_url_prefix, types_.pool.get())) {}
+        resolver_(make_resolver(types_)) {}
 
   schema_type type() const noexcept override { return schema_type::protobuf; }
   std::string name() const override;
+  std::optional<error> fault_if_new() const override { return types_.fault_if_new; }
   const std::string& canonical() const noexcept override { return canonical_; }
   std::string normalized() const override { return print_normalized(written_, *types_.pool); }
   result<std::string> formatted(std::string_view format) const override;
@@ -70,6 +84,7 @@ result<std::string> protobuf_schema::formatted(std::string_view format) const {
   if (format == "serialized") {
     pb::FileDescriptorProto description;
     types_.file->CopyTo(&description);
+    if (types_.has_substitutes) restore_written_names(description);
     description.set_name("default");
     std::string base64;
     pb::Base64Escape(description.SerializeAsString(), &base64);
@@ -129,25 +144,57 @@ result<std::vector<std::byte>> protobuf_schema::from_json(std::string_view json)
   return value;
 }
 
+struct built_file {
+  const pb::FileDescriptor* file = nullptr;
+  std::optional<error> fault_if_new{};
+};
+
+// For a file that can't be built as it is written. Notes where the mistakes are.
+result<built_file> build_leniently(declared_types& types, std::string_view text, const std::string& name,
+                                   std::string_view shown_name) {
+  const auto located = read_source(text, shown_name, text_locations::noted);
+  if (!located) return located.error();
+  pb::FileDescriptorProto& file = *(*located)->file;
+  if (has_missing_import(*types.pool, file)) import_used_references(*types.pool, file);
+  const auto as_new = build_file(*types.pool, **located, name, shown_name);
+  if (as_new) return built_file{*as_new};
+  import_used_references(*types.pool, file);
+  add_substitutes(*types.pool, file, types.substitutes);
+  const auto as_old = build_file(*types.pool, **located, name, shown_name);
+  if (!as_old) return as_new.error();  // which has the written names
+  types.has_substitutes = true;
+  return built_file{*as_old, as_new.error()};
+}
+
 // `read` is made of `text`.
-result<const pb::FileDescriptor*> add_file(declared_types& types, std::string_view text, source& read,
-                                           const std::string& name, std::string_view shown_name) {
-  auto built = build_file(*types.pool, read, name, shown_name);
-  if (!built) {  // once more, to say where the mistakes are
-    const auto located = read_source(text, shown_name, text_locations::noted);
-    if (located) built = build_file(*types.pool, **located, name, shown_name);
-  }
-  if (built) add_required(**built, types.required);
+result<built_file> add_file(declared_types& types, std::string_view text, source& read, const std::string& name,
+                            std::string_view shown_name) {
+  const auto as_written = build_file(*types.pool, read, name, shown_name);
+  auto built = as_written ? built_file{*as_written} : build_leniently(types, text, name, shown_name);
+  if (built) add_required(*built->file, types.required);
   return built;
 }
 
-result<void> add_dependency(declared_types& types, const dependency& given) {
-  if (is_known_file(given.name) || types.pool->FindFileByName(given.name) != nullptr) return {};
-  const std::string shown_name = fmt::format("The referenced Protobuf schema \"{}\"", given.name);
-  const auto read = read_source(given.text, shown_name);
-  if (!read) return read.error();
-  const auto built = add_file(types, given.text, **read, given.name, shown_name);
-  if (!built) return built.error();
+// Two schemas may have different names for one reference, whose types can be defined only once.
+bool add_second_name(pb::DescriptorPool& pool, const std::string& name, const std::string& first_name) {
+  source read;
+  read.file->add_dependency(first_name);
+  read.file->add_public_dependency(0);
+  return build_file(pool, read, name, name).has_value();
+}
+
+result<void> add_dependencies(declared_types& types, std::span<const dependency> dependencies) {
+  std::unordered_map<std::string_view, const std::string*> names_by_text;
+  for (const dependency& given : dependencies) {
+    const pb::FileDescriptor* same_name = types.pool->FindFileByName(given.name);
+    if (is_fixed_file(given.name) || (same_name != nullptr && same_name->pool() == types.pool.get())) continue;
+    const auto [first, is_new] = names_by_text.emplace(given.text, &given.name);
+    if (!is_new && add_second_name(*types.pool, given.name, *first->second)) continue;
+    const std::string shown_name = fmt::format("The referenced Protobuf schema \"{}\"", given.name);
+    const auto read = read_source(given.text, shown_name);
+    if (!read) return read.error();
+    if (const auto built = add_file(types, given.text, **read, given.name, shown_name); !built) return built.error();
+  }
   return {};
 }
 
@@ -157,9 +204,7 @@ result<void> add_dependency(declared_types& types, const dependency& given) {
 result<schema_ptr> parse_protobuf(std::string_view text, std::span<const dependency> dependencies) {
   static constexpr std::string_view shown_name = "The Protobuf schema";
   proto::declared_types types;
-  for (const dependency& given : dependencies) {
-    if (const result<void> added = proto::add_dependency(types, given); !added) return added.error();
-  }
+  if (const result<void> added = proto::add_dependencies(types, dependencies); !added) return added.error();
   const auto read = proto::read_source(text, shown_name);
   if (!read) return read.error();
   result<std::string> canonical = proto::print_as_written(*(*read)->file, (*read)->continued);
@@ -167,7 +212,8 @@ result<schema_ptr> parse_protobuf(std::string_view text, std::span<const depende
   proto::pb::FileDescriptorProto written = *(*read)->file;
   const auto built = proto::add_file(types, text, **read, proto::own_file, shown_name);
   if (!built) return built.error();
-  types.file = *built;
+  types.file = built->file;
+  types.fault_if_new = built->fault_if_new;
   return schema_ptr(
       std::make_shared<proto::protobuf_schema>(std::move(written), std::move(*canonical), std::move(types)));
 }

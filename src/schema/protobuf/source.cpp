@@ -125,6 +125,8 @@ result<std::unique_ptr<source>> read_description(std::string_view base64, std::s
     return fail(errc::invalid_argument,
                 fmt::format("{} is neither the text of a .proto file nor the base64 of a FileDescriptorProto.", name));
   }
+  // Editions are newer than the library. Confluent's registry takes their descriptions as proto2, too.
+  if (file.syntax() == "editions") file.clear_syntax();
   write_options(file);
   continuations continued;
   join_extensions(file.extension(), continued);

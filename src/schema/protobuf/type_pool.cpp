@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "jackdaw/base/assert.hpp"
+#include "protobuf/embedded_files.hpp"
 #include "protobuf/options.hpp"
 
 namespace jackdaw::schema::proto {
@@ -23,33 +24,14 @@ constexpr std::array library_files{
     "google/protobuf/empty.proto",     "google/protobuf/field_mask.proto",     "google/protobuf/struct.proto",
     "google/protobuf/timestamp.proto", "google/protobuf/wrappers.proto"};
 
-struct declared_file {
-  std::string_view name;
-  std::string_view text;
-};
-// Their numbers and names are part of the format of data, and of schemas that carry tags.
-constexpr std::array confluent_files{declared_file{"confluent/meta.proto", R"(syntax = "proto3";
-package confluent;
-import "google/protobuf/descriptor.proto";
-message Meta {
-  string doc = 1;
-  map<string, string> params = 2;
-  repeated string tags = 3;
+bool is_library_file(std::string_view name) noexcept {
+  return std::find(library_files.begin(), library_files.end(), name) != library_files.end();
 }
-extend google.protobuf.FileOptions { Meta file_meta = 1088; }
-extend google.protobuf.MessageOptions { Meta message_meta = 1088; }
-extend google.protobuf.FieldOptions { Meta field_meta = 1088; }
-extend google.protobuf.EnumOptions { Meta enum_meta = 1088; }
-extend google.protobuf.EnumValueOptions { Meta enum_value_meta = 1088; }
-)"},
-                                     declared_file{"confluent/type/decimal.proto", R"(syntax = "proto3";
-package confluent.type;
-message Decimal {
-  bytes value = 1;
-  uint32 precision = 2;
-  int32 scale = 3;
+
+bool is_known_file(std::string_view name) noexcept {
+  return is_library_file(name) ||
+         std::ranges::any_of(embedded_files(), [&](const embedded_file& file) { return file.name == name; });
 }
-)"}};
 
 class pool_errors final : public pb::DescriptorPool::ErrorCollector {
  public:
@@ -113,6 +95,10 @@ bool has_file(const pb::DescriptorPool& pool, const std::string& name) {
     const pb::Descriptor* type = file->message_type(at);
     if (pool.FindMessageTypeByName(type->full_name()) != type) return false;
   }
+  for (int at = 0; at < file->enum_type_count(); ++at) {
+    const pb::EnumDescriptor* type = file->enum_type(at);
+    if (pool.FindEnumTypeByName(type->full_name()) != type) return false;
+  }
   return true;
 }
 
@@ -148,7 +134,7 @@ std::unique_ptr<pb::DescriptorPool> build_known_files() {
     const bool is_built = pool->BuildFile(file) != nullptr;
     JD_ASSERT(is_built, name);
   }
-  for (const declared_file& known : confluent_files) {
+  for (const embedded_file& known : embedded_files()) {
     const auto read = read_source(known.text, known.name);
     const bool is_built = read && build_file(*pool, **read, std::string(known.name), known.name);
     JD_ASSERT(is_built, known.name);
@@ -158,10 +144,11 @@ std::unique_ptr<pb::DescriptorPool> build_known_files() {
 
 }  // namespace
 
-bool is_known_file(std::string_view name) noexcept {
-  return std::find(library_files.begin(), library_files.end(), name) != library_files.end() ||
-         std::any_of(confluent_files.begin(), confluent_files.end(),
-                     [&](const auto& file) { return file.name == name; });
+bool is_fixed_file(std::string_view name) noexcept { return is_library_file(name) || name == "confluent/meta.proto"; }
+
+bool has_missing_import(const pb::DescriptorPool& pool, const pb::FileDescriptorProto& file) {
+  return std::any_of(file.dependency().begin(), file.dependency().end(),
+                     [&](const std::string& name) { return !has_file(pool, name); });
 }
 
 std::unique_ptr<pb::DescriptorPool> make_type_pool() {

@@ -10,8 +10,11 @@
 
 namespace jackdaw::schema::proto {
 
-// The files that schemas may import without a reference: google/protobuf/*.proto and Confluent's.
-bool is_known_file(std::string_view name) noexcept;
+// Schemas may import the known files without a reference: google/protobuf/*.proto and the embedded files. A reference
+// of such a name replaces the known file, unless that file is fixed: the library's own, and Confluent's options.
+bool is_fixed_file(std::string_view name) noexcept;
+
+bool has_missing_import(const pb::DescriptorPool& pool, const pb::FileDescriptorProto& file);
 
 // A pool for the files of one schema. All pools share the known files: confluent/meta.proto takes more memory than most
 // schemas that import it.

@@ -297,7 +297,13 @@ TEST(protobuf_schema, references_may_define_types_of_known_files) {
   const std::string begin = "syntax = \"proto3\"; import \"google/protobuf/timestamp.proto\";";
   const std::string order = "message Order { google.protobuf.Timestamp at = 1; }";
   EXPECT_EQ(refusal_of(begin + "import \"copies/timestamp.proto\";" + order, {copy}), "accepted");
-  EXPECT_NE(refusal_of(begin + order, {copy}).find("a reference defines some of its types"), std::string::npos);
+  EXPECT_EQ(refusal_of(begin + order, {copy}), "accepted");
+  const dependency part{"part.proto", "syntax = \"proto3\"; package google.protobuf; message BoolValue {}"};
+  EXPECT_NE(
+      refusal_of("import \"google/protobuf/wrappers.proto\"; message A { optional google.protobuf.Int32Value a = 1; }",
+                 {part})
+          .find("a reference defines some of its types"),
+      std::string::npos);
   const dependency meta{"meta.proto", "syntax = \"proto3\"; package confluent; message Meta {}"};
   EXPECT_EQ(refusal_of("syntax = \"proto3\"; import \"confluent/meta.proto\"; message Order {}", {meta}), "accepted");
 }
