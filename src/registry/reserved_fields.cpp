@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "contracts.hpp"
+#include "jackdaw/schema/protobuf_fields.hpp"
 
 namespace jackdaw::registry {
 namespace {
@@ -50,34 +51,10 @@ std::set<std::string> json_fields(std::string_view text) {
   return names;
 }
 
-// The name before the number in "repeated string names = 4 [deprecated = true]"; empty if it isn't a field.
-std::string_view field_in(std::string_view statement) noexcept {
-  const auto equals = statement.find('=');
-  if (equals == std::string_view::npos || trimmed(statement).starts_with("option ")) return {};
-  const std::string_view before = trimmed(statement.substr(0, equals));
-  return before.substr(before.find_last_of(blanks) + 1);
-}
-
-// Those of the first message in the canonical text, which has no comments.
-std::set<std::string> message_fields(std::string_view text) {
-  std::set<std::string> names;
-  int depth = 0;
-  bool is_quoted = false, is_in_message = false;
-  std::size_t start = 0;  // of the statement
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    if (is_quoted && c == '\\') ++i;
-    if (c == '"') is_quoted = !is_quoted;
-    if (is_quoted || (c != ';' && c != '{' && c != '}')) continue;
-    const std::string_view statement = text.substr(start, i - start);
-    if (c == ';' && depth == 1 && is_in_message) {
-      if (const auto name = field_in(statement); !name.empty()) names.emplace(name);
-    }
-    if (c == '{' && depth++ == 0) is_in_message = trimmed(statement).starts_with("message ");
-    if (c == '}' && --depth == 0 && is_in_message) break;
-    start = i + 1;
-  }
-  return names;
+std::set<std::string> field_names(const metadata::registered_schema& schema) {
+  if (schema.type != "PROTOBUF") return json_fields(schema.text);
+  auto names = schema::protobuf_field_names(schema.text);
+  return names ? std::move(*names) : std::set<std::string>();
 }
 
 }  // namespace
@@ -94,7 +71,7 @@ std::vector<std::string> reserved_field_faults(const metadata::registered_schema
     }
   }
   if (reserved.empty()) return faults;
-  const auto fields = schema.type == "PROTOBUF" ? message_fields(schema.text) : json_fields(schema.text);
+  const auto fields = field_names(schema);
   for (const auto& name : reserved) {
     if (fields.contains(name))
       faults.push_back("The new schema has field that conflicts with the reserved field " + name + ".");

@@ -1,4 +1,4 @@
-// Fields that a schema has at its top, against the names that its metadata reserves.
+// Fields at the top of a schema, or in any Protobuf message, against the names that its metadata reserves.
 #pragma once
 
 #include <string>
