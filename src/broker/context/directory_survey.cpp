@@ -5,6 +5,7 @@
 
 #include "directory_note.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
+#include "kafka_directories.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -70,6 +71,7 @@ result<std::vector<surveyed_directory>> survey_directories(log::disk& d, const b
   std::vector<std::string> paths = config.log_dirs;
   if (std::find(paths.begin(), paths.end(), config.metadata_log_dir) == paths.end())
     paths.push_back(config.metadata_log_dir);
+  if (auto is_ours = refuse_kafka_directories(d, paths); !is_ours) return is_ours.error();
   std::vector<surveyed_directory> all;
   for (const auto& path : paths) {
     auto s = survey(d, path);
