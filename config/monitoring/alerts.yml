@@ -201,8 +201,10 @@ groups:
           command: "jackdaw group offsets {{ $labels.consumergroup }}"
 
       - alert: JackdawConsumerStandsStill
+        # Lag in records also counts markers of transactions and expired records; lag in seconds doesn't.
         expr: |
           max by (job, consumergroup, topic) (kafka_consumergroup_lag_sum) > 0
+            unless max by (job, consumergroup, topic) (jackdaw_consumergroup_lag_seconds) == 0
             unless max by (job, consumergroup, topic) (kafka_consumergroup_current_offset_sum)
               > max by (job, consumergroup, topic) (kafka_consumergroup_current_offset_sum offset 15m)
         for: 15m
@@ -214,14 +216,15 @@ groups:
           command: "jackdaw group explain {{ $labels.consumergroup }}"
 
       - alert: JackdawDeadLetters
+        # Names as Jackdaw's queues (dlq.orders), Connect's (orders-dlq) and Spring's (orders.DLT) have them.
         # A topic has no series before its first record, so nothing increases then: hence the second half.
         expr: |
           sum by (job, topic) (
-            increase(kafka_server_brokertopicmetrics_messagesin_total{topic=~".+[._-](dlq|dlt)"}[15m])
+            increase(kafka_server_brokertopicmetrics_messagesin_total{topic=~"(?i)dl[qt][._-].+|.+[._-]dl[qt]"}[15m])
           ) > 0
           or sum by (job, topic) (
-            kafka_server_brokertopicmetrics_messagesin_total{topic=~".+[._-](dlq|dlt)"}
-              unless kafka_server_brokertopicmetrics_messagesin_total{topic=~".+[._-](dlq|dlt)"} offset 15m
+            kafka_server_brokertopicmetrics_messagesin_total{topic=~"(?i)dl[qt][._-].+|.+[._-]dl[qt]"}
+              unless kafka_server_brokertopicmetrics_messagesin_total offset 15m
           ) > 0
         labels: {severity: warning}
         annotations:

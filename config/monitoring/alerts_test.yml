@@ -339,3 +339,32 @@ tests:
             exp_annotations:
               summary: 3 records went to new-dlt
               command: jackdaw consume new-dlt --from-beginning
+
+  - name: a group behind a transaction's marker is quiet, and Jackdaw's own queues are not
+    interval: 1m
+    input_series:
+      - series: 'jackdaw_consumergroup_lag_seconds{job="jackdaw", instance="a", consumergroup="g", topic="t"}'
+        values: '0x60'
+      - series: 'kafka_consumergroup_lag_sum{job="jackdaw", instance="a", consumergroup="g", group="g", topic="t"}'
+        values: '1x60'
+      - series: 'kafka_consumergroup_current_offset_sum{job="jackdaw", instance="a", consumergroup="g", topic="t"}'
+        values: '5x60'
+      - series: 'kafka_server_brokertopicmetrics_messagesin_total{job="jackdaw", instance="a", topic="dlq.orders"}'
+        values: '4x50 14x10'
+      - series: 'kafka_server_brokertopicmetrics_messagesin_total{job="jackdaw", instance="a", topic="orders.DLT"}'
+        values: '_x50 3x10'
+      - series: 'kafka_server_brokertopicmetrics_messagesin_total{job="jackdaw", instance="a", topic="dltx.orders"}'
+        values: '0+1x60'
+    alert_rule_test:
+      - {eval_time: 55m, alertname: JackdawConsumerStandsStill, exp_alerts: []}
+      - eval_time: 52m
+        alertname: JackdawDeadLetters
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jackdaw, topic: dlq.orders}
+            exp_annotations:
+              summary: 10 records went to dlq.orders
+              command: jackdaw consume dlq.orders --from-beginning
+          - exp_labels: {severity: warning, job: jackdaw, topic: orders.DLT}
+            exp_annotations:
+              summary: 3 records went to orders.DLT
+              command: jackdaw consume orders.DLT --from-beginning
