@@ -68,11 +68,11 @@ constexpr config_key broker_network_table[] = {
      "First wait for a connection to another broker."},
     {"socket.listen.backlog.size", int32, "50", at_least(1), read_only, medium, honoured, "",
      "Connections that may wait to be accepted, for each listener."},
-    {"socket.receive.buffer.bytes", int32, "102400", any, read_only, high, honoured, "",
+    {"socket.receive.buffer.bytes", int32, "102400", any, read_only, high, honoured, "102400 counts as -1",
      "Size of each socket's receive buffer; -1 is the system's choice."},
     {"socket.request.max.bytes", int32, "104857600", at_least(1), read_only, high, honoured, "",
      "Largest request that is read; a larger one closes the connection."},
-    {"socket.send.buffer.bytes", int32, "102400", any, read_only, high, honoured, "",
+    {"socket.send.buffer.bytes", int32, "102400", any, read_only, high, honoured, "102400 counts as -1",
      "Size of each socket's send buffer; -1 is the system's choice."},
 };
 

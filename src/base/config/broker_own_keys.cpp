@@ -49,7 +49,7 @@ constexpr config_key broker_own_table[] = {
      "as `jackdaw.http.listeners`, with `listener.name.registry.`",
      "Where the schema registry is served. Empty: nowhere."},
     {"jackdaw.shards", int32, "0", between(0, 1024), read_only, medium, honoured, "",
-     "Threads that serve connections and partitions; 0 is one per core."},
+     "Threads that serve connections and partitions; 0 is one per core that the process may use."},
 };
 
 }  // namespace

@@ -21,7 +21,7 @@ Later ones win: defaults, the file, variables, overrides. With none of them a si
 Java's `.properties` syntax: `key=value` (or `:` or a blank between them), comments with `#` or `!`, lines continued by
 a `\` at their end, escapes such as `\t` and `\u00e9`. A key that is written twice has its last value, with a warning.
 
-- A key of the tables below has its effect, or a warning says why it has none.
+- A key of the tables below has its effect. For a [key without effect](#keys-without-effect) a warning says why.
 - A key that belongs elsewhere (to clients, Kafka Connect, older versions of Kafka, other distributions) is named in
   one warning and otherwise ignored.
 - Any other key gives a warning with the nearest key that there is, as files carry keys of plug-ins and of other
@@ -35,7 +35,8 @@ a `\` at their end, escapes such as `\t` and `\u00e9`. A key that is written twi
 A variable whose name starts with `KAFKA_` sets the key that remains when the prefix is dropped, letters are made
 lower case, `_` becomes `.`, `__` becomes `_`, and `___` becomes `-`: `KAFKA_LOG_DIRS` is `log.dirs`. `KAFKA_CFG_`
 works in the same way without the last two rules. Variables for start scripts and the JVM (`KAFKA_OPTS`,
-`KAFKA_HEAP_OPTS`, `KAFKA_JMX_PORT`, `KAFKA_LOG4J_OPTS` and their like) are left alone. `CLUSTER_ID` gives the cluster
+`KAFKA_HEAP_OPTS`, `KAFKA_JMX_PORT`, `KAFKA_LOG4J_OPTS` and their like) are left alone, and so are those that Kubernetes
+sets for a service (`KAFKA_SERVICE_HOST`, `KAFKA_PORT=tcp://…`, `KAFKA_PORT_9092_TCP`). `CLUSTER_ID` gives the cluster
 id. When only `KAFKA_ADVERTISED_LISTENERS` is set, the server listens on those ports on all interfaces.
 
 Jackdaw's own image sets `JACKDAW_CONTAINER`: without any configuration the server then listens on all interfaces and is
@@ -46,6 +47,17 @@ Apache's image.
 A value may stand elsewhere: `${file:PATH:KEY}`, `${directory:PATH:FILE}` or `${env:NAME}`, with `config.providers=file`
 and `config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider`, or `DirectoryConfigProvider`
 or `EnvVarConfigProvider`. A reference that can't be looked up ends the start.
+
+## Limits of the machine
+
+The server reads the limits of its control group (cgroup v1 or v2: a container's, or `CPUQuota` and `MemoryMax` of
+systemd) when it starts. Its log says what it lowers.
+
+| limit | what follows |
+|---|---|
+| processor | one shard for each core of the quota, rounded up, unless `jackdaw.shards` is set |
+| memory | budgets that aren't set are lowered, to 16 MiB at least: `jackdaw.memory.shard.bytes` to a quarter of the limit for all shards together, `jackdaw.memory.groups.bytes` to a half, `jackdaw.memory.fetch.sessions.bytes` to an eighth |
+| threads (`TasksMax`, `ulimit -u`) | a node needs 15. With a low limit it has fewer shards and workers, and goes on |
 
 ## While the server runs
 
@@ -82,9 +94,13 @@ std::string cell(std::string_view text) {
 }
 
 std::string default_cell(const config_key& key) {
-  if (!key.fallback) return "none";
-  if (key.fallback->empty()) return "empty";
-  return '`' + cell(*key.fallback) + '`';
+  auto fallback = key.fallback;
+  // A key of topics or groups without a default of its own has that of the server's key.
+  if (const auto* inherited = find_key(config_scope::broker, key.synonyms); !fallback && inherited != nullptr)
+    fallback = inherited->fallback;
+  if (!fallback) return "none";
+  if (fallback->empty()) return "empty";
+  return '`' + cell(*fallback) + '`';
 }
 
 std::string effect_cell(const config_key& key) {
@@ -97,11 +113,28 @@ void add_table(std::string& page, config_scope scope, bool with_change) {
   page += with_change ? "| key | default | allowed | change | effect | what it does |\n|---|---|---|---|---|---|\n"
                       : "| key | default | allowed | effect | what it does |\n|---|---|---|---|---|\n";
   for (const config_key* key : keys_of(scope)) {
-    if (key->internal) continue;
+    if (key->internal || key->effect == config_effect::ignored) continue;
     page.append("| `").append(key->name).append("` | ").append(default_cell(*key)).append(" | ");
     page.append(cell(allowed_values(*key))).append(" | ");
     if (with_change) page.append(words(key->update)).append(" | ");
     page.append(effect_cell(*key)).append(" | ").append(cell(key->help)).append(" |\n");
+  }
+}
+
+void add_keys_without_effect(std::string& page) {
+  constexpr std::pair<config_scope, const char*> scopes[] = {
+      {config_scope::broker, "server"},      {config_scope::topic, "topic"},
+      {config_scope::group, "group"},        {config_scope::client_metrics, "subscription"},
+      {config_scope::client_quota, "quota"}, {config_scope::ip_quota, "quota"}};
+  page +=
+      "\n## Keys without effect\n\nThese keys of Kafka are accepted, checked and shown by the admin tools, and change "
+      "nothing.\n\n| key | of | default | allowed | why it has no effect |\n|---|---|---|---|---|\n";
+  for (const auto& [scope, owner] : scopes) {
+    for (const config_key* key : keys_of(scope)) {
+      if (key->internal || key->effect != config_effect::ignored) continue;
+      page.append("| `").append(key->name).append("` | ").append(owner).append(" | ").append(default_cell(*key));
+      page.append(" | ").append(cell(allowed_values(*key))).append(" | ").append(cell(key->note)).append(" |\n");
+    }
   }
 }
 
@@ -121,6 +154,7 @@ std::string configuration_page() {
   add_table(page, config_scope::client_quota, false);
   page += "\n## Quotas of addresses\n\n";
   add_table(page, config_scope::ip_quota, false);
+  add_keys_without_effect(page);
   return page;
 }
 

@@ -52,6 +52,25 @@ std::string bitnami_key_of(std::string_view variable) {
   return key;
 }
 
+// Kubernetes gives a pod variables for each service of its namespace, and Docker for each linked container. For a
+// service `kafka` or `kafka-ui` they begin like settings.
+bool is_of_service(std::string_view variable, std::string_view value,
+                   const std::vector<std::pair<std::string, std::string>>& environment) {
+  const auto port = variable.rfind("_PORT_");
+  const bool has_port_number = port != std::string_view::npos && variable.find_first_of("0123456789", port) == port + 6;
+  const bool is_address = value.starts_with("tcp://") || value.starts_with("udp://") || value.starts_with("sctp://");
+  if (variable.ends_with("_SERVICE_HOST") || (variable.ends_with("_PORT") && is_address)) return true;
+  if (has_port_number) {
+    for (const std::string_view end : {"_TCP", "_UDP", "_SCTP", "_PROTO", "_PORT", "_ADDR"}) {
+      if (variable.ends_with(end)) return true;
+    }
+  }
+  const auto service_end = variable.find("_SERVICE_PORT");
+  if (service_end == std::string_view::npos) return false;
+  const auto host = std::string(variable.substr(0, service_end)) + "_SERVICE_HOST";
+  return std::ranges::any_of(environment, [&host](const auto& other) { return other.first == host; });
+}
+
 std::optional<std::string> setting_name(std::string_view variable) {
   for (const std::string_view id : {"CLUSTER_ID", "KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID"}) {
     if (variable == id) return "jackdaw.cluster.id";
@@ -67,7 +86,7 @@ std::vector<config_setting> settings_from_environment(
     const std::vector<std::pair<std::string, std::string>>& environment) {
   std::vector<config_setting> out;
   for (const auto& [variable, value] : environment) {
-    if (auto key = setting_name(variable))
+    if (auto key = setting_name(variable); key && !is_of_service(variable, value, environment))
       out.push_back({std::move(*key), value, std::string("variable ").append(variable)});
   }
   return out;
