@@ -26,8 +26,11 @@ class http_service {
   void start();
   // Called when clients are served: `node` gives its metrics until stop() has returned.
   void serves(broker::node& node);
-  // From now on /readyz says that this node stops.
-  void stops() noexcept { phase_ = phase::stopping; }
+  // From now on /readyz and /metrics say that this node stops.
+  void stops() noexcept {
+    phase_ = phase::stopping;
+    metrics_.hands_over();
+  }
   // Called before the shards end: requests that are being answered need them.
   void stop();
 

@@ -78,6 +78,8 @@ http::response metrics_page::written(broker::node::finish_metrics finish, const 
   metrics::samples all;
   add_process_metrics(all);
   add_disks(all);
+  constexpr int pending_controlled_shutdown = 6;  // the shards tell a lower state, and the highest counts
+  if (is_handing_over_) all.add(metrics::metric::broker_state, pending_controlled_shutdown);
   const std::lock_guard lock(mutex_);  // several servers may scrape at a time
   all.merge(finish(paces_));
   http::response r;

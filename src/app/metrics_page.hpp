@@ -23,6 +23,8 @@ class metrics_page {
   // walk over the partitions runs at a time, and the next one serves the scrapes that came meanwhile.
   void answer(broker::node& node, const http::request& asked, http::responder respond);
 
+  // From now on the broker's state is "handing over".
+  void hands_over() noexcept { is_handing_over_ = true; }
   // Before the node stops: no further walk begins.
   void stop();
 
@@ -49,6 +51,7 @@ class metrics_page {
   broker::node_host& host_;
   const std::vector<std::string> directories_;
   const metrics::name_choice usual_;
+  std::atomic<bool> is_handing_over_ = false;
   std::atomic<bool> is_asking_disks_ = false;
   std::mutex waiting_mutex_;  // guards the next three
   std::vector<scrape> waiting_;

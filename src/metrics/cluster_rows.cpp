@@ -32,7 +32,7 @@ constexpr metric_row cluster_table[] = {
      called(exporter("kafka_broker_info"))},
     {metric::topic_partitions, gauge, apart, "partitions", "topic",
      "Partitions of the topic; said by the active controller.", called(exporter("kafka_topic_partitions"))},
-    {metric::quorum_state, gauge, apart, "1", "state", "1, with what this node is in the quorum: leader, follower, ...",
+    {metric::quorum_state, gauge, apart, "1", "state", "1, with what this node is in the quorum.",
      called(jmx("kafka_server_raftmetrics_current_state", "current_state"))},
     {metric::quorum_epoch, gauge, apart, "term", "", "Term of the quorum, which grows with each election.",
      called(jmx("kafka_server_raftmetrics_current_epoch"))},
@@ -67,8 +67,9 @@ constexpr metric_row cluster_table[] = {
 };
 
 constexpr metric_row process_table[] = {
-    {metric::broker_state, gauge, apart, "state", "",
-     "1 starting, 2 recovering logs, 3 serving, 6 handing over, 7 stopping.",
+    {metric::broker_state, gauge, most, "state", "",
+     "3 serving, 6 handing over before a stop, 1 on a controller that is no broker. There are no metrics before and "
+     "after.",
      called(both("kafka_server_kafkaserver_brokerstate"))},
     {metric::disk_read_bytes, counter, apart, "bytes", "", "What the process had read from disks.",
      called(both("kafka_server_kafkaserver_linux_disk_read_bytes"))},

@@ -62,6 +62,21 @@ std::string letters_of(dialect known_from) {
   return out;
 }
 
+// Of the metrics whose only label has a fixed set of values. tests/system/metrics_test.py holds a scrape against them.
+std::string_view label_values_of(metric m) noexcept {
+  switch (m) {
+    case metric::delayed_operations: return "`Fetch` `Produce`";
+    case metric::denials: return "some of `TOPIC` `GROUP` `CLUSTER` `TRANSACTIONAL_ID` `DELEGATION_TOKEN` `USER`";
+    case metric::replica_max_lag:
+    case metric::replica_min_fetch_rate: return "`Replica`";
+    case metric::quorum_state: return "one of `leader` `follower` `candidate` `pre-candidate` `observer`";
+    case metric::memory_used:
+    case metric::memory_limit:
+    case metric::memory_refusals: return "`connections` `fetch_sessions`, on the active controller `groups`";
+    default: return "";
+  }
+}
+
 // "topic, delayedOperation and delayedoperation"
 std::string labels_of(const metric_row& row, const metric_name& name) {
   std::string out;
@@ -74,6 +89,7 @@ std::string labels_of(const metric_row& row, const metric_name& name) {
       out += c;
     }
   }
+  if (const auto values = label_values_of(row.id); !values.empty()) out.append(": ").append(values);
   return out;
 }
 

@@ -49,7 +49,8 @@ constexpr metric_row group_table[] = {
     {metric::lag_sum, gauge, sum, "records", "group,topic", "Sum of the group's lag in the topic's partitions.",
      called(exporter("kafka_consumergroup_lag_sum", "consumergroup+group,topic"))},
     {metric::lag_time, gauge, most, "seconds", "group,topic",
-     "How long the oldest record that the group hasn't read has been there, where it is longest.",
+     "How long the oldest record that the group hasn't read has been there, where it is longest. Markers of "
+     "transactions, and aborted, compacted or expired records at the log's ends, don't count.",
      called(own("jackdaw_consumergroup_lag_seconds", "consumergroup,topic"))},
     {metric::catch_up_time, gauge, most, "seconds", "group,topic",
      "How long the group needs until it has read everything if all goes on as lately; +Inf: it falls behind.",

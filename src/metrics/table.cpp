@@ -12,11 +12,17 @@ constexpr std::string_view topic_remarks =
     "over the name counts everything twice. Filter by `topic!=\"\"` or `topic=\"\"`.";
 constexpr std::string_view request_remarks =
     "`request` is the API's name. Fetches have three: `FetchConsumer` and `FetchFollower` add up to `Fetch`. A fetch "
-    "waits until there are records, so its times say little; alert on those of `Produce`.";
+    "waits until there are records, so its times say little; alert on those of `Produce`. A Produce that waits counts "
+    "once for each partition in the purgatory.";
 constexpr std::string_view partition_remarks =
     "The first three are of each replica. The others come from the broker that leads the partition, and from the "
     "active "
     "controller if nobody does: so each partition has one of them in the whole cluster.";
+constexpr std::string_view group_remarks =
+    "A node tells of offsets and lag in the partitions that it leads, also in the sums: add up the nodes, and take "
+    "`max` of seconds. Lag in records counts offsets, as Kafka does: behind a transaction's marker it stays 1 for a "
+    "group that has read everything. Alert on lag in seconds, which is 0 there from the second scrape on. Members and "
+    "numbers of groups come from the active controller.";
 constexpr std::string_view cluster_remarks =
     "What is said of the whole cluster is the same on each node: take `max`, not `sum`.";
 
@@ -36,7 +42,7 @@ std::span<const metric_section> sections() noexcept {
       {"Requests", request_remarks, rows::request_rows()},
       {"Connections and quotas", "", rows::connection_rows()},
       {"Partitions", partition_remarks, rows::partition_rows()},
-      {"Consumer groups", "", rows::group_rows()},
+      {"Consumer groups", group_remarks, rows::group_rows()},
       {"Replicas and disks of a broker", "", rows::replica_rows()},
       {"The cluster and its quorum", cluster_remarks, rows::cluster_rows()},
       {"The process", "", rows::process_rows()},

@@ -19,6 +19,8 @@
 
 namespace jackdaw::broker {
 
+class end_gaps;
+
 // Where a node's shards run. Outlives the node.
 class node_host {
  public:
@@ -78,12 +80,13 @@ class node {
   result<bool> close();
 
  private:
-  node(node_host& host, std::shared_ptr<const server_info> info) : host_(host), info_(std::move(info)) {}
+  node(node_host& host, std::shared_ptr<const server_info> info);
 
   void stop_others(std::shared_ptr<unique_function<void()>> done);
 
   node_host& host_;
   std::shared_ptr<const server_info> info_;
+  std::vector<end_gaps> end_gaps_;  // for metrics; each belongs to one shard's thread
   std::vector<std::unique_ptr<shard>> shards_;
   std::uint32_t stopped_ = 0;  // shards besides shard 0; for its thread
 };

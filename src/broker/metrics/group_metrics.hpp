@@ -9,6 +9,7 @@
 #include "chosen_samples.hpp"
 #include "context/partition_key.hpp"
 #include "jackdaw/coordinator/group_table.hpp"
+#include "jackdaw/log/end_gap.hpp"
 #include "jackdaw/metadata/image.hpp"
 #include "jackdaw/metrics/group_paces.hpp"
 #include "partitions/offset_trail.hpp"
@@ -20,6 +21,8 @@ namespace jackdaw::broker {
 struct partition_end {
   partition_key partition;
   offset high_watermark;
+  offset log_start;
+  log::end_gap gap;
   offset_trail::view trail;
 };
 using partition_ends = std::vector<partition_end>;

@@ -40,10 +40,13 @@ class progress_writer {
     if (is_told) out_.add(metric::lag, lag, labels);
     lag_ += lag;
     position_.offsets += at.next.value();
-    position_.ends += at.next.value() + lag;
+    const auto unread = end->second->gap.skip(std::max(at.next, end->second->log_start));
+    const bool is_behind = lag > 0 && unread < end->second->high_watermark;
+    position_.ends += at.next.value() + (is_behind ? lag : 0);
     position_.partitions += (static_cast<std::uint64_t>(partition.value()) + 1) * 0x9e3779b97f4a7c15ULL;
-    if (lag == 0) return;
-    const auto since = end->second->trail.time_of(at.next);
+    if (!is_behind) return;
+    auto since = end->second->trail.time_of(unread);
+    if (since.value < 0) since = end->second->gap.last_record_at;  // a log that nobody has written to since the start
     if (since.value >= 0) oldest_ms_ = std::max(oldest_ms_, all_.now.wall.value - since.value);
   }
 

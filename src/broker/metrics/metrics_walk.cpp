@@ -12,16 +12,16 @@ constexpr std::int32_t partitions_at_a_time = 32;  // between two looks at the c
 
 }  // namespace
 
-metrics_walk::metrics_walk(shard_state& home, chosen_metrics chosen, done_function done)
+metrics_walk::metrics_walk(shard_state& home, end_gaps& gaps, chosen_metrics chosen, done_function done)
     : home_(home),
       out_(std::move(chosen)),
-      partitions_(home, out_),
+      partitions_(home, gaps, out_),
       done_(std::move(done)),
       image_(home.image),
       topic_(image_->topics().begin()) {}
 
-void metrics_walk::begin(shard_state& home, chosen_metrics chosen, done_function done) {
-  const std::shared_ptr<metrics_walk> walk(new metrics_walk(home, std::move(chosen), std::move(done)));
+void metrics_walk::begin(shard_state& home, end_gaps& gaps, chosen_metrics chosen, done_function done) {
+  const std::shared_ptr<metrics_walk> walk(new metrics_walk(home, gaps, std::move(chosen), std::move(done)));
   add_shard_metrics(home, walk->out_);
   if (home.id() == shard_zero) add_cluster_metrics(home, walk->out_);
   go_on(walk);

@@ -1,7 +1,10 @@
 // The metrics of all shards of a node.
 #pragma once
 
+#include <span>
+
 #include "chosen_samples.hpp"
+#include "end_gaps.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/metrics/group_paces.hpp"
@@ -10,7 +13,8 @@ namespace jackdaw::broker {
 
 using finish_metrics = unique_function<metrics::samples(metrics::group_paces&)>;
 
-// As node::gather_metrics says; on shard 0's thread.
-void gather_node_metrics(shard_state& zero, chosen_metrics chosen, unique_function<void(finish_metrics)> done);
+// As node::gather_metrics says; on shard 0's thread. `gaps` has an element for each shard.
+void gather_node_metrics(shard_state& zero, std::span<end_gaps> gaps, chosen_metrics chosen,
+                         unique_function<void(finish_metrics)> done);
 
 }  // namespace jackdaw::broker

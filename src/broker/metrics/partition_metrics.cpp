@@ -4,8 +4,9 @@
 
 namespace jackdaw::broker {
 
-partition_metrics::partition_metrics(shard_state& home, chosen_samples& out)
+partition_metrics::partition_metrics(shard_state& home, end_gaps& gaps, chosen_samples& out)
     : home_(home),
+      gaps_(gaps),
       out_(out),
       wants_each_(out.wants_any({metric::log_end_offset, metric::log_start_offset, metric::log_size, metric::replicas,
                                  metric::in_sync_replicas, metric::under_replicated, metric::under_min_isr,
@@ -63,10 +64,12 @@ void partition_metrics::add_log(hosted_partition& p, label_set place) {
   out_.add(metric::log_end_offset, end.value(), place);
   out_.add(metric::log_start_offset, start.value(), place);
   out_.add(metric::log_size, p.log->size_bytes(), place);
-  if (p.as_leading() != nullptr) {
+  if (const auto* l = p.as_leading()) {
+    sums_.waiting_appends += l->for_all.size() + l->for_sync.size();
     out_.add(metric::high_watermark, p.high_watermark().value(), place);
     out_.add(metric::oldest_offset, start.value(), place);
-    if (wants_lag_) ends_.push_back({p.key(), p.high_watermark(), p.trail_of_high_watermark().look()});
+    if (wants_lag_)
+      ends_.push_back({p.key(), p.high_watermark(), start, gaps_.of(p), p.trail_of_high_watermark().look()});
   } else if (const auto* f = std::get_if<following>(&p.role)) {
     sums_.replica_lag = std::max(sums_.replica_lag, f->core.lag());
   }
@@ -86,6 +89,8 @@ void partition_metrics::add_sums() {
   out_.add(metric::under_min_isr_partitions, sums_.under_min_isr);
   out_.add(metric::uncompactable_logs, home_.partitions.cleaner().uncleanable_count());
   out_.add(metric::replica_max_lag, sums_.replica_lag, out_.keep({"Replica"}));
+  out_.add(metric::delayed_operations, sums_.waiting_appends, out_.keep({"Produce"}));
+  if (wants_lag_) gaps_.look_up_changed(home_, ends_.size());
 }
 
 }  // namespace jackdaw::broker

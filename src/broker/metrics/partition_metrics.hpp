@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "chosen_samples.hpp"
+#include "end_gaps.hpp"
 #include "entry/shard_state.hpp"
 #include "group_metrics.hpp"
 
@@ -12,8 +13,8 @@ namespace jackdaw::broker {
 
 class partition_metrics {
  public:
-  // `home` and `out` outlive it.
-  partition_metrics(shard_state& home, chosen_samples& out);
+  // `home`, `gaps` and `out` outlive it.
+  partition_metrics(shard_state& home, end_gaps& gaps, chosen_samples& out);
 
   void add(const metadata::topic& topic);
   // A partition that this shard owns, wherever its replicas are.
@@ -32,11 +33,13 @@ class partition_metrics {
     std::int64_t under_replicated = 0;
     std::int64_t under_min_isr = 0;
     std::int64_t replica_lag = 0;
+    std::size_t waiting_appends = 0;
   };
   void add_state(const metadata::topic& topic, const metadata::partition_state& state, label_set place);
   void add_log(hosted_partition& p, label_set place);
 
   shard_state& home_;
+  end_gaps& gaps_;
   chosen_samples& out_;
   bool wants_each_ = false;
   bool wants_lag_ = false;

@@ -12,8 +12,7 @@ class cluster_metrics : public replication_test {
   metrics::samples gather(broker_id id) {
     broker::finish_metrics finish;
     metrics::group_paces paces;
-    broker::gather_node_metrics(cluster.state(id), std::make_shared<const metrics::name_choice>(),
-                                [&finish](auto left) { finish = std::move(left); });
+    cluster.running_node(id).gather_metrics({}, [&finish](auto left) { finish = std::move(left); });
     EXPECT_TRUE(cluster.run_until([&] { return bool(finish); }));
     return finish ? finish(paces) : metrics::samples{};
   }

@@ -18,8 +18,7 @@ using metric_lines = std::vector<std::string>;
 inline metrics::samples gather_metrics(test_broker& b, const metrics::name_choice& chosen = {}) {
   broker::finish_metrics finish;
   metrics::group_paces paces;
-  broker::gather_node_metrics(b.state(0), std::make_shared<const metrics::name_choice>(chosen),
-                              [&finish](auto left) { finish = std::move(left); });
+  b.running_node().gather_metrics(chosen, [&finish](auto left) { finish = std::move(left); });
   b.run();
   EXPECT_TRUE(finish);
   return finish ? finish(paces) : metrics::samples{};

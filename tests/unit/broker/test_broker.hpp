@@ -108,6 +108,7 @@ class test_broker final : broker::node_host {
 
   broker::connection_id connection() const { return connection_; }
   broker::shard_state& state(std::uint32_t shard);
+  broker::node& running_node() { return *node_; }
   const broker::server_info& server() const;
 
   std::unique_ptr<sim_disk> disk;

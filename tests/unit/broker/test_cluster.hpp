@@ -89,6 +89,7 @@ class test_cluster {
   timestamp_ms wall_clock(broker_id id) { return now_of(node_of(id)).wall; }
 
   bool is_up(broker_id id) { return node_of(id).is_up(); }
+  broker::node& running_node(broker_id id) { return *node_of(id).node; }
   bool is_ready(broker_id id) { return node_of(id).ready; }
   broker::shard_state& state(broker_id id, std::uint32_t shard = 0) { return node_of(id).at(shard).state(); }
   // For requests of clients, and as such to be followed by a step of the cluster.

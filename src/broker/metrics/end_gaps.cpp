@@ -1,0 +1,78 @@
+#include "end_gaps.hpp"
+
+#include <chrono>
+#include <memory>
+#include <utility>
+
+#include "entry/shard_state.hpp"
+
+namespace jackdaw::broker {
+
+struct end_gaps::lookup {
+  partition_key key;
+  log_version version;
+  log::end_gap_lookup job;
+  log::end_gap found{};  // a log that can't be read has no gap: its lag is that of the offsets
+};
+
+end_gaps::log_version end_gaps::version_of(const hosted_partition& p) {
+  return {p.high_watermark(), p.log->size_bytes(), p.epoch};
+}
+
+log::end_gap end_gaps::of(const hosted_partition& p) {
+  if (p.log->log_start_offset() >= p.high_watermark()) return {};
+  auto& known = known_[p.key()];
+  const auto now = version_of(p);
+  if (known.seen.epoch != now.epoch) known.gap = {};  // another leader may have written other records there
+  if (std::exchange(known.seen, now) != now) known.is_current = false;
+  if (!known.is_current && !std::exchange(known.is_due, true)) due_.push_back(p.key());
+  return known.gap;
+}
+
+void end_gaps::look_up_changed(shard_state& home, std::size_t led) {
+  constexpr auto quiet_time = std::chrono::seconds(1);
+  if (known_.size() > 2 * led) {
+    std::erase_if(known_, [&home](const auto& known) {
+      const auto* p = home.partitions.find_open(known.first);
+      return p == nullptr || p->as_leading() == nullptr;
+    });
+  }
+  if (due_.empty() || std::exchange(is_looking_, true)) return;
+  home.timers.schedule(home.now.steady + quiet_time, [this, &home] { look_up_some(home); });
+}
+
+// One small job at a time, so that consumers' reads get their turn among the workers.
+void end_gaps::look_up_some(shard_state& home) {
+  constexpr std::size_t logs_at_a_time = 16;
+  const auto some = std::make_shared<std::vector<lookup>>();
+  for (; !due_.empty() && some->size() < logs_at_a_time; due_.pop_back()) {
+    const auto known = known_.find(due_.back());
+    if (known == known_.end()) continue;
+    known->second.is_due = false;
+    const auto* p = home.partitions.find_open(known->first);
+    if (p != nullptr && version_of(*p) == known->second.seen)
+      some->push_back({known->first, known->second.seen, {*p->log, p->high_watermark()}});
+  }
+  is_looking_ = !some->empty();
+  if (!is_looking_) return;
+  home.env.run_on_worker(
+      work_class::read,
+      [some, &disk = home.disk()] {
+        for (auto& one : *some) {
+          if (const auto gap = one.job.run(disk)) one.found = *gap;
+        }
+      },
+      [this, some, &home] {
+        for (const auto& one : *some) take(one);
+        look_up_some(home);
+      });
+}
+
+void end_gaps::take(const lookup& done) {
+  const auto known = known_.find(done.key);
+  if (known == known_.end() || known->second.seen != done.version) return;
+  known->second.gap = done.found;
+  known->second.is_current = true;
+}
+
+}  // namespace jackdaw::broker
