@@ -23,6 +23,7 @@
 #include "key_fetcher.hpp"
 #include "listener_addresses.hpp"
 #include "logging.hpp"
+#include "machine_fit.hpp"
 #include "process.hpp"
 #include "registry_service.hpp"
 #include "secure_listeners.hpp"
@@ -37,12 +38,6 @@ constexpr auto look_for_stop_every = std::chrono::milliseconds(50);
 std::uint64_t random_seed() {
   std::random_device device;
   return (static_cast<std::uint64_t>(device()) << 32) | device();
-}
-
-// Kafka's default of 100 KiB would cap the window at what a fast client sends in a moment, and more than double the
-// cost of a received byte. So the buffer size is only set if it is configured.
-int buffer_bytes(const broker_config& config, std::string_view key, std::int32_t value) {
-  return config.settings.contains(key) ? value : -1;
 }
 
 std::uint32_t limit(std::int32_t value) { return static_cast<std::uint32_t>(std::max(value, 0)); }
@@ -84,9 +79,8 @@ net::server_options network_options(const broker_config& config, std::uint32_t s
       static_cast<std::uint32_t>(std::min<std::size_t>(descriptors_for_connections(), UINT32_MAX));
   o.admission.ip_window = broker::quota_window_of(config);
   o.sockets.backlog = config.socket_listen_backlog_size;
-  o.sockets.send_buffer_bytes = buffer_bytes(config, "socket.send.buffer.bytes", config.socket_send_buffer_bytes);
-  o.sockets.receive_buffer_bytes =
-      buffer_bytes(config, "socket.receive.buffer.bytes", config.socket_receive_buffer_bytes);
+  o.sockets.send_buffer_bytes = socket_buffer_bytes(config.socket_send_buffer_bytes);
+  o.sockets.receive_buffer_bytes = socket_buffer_bytes(config.socket_receive_buffer_bytes);
   o.connections.max_frame_bytes = static_cast<std::uint32_t>(config.socket_request_max_bytes);
   o.connections.stranger_frame_bytes = static_cast<std::uint32_t>(config.sasl_server_max_receive_size);
   o.connections.max_idle = duration_of_ms(config.connections_max_idle_ms);
@@ -104,20 +98,29 @@ std::size_t disk_threads(const broker_config& config) {
   return std::clamp<std::size_t>(usable_cores() * 2, 4, 16);
 }
 
-// The worker pools, by class (broker::work_class). Threads start when there is work for them.
+// The worker pools, by class (broker::work_class).
 std::vector<disk::worker_pool::options> worker_threads(const broker_config& config) {
   constexpr int behind_others = 10;
   const std::size_t all = disk_threads(config);
   const std::size_t half = std::max<std::size_t>(1, all / 2);
-  return {{1},                                                            // quorum
-          {broker::sync_threads(config)},                                 // sync
-          {half},                                                         // read
-          {half},                                                         // bulk
-          {half, behind_others},                                          // upkeep
-          {1, behind_others},                                             // checks
-          {half},                                                         // removal
-          {std::max<std::size_t>(1, usable_cores() / 2), behind_others},  // logins
-          {2, behind_others}};                                            // schemas
+  std::vector<disk::worker_pool::options> pools{
+      {1},                                                            // quorum
+      {broker::sync_threads(config)},                                 // sync
+      {half},                                                         // read
+      {half},                                                         // bulk
+      {half, behind_others},                                          // upkeep
+      {1, behind_others},                                             // checks
+      {half},                                                         // removal
+      {std::max<std::size_t>(1, usable_cores() / 2), behind_others},  // logins
+      {2, behind_others}};                                            // schemas
+  for (auto& pool : pools) pool.on_thread_refused = tell_of_thread_limit;
+  return pools;
+}
+
+// The threads that a node starts with beside its shards: a worker of each class, HTTP's, and those that watch keys.
+std::size_t threads_beside_shards(const broker_config& config) {
+  constexpr std::size_t for_http_and_keys = 3;
+  return worker_threads(config).size() + for_http_and_keys;
 }
 
 // Whether other nodes have to reach this one before it can be ready.
@@ -270,7 +273,11 @@ broker_process::~broker_process() = default;
 result<std::unique_ptr<broker_process>> broker_process::start(broker_config config, const std::string& version,
                                                               std::shared_ptr<broker::logger_control> loggers,
                                                               time_point started_at, stop_question is_stop_wanted) {
-  const auto shards = config.shards > 0 ? static_cast<std::size_t>(config.shards) : usable_cores();
+  const auto chosen = choose_shard_count(config, threads_beside_shards(config));
+  if (!chosen) return chosen.error();
+  const std::size_t shards = *chosen;
+  fit_memory_budgets(config, shards);
+  tell_of_socket_buffers(config);
   tune_allocator(shards + 1);
   const char* const java_options = std::getenv("KAFKA_OPTS");
   auto secured = open_secure_listeners(config, java_options == nullptr ? "" : java_options);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/disk/threads.hpp"
 #include "jackdaw/net/http_get.hpp"
 #include "jackdaw/net/log.hpp"
 #include "jackdaw/net/tls_settings.hpp"
@@ -47,7 +48,7 @@ key_fetcher::key_fetcher(const std::vector<security::login_policy>& policies) {
     }
     issuers_.push_back({p.tokens});
   }
-  if (!issuers_.empty()) thread_ = std::thread([this] { run(); });
+  if (!issuers_.empty()) thread_ = disk::start_essential_thread("the keys of OAuth issuers", [this] { run(); });
 }
 
 key_fetcher::~key_fetcher() {

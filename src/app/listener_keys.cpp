@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "jackdaw/disk/threads.hpp"
 #include "jackdaw/net/certificate_end.hpp"
 #include "jackdaw/net/log.hpp"
 #include "jackdaw/net/outlets.hpp"
@@ -75,7 +76,7 @@ key_watch::key_watch(const broker_config& config, std::vector<keys_in_use> all) 
     one.seen = keys.made_of;
     one.keys = std::move(keys);
   }
-  if (!all_.empty()) thread_ = std::thread([this] { run(); });
+  if (!all_.empty()) thread_ = disk::start_essential_thread("watching certificates", [this] { run(); });
 }
 
 key_watch::~key_watch() {

@@ -4,10 +4,12 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <system_error>
 
 #include "broker_process.hpp"
 #include "command_line.hpp"
 #include "jackdaw/base/environment_variables.hpp"
+#include "jackdaw/disk/threads.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "logging.hpp"
@@ -36,7 +38,12 @@ result<loaded_config> load(const command_line& called) {
 }
 
 int serve(loaded_config loaded, time_point started_at) {
-  auto loggers = start_logging(loaded.config.log_level, loaded.config.log_format, loaded.config.node_id);
+  std::shared_ptr<broker::logger_control> loggers;
+  try {
+    loggers = start_logging(loaded.config.log_level, loaded.config.log_format, loaded.config.node_id);
+  } catch (const std::system_error& refused) {
+    return complain(fmt::format("no thread for the log ({}): {}", refused.what(), disk::thread_limit_advice));
+  }
   for (const auto& warning : loaded.warnings) spdlog::warn("{}", warning);
   auto process = broker_process::start(std::move(loaded.config), JACKDAW_VERSION, std::move(loggers), started_at,
                                        is_stop_signal_pending);

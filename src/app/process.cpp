@@ -16,6 +16,8 @@
 #include <mutex>
 #include <random>
 
+#include "control_groups.hpp"
+
 namespace jackdaw::app {
 
 namespace {
@@ -25,25 +27,33 @@ constexpr int mib = 1024 * 1024;
 // The free bytes that malloc keeps at the end of each thread's heap.
 std::atomic<int> trim_threshold{32 * mib};
 
-sigset_t stop_signals() {
-  sigset_t set;
-  ::sigemptyset(&set);
-  ::sigaddset(&set, SIGTERM);
-  ::sigaddset(&set, SIGINT);
-  ::sigaddset(&set, SIGHUP);
-  return set;
+// A parent that ignores SIGHUP, as nohup does, wants the process to outlive its terminal.
+const sigset_t& stop_signals() {
+  static const sigset_t all = [] {
+    sigset_t set;
+    ::sigemptyset(&set);
+    ::sigaddset(&set, SIGTERM);
+    ::sigaddset(&set, SIGINT);
+    struct sigaction inherited {};
+    if (::sigaction(SIGHUP, nullptr, &inherited) != 0 || inherited.sa_handler != SIG_IGN) ::sigaddset(&set, SIGHUP);
+    return set;
+  }();
+  return all;
 }
 
-// The quota of a control group in whole cores, rounded up; 0 when there is none.
-std::size_t quota_cores() {
-  std::FILE* file = std::fopen("/sys/fs/cgroup/cpu.max", "re");
-  if (file == nullptr) return 0;
-  long quota = 0;
-  long period = 0;
-  const int read = std::fscanf(file, "%ld %ld", &quota, &period);
+std::string text_of_kernel_file(const std::string& path) {
+  std::string text;
+  std::FILE* file = std::fopen(path.c_str(), "re");
+  if (file == nullptr) return text;
+  char piece[4096];
+  while (const auto size = std::fread(piece, 1, sizeof piece, file)) text.append(piece, size);
   std::fclose(file);
-  if (read != 2 || quota <= 0 || period <= 0) return 0;
-  return static_cast<std::size_t>((quota + period - 1) / period);
+  return text;
+}
+
+const control_group_limits& own_limits() {
+  static const auto limits = find_control_group_limits(text_of_kernel_file);
+  return limits;
 }
 
 // Each time that Linux doubles the table of descriptors of a process with threads, the thread that accepts waits for a
@@ -117,7 +127,9 @@ std::string wait_for_stop_signal() {
   }
   struct sigaction action {};
   action.sa_handler = [](int) { ::_exit(130); };
-  for (const int s : {SIGTERM, SIGINT, SIGHUP}) ::sigaction(s, &action, nullptr);
+  for (const int s : {SIGTERM, SIGINT, SIGHUP}) {
+    if (sigismember(&set, s) == 1) ::sigaction(s, &action, nullptr);
+  }
   ::pthread_sigmask(SIG_UNBLOCK, &set, nullptr);
   return std::string("SIG") + ::sigabbrev_np(number);
 }
@@ -134,8 +146,9 @@ std::size_t usable_cores() {
   CPU_ZERO(&cpus);
   std::size_t cores = 1;
   if (::sched_getaffinity(0, sizeof cpus, &cpus) == 0) cores = static_cast<std::size_t>(std::max(CPU_COUNT(&cpus), 1));
-  const std::size_t quota = quota_cores();
-  return quota == 0 ? cores : std::min(cores, quota);
+  return std::min(cores, own_limits().cores.value_or(cores));
 }
+
+std::optional<std::uint64_t> memory_limit_bytes() { return own_limits().memory_bytes; }
 
 }  // namespace jackdaw::app

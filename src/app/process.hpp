@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,7 +23,8 @@ void give_back_memory();
 
 // Whether a signal has come that wait_for_stop_signal waits for.
 bool is_stop_signal_pending();
-// Waits for SIGTERM, SIGINT or SIGHUP and returns its name. From then on a second one ends the process at once.
+// Waits for SIGTERM, SIGINT or SIGHUP (not under nohup) and returns its name. From then on a second one ends the
+// process at once.
 std::string wait_for_stop_signal();
 
 // 32 bytes that nobody can guess.
@@ -29,5 +32,7 @@ std::string random_secret();
 
 // Cores that this process may use, its control group's quota included; at least 1.
 std::size_t usable_cores();
+// The memory that its control group allows this process; nothing: it has no limit.
+std::optional<std::uint64_t> memory_limit_bytes();
 
 }  // namespace jackdaw::app

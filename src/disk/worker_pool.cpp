@@ -3,11 +3,17 @@
 #include <pthread.h>
 #include <sys/resource.h>
 
+#include <system_error>
+
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/disk/threads.hpp"
 
 namespace jackdaw::disk {
 
-worker_pool::worker_pool(options o) : options_(o) { JD_ASSERT(o.threads_max > 0 && o.niceness >= 0, o.niceness); }
+worker_pool::worker_pool(options o) : options_(o) {
+  JD_ASSERT(o.threads_max > 0 && o.niceness >= 0, o.niceness);
+  threads_.push_back(start_essential_thread("work on disks", [this] { loop(); }));
+}
 
 worker_pool::~worker_pool() { stop(); }
 
@@ -17,9 +23,20 @@ void worker_pool::run(unique_function<void()> work) {
     const std::lock_guard held(mutex_);
     JD_ASSERT(!joined_);
     queue_.push_back(std::move(work));
-    if (idle_ < queue_.size() && threads_.size() < options_.threads_max) threads_.emplace_back([this] { loop(); });
+    if (idle_ < queue_.size() && threads_.size() < options_.threads_max) add_thread();
   }
   wake_.notify_one();
+}
+
+void worker_pool::add_thread() {
+  const auto now = std::chrono::steady_clock::now();
+  if (now < next_attempt_) return;
+  try {
+    threads_.emplace_back([this] { loop(); });
+  } catch (const std::system_error&) {
+    next_attempt_ = now + std::chrono::seconds(1);
+    if (options_.on_thread_refused != nullptr) options_.on_thread_refused();
+  }
 }
 
 void worker_pool::stop() {

@@ -10,6 +10,7 @@
 #include <cstring>
 #include <memory>
 #include <optional>
+#include <vector>
 
 namespace jackdaw::net {
 
@@ -120,11 +121,14 @@ result<bound_listener> bind_listener(const listener_options& listener, const soc
   bound.port = listener.port;
   bound.use = listener.use;
   std::optional<error> first_error;
+  std::vector<ip_address> tried;  // /etc/hosts may have an address twice, and only one socket can listen there
   for (const addrinfo* a = found->get(); a != nullptr; a = a->ai_next) {
     if (a->ai_family != AF_INET && a->ai_family != AF_INET6) continue;
     address at;
     std::memcpy(&at.storage, a->ai_addr, a->ai_addrlen);
     at.size = a->ai_addrlen;
+    if (std::ranges::count(tried, ip_of(at.storage)) != 0) continue;
+    tried.push_back(ip_of(at.storage));
     const auto one = bind_one(at, false, options, bound);
     if (one) continue;
     // An address that this machine doesn't have is fine as long as another one is there; a taken port isn't.

@@ -9,6 +9,7 @@
 #include "connection_acceptor.hpp"
 #include "connection_table.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/disk/threads.hpp"
 #include "peer_links.hpp"
 
 namespace jackdaw::net {
@@ -62,7 +63,7 @@ void shard_thread::serve(request_handler& handler, const connection_options& opt
 
 void shard_thread::start() {
   JD_ASSERT(handler_ != nullptr && !everybody_.empty());
-  thread_ = std::thread([this] { run(); });
+  thread_ = disk::start_essential_thread("a shard", [this] { run(); });
   ::pthread_setname_np(thread_.native_handle(), ("shard-" + std::to_string(id_.value())).c_str());
 }
 

@@ -1,6 +1,7 @@
 // Threads for what may wait for a disk, so that no shard ever does.
 #pragma once
 
+#include <chrono>
 #include <condition_variable>
 #include <cstddef>
 #include <deque>
@@ -16,11 +17,12 @@ namespace jackdaw::disk {
 
 class worker_pool {
  public:
-  // Threads are started as work comes, up to `threads_max`. `niceness` as setpriority(2) has it: 0 to 19, the more the
-  // less of a busy processor they get.
+  // One thread starts at once, so that work is done whatever the system refuses later; more start as work comes, up to
+  // `threads_max`. `niceness` as setpriority(2) has it: 0 to 19, the more the less of a busy processor they get.
   struct options {
     std::size_t threads_max = 1;
     int niceness = 0;
+    void (*on_thread_refused)() = nullptr;  // must not hand in work
   };
   explicit worker_pool(options o);
   // Runs what was handed in, then stops.
@@ -34,6 +36,7 @@ class worker_pool {
   void stop();
 
  private:
+  void add_thread();
   void loop();
 
   std::mutex mutex_;
@@ -41,6 +44,7 @@ class worker_pool {
   std::deque<unique_function<void()>> queue_;
   std::vector<std::thread> threads_;
   options options_;
+  std::chrono::steady_clock::time_point next_attempt_;  // at a thread, after a refusal
   std::size_t idle_ = 0;
   bool stopping_ = false;
   bool joined_ = false;

@@ -1,0 +1,21 @@
+// Starting threads where the system limits their number: pids.max of a control group, TasksMax of systemd, ulimit -u.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <string_view>
+#include <thread>
+
+namespace jackdaw::disk {
+
+inline constexpr std::string_view thread_limit_advice =
+    "raise the limit of threads (ulimit -u, TasksMax of systemd, the pids limit of a container)";
+
+// How many more threads this process can have now, up to `wanted`. Starts and ends them to find out.
+std::size_t available_threads(std::size_t wanted);
+
+// For a thread without which the program can't begin. If the system refuses it for a second, the process ends with
+// status 1 and a line that names `purpose`: threads that have started would wait for ever for the missing one.
+std::thread start_essential_thread(std::string_view purpose, const std::function<void()>& body);
+
+}  // namespace jackdaw::disk

@@ -1,0 +1,77 @@
+#include "machine_fit.hpp"
+
+#include <fmt/format.h>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <atomic>
+#include <string>
+#include <vector>
+
+#include "jackdaw/base/counted.hpp"
+#include "jackdaw/disk/threads.hpp"
+#include "process.hpp"
+
+namespace jackdaw::app {
+namespace {
+
+// Kafka's default, which its example server.properties also sets. It would cap the window at what a fast client sends
+// in a moment, and more than double the cost of a received byte.
+constexpr std::int32_t example_buffer_bytes = 102400;
+
+}  // namespace
+
+result<std::size_t> choose_shard_count(const broker_config& config, std::size_t other_threads) {
+  const auto wanted = config.shards > 0 ? static_cast<std::size_t>(config.shards) : usable_cores();
+  const auto available = disk::available_threads(other_threads + wanted);
+  if (available == other_threads + wanted) return wanted;
+  if (available <= other_threads) {
+    return fail(errc::busy, fmt::format("The system allows this process {} more, and a node needs {}: {}",
+                                        counted(available, "thread"), other_threads + 1, disk::thread_limit_advice));
+  }
+  const auto shards = (available - other_threads + 1) / 2;  // the other half is for more workers
+  spdlog::warn("The system allows this process {} more, so it has {} instead of {}: {}", counted(available, "thread"),
+               counted(shards, "shard"), wanted, disk::thread_limit_advice);
+  return shards;
+}
+
+void fit_memory_budgets(broker_config& config, std::size_t shards) {
+  constexpr std::int64_t mib = 1024 * 1024;
+  const auto limit = memory_limit_bytes();
+  if (!limit) return;
+  const auto all = static_cast<std::int64_t>(*limit);
+  std::vector<std::string> lowered;
+  const auto fit = [&](std::string_view key, std::int64_t& budget, std::int64_t share) {
+    share = std::max(share, 16 * mib);
+    if (config.settings.contains(key) || budget <= share) return;
+    budget = share;
+    lowered.push_back(fmt::format("{}={}", key, share));
+  };
+  fit("jackdaw.memory.shard.bytes", config.memory_shard_bytes, all / 4 / static_cast<std::int64_t>(shards));
+  fit("jackdaw.memory.groups.bytes", config.memory_groups_bytes, all / 2);
+  fit("jackdaw.memory.fetch.sessions.bytes", config.memory_fetch_sessions_bytes, all / 8);
+  if (!lowered.empty())
+    spdlog::info("This process may use {} MiB of memory, so it takes {}", all / mib, fmt::join(lowered, ", "));
+}
+
+int socket_buffer_bytes(std::int32_t configured) { return configured == example_buffer_bytes ? -1 : configured; }
+
+void tell_of_socket_buffers(const broker_config& config) {
+  std::vector<std::string_view> keys;
+  for (const auto& [key, bytes] : {std::pair("socket.send.buffer.bytes", config.socket_send_buffer_bytes),
+                                   std::pair("socket.receive.buffer.bytes", config.socket_receive_buffer_bytes)}) {
+    if (bytes == example_buffer_bytes && config.settings.contains(key)) keys.emplace_back(key);
+  }
+  if (keys.empty()) return;
+  spdlog::info("{}: {}, as in Kafka's example, counts as unset, and the system sizes the buffers. Other sizes are kept",
+               fmt::join(keys, " and "), example_buffer_bytes);
+}
+
+void tell_of_thread_limit() {
+  static std::atomic<bool> is_told = false;
+  if (is_told.exchange(true)) return;
+  spdlog::warn("The system refuses another worker thread, so this node goes on with those that it has: {}",
+               disk::thread_limit_advice);
+}
+
+}  // namespace jackdaw::app
