@@ -9,6 +9,7 @@
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/endian.hpp"
 #include "jackdaw/cli/terminal.hpp"
+#include "jackdaw/disk/threads.hpp"
 #include "producing.hpp"
 
 namespace jackdaw::cli {
@@ -45,7 +46,7 @@ class follower {
   outcome<void> start() {
     const reading_plan plan{{topic_}, std::nullopt, {position_spec::kind::end, 0}, std::nullopt};
     if (auto added = add_sources(client_, plan, fetcher_); !added) return added;
-    thread_ = std::thread([this] { follow(); });
+    thread_ = disk::start_essential_thread("reading the records back", [this] { follow(); });
     return boost::system::in_place_value;
   }
   // Waits for the last records to come, but not for ever.

@@ -7,6 +7,7 @@
 
 #include "connection_table.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/disk/threads.hpp"
 #include "jackdaw/net/log.hpp"
 #include "listening.hpp"
 #include "rare_event.hpp"
@@ -98,7 +99,7 @@ std::vector<result<std::uint16_t>> server::start() {
     ports.emplace_back(open->port);
     state_->serve(std::move(options), std::move(*open));
   }
-  state_->thread = std::thread([this] { state_->context.run(); });
+  state_->thread = disk::start_essential_thread("HTTP", [this] { state_->context.run(); });
   return ports;
 }
 
