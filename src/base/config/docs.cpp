@@ -20,6 +20,7 @@ Later ones win: defaults, the file, variables, overrides. With none of them a si
 
 Java's `.properties` syntax: `key=value` (or `:` or a blank between them), comments with `#` or `!`, lines continued by
 a `\` at their end, escapes such as `\t` and `\u00e9`. A key that is written twice has its last value, with a warning.
+The file may be in UTF-8, UTF-16 or Latin-1.
 
 - A key of the tables below has its effect. For a [key without effect](#keys-without-effect) a warning says why.
 - A key that belongs elsewhere (to clients, Kafka Connect, older versions of Kafka, other distributions) is named in
