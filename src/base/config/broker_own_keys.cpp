@@ -22,6 +22,9 @@ constexpr config_key broker_own_table[] = {
     {"jackdaw.http.allow.anonymous", boolean, "false", any, read_only, medium, honoured, "",
      "Whether requests over HTTP need no login although clients do; without one they are `User:ANONYMOUS`, who may do "
      "what ACLs say."},
+    {"jackdaw.http.host.names", list, "", items, read_only, low, honoured, "",
+     "Names under which a proxy offers metrics and the schema registry, such as `schemas.example.com`. Web pages from "
+     "there may use both; a listener on a loopback address then refuses all names but these and its own."},
     {"jackdaw.http.listeners", list, "http://localhost:9644", items, read_only, medium, honoured,
      "`https://` with the `ssl.*` settings; `listener.name.http.` before one is for this key alone",
      "Where health checks and metrics are served: `/healthz`, `/readyz`, `/metrics`. Empty: nowhere."},
