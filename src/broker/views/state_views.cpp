@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/registry/topic_view.hpp"
 #include "view_batches.hpp"
 
 namespace jackdaw::broker {
@@ -297,8 +298,12 @@ void state_views::written(const view_ptr& v, std::size_t count, error_code outco
     return go_on_later(v);
   }
   if (is_too_large) {
+    const auto topic = v->content->topic();
+    // The keys of `_schemas` are JSON that names subject and version; those of the other topics are binary.
+    const std::string key =
+        topic == registry::schemas_topic ? fmt::format(" {}", as_text(v->to_write.front().key)) : "";
     home_.log(log_level::warning,
-              fmt::format("a record of {} is larger than the topic allows, and left out", v->content->topic()));
+              fmt::format("the record{} of {} is larger than the topic's max.message.bytes, and left out", key, topic));
   }
   // The batch is in the log, but some replica hasn't got it yet.
   const bool is_late = outcome == error_code::request_timed_out;
