@@ -9,6 +9,9 @@ namespace jackdaw::app {
 result<std::vector<http::listener_options>> open_http_listeners(const broker_config& config,
                                                                 const std::vector<listener_config>& listeners,
                                                                 std::vector<keys_in_use>& shown) {
+  const config_value own_hosts =
+      effective_parsed(config_scope::broker, *find_key(config_scope::broker, "jackdaw.http.host.names"),
+                       {.static_broker = &config.settings});
   std::vector<http::listener_options> all;
   std::shared_ptr<const net::tls_context> tls;  // one for all listeners: they share a name, and so the settings
   for (const auto& l : listeners) {
@@ -16,6 +19,7 @@ result<std::vector<http::listener_options>> open_http_listeners(const broker_con
     made.name = url_of(l);
     made.host = l.host;
     made.port = l.port;
+    made.own_hosts = own_hosts.list();
     if (!has_tls(l.security)) continue;
     if (!tls) {
       auto keys = open_keys(config, l, false);

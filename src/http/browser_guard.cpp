@@ -1,5 +1,6 @@
 #include "browser_guard.hpp"
 
+#include <algorithm>
 #include <boost/asio/ip/address.hpp>
 
 #include "text.hpp"
@@ -15,8 +16,33 @@ std::string_view without_port(std::string_view host) noexcept {
   return ends_there ? host.substr(1, end - 1) : host;
 }
 
-bool is_own(const browser_rules& rules, const std::string& host, std::string_view origin) {
-  return equal_ignoring_case(origin, (rules.has_tls ? "https://" : "http://") + host);
+bool is_own_origin(const browser_rules& rules, const std::string& host, std::string_view origin) {
+  // A proxy may add TLS before a plain listener. Before one with TLS, a page without it is somebody else's.
+  const auto is_at = [&](const std::string& own) {
+    return equal_ignoring_case(origin, "https://" + own) ||
+           (!rules.has_tls && equal_ignoring_case(origin, "http://" + own));
+  };
+  return is_at(host) || std::any_of(rules.own_hosts.begin(), rules.own_hosts.end(), is_at);
+}
+
+// A page's script can change some of these headers, but can't make its browser leave out all of them.
+bool is_from_browser(const request& asked) {
+  for (const char* name : {"origin", "referer", "accept-language", "sec-fetch-site"}) {
+    if (asked.header(name) != nullptr) return true;
+  }
+  const auto* agent = asked.header("user-agent");
+  return agent != nullptr && agent->starts_with("Mozilla/");
+}
+
+bool is_own_host(const browser_rules& rules, const std::string& host, const request& asked) {
+  if (!rules.is_loopback || is_loopback_host(host)) return true;
+  // HTTP/1.0 may leave the host out, as HAProxy's health checks do. No browser does.
+  if (host.empty()) return asked.header("host") == nullptr;
+  // Until the operator lists names, any may be a proxy's. Only a browser can be led here by a name that isn't.
+  if (rules.own_hosts.empty()) return !is_from_browser(asked);
+  return std::any_of(rules.own_hosts.begin(), rules.own_hosts.end(), [&](const std::string& own) {
+    return equal_ignoring_case(without_port(own), without_port(host));
+  });
 }
 
 }  // namespace
@@ -31,14 +57,15 @@ bool is_loopback_host(std::string_view host) {
 }
 
 std::optional<response> refuse_origin(const browser_rules& rules, const std::string& host, const request& asked) {
-  // HTTP/1.0 may leave the host out, as HAProxy's health checks do. No browser does.
-  const bool names_no_host = host.empty() && asked.header("host") == nullptr;
-  if (rules.is_loopback && !names_no_host && !is_loopback_host(host))
-    return error_response(421, "This listener is for this machine alone, and '" + host +
-                                   "' may mean another: ask for localhost or 127.0.0.1");
+  if (!is_own_host(rules, host, asked))
+    return error_response(
+        421,
+        "This listener is for this machine alone, and '" + host +
+            "' may mean another: ask for localhost or 127.0.0.1, or add a proxy's name to jackdaw.http.host.names");
   const auto* origin = asked.header("origin");
-  if (origin == nullptr || is_own(rules, host, *origin)) return std::nullopt;
-  return error_response(403, "Pages from " + *origin + " may not use this server, only its own may");
+  if (origin == nullptr || is_own_origin(rules, host, *origin)) return std::nullopt;
+  return error_response(403, "Pages from " + *origin +
+                                 " may not use this server, only its own may, and those of jackdaw.http.host.names");
 }
 
 }  // namespace jackdaw::http

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "jackdaw/http/message.hpp"
 
@@ -15,6 +16,7 @@ namespace jackdaw::http {
 struct browser_rules {
   bool is_loopback = false;  // it can be reached only from this machine
   bool has_tls = false;
+  std::vector<std::string> own_hosts = {};  // see listener_options
 };
 
 // `host` is that of the request, with its port if it has one.

@@ -43,7 +43,10 @@ struct server::state {
 
 void server::state::serve(listener_options one, open_listener open) {
   const bool has_tls = one.tls != nullptr;
-  listener_rules rules{std::move(one.name), std::move(one.answer), {open.is_loopback, has_tls}, std::move(one.tls)};
+  listener_rules rules{std::move(one.name),
+                       std::move(one.answer),
+                       {open.is_loopback, has_tls, std::move(one.own_hosts)},
+                       std::move(one.tls)};
   auto& running = listeners.emplace_back(running_listener{std::move(rules), std::move(open.sockets)});
   for (auto& socket : running.sockets) accept_next(running.rules, socket);
 }

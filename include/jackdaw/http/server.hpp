@@ -18,14 +18,16 @@ class tls_context;
 
 namespace jackdaw::http {
 
-// A listener on a loopback address answers only requests whose Host header names such an address or "localhost" (else
-// 421): a page whose name was pointed there later gets nothing. Nor do web pages of other servers anywhere (403).
+// A listener on a loopback address answers browsers only if their Host header names such an address, "localhost" or one
+// of `own_hosts` (else 421): a page whose name was pointed there later gets nothing. With `own_hosts` that holds for
+// all clients. Web pages of other servers get nothing from any listener (403).
 struct listener_options {
   std::string name;                                  // as errors and request::listener have it
   std::string host;                                  // name, IPv4 or IPv6 address; empty: all interfaces
   std::uint16_t port = 0;                            // 0: the system picks one, see server::start
   std::shared_ptr<const net::tls_context> tls = {};  // as a Kafka listener's; null: plain text
   handler answer = {};                               // who answers the requests that come in here
+  std::vector<std::string> own_hosts = {};           // "schemas.example.com", "ui.example.com:8443": names at a proxy
 };
 
 // What one connection may take. A client that reaches a limit is told by a status (408, 413, 431) and cut off.

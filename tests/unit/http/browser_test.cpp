@@ -9,9 +9,15 @@ using namespace testing;
 
 int status_for(std::uint16_t port, const std::string& host, const std::string& origin = "") {
   client c(port);
-  EXPECT_TRUE(c.send("GET /x HTTP/1.1\r\nHost: " + host + "\r\n" +
+  EXPECT_TRUE(c.send("GET /x HTTP/1.1\r\nHost: " + host + "\r\nUser-Agent: Mozilla/5.0\r\n" +
                      (origin.empty() ? "" : "Origin: " + origin + "\r\n") + "\r\n"));
   return c.receive().value_or(reply{}).status;
+}
+
+request with_header(std::string name, std::string value) {
+  request asked;
+  asked.headers.emplace_back(std::move(name), std::move(value));
+  return asked;
 }
 
 TEST(http_browsers, only_names_of_this_machine_reach_a_loopback_listener) {
@@ -26,14 +32,32 @@ TEST(http_browsers, only_names_of_this_machine_reach_a_loopback_listener) {
 TEST(http_browsers, a_proxys_form_of_the_target_names_the_host_that_counts) {
   running_server server;
   EXPECT_EQ(client(server.port).ask("GET http://127.0.0.1:80/x").body, "GET /x ");
-  EXPECT_EQ(client(server.port).ask("GET http://evil.example/x").status, 421);
+  EXPECT_EQ(client(server.port).ask("GET http://evil.example/x", "Accept-Language: en\r\n\r\n").status, 421);
 }
 
 TEST(http_browsers, other_listeners_have_any_name) {
   browser_rules rules;  // asked directly: such a listener would be open to the network while the test runs
-  EXPECT_FALSE(refuse_origin(rules, "broker.example", request{}));
+  EXPECT_FALSE(refuse_origin(rules, "broker.example", with_header("referer", "")));
   rules.is_loopback = true;
-  EXPECT_TRUE(refuse_origin(rules, "broker.example", request{}));
+  EXPECT_TRUE(refuse_origin(rules, "broker.example", with_header("referer", "")));
+}
+
+TEST(http_browsers, programs_behind_a_proxy_have_any_name_and_browsers_do_not) {
+  const browser_rules rules{.is_loopback = true};
+  EXPECT_FALSE(refuse_origin(rules, "schemas.example", with_header("user-agent", "Java/21")));
+  for (const char* name : {"origin", "referer", "accept-language", "sec-fetch-site"})
+    EXPECT_TRUE(refuse_origin(rules, "evil.example", with_header(name, "http://evil.example"))) << name;
+}
+
+TEST(http_browsers, listed_names_are_the_only_other_ones) {
+  browser_rules rules{.is_loopback = true, .own_hosts = {"schemas.example"}};
+  const request page = with_header("origin", "https://schemas.example");
+  EXPECT_FALSE(refuse_origin(rules, "Schemas.example:443", page));
+  EXPECT_FALSE(refuse_origin(rules, "localhost:8081", page));
+  EXPECT_TRUE(refuse_origin(rules, "other.example", request{}));
+  EXPECT_TRUE(refuse_origin(rules, "schemas.example", with_header("origin", "https://schemas.example:8443")));
+  rules.has_tls = true;
+  EXPECT_TRUE(refuse_origin(rules, "schemas.example", with_header("origin", "http://schemas.example")));
 }
 
 TEST(http_browsers, pages_from_elsewhere_are_refused_and_the_servers_own_are_not) {
@@ -43,14 +67,15 @@ TEST(http_browsers, pages_from_elsewhere_are_refused_and_the_servers_own_are_not
     respond({});
   });
   EXPECT_EQ(status_for(server.port, "localhost:8081", "http://localhost:8081"), 200);
-  EXPECT_EQ(asked, 1);
-  for (const char* origin : {"http://evil.example", "https://localhost:8081", "http://localhost:8082", "null"})
+  EXPECT_EQ(status_for(server.port, "localhost:8081", "https://localhost:8081"), 200);
+  EXPECT_EQ(asked, 2);
+  for (const char* origin : {"http://evil.example", "https://localhost", "http://localhost:8082", "null"})
     EXPECT_EQ(status_for(server.port, "localhost:8081", origin), 403) << origin;
   EXPECT_EQ(client(server.port)
                 .ask("OPTIONS /x", "Origin: http://evil.example\r\nAccess-Control-Request-Method: PUT\r\n\r\n")
                 .status,
             403);
-  EXPECT_EQ(asked, 1);
+  EXPECT_EQ(asked, 2);
 }
 
 }  // namespace
