@@ -99,6 +99,11 @@ outcome<schema_verdict> check_schema(registry_client& registry, const std::strin
   question.query.emplace_back("verbose", "true");
   const auto answer = registry.get(question);
   if (!answer) return answer.error();
+  // A lone message may say that the schema is invalid, which a registry refuses unless it is asked for reasons.
+  if (texts_in(*answer, "messages").size() == 1) {
+    question.query.pop_back();
+    if (const auto plain = registry.get(question); !plain) return plain.error();
+  }
   const auto* is_fit = answer->is_object() ? answer->get_object().if_contains("is_compatible") : nullptr;
   return schema_verdict{is_fit != nullptr && is_fit->is_bool() && is_fit->get_bool(),
                         read_messages(texts_in(*answer, "messages"), text_at(body, "schema"))};
