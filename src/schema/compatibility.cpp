@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "jackdaw/base/utf8.hpp"
+#include "json/lenient.hpp"
 
 namespace jackdaw::schema {
 namespace {
@@ -46,8 +47,11 @@ requirement requirement_of(compatibility level) noexcept {
 
 // Adds why `reader` can't read what `writer` wrote, each called by the age that it has; true if there is a reason.
 bool add_reasons(std::vector<std::string>& messages, const parsed_schema& reader, std::string_view reader_age,
-                 const parsed_schema& writer, std::string_view writer_age) {
-  const std::vector<difference> reasons = reader.why_unreadable(writer, reasons_max);
+                 const parsed_schema& writer, std::string_view writer_age, compatibility_policy policy) {
+  const bool is_lenient = policy == compatibility_policy::lenient && reader.type() == schema_type::json;
+  const std::vector<difference> reasons = is_lenient
+                                              ? json_schema::why_unreadable_leniently(reader, writer, reasons_max)
+                                              : reader.why_unreadable(writer, reasons_max);
   for (const difference& reason : reasons) {
     std::string description = reason.description;
     boost::algorithm::replace_all(description, "{reader}", reader_age);
@@ -66,12 +70,12 @@ std::string shown_schema(std::string_view text) {
 // Confluent names the version and its text after the reasons of the last direction that it looks at; at FULL, that is
 // whether the new schema reads what the old one wrote.
 std::vector<std::string> messages_about(const parsed_schema& candidate, const earlier_version& earlier,
-                                        const requirement& needed) {
+                                        const requirement& needed, compatibility_policy policy) {
   if (candidate.type() != earlier.schema->type()) return {"Incompatible because of different schema type"};
   std::vector<std::string> messages;
   bool shows_earlier = false;
-  if (needed.read_by_earlier) shows_earlier = add_reasons(messages, *earlier.schema, "old", candidate, "new");
-  if (needed.reads_earlier) shows_earlier = add_reasons(messages, candidate, "new", *earlier.schema, "old");
+  if (needed.read_by_earlier) shows_earlier = add_reasons(messages, *earlier.schema, "old", candidate, "new", policy);
+  if (needed.reads_earlier) shows_earlier = add_reasons(messages, candidate, "new", *earlier.schema, "old", policy);
   if (shows_earlier) {
     messages.push_back(fmt::format("{{oldSchemaVersion: {}}}", earlier.version));
     messages.push_back(shown_schema(earlier.schema->canonical()));
@@ -93,12 +97,13 @@ std::optional<compatibility> compatibility_named(std::string_view name) noexcept
   return std::nullopt;
 }
 
-verdict check(const parsed_schema& candidate, std::span<const earlier_version> history, compatibility level) {
+verdict check(const parsed_schema& candidate, std::span<const earlier_version> history, compatibility level,
+              compatibility_policy policy) {
   const requirement needed = requirement_of(level);
   if (!needed.reads_earlier && !needed.read_by_earlier) return {};
   // The newest first: what it doesn't fit is what the author of the new schema has in mind.
   for (auto earlier = history.rbegin(); earlier != history.rend(); ++earlier) {
-    std::vector<std::string> messages = messages_about(candidate, *earlier, needed);
+    std::vector<std::string> messages = messages_about(candidate, *earlier, needed, policy);
     if (!messages.empty()) {
       messages.push_back(fmt::format("{{validateFields: 'false', compatibility: '{}'}}", name_of(level)));
       return {.is_compatible = false, .messages = std::move(messages)};

@@ -24,6 +24,10 @@ enum class compatibility : std::uint8_t {
 std::string_view name_of(compatibility level) noexcept;  // "BACKWARD_TRANSITIVE"
 std::optional<compatibility> compatibility_named(std::string_view name) noexcept;
 
+// Under `lenient` a JSON schema may gain optional properties and lose properties, whatever either schema says about
+// properties that it doesn't name. The other types know no difference.
+enum class compatibility_policy : bool { strict, lenient };
+
 struct earlier_version {
   std::int32_t version = 0;
   schema_ptr schema;
@@ -35,6 +39,7 @@ struct verdict {
 };
 
 // `history`: the versions that count, oldest first.
-verdict check(const parsed_schema& candidate, std::span<const earlier_version> history, compatibility level);
+verdict check(const parsed_schema& candidate, std::span<const earlier_version> history, compatibility level,
+              compatibility_policy policy = compatibility_policy::strict);
 
 }  // namespace jackdaw::schema

@@ -37,6 +37,21 @@ bool may_become(const facet& writer, std::size_t writer_count, const facet& read
   return reader_count == 1 && writer.kind == facet_kind::all_of;
 }
 
+// Connect's converter writes a decimal as a number or as base64, and reads both.
+bool is_decimal_in_other_format(const facet& writer, const facet& reader) noexcept {
+  const auto is_decimal = [](const facet& one) {
+    return (one.kind == facet_kind::number || one.kind == facet_kind::string) && one.node->is_connect_bytes;
+  };
+  return writer.kind != reader.kind && is_decimal(writer) && is_decimal(reader);
+}
+
+// A type with `enum` is a combination of two keywords. Since draft 2019-09 Confluent sees one schema in it, too, which
+// may become one of several alternatives.
+bool is_enumeration_among_alternatives(const facet& writer, const facet& reader) noexcept {
+  return writer.kind == facet_kind::all_of && writer.is_implied && writer.node->permitted &&
+         writer.node->is_since_2019 && reader.kind == facet_kind::any_of;
+}
+
 }  // namespace
 
 std::vector<difference> comparison::run(const schema_node& writer, const schema_node& reader) {
@@ -113,6 +128,7 @@ void comparison::conclude(const facet_pair& pair, answer& entry, bool is_readabl
 }
 
 void comparison::compare_facets(const facet& writer, const facet& reader) {
+  if (is_decimal_in_other_format(writer, reader)) return;
   if (writer.is_combination() != reader.is_combination() && fits_a_part(writer, reader)) return;
   if (writer.is_combination() && reader.is_combination()) return compare_combinations(writer, reader);
   if (writer.kind == reader.kind) return compare_same_kind(writer, reader);
@@ -159,6 +175,8 @@ void comparison::compare_combinations(const facet& writer, const facet& reader) 
   std::vector<facet> from = parts_of(writer);
   std::vector<facet> to = parts_of(reader);
   look_up(from.size() + to.size());
+  const auto reads_writer = [&](const facet& alternative) { return is_readable(writer, alternative); };
+  if (is_enumeration_among_alternatives(writer, reader) && std::any_of(to.begin(), to.end(), reads_writer)) return;
   if (!may_become(writer, from.size(), reader, to.size())) return found_.add("COMBINED_TYPE_CHANGED");
   from = without_repetitions(std::move(from), writer);
   to = without_repetitions(std::move(to), reader);

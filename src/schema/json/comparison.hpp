@@ -11,6 +11,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "jackdaw/schema/compatibility.hpp"
 #include "json/content_model.hpp"
 #include "json/differences.hpp"
 #include "json/facet.hpp"
@@ -19,7 +20,7 @@ namespace jackdaw::schema::json_schema {
 
 class comparison {
  public:
-  explicit comparison(std::size_t count_max) : found_(count_max) {}
+  comparison(std::size_t count_max, compatibility_policy policy) : found_(count_max), policy_(policy) {}
 
   std::vector<difference> run(const schema_node& writer, const schema_node& reader);
 
@@ -83,6 +84,7 @@ class comparison {
                      std::string_view keyword, std::string_view kind, std::string_view stricter);
 
   differences found_;
+  compatibility_policy policy_;
   std::unordered_map<facet_pair, answer, pair_hash> answers_;
   std::vector<facet_pair> provisional_;  // readable if pairs are that aren't concluded yet
   std::unordered_set<facet_pair, pair_hash> explained_;

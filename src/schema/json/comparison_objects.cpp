@@ -66,6 +66,7 @@ std::optional<content_model> comparison::model_of(const object_rules& rules, con
 
 // Only the reader's model counts: what it doesn't name may still come.
 void comparison::compare_removed_property(const property& removed, const object_rules& reader) {
+  if (policy_ == compatibility_policy::lenient) return;
   const facet value = facet_of(removed.schema);
   const std::optional<content_model> model = model_of(reader, removed);
   if (!model) return found_.add("TYPE_CHANGED");
@@ -78,10 +79,11 @@ void comparison::compare_removed_property(const property& removed, const object_
 
 // Only the writer's model counts: if it is open, anything may be there under the new name.
 void comparison::compare_added_property(const object_rules& writer, const property& added) {
+  const bool has_default = added.schema->has_default;
+  if (policy_ == compatibility_policy::lenient && (!added.is_required || has_default)) return;
   const facet value = facet_of(added.schema);
   const std::optional<content_model> model = model_of(writer, added);
   if (!model) return found_.add("TYPE_CHANGED");
-  const bool has_default = added.schema->has_default;
   if (model->is_open) {
     if (value.kind == facet_kind::anything && (!added.is_required || has_default)) return;
     const std::string_view need = !added.is_required ? "OPTIONAL_PROPERTY"

@@ -9,6 +9,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/schema/schema.hpp"
 #include "json/comparison.hpp"
+#include "json/lenient.hpp"
 #include "json/loader.hpp"
 #include "json/validator.hpp"
 
@@ -47,8 +48,12 @@ class parsed_json_schema final : public parsed_schema {
   }
 
   std::vector<difference> why_unreadable(const parsed_schema& writer, std::size_t count_max) const override {
+    return compared_with(writer, count_max, compatibility_policy::strict);
+  }
+  std::vector<difference> compared_with(const parsed_schema& writer, std::size_t count_max,
+                                        compatibility_policy policy) const {
     JD_ASSERT(writer.type() == schema_type::json);
-    return comparison(count_max).run(*static_cast<const parsed_json_schema&>(writer).root_, *root_);
+    return comparison(count_max, policy).run(*static_cast<const parsed_json_schema&>(writer).root_, *root_);
   }
 
   result<void> check_value(bytes_view value) const override { return check(as_text(value), nullptr); }
@@ -99,6 +104,13 @@ std::string title_of(const json_value& schema) {
 }
 
 }  // namespace
+
+std::vector<difference> why_unreadable_leniently(const parsed_schema& reader, const parsed_schema& writer,
+                                                 std::size_t count_max) {
+  JD_ASSERT(reader.type() == schema_type::json);
+  return static_cast<const parsed_json_schema&>(reader).compared_with(writer, count_max, compatibility_policy::lenient);
+}
+
 }  // namespace json_schema
 
 result<schema_ptr> parse_json(std::string_view text, std::span<const dependency> dependencies) {

@@ -135,6 +135,10 @@ void loader::load_reference(schema_node& node, schema_text& text) {
 void loader::load_annotations(schema_node& node, schema_text& text) {
   for (const std::string_view keyword : {"title", "description", "$id"}) text.words.text(keyword);
   node.has_default = text.words.has("default");
+  const json_value* connect_type = text.words.value("connect.type");
+  node.is_connect_bytes =
+      connect_type != nullptr && connect_type->text() != nullptr && *connect_type->text() == "bytes";
+  node.is_since_2019 = text.is_since(draft::draft_2019_09);
   // Drafts before these look at a definition only when something refers to it.
   if (!text.is_since(draft::draft_2019_09)) return;
   if (const json_object* definitions = text.words.object("$defs"))

@@ -88,7 +88,9 @@ void loader::load_items(array_rules& rules, schema_text& text) {
   } else {
     rules.every_item = child(text, "items");
   }
-  rules.further_items = child(text, "additionalItems");
+  const node_ptr further = child(text, "additionalItems");
+  // One schema for all items leaves no further ones.
+  if (rules.every_item == nullptr) rules.further_items = further;
 }
 
 void loader::load_objects(schema_node& node, schema_text& text) {

@@ -111,6 +111,8 @@ struct combinations {
 struct schema_node {
   bool accepts_nothing = false;  // the schema `false`
   bool has_default = false;
+  bool is_connect_bytes = false;  // `"connect.type": "bytes"`, as Connect's converter marks decimals
+  bool is_since_2019 = false;     // of draft 2019-09 or a later one
   bool is_shared = false;         // may be asked about the same value again, on another way
   std::uint64_t fingerprint = 0;  // of its text
   node_ptr reference = nullptr;

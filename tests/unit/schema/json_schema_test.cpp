@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "jackdaw/schema/compatibility.hpp"
 #include "jackdaw/schema/schema.hpp"
 
 namespace jackdaw::schema {
@@ -220,6 +221,40 @@ TEST(json_schema, a_value_takes_no_longer_than_its_size_allows) {
   EXPECT_NE(json_misfit("{\"patternProperties\":{" + patterns + "}}", "{" + members + "}").find("in time"),
             std::string::npos);
   EXPECT_EQ(json_misfit("{\"patternProperties\":{" + patterns + "}}", R"({"a":1,"b":2})"), "");
+}
+
+TEST(json_schema, a_decimal_of_connect_may_change_its_format) {
+  const std::string_view number = R"({"type":"number","connect.type":"bytes"})";
+  EXPECT_EQ(json_unreadable(number, R"({"type":"string","connect.type":"bytes"})"), "");
+  EXPECT_EQ(json_unreadable(number, R"({"type":"string"})"), "TYPE_CHANGED #/");
+  EXPECT_EQ(json_unreadable(number, R"({"type":"boolean","connect.type":"bytes"})"), "TYPE_CHANGED #/");
+}
+
+TEST(json_schema, permitted_values_may_become_optional_in_newer_drafts) {
+  for (const std::string draft : {"2019-09", "2020-12"}) {
+    const std::string head = R"({"$schema":"https://json-schema.org/draft/)" + draft + R"(/schema",)";
+    const std::string writer = head + R"("type":"string","enum":["a","b"]})";
+    EXPECT_EQ(json_unreadable(writer, head + R"("anyOf":[{"type":"string","enum":["a","b"]},{"type":"null"}]})"), "");
+    EXPECT_NE(json_unreadable(writer, head + R"("anyOf":[{"type":"string","enum":["a"]},{"type":"null"}]})"), "");
+  }
+}
+
+TEST(json_schema, additional_items_mean_nothing_beside_one_schema_for_all_items) {
+  EXPECT_EQ(json_unreadable(R"({"items":{"type":"string"}})", R"({"items":{"type":"string"},"additionalItems":false})"),
+            "");
+  EXPECT_NE(json_unreadable(R"({"items":[{}]})", R"({"items":[{}],"additionalItems":false})"), "");
+}
+
+TEST(json_schema, the_lenient_policy_allows_optional_properties_and_nothing_else) {
+  const auto is_taken = [](std::string_view old_text, std::string_view new_text) {
+    const earlier_version history[] = {{1, json_parsed(old_text)}};
+    return check(*json_parsed(new_text), history, compatibility::full, compatibility_policy::lenient).is_compatible;
+  };
+  const std::string_view one = R"({"oneOf":[{"type":"null"},{"properties":{"a":{"type":"string"}}}]})";
+  EXPECT_TRUE(is_taken(one, R"({"oneOf":[{"type":"null"},{"properties":{"b":{"type":"string"}}}]})"));
+  EXPECT_FALSE(is_taken(one, R"({"oneOf":[{"type":"null"},{"properties":{"a":{"type":"number"}}}]})"));
+  EXPECT_FALSE(is_taken(one, R"({"oneOf":[{"type":"null"},{"properties":{"b":{"type":"string"}},"required":["b"]}]})"));
+  EXPECT_TRUE(is_taken(R"({"additionalProperties":false})", R"({"properties":{"a":{}},"additionalProperties":false})"));
 }
 
 }  // namespace
