@@ -36,6 +36,11 @@ refusable<rest_decision> checked(const inquiry& q, const subject_name& subject,
   if (!request) return request.error();
   const bool must_normalize = q.is_set("normalize") || settings_in_scope(q.table, subject).normalize.value_or(false);
   const auto brought = parse_candidate(q, subject, std::move(*request), schema_age::is_new, must_normalize);
+  // As in Confluent's registry, a caller who asks for reasons gets an invalid schema's as a verdict.
+  if (!brought && q.is_set("verbose") && brought.error().code == invalid_schema({}).code) {
+    const boost::json::array messages(1, boost::json::value(brought.error().message));
+    return answer_json(boost::json::object{{"is_compatible", false}, {"messages", messages}});
+  }
   if (!brought) return brought.error();
   const auto why = why_incompatible(q, subject, *brought, earlier);
   if (!why) return why.error();
@@ -61,7 +66,7 @@ refusable<std::vector<std::string>> why_incompatible(const inquiry& q, const sub
     if (!parsed) return parsed.error();
     history.push_back({v.version, std::move(*parsed)});
   }
-  auto verdict = schema::check(*brought.parsed, history, level);
+  auto verdict = schema::check(*brought.parsed, history, level, policy_in_scope(q.table, subject));
   if (!verdict.is_compatible) {
     messages.insert(messages.end(), verdict.messages.begin(), verdict.messages.end());
     if (messages.empty()) messages.emplace_back("Incompatible with an earlier version");

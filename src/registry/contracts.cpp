@@ -201,6 +201,8 @@ refusable<std::optional<metadata::schema_metadata>> read_metadata(const boost::j
 refusable<std::optional<metadata::schema_rule_set>> read_rule_set(const boost::json::value* from) {
   if (!from) return std::optional<metadata::schema_rule_set>();
   if (!from->is_object()) return malformed("A rule set must be an object.");
+  if (const auto* where = field(from->get_object(), "enableAt"); where && *where != "ALL")
+    return unsupported("a rule set's 'enableAt' other than ALL", "leave the field out, or set 'disabled' in each rule");
   metadata::schema_rule_set rule_set;
   const std::pair<std::string_view, std::vector<metadata::schema_rule>*> lists[] = {
       {"migrationRules", &rule_set.migration_rules},

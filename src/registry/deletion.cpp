@@ -2,6 +2,7 @@
 
 #include <boost/json/array.hpp>
 
+#include "policies.hpp"
 #include "scopes.hpp"
 #include "stored_versions.hpp"
 
@@ -12,6 +13,7 @@ namespace {
 void forget_subject(const registry_table& table, const std::string& name,
                     std::vector<metadata::registry_change>& changes) {
   if (table.find_settings(name)) changes.push_back({metadata::registry_settings_stored{name, std::nullopt}});
+  store_policy(table, name, std::nullopt, changes);
   if (table.find_mode(name)) changes.push_back({metadata::registry_mode_stored{name, std::nullopt}});
 }
 

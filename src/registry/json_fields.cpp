@@ -71,4 +71,10 @@ refusable<std::vector<std::string>> texts_field(const boost::json::object& o, st
   return texts;
 }
 
+std::string upper_case(std::string_view word) {
+  std::string upper(word);
+  for (char& c : upper) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c;
+  return upper;
+}
+
 }  // namespace jackdaw::registry

@@ -24,4 +24,7 @@ refusable<std::optional<bool>> bool_field(const boost::json::object& o, std::str
 refusable<std::optional<std::int32_t>> int_field(const boost::json::object& o, std::string_view name);
 refusable<std::vector<std::string>> texts_field(const boost::json::object& o, std::string_view name);
 
+// Of ASCII letters: users may send levels, modes and other fixed words in any case.
+std::string upper_case(std::string_view word);
+
 }  // namespace jackdaw::registry

@@ -26,11 +26,10 @@ void visit_names(const Map& map, const std::string& prefix, const Visit& visit) 
     if (names_context || !at.key().starts_with(":.")) visit(at.key(), at.value());
 }
 
-// Those entries of a map by names that the query asks for. Without `subjectPrefix` all are meant, whatever their
-// context.
+// Those entries of a map by names that the query asks for. `default_prefix` counts where it has no `subjectPrefix`.
 template <class Map, class Visit>
-void visit_asked(const inquiry& q, const Map& map, const Visit& visit) {
-  std::string prefix(q.text("subjectPrefix").value_or(q.context_prefix ? "" : any_context));
+void visit_asked(const inquiry& q, std::string_view default_prefix, const Map& map, const Visit& visit) {
+  std::string prefix(q.text("subjectPrefix").value_or(q.context_prefix ? "" : default_prefix));
   if (q.context_prefix && !prefix.starts_with(":.") && !prefix.starts_with(any_context))
     prefix = *q.context_prefix + prefix;
   if (!prefix.starts_with(any_context))
@@ -49,14 +48,14 @@ std::string aliased_subject(const std::string& scope, const metadata::registry_s
 }
 
 // In the order of names; with `aliases=true` also those of which only an alias is asked for.
-std::vector<found_subject> asked_subjects(const inquiry& q) {
+std::vector<found_subject> asked_subjects(const inquiry& q, std::string_view default_prefix) {
   std::vector<found_subject> found;
   const auto add = [&](const std::string& name, const subject_entry& entry) {
     if (q.is_allowed(needed_right::read, name)) found.emplace_back(&name, &entry);
   };
-  visit_asked(q, q.table.subjects(), add);
+  visit_asked(q, default_prefix, q.table.subjects(), add);
   if (q.is_set("aliases")) {
-    visit_asked(q, q.table.settings(), [&](const std::string& scope, const auto& settings) {
+    visit_asked(q, default_prefix, q.table.settings(), [&](const std::string& scope, const auto& settings) {
       const std::string subject = aliased_subject(scope, *settings);
       const auto at = q.table.subjects().lower_bound(subject);
       if (at != q.table.subjects().end() && at.key() == subject) add(at.key(), at.value());
@@ -134,7 +133,8 @@ std::vector<listed_version> versions_on_page(const inquiry& q) {
   const version_filter filter(q);
   std::vector<listed_version> shown;
   std::size_t index = 0;
-  for (const auto& subject : asked_subjects(q)) {
+  // Unlike subjects, schemas are listed of the default context only, as in Confluent's registry.
+  for (const auto& subject : asked_subjects(q, "")) {
     for (const std::int32_t version : asked_versions(q.table, filter, subject)) {
       if (index >= end) return shown;
       if (index++ >= first) shown.push_back({subject.first, version});
@@ -154,7 +154,7 @@ std::size_t bytes_of_names(const boost::json::array& names) {
 refusable<rest_decision> list_subjects(const inquiry& q) {
   const bool only_deleted = q.is_set("deletedOnly");
   const bool with_deleted = only_deleted || q.is_set("deleted");
-  auto subjects = asked_subjects(q);
+  auto subjects = asked_subjects(q, any_context);
   std::erase_if(subjects, [&](const found_subject& s) {
     const bool is_deleted = s.second->latest == 0;
     return s.second->highest == 0 || (is_deleted ? !with_deleted : only_deleted);

@@ -14,10 +14,9 @@ rest_decision show_mode(registry_mode mode) { return answer_json(boost::json::ob
 refusable<registry_mode> read_mode(std::string_view body) {
   const auto sent = read_object(body);
   if (!sent) return sent.error();
-  auto name = text_field(*sent, "mode");
+  const auto name = text_field(*sent, "mode");
   if (!name) return name.error();
-  for (char& c : *name ? **name : name->emplace()) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c;
-  const auto mode = mode_named(**name);
+  const auto mode = mode_named(upper_case(name->value_or("")));
   if (!mode) return invalid_mode();
   return *mode;
 }
@@ -71,6 +70,8 @@ refusable<rest_decision> put_mode(const inquiry& q) {
 }
 
 refusable<rest_decision> delete_mode(const inquiry& q) {
+  if (q.is_set("recursive") && q.scope().subject.empty())
+    return unsupported("the parameter 'recursive'", "delete the mode of each subject by itself");
   const std::string name = q.scope().full();
   const auto* old = q.table.find_mode(name);
   if (!old && !name.empty()) return subject_not_found(name);

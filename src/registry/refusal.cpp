@@ -68,6 +68,15 @@ refusal invalid_level() {
           "Invalid compatibility level. Valid values are none, backward, forward, full, backward_transitive, "
           "forward_transitive, and full_transitive"};
 }
+refusal invalid_policy(std::string_view policy) {
+  return {422, 42203, fmt::format("Invalid compatibilityPolicy '{}'. Valid values are strict and lenient", policy)};
+}
+refusal empty_body(std::string_view example) {
+  return {422, 422, fmt::format("The request has no body. Send a JSON object, such as {}", example)};
+}
+refusal unsupported(std::string_view what, std::string_view way_out) {
+  return {422, 422, fmt::format("This registry doesn't support {}: {}", what, way_out)};
+}
 refusal invalid_mode() {
   return {422, 42204, "Invalid mode. Valid values are READWRITE, READONLY, READONLY_OVERRIDE, and IMPORT"};
 }

@@ -47,7 +47,10 @@ refusal mode_not_configured(std::string_view subject);
 refusal incompatible_schema(std::string message);
 refusal invalid_schema(std::string message);
 refusal invalid_version(std::string_view version);
+refusal empty_body(std::string_view example);
+refusal unsupported(std::string_view what, std::string_view way_out);  // a field or parameter, with its name
 refusal invalid_level();
+refusal invalid_policy(std::string_view policy);
 refusal invalid_mode();
 refusal not_permitted(std::string message);
 refusal reference_exists(std::string_view subject, std::int32_t version);

@@ -171,25 +171,44 @@ refusable<std::optional<found_version>> already_there(const inquiry& q, const su
   return is_it ? *found : std::nullopt;
 }
 
-}  // namespace
-
-refusable<rest_decision> register_version(const inquiry& q) {
-  registration r{.subject = q.subject(), .shows_guid = q.is_set(accepts_all_fields)};
+refusable<rest_decision> register_request(const inquiry& q, registration r, schema_request request) {
   const std::string name = r.subject.full();
-  if (r.subject.subject.empty() || !is_valid_subject(name)) return invalid_subject(name);
-  auto request = read_schema_request(q.call.body);
-  if (!request) return request.error();
   const subject_entry* entry = q.table.find_subject(name);
   if (entry && !entry->why_set_aside.empty()) return subject_is_set_aside(name, entry->why_set_aside);
-  const auto there = already_there(q, r.subject, *request);
+  const auto there = already_there(q, r.subject, request);
   if (!there) return there.error();
   if (*there) return answered_with(r, (*there)->stored->schema_id, (*there)->version, *(*there)->schema);
 
   r.mode = mode_in_scope(q.table, r.subject);
-  if (const auto allowed = check_mode(r, *request, q.table); !allowed) return allowed.error();
+  if (const auto allowed = check_mode(r, request, q.table); !allowed) return allowed.error();
   r.live = live_versions(q.table, r.subject);
   if (entry) r.next_version = entry->highest == number_max ? 0 : entry->highest + 1;
-  return register_new(q, r, std::move(*request));
+  return register_new(q, r, std::move(request));
+}
+
+}  // namespace
+
+refusable<rest_decision> register_version(const inquiry& q) {
+  registration r{.subject = q.subject(), .shows_guid = q.is_set(accepts_all_fields)};
+  if (r.subject.subject.empty() || !is_valid_subject(r.subject.full())) return invalid_subject(r.subject.full());
+  auto request = read_schema_request(q.call.body);
+  if (!request) return request.error();
+  return register_request(q, std::move(r), std::move(*request));
+}
+
+refusable<rest_decision> register_with_tags(const inquiry& q) {
+  const subject_name subject = q.subject();
+  const auto version = read_version(q.names[1]);
+  if (!version) return version.error();
+  if (!has_versions(q.table, subject, false)) return subject_not_found(subject.full());
+  const auto found = find_version(q.table, subject, *version, false);
+  if (!found) return version_not_found(*version);
+  auto request = read_tags_request(q.call.body, *found->schema, *find_version(q.table, subject, 0, false)->schema);
+  if (!request) return request.error();
+  // Without a number, tags that an older version had would find that version, and leave the latest as it is.
+  const std::int32_t highest = q.table.find_subject(subject.full())->highest;
+  if (request->version <= 0 && highest < number_max) request->version = highest + 1;
+  return register_request(q, {.subject = subject, .was_completed = true}, std::move(*request));
 }
 
 }  // namespace jackdaw::registry

@@ -61,6 +61,7 @@ constexpr std::array routes{
     route{"DELETE", "subjects/*/versions/*", delete_version, remove, true},
     route{"GET", "subjects/*/versions/*/schema", get_version_text, read},
     route{"GET", "subjects/*/versions/*/referencedby", get_referrers, read},
+    route{"POST", "subjects/*/versions/*/tags", register_with_tags, write, true},
     route{"GET", "subjects/*/metadata", get_latest_with_metadata, read},
     route{"GET", "schemas", list_schemas},
     route{"GET", "schemas/types", get_types},

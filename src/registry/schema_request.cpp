@@ -1,9 +1,11 @@
 #include "schema_request.hpp"
 
 #include <boost/json/array.hpp>
+#include <set>
 
 #include "contracts.hpp"
 #include "json_fields.hpp"
+#include "schema_tags.hpp"
 
 namespace jackdaw::registry {
 namespace {
@@ -54,6 +56,30 @@ refusable<void> read_contract(const boost::json::object& o, schema_request& into
   return {};
 }
 
+refusable<void> read_tag_fields(const boost::json::object& o, schema_request& into) {
+  if (const auto* propagates = field(o, "propagateSchemaTags"); propagates && *propagates != false)
+    return unsupported("the field 'propagateSchemaTags'", "name the tags in 'schemaTagsToAdd', or in the schema");
+  auto text = with_changed_tags(into.type, into.text, field(o, "schemaTagsToAdd"), field(o, "schemaTagsToRemove"));
+  if (!text) return text.error();
+  into.text = std::move(*text);
+  return {};
+}
+
+refusable<void> read_rule_changes(const boost::json::object& o, const metadata::registered_schema& latest,
+                                  schema_request& into) {
+  const auto to_merge = read_rule_set(field(o, "rulesToMerge"));
+  if (!to_merge) return to_merge.error();
+  const auto to_remove = texts_field(o, "rulesToRemove");
+  if (!to_remove) return to_remove.error();
+  if (!*to_merge && to_remove->empty()) return {};
+  if (into.rule_set) return invalid_rule_set("send either 'ruleSet', or 'rulesToMerge' and 'rulesToRemove'");
+  auto& all = into.rule_set.emplace(merged(latest.rule_set, *to_merge).value_or(metadata::schema_rule_set()));
+  const std::set<std::string> removed(to_remove->begin(), to_remove->end());
+  for (auto* rules : {&all.migration_rules, &all.domain_rules, &all.encoding_rules})
+    std::erase_if(*rules, [&removed](const auto& rule) { return removed.contains(rule.name); });
+  return {};
+}
+
 }  // namespace
 
 refusable<schema_request> read_schema_request(std::string_view body) {
@@ -73,6 +99,26 @@ refusable<schema_request> read_schema_request(std::string_view body) {
   if (!references) return references.error();
   request.references = std::move(*references);
   if (const auto read = read_contract(*o, request); !read) return read.error();
+  if (const auto read = read_tag_fields(*o, request); !read) return read.error();
+  return request;
+}
+
+refusable<schema_request> read_tags_request(std::string_view body, const metadata::registered_schema& tagged,
+                                            const metadata::registered_schema& latest) {
+  const auto o = read_object(body);
+  if (!o) return o.error();
+  if (o->empty()) return empty_body(R"({"tagsToAdd": [{"schemaEntity": {…}, "tags": ["PII"]}]})");
+  schema_request request;
+  request.type = *schema::type_named(tagged.type);
+  request.references = tagged.references;
+  const auto version = int_field(*o, "newVersion");
+  if (!version) return version.error();
+  request.version = version->value_or(0);
+  auto text = with_changed_tags(request.type, tagged.text, field(*o, "tagsToAdd"), field(*o, "tagsToRemove"));
+  if (!text) return text.error();
+  request.text = std::move(*text);
+  if (const auto read = read_contract(*o, request); !read) return read.error();
+  if (const auto read = read_rule_changes(*o, latest, request); !read) return read.error();
   return request;
 }
 

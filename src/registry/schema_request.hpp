@@ -26,5 +26,8 @@ struct schema_request {
 };
 
 refusable<schema_request> read_schema_request(std::string_view body);
+// Of POST …/tags: the schema `tagged` with the changes that the body names. Rules are merged into those of `latest`.
+refusable<schema_request> read_tags_request(std::string_view body, const metadata::registered_schema& tagged,
+                                            const metadata::registered_schema& latest);
 
 }  // namespace jackdaw::registry

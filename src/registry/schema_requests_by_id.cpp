@@ -5,6 +5,7 @@
 
 #include "candidates.hpp"
 #include "guids.hpp"
+#include "schema_tags.hpp"
 #include "stored_versions.hpp"
 
 namespace jackdaw::registry {
@@ -19,11 +20,23 @@ struct schema_by_id {
   subject_version at;  // a version that has it: the newest of the subject that was asked for
 };
 
+bool is_deleted_version(const registry_table& table, const subject_version& at) {
+  return table.find_subject(at.subject)->versions.find(at.version)->is_deleted;
+}
+
+// The first version with this schema that isn't deleted; else the first of all.
+const subject_version& first_use_of(const registry_table& table, const schema_entry& entry) {
+  for (auto at = entry.versions.begin(); at != entry.versions.end(); ++at) {
+    if (!is_deleted_version(table, at.key())) return at.key();
+  }
+  return entry.versions.begin().key();
+}
+
 // Of a context, or, where a subject is named, only if it has the schema.
 std::optional<schema_by_id> find_schema_of(const registry_table& table, std::int32_t id, const subject_name& subject) {
   const schema_entry* entry = table.find_schema(subject.context, id);
   if (!entry) return std::nullopt;
-  if (subject.subject.empty()) return schema_by_id{subject.context, id, entry, entry->versions.begin().key()};
+  if (subject.subject.empty()) return schema_by_id{subject.context, id, entry, first_use_of(table, *entry)};
   const std::string name = subject.full();
   std::optional<schema_by_id> found;
   for (auto at = entry->versions.lower_bound(subject_version{name, 0}); at != entry->versions.end(); ++at) {
@@ -71,7 +84,7 @@ std::vector<subject_version> uses_of(const inquiry& q, const schema_by_id& found
   std::vector<subject_version> uses;
   const bool with_deleted = q.is_set("deleted");
   for (const auto& [at, member] : found.entry->versions) {
-    const bool is_there = with_deleted || !q.table.find_subject(at.subject)->versions.find(at.version)->is_deleted;
+    const bool is_there = with_deleted || !is_deleted_version(q.table, at);
     if (is_there && q.is_allowed(needed_right::read, at.subject)) uses.push_back(at);
   }
   return uses;
@@ -106,6 +119,8 @@ refusable<rest_decision> get_schema_by_id(const inquiry& q) {
   boost::json::object o{{"subject", found->at.subject}, {"version", found->at.version}};
   put_schema(o, *found->entry->schema, q.text("referenceFormat") == "qualified" ? &subject : nullptr);
   o["schema"] = std::move(*text);
+  o["deleted"] = is_deleted_version(q.table, found->at);
+  if (const auto tags = put_found_tags(q, *found->entry->schema, o); !tags) return tags.error();
   if (q.is_set("fetchMaxId")) o["maxId"] = q.table.find_context(found->context)->last_schema_id;
   return answer_json(std::move(o));
 }

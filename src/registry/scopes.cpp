@@ -3,6 +3,7 @@
 #include <array>
 
 #include "jackdaw/base/assert.hpp"
+#include "policies.hpp"
 
 namespace jackdaw::registry {
 namespace {
@@ -20,6 +21,18 @@ const metadata::registry_settings& settings_in_scope(const registry_table& table
     if (const auto* settings = table.find_settings(scope)) return *settings;
   }
   return no_settings;
+}
+
+schema::compatibility_policy policy_in_scope(const registry_table& table, const subject_name& subject) {
+  const bool is_lenient = own_policy(table, scope_of_settings(table, subject)) == "LENIENT";
+  return is_lenient ? schema::compatibility_policy::lenient : schema::compatibility_policy::strict;
+}
+
+std::string scope_of_settings(const registry_table& table, const subject_name& subject) {
+  for (const auto& scope : scopes_of(subject)) {
+    if (table.find_settings(scope)) return scope;
+  }
+  return subject.full();
 }
 
 registry_mode mode_in_scope(const registry_table& table, const subject_name& subject) {

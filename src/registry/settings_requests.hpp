@@ -9,7 +9,8 @@
 namespace jackdaw::registry {
 
 // `level_name`: what the level is called, which differs between what users send and what they ask for.
-boost::json::object json_of_settings(const metadata::registry_settings& s, std::string_view level_name);
+boost::json::object json_of_settings(const metadata::registry_settings& s, const std::optional<std::string>& policy,
+                                     std::string_view level_name);
 
 refusable<rest_decision> get_settings(const inquiry& q);
 refusable<rest_decision> put_settings(const inquiry& q);

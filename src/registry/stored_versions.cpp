@@ -7,6 +7,7 @@
 #include "candidates.hpp"
 #include "contracts.hpp"
 #include "guids.hpp"
+#include "json_fields.hpp"
 #include "scopes.hpp"
 
 namespace jackdaw::registry {
@@ -32,7 +33,7 @@ bool is_meant(const metadata::registered_schema& wanted, const metadata::registe
 }  // namespace
 
 refusable<std::int32_t> read_version(std::string_view text) {
-  if (text == "latest" || text == "-1") return 0;
+  if (upper_case(text) == "LATEST" || text == "-1") return 0;
   std::int32_t version = 0;
   const auto read = std::from_chars(text.data(), text.data() + text.size(), version);
   if (read.ec != std::errc() || read.ptr != text.data() + text.size() || version < 1) return invalid_version(text);

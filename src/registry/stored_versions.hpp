@@ -20,7 +20,7 @@ struct found_version {
   const metadata::registered_schema* schema = nullptr;
 };
 
-// "latest" and "-1" are 0 here.
+// "latest", in any case, and "-1" are 0 here.
 refusable<std::int32_t> read_version(std::string_view text);
 
 // Version 0 is the latest that isn't deleted.

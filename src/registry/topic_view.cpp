@@ -9,6 +9,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "policies.hpp"
 #include "settings_requests.hpp"
 #include "stored_versions.hpp"
 #include "subject_name.hpp"
@@ -40,9 +41,12 @@ class wanted_records {
     for (const std::int32_t version : d.versions) add_version(d.subject, version);
   }
   void operator()(const metadata::registry_settings_stored& s) {
-    add(settings_key("CONFIG", s.scope), 0, [&]() -> std::optional<json::object> {
-      const auto* settings = table_.find_settings(s.scope);
-      return settings ? std::optional(json_of_settings(*settings, "compatibilityLevel")) : std::nullopt;
+    const std::string scope(without_policy_prefix(s.scope));
+    if (!settings_scopes_.insert(scope).second) return;
+    add(settings_key("CONFIG", scope), 0, [&]() -> std::optional<json::object> {
+      const auto* settings = table_.find_settings(scope);
+      if (settings == nullptr) return std::nullopt;
+      return json_of_settings(*settings, own_policy(table_, scope), "compatibilityLevel");
     });
   }
   void operator()(const metadata::registry_mode_stored& m) {
@@ -100,6 +104,7 @@ class wanted_records {
   const registry_table& table_;
   std::vector<wanted_record> all_;
   std::set<std::string> contexts_;
+  std::set<std::string> settings_scopes_;
 };
 
 // Several changes may name the same version, and each gave a record of what the table has in the end.

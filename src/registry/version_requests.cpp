@@ -5,6 +5,7 @@
 
 #include "contracts.hpp"
 #include "schema_requests_by_id.hpp"
+#include "schema_tags.hpp"
 #include "stored_versions.hpp"
 
 namespace jackdaw::registry {
@@ -35,16 +36,21 @@ std::vector<std::pair<std::string_view, std::string_view>> asked_properties(cons
   return pairs;
 }
 
+refusable<rest_decision> answer_version(const inquiry& q, const found_version& found) {
+  auto text = formatted_text(q, found.subject, *found.schema);
+  if (!text) return text.error();
+  boost::json::object o = json_of(q, found);
+  o["schema"] = std::move(*text);
+  if (const auto tags = put_found_tags(q, *found.schema, o); !tags) return tags.error();
+  return answer_json(std::move(o));
+}
+
 }  // namespace
 
 refusable<rest_decision> get_version(const inquiry& q) {
   const auto found = read_found(q, q.is_set("deleted"));
   if (!found) return found.error();
-  auto text = formatted_text(q, found->subject, *found->schema);
-  if (!text) return text.error();
-  boost::json::object o = json_of(q, *found);
-  o["schema"] = std::move(*text);
-  return answer_json(std::move(o));
+  return answer_version(q, *found);
 }
 
 refusable<rest_decision> get_version_text(const inquiry& q) {
@@ -60,9 +66,11 @@ refusable<rest_decision> get_version_numbers(const inquiry& q) {
   const bool only_deleted = q.is_set("deletedOnly");
   const bool with_deleted = only_deleted || q.is_set("deleted");
   if (!has_versions(q.table, subject, with_deleted)) return subject_not_found(subject.full());
+  const std::int32_t deleted_sign = q.is_set("deletedAsNegative") ? -1 : 1;
   std::vector<std::int32_t> numbers;
   for (const auto& [version, stored] : q.table.find_subject(subject.full())->versions) {
-    if (stored.is_deleted ? with_deleted : !only_deleted) numbers.push_back(version);
+    if (stored.is_deleted ? with_deleted : !only_deleted)
+      numbers.push_back(stored.is_deleted ? deleted_sign * version : version);
   }
   const auto [first, end] = page_of(q, numbers.size(), versions_per_answer);
   return answer_json(boost::json::array(numbers.data() + first, numbers.data() + end));
@@ -74,7 +82,9 @@ refusable<rest_decision> get_referrers(const inquiry& q) {
   std::set<std::int32_t> ids;
   for (const auto& at : q.table.referrers_of({found->subject.full(), found->version}))
     ids.insert(q.table.find_subject(at.subject)->versions.find(at.version)->schema_id);
-  return answer_json(boost::json::array(ids.begin(), ids.end()));
+  const std::vector<std::int32_t> all(ids.begin(), ids.end());
+  const auto [first, end] = page_of(q, all.size(), all.size());
+  return answer_json(boost::json::array(all.data() + first, all.data() + end));
 }
 
 refusable<rest_decision> get_latest_with_metadata(const inquiry& q) {
@@ -94,7 +104,7 @@ refusable<rest_decision> get_latest_with_metadata(const inquiry& q) {
     if (has_all) latest = here;
   }
   if (!latest) return schema_not_found();
-  return answer_json(json_of(q, *latest));
+  return answer_version(q, *latest);
 }
 
 refusable<rest_decision> look_up_schema(const inquiry& q) {
@@ -109,7 +119,7 @@ refusable<rest_decision> look_up_schema(const inquiry& q) {
         look_up(q, name, *request, {.with_deleted = with_deleted});  // elsewhere its references may mean nothing
     return there ? *there : std::nullopt;
   });
-  if (found) return answer_json(json_of(q, *found));
+  if (found) return answer_version(q, *found);
   if (!has_versions(q.table, subject, with_deleted)) return subject_not_found(subject.full());
   return schema_not_found();
 }
