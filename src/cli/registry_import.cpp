@@ -34,6 +34,10 @@ json::object sendable(const json::value& settings) {
     out.erase("compatibilityLevel");
     out["compatibility"] = std::move(value);
   }
+  // These say what holds here without a setting, so they are no difference.
+  for (const char* name : {"validateNewSchemas", "validateRules"}) {
+    if (const auto* value = out.if_contains(name); value && *value == true) out.erase(name);
+  }
   return out;
 }
 
@@ -159,8 +163,17 @@ class registry_importer {
         if (!body.contains(member.key())) body[member.key()] = nullptr;  // takes it away
       }
     }
-    question.body = std::move(body);
-    return send({scope, 0}, question);
+    question.body = body;
+    const auto answer = to_.ask(question);
+    if (!answer) return answer.error();
+    if (!answer->is_refusal()) return boost::system::in_place_value;
+    refusals_.emplace(version_key{scope, 0}, answer->message);
+    // One unsupported setting must not cost the level, and the other settings.
+    for (const auto& member : body) {
+      question.body = json::object{{member.key(), member.value()}};
+      if (auto sent = send({scope, 0}, question); !sent) return sent;
+    }
+    return boost::system::in_place_value;
   }
 
   registry_client& to_;

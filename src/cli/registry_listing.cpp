@@ -70,12 +70,27 @@ outcome<void> add_versions_of(registry_client& registry, const std::string& subj
   return boost::system::in_place_value;
 }
 
-// One question for each version: for registries that answer nothing about all at once.
-outcome<version_list> read_each(registry_client& registry, const listing_options& o, const query_pairs& more) {
-  const auto subjects = read_texts(registry, {.path = {"subjects"}, .query = more});
-  if (!subjects) return subjects.error();
-  version_list all;
-  for (const auto& subject : *subjects) {
+// All names, page by page as in read_pages().
+outcome<std::set<std::string>> read_subjects(registry_client& registry, const query_pairs& more) {
+  std::set<std::string> all;
+  while (true) {
+    registry_question question{.path = {"subjects"}, .query = more};
+    if (!all.empty()) question.query.emplace_back("offset", std::to_string(all.size()));
+    const auto page = read_texts(registry, question);
+    if (!page) return page.error();
+    const std::size_t known = all.size();
+    all.insert(page->begin(), page->end());
+    if (all.size() == known) return all;
+  }
+}
+
+// Asks one by one for the subjects that `all` lacks: some registries list no schemas, or not those of all contexts.
+outcome<version_list> with_missing_subjects(registry_client& registry, const listing_options& o,
+                                            const query_pairs& more, version_list all) {
+  auto missing = read_subjects(registry, more);
+  if (!missing) return missing.error();
+  for (const auto& version : all) missing->erase(version.subject);
+  for (const auto& subject : *missing) {
     if (auto done = add_versions_of(registry, subject, more, o.is_last_only, all); !done) return done.error();
     if (o.on_progress) o.on_progress(all.size());
   }
@@ -90,11 +105,12 @@ outcome<version_list> read_versions(registry_client& registry, const listing_opt
     if (auto done = add_versions_of(registry, o.subject, more, o.is_last_only, all); !done) return done.error();
     return all;
   }
-  query_pairs latest = more;
-  if (o.is_last_only) latest.emplace_back("latestOnly", "true");
-  auto pages = read_pages(registry, o, latest);
-  const bool is_unanswered = !pages && pages.error().status != exit_status::unreachable;
-  return is_unanswered ? read_each(registry, o, more) : pages;
+  query_pairs of_pages = more;
+  of_pages.emplace_back("subjectPrefix", ":*:");  // else only the default context is listed
+  if (o.is_last_only) of_pages.emplace_back("latestOnly", "true");
+  auto pages = read_pages(registry, o, of_pages);
+  if (!pages && pages.error().status == exit_status::unreachable) return pages;
+  return with_missing_subjects(registry, o, more, pages ? std::move(*pages) : version_list());
 }
 
 bool is_before(const listed_version& a, const listed_version& b) {

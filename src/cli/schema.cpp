@@ -36,7 +36,8 @@ outcome<void> list_schemas(context& ctx, const list_schemas_options& o) {
     rows.add(std::move(row));
   }
   if (rows.empty())
-    ctx.note("the registry at " + registry->url() + " has no schemas; add one: jackdaw schema register");
+    ctx.note("the registry at " + registry->url() +
+             " has no schemas, or none that you may see; add one: jackdaw schema register");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
   return boost::system::in_place_value;
 }

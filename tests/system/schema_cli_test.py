@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """jackdaw schema, and registered values in produce and consume, against the registry of a running broker."""
+import http.client
 import json
 import os
 import pathlib
@@ -99,6 +100,30 @@ class Schemas(unittest.TestCase):
         self.assertRegex(printed, r'compared 2 contexts, .* all the same\n')
         listed = ('schema', 'list', '--deleted')
         self.assertEqual(self.jackdaw(*listed)[0], self.jackdaw(*listed, registry=other)[0])
+
+    def test_an_invalid_schema_is_refused_by_check(self) -> None:
+        said = self.jackdaw('schema', 'check', self.name, self.schema('g.avsc', '"nonsense"'), status=FAILED)[1]
+        self.assertIn('nonsense', said)
+
+    def test_an_empty_list_may_be_for_lack_of_rights(self) -> None:
+        self.assertIn('none that you may see', self.jackdaw('schema', 'list', registry=self.start()[1])[1])
+
+    def test_the_log_names_a_version_that_is_too_large_for_the_topic_of_schemas(self) -> None:
+        broker, registry = self.start()
+        large = self.schema('h.avsc', {**ORDER, 'doc': 'x' * 2_000_000})
+        self.jackdaw('schema', 'register', 'large', large, registry=registry)
+        self.jackdaw('-b', f'127.0.0.1:{broker.port}', 'topic', 'describe', '_schemas')
+        broker.said('"subject":"large","version":1.* of _schemas is larger')
+
+    def test_a_setting_names_the_hosts_of_a_proxy(self) -> None:
+        port = free_port()
+        with Broker([f'jackdaw.schema.registry.listeners=http://127.0.0.1:{port}',
+                     'jackdaw.http.host.names=ui.example, schemas.example']).start():
+            for host, status in (('schemas.example', 200), ('other.example', 421)):
+                connection = http.client.HTTPConnection('127.0.0.1', port, timeout=30)
+                self.addCleanup(connection.close)
+                connection.request('GET', '/subjects', headers={'Host': host, 'Origin': f'https://{host}'})
+                self.assertEqual(connection.getresponse().status, status)
 
 
 if __name__ == '__main__':

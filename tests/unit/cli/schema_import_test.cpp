@@ -60,8 +60,9 @@ TEST(schema_import, brings_all_of_a_registry) {
   auto seen = import_between(from, to);
   EXPECT_EQ(seen.status, 0) << seen.err;
   EXPECT_EQ(seen.out, all_compared) << seen.err;
-  for (const char* target : {"/schemas?deleted=true", "/subjects?deleted=true", "/contexts", "/config/b", "/mode/a",
-                             "/config", "/mode", "/config/%3A.sales%3A", "/schemas/ids/1/versions"}) {
+  for (const char* target :
+       {"/schemas?deleted=true&subjectPrefix=:*:", "/subjects?deleted=true", "/contexts", "/config/b", "/mode/a",
+        "/config", "/mode", "/config/%3A.sales%3A", "/schemas/ids/1/versions"}) {
     EXPECT_EQ(call(from, "GET", target), call(to, "GET", target)) << target;
   }
   // Clients go on as if it were the old one.
@@ -83,7 +84,8 @@ TEST(schema_import, may_be_run_again) {
   EXPECT_NE(seen.out.find("a              2  is missing\n"), std::string::npos) << seen.out;
   seen = import_between(from, to);
   EXPECT_EQ(seen.status, 0) << seen.out << seen.err;
-  EXPECT_EQ(call(from, "GET", "/schemas?deleted=true"), call(to, "GET", "/schemas?deleted=true"));
+  EXPECT_EQ(call(from, "GET", "/schemas?deleted=true&subjectPrefix=:*:"),
+            call(to, "GET", "/schemas?deleted=true&subjectPrefix=:*:"));
   EXPECT_EQ(call(to, "GET", "/mode/a").at("mode"), "READONLY");
 }
 
@@ -138,6 +140,30 @@ TEST(schema_import, reads_registries_that_know_less) {
   EXPECT_EQ(seen.status, 0) << seen.out << seen.err;
   EXPECT_EQ(call(from, "GET", "/subjects?deleted=true"), call(to, "GET", "/subjects?deleted=true"));
   EXPECT_EQ(call(to, "GET", "/subjects"), boost::json::parse(R"(["a"])"));
+}
+
+TEST(schema_import, brings_subjects_that_the_list_of_schemas_leaves_out) {
+  const registry_server from([](const http::request& asked) -> std::optional<http::response> {
+    return asked.path == "/schemas" ? std::optional(http::response{.body = "[]"}) : std::nullopt;
+  });
+  const registry_server to;
+  fill(from);
+  EXPECT_EQ(import_between(from, to).out, all_compared);
+}
+
+TEST(schema_import, names_an_unsupported_setting_and_brings_the_others) {
+  const registry_server from([](const http::request& asked) -> std::optional<http::response> {
+    if (asked.path != "/config/a") return std::nullopt;
+    return http::response{.body = R"({"compatibilityLevel":"FULL","compatibilityPolicy":"LENIENT",
+                                      "validateRules":true,"aliasForDeks":"b"})"};
+  });
+  const registry_server to;
+  add(from, "a", "string");
+  const auto seen = import_between(from, to);
+  EXPECT_EQ(seen.status, 1);
+  EXPECT_NE(seen.out.find("doesn't support the setting 'aliasForDeks':"), std::string::npos) << seen.out;
+  EXPECT_EQ(boost::json::serialize(call(to, "GET", "/config/a")),
+            R"({"compatibilityLevel":"FULL","compatibilityPolicy":"LENIENT"})");
 }
 
 }  // namespace
