@@ -112,7 +112,7 @@ class Schemas(unittest.TestCase):
         broker, registry = self.start()
         large = self.schema('h.avsc', {**ORDER, 'doc': 'x' * 2_000_000})
         self.jackdaw('schema', 'register', 'large', large, registry=registry)
-        self.jackdaw('-b', f'127.0.0.1:{broker.port}', 'topic', 'describe', '_schemas')
+        self.jackdaw('-b', f'127.0.0.1:{broker.port}', 'consume', '_schemas', '--until', 'end')
         broker.said('"subject":"large","version":1.* of _schemas is larger')
 
     def test_a_setting_names_the_hosts_of_a_proxy(self) -> None:

@@ -155,10 +155,12 @@ TEST_F(schema_verbs, a_schema_may_refer_to_others) {
 TEST_F(schema_verbs, a_long_list_comes_in_pages) {
   const auto row = [](int number) { return R"({"subject":"s)" + std::to_string(number) + R"(","version":1,"id":1})"; };
   const registry_server in_pages([&row](const http::request& asked) {
+    if (asked.path == "/subjects") return http::response{.body = R"(["s0","s1","s2"])"};
     const int offset = std::stoi(std::map(asked.query.begin(), asked.query.end()).at("offset"));
     return http::response{.body = offset < 3 ? '[' + row(offset) + ']' : "[]"};
   });
-  const registry_server at_once([&row](const http::request&) {
+  const registry_server at_once([&row](const http::request& asked) {
+    if (asked.path == "/subjects") return http::response{.body = R"(["s0","s1","s2"])"};
     return http::response{.body = '[' + row(0) + ',' + row(1) + ',' + row(2) + ']'};
   });
   for (const auto* server : {&in_pages, &at_once}) {
