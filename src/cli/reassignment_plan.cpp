@@ -188,7 +188,19 @@ std::vector<broker_id> partition_move::removed() const { return without(from, to
 
 result<std::vector<partition_move>> plan_moves(const std::vector<plan_broker>& brokers,
                                                const std::vector<plan_partition>& partitions, const plan_goal& goal) {
-  return planner(brokers, partitions, goal).plan();
+  if (!goal.is_even) return planner(brokers, partitions, goal).plan();
+  // Internal topics have many partitions and little data: counted with the others, they could be all that a new broker
+  // gets.
+  std::vector<plan_partition> internal, of_users;
+  for (const auto& p : partitions) (p.topic.starts_with("__") ? internal : of_users).push_back(p);
+  std::vector<partition_move> all;
+  for (const auto* some : {&internal, &of_users}) {
+    const auto moves = planner(brokers, *some, goal).plan();
+    if (!moves) return moves.error();
+    all.insert(all.end(), moves->begin(), moves->end());
+  }
+  std::ranges::stable_sort(all, {}, &partition_move::topic);
+  return all;
 }
 
 }  // namespace jackdaw::cli

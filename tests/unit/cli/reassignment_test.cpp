@@ -114,5 +114,15 @@ TEST(reassignment, says_what_is_wrong_with_a_file) {
   EXPECT_NE(one(a + "," + a).find("a:1 is there twice"), std::string::npos);
 }
 
+TEST(reassignment, a_new_broker_gets_its_share_of_users_topics_beside_the_internal_ones) {
+  std::vector<plan_partition> partitions;
+  for (std::int32_t i = 0; i < 50; ++i)
+    partitions.push_back({"__consumer_offsets", partition_id{i}, ids({1, 2}), ids({1, 2})});
+  for (std::int32_t i = 0; i < 6; ++i) partitions.push_back(planned(i, {1, 2}));
+  const auto moves = plan_moves(three, partitions, {std::nullopt, true});
+  const auto brings_orders = [](const auto& m) { return m.topic == "orders" && m.added() == ids({3}); };
+  EXPECT_EQ(std::ranges::count_if(*moves, brings_orders), 4);
+}
+
 }  // namespace
 }  // namespace jackdaw::cli
