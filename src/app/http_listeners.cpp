@@ -12,6 +12,12 @@ result<std::vector<http::listener_options>> open_http_listeners(const broker_con
   const config_value own_hosts =
       effective_parsed(config_scope::broker, *find_key(config_scope::broker, "jackdaw.http.host.names"),
                        {.static_broker = &config.settings});
+  const auto names = own_hosts.list();
+  for (const auto& name : names) {
+    if (name.find_first_of("/*") != std::string::npos)
+      return fail(errc::invalid_argument,
+                  "jackdaw.http.host.names has " + name + "; allowed are whole names of hosts, as schemas.example.com");
+  }
   std::vector<http::listener_options> all;
   std::shared_ptr<const net::tls_context> tls;  // one for all listeners: they share a name, and so the settings
   for (const auto& l : listeners) {
@@ -19,7 +25,7 @@ result<std::vector<http::listener_options>> open_http_listeners(const broker_con
     made.name = url_of(l);
     made.host = l.host;
     made.port = l.port;
-    made.own_hosts = own_hosts.list();
+    made.own_hosts = names;
     if (!has_tls(l.security)) continue;
     if (!tls) {
       auto keys = open_keys(config, l, false);

@@ -129,6 +129,10 @@ std::vector<contents_difference> compare(const registry_contents& from, const re
       const auto* there = held_for(to.settings, scope);
       out.push_back({scope, 0, there == nullptr ? "has no level of its own" : "has " + json::serialize(*there)});
     }
+    const auto* wanted_level = held_for(from.levels_of_contexts, scope);
+    const auto* level = held_for(to.levels_of_contexts, scope);
+    if (wanted_level && level && *wanted_level != *level && !from.settings.contains(scope))
+      out.push_back({scope, 0, "is held to " + *level + ", not " + *wanted_level + "; give it that level"});
     const auto* mode = held_for(to.modes, scope);
     if (!is_same(held_for(from.modes, scope), mode))
       out.push_back({scope, 0, mode == nullptr ? "has no mode of its own" : "is in mode " + *mode});

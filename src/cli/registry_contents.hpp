@@ -20,7 +20,8 @@ struct registry_contents {
   // By what they hold for: a subject, a context as in ":.sales:", or empty for all.
   std::map<std::string, boost::json::object> settings;  // as they are sent
   std::map<std::string, std::string> modes;
-  std::vector<std::string> scopes;  // all for which they were looked for
+  std::map<std::string, std::string> levels_of_contexts;  // in effect, wherever they are set
+  std::vector<std::string> scopes;                        // all for which they were looked for
 };
 
 // ":.sales:" of ":.sales:orders-value"; empty in the default context.

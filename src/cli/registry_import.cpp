@@ -13,6 +13,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::string_view import_mode = "IMPORT";
+constexpr const char* scope_of_all_contexts = ":.__GLOBAL:";
 
 // "config" or "mode" of a scope; nothing where it has none of its own.
 outcome<std::optional<json::value>> read_own(registry_client& registry, const std::string& what,
@@ -51,8 +52,32 @@ outcome<std::vector<std::string>> read_scopes(registry_client& registry, const r
         scopes.insert(':' + std::string(context.get_string()) + ':');
     }
   }
-  for (const auto& [key, version] : found.versions) scopes.insert(key.first);
+  // Older registries refuse this name.
+  for (const char* what : {"config", "mode"}) {
+    const auto answer = registry.ask({.path = {what, scope_of_all_contexts}});
+    if (!answer) return answer.error();
+    if (!answer->is_refusal()) scopes.insert(scope_of_all_contexts);
+  }
+  for (const auto& [key, version] : found.versions) {
+    scopes.insert(key.first);
+    const auto* aliases = version.body.is_object() ? version.body.get_object().if_contains("aliases") : nullptr;
+    if (aliases == nullptr || !aliases->is_array()) continue;
+    for (const auto& alias : aliases->get_array()) {
+      if (alias.is_string()) scopes.emplace(alias.get_string());
+    }
+  }
   return std::vector<std::string>(scopes.begin(), scopes.end());
+}
+
+// A registry's own settings file may give a level that no scope shows as its own.
+outcome<void> read_levels_of_contexts(registry_client& registry, registry_contents& into) {
+  for (const auto& scope : into.scopes) {
+    if (scope.empty() || scope == scope_of_all_contexts || context_scope_of(scope) != scope) continue;
+    const auto answer = registry.ask({.path = {"config", scope}, .query = {{"defaultToGlobal", "true"}}});
+    if (!answer) return answer.error();
+    if (!answer->is_refusal()) into.levels_of_contexts.emplace(scope, text_at(answer->body, "compatibilityLevel"));
+  }
+  return boost::system::in_place_value;
 }
 
 class registry_importer {
@@ -209,6 +234,7 @@ outcome<registry_contents> read_contents(registry_client& registry, const import
     if (*mode) out.modes.emplace(scope, text_at(**mode, "mode"));
     on_progress("levels and modes read from " + registry.url());
   }
+  if (auto read = read_levels_of_contexts(registry, out); !read) return read.error();
   return out;
 }
 

@@ -64,6 +64,7 @@ outcome<void> add_versions_of(registry_client& registry, const std::string& subj
   }
   for (const auto& number : numbers) {
     auto version = registry.get({.path = {"subjects", subject, "versions", number}, .query = more});
+    if (!version && version.error().status == exit_status::not_found && !is_last_only) continue;  // deleted meanwhile
     if (!version) return version.error();
     all.push_back(listed(std::move(*version)));
   }
@@ -91,7 +92,8 @@ outcome<version_list> with_missing_subjects(registry_client& registry, const lis
   if (!missing) return missing.error();
   for (const auto& version : all) missing->erase(version.subject);
   for (const auto& subject : *missing) {
-    if (auto done = add_versions_of(registry, subject, more, o.is_last_only, all); !done) return done.error();
+    const auto done = add_versions_of(registry, subject, more, o.is_last_only, all);
+    if (!done && done.error().status != exit_status::not_found) return done.error();  // else deleted meanwhile
     if (o.on_progress) o.on_progress(all.size());
   }
   return all;
@@ -106,7 +108,8 @@ outcome<version_list> read_versions(registry_client& registry, const listing_opt
     return all;
   }
   query_pairs of_pages = more;
-  of_pages.emplace_back("subjectPrefix", ":*:");  // else only the default context is listed
+  of_pages.emplace_back("subjectPrefix", ":*:");               // else only the default context is listed
+  if (with_deleted) of_pages.emplace_back("aliases", "true");  // for an import: no other list names them
   if (o.is_last_only) of_pages.emplace_back("latestOnly", "true");
   auto pages = read_pages(registry, o, of_pages);
   if (!pages && pages.error().status == exit_status::unreachable) return pages;
@@ -126,7 +129,7 @@ outcome<version_list> list_versions(registry_client& registry, const listing_opt
   if (!options.with_deleted) return all;
   // Not every registry marks what is deleted, but each leaves it out where nobody asks for it.
   auto live = read_versions(registry, options, false);
-  const bool is_nothing_live = !live && live.error().status == exit_status::not_found;
+  const bool is_nothing_live = !live && !options.subject.empty() && live.error().status == exit_status::not_found;
   if (!live && !is_nothing_live) return live;
   std::set<std::pair<std::string, std::int32_t>> there;
   if (live) {

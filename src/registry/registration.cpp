@@ -23,6 +23,7 @@ struct registration {
   std::int32_t next_version = 1;
   bool was_completed = false;  // the answer shows what the registry added
   bool shows_guid = false;
+  bool has_stored_text = false;  // which an import may have brought, and a new schema could not have
 };
 
 refusable<void> check_mode(const registration& r, const schema_request& request, const registry_table& table) {
@@ -147,7 +148,7 @@ refusable<rest_decision> register_new(const inquiry& q, registration& r, schema_
     if (const auto completed = complete(q, r, request); !completed) return completed.error();
   }
   const bool must_normalize = q.is_set("normalize") || settings_in_scope(q.table, r.subject).normalize.value_or(false);
-  const auto age = request.id ? schema_age::old : schema_age::is_new;
+  const auto age = request.id || r.has_stored_text ? schema_age::old : schema_age::is_new;
   const auto brought = parse_candidate(q, r.subject, request, age, must_normalize);
   if (!brought) return brought.error();
   const auto same = find_same(q.table, r.subject, *brought->schema, {.number = request.version});
@@ -159,25 +160,24 @@ refusable<rest_decision> register_new(const inquiry& q, registration& r, schema_
   return stored(q, r, *brought, request);
 }
 
-// What is in the registry may be registered again in every mode, and is held against nothing.
-refusable<std::optional<found_version>> already_there(const inquiry& q, const subject_name& subject,
-                                                      const schema_request& request) {
-  const auto& settings = settings_in_scope(q.table, subject);
-  const bool adds_contracts = settings.default_metadata || settings.override_metadata || settings.default_rule_set ||
-                              settings.override_rule_set;
-  auto found = look_up(q, subject, request, {.number = request.version});
-  if (!found) return found;
-  const bool is_it = *found && !adds_contracts && (!request.id || *request.id == (*found)->stored->schema_id);
-  return is_it ? *found : std::nullopt;
+bool adds_contracts(const metadata::registry_settings& settings) {
+  return settings.default_metadata || settings.override_metadata || settings.default_rule_set ||
+         settings.override_rule_set;
 }
 
 refusable<rest_decision> register_request(const inquiry& q, registration r, schema_request request) {
   const std::string name = r.subject.full();
   const subject_entry* entry = q.table.find_subject(name);
   if (entry && !entry->why_set_aside.empty()) return subject_is_set_aside(name, entry->why_set_aside);
-  const auto there = already_there(q, r.subject, request);
+  // What is in the registry may be registered again in every mode, and is held against nothing.
+  const auto there = look_up(q, r.subject, request, {.number = request.version});
   if (!there) return there.error();
-  if (*there) return answered_with(r, (*there)->stored->schema_id, (*there)->version, *(*there)->schema);
+  if (const auto& found = *there) {
+    const auto id = found->stored->schema_id;
+    if (!adds_contracts(settings_in_scope(q.table, r.subject)) && request.id.value_or(id) == id)
+      return answered_with(r, id, found->version, *found->schema);
+    r.has_stored_text = true;
+  }
 
   r.mode = mode_in_scope(q.table, r.subject);
   if (const auto allowed = check_mode(r, request, q.table); !allowed) return allowed.error();
@@ -208,7 +208,7 @@ refusable<rest_decision> register_with_tags(const inquiry& q) {
   // Without a number, tags that an older version had would find that version, and leave the latest as it is.
   const std::int32_t highest = q.table.find_subject(subject.full())->highest;
   if (request->version <= 0 && highest < number_max) request->version = highest + 1;
-  return register_request(q, {.subject = subject, .was_completed = true}, std::move(*request));
+  return register_request(q, {.subject = subject, .was_completed = true, .has_stored_text = true}, std::move(*request));
 }
 
 }  // namespace jackdaw::registry

@@ -108,6 +108,12 @@ refusable<schema_request> read_tags_request(std::string_view body, const metadat
   const auto o = read_object(body);
   if (!o) return o.error();
   if (o->empty()) return empty_body(R"({"tagsToAdd": [{"schemaEntity": {…}, "tags": ["PII"]}]})");
+  static const std::set<std::string_view> known{"newVersion", "tagsToAdd",    "tagsToRemove", "metadata",
+                                                "ruleSet",    "rulesToMerge", "rulesToRemove"};
+  for (const auto& sent : *o) {
+    if (!sent.value().is_null() && !known.contains(sent.key()))
+      return unsupported("the field '" + std::string(sent.key()) + "'", "name tags in 'tagsToAdd' or 'tagsToRemove'");
+  }
   schema_request request;
   request.type = *schema::type_named(tagged.type);
   request.references = tagged.references;

@@ -46,6 +46,7 @@ refusable<void> read_tag_changes(const boost::json::value* list, bool is_removal
     if (!item.is_object()) return malformed("A change of tags must be an object.");
     const auto entity = read_entity(item.get_object());
     if (!entity) return entity.error();
+    if (!field(item.get_object(), "tags")) return malformed("A change of tags needs the field 'tags'.");
     const auto tags = texts_field(item.get_object(), "tags");
     if (!tags) return tags.error();
     tag_change& change = into[*entity];

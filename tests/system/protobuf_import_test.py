@@ -67,6 +67,25 @@ class ProtobufImport(unittest.TestCase):
             self.assertEqual(node.register(f'{topic}-value', 'message A { double other = 1; }'), 409)
             self.assertEqual(node.register(f'{topic}-value', next_text), 200)
 
+    def test_an_old_schema_can_be_sent_again_and_tagged(self) -> None:
+        node, text = Node(self), OLD['fields'][0]
+        node.ask('PUT', '/mode', {'mode': 'IMPORT'})
+        self.assertEqual(node.register('a', text, id=1, version=1), 200)
+        node.ask('PUT', '/mode', {'mode': 'READWRITE'})
+        node.ask('PUT', '/config', {'defaultMetadata': {'properties': {'owner': 'sales'}}})
+        self.assertEqual(node.register('a', text), 200)
+        entity = {'schemaEntity': {'entityPath': 'A.foo_bar', 'entityType': 'sr_field'}}
+        for body, status in (({'schemaTagsToAdd': [{**entity, 'tags': ['PII']}]}, 422), ({'tagsToAdd': [{**entity, 'tag': ['PII']}]}, 422),
+                             ({'tagsToAdd': [{**entity, 'tags': ['PII']}]}, 200)):
+            self.assertEqual(node.ask('POST', '/subjects/a/versions/1/tags', body)[0], status, body)
+
+    def test_a_reference_named_like_confluents_decimal_is_passed_over_as_in_stored_schemas(self) -> None:
+        node = Node(self)
+        node.register('other', 'message Other {}')
+        reference = {'name': 'confluent/type/decimal.proto', 'subject': 'other', 'version': 1}
+        text = 'import "confluent/type/decimal.proto"; message A { confluent.type.Decimal d = 1; }'
+        self.assertEqual(node.register('a', text, references=[reference]), 200)
+
     def test_a_reserved_field_is_found_in_a_later_message(self) -> None:
         node = Node(self)
         node.ask('PUT', '/config', {'validateFields': True})

@@ -124,6 +124,9 @@ class Schemas(unittest.TestCase):
                 self.addCleanup(connection.close)
                 connection.request('GET', '/subjects', headers={'Host': host, 'Origin': f'https://{host}'})
                 self.assertEqual(connection.getresponse().status, status)
+        status, said = Broker(['jackdaw.http.host.names=https://schemas.example']).refusal()
+        self.assertEqual(status, 1)
+        self.assertIn('allowed are whole names of hosts', said)
 
 
 if __name__ == '__main__':

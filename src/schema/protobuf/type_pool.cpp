@@ -144,7 +144,9 @@ std::unique_ptr<pb::DescriptorPool> build_known_files() {
 
 }  // namespace
 
-bool is_fixed_file(std::string_view name) noexcept { return is_library_file(name) || name == "confluent/meta.proto"; }
+bool is_fixed_file(std::string_view name) noexcept {
+  return is_library_file(name) || name == "confluent/meta.proto" || name == "confluent/type/decimal.proto";
+}
 
 bool has_missing_import(const pb::DescriptorPool& pool, const pb::FileDescriptorProto& file) {
   return std::any_of(file.dependency().begin(), file.dependency().end(),

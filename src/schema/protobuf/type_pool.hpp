@@ -11,7 +11,8 @@
 namespace jackdaw::schema::proto {
 
 // Schemas may import the known files without a reference: google/protobuf/*.proto and the embedded files. A reference
-// of such a name replaces the known file, unless that file is fixed: the library's own, and Confluent's options.
+// of such a name replaces the known file, unless that file is fixed: the library's own, and Confluent's options and
+// decimal, for which stored schemas count on the known file.
 bool is_fixed_file(std::string_view name) noexcept;
 
 bool has_missing_import(const pb::DescriptorPool& pool, const pb::FileDescriptorProto& file);

@@ -166,5 +166,40 @@ TEST(schema_import, names_an_unsupported_setting_and_brings_the_others) {
             R"({"compatibilityLevel":"FULL","compatibilityPolicy":"LENIENT"})");
 }
 
+TEST(schema_import, a_subject_that_is_deleted_meanwhile_takes_no_other_along) {
+  const registry_server from([](const http::request& asked) -> std::optional<http::response> {
+    if (asked.path == "/schemas") return http::response{.body = "[]"};
+    if (asked.path != "/subjects/b/versions" || !asked.query.empty()) return std::nullopt;
+    return http::response{.status = 404, .body = R"({"error_code":40401,"message":"Subject not found."})"};
+  });
+  const registry_server to;
+  add(from, "a", "string");
+  add(from, "b", "int");
+  import_between(from, to);
+  EXPECT_EQ(call(to, "GET", "/subjects"), boost::json::parse(R"(["a"])"));
+}
+
+TEST(schema_import, brings_aliases_and_what_holds_for_all_contexts) {
+  const registry_server from, to;
+  add(from, "a", "string");
+  call(from, "PUT", "/config/other", R"({"alias":"a"})");
+  call(from, "PUT", "/config/:.__GLOBAL:", R"({"compatibility":"FULL"})");
+  EXPECT_EQ(import_between(from, to).status, 0);
+  for (const char* path : {"/config/other", "/config/:.__GLOBAL:"})
+    EXPECT_EQ(call(to, "GET", path), call(from, "GET", path)) << path;
+}
+
+TEST(schema_import, names_a_context_that_would_be_held_to_another_level) {
+  const registry_server from([](const http::request& asked) -> std::optional<http::response> {
+    if (asked.path != "/config/:.sales:" || asked.query.empty()) return std::nullopt;
+    return http::response{.body = R"({"compatibilityLevel":"FULL"})"};
+  });
+  const registry_server to;
+  add(from, ":.sales:a", "string");
+  const auto seen = import_between(from, to);
+  EXPECT_EQ(seen.status, 1);
+  EXPECT_NE(seen.out.find("is held to BACKWARD, not FULL"), std::string::npos) << seen.out;
+}
+
 }  // namespace
 }  // namespace jackdaw::cli
