@@ -24,6 +24,9 @@ struct registry_contents {
   std::vector<std::string> scopes;                        // all for which they were looked for
 };
 
+// What is set here holds for each context that has no such setting.
+inline constexpr const char* scope_of_all_contexts = ":.__GLOBAL:";
+
 // ":.sales:" of ":.sales:orders-value"; empty in the default context.
 std::string context_scope_of(const std::string& subject);
 

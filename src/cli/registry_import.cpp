@@ -13,7 +13,6 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::string_view import_mode = "IMPORT";
-constexpr const char* scope_of_all_contexts = ":.__GLOBAL:";
 
 // "config" or "mode" of a scope; nothing where it has none of its own.
 outcome<std::optional<json::value>> read_own(registry_client& registry, const std::string& what,
@@ -52,11 +51,13 @@ outcome<std::vector<std::string>> read_scopes(registry_client& registry, const r
         scopes.insert(':' + std::string(context.get_string()) + ':');
     }
   }
-  // Older registries refuse this name.
-  for (const char* what : {"config", "mode"}) {
+  // Older registries refuse this name; newer ones show their defaults there, which need no copy.
+  const std::pair<const char*, json::object> defaults[] = {{"config", {{"compatibility", "BACKWARD"}}},
+                                                           {"mode", {{"mode", "READWRITE"}}}};
+  for (const auto& [what, unset] : defaults) {
     const auto answer = registry.ask({.path = {what, scope_of_all_contexts}});
     if (!answer) return answer.error();
-    if (!answer->is_refusal()) scopes.insert(scope_of_all_contexts);
+    if (!answer->is_refusal() && sendable(answer->body) != unset) scopes.insert(scope_of_all_contexts);
   }
   for (const auto& [key, version] : found.versions) {
     scopes.insert(key.first);

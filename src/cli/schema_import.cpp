@@ -41,6 +41,7 @@ compared_counts count(const registry_contents& contents) {
     out.references += references_in(version.body).size();
   }
   out.subjects = subjects.size();
+  contexts.erase(scope_of_all_contexts);
   out.contexts = contexts.size();
   return out;
 }

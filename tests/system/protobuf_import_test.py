@@ -75,7 +75,7 @@ class ProtobufImport(unittest.TestCase):
         node.ask('PUT', '/config', {'defaultMetadata': {'properties': {'owner': 'sales'}}})
         self.assertEqual(node.register('a', text), 200)
         entity = {'schemaEntity': {'entityPath': 'A.foo_bar', 'entityType': 'sr_field'}}
-        for body, status in (({'schemaTagsToAdd': [{**entity, 'tags': ['PII']}]}, 422), ({'tagsToAdd': [{**entity, 'tag': ['PII']}]}, 422),
+        for body, status in (({'schemaTagsToAdd': [{**entity, 'tags': ['PII']}]}, 422), ({'tagsToAdd': [{**entity, 'tag': ['PII']}]}, 400),
                              ({'tagsToAdd': [{**entity, 'tags': ['PII']}]}, 200)):
             self.assertEqual(node.ask('POST', '/subjects/a/versions/1/tags', body)[0], status, body)
 

@@ -169,7 +169,7 @@ TEST(schema_import, names_an_unsupported_setting_and_brings_the_others) {
 TEST(schema_import, a_subject_that_is_deleted_meanwhile_takes_no_other_along) {
   const registry_server from([](const http::request& asked) -> std::optional<http::response> {
     if (asked.path == "/schemas") return http::response{.body = "[]"};
-    if (asked.path != "/subjects/b/versions" || !asked.query.empty()) return std::nullopt;
+    if (asked.method != "GET" || asked.path != "/subjects/b/versions" || !asked.query.empty()) return std::nullopt;
     return http::response{.status = 404, .body = R"({"error_code":40401,"message":"Subject not found."})"};
   });
   const registry_server to;
