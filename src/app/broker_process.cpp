@@ -276,6 +276,7 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
   const auto chosen = choose_shard_count(config, threads_beside_shards(config));
   if (!chosen) return chosen.error();
   const std::size_t shards = *chosen;
+  find_directories_in_latin_1(config);
   fit_memory_budgets(config, shards);
   tell_of_socket_buffers(config);
   tune_allocator(shards + 1);

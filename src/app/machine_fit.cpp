@@ -5,10 +5,13 @@
 
 #include <algorithm>
 #include <atomic>
+#include <boost/locale/encoding_utf.hpp>
+#include <filesystem>
 #include <string>
 #include <vector>
 
 #include "jackdaw/base/counted.hpp"
+#include "jackdaw/base/utf8.hpp"
 #include "jackdaw/disk/threads.hpp"
 #include "process.hpp"
 
@@ -19,7 +22,24 @@ namespace {
 // in a moment, and more than double the cost of a received byte.
 constexpr std::int32_t example_buffer_bytes = 102400;
 
+void take_latin_1_spelling(std::string& directory) {
+  std::string latin_1;
+  for (const char32_t c : boost::locale::conv::utf_to_utf<char32_t>(directory)) {
+    if (c > 0xff) return;
+    latin_1 += static_cast<char>(c);
+  }
+  std::error_code ignored;
+  if (!is_utf8(directory) || latin_1 == directory || !std::filesystem::is_directory(latin_1, ignored)) return;
+  spdlog::warn("The directory {} exists with a name in Latin-1, which is used; rename it to have UTF-8", directory);
+  directory = std::move(latin_1);
+}
+
 }  // namespace
+
+void find_directories_in_latin_1(broker_config& config) {
+  for (auto& directory : config.log_dirs) take_latin_1_spelling(directory);
+  take_latin_1_spelling(config.metadata_log_dir);
+}
 
 result<std::size_t> choose_shard_count(const broker_config& config, std::size_t other_threads) {
   const auto wanted = config.shards > 0 ? static_cast<std::size_t>(config.shards) : usable_cores();
@@ -42,14 +62,16 @@ void fit_memory_budgets(broker_config& config, std::size_t shards) {
   const auto all = static_cast<std::int64_t>(*limit);
   std::vector<std::string> lowered;
   const auto fit = [&](std::string_view key, std::int64_t& budget, std::int64_t share) {
-    share = std::max(share, 16 * mib);
     if (config.settings.contains(key) || budget <= share) return;
     budget = share;
     lowered.push_back(fmt::format("{}={}", key, share));
   };
-  fit("jackdaw.memory.shard.bytes", config.memory_shard_bytes, all / 4 / static_cast<std::int64_t>(shards));
-  fit("jackdaw.memory.groups.bytes", config.memory_groups_bytes, all / 2);
-  fit("jackdaw.memory.fetch.sessions.bytes", config.memory_fetch_sessions_bytes, all / 8);
+  // Not the budget of groups: their stored state may be above it, and nobody could join a group any more.
+  const auto of_shard = std::max(all / 4 / static_cast<std::int64_t>(shards), 16 * mib);
+  fit("jackdaw.memory.shard.bytes", config.memory_shard_bytes, of_shard);
+  // One client that doesn't read must leave room for the others of its shard.
+  if (!lowered.empty()) fit("jackdaw.memory.connection.bytes", config.memory_connection_bytes, of_shard / 4);
+  fit("jackdaw.memory.fetch.sessions.bytes", config.memory_fetch_sessions_bytes, std::max(all / 8, 16 * mib));
   if (!lowered.empty())
     spdlog::info("This process may use {} MiB of memory, so it takes {}", all / mib, fmt::join(lowered, ", "));
 }

@@ -35,6 +35,18 @@ bool begins_as_utf16(std::string_view bytes, std::size_t zero_at) {
   return characters >= 2;
 }
 
+std::string line_in_utf8(std::string_view line, code_page otherwise) {
+  if (is_utf8(line)) return std::string(line);
+  std::string out;
+  for (const char c : line) {
+    utf::code_point character = static_cast<unsigned char>(c);
+    if (otherwise == code_page::windows_1252 && character >= 0x80 && character < 0xa0)
+      character = windows_1252_characters[character - 0x80];
+    utf::utf_traits<char>::encode(character, std::back_inserter(out));
+  }
+  return out;
+}
+
 }  // namespace
 
 result<void> unicode_decoder::find_encoding() {
@@ -87,18 +99,6 @@ result<void> unicode_decoder::finish(std::string& out) {
   out += held_;
   held_.clear();
   return {};
-}
-
-std::string line_in_utf8(std::string_view line, code_page otherwise) {
-  if (is_utf8(line)) return std::string(line);
-  std::string out;
-  for (const char c : line) {
-    utf::code_point character = static_cast<unsigned char>(c);
-    if (otherwise == code_page::windows_1252 && character >= 0x80 && character < 0xa0)
-      character = windows_1252_characters[character - 0x80];
-    utf::utf_traits<char>::encode(character, std::back_inserter(out));
-  }
-  return out;
 }
 
 result<std::string> decode_text(std::string_view bytes, code_page otherwise) {

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "client_properties.hpp"
 #include "completion.hpp"
 #include "health.hpp"
 #include "jackdaw/base/environment_variables.hpp"
@@ -27,11 +28,11 @@ void add_globals(CLI::App& app, context& ctx) {
                  "Brokers to ask first: host:port, several with commas; else those of --config, or JACKDAW_BOOTSTRAP")
       ->capture_default_str();
   app.add_option("--config,--command-config", ctx.config,
-                 "Client properties as Kafka's tools take them: how to encrypt and log in; or the name of a cluster")
-      ->envname("JACKDAW_CONFIG");
+                 "Client properties as Kafka's tools take them: how to encrypt and log in; or the name of a cluster; "
+                 "else JACKDAW_CONFIG");
   app.add_option("--registry", ctx.registry,
-                 "The schema registry: http://host:8081, or https://user:password@host; else the brokers' own")
-      ->envname("JACKDAW_REGISTRY");
+                 "The schema registry: http://host:8081, or https://user:password@host; else JACKDAW_REGISTRY, or the "
+                 "brokers' own");
   app.add_option("-o,--output", ctx.output, "table for people, json for scripts")
       ->check(CLI::IsMember({"table", "json"}))
       ->capture_default_str();
@@ -66,6 +67,18 @@ int fail_with(const failure& f) {
 std::string_view variable_named(const char* name) {
   const char* const value = std::getenv(name);
   return value == nullptr ? std::string_view() : value;
+}
+
+// A file that is typed counts before variables, which may have been exported for another cluster.
+void choose_cluster(const CLI::App& app, context& ctx) {
+  const auto is_typed = [&app](const char* option) { return app.get_option(option)->count() != 0; };
+  const bool is_exported = !variable_named("JACKDAW_BOOTSTRAP").empty();
+  if (!is_typed("--config")) ctx.config = variable_named("JACKDAW_CONFIG");
+  ctx.is_bootstrap_given = is_typed("--bootstrap") || (is_exported && !is_typed("--config"));
+  if (!is_exported || ctx.is_bootstrap_given || ctx.registry.empty() || is_typed("--registry")) return;
+  // Else records of one cluster would carry the schema ids of another.
+  const auto in_file = read_registry_properties(ctx.config);
+  if (in_file && !in_file->bootstrap.empty() && in_file->bootstrap != ctx.bootstrap) ctx.registry.clear();
 }
 
 void add_nouns(const command& program, context& ctx) {
@@ -106,10 +119,9 @@ int run(int argc, char** argv, const char* version) {
   add_globals(app, ctx);
   const command program(app);
   add_nouns(program, ctx);
-  const auto exported = variable_named("JACKDAW_BOOTSTRAP");
-  if (!exported.empty()) ctx.bootstrap = exported;
+  if (const auto exported = variable_named("JACKDAW_BOOTSTRAP"); !exported.empty()) ctx.bootstrap = exported;
+  ctx.registry = variable_named("JACKDAW_REGISTRY");
   if (argc > 1 && std::string_view(argv[1]) == completion_word) {
-    if (const char* registry = std::getenv("JACKDAW_REGISTRY")) ctx.registry = registry;
     print_candidates(app, ctx, {argv + 2, argv + argc});
     return static_cast<int>(exit_status::ok);
   }
@@ -120,9 +132,7 @@ int run(int argc, char** argv, const char* version) {
   } catch (const CLI::ParseError& e) {
     return fail_with(misuse(app, e));
   }
-  // A file that is typed counts before a variable that may have been exported for another cluster.
-  const bool is_config_typed = ctx.config != variable_named("JACKDAW_CONFIG");
-  ctx.is_bootstrap_given = app.get_option("--bootstrap")->count() != 0 || (!exported.empty() && !is_config_typed);
+  choose_cluster(app, ctx);
   const auto done = ctx.verb();
   if (std::fflush(stdout) != 0) return fail_with(output_lost());
   if (done) return static_cast<int>(exit_status::ok);

@@ -9,6 +9,7 @@
 
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
+#include "jackdaw/base/utf8.hpp"
 #include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/cli/terminal.hpp"
 #include "jackdaw/net/client_producer.hpp"
@@ -164,6 +165,7 @@ class feed {
         return no_text(added.error());
       if (auto done = take_lines(records); !done) return done;
     }
+    if (records.is_utf16()) std::fputs("the input was read as UTF-16; -d '\\n' keeps the bytes\n", stderr);
     if (auto finished = records.finish(); !finished && !interrupted()) return no_text(finished.error());
     return take_lines(records);
   }
@@ -191,7 +193,9 @@ class feed {
     const auto write = [](const std::optional<registered_writer>& writer, std::optional<std::string_view>& part,
                           std::vector<std::byte>& bytes) -> result<void> {
       if (!writer || !part) return {};
-      auto written = writer->write(line_in_utf8(*part));
+      // A guessed encoding would put other characters into the topic for good.
+      if (!is_utf8(*part)) return fail(errc::invalid_argument, "it isn't UTF-8; save the input as UTF-8 or UTF-16");
+      auto written = writer->write(*part);
       if (!written) return written.error();
       bytes = std::move(*written);
       part = as_text(bytes);
@@ -248,23 +252,10 @@ class feed {
   progress progress_;
 };
 
-outcome<std::string> read_file(const std::string& path) {
-  const net::unique_fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!fd) return failure{exit_status::failed, path + ": " + std::strerror(errno)};
-  std::string content;
-  char chunk[64 * 1024];
-  while (true) {
-    const ssize_t got = ::read(fd.get(), chunk, sizeof chunk);
-    if (got < 0) return failure{exit_status::failed, path + ": " + std::strerror(errno)};
-    if (got == 0) return content;
-    content.append(chunk, static_cast<std::size_t>(got));
-  }
-}
-
 outcome<void> feed_files(feed& to, const produce_options& o) {
   for (const auto& path : o.files) {
     if (o.whole_files) {
-      const auto content = o.schema.empty() ? read_file(path) : read_text(path);
+      const auto content = o.schema.empty() ? read_bytes(path) : read_text(path);
       if (!content) return content.error();
       if (auto done = to.add({std::nullopt, *content, {}}); !done) return done;
       continue;

@@ -1,12 +1,31 @@
 #include "text_input.hpp"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 #include <fstream>
 #include <sstream>
 
 #include "jackdaw/base/utf8.hpp"
+#include "jackdaw/net/unique_fd.hpp"
 
 namespace jackdaw::cli {
+
+outcome<std::string> read_bytes(const std::string& path) {
+  const net::unique_fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!fd) return failure{exit_status::failed, path + ": " + std::strerror(errno)};
+  std::string content;
+  char chunk[64 * 1024];
+  while (true) {
+    const ssize_t got = ::read(fd.get(), chunk, sizeof chunk);
+    if (got < 0) return failure{exit_status::failed, path + ": " + std::strerror(errno)};
+    if (got == 0) return content;
+    content.append(chunk, static_cast<std::size_t>(got));
+  }
+}
 
 outcome<std::string> read_text(const std::string& path) {
   std::ifstream in(path == "-" ? "/dev/stdin" : path, std::ios::binary);
@@ -31,8 +50,8 @@ result<void> record_splitter::finish() {
   is_finished_ = true;
   if (delimiter_) return {};
   if (auto finished = decoder_.finish(pending_); !finished) return finished;
-  // A \r alone ends lines only in a text that has no other line end.
-  if (!has_records_ && pending_.find('\n') == std::string::npos && is_utf8(pending_)) {
+  // A \r alone ends lines only in a text that ends so, and has no other line end.
+  if (!has_records_ && pending_.ends_with('\r') && pending_.find('\n') == std::string::npos && is_utf8(pending_)) {
     std::ranges::replace(pending_, '\r', '\n');
     searched_ = 0;
   }

@@ -1,4 +1,4 @@
-// Text that verbs read from a file or from standard input.
+// Text and records that verbs read from a file or from standard input.
 #pragma once
 
 #include <optional>
@@ -10,6 +10,8 @@
 
 namespace jackdaw::cli {
 
+// A file as it is.
+outcome<std::string> read_bytes(const std::string& path);
 // As decode_text gives it. The path "-" is standard input.
 outcome<std::string> read_text(const std::string& path);
 
@@ -25,6 +27,7 @@ class record_splitter {
   result<void> finish();
   // The next whole record, which lives until the next call of any function here.
   std::optional<std::string_view> next();
+  bool is_utf16() const noexcept { return decoder_.is_utf16(); }
 
  private:
   std::optional<std::string> delimiter_;

@@ -63,13 +63,15 @@ class Machines(unittest.TestCase):
 
     def check_control_group(self, groups: str, mounts: str, files: dict[str, bytes]) -> None:
         """The files allow half a core and 256 MiB."""
-        broker = self.broker('jackdaw.memory.groups.bytes=1073741824')
+        broker = self.broker('jackdaw.memory.fetch.sessions.bytes=1073741824')
         broker.environment['OTHER_PROC'] = str(broker.folder)
         write_files(broker.folder, {'cgroup': groups.encode(), 'mountinfo': mounts.format(broker.folder).encode(), **files})
         output = broker.start().said(STARTED)
         self.assertIn('has 1 shard,', output)
         self.assertIn(f'may use 256 MiB of memory, so it takes jackdaw.memory.shard.bytes={64 * MIB}', output)
-        self.assertNotIn('groups.bytes', output, 'a budget that is set stays')
+        self.assertIn(f'jackdaw.memory.connection.bytes={16 * MIB}', output)
+        self.assertNotIn('sessions.bytes', output, 'a budget that is set stays')
+        self.assertNotIn('groups.bytes', output, 'stored groups may need more')
 
     def test_limits_of_cgroup_v1_count(self) -> None:
         self.check_control_group('4:cpu,cpuacct:/docker/1f\n3:memory:/docker/1f\n',

@@ -104,6 +104,15 @@ class Metrics(unittest.TestCase):
         self.await_value(web, LAG_SECONDS, '"left"', lambda seconds: seconds == 0)
         self.await_value(web, 'kafka_consumergroup_lag', '"left"', lambda lag: lag == 7)
 
+    def test_a_record_from_the_future_is_lag_in_seconds(self) -> None:
+        broker, web = self.node()
+        with broker.client() as client:
+            client.create_topic('t', 1, kafka.KEEP)
+            client.commit_offset('g', 't', 0, 0)
+        subprocess.run([BIN / 'jackdaw', '-b', f'127.0.0.1:{broker.port}', 'produce', 't', '--value', 'v', '--timestamp',
+                        str(int(time.time() + 3000) * 1000)], check=True, capture_output=True)
+        self.await_value(web, LAG_SECONDS, '"g"', lambda seconds: seconds > 0)
+
     def test_a_scrape_has_the_label_values_of_the_table(self) -> None:
         broker, web = self.node('authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
                                 'jackdaw.http.allow.anonymous=true', 'allow.everyone.if.no.acl.found=true')

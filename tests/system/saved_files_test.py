@@ -54,6 +54,25 @@ class SavedFiles(unittest.TestCase):
         self.jackdaw('produce', 'typed', '--schema', self.save('a.avsc', '"string"\n'), self.save('values.jsonl', '"é"\n\n'))
         self.assertEqual(self.jackdaw('consume', 'typed', '--until', 'end', '--value', 'avro'), '"é"\n')
 
+    def test_records_and_their_schema_go_to_the_cluster_of_the_typed_file(self):
+        self.options = self.plain
+        self.jackdaw('topic', 'create', 't')
+        typed = self.save('prod.properties', f'bootstrap.servers={self.plain[1]}\nschema.registry.url={self.plain[3]}\n')
+        elsewhere = f'127.0.0.1:{free_port()}'
+        exported = {'JACKDAW_BOOTSTRAP': elsewhere, 'JACKDAW_REGISTRY': f'http://{elsewhere}', 'JACKDAW_CONFIG': str(typed)}
+        done = subprocess.run([BIN / 'jackdaw', '--config', typed, 'produce', 't', '--schema', self.save('a.avsc', '"string"')],
+                              input=b'"a"\n"\xe9"\n', capture_output=True, timeout=60, check=False, env={**os.environ, **exported})
+        self.assertIn(b"line 2: the value: it isn't UTF-8", done.stderr)
+        self.assertEqual(self.jackdaw('consume', 't', '--until', 'end', '--value', 'avro'), '"a"\n')
+
+    def test_a_data_directory_with_a_name_in_latin_1_is_found(self):
+        in_latin_1 = self.folder / os.fsdecode(b'caf\xe9')
+        with Broker([f'log.dirs={in_latin_1}']) as broker, broker.client() as client:
+            client.create_topic('kept', 1)
+            broker.stop()
+        with Broker([f'log.dirs={self.folder}/café']) as broker, broker.client() as client:
+            self.assertIn('kept', client.metadata(None)[1])
+
 
 if __name__ == '__main__':
     unittest.main()

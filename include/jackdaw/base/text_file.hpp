@@ -21,9 +21,6 @@ enum class code_page : std::uint8_t {
 // \r. errc::invalid_argument says what was found instead of text, and doesn't name the file.
 result<std::string> decode_text(std::string_view bytes, code_page otherwise = code_page::windows_1252);
 
-// `line` if it is UTF-8, else its characters in UTF-8.
-std::string line_in_utf8(std::string_view line, code_page otherwise = code_page::windows_1252);
-
 // The first step of decode_text, for input that comes piece by piece: a byte order mark is dropped, UTF-16 becomes
 // UTF-8, and all other bytes stay as they are.
 class unicode_decoder {
@@ -32,6 +29,7 @@ class unicode_decoder {
   result<void> add(std::string_view bytes, std::string& out);
   // After the last piece.
   result<void> finish(std::string& out);
+  bool is_utf16() const noexcept { return encoding_ && encoding_ != encoding::bytes; }
 
  private:
   enum class encoding : std::uint8_t { bytes, utf16_little, utf16_big };

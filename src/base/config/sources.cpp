@@ -1,7 +1,6 @@
 #include "sources.hpp"
 
 #include <algorithm>
-#include <boost/locale/encoding_utf.hpp>
 
 #include "jackdaw/base/config_providers.hpp"
 #include "text.hpp"
@@ -15,19 +14,6 @@ bool is_in_container(const std::vector<std::pair<std::string, std::string>>& env
 namespace config_loader {
 namespace {
 
-// To Linux a path is bytes. A data directory that a file names in Latin-1 is another one than that in UTF-8, and may
-// hold the node's data.
-void keep_bytes_of_directories(std::vector<config_setting>& lines, std::string_view file) {
-  for (auto& line : lines) {
-    if (line.key != "log.dirs" && line.key != "log.dir" && line.key != "metadata.log.dir") continue;
-    std::string latin_1;
-    for (const auto c : boost::locale::conv::utf_to_utf<char32_t>(line.value)) latin_1 += static_cast<char>(c);
-    const bool is_written_so =
-        file.find(line.value) == std::string_view::npos && file.find(latin_1) != std::string_view::npos;
-    if (is_written_so) line.value = std::move(latin_1);
-  }
-}
-
 // Nothing: there is no file.
 result<std::optional<std::vector<config_setting>>> lines_of_file(const config_input& input, bool is_in_container) {
   const bool is_named = !input.file_name.empty();
@@ -38,7 +24,6 @@ result<std::optional<std::vector<config_setting>>> lines_of_file(const config_in
   if (!text) return text.error();
   auto lines = parse_properties(*text, is_named ? input.file_name : mounted_file);
   if (!lines) return lines.error();
-  keep_bytes_of_directories(*lines, *text);
   return std::optional(std::move(*lines));
 }
 

@@ -47,6 +47,7 @@ class progress_writer {
     if (!is_behind) return;
     auto since = end->second->trail.time_of(unread);
     if (since.value < 0) since = end->second->gap.last_record_at;  // a log that nobody has written to since the start
+    oldest_ms_ = std::max<std::int64_t>(oldest_ms_, 1);            // 0 means that no record waits, also to the alerts
     if (since.value >= 0) oldest_ms_ = std::max(oldest_ms_, all_.now.wall.value - since.value);
   }
 

@@ -125,12 +125,5 @@ TEST(config_sources, a_line_of_a_private_key_that_lacks_its_backslash_is_not_tol
               ElementsAre(HasSubstr("[hidden]")));
 }
 
-TEST(config_sources, a_data_directory_in_latin_1_keeps_its_bytes) {
-  const auto c = loaded(file("log.dirs=/data/caf\xe9\nbroker.rack=caf\xe9\n"));
-  EXPECT_EQ(c.settings.at("log.dirs"), "/data/caf\xe9");
-  EXPECT_EQ(c.rack, "café");
-  EXPECT_EQ(loaded(file("log.dirs=/data/café\n")).settings.at("log.dirs"), "/data/café");
-}
-
 }  // namespace
 }  // namespace jackdaw

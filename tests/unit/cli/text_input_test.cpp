@@ -29,6 +29,7 @@ TEST(record_splitter, lines_of_text_lose_their_mark_and_their_ends) {
   for (const auto saved : {"x\n\ny"sv, "\ufeffx\r\n\r\ny\r\n"sv, "x\r\ry\r"sv, "\xff\xfex\0\r\0\n\0\n\0y\0"sv})
     EXPECT_THAT(records_in(saved), ElementsAre("x", "", "y"));
   EXPECT_THAT(records_in("x\ry\n\xe9\r"), ElementsAre("x\ry", "\xe9\r"));
+  EXPECT_THAT(records_in("x\ry"), ElementsAre("x\ry"));
   EXPECT_THAT(records_in(""), ElementsAre());
 }
 
