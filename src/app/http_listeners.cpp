@@ -12,7 +12,7 @@ result<std::vector<http::listener_options>> open_http_listeners(const broker_con
   const config_value own_hosts =
       effective_parsed(config_scope::broker, *find_key(config_scope::broker, "jackdaw.http.host.names"),
                        {.static_broker = &config.settings});
-  const auto names = own_hosts.list();
+  const auto& names = own_hosts.list();
   for (const auto& name : names) {
     if (name.find_first_of("/*") != std::string::npos)
       return fail(errc::invalid_argument,
