@@ -14,6 +14,12 @@ enable_testing()
 
 include(cmake/toolbox.cmake)
 
+# Binding the symbols of shared C++ libraries is a sixth of a node's start, and much of a call of the command line.
+if(NOT JACKDAW_SANITIZE)
+  set(Protobuf_USE_STATIC_LIBS ON)
+  set(Boost_USE_STATIC_LIBS ON)
+endif()
+
 find_package(Threads REQUIRED)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 find_package(PkgConfig REQUIRED)
@@ -29,6 +35,10 @@ pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(LZ4 REQUIRED IMPORTED_TARGET liblz4)
 pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
 pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
+if(NOT JACKDAW_SANITIZE)
+  find_library(RE2_ARCHIVE libre2.a HINTS ${RE2_LIBRARY_DIRS} REQUIRED)
+  set_target_properties(PkgConfig::RE2 PROPERTIES INTERFACE_LINK_LIBRARIES ${RE2_ARCHIVE})
+endif()
 find_package(Snappy REQUIRED)
 find_package(OpenSSL REQUIRED)
 

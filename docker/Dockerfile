@@ -12,7 +12,7 @@ FROM debian:bookworm-slim
 # Volumes that are mounted here, as compose files for Kafka's images do it, belong to the same user as there.
 RUN apt-get update \
     && apt-get install -y --no-install-recommends \
-      libboost-json1.81.0 libfmt9 libisal2 liblz4-1 libprotobuf32 libre2-9 libsnappy1v5 libspdlog1.10 libssl3 libzstd1 zlib1g \
+      libfmt9 libisal2 liblz4-1 libsnappy1v5 libspdlog1.10 libssl3 libzstd1 zlib1g \
     && rm -rf /var/lib/apt/lists/* /var/cache/apt /var/log/* \
     && useradd --uid 1000 --no-create-home --home-dir /var/lib/kafka --shell /usr/sbin/nologin jackdaw \
     && install -d -o jackdaw -g jackdaw /var/lib/kafka /var/lib/kafka/data
