@@ -123,6 +123,8 @@ def check_folders(tree, table=None):
     allowed_today, needed = {(folder, name) for _, folder, name in table.today}, set()
     for path in tree.cpp(*(f'src/{module}' for module in sorted(divided))) if divided else ():
         folder = folder_of(path)
+        if folder is None and path.endswith('/main.cpp'):
+            continue
         if folder not in table.folders:
             yield path, 1, f"folder '{folder or os.path.dirname(path)}' is not in tests/tidy/layers.txt"
             continue

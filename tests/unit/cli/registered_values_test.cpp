@@ -1,5 +1,5 @@
 // Registered values on their way into records and out of them.
-#include "registered_values.hpp"
+#include "records/registered_values.hpp"
 
 #include <filesystem>
 #include <fstream>

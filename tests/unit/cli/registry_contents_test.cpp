@@ -1,5 +1,5 @@
 // What an import has to do, and what it finds different afterwards.
-#include "registry_contents.hpp"
+#include "schemas/registry_contents.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "schema_text.hpp"
+#include "schemas/schema_text.hpp"
 
 #include <gtest/gtest.h>
 

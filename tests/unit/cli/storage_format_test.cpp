@@ -1,5 +1,5 @@
 // `jackdaw storage format`: which directories get what, and what is refused as Kafka's tool does.
-#include "storage_format.hpp"
+#include "cluster/storage_format.hpp"
 
 #include <gtest/gtest.h>
 

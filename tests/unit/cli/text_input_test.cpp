@@ -1,5 +1,5 @@
 // Where `jackdaw produce` sees the ends of records.
-#include "text_input.hpp"
+#include "kit/text_input.hpp"
 
 #include <gmock/gmock.h>
 

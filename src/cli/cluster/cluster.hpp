@@ -1,0 +1,13 @@
+// The verbs of `cluster` that have a file of their own.
+#pragma once
+
+#include "kit/verbs.hpp"
+
+namespace jackdaw::cli {
+
+void add_cluster_log_dirs(command noun, context& ctx);
+void add_cluster_explain(command noun, context& ctx);
+void add_cluster_features(command noun, context& ctx);
+void add_cluster_drain(command noun, context& ctx);
+
+}  // namespace jackdaw::cli

@@ -1,0 +1,166 @@
+// jackdaw cluster drain
+#include <algorithm>
+
+#include "cluster.hpp"
+#include "jackdaw/base/counted.hpp"
+#include "jackdaw/cli/terminal.hpp"
+#include "replicas/reassign.hpp"
+#include "replicas/reassignments.hpp"
+
+namespace jackdaw::cli {
+
+namespace {
+
+struct drain_options {
+  std::int32_t broker = 0;
+  bool replicas = false;
+  bool wait = false;
+};
+
+std::string named(broker_id id) { return "broker " + std::to_string(id.value()); }
+
+// Other replicas come first in the partitions that it is the preferred leader of: this copies nothing.
+outcome<std::vector<partition_move>> plan_leaders(const net::cluster_metadata& metadata, broker_id resting) {
+  std::map<broker_id, plan_broker> brokers;
+  for (const auto& b : metadata.brokers()) brokers[b.id] = {b.id, b.rack};
+  std::vector<plan_partition> partitions;
+  for (const auto& [name, topic] : metadata.topics()) {
+    for (const auto& p : topic.partitions) {
+      if (p.replicas.empty()) continue;
+      partitions.push_back({name, p.id, p.replicas, p.in_sync});
+      for (const broker_id id : p.replicas) {
+        brokers.try_emplace(id, plan_broker{id, {}, plan_broker::state::down});
+      }
+    }
+  }
+  brokers[resting].id = resting;
+  brokers[resting].is = plan_broker::state::resting;
+  std::vector<plan_broker> list;
+  for (auto& [id, b] : brokers) list.push_back(std::move(b));
+  auto moves = plan_moves(list, partitions, {});
+  if (!moves) return failure{exit_status::failed, moves.error().detail};
+  return std::move(*moves);
+}
+
+outcome<void> move_leaders(context& ctx, net::client& client, broker_id from) {
+  if (auto fresh = client.refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+  auto moves = plan_leaders(client.metadata(), from);
+  if (!moves) return moves.error();
+  if (!moves->empty()) {
+    if (auto started = start_moves(ctx, *moves); !started) return started;
+  }
+  std::vector<topic_partition> led;
+  for (const auto& [name, topic] : client.metadata().topics()) {
+    for (const auto& p : topic.partitions) {
+      if (p.leader == from) led.emplace_back(name, p.id);
+    }
+  }
+  if (led.empty()) return boost::system::in_place_value;
+  // Where no other replica can lead, the look that follows says so.
+  auto elected = elect(client, election::preferred, led);
+  if (!elected) return elected.error();
+  return boost::system::in_place_value;
+}
+
+struct drained {
+  std::size_t leads = 0;
+  std::size_t holds = 0;
+  std::vector<finding> findings;
+
+  bool is_safe() const { return leads == 0 && findings.empty(); }
+};
+
+outcome<drained> look(net::client& client, broker_id at) {
+  auto partitions = partition_states(client, {}, {});
+  if (!partitions) return partitions.error();
+  drained out;
+  for (const auto& p : *partitions) {
+    if (p.leader == at) ++out.leads;
+    if (std::find(p.replicas.begin(), p.replicas.end(), at) != p.replicas.end()) ++out.holds;
+  }
+  out.findings = if_stopped(*partitions, at);
+  return out;
+}
+
+outcome<void> give_replicas_away(context& ctx, broker_id from) {
+  plan_options o;
+  o.remove = {from.value()};
+  auto moves = make_plan(ctx, o);
+  if (!moves) return moves.error();
+  if (moves->empty()) return boost::system::in_place_value;
+  ctx.note(summary_of(ctx, *moves));
+  if (auto started = start_moves(ctx, *moves); !started) return started;
+  std::set<topic_partition> these;
+  for (const auto& m : *moves) these.insert({m.topic, m.id});
+  return wait_for_moves(ctx, these);
+}
+
+outcome<void> report(context& ctx, broker_id at, const drained& now) {
+  if (ctx.is_json()) {
+    protocol::json_printer json;
+    json.begin_object();
+    json.key("broker");
+    json.value(at);
+    json.key("may_be_stopped");
+    json.value(now.is_safe());
+    json.key("leads");
+    json.value(static_cast<std::int64_t>(now.leads));
+    json.key("holds");
+    json.value(static_cast<std::int64_t>(now.holds));
+    json.end_object();
+    context::print(json);
+  } else {
+    context::print(named(at) + " leads " + counted(now.leads, "partition") + " and holds " +
+                   counted(now.holds, "replica") + "\n");
+    if (now.is_safe()) {
+      context::print(named(at) +
+                     " may be stopped now. When it is back, give it leaders again: jackdaw reassign run --balance\n");
+    } else if (!now.findings.empty()) {
+      context::print("\nIf it stopped now there would be\n\n");
+      print_findings(ctx, now.findings);
+    }
+  }
+  if (now.is_safe()) return boost::system::in_place_value;
+  return failure{exit_status::failed, named(at) + " shouldn't be stopped yet; wait for that with --wait"};
+}
+
+outcome<void> drain(context& ctx, const drain_options& o) {
+  const broker_id at{o.broker};
+  auto client = ctx.client();
+  if (!client) return client.error();
+  if (auto fresh = (*client)->refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+  if ((*client)->metadata().broker(at) == nullptr) {
+    return failure{exit_status::not_found, "there is no " + named(at) + " that runs; see: jackdaw cluster describe"};
+  }
+  if (o.replicas) {
+    if (auto moved = give_replicas_away(ctx, at); !moved) return moved;
+  }
+  catch_interrupts();
+  progress shown;
+  for (;;) {
+    if (auto moved = move_leaders(ctx, **client, at); !moved) return moved;
+    auto now = look(**client, at);
+    if (!now) return now.error();
+    if (!o.wait || now->is_safe() || interrupted()) {
+      shown.clear();
+      return report(ctx, at, *now);
+    }
+    if (shown.is_due()) shown.show(named(at) + " still leads " + counted(now->leads, "partition"));
+    pause(**client);
+  }
+}
+
+}  // namespace
+
+void add_cluster_drain(command noun, context& ctx) {
+  add_verb<drain_options>(
+      noun, ctx, "drain", "Moves leaders off a broker, and says when it may be stopped",
+      [](command verb, drain_options& o) {
+        verb.add_option("broker", o.broker, "The broker that is to be stopped").required().non_negative();
+        verb.add_flag("--replicas", o.replicas, "Give its replicas to others, too");
+        verb.add_flag("-w,--wait", o.wait, "Until it may be stopped");
+      },
+      drain);
+}
+
+}  // namespace jackdaw::cli

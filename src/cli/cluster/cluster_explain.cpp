@@ -1,0 +1,91 @@
+// jackdaw cluster explain
+#include <utility>
+
+#include "cluster.hpp"
+#include "jackdaw/base/counted.hpp"
+#include "kit/brokers_up.hpp"
+#include "node_problems.hpp"
+#include "replicas/reassignments.hpp"
+
+namespace jackdaw::cli {
+
+namespace {
+
+struct explain_cluster_options {
+  std::vector<std::string> topics;
+};
+
+std::size_t count_of(const finding& f) {
+  std::size_t sum = 0;
+  for (const auto& [topic, ids] : f.partitions) sum += ids.size();
+  return sum;
+}
+
+table rows_of(const std::vector<finding>& all) {
+  table rows({{"problem"}, {"topic"}, {"partition"}, {"reason"}, {"way_out"}});
+  for (const auto& f : all) {
+    for (const auto& [topic, ids] : f.partitions) {
+      for (const partition_id id : ids) {
+        rows.add({std::string(name_of(f.is)), topic, std::int64_t{id.value()}, f.reason, f.way_out});
+      }
+    }
+  }
+  return rows;
+}
+
+}  // namespace
+
+void print_findings(const context& ctx, const std::vector<finding>& all) {
+  if (ctx.is_json()) return ctx.print(rows_of(all));
+  bool first = true;
+  for (const auto& f : all) {
+    if (!std::exchange(first, false)) context::print("\n");
+    context::print(counted(count_of(f), "partition") + ' ' + words_for(f.is) + ": " + f.reason + "\n  " +
+                   format_partitions(f.partitions) + "\n  -> " + f.way_out + "\n");
+  }
+}
+
+namespace {
+
+outcome<void> explain_cluster(context& ctx, const explain_cluster_options& o) {
+  auto selection = parse_selection(o.topics);
+  if (!selection) return selection.error();
+  auto client = ctx.client();
+  if (!client) return client.error();
+  auto moves = list_moves(**client);
+  if (!moves) return moves.error();
+  auto partitions = partition_states(**client, *selection, *moves);
+  if (!partitions) return partitions.error();
+  const auto found = explain(*partitions, brokers_up(**client));
+  const auto of_nodes = o.topics.empty() ? node_problems(**client) : std::vector<node_problem>();
+  if (ctx.is_json()) {
+    auto rows = rows_of(found);
+    for (const auto& n : of_nodes) rows.add({std::string(n.name), {}, {}, n.reason, n.way_out});
+    ctx.print(rows);
+    return boost::system::in_place_value;
+  }
+  if (found.empty()) {
+    ctx.note(counted(partitions->size(), "partition") + (partitions->size() == 1 ? " is" : " are") +
+             " as they should be: led by the preferred replica, all in sync");
+  } else {
+    print_findings(ctx, found);
+  }
+  bool is_first = found.empty();
+  for (const auto& n : of_nodes) {
+    context::print((std::exchange(is_first, false) ? "" : "\n") + n.reason + "\n  -> " + n.way_out + "\n");
+  }
+  return boost::system::in_place_value;
+}
+
+}  // namespace
+
+void add_cluster_explain(command noun, context& ctx) {
+  add_verb<explain_cluster_options>(
+      noun, ctx, "explain", "What is wrong with partitions, brokers, their disks and certificates, and what to do",
+      [](command verb, explain_cluster_options& o) {
+        verb.add_option("topics", o.topics, "Only these: topic, or topic:0,2-4; else all");
+      },
+      explain_cluster);
+}
+
+}  // namespace jackdaw::cli

@@ -1,0 +1,184 @@
+// jackdaw quorum describe|add-voter|remove-voter
+#include <algorithm>
+
+#include "jackdaw/protocol/messages/add_raft_voter.hpp"
+#include "jackdaw/protocol/messages/describe_quorum.hpp"
+#include "jackdaw/protocol/messages/remove_raft_voter.hpp"
+#include "kit/verbs.hpp"
+
+namespace jackdaw::cli {
+
+using protocol::error_code;
+
+namespace {
+
+using quorum_partition = protocol::describe_quorum_response::partition_data;
+using quorum_node = protocol::describe_quorum_response::node;
+
+constexpr const char* directory_help =
+    "The id of its metadata directory; unless given, that by which it votes or follows";
+
+struct quorum_describe_options {};
+
+struct voter_options {
+  std::int32_t id = 0;
+  std::string directory;
+  std::string endpoint;
+  std::string listener = "CONTROLLER";
+};
+
+// Where a voter listens for the others; empty: the cluster doesn't say.
+std::string endpoints_of(const std::vector<quorum_node>& nodes, broker_id id) {
+  std::string out;
+  for (const auto& n : nodes) {
+    if (n.node_id != id) continue;
+    for (const auto& l : n.listeners) {
+      if (!out.empty()) out += ',';
+      out += std::string(l.name) + "://" + std::string(l.host) + ':' + std::to_string(l.port);
+    }
+  }
+  return out;
+}
+
+using quorum_answer = net::answer<protocol::describe_quorum_response>;
+
+// An answer that describes one partition.
+outcome<quorum_answer> ask_for_quorum(net::client& client) {
+  protocol::describe_quorum_request asked;
+  auto& topic = asked.topics.emplace_back();
+  topic.topic_name = "__cluster_metadata";
+  topic.partitions.emplace_back();
+  auto answered = client.call<protocol::describe_quorum_response>(asked);
+  if (!answered) return failure(answered.error());
+  const auto& body = answered->body;
+  if (body.error_code != error_code::none) return refused("the quorum", body.error_code, body.error_message);
+  if (body.topics.empty() || body.topics.front().partitions.empty())
+    return failure{exit_status::failed, "the quorum: the answer says nothing of it"};
+  const quorum_partition& p = body.topics.front().partitions.front();
+  if (p.error_code != error_code::none) return refused("the quorum", p.error_code, p.error_message);
+  return std::move(*answered);
+}
+
+outcome<void> describe_quorum(context& ctx, const quorum_describe_options&) {
+  auto client = ctx.client();
+  if (!client) return client.error();
+  auto answered = ask_for_quorum(**client);
+  if (!answered) return answered.error();
+  const auto& body = answered->body;
+  const quorum_partition& p = body.topics.front().partitions.front();
+  table rows({{"id"}, {"role"}, {"end"}, {"lag"}, {"caught_up_ms_ago"}, {"directory_id"}, {"endpoints"}});
+  std::int64_t newest = 0;
+  std::int64_t leader_time = -1;
+  for (const auto& v : p.current_voters) {
+    newest = std::max(newest, v.log_end_offset.value());
+    if (v.replica_id == p.leader_id) leader_time = v.last_caught_up_timestamp;
+  }
+  const auto add = [&](const auto& v, const char* role) {
+    const bool is_known = v.log_end_offset.value() >= 0 && v.last_caught_up_timestamp >= 0 && leader_time >= 0;
+    rows.add({std::int64_t{v.replica_id.value()}, std::string(v.replica_id == p.leader_id ? "leader" : role),
+              v.log_end_offset.value(), newest - v.log_end_offset.value(),
+              is_known ? cell(std::max<std::int64_t>(leader_time - v.last_caught_up_timestamp, 0)) : cell(),
+              v.replica_directory_id.is_zero() ? cell() : cell(to_string(v.replica_directory_id)),
+              endpoints_of(body.nodes, v.replica_id)});
+  };
+  for (const auto& v : p.current_voters) add(v, "voter");
+  for (const auto& v : p.observers) add(v, "observer");
+  if (!ctx.is_json()) {
+    context::print("epoch " + std::to_string(p.leader_epoch.value()) + ", committed up to " +
+                   std::to_string(p.high_watermark.value()) + "\n\n");
+  }
+  ctx.print(rows);
+  return boost::system::in_place_value;
+}
+
+// The id that was given, or the one by which the node follows the metadata log now.
+outcome<uuid> directory_of(const voter_options& o, net::client& client) {
+  if (!o.directory.empty()) {
+    const auto id = parse_uuid(o.directory);
+    if (id) return *id;
+    return usage("'" + o.directory +
+                 "' is no directory id; see meta.properties of the node, or: jackdaw quorum describe");
+  }
+  const auto answered = ask_for_quorum(client);
+  if (!answered) return answered.error();
+  const quorum_partition& p = answered->body.topics.front().partitions.front();
+  for (const auto* all : {&p.current_voters, &p.observers}) {
+    for (const auto& node : *all) {
+      if (node.replica_id == broker_id{o.id} && !node.replica_directory_id.is_zero()) return node.replica_directory_id;
+    }
+  }
+  return failure{exit_status::not_found, "node " + std::to_string(o.id) +
+                                             " neither votes nor follows the metadata log; jackdaw quorum describe "
+                                             "shows who does"};
+}
+
+outcome<void> add_voter(context& ctx, const voter_options& o) {
+  const auto at = net::parse_endpoints(o.endpoint);
+  if (!at || at->size() != 1)
+    return usage("--endpoint wants one HOST:PORT, where the node listens for other controllers");
+  auto client = ctx.client();
+  if (!client) return client.error();
+  const auto directory = directory_of(o, **client);
+  if (!directory) return directory.error();
+  protocol::add_raft_voter_request asked;
+  asked.cluster_id.reset();
+  asked.timeout_ms = 30000;
+  asked.voter_id = broker_id{o.id};
+  asked.voter_directory_id = *directory;
+  auto& listener = asked.listeners.emplace_back();
+  listener.name = o.listener;
+  listener.host = at->front().host;
+  listener.port = at->front().port;
+  auto answered = (*client)->call<protocol::add_raft_voter_response>(asked);
+  if (!answered) return failure(answered.error());
+  const auto& body = answered->body;
+  if (body.error_code != error_code::none)
+    return refused("node " + std::to_string(o.id), body.error_code, body.error_message);
+  ctx.note("node " + std::to_string(o.id) + " is a voter now");
+  return boost::system::in_place_value;
+}
+
+outcome<void> remove_voter(context& ctx, const voter_options& o) {
+  auto client = ctx.client();
+  if (!client) return client.error();
+  const auto directory = directory_of(o, **client);
+  if (!directory) return directory.error();
+  protocol::remove_raft_voter_request asked;
+  asked.cluster_id.reset();
+  asked.voter_id = broker_id{o.id};
+  asked.voter_directory_id = *directory;
+  auto answered = (*client)->call<protocol::remove_raft_voter_response>(asked);
+  if (!answered) return failure(answered.error());
+  const auto& body = answered->body;
+  if (body.error_code != error_code::none)
+    return refused("node " + std::to_string(o.id), body.error_code, body.error_message);
+  ctx.note("node " + std::to_string(o.id) + " is no voter any more");
+  return boost::system::in_place_value;
+}
+
+}  // namespace
+
+void add_quorum(command app, context& ctx) {
+  const command noun = add_noun(app, "quorum", "The metadata quorum: who votes, who leads");
+  add_verb<quorum_describe_options>(
+      noun, ctx, "describe", "Its leader, voters and observers, and how far each is",
+      [](command, quorum_describe_options&) {}, describe_quorum);
+  add_verb<voter_options>(
+      noun, ctx, "add-voter", "Lets a node that follows the metadata log vote",
+      [](command verb, voter_options& o) {
+        verb.add_option("id", o.id, "Its node.id").required().non_negative();
+        verb.add_option("--directory-id", o.directory, directory_help);
+        verb.add_option("--endpoint", o.endpoint, "HOST:PORT where it listens for other controllers").required();
+        verb.add_option("--listener", o.listener, "The name of that listener").show_default();
+      },
+      add_voter);
+  add_verb<voter_options>(
+      noun, ctx, "remove-voter", "Takes a node's vote away; it goes on following",
+      [](command verb, voter_options& o) {
+        verb.add_option("id", o.id, "Its node.id").required().non_negative();
+        verb.add_option("--directory-id", o.directory, directory_help);
+      },
+      remove_voter);
+}
+
+}  // namespace jackdaw::cli

@@ -1,0 +1,130 @@
+// jackdaw storage format|info|random-uuid
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "jackdaw/base/environment_variables.hpp"
+#include "jackdaw/disk/posix_disk.hpp"
+#include "jackdaw/disk/whole_file.hpp"
+#include "jackdaw/log/log_directory.hpp"
+#include "kit/by_chance.hpp"
+#include "storage.hpp"
+#include "storage_format.hpp"
+
+namespace jackdaw::cli {
+namespace {
+
+struct storage_format_options : storage_wish {
+  std::string config;
+};
+
+struct storage_info_options {
+  std::string config;
+};
+
+struct random_uuid_options {};
+
+// As jackdawd reads them: the file, then variables.
+outcome<broker_config> settings_of(const std::string& file) {
+  config_input input;
+  input.environment = environment_variables(environ);
+  input.read_file = disk::whole_file;
+  if (!file.empty()) {
+    auto text = disk::whole_file(file);
+    if (!text) return failure{exit_status::not_found, "can't read " + file};
+    input.file_name = file;
+    input.file_text = std::move(*text);
+  }
+  auto loaded = load_broker_config(input);
+  if (!loaded) return failure{exit_status::failed, loaded.error().detail};
+  return std::move(loaded->config);
+}
+
+outcome<void> format(context& ctx, const storage_format_options& o) {
+  const auto config = settings_of(o.config);
+  if (!config) return config.error();
+  auto random = random_by_chance();
+  storage_wish wish = static_cast<const storage_wish&>(o);
+  if (wish.cluster_id.empty()) wish.cluster_id = config->cluster_id;
+  const bool is_new = wish.cluster_id.empty();
+  if (is_new && !wish.standalone)
+    return usage(
+        "--cluster-id is missing: all nodes of a cluster are formatted with the same one, see: jackdaw storage "
+        "random-uuid");
+  if (is_new) wish.cluster_id = to_string(random_uuid(random));
+  disk::posix_disk disk;
+  const auto lines = format_storage(disk, *config, wish, random);
+  if (!lines) return lines.error();
+  for (const auto& line : *lines) context::print(line + '\n');
+  if (is_new) ctx.note("The cluster's id is " + wish.cluster_id + ": nodes that are to join it need it");
+  return boost::system::in_place_value;
+}
+
+outcome<void> info(context& ctx, const storage_info_options& o) {
+  const auto config = settings_of(o.config);
+  if (!config) return config.error();
+  auto directories = config->log_dirs;
+  if (std::find(directories.begin(), directories.end(), config->metadata_log_dir) == directories.end())
+    directories.push_back(config->metadata_log_dir);
+  disk::posix_disk disk;
+  table rows({{"directory"}, {"cluster_id"}, {"node"}, {"directory_id"}});
+  bool is_all = true;
+  for (const auto& directory : directories) {
+    const auto bytes = log::read_whole(disk, directory + "/meta.properties", 1 << 20);
+    const auto meta =
+        bytes ? log::meta_properties::decode(as_text(*bytes)) : result<log::meta_properties>(bytes.error());
+    is_all = is_all && meta;
+    if (meta) {
+      rows.add({directory, meta->cluster_id, std::int64_t{meta->node.value()}, to_string(meta->directory_id)});
+    } else {
+      rows.add({directory, cell(), cell(), cell()});
+    }
+  }
+  ctx.print(rows);
+  if (!is_all) return failure{exit_status::failed, "not all directories are formatted; jackdawd does that by itself"};
+  return boost::system::in_place_value;
+}
+
+outcome<void> print_random_uuid(context&, const random_uuid_options&) {
+  auto random = random_by_chance();
+  context::print(to_string(random_uuid(random)) + '\n');
+  return boost::system::in_place_value;
+}
+
+}  // namespace
+
+void add_storage(command app, context& ctx) {
+  const command noun = add_noun(app, "storage", "Data directories of a node that doesn't run");
+  add_verb<storage_format_options>(
+      noun, ctx, "format", "Says which cluster they belong to, and with whom its quorum begins",
+      [](command verb, storage_format_options& o) {
+        verb.add_option("-c,--config", o.config, "The server.properties that the node will start with").existing_file();
+        verb.add_option("-t,--cluster-id", o.cluster_id, "The cluster's id; a new one with --standalone");
+        verb.add_flag("-s,--standalone", o.standalone, "This controller is a quorum of one, which others may join");
+        verb.add_option("-I,--initial-controllers", o.initial_controllers,
+                        "The quorum's first voters, the same for each of them: ID@HOST:PORT:DIRECTORY-ID,...");
+        verb.add_flag("-N,--no-initial-controllers", o.no_initial_controllers, "It joins a quorum that is there");
+        verb.add_option(
+                "-S,--add-scram", o.users,
+                "Who can log in from the first start: SCRAM-SHA-256=[name=alice,password=secret]; may be repeated")
+            .repeatable();
+        verb.add_flag("-g,--ignore-formatted", o.ignore_formatted, "Leaves alone what is formatted already");
+        verb.footer(
+            "Only a quorum that begins with several controllers or grows needs it, where controller.quorum.voters "
+            "isn't "
+            "used, and a cluster whose nodes log in to each other by SCRAM: jackdawd formats empty directories by "
+            "itself.");
+      },
+      format);
+  add_verb<storage_info_options>(
+      noun, ctx, "info", "What they were formatted with",
+      [](command verb, storage_info_options& o) {
+        verb.add_option("-c,--config", o.config, "The node's server.properties").existing_file();
+      },
+      info);
+  add_verb<random_uuid_options>(
+      noun, ctx, "random-uuid", "A new id for a cluster or a directory", [](command, random_uuid_options&) {},
+      print_random_uuid);
+}
+
+}  // namespace jackdaw::cli

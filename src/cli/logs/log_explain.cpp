@@ -1,0 +1,99 @@
+// jackdaw log explain
+#include "jackdaw/cli/log_story.hpp"
+#include "jackdaw/log/log_directory.hpp"
+#include "jackdaw/protocol/messages/describe_log_dirs.hpp"
+#include "kit/verbs.hpp"
+#include "log_files.hpp"
+
+namespace jackdaw::cli {
+
+namespace {
+
+using protocol::describe_log_dirs_response;
+
+// docs/formats/log_outlook.md
+constexpr std::uint32_t outlook_tag = 10000;
+
+struct explain_log_options {
+  std::string partition;
+  std::int32_t broker = -1;
+  bool has_broker = false;
+};
+
+outcome<broker_id> leader_of(net::client& client, const log::topic_partition& tp) {
+  if (auto fresh = client.refresh_metadata(std::vector{tp.topic}); !fresh) return failure(fresh.error());
+  const auto* known = client.metadata().partition(tp.topic, tp.partition);
+  if (known == nullptr) {
+    return failure{exit_status::not_found,
+                   "there is no partition " + log::directory_name(tp) + "; see: jackdaw topic describe " + tp.topic};
+  }
+  if (known->leader.value() >= 0) return known->leader;
+  return failure{exit_status::failed,
+                 log::directory_name(tp) + " has no leader now; name one of its replicas with --broker"};
+}
+
+const protocol::raw_tag* find_outlook(const describe_log_dirs_response& told) {
+  for (const auto& directory : told.results) {
+    for (const auto& topic : directory.topics) {
+      for (const auto& p : topic.partitions) {
+        if (const auto* tag = p.unknown_tags.find(outlook_tag)) return tag;
+      }
+    }
+  }
+  return nullptr;
+}
+
+outcome<void> explain(context& ctx, const explain_log_options& o) {
+  const auto tp = log::parse_directory_name(o.partition);
+  if (!tp) return usage(o.partition + " names no partition; they are called TOPIC-NUMBER, as in orders-0");
+  auto client = ctx.client();
+  if (!client) return client.error();
+  auto leader = leader_of(**client, *tp);
+  if (!leader && !o.has_broker) return leader.error();
+  const broker_id broker = o.has_broker ? broker_id{o.broker} : *leader;
+  protocol::describe_log_dirs_request request;
+  auto& topic = request.topics.emplace().emplace_back();
+  topic.topic = tp->topic;
+  topic.partitions = {tp->partition};
+  request.unknown_tags.add({outlook_tag, {}});
+  auto answered = (*client)->call<describe_log_dirs_response>(request, broker);
+  if (!answered) return failure(answered.error());
+  const std::string who = "broker " + std::to_string(broker.value());
+  if (answered->body.error_code != protocol::error_code::none) return refused(who, answered->body.error_code);
+  const auto* tag = find_outlook(answered->body);
+  if (tag == nullptr) {
+    return failure{exit_status::failed, who + " says nothing about " + o.partition +
+                                            ": it has no replica of it that it can use, or it isn't a Jackdaw"};
+  }
+  const auto told = protocol::decode_message<protocol::log_outlook>(tag->value, 0);
+  if (!told) return failure(told.error());
+  if (!ctx.is_json()) {
+    context::print(tell(o.partition + " on " + who + (told->is_leader ? ", which leads it" : ", a follower"), *told));
+    return boost::system::in_place_value;
+  }
+  protocol::json_printer json;
+  json.begin_object();
+  json.key("partition");
+  json.value(std::string_view(o.partition));
+  json.key("broker");
+  json.value(std::int64_t{broker.value()});
+  print(json, *told);
+  json.end_object();
+  context::print(json);
+  return boost::system::in_place_value;
+}
+
+}  // namespace
+
+void add_log_explain(command noun, context& ctx) {
+  add_verb<explain_log_options>(
+      noun, ctx, "explain",
+      "Tells what of a log is deleted or compacted when, and what holds it back (of a Jackdaw broker)",
+      [](command verb, explain_log_options& o) {
+        verb.add_option("partition", o.partition, "TOPIC-PARTITION, as in orders-0").required();
+        verb.add_option("--broker", o.broker, "This one's replica instead of the leader's").notes_given(o.has_broker);
+      },
+      explain);
+}
+
+}  // namespace jackdaw::cli

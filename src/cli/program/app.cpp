@@ -1,0 +1,142 @@
+#include "jackdaw/cli/app.hpp"
+
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <cstdio>
+#include <cstdlib>
+
+#include "cluster/health.hpp"
+#include "cluster/storage.hpp"
+#include "completion.hpp"
+#include "jackdaw/base/environment_variables.hpp"
+#include "jackdaw/cli/bootstrap.hpp"
+#include "kit/client_properties.hpp"
+#include "kit/missing_rights.hpp"
+#include "kit/verbs.hpp"
+
+namespace jackdaw::cli {
+
+namespace {
+
+constexpr const char* footer =
+    "Exit status: 0 done, 1 refused or failed in part, 2 the command line makes no sense, 3 no broker answers,\n"
+    "4 not found, 5 exists already.";
+
+void add_globals(CLI::App& app, context& ctx) {
+  app.add_option("-b,--bootstrap,--bootstrap-server", ctx.bootstrap,
+                 "Brokers to ask first: host:port, several with commas; else those of --config, or JACKDAW_BOOTSTRAP")
+      ->capture_default_str();
+  app.add_option("--config,--command-config", ctx.config,
+                 "Client properties as Kafka's tools take them: how to encrypt and log in; or the name of a cluster; "
+                 "else JACKDAW_CONFIG");
+  app.add_option("--registry", ctx.registry,
+                 "The schema registry: http://host:8081, or https://user:password@host; else JACKDAW_REGISTRY, or the "
+                 "brokers' own");
+  app.add_option("-o,--output", ctx.output, "table for people, json for scripts")
+      ->check(CLI::IsMember({"table", "json"}))
+      ->capture_default_str();
+  app.add_option("--timeout", ctx.timeout, "How long a broker may take to answer: 500ms, 10s, 1m")
+      ->capture_default_str();
+}
+
+// What the parser says, about the verb that it got to, and where to read on.
+failure misuse(const CLI::App& app, const CLI::ParseError& e) {
+  const CLI::App* reached = &app;
+  while (!reached->get_subcommands().empty()) reached = reached->get_subcommands().front();
+  std::string command = reached->get_name();
+  for (const CLI::App* up = reached->get_parent(); up != nullptr; up = up->get_parent())
+    command = up->get_name() + ' ' + command;
+  std::string what = e.what();
+  const bool is_noun = !reached->get_subcommands([](const CLI::App*) { return true; }).empty();
+  const auto unknown = app.remaining(true);
+  if (is_noun && !unknown.empty()) {
+    what = "there is no '" + command + ' ' + unknown.front() + "'";
+  } else if (is_noun) {
+    what = "'" + command + "' needs to know what to do";
+  }
+  return usage(what + "; see: " + command + " --help");
+}
+
+int fail_with(const failure& f) {
+  std::fflush(stdout);
+  std::fprintf(stderr, "jackdaw: %s\n", f.text.c_str());
+  return static_cast<int>(f.status);
+}
+
+std::string_view variable_named(const char* name) {
+  const char* const value = std::getenv(name);
+  return value == nullptr ? std::string_view() : value;
+}
+
+// A file that is typed counts before variables, which may have been exported for another cluster.
+void choose_cluster(const CLI::App& app, context& ctx) {
+  const auto is_typed = [&app](const char* option) { return app.get_option(option)->count() != 0; };
+  const bool is_exported = !variable_named("JACKDAW_BOOTSTRAP").empty();
+  if (!is_typed("--config")) ctx.config = variable_named("JACKDAW_CONFIG");
+  ctx.is_bootstrap_given = is_typed("--bootstrap") || (is_exported && !is_typed("--config"));
+  if (!is_exported || ctx.is_bootstrap_given || ctx.registry.empty() || is_typed("--registry")) return;
+  // Else records of one cluster would carry the schema ids of another.
+  const auto in_file = read_registry_properties(ctx.config);
+  if (in_file && !in_file->bootstrap.empty() && in_file->bootstrap != ctx.bootstrap) ctx.registry.clear();
+}
+
+void add_nouns(const command& program, context& ctx) {
+  add_topic(program, ctx);
+  add_produce(program, ctx);
+  add_consume(program, ctx);
+  add_schema(program, ctx);
+  add_config(program, ctx);
+  add_group(program, ctx);
+  add_txn(program, ctx);
+  add_quota(program, ctx);
+  add_user_noun(program, ctx);
+  add_token(program, ctx);
+  add_acl(program, ctx);
+  add_security(program, ctx);
+  add_cluster(program, ctx);
+  add_quorum(program, ctx);
+  add_storage(program, ctx);
+  add_reassign(program, ctx);
+  add_top(program, ctx);
+  add_log(program, ctx);
+  add_bench(program, ctx);
+  add_health(program, ctx);
+  add_completion(program, ctx);
+}
+
+}  // namespace
+
+int run(int argc, char** argv, const char* version) {
+  context ctx;
+  ctx.version = version;
+  ctx.bootstrap = default_bootstrap(environment_variables(environ));
+  CLI::App app("Works with Jackdaw and any other cluster that speaks Kafka's protocol.", "jackdaw");
+  app.set_version_flag("--version", std::string("jackdaw ") + version);
+  app.require_subcommand(1);
+  app.fallthrough();
+  app.footer(footer);
+  add_globals(app, ctx);
+  const command program(app);
+  add_nouns(program, ctx);
+  if (const auto exported = variable_named("JACKDAW_BOOTSTRAP"); !exported.empty()) ctx.bootstrap = exported;
+  ctx.registry = variable_named("JACKDAW_REGISTRY");
+  if (argc > 1 && std::string_view(argv[1]) == completion_word) {
+    print_candidates(app, ctx, {argv + 2, argv + argc});
+    return static_cast<int>(exit_status::ok);
+  }
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::Success& asked) {
+    return app.exit(asked);  // --help, --version
+  } catch (const CLI::ParseError& e) {
+    return fail_with(misuse(app, e));
+  }
+  choose_cluster(app, ctx);
+  const auto done = ctx.verb();
+  if (std::fflush(stdout) != 0) return fail_with(output_lost());
+  if (done) return static_cast<int>(exit_status::ok);
+  return fail_with(with_way_to_rights(ctx, done.error()));
+}
+
+}  // namespace jackdaw::cli

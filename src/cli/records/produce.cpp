@@ -1,0 +1,339 @@
+// jackdaw produce: lines of standard input or files become records.
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstring>
+#include <random>
+
+#include "jackdaw/base/counted.hpp"
+#include "jackdaw/base/shell_words.hpp"
+#include "jackdaw/base/utf8.hpp"
+#include "jackdaw/cli/arguments.hpp"
+#include "jackdaw/cli/terminal.hpp"
+#include "jackdaw/net/client_producer.hpp"
+#include "jackdaw/net/unique_fd.hpp"
+#include "kit/offsets.hpp"
+#include "kit/text_input.hpp"
+#include "kit/verbs.hpp"
+#include "producing.hpp"
+#include "registered_values.hpp"
+
+namespace jackdaw::cli {
+
+using std::chrono::milliseconds;
+using clock = std::chrono::steady_clock;
+
+namespace {
+
+struct produce_options {
+  std::string topic;
+  std::vector<std::string> files;
+  std::string key_separator;
+  std::string header_separator;
+  std::string delimiter;
+  bool has_delimiter = false;
+  std::string key;
+  std::vector<std::string> headers;
+  std::string value;
+  bool has_value = false;
+  std::string schema;
+  std::string key_schema;
+  bool is_tombstone = false;
+  bool whole_files = false;
+  bool empty_is_null = false;
+  std::int32_t partition = -1;
+  std::string timestamp;
+  double rate = 0;
+  bool verbose = false;
+  producing_options producing;
+};
+
+// What the options say about every record.
+struct record_plan {
+  line_format lines;
+  std::optional<std::string> delimiter;  // nothing: records are lines of text
+  std::optional<std::string> key;
+  std::vector<std::pair<std::string, std::string>> headers;
+  std::optional<partition_id> partition;
+  std::optional<std::int64_t> timestamp_ms;
+  // Of JSON; nothing: keys or values are what was given.
+  std::optional<registered_writer> keys;
+  std::optional<registered_writer> values;
+};
+
+outcome<std::optional<std::string>> unescaped(const std::string& text) {
+  if (text.empty()) return std::optional<std::string>{};
+  auto plain = unescape(text);
+  if (!plain) return failure(plain.error());
+  return std::optional(std::move(*plain));
+}
+
+outcome<record_plan> plan_for(const produce_options& o) {
+  record_plan plan;
+  auto key_separator = unescaped(o.key_separator);
+  if (!key_separator) return key_separator.error();
+  auto header_separator = unescaped(o.header_separator);
+  if (!header_separator) return header_separator.error();
+  auto delimiter = unescaped(o.delimiter);
+  if (!delimiter) return delimiter.error();
+  if (o.has_delimiter && !*delimiter) return usage("the delimiter is empty");
+  plan.lines = {*key_separator, *header_separator, o.empty_is_null};
+  plan.delimiter = *delimiter;
+  if (!o.key.empty()) plan.key = o.key;
+  if (plan.key && plan.lines.key_separator) return usage("give one of --key and --key-separator");
+  for (const auto& text : o.headers) {
+    auto pair = parse_pair(text);
+    if (!pair) return failure(pair.error());
+    plan.headers.push_back(std::move(*pair));
+  }
+  if (o.partition >= 0) plan.partition = partition_id{o.partition};
+  if (!o.timestamp.empty()) {
+    auto ms = parse_time_ms(o.timestamp, wall_clock_ms());
+    if (!ms) return failure(ms.error());
+    plan.timestamp_ms = *ms;
+  }
+  return plan;
+}
+
+// With a schema `--value avro` says what values are. A word as JSON would have quotes.
+bool is_format(const produce_options& o) { return !o.schema.empty() && is_registered_format(o.value); }
+
+// Whoever writes `--value avro` alone hardly wants a record with this word.
+outcome<void> check_format(const produce_options& o) {
+  if (!is_registered_format(o.value) || !o.schema.empty()) return boost::system::in_place_value;
+  return usage("--value " + o.value +
+               " needs to know the schema: --schema FILE, an id, or latest for the last one of " + o.topic + "-value");
+}
+
+outcome<void> add_schemas(context& ctx, const produce_options& o, record_plan& plan) {
+  if (o.schema.empty() && o.key_schema.empty()) return boost::system::in_place_value;
+  auto registry = connect_registry(ctx);
+  if (!registry) return registry.error();
+  if (!o.schema.empty()) {
+    auto writer = registered_writer::make(*registry, o.topic + "-value", o.schema, is_format(o) ? o.value : "");
+    if (!writer) return writer.error();
+    plan.values = std::move(*writer);
+  }
+  if (o.key_schema.empty()) return boost::system::in_place_value;
+  auto writer = registered_writer::make(*registry, o.topic + "-key", o.key_schema, "");
+  if (!writer) return writer.error();
+  plan.keys = std::move(*writer);
+  if (!plan.key) return boost::system::in_place_value;
+  const auto key = plan.keys->write(*plan.key);
+  if (!key) return failure{exit_status::failed, "the key: " + key.error().detail};
+  plan.key = as_text(*key);
+  return boost::system::in_place_value;
+}
+
+// Feeds one producer with records, at a rate if there is one, and tells how it goes.
+class feed {
+ public:
+  feed(producing& to, const record_plan& plan, double rate)
+      : to_(to), plan_(plan), rate_(rate), started_(clock::now()) {}
+
+  // Keys and values of registered schemas are still JSON in `line`.
+  outcome<void> add(const parsed_line& line) {
+    auto written = as_registered(line);
+    return written ? send(*written) : written.error();
+  }
+
+  outcome<void> add_line(std::string_view text) {
+    ++line_number_;
+    // Editors leave blank lines, which have neither a key nor JSON.
+    const bool needs_text = plan_.lines.key_separator || (plan_.values && !plan_.lines.empty_is_null);
+    const bool has_key = plan_.lines.key_separator && text.find(*plan_.lines.key_separator) != std::string_view::npos;
+    if (needs_text && !has_key && text.find_first_not_of(" \t") == std::string_view::npos)
+      return boost::system::in_place_value;
+    const auto parsed = parse_line(text, plan_.lines);
+    if (!parsed) return misfit(parsed.error().detail);
+    const auto line = as_registered(*parsed);
+    return line ? send(*line) : misfit(line.error().text);
+  }
+
+  outcome<void> read_lines(int fd) {
+    record_splitter records(plan_.delimiter);
+    std::vector<char> chunk(64 * 1024);
+    while (!interrupted() && !to_.producer.is_refused()) {
+      if (!to_.producer.step(milliseconds(1000), fd)) continue;
+      const ssize_t got = ::read(fd, chunk.data(), chunk.size());
+      if (got < 0 && errno == EINTR) continue;
+      if (got < 0) return failure{exit_status::failed, std::string("the input can't be read, ") + std::strerror(errno)};
+      if (got == 0) break;
+      if (auto added = records.add({chunk.data(), static_cast<std::size_t>(got)}); !added)
+        return no_text(added.error());
+      if (auto done = take_lines(records); !done) return done;
+    }
+    if (records.is_utf16()) std::fputs("the input was read as UTF-16; -d '\\n' keeps the bytes\n", stderr);
+    if (auto finished = records.finish(); !finished && !interrupted()) return no_text(finished.error());
+    return take_lines(records);
+  }
+
+ private:
+  outcome<void> take_lines(record_splitter& records) {
+    while (!interrupted()) {
+      const auto line = records.next();
+      if (!line) break;
+      if (auto done = add_line(*line); !done) return done;
+    }
+    return boost::system::in_place_value;
+  }
+
+  static failure no_text(const error& why) {
+    return {exit_status::failed, "the input: " + why.detail + ", or have its bytes written as they are: -d '\\n'"};
+  }
+
+  failure misfit(const std::string& why) const {
+    return {exit_status::failed, "line " + std::to_string(line_number_) + ": " + why};
+  }
+
+  // What it returns shows bytes that live until the next call.
+  outcome<parsed_line> as_registered(parsed_line line) {
+    const auto write = [](const std::optional<registered_writer>& writer, std::optional<std::string_view>& part,
+                          std::vector<std::byte>& bytes) -> result<void> {
+      if (!writer || !part) return {};
+      // A guessed encoding would put other characters into the topic for good.
+      if (!is_utf8(*part)) return fail(errc::invalid_argument, "it isn't UTF-8; save the input as UTF-8 or UTF-16");
+      auto written = writer->write(*part);
+      if (!written) return written.error();
+      bytes = std::move(*written);
+      part = as_text(bytes);
+      return {};
+    };
+    if (auto done = write(plan_.keys, line.key, key_); !done)
+      return failure{exit_status::failed, "the key: " + done.error().detail};
+    if (auto done = write(plan_.values, line.value, value_); !done)
+      return failure{exit_status::failed, "the value: " + done.error().detail};
+    return line;
+  }
+
+  outcome<void> send(const parsed_line& line) {
+    wait_for_turn();
+    std::vector<protocol::record_header> headers;
+    for (const auto& [name, value] : plan_.headers) headers.push_back({name, as_bytes(value)});
+    for (const auto& [name, value] : line.headers) headers.push_back({name, as_bytes(value)});
+    protocol::new_record record;
+    record.timestamp = {plan_.timestamp_ms.value_or(0)};
+    if (!plan_.timestamp_ms) record.timestamp = {wall_clock_ms()};
+    if (plan_.key) record.key = as_bytes(*plan_.key);
+    if (line.key) record.key = as_bytes(*line.key);
+    if (line.value) record.value = as_bytes(*line.value);
+    record.headers = headers;
+    ++sent_;
+    auto sent = to_.producer.send(to_.topic, plan_.partition, record);
+    if (!sent) return failure(sent.error());
+    show_progress();
+    return boost::system::in_place_value;
+  }
+
+  void wait_for_turn() {
+    if (rate_ <= 0) return;
+    const auto turn = started_ + std::chrono::duration_cast<clock::duration>(
+                                     std::chrono::duration<double>(static_cast<double>(sent_) / rate_));
+    for (auto now = clock::now(); now < turn && !interrupted(); now = clock::now()) {
+      to_.producer.step(std::chrono::ceil<milliseconds>(turn - now));
+    }
+  }
+
+  void show_progress() {
+    if ((sent_ & 0xff) != 0 || !progress_.is_due()) return;
+    progress_.show(counted(to_.producer.records_delivered(), "record") + " written");
+  }
+
+  producing& to_;
+  const record_plan& plan_;
+  double rate_;
+  clock::time_point started_;
+  std::uint64_t sent_ = 0;
+  std::uint64_t line_number_ = 0;
+  std::vector<std::byte> key_;
+  std::vector<std::byte> value_;
+  progress progress_;
+};
+
+outcome<void> feed_files(feed& to, const produce_options& o) {
+  for (const auto& path : o.files) {
+    if (o.whole_files) {
+      const auto content = o.schema.empty() ? read_bytes(path) : read_text(path);
+      if (!content) return content.error();
+      if (auto done = to.add({std::nullopt, *content, {}}); !done) return done;
+      continue;
+    }
+    const net::unique_fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    if (!fd) return failure{exit_status::failed, path + ": " + std::strerror(errno)};
+    if (auto done = to.read_lines(fd.get()); !done) return done;
+  }
+  return boost::system::in_place_value;
+}
+
+outcome<void> feed_all(feed& to, const produce_options& o) {
+  if (o.is_tombstone) return to.add({});
+  if (o.has_value && !is_format(o)) return to.add({std::nullopt, o.value, {}});
+  if (!o.files.empty()) return feed_files(to, o);
+  return to.read_lines(STDIN_FILENO);
+}
+
+void report_deliveries(producing& to) {
+  to.producer.when_delivered([](const net::delivery& d) {
+    std::fprintf(stderr, "%.*s partition %d offset %lld: %d records\n", static_cast<int>(d.topic.size()),
+                 d.topic.data(), d.partition.value(), static_cast<long long>(d.base_offset.value()), d.records);
+  });
+}
+
+outcome<void> produce(context& ctx, const produce_options& o) {
+  ctx.use = "produce " + word_for_shell(o.topic);
+  if (auto checked = check_format(o); !checked) return checked;
+  auto plan = plan_for(o);
+  if (!plan) return plan.error();
+  auto to = start_producing(ctx, o.topic, o.producing);
+  if (!to) return to.error();
+  // After that: nothing is registered for a topic that isn't there.
+  if (auto added = add_schemas(ctx, o, *plan); !added) return added;
+  if (o.verbose) report_deliveries(**to);
+  catch_interrupts();
+  outcome<void> fed(boost::system::in_place_value);
+  {
+    feed records(**to, *plan, o.rate);
+    fed = feed_all(records, o);
+  }
+  if (interrupted() && !(*to)->producer.is_idle())
+    std::fputs("waiting until what was read is written; ^C ends that\n", stderr);
+  // What was read before a bad line is still delivered.
+  (*to)->producer.flush();
+  const auto finished = finish_producing(ctx, **to);
+  return fed ? finished : fed;
+}
+
+void declare(command verb, produce_options& o) {
+  verb.add_option("topic", o.topic, "Where the records go").required();
+  verb.add_option("files", o.files, "Read these instead of standard input").existing_file();
+  verb.add_option("-k,--key-separator", o.key_separator, "In a line, what stands before it is the key: '\\t', ':'");
+  verb.add_option("--header-separator", o.header_separator,
+                  "In a line, what stands before it is headers: name=value,name=value");
+  verb.add_option("-d,--delimiter", o.delimiter,
+                  "What ends a record, whose bytes then stay as they are; else lines of text")
+      .notes_given(o.has_delimiter);
+  verb.add_option("--key", o.key, "The key of every record");
+  verb.add_option("-H,--header", o.headers, "name=value for every record, may be given again").repeatable();
+  verb.add_option("-v,--value", o.value, "Write one record with this value").notes_given(o.has_value);
+  verb.add_option("--schema", o.schema,
+                  "Values are JSON, and written as this schema says: a file, which is registered; an id; or latest");
+  verb.add_option("--key-schema", o.key_schema, "The same for keys");
+  verb.add_flag("--tombstone", o.is_tombstone, "Write one record with no value; give its --key");
+  verb.add_flag("--whole-files", o.whole_files, "A file is one record");
+  verb.add_flag("--empty-is-null", o.empty_is_null, "Lines without value become tombstones");
+  verb.add_option("-p,--partition", o.partition, "Instead of the key's hash").non_negative();
+  verb.add_option("--timestamp", o.timestamp, "Of every record: 2024-05-01T10:20:30Z, -1h; else the time now");
+  verb.add_option("--rate", o.rate, "Records per second at most").positive();
+  verb.add_flag("--verbose", o.verbose, "Tell where each batch went");
+  declare_producing(verb, o.producing);
+}
+
+}  // namespace
+
+void add_produce(command app, context& ctx) {
+  add_verb<produce_options>(app, ctx, "produce", "Writes records from standard input or files", declare, produce);
+}
+
+}  // namespace jackdaw::cli

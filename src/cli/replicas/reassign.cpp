@@ -1,0 +1,167 @@
+// jackdaw reassign plan
+#include "reassign.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "jackdaw/base/counted.hpp"
+#include "jackdaw/cli/arguments.hpp"
+#include "kit/offsets.hpp"
+#include "kit/text_input.hpp"
+
+namespace jackdaw::cli {
+
+namespace {
+
+using state = plan_broker::state;
+
+bool is_forced(const plan_options& o) { return !o.remove.empty() || o.replicas != 0; }
+
+outcome<std::vector<partition_move>> read_plan(net::client& client, const std::string& file) {
+  const auto text = read_text(file);
+  if (!text) return text.error();
+  auto moves = parse_moves(*text);
+  if (!moves) return failure{exit_status::usage, file + ": " + moves.error().detail};
+  if (auto fresh = client.refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+  std::vector<partition_move> out;
+  for (auto& m : *moves) {
+    const auto* now = client.metadata().partition(m.topic, m.id);
+    if (now == nullptr) {
+      return failure{exit_status::not_found,
+                     file + ": there is no partition " + m.topic + ":" + std::to_string(m.id.value())};
+    }
+    m.from = now->replicas;
+    if (m.from != m.to) out.push_back(std::move(m));
+  }
+  std::sort(out.begin(), out.end(),
+            [](const auto& a, const auto& b) { return std::tie(a.topic, a.id) < std::tie(b.topic, b.id); });
+  return out;
+}
+
+// Every broker that serves or holds a replica.
+std::map<broker_id, plan_broker> all_brokers(const net::cluster_metadata& metadata) {
+  std::map<broker_id, plan_broker> out;
+  for (const auto& b : metadata.brokers()) out[b.id] = {b.id, b.rack};
+  for (const auto& [name, topic] : metadata.topics()) {
+    for (const auto& p : topic.partitions) {
+      for (const broker_id id : p.replicas) out.try_emplace(id, plan_broker{id, {}, state::down});
+    }
+  }
+  return out;
+}
+
+outcome<void> check_topics(net::client& client, const partition_selection& selection) {
+  for (const auto& [topic, partitions] : selection) {
+    if (auto found = find_topic(client, topic); !found) return found.error();
+    for (const partition_id id : partitions.value_or(std::vector<partition_id>{})) {
+      if (client.metadata().partition(topic, id) != nullptr) continue;
+      return failure{exit_status::not_found, "topic '" + topic + "' has no partition " + std::to_string(id.value())};
+    }
+  }
+  return boost::system::in_place_value;
+}
+
+outcome<void> plan(context& ctx, const plan_options& o) {
+  auto moves = make_plan(ctx, o);
+  if (!moves) return moves.error();
+  if (ctx.is_json()) {
+    context::print(format_moves(*moves) + "\n");
+    return boost::system::in_place_value;
+  }
+  if (moves->empty()) {
+    ctx.note("nothing has to move");
+    return boost::system::in_place_value;
+  }
+  table rows({{"topic"}, {"partition"}, {"replicas"}, {"new_replicas"}, {"copy_to"}, {"delete_from"}});
+  for (const auto& m : *moves) {
+    rows.add({m.topic, std::int64_t{m.id.value()}, numbers(m.from), numbers(m.to), numbers(m.added()),
+              numbers(m.removed())});
+  }
+  ctx.print(rows);
+  ctx.note(summary_of(ctx, *moves) + "; do it with: jackdaw reassign run");
+  return boost::system::in_place_value;
+}
+
+}  // namespace
+
+void declare_plan(command verb, plan_options& o) {
+  verb.add_option("topics", o.topics, "Only these: topic, or topic:0,2-4; else all");
+  verb.add_flag("--balance", o.is_even, "Spread replicas and leaders evenly, over new brokers, too");
+  verb.add_option("--remove", o.remove, "Take all replicas off these brokers: 3,4").delimiter(',');
+  verb.add_option("-r,--replicas", o.replicas, "So many replicas for each partition").positive();
+  verb.add_option("-f,--file", o.file, "A plan in the JSON format of Kafka's tools, or of plan -o json; - for stdin");
+  verb.footer("Racks are kept apart. As little as possible is copied.");
+}
+
+outcome<std::vector<partition_move>> make_plan(context& ctx, const plan_options& o) {
+  const bool is_planned = is_forced(o) || o.is_even;
+  if (is_planned == !o.file.empty()) {
+    return usage("say what for: --balance, --remove BROKERS, --replicas N, or --file PLAN alone");
+  }
+  if (!o.file.empty() && !o.topics.empty()) return usage("a plan's file names its topics itself");
+  auto selection = parse_selection(o.topics);
+  if (!selection) return selection.error();
+  auto client = ctx.client();
+  if (!client) return client.error();
+  if (!o.file.empty()) return read_plan(**client, o.file);
+  if (auto there = check_topics(**client, *selection); !there) return there.error();
+  if (auto fresh = (*client)->refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+  const auto& metadata = (*client)->metadata();
+  auto brokers = all_brokers(metadata);
+  for (const std::int32_t id : o.remove) {
+    const auto at = brokers.find(broker_id{id});
+    if (at == brokers.end()) {
+      return failure{exit_status::not_found, "there is no broker " + std::to_string(id) +
+                                                 ", and no replica on it; see: jackdaw cluster describe"};
+    }
+    at->second.is = state::leaving;
+  }
+  std::vector<plan_partition> partitions;
+  for (const auto& [name, topic] : metadata.topics()) {
+    for (const auto& p : topic.partitions) {
+      if (p.replicas.empty()) continue;
+      if (is_selected(*selection, {name, p.id})) {
+        partitions.push_back({name, p.id, p.replicas, p.in_sync});
+      } else if (!o.is_even) {  // topics that are named get spread among themselves
+        for (const broker_id id : p.replicas) ++brokers[id].other_replicas;
+        ++brokers[p.replicas.front()].other_leaderships;
+      }
+    }
+  }
+  std::vector<plan_broker> list;
+  for (auto& [id, b] : brokers) list.push_back(std::move(b));
+  auto moves = plan_moves(list, partitions, {o.replicas == 0 ? std::nullopt : std::optional(o.replicas), o.is_even});
+  if (!moves) return failure{exit_status::failed, moves.error().detail};
+  return std::move(*moves);
+}
+
+std::string summary_of(context& ctx, const std::vector<partition_move>& moves) {
+  std::set<topic_partition> copied;
+  std::size_t replicas = 0;
+  for (const auto& m : moves) {
+    if (m.added().empty()) continue;
+    copied.insert({m.topic, m.id});
+    replicas += m.added().size();
+  }
+  std::string text = counted(moves.size(), "partition") + (moves.size() == 1 ? " changes" : " change");
+  auto client = ctx.client();
+  if (copied.empty() || !client) return text + ", nothing has to be copied";
+  const replica_sizes sizes = sizes_in_bytes(**client, copied);
+  double bytes = 0;
+  for (const auto& m : moves) {
+    const auto* now = (*client)->metadata().partition(m.topic, m.id);
+    const auto size = now == nullptr ? sizes.end() : sizes.find({{m.topic, m.id}, now->leader});
+    if (size != sizes.end()) bytes += static_cast<double>(size->second) * static_cast<double>(m.added().size());
+  }
+  return text + ", " + counted(replicas, "replica") + " with " + format_bytes(bytes) + " to copy";
+}
+
+void add_reassign(command app, context& ctx) {
+  const command noun = add_noun(app, "reassign", "Moves replicas between brokers");
+  add_verb<plan_options>(noun, ctx, "plan", "Shows what would move, changes nothing", declare_plan, plan);
+  add_reassign_run(noun, ctx);
+  add_reassign_status(noun, ctx);
+  add_reassign_cancel(noun, ctx);
+}
+
+}  // namespace jackdaw::cli

@@ -1,0 +1,40 @@
+// The verbs of `reassign` that have a file of their own, and what they share.
+#pragma once
+
+#include "kit/verbs.hpp"
+#include "reassignments.hpp"
+
+namespace jackdaw::cli {
+
+void add_reassign_run(command noun, context& ctx);
+void add_reassign_status(command noun, context& ctx);
+void add_reassign_cancel(command noun, context& ctx);
+
+// What shall be moved: the same words for `plan` and `run`.
+struct plan_options {
+  std::vector<std::string> topics;
+  std::vector<std::int32_t> remove;
+  std::int32_t replicas = 0;
+  bool is_even = false;
+  std::string file;
+};
+void declare_plan(command verb, plan_options& o);
+outcome<std::vector<partition_move>> make_plan(context& ctx, const plan_options& o);
+
+// How much has to be copied, and who leads elsewhere: "2 partitions change: 3 replicas to copy, 1.2 GiB".
+std::string summary_of(context& ctx, const std::vector<partition_move>& moves);
+
+// How far moves are, together.
+struct copied_bytes {
+  std::int64_t done = 0;
+  std::int64_t of = 0;
+
+  std::string describe() const;  // "1.2 GiB of 3.4 GiB copied (35 %)"
+};
+
+// Waits until nothing is under way of `these`, or of all where that is nothing, and tells how far it is meanwhile.
+// Then, if nobody else's moves are under way, takes throttles away.
+outcome<void> wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these);
+copied_bytes progress_of(const std::vector<ongoing_move>& moves, const replica_sizes& sizes, const net::client& client);
+
+}  // namespace jackdaw::cli

@@ -1,0 +1,222 @@
+#include "reassignments.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "jackdaw/cli/terminal.hpp"
+#include "jackdaw/protocol/messages/alter_partition_reassignments.hpp"
+#include "jackdaw/protocol/messages/describe_log_dirs.hpp"
+#include "jackdaw/protocol/messages/describe_topic_partitions.hpp"
+#include "jackdaw/protocol/messages/elect_leaders.hpp"
+#include "jackdaw/protocol/messages/list_partition_reassignments.hpp"
+#include "kit/brokers_up.hpp"
+#include "kit/configs.hpp"
+#include "kit/offsets.hpp"
+
+namespace jackdaw::cli {
+
+using protocol::error_code;
+
+namespace {
+
+constexpr std::chrono::milliseconds between_looks{200};
+
+std::string named(std::string_view topic, partition_id id) {
+  return "partition " + std::string(topic) + ":" + std::to_string(id.value());
+}
+
+// Who could lead a partition that nobody leads is told by a newer request only.
+void add_eligible(net::client& client, std::vector<partition_state>& all) {
+  protocol::describe_topic_partitions_request asked;
+  std::map<topic_partition, partition_state*> without_leader;
+  for (auto& p : all) {
+    if (p.leader.value() >= 0) continue;
+    without_leader[{p.topic, p.id}] = &p;
+    if (asked.topics.empty() || asked.topics.back().name != p.topic) asked.topics.emplace_back().name = p.topic;
+  }
+  std::optional<protocol::describe_topic_partitions_request::cursor_entry> from;
+  std::string from_topic;
+  while (!asked.topics.empty()) {
+    asked.cursor = from;
+    auto answered = client.call<protocol::describe_topic_partitions_response>(asked);
+    if (!answered) return;
+    for (const auto& t : answered->body.topics) {
+      for (const auto& p : t.partitions) {
+        const auto at = without_leader.find({std::string(t.name.value_or("")), p.partition_index});
+        if (at == without_leader.end()) continue;
+        if (p.eligible_leader_replicas) at->second->eligible = *p.eligible_leader_replicas;
+        if (p.last_known_elr) at->second->last_known_eligible = *p.last_known_elr;
+      }
+    }
+    if (!answered->body.next_cursor) return;
+    from_topic = std::string(answered->body.next_cursor->topic_name);
+    auto& next = from.emplace(protocol::describe_topic_partitions_request::cursor_entry{});
+    next.topic_name = from_topic;
+    next.partition_index = answered->body.next_cursor->partition_index;
+  }
+}
+
+}  // namespace
+
+outcome<std::vector<ongoing_move>> list_moves(net::client& client) {
+  protocol::list_partition_reassignments_request asked;
+  asked.timeout_ms = timeout_of(client);
+  asked.topics.reset();
+  auto answered = client.call<protocol::list_partition_reassignments_response>(asked);
+  if (!answered) return failure(answered.error());
+  const auto& body = answered->body;
+  if (body.error_code != error_code::none) return refused("the cluster", body.error_code, body.error_message);
+  std::vector<ongoing_move> out;
+  for (const auto& t : body.topics) {
+    for (const auto& p : t.partitions) {
+      out.push_back({{std::string(t.name), p.partition_index}, p.replicas, p.adding_replicas, p.removing_replicas});
+    }
+  }
+  std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) { return a.partition < b.partition; });
+  return out;
+}
+
+outcome<void> start_moves(context& ctx, const std::vector<partition_move>& moves) {
+  auto client = ctx.client();
+  if (!client) return client.error();
+  protocol::alter_partition_reassignments_request asked;
+  asked.timeout_ms = timeout_of(**client);
+  for (const auto& m : moves) {
+    if (asked.topics.empty() || asked.topics.back().name != m.topic) asked.topics.emplace_back().name = m.topic;
+    auto& p = asked.topics.back().partitions.emplace_back();
+    p.partition_index = m.id;
+    p.replicas.reset();
+    if (!m.to.empty()) p.replicas = m.to;
+  }
+  auto answered = (*client)->call<protocol::alter_partition_reassignments_response>(asked);
+  if (!answered) return failure(answered.error());
+  const auto& body = answered->body;
+  if (body.error_code != error_code::none) return refused("the cluster", body.error_code, body.error_message);
+  std::optional<failure> failed;
+  for (const auto& t : body.responses) {
+    for (const auto& p : t.partitions) {
+      if (p.error_code == error_code::none) continue;
+      if (failed) ctx.note(failed->text);
+      failed = refused(named(t.name, p.partition_index), p.error_code, p.error_message);
+    }
+  }
+  if (failed) return *failed;
+  return boost::system::in_place_value;
+}
+
+outcome<std::vector<election_result>> elect(net::client& client, election kind,
+                                            const std::optional<std::vector<topic_partition>>& partitions) {
+  protocol::elect_leaders_request asked;
+  asked.election_type = static_cast<std::int8_t>(kind);
+  asked.timeout_ms = timeout_of(client);
+  asked.topic_partitions.reset();
+  if (partitions) {
+    auto& topics = asked.topic_partitions.emplace();
+    for (const auto& [topic, id] : *partitions) {
+      if (topics.empty() || topics.back().topic != topic) topics.emplace_back().topic = topic;
+      topics.back().partitions.push_back(id);
+    }
+  }
+  auto answered = client.call<protocol::elect_leaders_response>(asked);
+  if (!answered) return failure(answered.error());
+  const auto& body = answered->body;
+  if (body.error_code != error_code::none) return refused("the election", body.error_code);
+  std::vector<election_result> out;
+  for (const auto& t : body.replica_election_results) {
+    for (const auto& p : t.partition_result) {
+      out.push_back({{std::string(t.topic), p.partition_id}, p.error_code, std::string(p.error_message.value_or(""))});
+    }
+  }
+  return out;
+}
+
+replica_sizes sizes_in_bytes(net::client& client, const std::set<topic_partition>& partitions) {
+  protocol::describe_log_dirs_request asked;
+  auto& topics = asked.topics.emplace();
+  for (const auto& [topic, id] : partitions) {
+    if (topics.empty() || topics.back().topic != topic) topics.emplace_back().topic = topic;
+    topics.back().partitions.push_back(id);
+  }
+  replica_sizes out;
+  for (const broker_id broker : brokers_up(client)) {
+    auto answered = client.call<protocol::describe_log_dirs_response>(asked, broker);
+    if (!answered) continue;
+    for (const auto& dir : answered->body.results) {
+      for (const auto& t : dir.topics) {
+        for (const auto& p : t.partitions) {
+          if (!p.is_future_key) out[{{std::string(t.name), p.partition_index}, broker}] = p.partition_size;
+        }
+      }
+    }
+  }
+  return out;
+}
+
+outcome<topic_settings> settings_of(net::client& client, const std::vector<std::string>& topics,
+                                    const std::vector<std::string>& keys, bool with_defaults) {
+  protocol::describe_configs_request asked;
+  for (const auto& topic : topics) {
+    auto& r = asked.resources.emplace_back();
+    r.resource_type = static_cast<std::int8_t>(resource_type::topic);
+    r.resource_name = topic;
+    auto& wanted = r.configuration_keys.emplace();
+    for (const auto& key : keys) wanted.emplace_back(key);
+  }
+  topic_settings out;
+  if (topics.empty()) return out;
+  auto answered = client.call<protocol::describe_configs_response>(asked);
+  if (!answered) return failure(answered.error());
+  for (const auto& r : answered->body.results) {
+    for (const auto& c : r.configs) {
+      if (!with_defaults && c.config_source != source_topic) continue;
+      out[std::string(r.resource_name)][std::string(c.name)] = std::string(c.value.value_or(""));
+    }
+  }
+  return out;
+}
+
+outcome<std::vector<partition_state>> partition_states(net::client& client, const partition_selection& selection,
+                                                       const std::vector<ongoing_move>& moves) {
+  for (const auto& [topic, partitions] : selection) {
+    if (auto found = find_topic(client, topic); !found) return found.error();
+  }
+  if (auto fresh = client.refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+  std::map<topic_partition, const ongoing_move*> moving;
+  for (const auto& m : moves) moving[m.partition] = &m;
+  std::vector<partition_state> out;
+  std::vector<std::string> topics;
+  for (const auto& [name, topic] : client.metadata().topics()) {
+    const std::size_t before = out.size();
+    for (const auto& p : topic.partitions) {
+      if (!is_selected(selection, {name, p.id})) continue;
+      auto& state = out.emplace_back();
+      state.topic = name;
+      state.id = p.id;
+      state.leader = p.leader;
+      state.replicas = p.replicas;
+      state.in_sync = p.in_sync;
+      state.offline = p.offline;
+      if (const auto m = moving.find({name, p.id}); m != moving.end()) state.adding = m->second->adding;
+    }
+    if (out.size() != before) topics.push_back(name);
+  }
+  constexpr const char* key = "min.insync.replicas";
+  auto settings = settings_of(client, topics, {key}, true);
+  if (!settings) return settings.error();
+  for (auto& p : out) {
+    const std::string& value = (*settings)[p.topic][key];
+    std::from_chars(value.data(), value.data() + value.size(), p.min_in_sync);
+  }
+  add_eligible(client, out);
+  return out;
+}
+
+bool pause(net::client& client) {
+  const auto until = net::client::clock::now() + between_looks;
+  for (auto now = net::client::clock::now(); now < until && !interrupted(); now = net::client::clock::now()) {
+    client.poll(std::chrono::ceil<std::chrono::milliseconds>(until - now));
+  }
+  return !interrupted();
+}
+
+}  // namespace jackdaw::cli

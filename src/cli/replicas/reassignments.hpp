@@ -1,0 +1,59 @@
+// What the verbs that move replicas and leaders ask a cluster.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "groups/groups.hpp"
+#include "jackdaw/cli/partition_health.hpp"
+#include "jackdaw/cli/reassignment.hpp"
+#include "kit/context.hpp"
+
+namespace jackdaw::cli {
+
+// A partition that is under way to other brokers.
+struct ongoing_move {
+  topic_partition partition;
+  std::vector<broker_id> replicas;  // old and new ones
+  std::vector<broker_id> adding;
+  std::vector<broker_id> removing;
+};
+
+outcome<std::vector<ongoing_move>> list_moves(net::client& client);
+// Starts these moves. Where `to` is empty the move that is under way is taken back. One refusal: the failure names it,
+// the others go on.
+outcome<void> start_moves(context& ctx, const std::vector<partition_move>& moves);
+
+enum class election : std::int8_t { preferred = 0, unclean = 1 };
+struct election_result {
+  topic_partition partition;
+  protocol::error_code error;
+  std::string message;
+};
+// Of all partitions where `partitions` is nothing. What needed no election comes as ELECTION_NOT_NEEDED, if at all.
+outcome<std::vector<election_result>> elect(net::client& client, election kind,
+                                            const std::optional<std::vector<topic_partition>>& partitions);
+
+// By partition and broker. Brokers that can't be asked now are left out.
+using replica_sizes = std::map<std::pair<topic_partition, broker_id>, std::int64_t>;
+replica_sizes sizes_in_bytes(net::client& client, const std::set<topic_partition>& partitions);
+
+// Of all topics, or those selected; with min.insync.replicas, and for those without leader who is eligible. `moves` are
+// what is under way.
+outcome<std::vector<partition_state>> partition_states(net::client& client, const partition_selection& selection,
+                                                       const std::vector<ongoing_move>& moves);
+
+// Settings of topics by name, in one request: those that differ from the defaults unless `with_defaults`.
+using topic_settings = std::map<std::string, std::map<std::string, std::string>>;
+outcome<topic_settings> settings_of(net::client& client, const std::vector<std::string>& topics,
+                                    const std::vector<std::string>& keys, bool with_defaults);
+
+// For people: a paragraph each; for scripts: a row for each partition.
+void print_findings(const context& ctx, const std::vector<finding>& all);
+
+// A pause between two looks; false when the user wants to end.
+bool pause(net::client& client);
+
+}  // namespace jackdaw::cli

@@ -1,0 +1,216 @@
+#include "registry_client.hpp"
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "jackdaw/cli/arguments.hpp"
+#include "kit/client_properties.hpp"
+
+namespace jackdaw::cli {
+
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::string_view own_port = "8081";  // of jackdaw.schema.registry.listeners, and of Confluent's registry
+constexpr std::size_t answer_bytes_max = 256 << 20;
+constexpr const char* content_type = "application/vnd.schemaregistry.v1+json";
+
+std::string escaped(std::string_view text) {
+  static constexpr char digits[] = "0123456789ABCDEF";
+  std::string out;
+  for (const char c : text) {
+    const bool is_plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
+                          c == '_' || c == '.' || c == '~';
+    const auto byte = static_cast<unsigned char>(c);
+    if (is_plain) {
+      out += c;
+    } else {
+      out += {'%', digits[byte >> 4], digits[byte & 15]};
+    }
+  }
+  return out;
+}
+
+// Below the path of the registry's own URL.
+std::string target_of(const registry_question& question, std::string_view base) {
+  while (base.ends_with('/')) base.remove_suffix(1);
+  std::string out(base);
+  for (const auto& part : question.path) out += '/' + escaped(part);
+  if (question.path.empty()) out += '/';
+  char between = '?';
+  for (const auto& [name, value] : question.query) {
+    out += std::exchange(between, '&') + escaped(name) + '=' + escaped(value);
+  }
+  return out;
+}
+
+std::string url_of(const net::web_address& server) {
+  const bool is_ipv6 = server.host.find(':') != std::string::npos;
+  const std::string host = is_ipv6 ? '[' + server.host + ']' : server.host;
+  return (server.is_secure ? "https://" : "http://") + host + ':' + server.port +
+         (server.path == "/" ? "" : server.path);
+}
+
+const char* advice_for(const registry_answer& answer) {
+  switch (answer.error_code) {
+    case subject_is_unknown: return "see what there is with: jackdaw schema list";
+    case 40402: return "see its versions with: jackdaw schema list SUBJECT";
+    case 409: return "see why with: jackdaw schema check SUBJECT FILE";
+    case 42206: return "delete what refers to it first";
+    default: break;
+  }
+  if (answer.status == 401) {
+    return "name a login: --registry https://user:password@host, or basic.auth.user.info in the file of --config";
+  }
+  return answer.status == 403 ? "this user lacks the right, ask who runs the registry; "
+                                "Jackdaw's goes by the topic's ACLs, see: jackdaw acl explain --help"
+                              : nullptr;
+}
+
+outcome<std::vector<net::web_address>> parse_urls(const std::string& urls) {
+  std::vector<net::web_address> servers;
+  for (const auto& url : split_list(urls)) {
+    auto server = net::parse_web_address(url);
+    if (!server) return usage("the registry's address: " + server.error().detail + ", as in http://localhost:8081");
+    servers.push_back(std::move(*server));
+  }
+  if (servers.empty()) return usage("the registry has no address; it looks like http://localhost:8081");
+  return servers;
+}
+
+// The registry that each broker has. Its users are theirs, but a password isn't sent to it for everybody to read.
+outcome<std::vector<net::web_address>> beside_brokers(const std::string& bootstrap, const registry_properties& known) {
+  const auto brokers = net::parse_endpoints(bootstrap);
+  if (!brokers) return failure(brokers.error());
+  std::vector<net::web_address> servers;
+  for (const auto& broker : *brokers) {
+    servers.push_back({.is_secure = known.are_brokers_secure,
+                       .host = broker.host,
+                       .port = std::string(own_port),
+                       .login = known.are_brokers_secure ? known.broker_login : ""});
+  }
+  return servers;
+}
+
+outcome<registry_client> connect(const context& ctx, std::vector<net::web_address> servers,
+                                 const registry_properties& known) {
+  const auto timeout_ms = parse_duration_ms(ctx.timeout);
+  if (!timeout_ms) return failure(timeout_ms.error());
+  net::http_client_options options;
+  options.patience = std::chrono::milliseconds(*timeout_ms);
+  options.body_bytes_max = answer_bytes_max;
+  options.tls = known.tls;
+  return registry_client(std::move(servers), std::move(options));
+}
+
+}  // namespace
+
+std::string text_at(const json::value& object, std::string_view name) {
+  const auto* found = object.is_object() ? object.get_object().if_contains(name) : nullptr;
+  return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
+}
+
+std::int32_t number_at(const json::value& object, std::string_view name) {
+  const auto* found = object.is_object() ? object.get_object().if_contains(name) : nullptr;
+  boost::system::error_code bad;
+  const auto number = found == nullptr ? 0 : found->to_number<std::int32_t>(bad);
+  return bad ? 0 : number;
+}
+
+failure refused(const registry_answer& answer) {
+  std::string text = answer.message;
+  while (text.ends_with('.')) text.pop_back();
+  if (const char* next = advice_for(answer)) text += std::string("; ") + next;
+  return {answer.status == 404 ? exit_status::not_found : exit_status::failed, std::move(text)};
+}
+
+registry_client::registry_client(std::vector<net::web_address> servers, net::http_client_options options) {
+  for (auto& server : servers) servers_.emplace_back(std::move(server), options);
+}
+
+std::string registry_client::url() const { return url_of(servers_[current_].server()); }
+
+failure registry_client::unreachable(const error& why) const {
+  const bool is_distrust = why.detail.find("certificate") != std::string::npos;
+  return {exit_status::unreachable,
+          "no schema registry answers at " + url() + " (" + why.detail + "); " +
+              (is_distrust ? "name its authority by schema.registry.ssl.truststore.location in the file of --config"
+                           : "name it with --registry URL or JACKDAW_REGISTRY")};
+}
+
+outcome<registry_answer> registry_client::ask(const registry_question& question) {
+  net::http_question sent{.method = question.method, .headers = {{"Accept", content_type}}};
+  if (!question.body.is_null()) {
+    sent.headers.emplace_back("Content-Type", content_type);
+    sent.body = json::serialize(question.body);
+  }
+  std::optional<failure> first_failure;
+  for (std::size_t tries = 0; tries < servers_.size(); ++tries) {
+    auto& server = servers_[current_];
+    sent.target = target_of(question, server.server().path);
+    auto answer = server.ask(sent);
+    if (answer) return read(*answer);
+    if (!first_failure) first_failure = unreachable(answer.error());
+    current_ = (current_ + 1) % servers_.size();
+  }
+  return *first_failure;
+}
+
+outcome<registry_answer> registry_client::read(const net::http_answer& answer) const {
+  registry_answer out{.status = answer.status};
+  boost::system::error_code bad;
+  if (!answer.body.empty()) out.body = json::parse(answer.body, bad);
+  const bool is_done = answer.status / 100 == 2;
+  if (is_done && !bad) return out;
+  out.error_code = number_at(out.body, "error_code");
+  out.message = text_at(out.body, "message");
+  if (!is_done && out.error_code != 0) return out;
+  // Whoever stands in front of a registry refuses in its own words.
+  const bool is_before_registry = answer.status == 401 || answer.status == 403 || answer.status >= 500;
+  const std::string said = url() + " answers with status " + std::to_string(answer.status);
+  if (is_before_registry) return registry_answer{.status = answer.status, .error_code = answer.status, .message = said};
+  return failure{exit_status::failed, said + ", which no schema registry does; name yours with --registry URL"};
+}
+
+outcome<json::value> registry_client::get(const registry_question& question) {
+  auto answer = ask(question);
+  if (!answer) return answer.error();
+  if (answer->is_refusal()) return refused(*answer);
+  return std::move(answer->body);
+}
+
+outcome<registry_client> connect_registry(const context& ctx) {
+  registry_properties known;
+  if (!ctx.config.empty()) {
+    auto read = read_registry_properties(ctx.config);
+    if (!read) return read.error();
+    known = std::move(*read);
+  }
+  const bool is_named = !ctx.registry.empty() || !known.urls.empty();
+  const std::string& bootstrap = ctx.is_bootstrap_given || known.bootstrap.empty() ? ctx.bootstrap : known.bootstrap;
+  auto servers =
+      is_named ? parse_urls(ctx.registry.empty() ? known.urls : ctx.registry) : beside_brokers(bootstrap, known);
+  if (!servers) return servers.error();
+  for (auto& server : *servers) {
+    if (server.login.empty()) server.login = known.uses_broker_login ? known.broker_login : known.login;
+  }
+  return connect(ctx, std::move(*servers), known);
+}
+
+outcome<registry_client> connect_registry(const context& ctx, const std::string& urls, const std::string& config) {
+  registry_properties known;
+  if (!config.empty()) {
+    auto read = read_registry_properties(config);
+    if (!read) return read.error();
+    known = std::move(*read);
+  }
+  auto servers = parse_urls(urls);
+  if (!servers) return servers.error();
+  for (auto& server : *servers) {
+    if (server.login.empty()) server.login = known.login;
+  }
+  return connect(ctx, std::move(*servers), known);
+}
+
+}  // namespace jackdaw::cli

@@ -1,0 +1,201 @@
+// jackdaw security init|certificate: keys and settings of a cluster that nobody gets into without a login.
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "authority.hpp"
+#include "client_snippets.hpp"
+#include "jackdaw/base/counted.hpp"
+#include "jackdaw/disk/whole_file.hpp"
+#include "kit/by_chance.hpp"
+#include "kit/client_properties.hpp"
+#include "kit/verbs.hpp"
+#include "secured_settings.hpp"
+
+namespace jackdaw::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Others on this machine needn't read keys and passwords.
+constexpr int owner_only = 0600;
+constexpr int everybody_reads = 0644;
+
+// Never in the place of a file that is there.
+outcome<void> write_new(const fs::path& path, const std::string& text, int mode) {
+  const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+  if (fd < 0 && errno == EEXIST)
+    return failure{exit_status::already_exists, path.string() + " is there already, and stays as it is"};
+  const bool is_written = fd >= 0 && ::write(fd, text.data(), text.size()) == static_cast<ssize_t>(text.size());
+  const bool is_closed = fd >= 0 && ::close(fd) == 0;
+  if (!is_written || !is_closed) return failure{exit_status::failed, path.string() + " can't be written"};
+  return boost::system::in_place_value;
+}
+
+outcome<void> make_directory(const fs::path& directory) {
+  std::error_code problem;
+  fs::create_directories(directory, problem);
+  if (problem) return failure{exit_status::failed, directory.string() + ": " + problem.message()};
+  return boost::system::in_place_value;
+}
+
+// ---- init
+
+struct init_options {
+  std::string directory = "security";
+  std::vector<std::string> hosts;
+  std::int32_t nodes = 1;
+  std::int32_t port = 9092;
+  std::string admin = "admin";
+  std::string name;  // of the cluster, for --config
+};
+
+outcome<void> write_node(const secured_cluster& cluster, const authority& by, std::size_t index) {
+  const fs::path directory(cluster.directory);
+  const auto name = name_of_node(index);
+  std::vector<std::string> hosts{cluster.hosts[index]};
+  if (hosts.front() != "localhost") hosts.emplace_back("localhost");
+  const auto issued = by.issue(name, hosts);
+  if (!issued) return issued.error();
+  if (auto done = write_new(directory / (name + ".pem"), issued->key + issued->certificates, owner_only); !done)
+    return done;
+  return write_new(directory / (name + ".properties"), settings_of_node(cluster, index), owner_only);
+}
+
+void tell_what_next(const context& ctx, const secured_cluster& cluster, const std::string& config) {
+  const auto& at = cluster.directory;
+  const std::string tool = "jackdaw --config " + config + ' ';
+  std::string text = "Start " + std::string(cluster.hosts.size() == 1 ? "the node" : "the nodes") + ":\n";
+  for (std::size_t i = 0; i < cluster.hosts.size(); ++i) {
+    text += "  jackdawd " + at + '/' + name_of_node(i) + ".properties";
+    text += cluster.hosts[i] == "localhost" ? "\n" : "    # on " + cluster.hosts[i] + "\n";
+  }
+  text += "Then, as " + cluster.admin + ":\n  " + tool + "cluster describe\n  " + tool +
+          "user add alice --print-client java --ca " + at + "/ca.pem\n  " + tool +
+          "acl add alice produce --topic orders\n";
+  const bool is_spread = std::any_of(cluster.hosts.begin(), cluster.hosts.end(),
+                                     [&cluster](const auto& host) { return host != cluster.hosts.front(); });
+  if (is_spread) text += "Each host needs ca.pem and its own two files, at the same place: " + at + '\n';
+  text += "Keep " + at + "/ca.key away from servers: who has it can make certificates for this cluster\n";
+  ctx.note(text.substr(0, text.size() - 1));
+}
+
+outcome<void> init(context& ctx, const init_options& o) {
+  secured_cluster cluster;
+  auto random = random_by_chance();
+  cluster.id = to_string(random_uuid(random));
+  cluster.hosts = o.hosts;
+  if (cluster.hosts.empty()) cluster.hosts.assign(static_cast<std::size_t>(o.nodes), "localhost");
+  if (cluster.hosts.size() != 1 && cluster.hosts.size() != 3)
+    return usage("a cluster begins with one node or three, not " + counted(cluster.hosts.size(), "host"));
+  if (o.admin.find_first_of("\"\\=; ,") != std::string::npos)
+    return usage("'" + o.admin + "' can't be a user's name here");
+  cluster.first_port = static_cast<std::uint16_t>(o.port);
+  cluster.directory = fs::absolute(o.directory).lexically_normal().string();
+  while (cluster.directory.size() > 1 && cluster.directory.ends_with('/')) cluster.directory.pop_back();
+  cluster.admin = o.admin;
+  cluster.password = new_password();
+  const auto made = authority::make("Jackdaw cluster");
+  if (!made) return made.error();
+  const auto keys = made->keys();
+  if (!keys) return keys.error();
+  const fs::path directory(cluster.directory);
+  if (auto done = make_directory(directory); !done) return done;
+  if (auto done = write_new(directory / "ca.key", keys->key, owner_only); !done) return done;
+  if (auto done = write_new(directory / "ca.pem", keys->certificates, everybody_reads); !done) return done;
+  for (std::size_t i = 0; i < cluster.hosts.size(); ++i) {
+    if (auto done = write_node(cluster, *made, i); !done) return done;
+  }
+  const client_login login{bootstrap_of(cluster), true, cluster.directory + "/ca.pem", "PLAIN", cluster.admin,
+                           cluster.password};
+  const auto properties = *snippet_for("java", login);
+  if (auto done = write_new(directory / "admin.properties", properties, owner_only); !done) return done;
+  if (!o.name.empty()) {
+    const fs::path remembered(file_of_cluster(o.name));
+    if (auto done = make_directory(remembered.parent_path()); !done) return done;
+    if (auto done = write_new(remembered, properties, owner_only); !done) return done;
+  }
+  tell_what_next(ctx, cluster, o.name.empty() ? cluster.directory + "/admin.properties" : o.name);
+  return boost::system::in_place_value;
+}
+
+// ---- certificate
+
+struct certificate_options {
+  std::string name;
+  std::string directory = "security";
+  std::vector<std::string> hosts;
+};
+
+// Readers of the old file never see half of the new one.
+outcome<void> put_in_place(const fs::path& path, const std::string& text) {
+  const fs::path beside = path.string() + ".new";
+  std::error_code problem;
+  fs::remove(beside, problem);
+  if (auto done = write_new(beside, text, owner_only); !done) return done;
+  fs::rename(beside, path, problem);
+  if (problem) return failure{exit_status::failed, path.string() + ": " + problem.message()};
+  return boost::system::in_place_value;
+}
+
+outcome<void> certificate(context& ctx, const certificate_options& o) {
+  if (o.name.empty() || o.name.find('/') != std::string::npos || o.name == "ca")
+    return usage("'" + o.name + "' can't name a certificate and its file");
+  const fs::path directory(o.directory);
+  auto key = disk::whole_file(directory / "ca.key");
+  auto own = disk::whole_file(directory / "ca.pem");
+  if (!key || !own) {
+    return failure{exit_status::not_found,
+                   (key ? own.error() : key.error()).detail +
+                       ": `jackdaw security init` makes an authority; --directory says where it is"};
+  }
+  const auto by = authority::read({std::move(*key), std::move(*own)});
+  if (!by) return by.error();
+  const auto path = directory / (o.name + ".pem");
+  // A node that loses a name by which others reach it would lock them out.
+  auto hosts = o.hosts;
+  if (const auto old = disk::whole_file(path)) {
+    for (auto& host : hosts_of(*old)) {
+      if (std::find(hosts.begin(), hosts.end(), host) == hosts.end()) hosts.push_back(std::move(host));
+    }
+  }
+  const auto issued = by->issue(o.name, hosts);
+  if (!issued) return issued.error();
+  if (auto done = put_in_place(path, issued->key + issued->certificates); !done) return done;
+  ctx.note(path.string() + " is in the name of CN=" + o.name + ", for " +
+           (hosts.empty() ? "a client"
+                          : fmt::format("a server at {}; a node that has this file takes it up by itself",
+                                        fmt::join(hosts, ", "))));
+  return boost::system::in_place_value;
+}
+
+}  // namespace
+
+void add_security(command app, context& ctx) {
+  const command noun = add_noun(app, "security", "Keys and settings of a cluster that nobody enters without a login");
+  add_verb<init_options>(
+      noun, ctx, "init", "Makes an authority, certificates, an administrator, and the settings of one node or three",
+      [](command verb, init_options& o) {
+        verb.add_option("-d,--directory", o.directory, "Where they are written").show_default();
+        verb.add_option("-n,--nodes", o.nodes, "How many nodes on this machine: 1 or 3").show_default();
+        verb.add_option("--host", o.hosts, "Name or address by which a node is reached; once for each").repeatable();
+        verb.add_option("-p,--port", o.port, "For clients; nodes use those above it").within(1, 65000).show_default();
+        verb.add_option("--admin", o.admin, "The administrator's name").show_default();
+        verb.add_option("--name", o.name, "Remembers the cluster: --config NAME is this administrator's from then on");
+      },
+      init);
+  add_verb<certificate_options>(
+      noun, ctx, "certificate", "Makes a certificate of that authority, or a newer one: for a node or a client",
+      [](command verb, certificate_options& o) {
+        verb.add_option("name", o.name, "Whose: node-1, alice").required();
+        verb.add_option("-d,--directory", o.directory, "Where the authority is").show_default();
+        verb.add_option("--host", o.hosts, "Of a server: a name or address by which it is reached").repeatable();
+      },
+      certificate);
+}
+
+}  // namespace jackdaw::cli

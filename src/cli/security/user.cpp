@@ -1,0 +1,129 @@
+// jackdaw user list|add|remove: who logs in by SCRAM.
+#include "jackdaw/protocol/messages/alter_user_scram_credentials.hpp"
+#include "jackdaw/protocol/messages/describe_user_scram_credentials.hpp"
+#include "jackdaw/security/sasl.hpp"
+#include "jackdaw/security/scram.hpp"
+#include "kit/by_chance.hpp"
+#include "kit/verbs.hpp"
+#include "login_place.hpp"
+
+namespace jackdaw::cli {
+
+using protocol::error_code;
+
+namespace {
+
+constexpr const char* mechanisms_known = "there are SCRAM-SHA-256 and SCRAM-SHA-512";
+
+// ---- list
+
+struct list_users_options {};
+
+outcome<void> list_users(context& ctx, const list_users_options&) {
+  auto client = ctx.client();
+  if (!client) return client.error();
+  protocol::describe_user_scram_credentials_request all;
+  all.users.reset();
+  auto answered = (*client)->call<protocol::describe_user_scram_credentials_response>(all);
+  if (!answered) return failure(answered.error());
+  if (answered->body.error_code != error_code::none)
+    return refused("the users", answered->body.error_code, answered->body.error_message);
+  table rows({{"user"}, {"mechanism"}, {"iterations"}});
+  for (const auto& user : answered->body.results) {
+    for (const auto& c : user.credential_infos) {
+      rows.add({std::string(user.user),
+                std::string(security::name_of(static_cast<metadata::scram_mechanism>(c.mechanism))),
+                std::int64_t{c.iterations}});
+    }
+  }
+  if (rows.empty()) ctx.note("nobody has a SCRAM password yet; see: jackdaw user add --help");
+  if (!rows.empty() || ctx.is_json()) ctx.print(rows);
+  return boost::system::in_place_value;
+}
+
+// ---- add, remove
+
+struct user_options {
+  std::string name;
+  std::string password;
+  std::string mechanism = "SCRAM-SHA-512";
+  std::string client;
+  std::string authority;
+};
+
+outcome<void> alter(context& ctx, const protocol::alter_user_scram_credentials_request& request) {
+  auto client = ctx.client();
+  if (!client) return client.error();
+  auto answered = (*client)->call<protocol::alter_user_scram_credentials_response>(request);
+  if (!answered) return failure(answered.error());
+  for (const auto& r : answered->body.results) {
+    if (r.error_code != error_code::none)
+      return refused("user '" + std::string(r.user) + "'", r.error_code, r.error_message);
+  }
+  return boost::system::in_place_value;
+}
+
+outcome<void> add_user(context& ctx, const user_options& o) {
+  const auto mechanism = security::scram_mechanism_named(o.mechanism);
+  if (!mechanism) return usage("'" + o.mechanism + "' isn't a mechanism: " + mechanisms_known);
+  if (!o.client.empty() && !snippet_for(o.client, {}))
+    return usage("no client is called '" + o.client + "': there are java, librdkafka, python, kafkajs and go");
+  const auto password = o.password.empty() ? new_password() : o.password;
+  const auto salt = new_password();
+  const auto salted = security::salted_password_of(*mechanism, password, salt, metadata::scram_iterations_min);
+  protocol::alter_user_scram_credentials_request request;
+  request.upsertions.push_back({o.name,
+                                static_cast<std::int8_t>(*mechanism),
+                                metadata::scram_iterations_min,
+                                as_bytes(salt),
+                                as_bytes(salted),
+                                {}});
+  if (auto done = alter(ctx, request); !done) return done;
+  ctx.note("user '" + o.name + "' logs in by " + o.mechanism);
+  if (o.password.empty() && o.client.empty()) ctx.print("password: " + password + '\n');
+  if (o.client.empty()) return boost::system::in_place_value;
+  auto login = find_login(ctx, o.authority);
+  if (!login) return login.error();
+  login->mechanism = o.mechanism;
+  login->user = o.name;
+  login->password = password;
+  ctx.print(*snippet_for(o.client, *login));
+  return boost::system::in_place_value;
+}
+
+outcome<void> remove_user(context& ctx, const user_options& o) {
+  const auto mechanism = security::scram_mechanism_named(o.mechanism);
+  if (!mechanism) return usage("'" + o.mechanism + "' isn't a mechanism: " + mechanisms_known);
+  protocol::alter_user_scram_credentials_request request;
+  request.deletions.push_back({o.name, static_cast<std::int8_t>(*mechanism), {}});
+  if (auto done = alter(ctx, request); !done) return done;
+  ctx.note("user '" + o.name + "' no longer logs in by " + o.mechanism);
+  return boost::system::in_place_value;
+}
+
+void add_name(command verb, user_options& o) {
+  verb.add_option("name", o.name, "Who").required();
+  verb.add_option("-m,--mechanism", o.mechanism, "SCRAM-SHA-256 or SCRAM-SHA-512").show_default();
+}
+
+}  // namespace
+
+void add_user_noun(command app, context& ctx) {
+  const command noun = add_noun(app, "user", "Who logs in with a password (SCRAM)");
+  add_verb<list_users_options>(
+      noun, ctx, "list", "Shows the users", [](command, list_users_options&) {}, list_users);
+  add_verb<user_options>(
+      noun, ctx, "add", "Makes a user, or gives one a new password",
+      [](command verb, user_options& o) {
+        add_name(verb, o);
+        verb.add_option("-p,--password", o.password, "Else one is made and told");
+        verb.add_option("--print-client", o.client,
+                        "How a client logs in: java, librdkafka, python (confluent-kafka), kafkajs, go");
+        verb.add_option("--ca", o.authority,
+                        "The file of certificates that this client is to trust; else that of --config");
+      },
+      add_user);
+  add_verb<user_options>(noun, ctx, "remove", "Takes a user's password away", add_name, remove_user);
+}
+
+}  // namespace jackdaw::cli

@@ -1,0 +1,76 @@
+// jackdaw txn explain
+#include "jackdaw/cli/arguments.hpp"
+#include "jackdaw/protocol/messages/list_offsets.hpp"
+#include "kit/offsets.hpp"
+#include "transactions.hpp"
+
+namespace jackdaw::cli {
+
+namespace {
+
+struct explain_txn_options {
+  std::vector<std::string> partitions;
+};
+
+std::string name_of(const open_transaction& o) { return o.topic + ':' + std::to_string(o.partition.value()); }
+
+cell time_of(std::optional<std::int64_t> ms) { return ms && *ms >= 0 ? cell{format_time(*ms)} : cell{}; }
+
+void tell_way_out(const context& ctx, const std::vector<open_transaction>& left) {
+  for (const auto& o : left) {
+    ctx.note(name_of(o) + ": nobody will end the transaction of producer " + std::to_string(o.producer.value()) +
+             "; end it with: jackdaw txn abort --partition " + name_of(o));
+  }
+}
+
+outcome<void> explain_txn(context& ctx, const explain_txn_options& o) {
+  auto selection = parse_selection(o.partitions);
+  if (!selection) return selection.error();
+  auto client = ctx.client();
+  if (!client) return client.error();
+  auto open = open_transactions(**client, *selection);
+  if (!open) return open.error();
+  auto known = transactions_of(**client, *open);
+  if (!known) return known.error();
+  auto left = hanging(**client, *open);
+  if (!left) return left.error();
+  table rows({{"partition"},
+              {"waits_at"},
+              {"producer_id"},
+              {"transactional_id"},
+              {"state"},
+              {"since"},
+              {"times_out"},
+              {"last_write"}});
+  for (const auto& t : *open) {
+    const bool is_left = std::any_of(left->begin(), left->end(), [&](const auto& h) {
+      return h.topic == t.topic && h.partition == t.partition && h.key() == t.key();
+    });
+    const auto at = known->find(t.producer);
+    const auto* by = at == known->end() ? nullptr : &at->second;
+    const bool is_its = by != nullptr && !is_left;
+    rows.add({name_of(t), t.start.value(), t.producer.value(), by != nullptr ? cell{by->transactional_id} : cell{},
+              is_left  ? std::string("hanging")
+              : is_its ? by->state
+                       : std::string("ended"),
+              time_of(is_its ? std::optional(by->started_ms) : std::nullopt),
+              time_of(is_its ? by->times_out_ms() : std::nullopt), time_of(t.last_write_ms)});
+  }
+  if (rows.empty()) ctx.note("no transaction is open there: who reads committed records waits for nobody");
+  if (!rows.empty() || ctx.is_json()) ctx.print(rows);
+  tell_way_out(ctx, *left);
+  return boost::system::in_place_value;
+}
+
+}  // namespace
+
+void add_txn_explain(command noun, context& ctx) {
+  add_verb<explain_txn_options>(
+      noun, ctx, "explain", "What readers of committed records wait for, and who has to end it",
+      [](command verb, explain_txn_options& o) {
+        verb.add_option("partitions", o.partitions, "topic:0,2-4, or topic for all its partitions").required();
+      },
+      explain_txn);
+}
+
+}  // namespace jackdaw::cli
