@@ -93,6 +93,7 @@ endif()
 
 jackdaw_program(jackdawd app)
 jackdaw_program(jackdaw cli)
+include(cmake/install.cmake)
 
 add_subdirectory(tests)
 add_subdirectory(bench EXCLUDE_FROM_ALL)
