@@ -2,9 +2,11 @@
 #pragma once
 
 #include <boost/system/result.hpp>
+#include <exception>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/protocol/error_codes.hpp"
@@ -20,18 +22,43 @@ enum class exit_status : int {
   already_exists = 5,
 };
 
-struct failure {
+// Thrown by whatever a verb calls in this module, and caught by run(). Not from a callback of net::client.
+struct failure : std::exception {
   exit_status status = exit_status::failed;
   std::string text;
 
   failure() = default;
   failure(exit_status s, std::string t) : status(s), text(std::move(t)) {}
   // Connections that fail are `unreachable`, arguments that make no sense `usage`.
-  failure(const error& e);  // NOLINT: converts, so that a result's error can be returned as it is
+  explicit failure(const error& e);
+
+  const char* what() const noexcept override { return text.c_str(); }
 };
+
+// The value, or its error thrown as a failure.
+template <class T>
+T need(result<T> got) {
+  if (!got) throw failure(got.error());
+  if constexpr (!std::is_void_v<T>) return std::move(*got);
+}
 
 template <class T>
 using outcome = boost::system::result<T, failure>;
+
+// For a verb that goes on after a failure: what `work` returns, or the failure that it throws.
+template <class Work>
+outcome<std::invoke_result_t<Work>> attempt(Work&& work) {
+  try {
+    if constexpr (std::is_void_v<std::invoke_result_t<Work>>) {
+      work();
+      return boost::system::in_place_value;
+    } else {
+      return {boost::system::in_place_value, work()};
+    }
+  } catch (failure& why) {
+    return {boost::system::in_place_error, std::move(why)};
+  }
+}
 
 [[noreturn]] void throw_exception_from_error(const failure& f, const boost::source_location& where);
 

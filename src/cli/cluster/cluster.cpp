@@ -86,13 +86,12 @@ void print_json(const net::cluster_metadata& metadata, const totals& t, const ta
 
 struct no_options {};
 
-outcome<void> describe(context& ctx, const no_options&) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  if (auto fresh = (*client)->refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
-  const auto& metadata = (*client)->metadata();
+void describe(context& ctx, const no_options&) {
+  auto& client = ctx.client();
+  need(client.refresh_metadata(std::nullopt));
+  const auto& metadata = client.metadata();
   totals t = count(metadata);
-  const auto up = brokers_up(**client);
+  const auto up = brokers_up(client);
   t.brokers = up.size();
   table rows({{"id"}, {"host"}, {"port"}, {"rack"}, {"state"}, {"leads"}, {"holds"}});
   for (const auto& b : metadata.brokers()) {
@@ -102,50 +101,43 @@ outcome<void> describe(context& ctx, const no_options&) {
     rows.add({std::int64_t{b.id.value()}, b.at.host, std::int64_t{b.at.port}, b.rack,
               std::string(b.id == metadata.controller() ? "controller" : "up"), of.leads, of.holds});
   }
-  add_fenced_brokers(**client, rows, t);
+  add_fenced_brokers(client, rows, t);
   if (ctx.is_json()) {
     print_json(metadata, t, rows);
   } else {
     print_people(ctx, metadata, t, rows);
   }
-  return boost::system::in_place_value;
 }
 
 // One small question: also whether the cluster answers at all.
-outcome<void> list_brokers(context& ctx, const no_options&) {
-  auto client = ctx.client();
-  if (!client) return client.error();
+void list_brokers(context& ctx, const no_options&) {
+  auto& client = ctx.client();
   protocol::describe_cluster_request asked;
   asked.include_fenced_brokers = true;
-  auto answered = (*client)->call<protocol::describe_cluster_response>(asked);
-  if (!answered) return failure(answered.error());
-  const auto& body = answered->body;
-  if (body.error_code != protocol::error_code::none) return refused("the cluster", body.error_code, body.error_message);
+  auto answered = need(client.call<protocol::describe_cluster_response>(asked));
+  const auto& body = answered.body;
+  if (body.error_code != protocol::error_code::none) throw refused("the cluster", body.error_code, body.error_message);
   table rows({{"id"}, {"host"}, {"port"}, {"rack"}, {"state"}});
   for (const auto& b : body.brokers) {
     rows.add({std::int64_t{b.broker_id.value()}, std::string(b.host), std::int64_t{b.port},
               std::string(b.rack.value_or("")), std::string(b.is_fenced ? "fenced" : "up")});
   }
   ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 struct unregister_options {
   std::int32_t broker = 0;
 };
 
-outcome<void> unregister(context& ctx, const unregister_options& o) {
-  auto client = ctx.client();
-  if (!client) return client.error();
+void unregister(context& ctx, const unregister_options& o) {
+  auto& client = ctx.client();
   protocol::unregister_broker_request asked;
   asked.broker_id = broker_id{o.broker};
-  auto answered = (*client)->call<protocol::unregister_broker_response>(asked);
-  if (!answered) return failure(answered.error());
-  const auto& body = answered->body;
+  auto answered = need(client.call<protocol::unregister_broker_response>(asked));
+  const auto& body = answered.body;
   const std::string broker = "broker " + std::to_string(o.broker);
-  if (body.error_code != protocol::error_code::none) return refused(broker, body.error_code, body.error_message);
+  if (body.error_code != protocol::error_code::none) throw refused(broker, body.error_code, body.error_message);
   ctx.note(broker + " is forgotten");
-  return boost::system::in_place_value;
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ struct drain_options {
 std::string named(broker_id id) { return "broker " + std::to_string(id.value()); }
 
 // Other replicas come first in the partitions that it is the preferred leader of: this copies nothing.
-outcome<std::vector<partition_move>> plan_leaders(const net::cluster_metadata& metadata, broker_id resting) {
+std::vector<partition_move> plan_leaders(const net::cluster_metadata& metadata, broker_id resting) {
   std::map<broker_id, plan_broker> brokers;
   for (const auto& b : metadata.brokers()) brokers[b.id] = {b.id, b.rack};
   std::vector<plan_partition> partitions;
@@ -38,28 +38,22 @@ outcome<std::vector<partition_move>> plan_leaders(const net::cluster_metadata& m
   std::vector<plan_broker> list;
   for (auto& [id, b] : brokers) list.push_back(std::move(b));
   auto moves = plan_moves(list, partitions, {});
-  if (!moves) return failure{exit_status::failed, moves.error().detail};
+  if (!moves) throw failure{exit_status::failed, moves.error().detail};
   return std::move(*moves);
 }
 
-outcome<void> move_leaders(context& ctx, net::client& client, broker_id from) {
-  if (auto fresh = client.refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+void move_leaders(context& ctx, net::client& client, broker_id from) {
+  need(client.refresh_metadata(std::nullopt));
   auto moves = plan_leaders(client.metadata(), from);
-  if (!moves) return moves.error();
-  if (!moves->empty()) {
-    if (auto started = start_moves(ctx, *moves); !started) return started;
-  }
+  if (!moves.empty()) start_moves(ctx, moves);
   std::vector<topic_partition> led;
   for (const auto& [name, topic] : client.metadata().topics()) {
-    for (const auto& p : topic.partitions) {
+    for (const auto& p : topic.partitions)
       if (p.leader == from) led.emplace_back(name, p.id);
-    }
   }
-  if (led.empty()) return boost::system::in_place_value;
+  if (led.empty()) return;
   // Where no other replica can lead, the look that follows says so.
-  auto elected = elect(client, election::preferred, led);
-  if (!elected) return elected.error();
-  return boost::system::in_place_value;
+  elect(client, election::preferred, led);
 }
 
 struct drained {
@@ -70,32 +64,30 @@ struct drained {
   bool is_safe() const { return leads == 0 && findings.empty(); }
 };
 
-outcome<drained> look(net::client& client, broker_id at) {
+drained look(net::client& client, broker_id at) {
   auto partitions = partition_states(client, {}, {});
-  if (!partitions) return partitions.error();
   drained out;
-  for (const auto& p : *partitions) {
+  for (const auto& p : partitions) {
     if (p.leader == at) ++out.leads;
     if (std::find(p.replicas.begin(), p.replicas.end(), at) != p.replicas.end()) ++out.holds;
   }
-  out.findings = if_stopped(*partitions, at);
+  out.findings = if_stopped(partitions, at);
   return out;
 }
 
-outcome<void> give_replicas_away(context& ctx, broker_id from) {
+void give_replicas_away(context& ctx, broker_id from) {
   plan_options o;
   o.remove = {from.value()};
   auto moves = make_plan(ctx, o);
-  if (!moves) return moves.error();
-  if (moves->empty()) return boost::system::in_place_value;
-  ctx.note(summary_of(ctx, *moves));
-  if (auto started = start_moves(ctx, *moves); !started) return started;
+  if (moves.empty()) return;
+  ctx.note(summary_of(ctx, moves));
+  start_moves(ctx, moves);
   std::set<topic_partition> these;
-  for (const auto& m : *moves) these.insert({m.topic, m.id});
+  for (const auto& m : moves) these.insert({m.topic, m.id});
   return wait_for_moves(ctx, these);
 }
 
-outcome<void> report(context& ctx, broker_id at, const drained& now) {
+void report(context& ctx, broker_id at, const drained& now) {
   if (ctx.is_json()) {
     protocol::json_printer json;
     json.begin_object();
@@ -120,33 +112,29 @@ outcome<void> report(context& ctx, broker_id at, const drained& now) {
       print_findings(ctx, now.findings);
     }
   }
-  if (now.is_safe()) return boost::system::in_place_value;
-  return failure{exit_status::failed, named(at) + " shouldn't be stopped yet; wait for that with --wait"};
+  if (now.is_safe()) return;
+  throw failure{exit_status::failed, named(at) + " shouldn't be stopped yet; wait for that with --wait"};
 }
 
-outcome<void> drain(context& ctx, const drain_options& o) {
+void drain(context& ctx, const drain_options& o) {
   const broker_id at{o.broker};
-  auto client = ctx.client();
-  if (!client) return client.error();
-  if (auto fresh = (*client)->refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
-  if ((*client)->metadata().broker(at) == nullptr) {
-    return failure{exit_status::not_found, "there is no " + named(at) + " that runs; see: jackdaw cluster describe"};
+  auto& client = ctx.client();
+  need(client.refresh_metadata(std::nullopt));
+  if (client.metadata().broker(at) == nullptr) {
+    throw failure{exit_status::not_found, "there is no " + named(at) + " that runs; see: jackdaw cluster describe"};
   }
-  if (o.replicas) {
-    if (auto moved = give_replicas_away(ctx, at); !moved) return moved;
-  }
+  if (o.replicas) give_replicas_away(ctx, at);
   catch_interrupts();
   progress shown;
   for (;;) {
-    if (auto moved = move_leaders(ctx, **client, at); !moved) return moved;
-    auto now = look(**client, at);
-    if (!now) return now.error();
-    if (!o.wait || now->is_safe() || interrupted()) {
+    move_leaders(ctx, client, at);
+    auto now = look(client, at);
+    if (!o.wait || now.is_safe() || interrupted()) {
       shown.clear();
-      return report(ctx, at, *now);
+      return report(ctx, at, now);
     }
-    if (shown.is_due()) shown.show(named(at) + " still leads " + counted(now->leads, "partition"));
-    pause(**client);
+    if (shown.is_due()) shown.show(named(at) + " still leads " + counted(now.leads, "partition"));
+    pause(client);
   }
 }
 

@@ -47,25 +47,21 @@ void print_findings(const context& ctx, const std::vector<finding>& all) {
 
 namespace {
 
-outcome<void> explain_cluster(context& ctx, const explain_cluster_options& o) {
+void explain_cluster(context& ctx, const explain_cluster_options& o) {
   auto selection = parse_selection(o.topics);
-  if (!selection) return selection.error();
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto moves = list_moves(**client);
-  if (!moves) return moves.error();
-  auto partitions = partition_states(**client, *selection, *moves);
-  if (!partitions) return partitions.error();
-  const auto found = explain(*partitions, brokers_up(**client));
-  const auto of_nodes = o.topics.empty() ? node_problems(**client) : std::vector<node_problem>();
+  auto& client = ctx.client();
+  auto moves = list_moves(client);
+  auto partitions = partition_states(client, selection, moves);
+  const auto found = explain(partitions, brokers_up(client));
+  const auto of_nodes = o.topics.empty() ? node_problems(client) : std::vector<node_problem>();
   if (ctx.is_json()) {
     auto rows = rows_of(found);
     for (const auto& n : of_nodes) rows.add({std::string(n.name), {}, {}, n.reason, n.way_out});
     ctx.print(rows);
-    return boost::system::in_place_value;
+    return;
   }
   if (found.empty()) {
-    ctx.note(counted(partitions->size(), "partition") + (partitions->size() == 1 ? " is" : " are") +
+    ctx.note(counted(partitions.size(), "partition") + (partitions.size() == 1 ? " is" : " are") +
              " as they should be: led by the preferred replica, all in sync");
   } else {
     print_findings(ctx, found);
@@ -74,7 +70,6 @@ outcome<void> explain_cluster(context& ctx, const explain_cluster_options& o) {
   for (const auto& n : of_nodes) {
     context::print((std::exchange(is_first, false) ? "" : "\n") + n.reason + "\n  -> " + n.way_out + "\n");
   }
-  return boost::system::in_place_value;
 }
 
 }  // namespace

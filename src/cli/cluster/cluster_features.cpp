@@ -27,40 +27,36 @@ struct known_feature {
 
 cell level_cell(std::optional<std::int16_t> level) { return level ? cell{std::int64_t{*level}} : cell{}; }
 
-outcome<void> list_features(const context& ctx, net::client& client) {
+void list_features(const context& ctx, net::client& client) {
   protocol::api_versions_request request;
   request.client_software_name = "jackdaw";
   request.client_software_version = "1";
-  auto answered = client.call<protocol::api_versions_response>(request);
-  if (!answered) return failure(answered.error());
+  auto answered = need(client.call<protocol::api_versions_response>(request));
   std::map<std::string, known_feature> all;
-  for (const auto& f : answered->body.supported_features) {
+  for (const auto& f : answered.body.supported_features) {
     auto& feature = all[std::string(f.name)];
     feature.min = f.min_version;
     feature.max = f.max_version;
   }
-  for (const auto& f : answered->body.finalized_features) all[std::string(f.name)].level = f.max_version_level;
+  for (const auto& f : answered.body.finalized_features) all[std::string(f.name)].level = f.max_version_level;
   table rows({{"feature"}, {"level"}, {"lowest"}, {"highest"}});
   for (const auto& [name, f] : all) rows.add({name, level_cell(f.level), level_cell(f.min), level_cell(f.max)});
   ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
-outcome<void> features(context& ctx, const feature_options& o) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  if (o.levels.empty()) return list_features(ctx, **client);
+void features(context& ctx, const feature_options& o) {
+  auto& client = ctx.client();
+  if (o.levels.empty()) return list_features(ctx, client);
   // Kafka's numbers.
   constexpr std::int8_t upgrade = 1;
   constexpr std::int8_t safe_downgrade = 2;
   std::vector<std::pair<std::string, std::string>> pairs;
   for (const auto& text : o.levels) {
-    auto pair = parse_pair(text);
-    if (!pair) return failure(pair.error());
-    pairs.push_back(std::move(*pair));
+    auto pair = need(parse_pair(text));
+    pairs.push_back(std::move(pair));
   }
   protocol::update_features_request request;
-  request.timeout_ms = timeout_of(**client);
+  request.timeout_ms = timeout_of(client);
   request.validate_only = o.dry_run;
   for (const auto& [name, level] : pairs) {
     auto& f = request.feature_updates.emplace_back();
@@ -68,19 +64,17 @@ outcome<void> features(context& ctx, const feature_options& o) {
     f.upgrade_type = o.downgrade ? safe_downgrade : upgrade;
     const auto [end, problem] = std::from_chars(level.data(), level.data() + level.size(), f.max_version_level);
     if (problem != std::errc() || end != level.data() + level.size())
-      return usage("'" + level + "' is no level of " + name + "; write feature=number");
+      throw usage("'" + level + "' is no level of " + name + "; write feature=number");
   }
   // Version 0 asks in another way.
-  auto answered = (*client)->call<protocol::update_features_response>(request);
-  if (!answered) return failure(answered.error());
-  const auto& body = answered->body;
-  if (body.error_code != error_code::none) return refused("the cluster", body.error_code, body.error_message);
+  auto answered = need(client.call<protocol::update_features_response>(request));
+  const auto& body = answered.body;
+  if (body.error_code != error_code::none) throw refused("the cluster", body.error_code, body.error_message);
   for (const auto& r : body.results) {
     if (r.error_code != error_code::none)
-      return refused("feature " + std::string(r.feature), r.error_code, r.error_message);
+      throw refused("feature " + std::string(r.feature), r.error_code, r.error_message);
   }
   for (const auto& [name, level] : pairs) ctx.note(name + (o.dry_run ? " could be set to " : " is now at ") + level);
-  return boost::system::in_place_value;
 }
 
 }  // namespace

@@ -40,15 +40,13 @@ struct directory {
   }
 };
 
-outcome<void> ask(net::client& client, broker_id broker, const partition_selection& selection,
-                  std::vector<directory>& out) {
-  auto answered =
-      client.call<protocol::describe_log_dirs_response>(protocol::describe_log_dirs_request{std::nullopt, {}}, broker);
-  if (!answered) return failure(answered.error());
-  if (answered->body.error_code != error_code::none) {
-    return refused("broker " + std::to_string(broker.value()), answered->body.error_code);
+void ask(net::client& client, broker_id broker, const partition_selection& selection, std::vector<directory>& out) {
+  auto answered = need(
+      client.call<protocol::describe_log_dirs_response>(protocol::describe_log_dirs_request{std::nullopt, {}}, broker));
+  if (answered.body.error_code != error_code::none) {
+    throw refused("broker " + std::to_string(broker.value()), answered.body.error_code);
   }
-  for (const auto& d : answered->body.results) {
+  for (const auto& d : answered.body.results) {
     directory dir{broker.value(), std::string(d.log_dir), d.error_code, d.total_bytes, d.usable_bytes, {}};
     for (const auto& t : d.topics) {
       for (const auto& p : t.partitions) {
@@ -59,16 +57,15 @@ outcome<void> ask(net::client& client, broker_id broker, const partition_selecti
     }
     out.push_back(std::move(dir));
   }
-  return boost::system::in_place_value;
 }
 
-outcome<std::vector<broker_id>> brokers_to_ask(net::client& client, const std::vector<std::int32_t>& wanted) {
-  if (auto fresh = client.refresh_metadata(std::vector<std::string>{}); !fresh) return failure(fresh.error());
+std::vector<broker_id> brokers_to_ask(net::client& client, const std::vector<std::int32_t>& wanted) {
+  need(client.refresh_metadata(std::vector<std::string>{}));
   std::vector<broker_id> out;
   for (const std::int32_t id : wanted) {
     if (client.metadata().broker(broker_id{id}) == nullptr) {
-      return failure{exit_status::not_found,
-                     "there is no broker " + std::to_string(id) + "; see: jackdaw cluster describe"};
+      throw failure{exit_status::not_found,
+                    "there is no broker " + std::to_string(id) + "; see: jackdaw cluster describe"};
     }
     out.emplace_back(id);
   }
@@ -133,25 +130,20 @@ table partition_rows(const context& ctx, const std::vector<directory>& all) {
   return rows;
 }
 
-outcome<void> log_dirs(context& ctx, const log_dirs_options& o) {
+void log_dirs(context& ctx, const log_dirs_options& o) {
   auto selection = parse_selection(o.topics);
-  if (!selection) return selection.error();
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto brokers = brokers_to_ask(**client, o.brokers);
-  if (!brokers) return brokers.error();
+  auto& client = ctx.client();
+  auto brokers = brokers_to_ask(client, o.brokers);
   std::vector<directory> all;
-  for (const broker_id b : *brokers) {
-    if (auto asked = ask(**client, b, *selection, all); !asked) return asked;
-  }
+  for (const broker_id b : brokers) ask(client, b, selection, all);
   const table directories = directory_rows(ctx, all);
   const table rows = o.partitions ? partition_rows(ctx, all) : topic_rows(ctx, all);
   if (!ctx.is_json()) {
     ctx.print(directories);
-    if (rows.empty()) return boost::system::in_place_value;
+    if (rows.empty()) return;
     context::print("\n");
     ctx.print(rows);
-    return boost::system::in_place_value;
+    return;
   }
   protocol::json_printer json;
   json.begin_object();
@@ -161,7 +153,6 @@ outcome<void> log_dirs(context& ctx, const log_dirs_options& o) {
   rows.print(json);
   json.end_object();
   context::print(json);
-  return boost::system::in_place_value;
 }
 
 }  // namespace

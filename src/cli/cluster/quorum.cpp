@@ -43,28 +43,25 @@ std::string endpoints_of(const std::vector<quorum_node>& nodes, broker_id id) {
 using quorum_answer = net::answer<protocol::describe_quorum_response>;
 
 // An answer that describes one partition.
-outcome<quorum_answer> ask_for_quorum(net::client& client) {
+quorum_answer ask_for_quorum(net::client& client) {
   protocol::describe_quorum_request asked;
   auto& topic = asked.topics.emplace_back();
   topic.topic_name = "__cluster_metadata";
   topic.partitions.emplace_back();
-  auto answered = client.call<protocol::describe_quorum_response>(asked);
-  if (!answered) return failure(answered.error());
-  const auto& body = answered->body;
-  if (body.error_code != error_code::none) return refused("the quorum", body.error_code, body.error_message);
+  auto answered = need(client.call<protocol::describe_quorum_response>(asked));
+  const auto& body = answered.body;
+  if (body.error_code != error_code::none) throw refused("the quorum", body.error_code, body.error_message);
   if (body.topics.empty() || body.topics.front().partitions.empty())
-    return failure{exit_status::failed, "the quorum: the answer says nothing of it"};
+    throw failure{exit_status::failed, "the quorum: the answer says nothing of it"};
   const quorum_partition& p = body.topics.front().partitions.front();
-  if (p.error_code != error_code::none) return refused("the quorum", p.error_code, p.error_message);
-  return std::move(*answered);
+  if (p.error_code != error_code::none) throw refused("the quorum", p.error_code, p.error_message);
+  return answered;
 }
 
-outcome<void> describe_quorum(context& ctx, const quorum_describe_options&) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto answered = ask_for_quorum(**client);
-  if (!answered) return answered.error();
-  const auto& body = answered->body;
+void describe_quorum(context& ctx, const quorum_describe_options&) {
+  auto& client = ctx.client();
+  auto answered = ask_for_quorum(client);
+  const auto& body = answered.body;
   const quorum_partition& p = body.topics.front().partitions.front();
   table rows({{"id"}, {"role"}, {"end"}, {"lag"}, {"caught_up_ms_ago"}, {"directory_id"}, {"endpoints"}});
   std::int64_t newest = 0;
@@ -88,72 +85,62 @@ outcome<void> describe_quorum(context& ctx, const quorum_describe_options&) {
                    std::to_string(p.high_watermark.value()) + "\n\n");
   }
   ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 // The id that was given, or the one by which the node follows the metadata log now.
-outcome<uuid> directory_of(const voter_options& o, net::client& client) {
+uuid directory_of(const voter_options& o, net::client& client) {
   if (!o.directory.empty()) {
     const auto id = parse_uuid(o.directory);
     if (id) return *id;
-    return usage("'" + o.directory +
-                 "' is no directory id; see meta.properties of the node, or: jackdaw quorum describe");
+    throw usage("'" + o.directory +
+                "' is no directory id; see meta.properties of the node, or: jackdaw quorum describe");
   }
   const auto answered = ask_for_quorum(client);
-  if (!answered) return answered.error();
-  const quorum_partition& p = answered->body.topics.front().partitions.front();
+  const quorum_partition& p = answered.body.topics.front().partitions.front();
   for (const auto* all : {&p.current_voters, &p.observers}) {
     for (const auto& node : *all) {
       if (node.replica_id == broker_id{o.id} && !node.replica_directory_id.is_zero()) return node.replica_directory_id;
     }
   }
-  return failure{exit_status::not_found, "node " + std::to_string(o.id) +
-                                             " neither votes nor follows the metadata log; jackdaw quorum describe "
-                                             "shows who does"};
+  throw failure{exit_status::not_found, "node " + std::to_string(o.id) +
+                                            " neither votes nor follows the metadata log; jackdaw quorum describe "
+                                            "shows who does"};
 }
 
-outcome<void> add_voter(context& ctx, const voter_options& o) {
+void add_voter(context& ctx, const voter_options& o) {
   const auto at = net::parse_endpoints(o.endpoint);
   if (!at || at->size() != 1)
-    return usage("--endpoint wants one HOST:PORT, where the node listens for other controllers");
-  auto client = ctx.client();
-  if (!client) return client.error();
-  const auto directory = directory_of(o, **client);
-  if (!directory) return directory.error();
+    throw usage("--endpoint wants one HOST:PORT, where the node listens for other controllers");
+  auto& client = ctx.client();
+  const auto directory = directory_of(o, client);
   protocol::add_raft_voter_request asked;
   asked.cluster_id.reset();
   asked.timeout_ms = 30000;
   asked.voter_id = broker_id{o.id};
-  asked.voter_directory_id = *directory;
+  asked.voter_directory_id = directory;
   auto& listener = asked.listeners.emplace_back();
   listener.name = o.listener;
   listener.host = at->front().host;
   listener.port = at->front().port;
-  auto answered = (*client)->call<protocol::add_raft_voter_response>(asked);
-  if (!answered) return failure(answered.error());
-  const auto& body = answered->body;
+  auto answered = need(client.call<protocol::add_raft_voter_response>(asked));
+  const auto& body = answered.body;
   if (body.error_code != error_code::none)
-    return refused("node " + std::to_string(o.id), body.error_code, body.error_message);
+    throw refused("node " + std::to_string(o.id), body.error_code, body.error_message);
   ctx.note("node " + std::to_string(o.id) + " is a voter now");
-  return boost::system::in_place_value;
 }
 
-outcome<void> remove_voter(context& ctx, const voter_options& o) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  const auto directory = directory_of(o, **client);
-  if (!directory) return directory.error();
+void remove_voter(context& ctx, const voter_options& o) {
+  auto& client = ctx.client();
+  const auto directory = directory_of(o, client);
   protocol::remove_raft_voter_request asked;
   asked.cluster_id.reset();
   asked.voter_id = broker_id{o.id};
-  asked.voter_directory_id = *directory;
-  auto answered = (*client)->call<protocol::remove_raft_voter_response>(asked);
-  if (!answered) return failure(answered.error());
-  const auto& body = answered->body;
+  asked.voter_directory_id = directory;
+  auto answered = need(client.call<protocol::remove_raft_voter_response>(asked));
+  const auto& body = answered.body;
   if (body.error_code != error_code::none)
-    return refused("node " + std::to_string(o.id), body.error_code, body.error_message);
+    throw refused("node " + std::to_string(o.id), body.error_code, body.error_message);
   ctx.note("node " + std::to_string(o.id) + " is no voter any more");
-  return boost::system::in_place_value;
 }
 
 }  // namespace

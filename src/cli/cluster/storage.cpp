@@ -25,47 +25,43 @@ struct storage_info_options {
 struct random_uuid_options {};
 
 // As jackdawd reads them: the file, then variables.
-outcome<broker_config> settings_of(const std::string& file) {
+broker_config settings_of(const std::string& file) {
   config_input input;
   input.environment = environment_variables(environ);
   input.read_file = disk::whole_file;
   if (!file.empty()) {
     auto text = disk::whole_file(file);
-    if (!text) return failure{exit_status::not_found, "can't read " + file};
+    if (!text) throw failure{exit_status::not_found, "can't read " + file};
     input.file_name = file;
     input.file_text = std::move(*text);
   }
   auto loaded = load_broker_config(input);
-  if (!loaded) return failure{exit_status::failed, loaded.error().detail};
+  if (!loaded) throw failure{exit_status::failed, loaded.error().detail};
   return std::move(loaded->config);
 }
 
-outcome<void> format(context& ctx, const storage_format_options& o) {
+void format(context& ctx, const storage_format_options& o) {
   const auto config = settings_of(o.config);
-  if (!config) return config.error();
   auto random = random_by_chance();
   storage_wish wish = static_cast<const storage_wish&>(o);
-  if (wish.cluster_id.empty()) wish.cluster_id = config->cluster_id;
+  if (wish.cluster_id.empty()) wish.cluster_id = config.cluster_id;
   const bool is_new = wish.cluster_id.empty();
   if (is_new && !wish.standalone)
-    return usage(
+    throw usage(
         "--cluster-id is missing: all nodes of a cluster are formatted with the same one, see: jackdaw storage "
         "random-uuid");
   if (is_new) wish.cluster_id = to_string(random_uuid(random));
   disk::posix_disk disk;
-  const auto lines = format_storage(disk, *config, wish, random);
-  if (!lines) return lines.error();
-  for (const auto& line : *lines) context::print(line + '\n');
+  const auto lines = format_storage(disk, config, wish, random);
+  for (const auto& line : lines) context::print(line + '\n');
   if (is_new) ctx.note("The cluster's id is " + wish.cluster_id + ": nodes that are to join it need it");
-  return boost::system::in_place_value;
 }
 
-outcome<void> info(context& ctx, const storage_info_options& o) {
+void info(context& ctx, const storage_info_options& o) {
   const auto config = settings_of(o.config);
-  if (!config) return config.error();
-  auto directories = config->log_dirs;
-  if (std::find(directories.begin(), directories.end(), config->metadata_log_dir) == directories.end())
-    directories.push_back(config->metadata_log_dir);
+  auto directories = config.log_dirs;
+  if (std::find(directories.begin(), directories.end(), config.metadata_log_dir) == directories.end())
+    directories.push_back(config.metadata_log_dir);
   disk::posix_disk disk;
   table rows({{"directory"}, {"cluster_id"}, {"node"}, {"directory_id"}});
   bool is_all = true;
@@ -81,14 +77,12 @@ outcome<void> info(context& ctx, const storage_info_options& o) {
     }
   }
   ctx.print(rows);
-  if (!is_all) return failure{exit_status::failed, "not all directories are formatted; jackdawd does that by itself"};
-  return boost::system::in_place_value;
+  if (!is_all) throw failure{exit_status::failed, "not all directories are formatted; jackdawd does that by itself"};
 }
 
-outcome<void> print_random_uuid(context&, const random_uuid_options&) {
+void print_random_uuid(context&, const random_uuid_options&) {
   auto random = random_by_chance();
   context::print(to_string(random_uuid(random)) + '\n');
-  return boost::system::in_place_value;
 }
 
 }  // namespace

@@ -15,25 +15,24 @@ failure refuse(std::string why) { return {exit_status::failed, std::move(why)}; 
 
 // Kafka's rules, in its order and words.
 // `is_begun`: the node has a metadata log, which says who votes.
-outcome<void> check_kind(const broker_config& config, const storage_wish& wish, bool is_begun) {
+void check_kind(const broker_config& config, const storage_wish& wish, bool is_begun) {
   const bool names_voters = wish.standalone || !wish.initial_controllers.empty();
   const int kinds =
       (wish.standalone ? 1 : 0) + (wish.no_initial_controllers ? 1 : 0) + (wish.initial_controllers.empty() ? 0 : 1);
   if (kinds > 1)
-    return usage("--standalone, --initial-controllers and --no-initial-controllers exclude each other: give one");
-  if (wish.standalone && !config.is_controller) return refuse("You can only use --standalone on a controller.");
+    throw usage("--standalone, --initial-controllers and --no-initial-controllers exclude each other: give one");
+  if (wish.standalone && !config.is_controller) throw refuse("You can only use --standalone on a controller.");
   if (names_voters && !config.controller_quorum_voters.empty()) {
-    return refuse(
+    throw refuse(
         "You cannot specify controller.quorum.voters and format the node with --initial-controllers or --standalone. "
         "If you want to use dynamic quorum, please remove controller.quorum.voters and specify "
         "controller.quorum.bootstrap.servers instead.");
   }
   if (kinds == 0 && !is_begun && config.is_controller && config.controller_quorum_voters.empty()) {
-    return refuse(
+    throw refuse(
         "Because controller.quorum.voters is not set on this controller, you must specify one of the following: "
         "--standalone, --initial-controllers, or --no-initial-controllers.");
   }
-  return boost::system::in_place_value;
 }
 
 std::vector<std::string> directories_of(const broker_config& config) {
@@ -43,18 +42,18 @@ std::vector<std::string> directories_of(const broker_config& config) {
 }
 
 // Nothing: it isn't formatted.
-outcome<std::optional<log::meta_properties>> meta_of(log::disk& disk, const std::string& directory) {
+std::optional<log::meta_properties> meta_of(log::disk& disk, const std::string& directory) {
   const std::string path = directory + "/meta.properties";
   const auto bytes = log::read_whole(disk, path, 1 << 20);
   if (!bytes && bytes.error().code == errc::not_found) return std::optional<log::meta_properties>{};
-  if (!bytes) return refuse(bytes.error().detail);
+  if (!bytes) throw refuse(bytes.error().detail);
   auto meta = log::meta_properties::decode(as_text(*bytes));
-  if (!meta) return refuse(path + ": " + meta.error().detail);
+  if (!meta) throw refuse(path + ": " + meta.error().detail);
   return std::optional(std::move(*meta));
 }
 
 // Those that aren't formatted yet.
-outcome<std::vector<std::string>> unformatted(log::disk& disk, const broker_config& config, const storage_wish& wish) {
+std::vector<std::string> unformatted(log::disk& disk, const broker_config& config, const storage_wish& wish) {
   std::vector<std::string> out;
   std::optional<std::string> formatted;
   for (const auto& directory : directories_of(config)) {
@@ -62,30 +61,29 @@ outcome<std::vector<std::string>> unformatted(log::disk& disk, const broker_conf
     const auto bytes = log::read_whole(disk, directory + "/meta.properties", 1 << 20);
     if (wish.ignore_formatted && !bytes && bytes.error().code == errc::io) continue;
     const auto meta = meta_of(disk, directory);
-    if (!meta) return meta.error();
-    if (!*meta) {
+    if (!meta) {
       out.push_back(directory);
       continue;
     }
-    if ((*meta)->cluster_id != wish.cluster_id) {
-      return refuse("Invalid cluster.id in: " + directory + "/meta.properties. Expected " + wish.cluster_id +
-                    ", but read " + (*meta)->cluster_id);
+    if (meta->cluster_id != wish.cluster_id) {
+      throw refuse("Invalid cluster.id in: " + directory + "/meta.properties. Expected " + wish.cluster_id +
+                   ", but read " + meta->cluster_id);
     }
     if (!formatted) formatted = directory;
   }
   if (formatted && !wish.ignore_formatted) {
-    return failure{exit_status::already_exists,
-                   "Log directory " + *formatted +
-                       " is already formatted. Use --ignore-formatted to ignore this directory and format the others."};
+    throw failure{exit_status::already_exists,
+                  "Log directory " + *formatted +
+                      " is already formatted. Use --ignore-formatted to ignore this directory and format the others."};
   }
   return out;
 }
 
 // Where other controllers reach this one.
-outcome<endpoint_config> own_endpoint(const broker_config& config) {
+endpoint_config own_endpoint(const broker_config& config) {
   const auto& listeners = config.controller_listeners.empty() ? config.listeners : config.controller_listeners;
   if (listeners.empty() || listeners.front().port == 0)
-    return refuse(
+    throw refuse(
         "--standalone needs a listener for controllers with a port: set listeners and "
         "controller.listener.names");
   const auto& l = listeners.front();
@@ -98,18 +96,16 @@ struct beginning {
   uuid directory;
 };
 
-outcome<beginning> beginning_of(const broker_config& config, const storage_wish& wish, random_source& random) {
+beginning beginning_of(const broker_config& config, const storage_wish& wish, random_source& random) {
   beginning b{std::nullopt, random_uuid(random)};
   if (wish.standalone) {
     auto at = own_endpoint(config);
-    if (!at) return at.error();
-    b.controllers = {{config.node_id, std::move(*at), b.directory}};
+    b.controllers = {{config.node_id, std::move(at), b.directory}};
   } else if (!wish.initial_controllers.empty()) {
     auto named = parse_initial_controllers(wish.initial_controllers);
-    if (!named) return usage("--initial-controllers: " + named.error().detail);
-    for (const auto& c : *named) {
+    if (!named) throw usage("--initial-controllers: " + named.error().detail);
+    for (const auto& c : *named)
       if (c.id == config.node_id) b.directory = c.directory;
-    }
     b.controllers = std::move(*named);
   } else if (config.is_controller && config.controller_quorum_voters.empty()) {
     b.controllers.emplace();
@@ -130,57 +126,51 @@ std::string line_for(const broker_config& config, const beginning& b, const std:
   return "Formatting " + (what + directory) + '.';
 }
 
-outcome<std::vector<security::first_user>> users_of(const storage_wish& wish, random_source& random) {
+std::vector<security::first_user> users_of(const storage_wish& wish, random_source& random) {
   std::vector<security::first_user> users;
   for (const auto& text : wish.users) {
     auto user = security::parse_first_user(text, to_string(random_uuid(random)));
-    if (!user) return usage("--add-scram: " + user.error().detail);
+    if (!user) throw usage("--add-scram: " + user.error().detail);
     users.push_back(std::move(*user));
   }
   return users;
 }
 
 // Before the directory counts as formatted.
-outcome<void> write_beginning(log::disk& disk, const std::string& directory, std::string_view file, bytes_view bytes) {
-  if (auto made = disk.create_directories(directory); !made) return refuse(made.error().detail);
+void write_beginning(log::disk& disk, const std::string& directory, std::string_view file, bytes_view bytes) {
+  if (auto made = disk.create_directories(directory); !made) throw refuse(made.error().detail);
   if (auto written = log::replace_file(disk, directory + std::string(file), bytes, true); !written)
-    return refuse(written.error().detail);
-  return boost::system::in_place_value;
+    throw refuse(written.error().detail);
 }
 
 }  // namespace
 
-outcome<std::vector<std::string>> format_storage(log::disk& disk, const broker_config& config, const storage_wish& wish,
-                                                 random_source& random) {
+std::vector<std::string> format_storage(log::disk& disk, const broker_config& config, const storage_wish& wish,
+                                        random_source& random) {
   const auto all = directories_of(config);
   const bool is_begun = std::any_of(all.begin(), all.end(), [&disk](const auto& directory) {
     return disk.exists(directory + "/__cluster_metadata-0");
   });
-  if (auto fits = check_kind(config, wish, is_begun); !fits) return fits.error();
+  check_kind(config, wish, is_begun);
   const auto begins = beginning_of(config, wish, random);
-  if (!begins) return begins.error();
   const auto users = users_of(wish, random);
-  if (!users) return users.error();
   auto left = unformatted(disk, config, wish);
-  if (!left) return left.error();
   std::vector<std::string> lines;
-  for (const auto& directory : *left) {
+  for (const auto& directory : left) {
     const bool has_metadata = !is_begun && directory == config.metadata_log_dir;
-    if (has_metadata && begins->controllers) {
-      const std::string text = encode_initial_controllers(*begins->controllers);
-      if (auto written = write_beginning(disk, directory, initial_controllers_file, as_bytes(text)); !written)
-        return written.error();
+    if (has_metadata && begins.controllers) {
+      const std::string text = encode_initial_controllers(*begins.controllers);
+      write_beginning(disk, directory, initial_controllers_file, as_bytes(text));
     }
-    if (has_metadata && !users->empty()) {
-      const auto bytes = security::encode_first_users(*users);
-      if (auto written = write_beginning(disk, directory, security::first_users_file, bytes); !written)
-        return written.error();
+    if (has_metadata && !users.empty()) {
+      const auto bytes = security::encode_first_users(users);
+      write_beginning(disk, directory, security::first_users_file, bytes);
     }
     const log::meta_properties meta{wish.cluster_id, config.node_id,
-                                    has_metadata ? begins->directory : random_uuid(random)};
+                                    has_metadata ? begins.directory : random_uuid(random)};
     const auto opened = log::log_directory::open(disk, directory, meta, uuid{});
-    if (!opened) return refuse(opened.error().detail);
-    lines.push_back(line_for(config, *begins, directory));
+    if (!opened) throw refuse(opened.error().detail);
+    lines.push_back(line_for(config, begins, directory));
   }
   if (lines.empty()) lines.emplace_back("All of the log directories are already formatted.");
   return lines;

@@ -22,7 +22,7 @@ struct storage_wish {
 
 // One line for each directory that it formatted, or one that says that there was nothing to do. Nothing has changed
 // after a failure, unless it is the disk's.
-outcome<std::vector<std::string>> format_storage(log::disk& disk, const broker_config& config, const storage_wish& wish,
-                                                 random_source& random);
+std::vector<std::string> format_storage(log::disk& disk, const broker_config& config, const storage_wish& wish,
+                                        random_source& random);
 
 }  // namespace jackdaw::cli

@@ -52,18 +52,17 @@ class sampler {
   sampler(net::client& client, const top_options& o, partition_selection selection)
       : client_(client), directory_(client), o_(o), selection_(std::move(selection)) {}
 
-  outcome<top_sample> sample() {
+  top_sample sample() {
     top_sample out;
-    if (auto fresh = client_.refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+    need(client_.refresh_metadata(std::nullopt));
     add_brokers(client_.metadata(), out);
     ask_activity(client_, out);
     const auto partitions = partitions_of(client_.metadata(), o_, selection_, out);
     // Commits first: then no lag is below what it was.
-    if (auto added = add_groups(out); !added) return added.error();
+    add_groups(out);
     auto ends = log_ends_of_known(client_, partitions);
-    if (!ends) return ends.error();
     out.at_ms = std::chrono::duration_cast<milliseconds>(clock::now().time_since_epoch()).count();
-    for (const auto& [tp, end] : *ends) {
+    for (const auto& [tp, end] : ends) {
       const auto* known = client_.metadata().partition(tp.first, tp.second);
       out.partitions[tp] = {end.value(), known != nullptr ? known->leader : broker_id{}};
     }
@@ -71,11 +70,10 @@ class sampler {
   }
 
  private:
-  outcome<void> add_groups(top_sample& out) {
+  void add_groups(top_sample& out) {
     auto listed = list_groups(client_, {}, {});
-    if (!listed) return listed.error();
     std::vector<std::string> names;
-    for (const auto& g : *listed) {
+    for (const auto& g : listed) {
       const bool is_wanted =
           o_.groups.empty() || std::find(o_.groups.begin(), o_.groups.end(), g.name) != o_.groups.end();
       // Other groups keep no offsets of their own here.
@@ -84,11 +82,9 @@ class sampler {
       out.groups[g.name].state = g.state;
       names.push_back(g.name);
     }
-    if (names.empty()) return boost::system::in_place_value;
+    if (names.empty()) return;
     auto committed = fetch_committed(directory_, names);
-    if (!committed) return committed.error();
-    for (auto& [name, offsets] : *committed) out.groups[name].committed = std::move(offsets);
-    return boost::system::in_place_value;
+    for (auto& [name, offsets] : committed) out.groups[name].committed = std::move(offsets);
   }
 
   net::client& client_;
@@ -117,30 +113,24 @@ std::string text_of(const top_view& view, const top_options& o, const std::strin
   return to_screen(view, title, o.partitions, terminal_width(), height == 0 ? rows_without_terminal : height);
 }
 
-outcome<void> show_once(context& ctx, net::client& client, sampler& samples, const top_options& o,
-                        milliseconds interval) {
+void show_once(context& ctx, net::client& client, sampler& samples, const top_options& o, milliseconds interval) {
   auto before = samples.sample();
-  if (!before) return before.error();
   bool is_over = false;
   wait(client, interval, -1, nullptr, is_over);
   auto now = samples.sample();
-  if (!now) return now.error();
-  const top_view view = look(&*before, *now);
+  const top_view view = look(&before, now);
   if (ctx.is_json()) {
     print_json(view);
   } else {
     context::print(text_of(view, o, ""));
   }
-  return boost::system::in_place_value;
 }
 
 // What fails meanwhile is shown in the first line, and tried again.
-outcome<void> show_live(context& ctx, net::client& client, sampler& samples, const top_options& o,
-                        milliseconds interval) {
+void show_live(context& ctx, net::client& client, sampler& samples, const top_options& o, milliseconds interval) {
   auto first = samples.sample();
-  if (!first) return first.error();
   std::optional<top_sample> before;
-  top_sample now = std::move(*first);
+  top_sample now = std::move(first);
   std::optional<screen> shown;
   if (!ctx.is_json()) shown.emplace();
   std::string trouble;
@@ -152,27 +142,23 @@ outcome<void> show_live(context& ctx, net::client& client, sampler& samples, con
     if (!shown && before) print_json(view);
     wait(client, interval, shown ? shown->keys() : -1, shown ? &*shown : nullptr, is_over);
     if (is_over || interrupted()) break;
-    auto next = samples.sample();
+    auto next = attempt([&] { return samples.sample(); });
     trouble = next ? "" : next.error().text;
     if (!next) continue;
     before = std::move(now);
     now = std::move(*next);
   }
-  return boost::system::in_place_value;
 }
 
-outcome<void> top(context& ctx, const top_options& o) {
-  auto interval = parse_duration_ms(o.interval);
-  if (!interval) return failure(interval.error());
-  if (*interval < 100) return usage("--interval must be 100ms or more");
+void top(context& ctx, const top_options& o) {
+  auto interval = need(parse_duration_ms(o.interval));
+  if (interval < 100) throw usage("--interval must be 100ms or more");
   auto selection = parse_selection(o.topics);
-  if (!selection) return selection.error();
-  auto client = ctx.client();
-  if (!client) return client.error();
+  auto& client = ctx.client();
   catch_interrupts();
-  sampler samples(**client, o, std::move(*selection));
-  const milliseconds pause{*interval};
-  return o.once ? show_once(ctx, **client, samples, o, pause) : show_live(ctx, **client, samples, o, pause);
+  sampler samples(client, o, std::move(selection));
+  const milliseconds pause{interval};
+  return o.once ? show_once(ctx, client, samples, o, pause) : show_live(ctx, client, samples, o, pause);
 }
 
 }  // namespace

@@ -28,18 +28,17 @@ net::assigned_partitions assigned_of(const TopicPartitions& topics) {
 // Hands the group to `take` if it is of the kind that `Request` asks for. False when it is none, or the broker doesn't
 // know that kind.
 template <class Request, class Response, class Take>
-outcome<bool> describe_assigned(coordinators& directory, const std::string& name, const Take& take) {
+bool describe_assigned(coordinators& directory, const std::string& name, const Take& take) {
   auto at = directory.of(name);
-  if (!at) return at.error();
   Request request;
   request.group_ids.emplace_back(name);
-  auto answered = directory.client().call<Response>(request, *at);
+  auto answered = directory.client().call<Response>(request, at);
   if (!answered && answered.error().code == errc::unsupported) return false;
-  if (!answered) return failure(answered.error());
+  if (!answered) throw failure(answered.error());
   if (answered->body.groups.empty()) return false;
   const auto& g = answered->body.groups.front();
   if (g.error_code == protocol::error_code::group_id_not_found) return false;
-  if (g.error_code != protocol::error_code::none) return refused(group_named(name), g.error_code, g.error_message);
+  if (g.error_code != protocol::error_code::none) throw refused(group_named(name), g.error_code, g.error_message);
   take(g);
   return true;
 }

@@ -14,19 +14,16 @@ struct list_groups_options {
 
 cell known(const std::string& text) { return text.empty() ? cell{} : cell{text}; }
 
-outcome<void> list(context& ctx, const list_groups_options& o) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto groups = list_groups(**client, o.states, o.types);
-  if (!groups) return groups.error();
+void list(context& ctx, const list_groups_options& o) {
+  auto& client = ctx.client();
+  auto groups = list_groups(client, o.states, o.types);
   table rows({{"group"}, {"type"}, {"state"}, {"protocol"}, {"coordinator"}});
-  for (const auto& g : *groups) {
+  for (const auto& g : groups) {
     rows.add({g.name, known(g.type), known(g.state), known(g.protocol_type), std::int64_t{g.coordinator.value()}});
   }
   const bool is_filtered = !o.states.empty() || !o.types.empty();
   if (rows.empty()) ctx.note(is_filtered ? "there are no such groups" : "there are no groups yet");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 }  // namespace

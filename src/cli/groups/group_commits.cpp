@@ -49,37 +49,34 @@ error_code code_of(const protocol::offset_fetch_response& body) {
 
 }  // namespace
 
-outcome<committed_offsets> fetch_committed(coordinators& directory, const std::string& group) {
+committed_offsets fetch_committed(coordinators& directory, const std::string& group) {
   const auto make = [&](std::int16_t version) { return fetch_request({&group, 1}, version); };
   auto answered =
       ask_coordinator<protocol::offset_fetch_response>(directory, group, make, code_of, last_offset_fetch_names);
-  if (!answered) return answered.error();
-  const error_code code = code_of(answered->body);
+  const error_code code = code_of(answered.body);
   if (code == error_code::group_id_not_found) return committed_offsets{};
-  if (code != error_code::none) return refused(group_named(group), code);
-  if (answered->body.groups.empty()) return offsets_in(answered->body.topics);
-  return offsets_in(answered->body.groups.front().topics);
+  if (code != error_code::none) throw refused(group_named(group), code);
+  if (answered.body.groups.empty()) return offsets_in(answered.body.topics);
+  return offsets_in(answered.body.groups.front().topics);
 }
 
-outcome<std::map<std::string, committed_offsets>> fetch_committed(coordinators& directory,
-                                                                  const std::vector<std::string>& groups) {
-  if (auto found = directory.find(groups); !found) return found.error();
+std::map<std::string, committed_offsets> fetch_committed(coordinators& directory,
+                                                         const std::vector<std::string>& groups) {
+  directory.find(groups);
   std::map<broker_id, std::vector<std::string>> by_coordinator;
   for (const auto& group : groups) {
     auto at = directory.of(group);
-    if (!at) return at.error();
-    by_coordinator[*at].push_back(group);
+    by_coordinator[at].push_back(group);
   }
   std::map<std::string, committed_offsets> out;
   for (const auto& [at, theirs] : by_coordinator) {
     std::size_t asked = 1;
     for (std::size_t i = 0; i < theirs.size(); i += asked) {
       const auto part = std::span(theirs).subspan(i, std::min(groups_asked_max, theirs.size() - i));
-      auto answered = directory.client().call_as<protocol::offset_fetch_response>(
-          [&](std::int16_t version) { return fetch_request(part, version); }, at, last_offset_fetch_names);
-      if (!answered) return failure(answered.error());
-      const auto& body = answered->body;
-      asked = answered->version < first_with_groups ? 1 : part.size();
+      auto answered = need(directory.client().call_as<protocol::offset_fetch_response>(
+          [&](std::int16_t version) { return fetch_request(part, version); }, at, last_offset_fetch_names));
+      const auto& body = answered.body;
+      asked = answered.version < first_with_groups ? 1 : part.size();
       if (asked == 1 && body.groups.empty() && body.error_code == error_code::none)
         out[part[0]] = offsets_in(body.topics);
       for (const auto& g : body.groups) {
@@ -91,17 +88,17 @@ outcome<std::map<std::string, committed_offsets>> fetch_committed(coordinators& 
   return out;
 }
 
-outcome<committed_offsets> log_ends(net::client& client, const std::set<topic_partition>& partitions) {
+committed_offsets log_ends(net::client& client, const std::set<topic_partition>& partitions) {
   std::vector<std::string> topics;
   for (const auto& [topic, p] : partitions) {
     if (topics.empty() || topics.back() != topic) topics.push_back(topic);
   }
   if (topics.empty()) return committed_offsets{};
-  if (auto fresh = client.refresh_metadata(topics); !fresh) return failure(fresh.error());
+  need(client.refresh_metadata(topics));
   return log_ends_of_known(client, partitions);
 }
 
-outcome<committed_offsets> log_ends_of_known(net::client& client, const std::set<topic_partition>& partitions) {
+committed_offsets log_ends_of_known(net::client& client, const std::set<topic_partition>& partitions) {
   std::map<broker_id, protocol::list_offsets_request> by_leader;
   for (const auto& [topic, p] : partitions) {
     const auto* known = client.metadata().partition(topic, p);
@@ -113,9 +110,8 @@ outcome<committed_offsets> log_ends_of_known(net::client& client, const std::set
   }
   committed_offsets out;
   for (const auto& [leader, request] : by_leader) {
-    auto answered = client.call<protocol::list_offsets_response>(request, leader);
-    if (!answered) return failure(answered.error());
-    for (const auto& t : answered->body.topics) {
+    auto answered = need(client.call<protocol::list_offsets_response>(request, leader));
+    for (const auto& t : answered.body.topics) {
       for (const auto& p : t.partitions) {
         if (p.error_code == error_code::none) out[{std::string(t.name), p.partition_index}] = p.offset;
       }

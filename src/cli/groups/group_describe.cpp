@@ -16,7 +16,7 @@ using protocol::error_code;
 namespace {
 
 // Java brokers put a slash before an address.
-outcome<group_description> describe_classic(coordinators& directory, const std::string& name) {
+group_description describe_classic(coordinators& directory, const std::string& name) {
   protocol::describe_groups_request request;
   request.groups.emplace_back(name);
   auto answered = ask_coordinator<protocol::describe_groups_response>(
@@ -24,16 +24,15 @@ outcome<group_description> describe_classic(coordinators& directory, const std::
       [](const auto& body) {
         return body.groups.empty() ? error_code::unknown_server_error : body.groups.front().error_code;
       });
-  if (!answered) return answered.error();
-  if (answered->body.groups.empty()) return refused(group_named(name), error_code::group_id_not_found);
-  const auto& g = answered->body.groups.front();
+  if (answered.body.groups.empty()) throw refused(group_named(name), error_code::group_id_not_found);
+  const auto& g = answered.body.groups.front();
   group_description out;
   out.name = name;
   out.type = "classic";
   out.state = g.group_state;
   if (g.error_code == error_code::group_id_not_found) out.state = "Dead";
   if (g.error_code != error_code::none && g.error_code != error_code::group_id_not_found) {
-    return refused(group_named(name), g.error_code, g.error_message);
+    throw refused(group_named(name), g.error_code, g.error_message);
   }
   out.protocol_type = g.protocol_type;
   out.assignor = g.protocol_data;
@@ -70,7 +69,7 @@ void take_consumer_group(group_description& out, const protocol::consumer_group_
 }
 
 // Groups of the newer protocol (KIP-848). False when it is none, or the broker doesn't know them.
-outcome<bool> describe_consumer(coordinators& directory, const std::string& name, group_description& out) {
+bool describe_consumer(coordinators& directory, const std::string& name, group_description& out) {
   return describe_assigned<protocol::consumer_group_describe_request, protocol::consumer_group_describe_response>(
       directory, name, [&out](const auto& g) { take_consumer_group(out, g); });
 }
@@ -155,18 +154,17 @@ struct describe_groups_options {
   std::vector<std::string> names;
 };
 
-outcome<void> describe(context& ctx, const describe_groups_options& o) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  coordinators directory(**client);
-  if (auto found = directory.find(o.names); !found) return found.error();
+void describe(context& ctx, const describe_groups_options& o) {
+  auto& client = ctx.client();
+  coordinators directory(client);
+  directory.find(o.names);
   protocol::json_printer json;
   json.begin_array();
   bool is_first = true;
   std::optional<failure> failed;
   for (const auto& name : o.names) {
-    auto group = describe_group(directory, name);
-    if (!group && group.error().status == exit_status::unreachable) return group.error();
+    auto group = attempt([&] { return describe_group(directory, name); });
+    if (!group && group.error().status == exit_status::unreachable) throw failure(group.error());
     if (!group) {
       if (failed) ctx.note(failed->text);
       failed = group.error();
@@ -176,37 +174,27 @@ outcome<void> describe(context& ctx, const describe_groups_options& o) {
       append_json(json, *group);
     } else {
       if (!std::exchange(is_first, false)) context::print("\n");
-      print_people(ctx, **client, *group);
+      print_people(ctx, client, *group);
     }
   }
   json.end_array();
   if (ctx.is_json()) context::print(json);
-  if (failed) return *failed;
-  return boost::system::in_place_value;
+  if (failed) throw *failed;
 }
 
 }  // namespace
 
-outcome<group_description> describe_group_or_none(coordinators& directory, const std::string& name) {
+group_description describe_group_or_none(coordinators& directory, const std::string& name) {
   auto group = describe_classic(directory, name);
-  if (!group) return group;
-  if (group->state == "Dead") {
-    auto is_newer = describe_consumer(directory, name, *group);
-    if (!is_newer) return is_newer.error();
-    auto is_streams = *is_newer ? outcome<bool>(true) : describe_streams(directory, name, *group);
-    if (!is_streams) return is_streams.error();
-    auto is_share = *is_streams ? outcome<bool>(true) : describe_share(directory, name, *group);
-    if (!is_share) return is_share.error();
-  }
-  auto at = directory.of(name);
-  if (!at) return at.error();
-  group->coordinator = *at;
+  if (group.state == "Dead" && !describe_consumer(directory, name, group) && !describe_streams(directory, name, group))
+    describe_share(directory, name, group);
+  group.coordinator = directory.of(name);
   return group;
 }
 
-outcome<group_description> describe_group(coordinators& directory, const std::string& name) {
+group_description describe_group(coordinators& directory, const std::string& name) {
   auto group = describe_group_or_none(directory, name);
-  if (group && group->state == "Dead") return no_such_group(name);
+  if (group.state == "Dead") throw no_such_group(name);
   return group;
 }
 

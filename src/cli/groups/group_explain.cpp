@@ -33,24 +33,15 @@ failure no_history(std::string_view name) {
 
 bool has_history(const described& group) { return group.unknown_tags.find(history_tag) != nullptr; }
 
-outcome<protocol::group_history> history_of(const described& group) {
+protocol::group_history history_of(const described& group) {
   const auto* tag = group.unknown_tags.find(history_tag);
-  if (tag == nullptr) return no_history(group.group_id);
-  auto history = protocol::decode_message<protocol::group_history>(tag->value, 0);
-  if (!history) return failure(history.error());
-  return std::move(*history);
+  if (tag == nullptr) throw no_history(group.group_id);
+  return need(protocol::decode_message<protocol::group_history>(tag->value, 0));
 }
 
-// The coordinator has no classic group of that name: there may be one of a newer protocol.
-outcome<protocol::group_history> no_classic_group(coordinators& directory, const std::string& name) {
-  auto group = describe_group(directory, name);
-  return group ? no_history(name) : group.error();
-}
-
-outcome<void> explain(context& ctx, const explain_group_options& o) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  coordinators directory(**client);
+void explain(context& ctx, const explain_group_options& o) {
+  auto& client = ctx.client();
+  coordinators directory(client);
   const auto make = [&](std::int16_t version) {
     protocol::describe_groups_request request;
     request.groups.emplace_back(o.name);
@@ -60,18 +51,18 @@ outcome<void> explain(context& ctx, const explain_group_options& o) {
   auto answered = ask_coordinator<protocol::describe_groups_response>(directory, o.name, make, [](const auto& body) {
     return body.groups.empty() ? error_code::unknown_server_error : body.groups.front().error_code;
   });
-  if (!answered) return answered.error();
-  if (answered->body.groups.empty()) return no_such_group(o.name);
-  const auto& group = answered->body.groups.front();
+  if (answered.body.groups.empty()) throw no_such_group(o.name);
+  const auto& group = answered.body.groups.front();
   const bool is_missing = group.error_code == error_code::group_id_not_found || group.group_state == "Dead";
   if (!is_missing && group.error_code != error_code::none) {
-    return refused(group_named(o.name), group.error_code, group.error_message);
+    throw refused(group_named(o.name), group.error_code, group.error_message);
   }
-  auto history = is_missing && !has_history(group) ? no_classic_group(directory, o.name) : history_of(group);
+  // Without a classic group of that name there may be one of a newer protocol; else this says that there is none.
+  if (is_missing && !has_history(group)) describe_group(directory, o.name);
+  const auto history = history_of(group);
   // Groups of the newer protocols aren't described here, but their history is told.
   const auto style = is_missing ? rebalance_style::each_alone : rebalance_style::together;
-  if (!history) return history.error();
-  const auto& all = history->rebalances;
+  const auto& all = history.rebalances;
   const std::size_t first = all.size() - std::min(all.size(), o.last);
   protocol::json_printer json;
   json.begin_array();
@@ -89,7 +80,6 @@ outcome<void> explain(context& ctx, const explain_group_options& o) {
   } else {
     context::print(text);
   }
-  return boost::system::in_place_value;
 }
 
 }  // namespace

@@ -26,12 +26,11 @@ struct row {
 };
 using rows_by_partition = std::map<topic_partition, row>;
 
-outcome<rows_by_partition> share_rows(coordinators& directory, const group_description& group,
-                                      const partition_selection& selection) {
+rows_by_partition share_rows(coordinators& directory, const group_description& group,
+                             const partition_selection& selection) {
   auto progress = fetch_share_progress(directory, group.name);
-  if (!progress) return progress.error();
   rows_by_partition rows;
-  for (const auto& [tp, p] : *progress) {
+  for (const auto& [tp, p] : progress) {
     if (!is_selected(selection, tp) || p.start.value() < 0) continue;
     rows[tp].current = p.start;
     if (p.lag >= 0) rows[tp].told_lag = p.lag;
@@ -39,24 +38,20 @@ outcome<rows_by_partition> share_rows(coordinators& directory, const group_descr
   return rows;
 }
 
-outcome<rows_by_partition> committed_rows(coordinators& directory, const group_description& group,
-                                          const partition_selection& selection) {
+rows_by_partition committed_rows(coordinators& directory, const group_description& group,
+                                 const partition_selection& selection) {
   auto committed = fetch_committed(directory, group.name);
-  if (!committed) return committed.error();
   rows_by_partition rows;
-  for (const auto& [tp, at] : *committed) {
+  for (const auto& [tp, at] : committed)
     if (is_selected(selection, tp)) rows[tp].current = at;
-  }
   return rows;
 }
 
 // What is committed, and what is assigned without a commit yet.
-outcome<rows_by_partition> gather(coordinators& directory, const group_description& group,
-                                  const partition_selection& selection) {
-  auto found =
+rows_by_partition gather(coordinators& directory, const group_description& group,
+                         const partition_selection& selection) {
+  auto rows =
       group.type == "share" ? share_rows(directory, group, selection) : committed_rows(directory, group, selection);
-  if (!found) return found.error();
-  auto& rows = *found;
   for (const auto& m : group.members) {
     for (const auto& [topic, partitions] : m.assigned) {
       for (const partition_id p : partitions) {
@@ -67,9 +62,8 @@ outcome<rows_by_partition> gather(coordinators& directory, const group_descripti
   std::set<topic_partition> partitions;
   for (const auto& [tp, r] : rows) partitions.insert(tp);
   auto ends = log_ends(directory.client(), partitions);
-  if (!ends) return ends.error();
-  for (const auto& [tp, end] : *ends) rows[tp].end = end;
-  return found;
+  for (const auto& [tp, end] : ends) rows[tp].end = end;
+  return rows;
 }
 
 template <class T>
@@ -82,19 +76,15 @@ cell number(const std::optional<T>& value) {
   }
 }
 
-outcome<void> show_offsets(context& ctx, const offsets_options& o) {
+void show_offsets(context& ctx, const offsets_options& o) {
   auto selection = parse_selection(o.topics);
-  if (!selection) return selection.error();
-  auto client = ctx.client();
-  if (!client) return client.error();
-  coordinators directory(**client);
+  auto& client = ctx.client();
+  coordinators directory(client);
   auto group = describe_group(directory, o.name);
-  if (!group) return group.error();
-  auto rows = gather(directory, *group, *selection);
-  if (!rows) return rows.error();
+  auto rows = gather(directory, group, selection);
   table out({{"topic"}, {"partition"}, {"current"}, {"log_end"}, {"lag"}, {"client"}, {"host"}, {"member"}});
   std::int64_t total = 0;
-  for (const auto& [tp, r] : *rows) {
+  for (const auto& [tp, r] : rows) {
     const auto member = [&](auto field) { return r.member == nullptr ? cell{} : cell{r.member->*field}; };
     total += r.lag().value_or(0);
     out.add({tp.first, std::int64_t{tp.second.value()}, number(r.current), number(r.end), number(r.lag()),
@@ -104,12 +94,11 @@ outcome<void> show_offsets(context& ctx, const offsets_options& o) {
   if (ctx.is_json()) {
     ctx.print(out);
   } else if (out.empty()) {
-    ctx.note(group_named(o.name) + " has no offsets" + (selection->empty() ? "" : " there"));
+    ctx.note(group_named(o.name) + " has no offsets" + (selection.empty() ? "" : " there"));
   } else {
-    context::print("group " + o.name + "  state " + group->state + "  lag " + std::to_string(total) + "\n");
+    context::print("group " + o.name + "  state " + group.state + "  lag " + std::to_string(total) + "\n");
     ctx.print(out);
   }
-  return boost::system::in_place_value;
 }
 
 }  // namespace

@@ -34,7 +34,7 @@ struct reset_options {
   bool do_export = false;
 };
 
-outcome<reset_target> parse_target(const reset_options& o) {
+reset_target parse_target(const reset_options& o) {
   using kind = reset_target::kind;
   std::vector<reset_target> given;
   if (o.to_offset) given.push_back({kind::offset, *o.to_offset});
@@ -44,28 +44,25 @@ outcome<reset_target> parse_target(const reset_options& o) {
   if (o.shift_by) given.push_back({kind::shift, *o.shift_by});
   if (!o.from_file.empty()) given.push_back({kind::file, 0});
   if (!o.to_datetime.empty()) {
-    auto ms = parse_time_ms(o.to_datetime, wall_clock_ms());
-    if (!ms) return failure(ms.error());
-    given.push_back({kind::time, *ms});
+    auto ms = need(parse_time_ms(o.to_datetime, wall_clock_ms()));
+    given.push_back({kind::time, ms});
   }
   if (!o.by_duration.empty()) {
-    auto ms = parse_duration_ms(o.by_duration);
-    if (!ms) return failure(ms.error());
-    given.push_back({kind::time, wall_clock_ms() - *ms});
+    auto ms = need(parse_duration_ms(o.by_duration));
+    given.push_back({kind::time, wall_clock_ms() - ms});
   }
   if (given.size() != 1) {
-    return usage(
+    throw usage(
         "say once where to: --to-earliest, --to-latest, --to-offset N, --to-datetime TIME, --by-duration 1h, "
         "--shift-by N, --to-current or --from-file FILE");
   }
   return given.front();
 }
 
-outcome<file_offsets> read_file(const reset_options& o) {
+file_offsets read_file(const reset_options& o) {
   const auto text = read_text(o.from_file);
-  if (!text) return text.error();
-  auto offsets = parse_offsets_file(*text, o.name);
-  if (!offsets) return failure{exit_status::usage, o.from_file + ": " + offsets.error().detail};
+  auto offsets = parse_offsets_file(text, o.name);
+  if (!offsets) throw failure{exit_status::usage, o.from_file + ": " + offsets.error().detail};
   return std::move(*offsets);
 }
 
@@ -75,33 +72,28 @@ struct moved {
 };
 using moved_offsets = std::map<topic_partition, moved>;
 
-outcome<committed_offsets> share_starts(coordinators& directory, const std::string& group) {
+committed_offsets share_starts(coordinators& directory, const std::string& group) {
   auto progress = fetch_share_progress(directory, group);
-  if (!progress) return progress.error();
   committed_offsets out;
-  for (const auto& [tp, p] : *progress) {
+  for (const auto& [tp, p] : progress)
     if (p.start.value() >= 0) out[tp] = p.start;
-  }
   return out;
 }
 
 // What is committed, what the file names, and all partitions of a topic that --topic names.
-outcome<moved_offsets> partitions_to_move(coordinators& directory, const reset_options& o, bool is_share,
-                                          const partition_selection& selection, const file_offsets& file) {
+moved_offsets partitions_to_move(coordinators& directory, const reset_options& o, bool is_share,
+                                 const partition_selection& selection, const file_offsets& file) {
   auto committed = is_share ? share_starts(directory, o.name) : fetch_committed(directory, o.name);
-  if (!committed) return committed.error();
   moved_offsets out;
-  for (const auto& [tp, at] : file) {
+  for (const auto& [tp, at] : file)
     if (is_selected(selection, tp)) out[tp].in.in_file = at;
-  }
   if (o.from_file.empty()) {
     for (const auto& [topic, partitions] : selection) {
       auto found = find_topic(directory.client(), topic);
-      if (!found) return found.error();
-      for (const partition_id p : partitions ? *partitions : all_partitions(**found)) out[{topic, p}];
+      for (const partition_id p : partitions ? *partitions : all_partitions(*found)) out[{topic, p}];
     }
   }
-  for (const auto& [tp, at] : *committed) {
+  for (const auto& [tp, at] : committed) {
     const bool is_meant = selection.empty() && o.from_file.empty();
     if (is_meant || out.contains(tp)) out[tp].in.current = at;
   }
@@ -109,42 +101,36 @@ outcome<moved_offsets> partitions_to_move(coordinators& directory, const reset_o
 }
 
 // Asks for the offsets that the rules need.
-outcome<void> look_up(net::client& client, const reset_target& target, const partition_selection& selection,
-                      moved_offsets& all) {
+void look_up(net::client& client, const reset_target& target, const partition_selection& selection,
+             moved_offsets& all) {
   std::map<std::string, std::vector<partition_id>> by_topic;
   for (const auto& [tp, m] : all) by_topic[tp.first].push_back(tp.second);
   for (const auto& [topic, partitions] : by_topic) {
-    auto found = find_topic(client, topic);
+    auto found = attempt([&] { return find_topic(client, topic); });
     const bool is_gone = !found && found.error().status == exit_status::not_found;
     if (is_gone && !selection.contains(topic)) continue;  // what is committed for a deleted topic stays as it is
-    if (!found) return found.error();
+    if (!found) throw failure(found.error());
     auto starts = list_offsets(client, topic, partitions, earliest_offset);
-    if (!starts) return starts.error();
     auto ends = list_offsets(client, topic, partitions, latest_offset);
-    if (!ends) return ends.error();
     std::map<partition_id, offset> timed;
     if (target.to == reset_target::kind::time) {
-      auto since = list_offsets(client, topic, partitions, target.value);
-      if (!since) return since.error();
-      timed = std::move(*since);
+      timed = list_offsets(client, topic, partitions, target.value);
     }
     for (const partition_id p : partitions) {
       auto& m = all[{topic, p}];
-      m.in.log_start = (*starts)[p];
-      m.in.log_end = (*ends)[p];
+      m.in.log_start = starts[p];
+      m.in.log_end = ends[p];
       if (const auto at = timed.find(p); at != timed.end() && at->second.value() >= 0) m.in.at_time = at->second;
       m.plan = plan_reset(target, m.in);
     }
   }
-  return boost::system::in_place_value;
 }
 
-outcome<void> commit(coordinators& directory, const std::string& group, bool is_share, const moved_offsets& all) {
+void commit(coordinators& directory, const std::string& group, bool is_share, const moved_offsets& all) {
   if (is_share) {
     committed_offsets to;
-    for (const auto& [tp, m] : all) {
+    for (const auto& [tp, m] : all)
       if (m.plan) to[tp] = m.plan->to;
-    }
     return alter_share_offsets(directory, group, to);
   }
   protocol::offset_commit_request request;
@@ -159,24 +145,21 @@ outcome<void> commit(coordinators& directory, const std::string& group, bool is_
   }
   const auto first_error = [](const protocol::offset_commit_response& body) {
     for (const auto& t : body.topics) {
-      for (const auto& p : t.partitions) {
+      for (const auto& p : t.partitions)
         if (p.error_code != error_code::none) return p.error_code;
-      }
     }
     return error_code::none;
   };
   auto answered = ask_coordinator<protocol::offset_commit_response>(
       directory, group, [&](std::int16_t) -> const auto& { return request; }, first_error, last_commit_with_names);
-  if (!answered) return answered.error();
-  const error_code code = first_error(answered->body);
+  const error_code code = first_error(answered.body);
   if (code == error_code::unknown_member_id || code == error_code::illegal_generation) {
-    return failure{exit_status::failed, group_named(group) +
-                                            " got a member meanwhile, nothing is changed; stop its members first, see "
-                                            "them with: jackdaw group describe " +
-                                            word_for_shell(group)};
+    throw failure{exit_status::failed, group_named(group) +
+                                           " got a member meanwhile, nothing is changed; stop its members first, see "
+                                           "them with: jackdaw group describe " +
+                                           word_for_shell(group)};
   }
-  if (code != error_code::none) return refused(group_named(group), code);
-  return boost::system::in_place_value;
+  if (code != error_code::none) throw refused(group_named(group), code);
 }
 
 cell known(offset at) { return at.value() < 0 ? cell{} : cell{at.value()}; }
@@ -184,9 +167,8 @@ cell known(offset at) { return at.value() < 0 ? cell{} : cell{at.value()}; }
 void print_moves(context& ctx, const reset_options& o, const moved_offsets& all) {
   if (o.do_export) {
     file_offsets file;
-    for (const auto& [tp, m] : all) {
+    for (const auto& [tp, m] : all)
       if (m.plan) file[tp] = m.plan->to;
-    }
     return context::print(format_offsets_file(file));
   }
   table rows({{"topic"}, {"partition"}, {"current"}, {"new"}, {"log_start"}, {"log_end"}, {"note"}});
@@ -201,50 +183,41 @@ void print_moves(context& ctx, const reset_options& o, const moved_offsets& all)
 }
 
 // Whether it may be done; a dry run tells, and goes on. True: it is a share group.
-outcome<bool> check_members(context& ctx, coordinators& directory, const reset_options& o) {
+bool check_members(context& ctx, coordinators& directory, const reset_options& o) {
   auto group = describe_group_or_none(directory, o.name);
-  if (!group) return group.error();
-  const bool is_share = group->type == "share";
-  if (group->is_inactive()) return is_share;
-  const std::string why = group_named(o.name) + " is " + group->state + " with " +
-                          counted(group->members.size(), "member") + ", and only a group without members can be " +
+  const bool is_share = group.type == "share";
+  if (group.is_inactive()) return is_share;
+  const std::string why = group_named(o.name) + " is " + group.state + " with " +
+                          counted(group.members.size(), "member") + ", and only a group without members can be " +
                           "reset; stop them, see them with: jackdaw group describe " + word_for_shell(o.name);
-  if (o.execute) return failure{exit_status::failed, why};
+  if (o.execute) throw failure{exit_status::failed, why};
   ctx.note(why);
   return is_share;
 }
 
-outcome<void> reset(context& ctx, const reset_options& o) {
+void reset(context& ctx, const reset_options& o) {
   auto target = parse_target(o);
-  if (!target) return target.error();
   auto selection = parse_selection(o.topics);
-  if (!selection) return selection.error();
   file_offsets file;
-  if (target->to == reset_target::kind::file) {
-    auto read = read_file(o);
-    if (!read) return read.error();
-    file = std::move(*read);
+  if (target.to == reset_target::kind::file) {
+    file = read_file(o);
   }
-  auto client = ctx.client();
-  if (!client) return client.error();
-  coordinators directory(**client);
+  auto& client = ctx.client();
+  coordinators directory(client);
   auto is_share = check_members(ctx, directory, o);
-  if (!is_share) return is_share.error();
-  auto all = partitions_to_move(directory, o, *is_share, *selection, file);
-  if (!all) return all.error();
-  if (all->empty() && !o.from_file.empty()) return usage(o.from_file + " names no partitions of this group");
-  if (all->empty()) {
-    return failure{exit_status::not_found,
-                   group_named(o.name) + " has no offsets yet; name what it shall read with --topic"};
+  auto all = partitions_to_move(directory, o, is_share, selection, file);
+  if (all.empty() && !o.from_file.empty()) throw usage(o.from_file + " names no partitions of this group");
+  if (all.empty()) {
+    throw failure{exit_status::not_found,
+                  group_named(o.name) + " has no offsets yet; name what it shall read with --topic"};
   }
-  if (auto known = look_up(**client, *target, *selection, *all); !known) return known;
+  look_up(client, target, selection, all);
   if (o.execute) {
-    if (auto done = commit(directory, o.name, *is_share, *all); !done) return done;
+    commit(directory, o.name, is_share, all);
   }
-  print_moves(ctx, o, *all);
+  print_moves(ctx, o, all);
   if (o.execute) ctx.note(group_named(o.name) + ": offsets moved");
   if (!o.execute && !o.do_export) ctx.note("nothing is changed yet; do it with --execute");
-  return boost::system::in_place_value;
 }
 
 void declare_reset(command verb, reset_options& o) {

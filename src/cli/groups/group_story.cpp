@@ -40,9 +40,8 @@ constexpr wording wordings[] = {
 
 // What a newer broker may tell is told as it is.
 std::string did(std::string_view kind, bool is_many) {
-  for (const auto& w : wordings) {
+  for (const auto& w : wordings)
     if (w.kind == kind) return is_many ? w.many : w.one;
-  }
   return std::string(kind);
 }
 

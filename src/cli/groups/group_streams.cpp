@@ -28,7 +28,7 @@ void add_partitions(const described_streams& g, const protocol::streams_group_de
 
 }  // namespace
 
-outcome<bool> describe_streams(coordinators& directory, const std::string& name, group_description& out) {
+bool describe_streams(coordinators& directory, const std::string& name, group_description& out) {
   return describe_assigned<protocol::streams_group_describe_request, protocol::streams_group_describe_response>(
       directory, name, [&out](const auto& g) {
         out.type = "streams";

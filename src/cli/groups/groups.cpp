@@ -85,48 +85,45 @@ void coordinators::pause() {
   }
 }
 
-outcome<void> coordinators::find(const std::vector<std::string>& groups) {
+void coordinators::find(const std::vector<std::string>& groups) {
   std::vector<std::string> left;
-  for (const auto& g : groups) {
+  for (const auto& g : groups)
     if (!known_.contains(g)) left.push_back(g);
-  }
-  if (left.empty()) return boost::system::in_place_value;
+  if (left.empty()) return;
   for (int tries = 1; !left.empty(); ++tries) {
-    auto found = find_once(client_, left, what_);
-    if (!found) return failure(found.error());
+    auto found = need(find_once(client_, left, what_));
     bool is_progress = false;
-    for (const auto& f : *found) {
+    for (const auto& f : found) {
       if (f.error == error_code::none) {
         known_[f.group] = f.at;
         is_progress = std::erase(left, f.group) != 0 || is_progress;
       } else if (!is_moving(f.error) || tries == tries_max) {
-        return refused(named(f.group), f.error, f.message);
+        throw refused(named(f.group), f.error, f.message);
       }
     }
     if (is_progress) {
       tries = 0;
     } else {
-      if (tries == tries_max) return failure{exit_status::failed, "the brokers name no coordinator; try again"};
+      if (tries == tries_max) throw failure{exit_status::failed, "the brokers name no coordinator; try again"};
       pause();
     }
   }
   // Brokers are reached by their addresses in the metadata.
   for (const auto& g : groups) {
     if (client_.metadata().broker(known_[g]) != nullptr) continue;
-    if (auto fresh = client_.refresh_metadata(std::vector<std::string>{}); !fresh) return failure(fresh.error());
+    need(client_.refresh_metadata(std::vector<std::string>{}));
     break;
   }
-  return boost::system::in_place_value;
 }
 
-outcome<broker_id> coordinators::of(const std::string& group) {
-  if (auto found = find({group}); !found) return found.error();
+broker_id coordinators::of(const std::string& group) {
+  find({group});
   return known_[group];
 }
 
-outcome<std::vector<group_listing>> list_groups(net::client& client, const std::vector<std::string>& states,
-                                                const std::vector<std::string>& types) {
-  if (auto fresh = client.refresh_metadata(std::vector<std::string>{}); !fresh) return failure(fresh.error());
+std::vector<group_listing> list_groups(net::client& client, const std::vector<std::string>& states,
+                                       const std::vector<std::string>& types) {
+  need(client.refresh_metadata(std::vector<std::string>{}));
   const auto make = [&](std::int16_t version) {
     protocol::list_groups_request request;
     if (version >= first_with_states) request.states_filter.assign(states.begin(), states.end());
@@ -136,16 +133,15 @@ outcome<std::vector<group_listing>> list_groups(net::client& client, const std::
   std::map<std::string, group_listing> found;
   for (const broker_id broker : brokers_up(client)) {
     for (int tries = 1;; ++tries) {
-      auto answered = client.call_as<protocol::list_groups_response>(make, broker);
-      if (!answered) return failure(answered.error());
-      if (is_moving(answered->body.error_code) && tries < coordinators::tries_max) {
+      auto answered = need(client.call_as<protocol::list_groups_response>(make, broker));
+      if (is_moving(answered.body.error_code) && tries < coordinators::tries_max) {
         coordinators(client).pause();
         continue;
       }
-      if (answered->body.error_code != error_code::none) {
-        return refused("broker " + std::to_string(broker.value()), answered->body.error_code);
+      if (answered.body.error_code != error_code::none) {
+        throw refused("broker " + std::to_string(broker.value()), answered.body.error_code);
       }
-      for (const auto& g : answered->body.groups) {
+      for (const auto& g : answered.body.groups) {
         if (!is_wanted(g.group_state, states) || !is_wanted(g.group_type, types)) continue;
         found[std::string(g.group_id)] = {std::string(g.group_id), lower(g.group_type), std::string(g.group_state),
                                           std::string(g.protocol_type), broker};
@@ -158,20 +154,19 @@ outcome<std::vector<group_listing>> list_groups(net::client& client, const std::
   return out;
 }
 
-outcome<partition_selection> parse_selection(const std::vector<std::string>& texts) {
+partition_selection parse_selection(const std::vector<std::string>& texts) {
   partition_selection out;
   for (const auto& text : texts) {
     const auto colon = text.find(':');
     const std::string topic = text.substr(0, colon);
-    if (topic.empty()) return usage("'" + text + "' names no topic; write topic, or topic:0,2-4 for some partitions");
+    if (topic.empty()) throw usage("'" + text + "' names no topic; write topic, or topic:0,2-4 for some partitions");
     if (colon == std::string::npos) {
       out[topic].reset();
       continue;
     }
-    auto partitions = parse_partitions(std::string_view(text).substr(colon + 1));
-    if (!partitions) return failure(partitions.error());
-    const auto [at, is_new] = out.try_emplace(topic, *partitions);
-    if (!is_new && at->second) at->second->insert(at->second->end(), partitions->begin(), partitions->end());
+    auto partitions = need(parse_partitions(std::string_view(text).substr(colon + 1)));
+    const auto [at, is_new] = out.try_emplace(topic, partitions);
+    if (!is_new && at->second) at->second->insert(at->second->end(), partitions.begin(), partitions.end());
   }
   return out;
 }

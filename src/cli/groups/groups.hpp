@@ -23,8 +23,8 @@ class coordinators {
   explicit coordinators(net::client& client, coordinated what = coordinated::groups) : client_(client), what_(what) {}
 
   // One request for all of them where the broker can.
-  outcome<void> find(const std::vector<std::string>& groups);
-  outcome<broker_id> of(const std::string& group);
+  void find(const std::vector<std::string>& groups);
+  broker_id of(const std::string& group);
   void forget(const std::string& group) { known_.erase(group); }
   net::client& client() noexcept { return client_; }
   // "group 'billing'", "transactional id 'billing'"
@@ -46,18 +46,17 @@ failure no_such_group(std::string_view name);
 // Asks the group's coordinator for what `make(version)` gives, and again when `code_of(body)` says that it moved. Other
 // codes are the caller's.
 template <class Response, class Make, class Code>
-outcome<net::answer<Response>> ask_coordinator(coordinators& directory, const std::string& group, const Make& make,
-                                               const Code& code_of,
-                                               std::int16_t version_max = std::numeric_limits<std::int16_t>::max()) {
+net::answer<Response> ask_coordinator(coordinators& directory, const std::string& group, const Make& make,
+                                      const Code& code_of,
+                                      std::int16_t version_max = std::numeric_limits<std::int16_t>::max()) {
   for (int tries = 1;; ++tries) {
     auto at = directory.of(group);
-    if (!at) return at.error();
-    auto answered = directory.client().call_as<Response>(make, *at, version_max);
+    auto answered = directory.client().call_as<Response>(make, at, version_max);
     const bool is_gone = !answered && answered.error().code == errc::closed;
-    if (!is_gone && !answered) return failure(answered.error());
+    if (!is_gone && !answered) throw failure(answered.error());
     if (!is_gone && !is_moving(code_of(answered->body))) return std::move(*answered);
     if (tries == coordinators::tries_max) {
-      return is_gone ? failure(answered.error()) : refused(directory.named(group), code_of(answered->body));
+      throw is_gone ? failure(answered.error()) : refused(directory.named(group), code_of(answered->body));
     }
     directory.forget(group);
     directory.pause();
@@ -72,8 +71,8 @@ struct group_listing {
   broker_id coordinator;
 };
 // Of every broker, by name. Filters are names of states and types, in any case; empty: all.
-outcome<std::vector<group_listing>> list_groups(net::client& client, const std::vector<std::string>& states,
-                                                const std::vector<std::string>& types);
+std::vector<group_listing> list_groups(net::client& client, const std::vector<std::string>& states,
+                                       const std::vector<std::string>& types);
 
 struct group_member_description {
   std::string id;
@@ -96,31 +95,31 @@ struct group_description {
   bool is_inactive() const { return state == "Empty" || state == "Dead"; }
 };
 // "Not found" for a group that the cluster doesn't know.
-outcome<group_description> describe_group(coordinators& directory, const std::string& name);
+group_description describe_group(coordinators& directory, const std::string& name);
 // The same, with a group that doesn't exist as one in state Dead.
-outcome<group_description> describe_group_or_none(coordinators& directory, const std::string& name);
+group_description describe_group_or_none(coordinators& directory, const std::string& name);
 
 // If it is a streams group (KIP-1071). False when it is none, or the broker doesn't know them.
-outcome<bool> describe_streams(coordinators& directory, const std::string& name, group_description& out);
+bool describe_streams(coordinators& directory, const std::string& name, group_description& out);
 
 using topic_partition = std::pair<std::string, partition_id>;
 using committed_offsets = std::map<topic_partition, offset>;
 // All that the group has committed.
-outcome<committed_offsets> fetch_committed(coordinators& directory, const std::string& group);
+committed_offsets fetch_committed(coordinators& directory, const std::string& group);
 
 // The same of many groups; those that can't be asked now are left out.
-outcome<std::map<std::string, committed_offsets>> fetch_committed(coordinators& directory,
-                                                                  const std::vector<std::string>& groups);
+std::map<std::string, committed_offsets> fetch_committed(coordinators& directory,
+                                                         const std::vector<std::string>& groups);
 
 // Partitions of topics: nothing for all of them.
 using partition_selection = std::map<std::string, std::optional<std::vector<partition_id>>>;
 // "topic" or "topic:0,2-4"; a topic named again adds to the first. Names of topics have no colon.
-outcome<partition_selection> parse_selection(const std::vector<std::string>& texts);
+partition_selection parse_selection(const std::vector<std::string>& texts);
 bool is_selected(const partition_selection& selection, const topic_partition& tp);
 
 // By partition: the end of its log. Partitions that can't be asked now, or are gone, are left out.
-outcome<committed_offsets> log_ends(net::client& client, const std::set<topic_partition>& partitions);
+committed_offsets log_ends(net::client& client, const std::set<topic_partition>& partitions);
 // The same where the client's metadata are new.
-outcome<committed_offsets> log_ends_of_known(net::client& client, const std::set<topic_partition>& partitions);
+committed_offsets log_ends_of_known(net::client& client, const std::set<topic_partition>& partitions);
 
 }  // namespace jackdaw::cli

@@ -10,7 +10,7 @@ namespace jackdaw::cli {
 
 using protocol::error_code;
 
-outcome<bool> describe_share(coordinators& directory, const std::string& name, group_description& out) {
+bool describe_share(coordinators& directory, const std::string& name, group_description& out) {
   return describe_assigned<protocol::share_group_describe_request, protocol::share_group_describe_response>(
       directory, name, [&out](const auto& g) {
         out.type = out.protocol_type = "share";
@@ -26,8 +26,7 @@ outcome<bool> describe_share(coordinators& directory, const std::string& name, g
       });
 }
 
-outcome<std::map<topic_partition, share_progress>> fetch_share_progress(coordinators& directory,
-                                                                        const std::string& group) {
+std::map<topic_partition, share_progress> fetch_share_progress(coordinators& directory, const std::string& group) {
   protocol::describe_share_group_offsets_request request;
   auto& asked = request.groups.emplace_back();
   asked.group_id = group;
@@ -35,10 +34,9 @@ outcome<std::map<topic_partition, share_progress>> fetch_share_progress(coordina
   auto answered = ask_coordinator<protocol::describe_share_group_offsets_response>(
       directory, group, [&](std::int16_t) -> const auto& { return request; },
       [](const auto& body) { return body.groups.empty() ? error_code::none : body.groups.front().error_code; });
-  if (!answered) return answered.error();
   std::map<topic_partition, share_progress> out;
-  for (const auto& g : answered->body.groups) {
-    if (g.error_code != error_code::none) return refused(group_named(group), g.error_code, g.error_message);
+  for (const auto& g : answered.body.groups) {
+    if (g.error_code != error_code::none) throw refused(group_named(group), g.error_code, g.error_message);
     for (const auto& t : g.topics) {
       for (const auto& p : t.partitions) out[{std::string(t.topic_name), p.partition_index}] = {p.start_offset, p.lag};
     }
@@ -46,7 +44,7 @@ outcome<std::map<topic_partition, share_progress>> fetch_share_progress(coordina
   return out;
 }
 
-outcome<void> alter_share_offsets(coordinators& directory, const std::string& group, const committed_offsets& to) {
+void alter_share_offsets(coordinators& directory, const std::string& group, const committed_offsets& to) {
   protocol::alter_share_group_offsets_request request;
   request.group_id = group;
   for (const auto& [tp, at] : to) {
@@ -57,36 +55,31 @@ outcome<void> alter_share_offsets(coordinators& directory, const std::string& gr
   auto answered = ask_coordinator<protocol::alter_share_group_offsets_response>(
       directory, group, [&](std::int16_t) -> const auto& { return request; },
       [](const auto& body) { return body.error_code; });
-  if (!answered) return answered.error();
-  const auto& body = answered->body;
-  if (body.error_code != error_code::none) return refused(group_named(group), body.error_code, body.error_message);
+  const auto& body = answered.body;
+  if (body.error_code != error_code::none) throw refused(group_named(group), body.error_code, body.error_message);
   for (const auto& t : body.responses) {
     for (const auto& p : t.partitions) {
       if (p.error_code != error_code::none)
-        return refused(
+        throw refused(
             group_named(group) + " at " + std::string(t.topic_name) + ":" + std::to_string(p.partition_index.value()),
             p.error_code, p.error_message);
     }
   }
-  return boost::system::in_place_value;
 }
 
-outcome<void> delete_share_offsets(coordinators& directory, const std::string& group,
-                                   const std::vector<std::string>& topics) {
+void delete_share_offsets(coordinators& directory, const std::string& group, const std::vector<std::string>& topics) {
   protocol::delete_share_group_offsets_request request;
   request.group_id = group;
   for (const auto& topic : topics) request.topics.emplace_back().topic_name = topic;
   auto answered = ask_coordinator<protocol::delete_share_group_offsets_response>(
       directory, group, [&](std::int16_t) -> const auto& { return request; },
       [](const auto& body) { return body.error_code; });
-  if (!answered) return answered.error();
-  const auto& body = answered->body;
-  if (body.error_code != error_code::none) return refused(group_named(group), body.error_code, body.error_message);
+  const auto& body = answered.body;
+  if (body.error_code != error_code::none) throw refused(group_named(group), body.error_code, body.error_message);
   for (const auto& t : body.responses) {
     if (t.error_code != error_code::none)
-      return refused(group_named(group) + " at " + std::string(t.topic_name), t.error_code, t.error_message);
+      throw refused(group_named(group) + " at " + std::string(t.topic_name), t.error_code, t.error_message);
   }
-  return boost::system::in_place_value;
 }
 
 }  // namespace jackdaw::cli

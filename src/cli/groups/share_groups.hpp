@@ -11,18 +11,16 @@
 namespace jackdaw::cli {
 
 // False when it is no share group, or the broker doesn't know them.
-outcome<bool> describe_share(coordinators& directory, const std::string& name, group_description& out);
+bool describe_share(coordinators& directory, const std::string& name, group_description& out);
 
 struct share_progress {
   offset start;           // -1: it hasn't begun there
   std::int64_t lag = -1;  // records that aren't done with; -1: unknown
 };
-outcome<std::map<topic_partition, share_progress>> fetch_share_progress(coordinators& directory,
-                                                                        const std::string& group);
+std::map<topic_partition, share_progress> fetch_share_progress(coordinators& directory, const std::string& group);
 // Sets where the group goes on; it must have no members.
-outcome<void> alter_share_offsets(coordinators& directory, const std::string& group, const committed_offsets& to);
+void alter_share_offsets(coordinators& directory, const std::string& group, const committed_offsets& to);
 // All that is known of these topics.
-outcome<void> delete_share_offsets(coordinators& directory, const std::string& group,
-                                   const std::vector<std::string>& topics);
+void delete_share_offsets(coordinators& directory, const std::string& group, const std::vector<std::string>& topics);
 
 }  // namespace jackdaw::cli

@@ -86,9 +86,8 @@ std::optional<std::int64_t> iso_duration_ms(std::string_view text) {
   if (!take_amount(rest, day, ms)) return std::nullopt;
   if (rest.starts_with('T')) {
     rest.remove_prefix(1);
-    for (const unit& u : of_time) {
+    for (const unit& u : of_time)
       if (!take_amount(rest, u, ms)) return std::nullopt;
-    }
   }
   return rest.empty() ? std::optional(ms) : std::nullopt;
 }

@@ -120,9 +120,9 @@ std::string file_of_cluster(const std::string& name) {
   return folder + "/jackdaw/" + name + ".properties";
 }
 
-outcome<net::client_security> read_client_properties(const std::string& path, std::string& bootstrap) {
+net::client_security read_client_properties(const std::string& path, std::string& bootstrap) {
   auto read = read_security(file_of(path), bootstrap);
-  if (!read) return usage(read.error().detail);
+  if (!read) throw usage(read.error().detail);
   return std::move(*read);
 }
 
@@ -132,9 +132,9 @@ std::string pem_truststore_of(const std::string& path) {
   return setting_of(*all, "ssl.truststore.location");
 }
 
-outcome<registry_properties> read_registry_properties(const std::string& path) {
+registry_properties read_registry_properties(const std::string& path) {
   auto read = read_registry(file_of(path));
-  if (!read) return usage(read.error().detail);
+  if (!read) throw usage(read.error().detail);
   return std::move(*read);
 }
 

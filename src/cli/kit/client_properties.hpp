@@ -14,7 +14,7 @@ std::string file_of_cluster(const std::string& name);
 
 // `path` may be such a name, too. security.protocol, sasl.*, ssl.* of the file. `bootstrap` becomes its
 // bootstrap.servers, if it has any.
-outcome<net::client_security> read_client_properties(const std::string& path, std::string& bootstrap);
+net::client_security read_client_properties(const std::string& path, std::string& bootstrap);
 
 // The file's ssl.truststore.location, if that is PEM, which clients of all languages read; else empty.
 std::string pem_truststore_of(const std::string& path);
@@ -29,6 +29,6 @@ struct registry_properties {
   bool are_brokers_secure = false;                   // they are talked to by TLS
   std::shared_ptr<const net::tls_context> tls = {};  // schema.registry.ssl.*, else the brokers'; null: the system's
 };
-outcome<registry_properties> read_registry_properties(const std::string& path);
+registry_properties read_registry_properties(const std::string& path);
 
 }  // namespace jackdaw::cli

@@ -22,7 +22,7 @@ struct resource {
 };
 
 // "topic", "broker", "broker-logger", "group", "client-metrics"; for a broker the name is its id or "default".
-outcome<resource> parse_resource(std::string_view type, std::string_view name);
+resource parse_resource(std::string_view type, std::string_view name);
 
 enum class config_operation : std::int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
 
@@ -37,13 +37,11 @@ inline constexpr std::int8_t source_default = 5;
 const char* name_of_config_source(std::int8_t source) noexcept;
 
 // The answer holds one result, without error.
-outcome<net::answer<protocol::describe_configs_response>> describe_configs(context& ctx, const resource& of,
-                                                                           bool with_documentation);
-outcome<void> change_configs(context& ctx, const resource& of, const std::vector<config_change>& changes,
-                             bool validate_only);
+net::answer<protocol::describe_configs_response> describe_configs(context& ctx, const resource& of,
+                                                                  bool with_documentation);
+void change_configs(context& ctx, const resource& of, const std::vector<config_change>& changes, bool validate_only);
 
 // "key=value" texts as changes; "key+=item" and "key-=item" change a list.
-outcome<std::vector<config_change>> parse_changes(const std::vector<std::string>& set,
-                                                  const std::vector<std::string>& unset);
+std::vector<config_change> parse_changes(const std::vector<std::string>& set, const std::vector<std::string>& unset);
 
 }  // namespace jackdaw::cli

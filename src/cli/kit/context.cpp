@@ -8,26 +8,22 @@
 
 namespace jackdaw::cli {
 
-outcome<net::client*> context::client() {
-  if (client_) return client_.get();
+net::client& context::client() {
+  if (client_) return *client_;
   net::client_options options;
   if (!config.empty()) {
     auto at = bootstrap;
-    auto secured = read_client_properties(config, at);
-    if (!secured) return secured.error();
-    options.security = std::move(*secured);
+    options.security = read_client_properties(config, at);
     if (!is_bootstrap_given) bootstrap = std::move(at);
   }
-  auto endpoints = net::parse_endpoints(bootstrap);
-  if (!endpoints) return failure(endpoints.error());
-  auto timeout_ms = parse_duration_ms(timeout);
-  if (!timeout_ms) return failure(timeout_ms.error());
-  options.bootstrap = std::move(*endpoints);
+  auto endpoints = need(net::parse_endpoints(bootstrap));
+  auto timeout_ms = need(parse_duration_ms(timeout));
+  options.bootstrap = std::move(endpoints);
   options.software_version = version;
-  options.request_timeout = std::chrono::milliseconds(*timeout_ms);
+  options.request_timeout = std::chrono::milliseconds(timeout_ms);
   options.connect_timeout = std::min(options.connect_timeout, options.request_timeout);
   client_ = std::make_unique<net::client>(std::move(options));
-  return client_.get();
+  return *client_;
 }
 
 void context::print(std::string_view text) { std::fwrite(text.data(), 1, text.size(), stdout); }

@@ -28,11 +28,11 @@ class context {
   // What the verb does with the cluster, as `acl explain` takes it: "consume orders --group billing".
   std::string use = "OPERATION RESOURCE";
   // The verb that the command line names.
-  std::function<outcome<void>()> verb;
+  std::function<void()> verb;
 
   bool is_json() const noexcept { return output == "json"; }
   // Made at the first call; connects with the first request.
-  outcome<net::client*> client();
+  net::client& client();
   // As a table that fits the terminal, or as a JSON array.
   void print(const table& rows) const;
   static void print(const protocol::json_printer& json);

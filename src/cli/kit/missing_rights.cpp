@@ -18,7 +18,7 @@ std::string user_of(const net::client_security& login) {
 failure with_way_to_rights(context& ctx, failure why) {
   constexpr std::string_view end_of_codes = "_AUTHORIZATION_FAILED";  // Kafka has one for each type of resource
   if (why.text.find(end_of_codes) == std::string::npos) return why;
-  const auto client = ctx.client();
+  const auto client = attempt([&] { return &ctx.client(); });
   if (!client) return why;
   why.text += "; whoever runs the cluster sees what to add with: jackdaw acl explain " +
               user_of((*client)->options().security) + ' ' + ctx.use;

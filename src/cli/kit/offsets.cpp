@@ -26,9 +26,9 @@ failure no_leader(std::string_view topic, partition_id p) {
 }
 
 // One leader's share.
-outcome<void> ask_leader(net::client& client, broker_id leader, std::string_view topic,
-                         const std::vector<partition_id>& partitions, std::int64_t timestamp,
-                         std::map<partition_id, offset>& found, open_questions& again) {
+void ask_leader(net::client& client, broker_id leader, std::string_view topic,
+                const std::vector<partition_id>& partitions, std::int64_t timestamp,
+                std::map<partition_id, offset>& found, open_questions& again) {
   protocol::list_offsets_request request;
   request.replica_id = broker_id{-1};
   auto& asked = request.topics.emplace_back();
@@ -39,9 +39,9 @@ outcome<void> ask_leader(net::client& client, broker_id leader, std::string_view
     // It may be stopping: then another one leads, or will.
     again.partitions.insert(again.partitions.end(), partitions.begin(), partitions.end());
     again.silence = failure(answered.error());
-    return boost::system::in_place_value;
+    return;
   }
-  if (!answered) return failure(answered.error());
+  if (!answered) throw failure(answered.error());
   for (const auto& t : answered->body.topics) {
     for (const auto& p : t.partitions) {
       if (p.error_code == error_code::none) {
@@ -49,21 +49,20 @@ outcome<void> ask_leader(net::client& client, broker_id leader, std::string_view
       } else if (is_retriable(p.error_code)) {
         again.partitions.push_back(p.partition_index);
       } else {
-        return refused("topic '" + std::string(topic) + "' partition " + std::to_string(p.partition_index.value()),
-                       p.error_code);
+        throw refused("topic '" + std::string(topic) + "' partition " + std::to_string(p.partition_index.value()),
+                      p.error_code);
       }
     }
   }
-  return boost::system::in_place_value;
 }
 
-outcome<void> ask_leaders(net::client& client, std::string_view topic, const std::vector<partition_id>& partitions,
-                          std::int64_t timestamp, std::map<partition_id, offset>& found, open_questions& again) {
+void ask_leaders(net::client& client, std::string_view topic, const std::vector<partition_id>& partitions,
+                 std::int64_t timestamp, std::map<partition_id, offset>& found, open_questions& again) {
   std::map<broker_id, std::vector<partition_id>> by_leader;
   for (const partition_id p : partitions) {
     const auto* known = client.metadata().partition(topic, p);
     if (known == nullptr) {
-      return usage("topic '" + std::string(topic) + "' has no partition " + std::to_string(p.value()));
+      throw usage("topic '" + std::string(topic) + "' has no partition " + std::to_string(p.value()));
     }
     if (known->leader.value() < 0) {
       again.partitions.push_back(p);
@@ -72,30 +71,27 @@ outcome<void> ask_leaders(net::client& client, std::string_view topic, const std
     }
   }
   for (const auto& [leader, share] : by_leader) {
-    auto asked = ask_leader(client, leader, topic, share, timestamp, found, again);
-    if (!asked) return asked;
+    ask_leader(client, leader, topic, share, timestamp, found, again);
   }
-  return boost::system::in_place_value;
 }
 
 }  // namespace
 
-outcome<std::map<partition_id, offset>> list_offsets(net::client& client, std::string_view topic,
-                                                     const std::vector<partition_id>& partitions,
-                                                     std::int64_t timestamp) {
+std::map<partition_id, offset> list_offsets(net::client& client, std::string_view topic,
+                                            const std::vector<partition_id>& partitions, std::int64_t timestamp) {
   std::map<partition_id, offset> found;
   open_questions left{partitions, std::nullopt};
   const auto until = clock::now() + succession_time;
   for (int tries = 0; !left.partitions.empty();) {
     open_questions again;
-    if (auto asked = ask_leaders(client, topic, left.partitions, timestamp, found, again); !asked) return asked.error();
+    ask_leaders(client, topic, left.partitions, timestamp, found, again);
     left = std::move(again);
     if (left.partitions.empty()) break;
-    if (left.silence && clock::now() >= until) return *left.silence;
-    if (!left.silence && ++tries == tries_max) return no_leader(topic, left.partitions.front());
+    if (left.silence && clock::now() >= until) throw *left.silence;
+    if (!left.silence && ++tries == tries_max) throw no_leader(topic, left.partitions.front());
     client.poll(retry_pause);
     const auto fresh = client.refresh_metadata(std::vector{std::string(topic)});
-    if (!fresh && fresh.error().code != errc::closed) return failure(fresh.error());
+    if (!fresh && fresh.error().code != errc::closed) throw failure(fresh.error());
   }
   return found;
 }
@@ -106,12 +102,12 @@ std::vector<partition_id> all_partitions(const net::topic_metadata& topic) {
   return out;
 }
 
-outcome<const net::topic_metadata*> find_topic(net::client& client, std::string_view name) {
+const net::topic_metadata* find_topic(net::client& client, std::string_view name) {
   auto found = client.topic(name, std::chrono::milliseconds(0));
   if (found) return *found;
   failure f(found.error());
   if (f.status == exit_status::not_found) f.text += "; see what there is with: jackdaw topic list";
-  return f;
+  throw f;
 }
 
 }  // namespace jackdaw::cli

@@ -68,9 +68,8 @@ void screen::show(std::string_view text) {
 bool screen::is_quit_pressed() {
   char typed[16];
   const ssize_t got = has_keys_ ? ::read(STDIN_FILENO, typed, sizeof typed) : 0;
-  for (ssize_t i = 0; i < got; ++i) {
+  for (ssize_t i = 0; i < got; ++i)
     if (typed[i] == 'q' || typed[i] == 'Q') return true;
-  }
   return false;
 }
 

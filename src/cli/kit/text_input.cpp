@@ -14,27 +14,27 @@
 
 namespace jackdaw::cli {
 
-outcome<std::string> read_bytes(const std::string& path) {
+std::string read_bytes(const std::string& path) {
   const net::unique_fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!fd) return failure{exit_status::failed, path + ": " + std::strerror(errno)};
+  if (!fd) throw failure{exit_status::failed, path + ": " + std::strerror(errno)};
   std::string content;
   char chunk[64 * 1024];
   while (true) {
     const ssize_t got = ::read(fd.get(), chunk, sizeof chunk);
-    if (got < 0) return failure{exit_status::failed, path + ": " + std::strerror(errno)};
+    if (got < 0) throw failure{exit_status::failed, path + ": " + std::strerror(errno)};
     if (got == 0) return content;
     content.append(chunk, static_cast<std::size_t>(got));
   }
 }
 
-outcome<std::string> read_text(const std::string& path) {
+std::string read_text(const std::string& path) {
   std::ifstream in(path == "-" ? "/dev/stdin" : path, std::ios::binary);
   const bool is_empty = in && in.peek() == std::ifstream::traits_type::eof() && !in.bad();
   std::ostringstream bytes;
   if (!is_empty && !(in && bytes << in.rdbuf()))
-    return failure{exit_status::not_found, "the file '" + path + "' can't be read"};
+    throw failure{exit_status::not_found, "the file '" + path + "' can't be read"};
   auto text = decode_text(bytes.view());
-  if (!text) return failure{exit_status::usage, path + ": " + text.error().detail};
+  if (!text) throw failure{exit_status::usage, path + ": " + text.error().detail};
   return std::move(*text);
 }
 

@@ -11,9 +11,9 @@
 namespace jackdaw::cli {
 
 // A file as it is.
-outcome<std::string> read_bytes(const std::string& path);
+std::string read_bytes(const std::string& path);
 // As decode_text gives it. The path "-" is standard input.
-outcome<std::string> read_text(const std::string& path);
+std::string read_text(const std::string& path);
 
 // Cuts input that comes piece by piece into records.
 class record_splitter {

@@ -33,7 +33,7 @@ void add_completion(command app, context& ctx);
 // Options&)` does the work once everything is parsed.
 template <class Options>
 void add_verb(command noun, context& ctx, std::string_view name, std::string_view help, void (*add)(command, Options&),
-              outcome<void> (*run)(context&, const Options&)) {
+              void (*run)(context&, const Options&)) {
   auto options = std::make_shared<Options>();
   const command verb = noun.add_command(name, help);
   add(verb, *options);

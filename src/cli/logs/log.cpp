@@ -17,16 +17,16 @@ namespace jackdaw::cli {
 
 namespace fs = std::filesystem;
 
-outcome<mapped_file> mapped_file::open(const std::string& path) {
+mapped_file mapped_file::open(const std::string& path) {
   const auto failed = [&] { return failure{exit_status::failed, path + ": " + std::strerror(errno)}; };
   const net::unique_fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!fd) return failed();
+  if (!fd) throw failed();
   struct stat about {};
-  if (::fstat(fd.get(), &about) != 0) return failed();
+  if (::fstat(fd.get(), &about) != 0) throw failed();
   const auto size = static_cast<std::size_t>(about.st_size);
   if (size == 0) return mapped_file{nullptr, 0};
   void* at = ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE, fd.get(), 0);
-  if (at == MAP_FAILED) return failed();
+  if (at == MAP_FAILED) throw failed();
   ::madvise(at, size, MADV_SEQUENTIAL);
   return mapped_file{static_cast<const std::byte*>(at), size};
 }
@@ -48,7 +48,7 @@ std::optional<std::int64_t> base_offset_of(const std::string& path) {
 
 namespace {
 
-using dump_function = outcome<void> (*)(const context&, const std::string&, const dump_options&);
+using dump_function = void (*)(const context&, const std::string&, const dump_options&);
 
 struct file_kind {
   std::string_view extension;
@@ -63,9 +63,8 @@ constexpr file_kind file_kinds[] = {{".log", dump_segment},
                                     {".cut", dump_segment}};
 
 dump_function function_for(const fs::path& path) {
-  for (const auto& kind : file_kinds) {
+  for (const auto& kind : file_kinds)
     if (path.extension() == kind.extension) return kind.dump;
-  }
   return nullptr;
 }
 
@@ -89,27 +88,26 @@ bool is_named_like_partition(const fs::path& directory) {
          !fs::exists(directory / "meta.properties", ignored);
 }
 
-outcome<void> dump(context& ctx, const dump_options& o) {
+void dump(context& ctx, const dump_options& o) {
   std::optional<failure> failed;
   for (const auto& given : o.paths) {
     const auto files = files_of(given);
     if (files.empty()) {
       const char* const why =
           is_named_like_partition(given) ? ": the partition has no records yet" : "; name a partition's directory";
-      return failure{exit_status::not_found, given + " holds no .log files" + why};
+      throw failure{exit_status::not_found, given + " holds no .log files" + why};
     }
     for (const auto& path : files) {
       const dump_function function = function_for(path);
-      if (function == nullptr) return usage(path + " is none of .log, .index, .timeindex, .txnindex, .snapshot, .cut");
+      if (function == nullptr) throw usage(path + " is none of .log, .index, .timeindex, .txnindex, .snapshot, .cut");
       if (!ctx.is_json()) context::print(path + "\n");
-      if (auto done = function(ctx, path, o); !done) {
+      if (auto done = attempt([&] { function(ctx, path, o); }); !done) {
         failed = done.error();
         if (!ctx.is_json()) context::print("DAMAGED: " + failed->text + "\n");
       }
     }
   }
-  if (failed) return *failed;
-  return boost::system::in_place_value;
+  if (failed) throw *failed;
 }
 
 }  // namespace

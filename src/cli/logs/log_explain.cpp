@@ -20,56 +20,52 @@ struct explain_log_options {
   bool has_broker = false;
 };
 
-outcome<broker_id> leader_of(net::client& client, const log::topic_partition& tp) {
-  if (auto fresh = client.refresh_metadata(std::vector{tp.topic}); !fresh) return failure(fresh.error());
+broker_id leader_of(net::client& client, const log::topic_partition& tp) {
+  need(client.refresh_metadata(std::vector{tp.topic}));
   const auto* known = client.metadata().partition(tp.topic, tp.partition);
   if (known == nullptr) {
-    return failure{exit_status::not_found,
-                   "there is no partition " + log::directory_name(tp) + "; see: jackdaw topic describe " + tp.topic};
+    throw failure{exit_status::not_found,
+                  "there is no partition " + log::directory_name(tp) + "; see: jackdaw topic describe " + tp.topic};
   }
   if (known->leader.value() >= 0) return known->leader;
-  return failure{exit_status::failed,
-                 log::directory_name(tp) + " has no leader now; name one of its replicas with --broker"};
+  throw failure{exit_status::failed,
+                log::directory_name(tp) + " has no leader now; name one of its replicas with --broker"};
 }
 
 const protocol::raw_tag* find_outlook(const describe_log_dirs_response& told) {
   for (const auto& directory : told.results) {
     for (const auto& topic : directory.topics) {
-      for (const auto& p : topic.partitions) {
+      for (const auto& p : topic.partitions)
         if (const auto* tag = p.unknown_tags.find(outlook_tag)) return tag;
-      }
     }
   }
   return nullptr;
 }
 
-outcome<void> explain(context& ctx, const explain_log_options& o) {
+void explain(context& ctx, const explain_log_options& o) {
   const auto tp = log::parse_directory_name(o.partition);
-  if (!tp) return usage(o.partition + " names no partition; they are called TOPIC-NUMBER, as in orders-0");
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto leader = leader_of(**client, *tp);
-  if (!leader && !o.has_broker) return leader.error();
+  if (!tp) throw usage(o.partition + " names no partition; they are called TOPIC-NUMBER, as in orders-0");
+  auto& client = ctx.client();
+  auto leader = attempt([&] { return leader_of(client, *tp); });
+  if (!leader && !o.has_broker) throw failure(leader.error());
   const broker_id broker = o.has_broker ? broker_id{o.broker} : *leader;
   protocol::describe_log_dirs_request request;
   auto& topic = request.topics.emplace().emplace_back();
   topic.topic = tp->topic;
   topic.partitions = {tp->partition};
   request.unknown_tags.add({outlook_tag, {}});
-  auto answered = (*client)->call<describe_log_dirs_response>(request, broker);
-  if (!answered) return failure(answered.error());
+  auto answered = need(client.call<describe_log_dirs_response>(request, broker));
   const std::string who = "broker " + std::to_string(broker.value());
-  if (answered->body.error_code != protocol::error_code::none) return refused(who, answered->body.error_code);
-  const auto* tag = find_outlook(answered->body);
+  if (answered.body.error_code != protocol::error_code::none) throw refused(who, answered.body.error_code);
+  const auto* tag = find_outlook(answered.body);
   if (tag == nullptr) {
-    return failure{exit_status::failed, who + " says nothing about " + o.partition +
-                                            ": it has no replica of it that it can use, or it isn't a Jackdaw"};
+    throw failure{exit_status::failed, who + " says nothing about " + o.partition +
+                                           ": it has no replica of it that it can use, or it isn't a Jackdaw"};
   }
-  const auto told = protocol::decode_message<protocol::log_outlook>(tag->value, 0);
-  if (!told) return failure(told.error());
+  const auto told = need(protocol::decode_message<protocol::log_outlook>(tag->value, 0));
   if (!ctx.is_json()) {
-    context::print(tell(o.partition + " on " + who + (told->is_leader ? ", which leads it" : ", a follower"), *told));
-    return boost::system::in_place_value;
+    context::print(tell(o.partition + " on " + who + (told.is_leader ? ", which leads it" : ", a follower"), told));
+    return;
   }
   protocol::json_printer json;
   json.begin_object();
@@ -77,10 +73,9 @@ outcome<void> explain(context& ctx, const explain_log_options& o) {
   json.value(std::string_view(o.partition));
   json.key("broker");
   json.value(std::int64_t{broker.value()});
-  print(json, *told);
+  print(json, told);
   json.end_object();
   context::print(json);
-  return boost::system::in_place_value;
 }
 
 }  // namespace

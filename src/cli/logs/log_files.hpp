@@ -21,7 +21,7 @@ struct dump_options {
 // A file's bytes for reading; none when it is empty.
 class mapped_file {
  public:
-  static outcome<mapped_file> open(const std::string& path);
+  static mapped_file open(const std::string& path);
   mapped_file(mapped_file&& other) noexcept;
   mapped_file& operator=(mapped_file&&) = delete;
   ~mapped_file();
@@ -40,10 +40,10 @@ void add_log_explain(command noun, context& ctx);
 void add_log_orphans(command noun, context& ctx);
 
 // Each fails when the file is damaged, after printing what is whole.
-outcome<void> dump_segment(const context& ctx, const std::string& path, const dump_options& o);
-outcome<void> dump_offset_index(const context& ctx, const std::string& path, const dump_options& o);
-outcome<void> dump_time_index(const context& ctx, const std::string& path, const dump_options& o);
-outcome<void> dump_transaction_index(const context& ctx, const std::string& path, const dump_options& o);
-outcome<void> dump_producer_snapshot(const context& ctx, const std::string& path, const dump_options& o);
+void dump_segment(const context& ctx, const std::string& path, const dump_options& o);
+void dump_offset_index(const context& ctx, const std::string& path, const dump_options& o);
+void dump_time_index(const context& ctx, const std::string& path, const dump_options& o);
+void dump_transaction_index(const context& ctx, const std::string& path, const dump_options& o);
+void dump_producer_snapshot(const context& ctx, const std::string& path, const dump_options& o);
 
 }  // namespace jackdaw::cli

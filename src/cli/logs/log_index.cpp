@@ -41,16 +41,15 @@ std::size_t used_entries(bytes_view bytes, std::size_t entry_bytes) {
 
 }  // namespace
 
-outcome<void> dump_offset_index(const context& ctx, const std::string& path, const dump_options& o) {
+void dump_offset_index(const context& ctx, const std::string& path, const dump_options& o) {
   auto file = mapped_file::open(path);
-  if (!file) return file.error();
   const auto base = base_offset_of(path);
-  if (!base) return damaged(path, "is not named after an offset");
+  if (!base) throw damaged(path, "is not named after an offset");
   table rows({{"offset"}, {"position"}});
   std::int64_t last = -1;
   std::optional<failure> failed;
-  for (std::size_t i = 0, n = used_entries(file->bytes(), offset_entry_bytes); i < n; ++i) {
-    protocol::reader in(file->bytes().subspan(i * offset_entry_bytes, offset_entry_bytes));
+  for (std::size_t i = 0, n = used_entries(file.bytes(), offset_entry_bytes); i < n; ++i) {
+    protocol::reader in(file.bytes().subspan(i * offset_entry_bytes, offset_entry_bytes));
     const std::int64_t entry_offset = *base + in.fixed<std::int32_t>();
     const auto position = in.fixed<std::int32_t>();
     if (entry_offset <= last && !failed) failed = damaged(path, "entry " + std::to_string(i) + " doesn't go up");
@@ -58,20 +57,18 @@ outcome<void> dump_offset_index(const context& ctx, const std::string& path, con
     if (entry_offset >= o.from && entry_offset < o.until) rows.add({entry_offset, std::int64_t{position}});
   }
   print_rows(ctx, rows);
-  if (failed) return *failed;
-  return boost::system::in_place_value;
+  if (failed) throw *failed;
 }
 
-outcome<void> dump_time_index(const context& ctx, const std::string& path, const dump_options& o) {
+void dump_time_index(const context& ctx, const std::string& path, const dump_options& o) {
   auto file = mapped_file::open(path);
-  if (!file) return file.error();
   const auto base = base_offset_of(path);
-  if (!base) return damaged(path, "is not named after an offset");
+  if (!base) throw damaged(path, "is not named after an offset");
   table rows({{"timestamp"}, {"time"}, {"offset"}});
   std::int64_t last = std::numeric_limits<std::int64_t>::min();
   std::optional<failure> failed;
-  for (std::size_t i = 0, n = used_entries(file->bytes(), time_entry_bytes); i < n; ++i) {
-    protocol::reader in(file->bytes().subspan(i * time_entry_bytes, time_entry_bytes));
+  for (std::size_t i = 0, n = used_entries(file.bytes(), time_entry_bytes); i < n; ++i) {
+    protocol::reader in(file.bytes().subspan(i * time_entry_bytes, time_entry_bytes));
     const auto timestamp = in.fixed<std::int64_t>();
     const std::int64_t entry_offset = *base + in.fixed<std::int32_t>();
     if (timestamp < last && !failed) failed = damaged(path, "entry " + std::to_string(i) + " goes back in time");
@@ -79,36 +76,32 @@ outcome<void> dump_time_index(const context& ctx, const std::string& path, const
     if (entry_offset >= o.from && entry_offset < o.until) rows.add({timestamp, format_time(timestamp), entry_offset});
   }
   print_rows(ctx, rows);
-  if (failed) return *failed;
-  return boost::system::in_place_value;
+  if (failed) throw *failed;
 }
 
-outcome<void> dump_transaction_index(const context& ctx, const std::string& path, const dump_options&) {
+void dump_transaction_index(const context& ctx, const std::string& path, const dump_options&) {
   auto file = mapped_file::open(path);
-  if (!file) return file.error();
   table rows({{"producer"}, {"first_offset"}, {"last_offset"}, {"last_stable_offset"}});
-  protocol::reader in(file->bytes());
+  protocol::reader in(file.bytes());
   while (in.remaining() >= transaction_entry_bytes) {
     const auto version = in.fixed<std::int16_t>();
-    if (version != 0) return damaged(path, "has an entry of the unknown version " + std::to_string(version));
+    if (version != 0) throw damaged(path, "has an entry of the unknown version " + std::to_string(version));
     std::vector<cell> row;
     for (int i = 0; i < 4; ++i) row.emplace_back(in.fixed<std::int64_t>());
     rows.add(std::move(row));
   }
   print_rows(ctx, rows);
-  if (in.remaining() != 0) return damaged(path, "ends in the middle of an entry");
-  return boost::system::in_place_value;
+  if (in.remaining() != 0) throw damaged(path, "ends in the middle of an entry");
 }
 
-outcome<void> dump_producer_snapshot(const context& ctx, const std::string& path, const dump_options&) {
+void dump_producer_snapshot(const context& ctx, const std::string& path, const dump_options&) {
   auto file = mapped_file::open(path);
-  if (!file) return file.error();
-  protocol::reader in(file->bytes());
+  protocol::reader in(file.bytes());
   const auto version = in.fixed<std::int16_t>();
   const auto crc = in.fixed<std::uint32_t>();
   const std::size_t covered_from = in.position();
-  if (!in.ok() || version != 1) return damaged(path, "is no producer snapshot of version 1");
-  if (crc != crc32c(file->bytes().subspan(covered_from))) return damaged(path, "has a wrong checksum");
+  if (!in.ok() || version != 1) throw damaged(path, "is no producer snapshot of version 1");
+  if (crc != crc32c(file.bytes().subspan(covered_from))) throw damaged(path, "has a wrong checksum");
   const std::size_t count = in.array_count(false, producer_entry_bytes);
   table rows({{"producer"},
               {"epoch"},
@@ -132,8 +125,7 @@ outcome<void> dump_producer_snapshot(const context& ctx, const std::string& path
   }
   print_rows(ctx, rows);
   in.expect_end();
-  if (!in.ok()) return damaged(path, "doesn't hold the entries that it claims");
-  return boost::system::in_place_value;
+  if (!in.ok()) throw damaged(path, "doesn't hold the entries that it claims");
 }
 
 }  // namespace jackdaw::cli

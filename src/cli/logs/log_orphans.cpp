@@ -21,12 +21,12 @@ struct orphan {
 std::string last_of(const std::string& path) { return path.substr(path.rfind('/') + 1); }
 
 // `given` is an orphan, or a data directory that may have some.
-outcome<std::vector<orphan>> orphans_of(disk::posix_disk& disk, std::string given) {
+std::vector<orphan> orphans_of(disk::posix_disk& disk, std::string given) {
   while (given.size() > 1 && given.ends_with('/')) given.pop_back();
   if (auto name = log::parse_orphan_directory_name(last_of(given)))
     return std::vector<orphan>{{given, std::move(*name)}};
   const auto entries = disk.list(given);
-  if (!entries) return failure{exit_status::not_found, entries.error().detail};
+  if (!entries) throw failure{exit_status::not_found, entries.error().detail};
   std::vector<orphan> found;
   for (const auto& entry : *entries) {
     auto name = entry.is_directory ? log::parse_orphan_directory_name(entry.name) : std::nullopt;
@@ -35,13 +35,12 @@ outcome<std::vector<orphan>> orphans_of(disk::posix_disk& disk, std::string give
   return found;
 }
 
-outcome<void> orphans(context& ctx, const orphans_options& o) {
+void orphans(context& ctx, const orphans_options& o) {
   disk::posix_disk disk;
   table rows({{"path"}, {"topic"}, {"partition"}, {"topic_id"}, {"reason"}, {"since"}, {"size", true}});
   for (const auto& given : o.paths) {
     const auto found = orphans_of(disk, given);
-    if (!found) return found.error();
-    for (const auto& one : *found) {
+    for (const auto& one : found) {
       const auto id = log::topic_id_of(disk, one.path);
       const auto size = static_cast<std::int64_t>(log::size_of(disk, one.path));
       rows.add({one.path, one.name.topic, std::int64_t{one.name.partition.value()}, id ? cell(to_string(*id)) : cell(),
@@ -49,12 +48,11 @@ outcome<void> orphans(context& ctx, const orphans_options& o) {
                 ctx.is_json() ? cell(size) : cell(format_bytes(static_cast<double>(size)))});
       if (!o.remove) continue;
       if (auto removed = disk.remove_all(one.path); !removed)
-        return failure{exit_status::failed, removed.error().detail};
+        throw failure{exit_status::failed, removed.error().detail};
     }
   }
   ctx.print(rows);
   if (o.remove && !rows.empty()) ctx.note("These directories are removed");
-  return boost::system::in_place_value;
 }
 
 }  // namespace

@@ -205,36 +205,34 @@ error at_position(const error& e, const std::string& path, std::size_t position)
 
 }  // namespace
 
-outcome<void> dump_segment(const context& ctx, const std::string& path, const dump_options& o) {
+void dump_segment(const context& ctx, const std::string& path, const dump_options& o) {
   auto file = mapped_file::open(path);
-  if (!file) return file.error();
-  batch_iterator batches(file->bytes());
+  batch_iterator batches(file.bytes());
   segment_dump dump(ctx, o);
   std::optional<error> damage;
   while (true) {
     const std::size_t position = batches.position();
-    if (const auto rest = file->bytes().subspan(position); !rest.empty() && only_zeros(rest)) {
+    if (const auto rest = file.bytes().subspan(position); !rest.empty() && only_zeros(rest)) {
       if (!ctx.is_json()) context::print(reserve_text(rest.size(), position));
-      if (damage) return failure(*damage);
-      return boost::system::in_place_value;
+      if (damage) throw failure(*damage);
+      return;
     }
     auto next = batches.next();
-    if (!next) return failure(at_position(next.error(), path, position));
+    if (!next) throw failure(at_position(next.error(), path, position));
     if (!*next) break;
     const batch_view& batch = **next;
     const bool is_legacy = batch.magic() != batch_magic;
-    if (!is_legacy && batch.base_offset().value() >= o.until) return boost::system::in_place_value;
+    if (!is_legacy && batch.base_offset().value() >= o.until) return;
     if (!is_legacy && batch.last_offset().value() < o.from) continue;
     auto done = is_legacy ? dump.add_legacy(batch.bytes(), position) : dump.add(batch, position);
     if (!done && !damage) damage = at_position(done.error(), path, position);
   }
-  if (damage) return failure(*damage);
+  if (damage) throw failure(*damage);
   if (batches.remaining() != 0) {
-    return failure{exit_status::failed, path + " ends with " + std::to_string(batches.remaining()) +
-                                            " bytes of an incomplete batch at position " +
-                                            std::to_string(batches.position())};
+    throw failure{exit_status::failed, path + " ends with " + std::to_string(batches.remaining()) +
+                                           " bytes of an incomplete batch at position " +
+                                           std::to_string(batches.position())};
   }
-  return boost::system::in_place_value;
 }
 
 }  // namespace jackdaw::cli

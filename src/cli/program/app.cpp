@@ -77,7 +77,7 @@ void choose_cluster(const CLI::App& app, context& ctx) {
   ctx.is_bootstrap_given = is_typed("--bootstrap") || (is_exported && !is_typed("--config"));
   if (!is_exported || ctx.is_bootstrap_given || ctx.registry.empty() || is_typed("--registry")) return;
   // Else records of one cluster would carry the schema ids of another.
-  const auto in_file = read_registry_properties(ctx.config);
+  const auto in_file = attempt([&] { return read_registry_properties(ctx.config); });
   if (in_file && !in_file->bootstrap.empty() && in_file->bootstrap != ctx.bootstrap) ctx.registry.clear();
 }
 
@@ -133,7 +133,7 @@ int run(int argc, char** argv, const char* version) {
     return fail_with(misuse(app, e));
   }
   choose_cluster(app, ctx);
-  const auto done = ctx.verb();
+  const auto done = attempt([&] { return ctx.verb(); });
   if (std::fflush(stdout) != 0) return fail_with(output_lost());
   if (done) return static_cast<int>(exit_status::ok);
   return fail_with(with_way_to_rights(ctx, done.error()));

@@ -206,27 +206,21 @@ class printer {
 };
 
 void add_topics(context& ctx, printer& out) {
-  auto client = ctx.client();
-  if (!client || !(*client)->refresh_metadata(std::nullopt)) return;
-  for (const auto& [name, topic] : (*client)->metadata().topics()) {
+  need(ctx.client().refresh_metadata(std::nullopt));
+  for (const auto& [name, topic] : ctx.client().metadata().topics()) {
     if (!topic.is_internal) out.add(name, "topic, partitions " + std::to_string(topic.partitions.size()));
   }
 }
 
 void add_groups(context& ctx, printer& out) {
-  auto client = ctx.client();
-  if (!client) return;
-  auto groups = list_groups(**client, {}, {});
-  if (!groups) return;
-  for (const auto& g : *groups) out.add(g.name, "group " + g.state);
+  for (const auto& g : list_groups(ctx.client(), {}, {})) out.add(g.name, "group " + g.state);
 }
 
 void add_subjects(context& ctx, printer& out) {
   auto registry = connect_registry(ctx);
-  if (!registry) return;
-  const auto subjects = registry->get({.path = {"subjects"}});
-  if (!subjects || !subjects->is_array()) return;
-  for (const auto& subject : subjects->get_array()) {
+  const auto subjects = registry.get({.path = {"subjects"}});
+  if (!subjects.is_array()) return;
+  for (const auto& subject : subjects.get_array()) {
     if (subject.is_string()) out.add(subject.get_string(), "subject");
   }
 }
@@ -245,14 +239,17 @@ void add_values(context& ctx, const position& at, const CLI::Option& value, prin
                            value.get_single_name() == "name" && !at.arguments.empty();
   if (is_resource && at.arguments.front() == "topic") rule.kind = value_kind::topics;
   if (is_resource && at.arguments.front() == "group") rule.kind = value_kind::groups;
-  switch (rule.kind) {
-    case value_kind::nothing: break;
-    case value_kind::topics: return add_topics(ctx, out);
-    case value_kind::groups: return add_groups(ctx, out);
-    case value_kind::subjects: return add_subjects(ctx, out);
-    case value_kind::files: return out.files();
-    case value_kind::words: return add_words(rule.words, out);
-  }
+  // A cluster that doesn't answer has no candidates.
+  attempt([&] {
+    switch (rule.kind) {
+      case value_kind::nothing: break;
+      case value_kind::topics: return add_topics(ctx, out);
+      case value_kind::groups: return add_groups(ctx, out);
+      case value_kind::subjects: return add_subjects(ctx, out);
+      case value_kind::files: return out.files();
+      case value_kind::words: return add_words(rule.words, out);
+    }
+  });
 }
 
 void add_options(const CLI::App& verb, printer& out) {
@@ -272,9 +269,8 @@ struct completion_options {
   std::string shell;
 };
 
-outcome<void> print_script(context&, const completion_options& o) {
+void print_script(context&, const completion_options& o) {
   context::print(o.shell == "bash" ? bash_script : o.shell == "zsh" ? zsh_script : fish_script);
-  return boost::system::in_place_value;
 }
 
 }  // namespace
@@ -293,9 +289,8 @@ void print_candidates(const CLI::App& app, context& ctx, const std::vector<std::
     add_options(*at.verb, out);
   } else if (!verbs.empty()) {
     for (const CLI::App* verb : verbs) out.add(verb->get_name(), verb->get_description());
-  } else if (const CLI::Option* argument = next_argument(at)) {
+  } else if (const CLI::Option* argument = next_argument(at))
     add_values(ctx, at, *argument, out);
-  }
   context::print(out.text());
 }
 

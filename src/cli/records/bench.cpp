@@ -64,26 +64,23 @@ payloads::payloads(std::size_t size) : size_(size) {
   }
 }
 
-outcome<void> ensure_topic(context& ctx, const std::string& name, std::int32_t partitions) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto known = (*client)->topic(name, milliseconds(0));
-  if (known) return boost::system::in_place_value;
-  if (known.error().code != errc::not_found) return failure(known.error());
+void ensure_topic(context& ctx, const std::string& name, std::int32_t partitions) {
+  auto& client = ctx.client();
+  auto known = client.topic(name, milliseconds(0));
+  if (known) return;
+  if (known.error().code != errc::not_found) throw failure(known.error());
   protocol::create_topics_request request;
-  request.timeout_ms = static_cast<std::int32_t>((*client)->options().request_timeout.count());
+  request.timeout_ms = static_cast<std::int32_t>(client.options().request_timeout.count());
   auto& topic = request.topics.emplace_back();
   topic.name = name;
   topic.num_partitions = partitions;
   topic.replication_factor = -1;
-  auto answered = (*client)->call<protocol::create_topics_response>(request);
-  if (!answered) return failure(answered.error());
-  const auto& created = answered->body.topics.front();
+  auto answered = need(client.call<protocol::create_topics_response>(request));
+  const auto& created = answered.body.topics.front();
   if (created.error_code != protocol::error_code::none) {
-    return refused("topic '" + name + "'", created.error_code, created.error_message);
+    throw refused("topic '" + name + "'", created.error_code, created.error_message);
   }
   ctx.note("made topic '" + name + "' with " + counted(static_cast<std::uint64_t>(partitions), "partition"));
-  return boost::system::in_place_value;
 }
 
 void declare_load(command verb, load_options& o) {

@@ -17,7 +17,7 @@ struct load_options {
 };
 
 void declare_load(command verb, load_options& o);
-outcome<void> ensure_topic(context& ctx, const std::string& name, std::int32_t partitions);
+void ensure_topic(context& ctx, const std::string& name, std::int32_t partitions);
 
 // Values of one size that differ from each other, without a copy.
 class payloads {

@@ -43,11 +43,10 @@ class follower {
   follower(const follower&) = delete;
   follower& operator=(const follower&) = delete;
 
-  outcome<void> start() {
+  void start() {
     const reading_plan plan{{topic_}, std::nullopt, {position_spec::kind::end, 0}, std::nullopt};
-    if (auto added = add_sources(client_, plan, fetcher_); !added) return added;
+    add_sources(client_, plan, fetcher_);
     thread_ = disk::start_essential_thread("reading the records back", [this] { follow(); });
-    return boost::system::in_place_value;
   }
   // Waits for the last records to come, but not for ever.
   const histogram& finish(std::uint64_t expected) {
@@ -98,14 +97,14 @@ class pacer {
     to_.producer.when_failed([this](const net::delivery& d, const error&) { settle(d, false); });
   }
 
-  outcome<std::uint64_t> run(milliseconds duration) {
+  std::uint64_t run(milliseconds duration) {
     progress shown;
     const auto start = clock::now();
     std::uint64_t sent = 0;
     for (auto due = start; due < start + duration && !interrupted(); due += interval_) {
       for (auto now = clock::now(); now < due; now = clock::now())
         to_.producer.step(std::chrono::floor<milliseconds>(due - now));
-      if (auto queued = send(due, sent); !queued) return queued.error();
+      send(due, sent);
       ++sent;
       to_.producer.stop_lingering();
       to_.producer.step(milliseconds(0));
@@ -127,7 +126,7 @@ class pacer {
     }
   }
 
-  outcome<void> send(clock::time_point due, std::uint64_t number) {
+  void send(clock::time_point due, std::uint64_t number) {
     const auto count = static_cast<std::uint64_t>(due_.size());
     const partition_id partition{static_cast<std::int32_t>(number % count)};
     store_be(reinterpret_cast<std::byte*>(value_.data()), static_cast<std::int64_t>(due.time_since_epoch().count()));
@@ -135,9 +134,7 @@ class pacer {
     record.timestamp = {wall_clock_ms()};
     record.value = as_bytes(value_);
     due_[static_cast<std::size_t>(partition.value())].push_back(due);
-    auto queued = to_.producer.send(to_.topic, partition, record);
-    if (!queued) return failure(queued.error());
-    return boost::system::in_place_value;
+    need(to_.producer.send(to_.topic, partition, record));
   }
 
   producing& to_;
@@ -147,32 +144,28 @@ class pacer {
   histogram latencies_;
 };
 
-outcome<void> run(context& ctx, const latency_options& o) {
-  auto size = parse_bytes(o.load.size);
-  if (!size) return failure(size.error());
-  auto duration_ms = parse_duration_ms(o.duration);
-  if (!duration_ms) return failure(duration_ms.error());
-  if (*size < stamp_bytes) return usage("--size must be at least 8: a record carries the time at which it was due");
-  if (auto there = ensure_topic(ctx, o.load.topic, o.load.partitions); !there) return there;
+void run(context& ctx, const latency_options& o) {
+  auto size = need(parse_bytes(o.load.size));
+  auto duration_ms = need(parse_duration_ms(o.duration));
+  if (size < stamp_bytes) throw usage("--size must be at least 8: a record carries the time at which it was due");
+  ensure_topic(ctx, o.load.topic, o.load.partitions);
   auto to = start_producing(ctx, o.load.topic, o.producing);
-  if (!to) return to.error();
   std::optional<follower> reader;
   if (o.end_to_end) {
-    reader.emplace((*ctx.client())->options(), o.load.topic);
-    if (auto started = reader->start(); !started) return started;
+    reader.emplace(ctx.client().options(), o.load.topic);
+    reader->start();
   }
   catch_interrupts();
-  pacer paced(**to, o, static_cast<std::size_t>(*size));
+  pacer paced(*to, o, static_cast<std::size_t>(size));
   const auto start = clock::now();
-  auto sent = paced.run(milliseconds(*duration_ms));
-  if (!sent) return sent.error();
+  auto sent = paced.run(milliseconds(duration_ms));
   const double elapsed = std::chrono::duration<double>(clock::now() - start).count();
   figures out;
-  out.add("records", static_cast<std::int64_t>(*sent));
-  out.add("records_per_second", static_cast<double>(*sent) / elapsed);
+  out.add("records", static_cast<std::int64_t>(sent));
+  out.add("records_per_second", static_cast<double>(sent) / elapsed);
   out.add_latencies(paced.latencies());
   if (reader) {
-    const histogram& seen = reader->finish(*sent);
+    const histogram& seen = reader->finish(sent);
     const auto ms = [&](double q) { return static_cast<double>(seen.quantile(q)) / 1000; };
     out.add("read", static_cast<std::int64_t>(seen.count()));
     out.add("end_to_end_p50", ms(0.5), "ms");
@@ -180,9 +173,9 @@ outcome<void> run(context& ctx, const latency_options& o) {
     out.add("end_to_end_max", ms(1), "ms");
   }
   out.print(ctx);
-  if ((*to)->producer.records_failed() == 0) return boost::system::in_place_value;
-  return failure{exit_status::failed, "not written: " + counted((*to)->producer.records_failed(), "record") + ", " +
-                                          (*to)->producer.first_failure()->detail};
+  if (to->producer.records_failed() == 0) return;
+  throw failure{exit_status::failed, "not written: " + counted(to->producer.records_failed(), "record") + ", " +
+                                         to->producer.first_failure()->detail};
 }
 
 }  // namespace

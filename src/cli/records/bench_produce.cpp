@@ -22,7 +22,7 @@ struct bench_produce_options {
 double seconds_since(clock::time_point start) { return std::chrono::duration<double>(clock::now() - start).count(); }
 
 // Stops early on ^C; returns how many records were sent.
-outcome<std::uint64_t> pump(producing& to, const bench_produce_options& o, std::size_t size) {
+std::uint64_t pump(producing& to, const bench_produce_options& o, std::size_t size) {
   payloads values(size);
   progress shown;
   const auto start = clock::now();
@@ -46,7 +46,7 @@ outcome<std::uint64_t> pump(producing& to, const bench_produce_options& o, std::
         record.key = as_bytes(key);
       }
       record.value = as_bytes(values.next());
-      if (auto queued = to.producer.send(to.topic, std::nullopt, record); !queued) return failure(queued.error());
+      need(to.producer.send(to.topic, std::nullopt, record));
     }
     if (shown.is_due()) {
       const double done = static_cast<double>(to.producer.records_delivered());
@@ -58,35 +58,32 @@ outcome<std::uint64_t> pump(producing& to, const bench_produce_options& o, std::
   return sent;
 }
 
-outcome<void> run(context& ctx, const bench_produce_options& o) {
-  auto size = parse_bytes(o.load.size);
-  if (!size) return failure(size.error());
-  if (auto there = ensure_topic(ctx, o.load.topic, o.load.partitions); !there) return there;
+void run(context& ctx, const bench_produce_options& o) {
+  auto size = need(parse_bytes(o.load.size));
+  ensure_topic(ctx, o.load.topic, o.load.partitions);
   auto to = start_producing(ctx, o.load.topic, o.producing);
-  if (!to) return to.error();
   histogram latencies;
-  (*to)->producer.when_delivered([&](const net::delivery& d) {
+  to->producer.when_delivered([&](const net::delivery& d) {
     const auto us = std::chrono::duration_cast<std::chrono::microseconds>(clock::now() - d.created).count();
     latencies.add(static_cast<std::uint64_t>(us), static_cast<std::uint64_t>(d.records));
   });
   catch_interrupts();
   const double cpu_before = cpu_seconds();
   const auto start = clock::now();
-  auto sent = pump(**to, o, static_cast<std::size_t>(*size));
-  if (!sent) return sent.error();
+  pump(*to, o, static_cast<std::size_t>(size));
   const double elapsed = seconds_since(start);
-  const auto delivered = static_cast<double>((*to)->producer.records_delivered());
+  const auto delivered = static_cast<double>(to->producer.records_delivered());
   figures out;
   out.add("records", static_cast<std::int64_t>(delivered));
   out.add("time", elapsed, "s");
   out.add("records_per_second", delivered / elapsed);
-  out.add("throughput", delivered * static_cast<double>(*size) / elapsed / 1e6, "MB/s");
+  out.add("throughput", delivered * static_cast<double>(size) / elapsed / 1e6, "MB/s");
   out.add_latencies(latencies);
   out.add("client_cpu", cpu_seconds() - cpu_before, "s");
   out.print(ctx);
-  if ((*to)->producer.records_failed() == 0) return boost::system::in_place_value;
-  return failure{exit_status::failed, "not written: " + counted((*to)->producer.records_failed(), "record") + ", " +
-                                          (*to)->producer.first_failure()->detail};
+  if (to->producer.records_failed() == 0) return;
+  throw failure{exit_status::failed, "not written: " + counted(to->producer.records_failed(), "record") + ", " +
+                                         to->producer.first_failure()->detail};
 }
 
 }  // namespace

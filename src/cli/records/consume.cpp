@@ -32,36 +32,30 @@ struct consume_options {
   group_options group;
 };
 
-outcome<reading_plan> plan_for(const consume_options& o) {
+reading_plan plan_for(const consume_options& o) {
   reading_plan plan;
   plan.topics = o.topics;
   if (!o.partitions.empty()) {
-    auto partitions = parse_partitions(o.partitions);
-    if (!partitions) return failure(partitions.error());
-    plan.partitions = std::move(*partitions);
+    plan.partitions = need(parse_partitions(o.partitions));
   }
   const std::int64_t now_ms = wall_clock_ms();
   // Who names an end wants what is there, not what comes.
   std::string from = o.from.empty() ? (o.until.empty() && !o.from_beginning ? "end" : "beginning") : o.from;
-  auto start = parse_position(from, now_ms);
-  if (!start) return failure(start.error());
-  plan.from = *start;
+  auto start = need(parse_position(from, now_ms));
+  plan.from = start;
   if (!o.until.empty()) {
-    auto end = parse_position(o.until, now_ms);
-    if (!end) return failure(end.error());
-    plan.until = *end;
+    auto end = need(parse_position(o.until, now_ms));
+    plan.until = end;
   }
   return plan;
 }
 
-outcome<std::int64_t> idle_limit_ms(const consume_options& o) {
+std::int64_t idle_limit_ms(const consume_options& o) {
   if (o.idle.empty()) return std::int64_t{-1};
-  auto ms = parse_duration_ms(o.idle);
-  if (!ms) return failure(ms.error());
-  return *ms;
+  return need(parse_duration_ms(o.idle));
 }
 
-outcome<void> read(net::client_fetcher& fetcher, record_printer& out, const consume_options& o, std::int64_t idle_ms) {
+void read(net::client_fetcher& fetcher, record_printer& out, const consume_options& o, std::int64_t idle_ms) {
   std::uint64_t records = 0;
   auto last_record = clock::now();
   net::client_fetcher::on_record handler = [&](std::string_view topic, partition_id p, const protocol::record_view& r) {
@@ -70,43 +64,38 @@ outcome<void> read(net::client_fetcher& fetcher, record_printer& out, const cons
   };
   while (!interrupted() && !fetcher.is_done() && (o.count == 0 || records < o.count)) {
     auto got = fetcher.step(poll_interval, handler);
-    if (auto written = out.flush(); !written) return written;
+    out.flush();
     if (!got && got.error().code == errc::out_of_range) {
-      return failure{exit_status::failed,
-                     got.error().detail + "; see what there is with: jackdaw topic describe --offsets"};
+      throw failure{exit_status::failed,
+                    got.error().detail + "; see what there is with: jackdaw topic describe --offsets"};
     }
-    if (!got) return failure(got.error());
+    if (!got) throw failure(got.error());
     const auto now = clock::now();
     if (*got != 0) last_record = now;
     if (idle_ms >= 0 && now - last_record >= milliseconds(idle_ms)) break;
   }
-  return boost::system::in_place_value;
 }
 
 // Where a partition starts of which the group has no offset.
-outcome<position_spec> group_start(const consume_options& o) {
+position_spec group_start(const consume_options& o) {
   if (!o.partitions.empty() || !o.until.empty()) {
-    return usage(
+    throw usage(
         "a group's members share all partitions and go on: --partitions and --until can't be used with --group");
   }
-  auto start = parse_position(!o.from.empty() ? o.from : o.from_beginning ? "beginning" : "end", wall_clock_ms());
-  if (!start) return failure(start.error());
-  return *start;
+  return need(parse_position(!o.from.empty() ? o.from : o.from_beginning ? "beginning" : "end", wall_clock_ms()));
 }
 
 bool has_registered_keys(const consume_options& o) { return !o.key.empty() && o.key != "true"; }
 
 // Null: nothing is registered, or so nobody says.
-outcome<std::unique_ptr<registered_reader>> reader_for(context& ctx, const consume_options& o) {
+std::unique_ptr<registered_reader> reader_for(context& ctx, const consume_options& o) {
   const bool reads_keys = has_registered_keys(o);
-  if (reads_keys && !is_registered_format(o.key)) return usage("--key takes =avro, =protobuf, =json-schema or nothing");
+  if (reads_keys && !is_registered_format(o.key)) throw usage("--key takes =avro, =protobuf, =json-schema or nothing");
   if (!reads_keys && o.value.empty()) return std::unique_ptr<registered_reader>();
   auto registry = connect_registry(ctx);
-  if (!registry) return registry.error();
   // Without it everything would be shown as it is, which isn't what was asked for.
-  const auto answer = registry->get({.path = {"schemas", "types"}});
-  if (!answer) return answer.error();
-  return std::make_unique<registered_reader>(ctx, std::move(*registry), reads_keys, !o.value.empty());
+  registry.get({.path = {"schemas", "types"}});
+  return std::make_unique<registered_reader>(ctx, std::move(registry), reads_keys, !o.value.empty());
 }
 
 // `--key avro` makes a topic of the word.
@@ -117,16 +106,13 @@ failure with_advice(failure why, const consume_options& o) {
   return why;
 }
 
-outcome<void> consume_with_group(context& ctx, const consume_options& o, const record_format& format) {
+void consume_with_group(context& ctx, const consume_options& o, const record_format& format) {
   auto start = group_start(o);
-  if (!start) return start.error();
   auto idle_ms = idle_limit_ms(o);
-  if (!idle_ms) return idle_ms.error();
   const auto registered = reader_for(ctx, o);
-  if (!registered) return registered.error();
-  record_printer out(format, ctx.is_json(), registered->get());
-  const reading_limits limits{o.count, *idle_ms, o.committed};
-  return consume_as_member(ctx, o.topics, o.group, *start, limits, out);
+  record_printer out(format, ctx.is_json(), registered.get());
+  const reading_limits limits{o.count, idle_ms, o.committed};
+  return consume_as_member(ctx, o.topics, o.group, start, limits, out);
 }
 
 std::string use_of(const consume_options& o) {
@@ -134,27 +120,22 @@ std::string use_of(const consume_options& o) {
   return "consume " + topic + (o.group.name.empty() ? "" : " --group " + word_for_shell(o.group.name));
 }
 
-outcome<void> consume(context& ctx, const consume_options& o) {
+void consume(context& ctx, const consume_options& o) {
   ctx.use = use_of(o);
   const std::string format = !o.format.empty() ? o.format : !o.key.empty() ? "%k\\t%v\\n" : "%v\\n";
-  auto parsed = record_format::parse(format, o.null_text);
-  if (!parsed) return failure(parsed.error());
-  if (!o.group.name.empty()) return consume_with_group(ctx, o, *parsed);
+  auto parsed = need(record_format::parse(format, o.null_text));
+  if (!o.group.name.empty()) return consume_with_group(ctx, o, parsed);
   auto plan = plan_for(o);
-  if (!plan) return plan.error();
   auto idle_ms = idle_limit_ms(o);
-  if (!idle_ms) return idle_ms.error();
-  auto client = ctx.client();
-  if (!client) return client.error();
+  auto& client = ctx.client();
   net::fetcher_options fetching;
   fetching.is_read_committed = o.committed;
-  net::client_fetcher fetcher(**client, fetching);
-  if (auto added = add_sources(**client, *plan, fetcher); !added) return with_advice(added.error(), o);
+  net::client_fetcher fetcher(client, fetching);
+  if (auto added = attempt([&] { add_sources(client, plan, fetcher); }); !added) throw with_advice(added.error(), o);
   const auto registered = reader_for(ctx, o);
-  if (!registered) return registered.error();
   catch_interrupts();
-  record_printer out(std::move(*parsed), ctx.is_json(), registered->get());
-  return read(fetcher, out, o, *idle_ms);
+  record_printer out(std::move(parsed), ctx.is_json(), registered.get());
+  return read(fetcher, out, o, idle_ms);
 }
 
 void declare(command verb, consume_options& o) {

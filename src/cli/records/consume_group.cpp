@@ -17,26 +17,23 @@ namespace {
 
 constexpr milliseconds farewell_time{5000};  // for the last commit and the leaving
 
-outcome<milliseconds> duration(const std::string& text) {
-  auto ms = parse_duration_ms(text);
-  if (!ms) return failure(ms.error());
-  return milliseconds(*ms);
+milliseconds duration(const std::string& text) {
+  auto ms = need(parse_duration_ms(text));
+  return milliseconds(ms);
 }
 
-outcome<net::group_member_options> member_options(const std::vector<std::string>& topics, const group_options& o) {
+net::group_member_options member_options(const std::vector<std::string>& topics, const group_options& o) {
   auto session = duration(o.session_timeout);
-  if (!session) return session.error();
   auto commit = duration(o.commit_interval);
-  if (!commit) return commit.error();
   net::group_member_options out;
   out.group = o.name;
   out.topics = topics;
   std::sort(out.topics.begin(), out.topics.end());
   out.topics.erase(std::unique(out.topics.begin(), out.topics.end()), out.topics.end());
   out.instance_id = o.instance;
-  out.session_timeout = *session;
-  out.heartbeat_interval = std::min(out.heartbeat_interval, *session / 3);
-  out.commit_interval = *commit;
+  out.session_timeout = session;
+  out.heartbeat_interval = std::min(out.heartbeat_interval, session / 3);
+  out.commit_interval = commit;
   return out;
 }
 
@@ -60,30 +57,30 @@ class group_reader {
     };
   }
 
-  outcome<void> run() {
+  void run() {
     last_record_ = clock::now();
-    auto done = read_until_enough();
+    const auto done = attempt([this] { read_until_enough(); });
     const auto left = leave();
-    return done ? left : done;
+    if (!done) throw failure(done.error());
+    need(left);
   }
 
  private:
-  outcome<void> read_until_enough() {
+  void read_until_enough() {
     while (!group_.is_over() && !is_enough()) {
-      if (auto stepped = group_.step(positions_); !stepped) return failure(stepped.error());
-      if (auto opened = follow_assignment(); !opened) return opened;
-      if (auto got = read(); !got) return got;
+      need(group_.step(positions_));
+      follow_assignment();
+      read();
     }
-    return boost::system::in_place_value;
   }
 
   // Whatever it ends by: the others get its partitions at once, not when its session is over. The first error counts.
-  outcome<void> leave() {
-    outcome<void> left(boost::system::in_place_value);
+  result<void> leave() {
+    result<void> left;
     group_.stop();
     for (const auto until = clock::now() + farewell_time; clock::now() < until;
          client_.poll(group_.wait(poll_interval))) {
-      if (auto stepped = group_.step(positions_); !stepped && left) left = failure(stepped.error());
+      if (auto stepped = group_.step(positions_); !stepped && left) left = stepped;
       if (group_.is_over()) return left;
     }
     ctx_.note("the coordinator of " + group_named(group_name_) + " didn't answer the farewell");
@@ -103,39 +100,36 @@ class group_reader {
     return out;
   }
 
-  outcome<void> read() {
+  void read() {
     const milliseconds wait = group_.member().is_over() ? milliseconds(0) : group_.wait(poll_interval);
     if (!fetcher_ || !group_.member().may_read()) {
       client_.poll(wait);
-      return boost::system::in_place_value;
+      return;
     }
     auto got = fetcher_->step(wait, handler_);
     // Only what was written out may be committed.
-    if (auto written = out_.flush(); !written) {
-      is_output_whole_ = false;
-      return written;
-    }
+    is_output_whole_ = false;
+    out_.flush();
+    is_output_whole_ = true;
     if (!got && got.error().code == errc::out_of_range) return find_way_back();
-    if (!got) return failure(got.error());
+    if (!got) throw failure(got.error());
     if (*got != 0) last_record_ = clock::now();
-    return boost::system::in_place_value;
   }
 
-  outcome<void> follow_assignment() {
+  void follow_assignment() {
     const auto& member = group_.member();
-    if (member.assignment_count() == seen_) return boost::system::in_place_value;
+    if (member.assignment_count() == seen_) return;
     seen_ = member.assignment_count();
     fetcher_.reset();
     if (is_verbose_) tell(member);
-    if (member.assigned().empty()) return boost::system::in_place_value;
+    if (member.assigned().empty()) return;
     auto committed = fetch_committed(directory_, group_name_);
-    if (!committed) return committed.error();
     last_record_ = clock::now();
-    return start_fetching(member.assigned(), *committed);
+    return start_fetching(member.assigned(), committed);
   }
 
   // Retention (or a truncation) took what was to be read next. What was handed out is not handed out again.
-  outcome<void> find_way_back() { return start_fetching(group_.member().assigned(), positions()); }
+  void find_way_back() { return start_fetching(group_.member().assigned(), positions()); }
 
   void tell(const net::group_member& member) const {
     std::string text = group_named(group_name_) + " generation " + std::to_string(member.generation()) + ":";
@@ -145,26 +139,23 @@ class group_reader {
   }
 
   // From where the group was, as long as the log holds that; else from where the user wants to start.
-  outcome<void> start_fetching(const net::assigned_partitions& assigned, const std::map<topic_partition, offset>& was) {
+  void start_fetching(const net::assigned_partitions& assigned, const std::map<topic_partition, offset>& was) {
     net::fetcher_options fetching;
     fetching.is_read_committed = limits_.is_read_committed;
     fetching.lane = net::client_lane::fetches;
     fetcher_ = std::make_unique<net::client_fetcher>(client_, fetching);
     for (const auto& [topic, partitions] : assigned) {
-      auto found = find_topic(client_, topic);
+      auto found = attempt([&] { return find_topic(client_, topic); });
       if (!found && found.error().status == exit_status::not_found) continue;  // deleted since it was assigned
-      if (!found) return found.error();
+      if (!found) throw failure(found.error());
       auto begins = list_offsets(client_, topic, partitions, earliest_offset);
-      if (!begins) return begins.error();
       auto ends = list_offsets(client_, topic, partitions, latest_offset);
-      if (!ends) return ends.error();
       auto starts = resolve(client_, topic, partitions, start_);
-      if (!starts) return starts.error();
       for (const partition_id p : partitions) {
         const auto at = was.find({topic, p});
-        const bool is_there = at != was.end() && at->second >= (*begins)[p] && at->second <= (*ends)[p];
-        const offset wanted = is_there ? at->second : (*starts)[p];
-        const offset from = std::clamp(wanted, (*begins)[p], std::max((*begins)[p], (*ends)[p]));
+        const bool is_there = at != was.end() && at->second >= begins[p] && at->second <= ends[p];
+        const offset wanted = is_there ? at->second : starts[p];
+        const offset from = std::clamp(wanted, begins[p], std::max(begins[p], ends[p]));
         if (at != was.end() && !is_there) {
           ctx_.note("topic '" + topic + "' partition " + std::to_string(p.value()) + " has no offset " +
                     std::to_string(at->second.value()) + " any more, where the group was; it goes on at " +
@@ -173,7 +164,6 @@ class group_reader {
         fetcher_->add(topic, p, from);
       }
     }
-    return boost::system::in_place_value;
   }
 
   context& ctx_;
@@ -206,23 +196,19 @@ void declare_group(command verb, group_options& o) {
   verb.add_flag("-v,--verbose", o.is_verbose, "With --group: tell which partitions are assigned");
 }
 
-outcome<void> consume_as_member(context& ctx, const std::vector<std::string>& topics, const group_options& o,
-                                const position_spec& start, const reading_limits& limits, record_printer& out) {
+void consume_as_member(context& ctx, const std::vector<std::string>& topics, const group_options& o,
+                       const position_spec& start, const reading_limits& limits, record_printer& out) {
   auto options = member_options(topics, o);
-  if (!options) return options.error();
-  auto client = ctx.client();
-  if (!client) return client.error();
-  for (const auto& topic : topics) {
-    if (auto found = find_topic(**client, topic); !found) return found.error();
-  }
+  auto& client = ctx.client();
+  for (const auto& topic : topics) find_topic(client, topic);
   catch_interrupts();
-  group_reader reader(ctx, **client, std::move(*options), start, limits, out, o.is_verbose);
+  group_reader reader(ctx, client, std::move(options), start, limits, out, o.is_verbose);
   // By `| head` it ends as everybody does, but not before it has left the group.
   const auto on_broken_pipe = std::signal(SIGPIPE, SIG_IGN);
-  auto done = reader.run();
+  auto done = attempt([&] { return reader.run(); });
   std::signal(SIGPIPE, on_broken_pipe);
   if (!done && is_output_abandoned()) std::raise(SIGPIPE);
-  return done;
+  if (!done) throw failure(done.error());
 }
 
 }  // namespace jackdaw::cli

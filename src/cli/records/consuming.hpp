@@ -24,11 +24,11 @@ struct reading_plan {
 };
 
 // Looks the offsets up and tells the fetcher what to read.
-outcome<void> add_sources(net::client& client, const reading_plan& plan, net::client_fetcher& fetcher);
+void add_sources(net::client& client, const reading_plan& plan, net::client_fetcher& fetcher);
 
 // Where `at` is in each of the partitions. The client must know the topic.
-outcome<std::map<partition_id, offset>> resolve(net::client& client, const std::string& topic,
-                                                const std::vector<partition_id>& partitions, const position_spec& at);
+std::map<partition_id, offset> resolve(net::client& client, const std::string& topic,
+                                       const std::vector<partition_id>& partitions, const position_spec& at);
 
 class registered_reader;
 
@@ -41,7 +41,7 @@ class record_printer {
 
   void add(std::string_view topic, partition_id partition, const protocol::record_view& record);
   // Fails when the output takes no more, on a full disk for one.
-  outcome<void> flush();
+  void flush();
 
  private:
   record_format format_;
@@ -65,7 +65,7 @@ struct group_options {
 };
 void declare_group(command verb, group_options& o);
 // Reads as a member of a group until a limit or ^C, then commits and leaves.
-outcome<void> consume_as_member(context& ctx, const std::vector<std::string>& topics, const group_options& o,
-                                const position_spec& start, const reading_limits& limits, record_printer& out);
+void consume_as_member(context& ctx, const std::vector<std::string>& topics, const group_options& o,
+                       const position_spec& start, const reading_limits& limits, record_printer& out);
 
 }  // namespace jackdaw::cli

@@ -63,36 +63,30 @@ struct record_plan {
   std::optional<registered_writer> values;
 };
 
-outcome<std::optional<std::string>> unescaped(const std::string& text) {
+std::optional<std::string> unescaped(const std::string& text) {
   if (text.empty()) return std::optional<std::string>{};
-  auto plain = unescape(text);
-  if (!plain) return failure(plain.error());
-  return std::optional(std::move(*plain));
+  auto plain = need(unescape(text));
+  return std::optional(std::move(plain));
 }
 
-outcome<record_plan> plan_for(const produce_options& o) {
+record_plan plan_for(const produce_options& o) {
   record_plan plan;
   auto key_separator = unescaped(o.key_separator);
-  if (!key_separator) return key_separator.error();
   auto header_separator = unescaped(o.header_separator);
-  if (!header_separator) return header_separator.error();
   auto delimiter = unescaped(o.delimiter);
-  if (!delimiter) return delimiter.error();
-  if (o.has_delimiter && !*delimiter) return usage("the delimiter is empty");
-  plan.lines = {*key_separator, *header_separator, o.empty_is_null};
-  plan.delimiter = *delimiter;
+  if (o.has_delimiter && !delimiter) throw usage("the delimiter is empty");
+  plan.lines = {key_separator, header_separator, o.empty_is_null};
+  plan.delimiter = delimiter;
   if (!o.key.empty()) plan.key = o.key;
-  if (plan.key && plan.lines.key_separator) return usage("give one of --key and --key-separator");
+  if (plan.key && plan.lines.key_separator) throw usage("give one of --key and --key-separator");
   for (const auto& text : o.headers) {
-    auto pair = parse_pair(text);
-    if (!pair) return failure(pair.error());
-    plan.headers.push_back(std::move(*pair));
+    auto pair = need(parse_pair(text));
+    plan.headers.push_back(std::move(pair));
   }
   if (o.partition >= 0) plan.partition = partition_id{o.partition};
   if (!o.timestamp.empty()) {
-    auto ms = parse_time_ms(o.timestamp, wall_clock_ms());
-    if (!ms) return failure(ms.error());
-    plan.timestamp_ms = *ms;
+    auto ms = need(parse_time_ms(o.timestamp, wall_clock_ms()));
+    plan.timestamp_ms = ms;
   }
   return plan;
 }
@@ -101,30 +95,24 @@ outcome<record_plan> plan_for(const produce_options& o) {
 bool is_format(const produce_options& o) { return !o.schema.empty() && is_registered_format(o.value); }
 
 // Whoever writes `--value avro` alone hardly wants a record with this word.
-outcome<void> check_format(const produce_options& o) {
-  if (!is_registered_format(o.value) || !o.schema.empty()) return boost::system::in_place_value;
-  return usage("--value " + o.value +
-               " needs to know the schema: --schema FILE, an id, or latest for the last one of " + o.topic + "-value");
+void check_format(const produce_options& o) {
+  if (!is_registered_format(o.value) || !o.schema.empty()) return;
+  throw usage("--value " + o.value + " needs to know the schema: --schema FILE, an id, or latest for the last one of " +
+              o.topic + "-value");
 }
 
-outcome<void> add_schemas(context& ctx, const produce_options& o, record_plan& plan) {
-  if (o.schema.empty() && o.key_schema.empty()) return boost::system::in_place_value;
+void add_schemas(context& ctx, const produce_options& o, record_plan& plan) {
+  if (o.schema.empty() && o.key_schema.empty()) return;
   auto registry = connect_registry(ctx);
-  if (!registry) return registry.error();
   if (!o.schema.empty()) {
-    auto writer = registered_writer::make(*registry, o.topic + "-value", o.schema, is_format(o) ? o.value : "");
-    if (!writer) return writer.error();
-    plan.values = std::move(*writer);
+    plan.values = registered_writer::make(registry, o.topic + "-value", o.schema, is_format(o) ? o.value : "");
   }
-  if (o.key_schema.empty()) return boost::system::in_place_value;
-  auto writer = registered_writer::make(*registry, o.topic + "-key", o.key_schema, "");
-  if (!writer) return writer.error();
-  plan.keys = std::move(*writer);
-  if (!plan.key) return boost::system::in_place_value;
+  if (o.key_schema.empty()) return;
+  plan.keys = registered_writer::make(registry, o.topic + "-key", o.key_schema, "");
+  if (!plan.key) return;
   const auto key = plan.keys->write(*plan.key);
-  if (!key) return failure{exit_status::failed, "the key: " + key.error().detail};
+  if (!key) throw failure{exit_status::failed, "the key: " + key.error().detail};
   plan.key = as_text(*key);
-  return boost::system::in_place_value;
 }
 
 // Feeds one producer with records, at a rate if there is one, and tells how it goes.
@@ -134,50 +122,45 @@ class feed {
       : to_(to), plan_(plan), rate_(rate), started_(clock::now()) {}
 
   // Keys and values of registered schemas are still JSON in `line`.
-  outcome<void> add(const parsed_line& line) {
-    auto written = as_registered(line);
-    return written ? send(*written) : written.error();
-  }
+  void add(const parsed_line& line) { send(as_registered(line)); }
 
-  outcome<void> add_line(std::string_view text) {
+  void add_line(std::string_view text) {
     ++line_number_;
     // Editors leave blank lines, which have neither a key nor JSON.
     const bool needs_text = plan_.lines.key_separator || (plan_.values && !plan_.lines.empty_is_null);
     const bool has_key = plan_.lines.key_separator && text.find(*plan_.lines.key_separator) != std::string_view::npos;
-    if (needs_text && !has_key && text.find_first_not_of(" \t") == std::string_view::npos)
-      return boost::system::in_place_value;
+    if (needs_text && !has_key && text.find_first_not_of(" \t") == std::string_view::npos) return;
     const auto parsed = parse_line(text, plan_.lines);
-    if (!parsed) return misfit(parsed.error().detail);
-    const auto line = as_registered(*parsed);
-    return line ? send(*line) : misfit(line.error().text);
+    if (!parsed) throw misfit(parsed.error().detail);
+    const auto line = attempt([&] { return as_registered(*parsed); });
+    if (!line) throw misfit(line.error().text);
+    send(*line);
   }
 
-  outcome<void> read_lines(int fd) {
+  void read_lines(int fd) {
     record_splitter records(plan_.delimiter);
     std::vector<char> chunk(64 * 1024);
     while (!interrupted() && !to_.producer.is_refused()) {
       if (!to_.producer.step(milliseconds(1000), fd)) continue;
       const ssize_t got = ::read(fd, chunk.data(), chunk.size());
       if (got < 0 && errno == EINTR) continue;
-      if (got < 0) return failure{exit_status::failed, std::string("the input can't be read, ") + std::strerror(errno)};
+      if (got < 0) throw failure{exit_status::failed, std::string("the input can't be read, ") + std::strerror(errno)};
       if (got == 0) break;
-      if (auto added = records.add({chunk.data(), static_cast<std::size_t>(got)}); !added)
-        return no_text(added.error());
-      if (auto done = take_lines(records); !done) return done;
+      if (auto added = records.add({chunk.data(), static_cast<std::size_t>(got)}); !added) throw no_text(added.error());
+      take_lines(records);
     }
     if (records.is_utf16()) std::fputs("the input was read as UTF-16; -d '\\n' keeps the bytes\n", stderr);
-    if (auto finished = records.finish(); !finished && !interrupted()) return no_text(finished.error());
+    if (auto finished = records.finish(); !finished && !interrupted()) throw no_text(finished.error());
     return take_lines(records);
   }
 
  private:
-  outcome<void> take_lines(record_splitter& records) {
+  void take_lines(record_splitter& records) {
     while (!interrupted()) {
       const auto line = records.next();
       if (!line) break;
-      if (auto done = add_line(*line); !done) return done;
+      add_line(*line);
     }
-    return boost::system::in_place_value;
   }
 
   static failure no_text(const error& why) {
@@ -189,7 +172,7 @@ class feed {
   }
 
   // What it returns shows bytes that live until the next call.
-  outcome<parsed_line> as_registered(parsed_line line) {
+  parsed_line as_registered(parsed_line line) {
     const auto write = [](const std::optional<registered_writer>& writer, std::optional<std::string_view>& part,
                           std::vector<std::byte>& bytes) -> result<void> {
       if (!writer || !part) return {};
@@ -202,13 +185,13 @@ class feed {
       return {};
     };
     if (auto done = write(plan_.keys, line.key, key_); !done)
-      return failure{exit_status::failed, "the key: " + done.error().detail};
+      throw failure{exit_status::failed, "the key: " + done.error().detail};
     if (auto done = write(plan_.values, line.value, value_); !done)
-      return failure{exit_status::failed, "the value: " + done.error().detail};
+      throw failure{exit_status::failed, "the value: " + done.error().detail};
     return line;
   }
 
-  outcome<void> send(const parsed_line& line) {
+  void send(const parsed_line& line) {
     wait_for_turn();
     std::vector<protocol::record_header> headers;
     for (const auto& [name, value] : plan_.headers) headers.push_back({name, as_bytes(value)});
@@ -221,10 +204,8 @@ class feed {
     if (line.value) record.value = as_bytes(*line.value);
     record.headers = headers;
     ++sent_;
-    auto sent = to_.producer.send(to_.topic, plan_.partition, record);
-    if (!sent) return failure(sent.error());
+    need(to_.producer.send(to_.topic, plan_.partition, record));
     show_progress();
-    return boost::system::in_place_value;
   }
 
   void wait_for_turn() {
@@ -252,22 +233,20 @@ class feed {
   progress progress_;
 };
 
-outcome<void> feed_files(feed& to, const produce_options& o) {
+void feed_files(feed& to, const produce_options& o) {
   for (const auto& path : o.files) {
     if (o.whole_files) {
       const auto content = o.schema.empty() ? read_bytes(path) : read_text(path);
-      if (!content) return content.error();
-      if (auto done = to.add({std::nullopt, *content, {}}); !done) return done;
+      to.add({std::nullopt, content, {}});
       continue;
     }
     const net::unique_fd fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-    if (!fd) return failure{exit_status::failed, path + ": " + std::strerror(errno)};
-    if (auto done = to.read_lines(fd.get()); !done) return done;
+    if (!fd) throw failure{exit_status::failed, path + ": " + std::strerror(errno)};
+    to.read_lines(fd.get());
   }
-  return boost::system::in_place_value;
 }
 
-outcome<void> feed_all(feed& to, const produce_options& o) {
+void feed_all(feed& to, const produce_options& o) {
   if (o.is_tombstone) return to.add({});
   if (o.has_value && !is_format(o)) return to.add({std::nullopt, o.value, {}});
   if (!o.files.empty()) return feed_files(to, o);
@@ -281,28 +260,25 @@ void report_deliveries(producing& to) {
   });
 }
 
-outcome<void> produce(context& ctx, const produce_options& o) {
+void produce(context& ctx, const produce_options& o) {
   ctx.use = "produce " + word_for_shell(o.topic);
-  if (auto checked = check_format(o); !checked) return checked;
+  check_format(o);
   auto plan = plan_for(o);
-  if (!plan) return plan.error();
   auto to = start_producing(ctx, o.topic, o.producing);
-  if (!to) return to.error();
   // After that: nothing is registered for a topic that isn't there.
-  if (auto added = add_schemas(ctx, o, *plan); !added) return added;
-  if (o.verbose) report_deliveries(**to);
+  add_schemas(ctx, o, plan);
+  if (o.verbose) report_deliveries(*to);
   catch_interrupts();
-  outcome<void> fed(boost::system::in_place_value);
-  {
-    feed records(**to, *plan, o.rate);
-    fed = feed_all(records, o);
-  }
-  if (interrupted() && !(*to)->producer.is_idle())
+  const auto fed = attempt([&] {
+    feed records(*to, plan, o.rate);
+    feed_all(records, o);
+  });
+  if (interrupted() && !to->producer.is_idle())
     std::fputs("waiting until what was read is written; ^C ends that\n", stderr);
   // What was read before a bad line is still delivered.
-  (*to)->producer.flush();
-  const auto finished = finish_producing(ctx, **to);
-  return fed ? finished : fed;
+  to->producer.flush();
+  const auto finished = attempt([&] { finish_producing(ctx, *to); });
+  if (!fed || !finished) throw failure((fed ? finished : fed).error());
 }
 
 void declare(command verb, produce_options& o) {

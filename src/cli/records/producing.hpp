@@ -28,8 +28,8 @@ struct producing {
 
 void declare_producing(command verb, producing_options& o);
 // A producer that is ready to send to `topic`, which must exist.
-outcome<std::unique_ptr<producing>> start_producing(context& ctx, const std::string& topic, const producing_options& o);
+std::unique_ptr<producing> start_producing(context& ctx, const std::string& topic, const producing_options& o);
 // A failure when records were lost; prints the counts with -o json.
-outcome<void> finish_producing(context& ctx, const producing& p);
+void finish_producing(context& ctx, const producing& p);
 
 }  // namespace jackdaw::cli

@@ -26,16 +26,14 @@ constexpr std::chrono::seconds pause_after_silence{5};
 constexpr std::size_t schemas_max = 10'000;
 
 // In the default context, as ids in records are.
-outcome<std::int32_t> find_id(registry_client& registry, const protocol::schema_id& named) {
+std::int32_t find_id(registry_client& registry, const protocol::schema_id& named) {
   if (named.guid.is_zero()) return named.number;
   const auto ids = registry.get({.path = {"schemas", "guids", guid_text(named.guid), "ids"}});
-  if (!ids) return ids.error();
-  if (const auto* all = ids->if_array()) {
-    for (const auto& one : *all) {
+  if (const auto* all = ids.if_array()) {
+    for (const auto& one : *all)
       if (text_at(one, "context") == ".") return number_at(one, "id");
-    }
   }
-  return failure{exit_status::not_found, "there is no schema " + guid_text(named.guid)};
+  throw failure{exit_status::not_found, "there is no schema " + guid_text(named.guid)};
 }
 
 }  // namespace
@@ -44,19 +42,17 @@ bool is_registered_format(std::string_view word) noexcept {
   return std::find(registered_formats.begin(), registered_formats.end(), word) != registered_formats.end();
 }
 
-outcome<registered_schema> find_schema(registry_client& registry, std::int32_t id) {
+registered_schema find_schema(registry_client& registry, std::int32_t id) {
   auto found = registry.get({.path = {"schemas", "ids", std::to_string(id)}});
-  if (!found) return found.error();
-  const auto dependencies = dependencies_of(references_in(*found), [&registry](const schema_reference& r) {
+  const auto dependencies = dependencies_of(references_in(found), [&registry](const schema_reference& r) {
     return registry.get(
         {.path = {"subjects", r.subject, "versions", std::to_string(r.version)}, .query = {{"deleted", "true"}}});
   });
-  if (!dependencies) return dependencies.error();
-  const auto name = text_at(*found, "schemaType");
+  const auto name = text_at(found, "schemaType");
   const auto type = schema::type_named(name.empty() ? "AVRO" : name);
-  if (!type) return failure{exit_status::failed, "schemas of type " + name + " can't be read"};
-  auto parsed = schema::parse(*type, text_at(*found, "schema"), *dependencies, schema::schema_age::old);
-  if (!parsed) return failure{exit_status::failed, parsed.error().detail};
+  if (!type) throw failure{exit_status::failed, "schemas of type " + name + " can't be read"};
+  auto parsed = schema::parse(*type, text_at(found, "schema"), dependencies, schema::schema_age::old);
+  if (!parsed) throw failure{exit_status::failed, parsed.error().detail};
   return registered_schema{id, std::move(*parsed)};
 }
 
@@ -64,8 +60,7 @@ const registered_reader::known_schema& registered_reader::find(const protocol::s
   const auto at = schemas_.find(named);
   if (at != schemas_.end() && clock::now() < at->second.asked_again_at) return at->second;
   if (schemas_.size() >= schemas_max) schemas_.clear();
-  const auto id = find_id(registry_, named);
-  auto found = id ? find_schema(registry_, *id) : outcome<registered_schema>(id.error());
+  auto found = attempt([&] { return find_schema(registry_, find_id(registry_, named)); });
   known_schema known{.asked_again_at = clock::time_point::max()};
   if (found) {
     known.id = found->id;
@@ -116,30 +111,26 @@ registered_parts registered_reader::read(std::string_view topic, partition_id pa
   return out;
 }
 
-outcome<registered_writer> registered_writer::make(registry_client& registry, const std::string& subject,
-                                                   const std::string& named, std::string_view format) {
+registered_writer registered_writer::make(registry_client& registry, const std::string& subject,
+                                          const std::string& named, std::string_view format) {
   const bool is_id = !named.empty() && named.find_first_not_of("0123456789") == std::string::npos;
   std::int32_t id = 0;
   if (is_id) {
     const auto parsed = parse_schema_id(named);
-    if (!parsed) return parsed.error();
-    id = *parsed;
+    id = parsed;
   } else if (named == "latest") {
     auto latest = registry.get({.path = {"subjects", subject, "versions", "latest"}});
-    if (!latest) return latest.error();
-    id = number_at(*latest, "id");
+    id = number_at(latest, "id");
   } else {
     schema_file file{.path = named, .type = format == "registry" ? "" : std::string(format)};
     auto registered = register_schema(registry, subject, file);
-    if (!registered) return registered.error();
-    id = number_at(*registered, "id");
+    id = number_at(registered, "id");
   }
   auto found = find_schema(registry, id);
-  if (!found) return found.error();
-  const auto type = boost::algorithm::to_lower_copy(std::string(schema::name_of(found->schema->type())));
+  const auto type = boost::algorithm::to_lower_copy(std::string(schema::name_of(found.schema->type())));
   const bool is_other = !format.empty() && format != "registry" && format != (type == "json" ? "json-schema" : type);
-  if (is_other) return usage("schema " + std::to_string(id) + " is of type " + type + ", not " + std::string(format));
-  return registered_writer(std::move(*found));
+  if (is_other) throw usage("schema " + std::to_string(id) + " is of type " + type + ", not " + std::string(format));
+  return registered_writer(std::move(found));
 }
 
 result<std::vector<std::byte>> registered_writer::write(std::string_view json) const {

@@ -24,7 +24,7 @@ struct registered_schema {
   std::int32_t id = 0;
   schema::schema_ptr schema;
 };
-outcome<registered_schema> find_schema(registry_client& registry, std::int32_t id);
+registered_schema find_schema(registry_client& registry, std::int32_t id);
 
 // Turns what records hold into JSON for people. What can't be, stays as it is: a note says so once for each reason.
 class registered_reader {
@@ -65,8 +65,8 @@ class registered_writer {
  public:
   // `named`: a file with a schema, which is registered for `subject`; an id; or `latest`, the subject's last version.
   // `format`: --value's word; empty: the file says its type.
-  static outcome<registered_writer> make(registry_client& registry, const std::string& subject,
-                                         const std::string& named, std::string_view format);
+  static registered_writer make(registry_client& registry, const std::string& subject, const std::string& named,
+                                std::string_view format);
 
   // errc::invalid_argument names the field that doesn't fit.
   result<std::vector<std::byte>> write(std::string_view json) const;

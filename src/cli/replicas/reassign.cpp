@@ -17,18 +17,17 @@ using state = plan_broker::state;
 
 bool is_forced(const plan_options& o) { return !o.remove.empty() || o.replicas != 0; }
 
-outcome<std::vector<partition_move>> read_plan(net::client& client, const std::string& file) {
+std::vector<partition_move> read_plan(net::client& client, const std::string& file) {
   const auto text = read_text(file);
-  if (!text) return text.error();
-  auto moves = parse_moves(*text);
-  if (!moves) return failure{exit_status::usage, file + ": " + moves.error().detail};
-  if (auto fresh = client.refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+  auto moves = parse_moves(text);
+  if (!moves) throw failure{exit_status::usage, file + ": " + moves.error().detail};
+  need(client.refresh_metadata(std::nullopt));
   std::vector<partition_move> out;
   for (auto& m : *moves) {
     const auto* now = client.metadata().partition(m.topic, m.id);
     if (now == nullptr) {
-      return failure{exit_status::not_found,
-                     file + ": there is no partition " + m.topic + ":" + std::to_string(m.id.value())};
+      throw failure{exit_status::not_found,
+                    file + ": there is no partition " + m.topic + ":" + std::to_string(m.id.value())};
     }
     m.from = now->replicas;
     if (m.from != m.to) out.push_back(std::move(m));
@@ -50,36 +49,33 @@ std::map<broker_id, plan_broker> all_brokers(const net::cluster_metadata& metada
   return out;
 }
 
-outcome<void> check_topics(net::client& client, const partition_selection& selection) {
+void check_topics(net::client& client, const partition_selection& selection) {
   for (const auto& [topic, partitions] : selection) {
-    if (auto found = find_topic(client, topic); !found) return found.error();
+    find_topic(client, topic);
     for (const partition_id id : partitions.value_or(std::vector<partition_id>{})) {
       if (client.metadata().partition(topic, id) != nullptr) continue;
-      return failure{exit_status::not_found, "topic '" + topic + "' has no partition " + std::to_string(id.value())};
+      throw failure{exit_status::not_found, "topic '" + topic + "' has no partition " + std::to_string(id.value())};
     }
   }
-  return boost::system::in_place_value;
 }
 
-outcome<void> plan(context& ctx, const plan_options& o) {
+void plan(context& ctx, const plan_options& o) {
   auto moves = make_plan(ctx, o);
-  if (!moves) return moves.error();
   if (ctx.is_json()) {
-    context::print(format_moves(*moves) + "\n");
-    return boost::system::in_place_value;
+    context::print(format_moves(moves) + "\n");
+    return;
   }
-  if (moves->empty()) {
+  if (moves.empty()) {
     ctx.note("nothing has to move");
-    return boost::system::in_place_value;
+    return;
   }
   table rows({{"topic"}, {"partition"}, {"replicas"}, {"new_replicas"}, {"copy_to"}, {"delete_from"}});
-  for (const auto& m : *moves) {
+  for (const auto& m : moves) {
     rows.add({m.topic, std::int64_t{m.id.value()}, numbers(m.from), numbers(m.to), numbers(m.added()),
               numbers(m.removed())});
   }
   ctx.print(rows);
-  ctx.note(summary_of(ctx, *moves) + "; do it with: jackdaw reassign run");
-  return boost::system::in_place_value;
+  ctx.note(summary_of(ctx, moves) + "; do it with: jackdaw reassign run");
 }
 
 }  // namespace
@@ -93,26 +89,24 @@ void declare_plan(command verb, plan_options& o) {
   verb.footer("Racks are kept apart. As little as possible is copied.");
 }
 
-outcome<std::vector<partition_move>> make_plan(context& ctx, const plan_options& o) {
+std::vector<partition_move> make_plan(context& ctx, const plan_options& o) {
   const bool is_planned = is_forced(o) || o.is_even;
   if (is_planned == !o.file.empty()) {
-    return usage("say what for: --balance, --remove BROKERS, --replicas N, or --file PLAN alone");
+    throw usage("say what for: --balance, --remove BROKERS, --replicas N, or --file PLAN alone");
   }
-  if (!o.file.empty() && !o.topics.empty()) return usage("a plan's file names its topics itself");
+  if (!o.file.empty() && !o.topics.empty()) throw usage("a plan's file names its topics itself");
   auto selection = parse_selection(o.topics);
-  if (!selection) return selection.error();
-  auto client = ctx.client();
-  if (!client) return client.error();
-  if (!o.file.empty()) return read_plan(**client, o.file);
-  if (auto there = check_topics(**client, *selection); !there) return there.error();
-  if (auto fresh = (*client)->refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
-  const auto& metadata = (*client)->metadata();
+  auto& client = ctx.client();
+  if (!o.file.empty()) return read_plan(client, o.file);
+  check_topics(client, selection);
+  need(client.refresh_metadata(std::nullopt));
+  const auto& metadata = client.metadata();
   auto brokers = all_brokers(metadata);
   for (const std::int32_t id : o.remove) {
     const auto at = brokers.find(broker_id{id});
     if (at == brokers.end()) {
-      return failure{exit_status::not_found, "there is no broker " + std::to_string(id) +
-                                                 ", and no replica on it; see: jackdaw cluster describe"};
+      throw failure{exit_status::not_found, "there is no broker " + std::to_string(id) +
+                                                ", and no replica on it; see: jackdaw cluster describe"};
     }
     at->second.is = state::leaving;
   }
@@ -120,7 +114,7 @@ outcome<std::vector<partition_move>> make_plan(context& ctx, const plan_options&
   for (const auto& [name, topic] : metadata.topics()) {
     for (const auto& p : topic.partitions) {
       if (p.replicas.empty()) continue;
-      if (is_selected(*selection, {name, p.id})) {
+      if (is_selected(selection, {name, p.id})) {
         partitions.push_back({name, p.id, p.replicas, p.in_sync});
       } else if (!o.is_even) {  // topics that are named get spread among themselves
         for (const broker_id id : p.replicas) ++brokers[id].other_replicas;
@@ -131,7 +125,7 @@ outcome<std::vector<partition_move>> make_plan(context& ctx, const plan_options&
   std::vector<plan_broker> list;
   for (auto& [id, b] : brokers) list.push_back(std::move(b));
   auto moves = plan_moves(list, partitions, {o.replicas == 0 ? std::nullopt : std::optional(o.replicas), o.is_even});
-  if (!moves) return failure{exit_status::failed, moves.error().detail};
+  if (!moves) throw failure{exit_status::failed, moves.error().detail};
   return std::move(*moves);
 }
 
@@ -144,12 +138,11 @@ std::string summary_of(context& ctx, const std::vector<partition_move>& moves) {
     replicas += m.added().size();
   }
   std::string text = counted(moves.size(), "partition") + (moves.size() == 1 ? " changes" : " change");
-  auto client = ctx.client();
-  if (copied.empty() || !client) return text + ", nothing has to be copied";
-  const replica_sizes sizes = sizes_in_bytes(**client, copied);
+  if (copied.empty()) return text + ", nothing has to be copied";
+  const replica_sizes sizes = sizes_in_bytes(ctx.client(), copied);
   double bytes = 0;
   for (const auto& m : moves) {
-    const auto* now = (*client)->metadata().partition(m.topic, m.id);
+    const auto* now = ctx.client().metadata().partition(m.topic, m.id);
     const auto size = now == nullptr ? sizes.end() : sizes.find({{m.topic, m.id}, now->leader});
     if (size != sizes.end()) bytes += static_cast<double>(size->second) * static_cast<double>(m.added().size());
   }

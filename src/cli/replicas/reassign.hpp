@@ -19,7 +19,7 @@ struct plan_options {
   std::string file;
 };
 void declare_plan(command verb, plan_options& o);
-outcome<std::vector<partition_move>> make_plan(context& ctx, const plan_options& o);
+std::vector<partition_move> make_plan(context& ctx, const plan_options& o);
 
 // How much has to be copied, and who leads elsewhere: "2 partitions change: 3 replicas to copy, 1.2 GiB".
 std::string summary_of(context& ctx, const std::vector<partition_move>& moves);
@@ -34,7 +34,7 @@ struct copied_bytes {
 
 // Waits until nothing is under way of `these`, or of all where that is nothing, and tells how far it is meanwhile.
 // Then, if nobody else's moves are under way, takes throttles away.
-outcome<void> wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these);
+void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these);
 copied_bytes progress_of(const std::vector<ongoing_move>& moves, const replica_sizes& sizes, const net::client& client);
 
 }  // namespace jackdaw::cli

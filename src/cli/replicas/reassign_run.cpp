@@ -16,100 +16,84 @@ struct run_options {
 };
 
 // Where the order of replicas changed the leader is another one now.
-outcome<void> lead_as_planned(context& ctx, const std::vector<partition_move>& moves) {
+void lead_as_planned(context& ctx, const std::vector<partition_move>& moves) {
   std::vector<topic_partition> changed;
-  for (const auto& m : moves) {
+  for (const auto& m : moves)
     if (m.to.front() != m.from.front()) changed.emplace_back(m.topic, m.id);
-  }
-  auto client = ctx.client();
-  if (changed.empty() || !client) return boost::system::in_place_value;
-  auto results = elect(**client, election::preferred, changed);
-  if (!results) return results.error();
-  return boost::system::in_place_value;
+  if (!changed.empty()) elect(ctx.client(), election::preferred, changed);
 }
 
-outcome<void> check_arrival(context& ctx, const std::vector<partition_move>& moves) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  if (auto fresh = (*client)->refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+void check_arrival(context& ctx, const std::vector<partition_move>& moves) {
+  auto& client = ctx.client();
+  need(client.refresh_metadata(std::nullopt));
   for (const auto& m : moves) {
-    const auto* now = (*client)->metadata().partition(m.topic, m.id);
+    const auto* now = client.metadata().partition(m.topic, m.id);
     if (now == nullptr || now->replicas == m.to) continue;  // deleted meanwhile, or as planned
-    return failure{exit_status::failed, "partition " + m.topic + ":" + std::to_string(m.id.value()) +
-                                            " isn't where it should be, somebody cancelled or changed its move; see: "
-                                            "jackdaw topic describe " +
-                                            m.topic};
+    throw failure{exit_status::failed, "partition " + m.topic + ":" + std::to_string(m.id.value()) +
+                                           " isn't where it should be, somebody cancelled or changed its move; see: "
+                                           "jackdaw topic describe " +
+                                           m.topic};
   }
-  return boost::system::in_place_value;
 }
 
-outcome<void> give_up(context& ctx, const failure& why) {
-  auto client = ctx.client();
-  auto others = client ? list_moves(**client) : client.error();
-  if (!others || !others->empty()) return why;
-  if (auto set = find_throttle(ctx); set && set->is_set()) (void)remove_throttle(ctx, *set);
-  return why;
+void remove_idle_throttle(context& ctx) {
+  if (!list_moves(ctx.client()).empty()) return;
+  if (const auto set = find_throttle(ctx); set.is_set()) remove_throttle(ctx, set);
 }
 
-outcome<void> run(context& ctx, const run_options& o) {
+void run(context& ctx, const run_options& o) {
   std::uint64_t rate = 0;
   if (!o.throttle.empty()) {
-    auto parsed = parse_bytes(o.throttle);
-    if (!parsed) return failure(parsed.error());
-    rate = *parsed;
-    if (rate == 0) return usage("a throttle of 0 would stop everything; leave it out for none");
+    auto parsed = need(parse_bytes(o.throttle));
+    rate = parsed;
+    if (rate == 0) throw usage("a throttle of 0 would stop everything; leave it out for none");
   }
   auto moves = make_plan(ctx, o.plan);
-  if (!moves) return moves.error();
-  if (moves->empty()) {
+  if (moves.empty()) {
     ctx.note("nothing has to move");
-    return boost::system::in_place_value;
+    return;
   }
-  ctx.note(summary_of(ctx, *moves));
-  if (rate != 0) {
-    if (auto set = throttle_moves(ctx, *moves, rate); !set) return give_up(ctx, set.error());
+  ctx.note(summary_of(ctx, moves));
+  try {
+    if (rate != 0) throttle_moves(ctx, moves, rate);
+    start_moves(ctx, moves);
+  } catch (const failure&) {
+    attempt([&] { remove_idle_throttle(ctx); });
+    throw;
   }
-  if (auto started = start_moves(ctx, *moves); !started) return give_up(ctx, started.error());
   if (o.no_wait) {
     ctx.note("it goes on by itself; see how far it is, and end it, with: jackdaw reassign status --wait");
-    return boost::system::in_place_value;
+    return;
   }
   std::set<topic_partition> these;
-  for (const auto& m : *moves) these.insert({m.topic, m.id});
-  if (auto done = wait_for_moves(ctx, these); !done) return done;
-  if (auto led = lead_as_planned(ctx, *moves); !led) return led;
-  if (auto there = check_arrival(ctx, *moves); !there) return there;
+  for (const auto& m : moves) these.insert({m.topic, m.id});
+  wait_for_moves(ctx, these);
+  lead_as_planned(ctx, moves);
+  check_arrival(ctx, moves);
   ctx.note("done");
-  return boost::system::in_place_value;
 }
 
 struct cancel_options {
   std::vector<std::string> topics;
 };
 
-outcome<void> cancel(context& ctx, const cancel_options& o) {
+void cancel(context& ctx, const cancel_options& o) {
   auto selection = parse_selection(o.topics);
-  if (!selection) return selection.error();
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto all = list_moves(**client);
-  if (!all) return all.error();
+  auto& client = ctx.client();
+  auto all = list_moves(client);
   std::vector<partition_move> back;
-  for (const auto& m : *all) {
-    if (is_selected(*selection, m.partition)) back.push_back({m.partition.first, m.partition.second, {}, {}});
+  for (const auto& m : all) {
+    if (is_selected(selection, m.partition)) back.push_back({m.partition.first, m.partition.second, {}, {}});
   }
   if (back.empty()) {
     ctx.note("nothing is under way" + std::string(o.topics.empty() ? "" : " there"));
-  } else if (auto done = start_moves(ctx, back); !done) {
-    return done;
-  }
-  if (back.size() == all->size()) {
+  } else
+    start_moves(ctx, back);
+  if (back.size() == all.size()) {
     auto set = find_throttle(ctx);
-    if (!set) return set.error();
-    if (auto removed = remove_throttle(ctx, *set); !removed) return removed;
+    remove_throttle(ctx, set);
   }
   if (!back.empty()) ctx.note(counted(back.size(), "partition") + " back where they were");
-  return boost::system::in_place_value;
 }
 
 }  // namespace

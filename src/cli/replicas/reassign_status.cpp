@@ -57,20 +57,16 @@ void print_moves(context& ctx, net::client& client, const std::vector<ongoing_mo
   ctx.print(rows);
 }
 
-outcome<void> status(context& ctx, const status_options& o) {
+void status(context& ctx, const status_options& o) {
   if (o.wait) return wait_for_moves(ctx, std::nullopt);
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto moves = list_moves(**client);
-  if (!moves) return moves.error();
+  auto& client = ctx.client();
+  auto moves = list_moves(client);
   auto limit = find_throttle(ctx);
-  if (!limit) return limit.error();
-  if (moves->empty()) {
+  if (moves.empty()) {
     ctx.note("nothing is under way");
-    if (limit->is_set()) ctx.note("a throttle is still set; take it away with: jackdaw reassign status --wait");
+    if (limit.is_set()) ctx.note("a throttle is still set; take it away with: jackdaw reassign status --wait");
   }
-  if (!moves->empty() || ctx.is_json()) print_moves(ctx, **client, *moves, *limit);
-  return boost::system::in_place_value;
+  if (!moves.empty() || ctx.is_json()) print_moves(ctx, client, moves, limit);
 }
 
 }  // namespace
@@ -92,34 +88,31 @@ copied_bytes progress_of(const std::vector<ongoing_move>& moves, const replica_s
   return out;
 }
 
-outcome<void> wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these) {
-  auto client = ctx.client();
-  if (!client) return client.error();
+void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these) {
+  auto& client = ctx.client();
   catch_interrupts();
   progress shown;
   for (;;) {
-    auto all = list_moves(**client);
-    if (!all) return all.error();
+    auto all = list_moves(client);
     std::vector<ongoing_move> left;
-    std::copy_if(all->begin(), all->end(), std::back_inserter(left),
+    std::copy_if(all.begin(), all.end(), std::back_inserter(left),
                  [&](const auto& m) { return !these || these->contains(m.partition); });
     if (left.empty()) {
       shown.clear();
-      if (!all->empty()) return boost::system::in_place_value;  // others still need the throttle
+      if (!all.empty()) return;  // others still need the throttle
       auto set = find_throttle(ctx);
-      if (!set) return set.error();
-      return remove_throttle(ctx, *set);
+      return remove_throttle(ctx, set);
     }
     if (shown.is_due()) {
-      if (auto fresh = (*client)->refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
-      const replica_sizes sizes = sizes_in_bytes(**client, partitions_of(left));
-      shown.show(counted(left.size(), "partition") + " under way, " + progress_of(left, sizes, **client).describe());
+      need(client.refresh_metadata(std::nullopt));
+      const replica_sizes sizes = sizes_in_bytes(client, partitions_of(left));
+      shown.show(counted(left.size(), "partition") + " under way, " + progress_of(left, sizes, client).describe());
     }
-    if (!pause(**client)) {
+    if (!pause(client)) {
       shown.clear();
-      return failure{exit_status::failed,
-                     "stopped waiting; the moves go on: jackdaw reassign status --wait, or take them back: jackdaw "
-                     "reassign cancel"};
+      throw failure{exit_status::failed,
+                    "stopped waiting; the moves go on: jackdaw reassign status --wait, or take them back: jackdaw "
+                    "reassign cancel"};
     }
   }
 }

@@ -29,9 +29,8 @@ std::optional<std::int32_t> integer_of(const json::value* value) {
 bool names_directories(const json::object& of) {
   const auto* all = of.if_contains("log_dirs");
   if (all == nullptr || !all->is_array()) return false;
-  for (const auto& dir : all->get_array()) {
+  for (const auto& dir : all->get_array())
     if (!dir.is_string() || dir.get_string() != "any") return true;
-  }
   return false;
 }
 

@@ -58,14 +58,13 @@ void add_eligible(net::client& client, std::vector<partition_state>& all) {
 
 }  // namespace
 
-outcome<std::vector<ongoing_move>> list_moves(net::client& client) {
+std::vector<ongoing_move> list_moves(net::client& client) {
   protocol::list_partition_reassignments_request asked;
   asked.timeout_ms = timeout_of(client);
   asked.topics.reset();
-  auto answered = client.call<protocol::list_partition_reassignments_response>(asked);
-  if (!answered) return failure(answered.error());
-  const auto& body = answered->body;
-  if (body.error_code != error_code::none) return refused("the cluster", body.error_code, body.error_message);
+  auto answered = need(client.call<protocol::list_partition_reassignments_response>(asked));
+  const auto& body = answered.body;
+  if (body.error_code != error_code::none) throw refused("the cluster", body.error_code, body.error_message);
   std::vector<ongoing_move> out;
   for (const auto& t : body.topics) {
     for (const auto& p : t.partitions) {
@@ -76,11 +75,10 @@ outcome<std::vector<ongoing_move>> list_moves(net::client& client) {
   return out;
 }
 
-outcome<void> start_moves(context& ctx, const std::vector<partition_move>& moves) {
-  auto client = ctx.client();
-  if (!client) return client.error();
+void start_moves(context& ctx, const std::vector<partition_move>& moves) {
+  auto& client = ctx.client();
   protocol::alter_partition_reassignments_request asked;
-  asked.timeout_ms = timeout_of(**client);
+  asked.timeout_ms = timeout_of(client);
   for (const auto& m : moves) {
     if (asked.topics.empty() || asked.topics.back().name != m.topic) asked.topics.emplace_back().name = m.topic;
     auto& p = asked.topics.back().partitions.emplace_back();
@@ -88,10 +86,9 @@ outcome<void> start_moves(context& ctx, const std::vector<partition_move>& moves
     p.replicas.reset();
     if (!m.to.empty()) p.replicas = m.to;
   }
-  auto answered = (*client)->call<protocol::alter_partition_reassignments_response>(asked);
-  if (!answered) return failure(answered.error());
-  const auto& body = answered->body;
-  if (body.error_code != error_code::none) return refused("the cluster", body.error_code, body.error_message);
+  auto answered = need(client.call<protocol::alter_partition_reassignments_response>(asked));
+  const auto& body = answered.body;
+  if (body.error_code != error_code::none) throw refused("the cluster", body.error_code, body.error_message);
   std::optional<failure> failed;
   for (const auto& t : body.responses) {
     for (const auto& p : t.partitions) {
@@ -100,12 +97,11 @@ outcome<void> start_moves(context& ctx, const std::vector<partition_move>& moves
       failed = refused(named(t.name, p.partition_index), p.error_code, p.error_message);
     }
   }
-  if (failed) return *failed;
-  return boost::system::in_place_value;
+  if (failed) throw *failed;
 }
 
-outcome<std::vector<election_result>> elect(net::client& client, election kind,
-                                            const std::optional<std::vector<topic_partition>>& partitions) {
+std::vector<election_result> elect(net::client& client, election kind,
+                                   const std::optional<std::vector<topic_partition>>& partitions) {
   protocol::elect_leaders_request asked;
   asked.election_type = static_cast<std::int8_t>(kind);
   asked.timeout_ms = timeout_of(client);
@@ -117,10 +113,9 @@ outcome<std::vector<election_result>> elect(net::client& client, election kind,
       topics.back().partitions.push_back(id);
     }
   }
-  auto answered = client.call<protocol::elect_leaders_response>(asked);
-  if (!answered) return failure(answered.error());
-  const auto& body = answered->body;
-  if (body.error_code != error_code::none) return refused("the election", body.error_code);
+  auto answered = need(client.call<protocol::elect_leaders_response>(asked));
+  const auto& body = answered.body;
+  if (body.error_code != error_code::none) throw refused("the election", body.error_code);
   std::vector<election_result> out;
   for (const auto& t : body.replica_election_results) {
     for (const auto& p : t.partition_result) {
@@ -152,8 +147,8 @@ replica_sizes sizes_in_bytes(net::client& client, const std::set<topic_partition
   return out;
 }
 
-outcome<topic_settings> settings_of(net::client& client, const std::vector<std::string>& topics,
-                                    const std::vector<std::string>& keys, bool with_defaults) {
+topic_settings settings_of(net::client& client, const std::vector<std::string>& topics,
+                           const std::vector<std::string>& keys, bool with_defaults) {
   protocol::describe_configs_request asked;
   for (const auto& topic : topics) {
     auto& r = asked.resources.emplace_back();
@@ -164,9 +159,8 @@ outcome<topic_settings> settings_of(net::client& client, const std::vector<std::
   }
   topic_settings out;
   if (topics.empty()) return out;
-  auto answered = client.call<protocol::describe_configs_response>(asked);
-  if (!answered) return failure(answered.error());
-  for (const auto& r : answered->body.results) {
+  auto answered = need(client.call<protocol::describe_configs_response>(asked));
+  for (const auto& r : answered.body.results) {
     for (const auto& c : r.configs) {
       if (!with_defaults && c.config_source != source_topic) continue;
       out[std::string(r.resource_name)][std::string(c.name)] = std::string(c.value.value_or(""));
@@ -175,12 +169,10 @@ outcome<topic_settings> settings_of(net::client& client, const std::vector<std::
   return out;
 }
 
-outcome<std::vector<partition_state>> partition_states(net::client& client, const partition_selection& selection,
-                                                       const std::vector<ongoing_move>& moves) {
-  for (const auto& [topic, partitions] : selection) {
-    if (auto found = find_topic(client, topic); !found) return found.error();
-  }
-  if (auto fresh = client.refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+std::vector<partition_state> partition_states(net::client& client, const partition_selection& selection,
+                                              const std::vector<ongoing_move>& moves) {
+  for (const auto& [topic, partitions] : selection) find_topic(client, topic);
+  need(client.refresh_metadata(std::nullopt));
   std::map<topic_partition, const ongoing_move*> moving;
   for (const auto& m : moves) moving[m.partition] = &m;
   std::vector<partition_state> out;
@@ -202,9 +194,8 @@ outcome<std::vector<partition_state>> partition_states(net::client& client, cons
   }
   constexpr const char* key = "min.insync.replicas";
   auto settings = settings_of(client, topics, {key}, true);
-  if (!settings) return settings.error();
   for (auto& p : out) {
-    const std::string& value = (*settings)[p.topic][key];
+    const std::string& value = settings[p.topic][key];
     std::from_chars(value.data(), value.data() + value.size(), p.min_in_sync);
   }
   add_eligible(client, out);

@@ -21,10 +21,10 @@ struct ongoing_move {
   std::vector<broker_id> removing;
 };
 
-outcome<std::vector<ongoing_move>> list_moves(net::client& client);
+std::vector<ongoing_move> list_moves(net::client& client);
 // Starts these moves. Where `to` is empty the move that is under way is taken back. One refusal: the failure names it,
 // the others go on.
-outcome<void> start_moves(context& ctx, const std::vector<partition_move>& moves);
+void start_moves(context& ctx, const std::vector<partition_move>& moves);
 
 enum class election : std::int8_t { preferred = 0, unclean = 1 };
 struct election_result {
@@ -33,8 +33,8 @@ struct election_result {
   std::string message;
 };
 // Of all partitions where `partitions` is nothing. What needed no election comes as ELECTION_NOT_NEEDED, if at all.
-outcome<std::vector<election_result>> elect(net::client& client, election kind,
-                                            const std::optional<std::vector<topic_partition>>& partitions);
+std::vector<election_result> elect(net::client& client, election kind,
+                                   const std::optional<std::vector<topic_partition>>& partitions);
 
 // By partition and broker. Brokers that can't be asked now are left out.
 using replica_sizes = std::map<std::pair<topic_partition, broker_id>, std::int64_t>;
@@ -42,13 +42,13 @@ replica_sizes sizes_in_bytes(net::client& client, const std::set<topic_partition
 
 // Of all topics, or those selected; with min.insync.replicas, and for those without leader who is eligible. `moves` are
 // what is under way.
-outcome<std::vector<partition_state>> partition_states(net::client& client, const partition_selection& selection,
-                                                       const std::vector<ongoing_move>& moves);
+std::vector<partition_state> partition_states(net::client& client, const partition_selection& selection,
+                                              const std::vector<ongoing_move>& moves);
 
 // Settings of topics by name, in one request: those that differ from the defaults unless `with_defaults`.
 using topic_settings = std::map<std::string, std::map<std::string, std::string>>;
-outcome<topic_settings> settings_of(net::client& client, const std::vector<std::string>& topics,
-                                    const std::vector<std::string>& keys, bool with_defaults);
+topic_settings settings_of(net::client& client, const std::vector<std::string>& topics,
+                           const std::vector<std::string>& keys, bool with_defaults);
 
 // For people: a paragraph each; for scripts: a row for each partition.
 void print_findings(const context& ctx, const std::vector<finding>& all);

@@ -26,7 +26,7 @@ void append(std::string& list, partition_id partition, const std::vector<broker_
 }
 
 // One request for all topics. An empty value takes the setting away.
-outcome<void> change_topics(net::client& client, const topic_settings& all) {
+void change_topics(net::client& client, const topic_settings& all) {
   protocol::incremental_alter_configs_request asked;
   for (const auto& [topic, settings] : all) {
     auto& resource = asked.resources.emplace_back();
@@ -40,18 +40,16 @@ outcome<void> change_topics(net::client& client, const topic_settings& all) {
       if (!value.empty()) config.value = value;
     }
   }
-  if (asked.resources.empty()) return boost::system::in_place_value;
-  auto answered = client.call<protocol::incremental_alter_configs_response>(asked);
-  if (!answered) return failure(answered.error());
-  for (const auto& r : answered->body.responses) {
+  if (asked.resources.empty()) return;
+  auto answered = need(client.call<protocol::incremental_alter_configs_response>(asked));
+  for (const auto& r : answered.body.responses) {
     const bool is_gone = r.error_code == error_code::unknown_topic_or_partition;  // deleted meanwhile
     if (r.error_code == error_code::none || is_gone) continue;
-    return refused("topic '" + std::string(r.resource_name) + "'", r.error_code, r.error_message);
+    throw refused("topic '" + std::string(r.resource_name) + "'", r.error_code, r.error_message);
   }
-  return boost::system::in_place_value;
 }
 
-outcome<void> change_broker(context& ctx, broker_id id, const std::string& value) {
+void change_broker(context& ctx, broker_id id, const std::string& value) {
   std::vector<config_change> changes;
   for (const char* key : rates) {
     changes.push_back({key, value.empty() ? config_operation::remove : config_operation::set, value});
@@ -61,31 +59,26 @@ outcome<void> change_broker(context& ctx, broker_id id, const std::string& value
 
 }  // namespace
 
-outcome<void> throttle_moves(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second) {
-  auto client = ctx.client();
-  if (!client) return client.error();
+void throttle_moves(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second) {
+  auto& client = ctx.client();
   topic_settings topics;
   for (const auto& m : moves) {
     if (m.added().empty()) continue;
     append(topics[m.topic][leaders], m.id, m.from);
     append(topics[m.topic][followers], m.id, m.added());
   }
-  if (topics.empty()) return boost::system::in_place_value;
-  for (const broker_id id : brokers_up(**client)) {
-    if (auto done = change_broker(ctx, id, std::to_string(bytes_per_second)); !done) return done;
-  }
-  return change_topics(**client, topics);
+  if (topics.empty()) return;
+  for (const broker_id id : brokers_up(client)) change_broker(ctx, id, std::to_string(bytes_per_second));
+  return change_topics(client, topics);
 }
 
-outcome<throttle> find_throttle(context& ctx) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  if (auto fresh = (*client)->refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+throttle find_throttle(context& ctx) {
+  auto& client = ctx.client();
+  need(client.refresh_metadata(std::nullopt));
   throttle out;
-  for (const broker_id id : brokers_up(**client)) {
+  for (const broker_id id : brokers_up(client)) {
     auto answered = describe_configs(ctx, {resource_type::broker, std::to_string(id.value())}, false);
-    if (!answered) return answered.error();
-    for (const auto& c : answered->body.results.front().configs) {
+    for (const auto& c : answered.body.results.front().configs) {
       const bool is_rate = std::find(std::begin(rates), std::end(rates), c.name) != std::end(rates);
       if (!is_rate || c.config_source != source_of_one_broker || !c.value) continue;
       std::int64_t bytes_per_second = 0;
@@ -95,23 +88,18 @@ outcome<throttle> find_throttle(context& ctx) {
     }
   }
   std::vector<std::string> names;
-  for (const auto& [name, topic] : (*client)->metadata().topics()) names.push_back(name);
-  auto settings = settings_of(**client, names, {leaders, followers}, false);
-  if (!settings) return settings.error();
-  for (const auto& [topic, values] : *settings) out.topics.push_back(topic);
+  for (const auto& [name, topic] : client.metadata().topics()) names.push_back(name);
+  auto settings = settings_of(client, names, {leaders, followers}, false);
+  for (const auto& [topic, values] : settings) out.topics.push_back(topic);
   return out;
 }
 
-outcome<void> remove_throttle(context& ctx, const throttle& found) {
-  auto client = ctx.client();
-  if (!client) return client.error();
+void remove_throttle(context& ctx, const throttle& found) {
+  auto& client = ctx.client();
   topic_settings topics;
   for (const auto& topic : found.topics) topics[topic] = {{leaders, ""}, {followers, ""}};
-  if (auto done = change_topics(**client, topics); !done) return done;
-  for (const broker_id id : found.brokers) {
-    if (auto done = change_broker(ctx, id, ""); !done) return done;
-  }
-  return boost::system::in_place_value;
+  change_topics(client, topics);
+  for (const broker_id id : found.brokers) change_broker(ctx, id, "");
 }
 
 }  // namespace jackdaw::cli

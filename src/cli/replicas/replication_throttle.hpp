@@ -6,7 +6,7 @@
 namespace jackdaw::cli {
 
 // Replicas that leave and replicas that come, each broker at most so many bytes per second each way.
-outcome<void> throttle_moves(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second);
+void throttle_moves(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second);
 
 struct throttle {
   std::vector<broker_id> brokers;
@@ -14,7 +14,7 @@ struct throttle {
   std::int64_t bytes_per_second = 0;  // the lowest of the brokers'
   bool is_set() const noexcept { return !brokers.empty() || !topics.empty(); }
 };
-outcome<throttle> find_throttle(context& ctx);
-outcome<void> remove_throttle(context& ctx, const throttle& found);
+throttle find_throttle(context& ctx);
+void remove_throttle(context& ctx, const throttle& found);
 
 }  // namespace jackdaw::cli

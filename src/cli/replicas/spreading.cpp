@@ -73,9 +73,8 @@ class spreader {
     for (auto& m : moves_) m.items.clear();
     for (std::size_t i = 0; i < items_.size(); ++i) {
       for (const std::size_t from : items_[i].on) {
-        for (std::size_t to = 0; to < brokers_.size(); ++to) {
+        for (std::size_t to = 0; to < brokers_.size(); ++to)
           if (can_move(items_[i], from, to)) remember(i, from, to);
-        }
       }
     }
   }
@@ -107,9 +106,8 @@ class spreader {
     for (std::size_t b = 0; b < load; ++b) {
       out[load * size + b] = make(0, 1 - 2 * brokers_[b].load, 0);
       out[b * size + load] = make(0, 1 + 2 * brokers_[b].load, 0);
-      for (std::size_t to = 0; to < load; ++to) {
+      for (std::size_t to = 0; to < load; ++to)
         if (to != b) out[b * size + to] = cheapest(b, to);
-      }
     }
     return out;
   }

@@ -68,23 +68,22 @@ const char* advice_for(const registry_answer& answer) {
                               : nullptr;
 }
 
-outcome<std::vector<net::web_address>> parse_urls(const std::string& urls) {
+std::vector<net::web_address> parse_urls(const std::string& urls) {
   std::vector<net::web_address> servers;
   for (const auto& url : split_list(urls)) {
     auto server = net::parse_web_address(url);
-    if (!server) return usage("the registry's address: " + server.error().detail + ", as in http://localhost:8081");
+    if (!server) throw usage("the registry's address: " + server.error().detail + ", as in http://localhost:8081");
     servers.push_back(std::move(*server));
   }
-  if (servers.empty()) return usage("the registry has no address; it looks like http://localhost:8081");
+  if (servers.empty()) throw usage("the registry has no address; it looks like http://localhost:8081");
   return servers;
 }
 
 // The registry that each broker has. Its users are theirs, but a password isn't sent to it for everybody to read.
-outcome<std::vector<net::web_address>> beside_brokers(const std::string& bootstrap, const registry_properties& known) {
-  const auto brokers = net::parse_endpoints(bootstrap);
-  if (!brokers) return failure(brokers.error());
+std::vector<net::web_address> beside_brokers(const std::string& bootstrap, const registry_properties& known) {
+  const auto brokers = need(net::parse_endpoints(bootstrap));
   std::vector<net::web_address> servers;
-  for (const auto& broker : *brokers) {
+  for (const auto& broker : brokers) {
     servers.push_back({.is_secure = known.are_brokers_secure,
                        .host = broker.host,
                        .port = std::string(own_port),
@@ -93,12 +92,10 @@ outcome<std::vector<net::web_address>> beside_brokers(const std::string& bootstr
   return servers;
 }
 
-outcome<registry_client> connect(const context& ctx, std::vector<net::web_address> servers,
-                                 const registry_properties& known) {
-  const auto timeout_ms = parse_duration_ms(ctx.timeout);
-  if (!timeout_ms) return failure(timeout_ms.error());
+registry_client connect(const context& ctx, std::vector<net::web_address> servers, const registry_properties& known) {
+  const auto timeout_ms = need(parse_duration_ms(ctx.timeout));
   net::http_client_options options;
-  options.patience = std::chrono::milliseconds(*timeout_ms);
+  options.patience = std::chrono::milliseconds(timeout_ms);
   options.body_bytes_max = answer_bytes_max;
   options.tls = known.tls;
   return registry_client(std::move(servers), std::move(options));
@@ -139,7 +136,7 @@ failure registry_client::unreachable(const error& why) const {
                            : "name it with --registry URL or JACKDAW_REGISTRY")};
 }
 
-outcome<registry_answer> registry_client::ask(const registry_question& question) {
+registry_answer registry_client::ask(const registry_question& question) {
   net::http_question sent{.method = question.method, .headers = {{"Accept", content_type}}};
   if (!question.body.is_null()) {
     sent.headers.emplace_back("Content-Type", content_type);
@@ -154,10 +151,10 @@ outcome<registry_answer> registry_client::ask(const registry_question& question)
     if (!first_failure) first_failure = unreachable(answer.error());
     current_ = (current_ + 1) % servers_.size();
   }
-  return *first_failure;
+  throw *first_failure;
 }
 
-outcome<registry_answer> registry_client::read(const net::http_answer& answer) const {
+registry_answer registry_client::read(const net::http_answer& answer) const {
   registry_answer out{.status = answer.status};
   boost::system::error_code bad;
   if (!answer.body.empty()) out.body = json::parse(answer.body, bad);
@@ -170,47 +167,39 @@ outcome<registry_answer> registry_client::read(const net::http_answer& answer) c
   const bool is_before_registry = answer.status == 401 || answer.status == 403 || answer.status >= 500;
   const std::string said = url() + " answers with status " + std::to_string(answer.status);
   if (is_before_registry) return registry_answer{.status = answer.status, .error_code = answer.status, .message = said};
-  return failure{exit_status::failed, said + ", which no schema registry does; name yours with --registry URL"};
+  throw failure{exit_status::failed, said + ", which no schema registry does; name yours with --registry URL"};
 }
 
-outcome<json::value> registry_client::get(const registry_question& question) {
+json::value registry_client::get(const registry_question& question) {
   auto answer = ask(question);
-  if (!answer) return answer.error();
-  if (answer->is_refusal()) return refused(*answer);
-  return std::move(answer->body);
+  if (answer.is_refusal()) throw refused(answer);
+  return std::move(answer.body);
 }
 
-outcome<registry_client> connect_registry(const context& ctx) {
+registry_client connect_registry(const context& ctx) {
   registry_properties known;
   if (!ctx.config.empty()) {
-    auto read = read_registry_properties(ctx.config);
-    if (!read) return read.error();
-    known = std::move(*read);
+    known = read_registry_properties(ctx.config);
   }
   const bool is_named = !ctx.registry.empty() || !known.urls.empty();
   const std::string& bootstrap = ctx.is_bootstrap_given || known.bootstrap.empty() ? ctx.bootstrap : known.bootstrap;
   auto servers =
       is_named ? parse_urls(ctx.registry.empty() ? known.urls : ctx.registry) : beside_brokers(bootstrap, known);
-  if (!servers) return servers.error();
-  for (auto& server : *servers) {
+  for (auto& server : servers) {
     if (server.login.empty()) server.login = known.uses_broker_login ? known.broker_login : known.login;
   }
-  return connect(ctx, std::move(*servers), known);
+  return connect(ctx, std::move(servers), known);
 }
 
-outcome<registry_client> connect_registry(const context& ctx, const std::string& urls, const std::string& config) {
+registry_client connect_registry(const context& ctx, const std::string& urls, const std::string& config) {
   registry_properties known;
   if (!config.empty()) {
-    auto read = read_registry_properties(config);
-    if (!read) return read.error();
-    known = std::move(*read);
+    known = read_registry_properties(config);
   }
   auto servers = parse_urls(urls);
-  if (!servers) return servers.error();
-  for (auto& server : *servers) {
+  for (auto& server : servers)
     if (server.login.empty()) server.login = known.login;
-  }
-  return connect(ctx, std::move(*servers), known);
+  return connect(ctx, std::move(servers), known);
 }
 
 }  // namespace jackdaw::cli

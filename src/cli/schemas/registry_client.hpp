@@ -40,15 +40,15 @@ class registry_client {
   registry_client(std::vector<net::web_address> servers, net::http_client_options options);
 
   // Fails only where no registry answers.
-  outcome<registry_answer> ask(const registry_question& question);
+  registry_answer ask(const registry_question& question);
   // A refusal is a failure, too, which says what to do.
-  outcome<boost::json::value> get(const registry_question& question);
+  boost::json::value get(const registry_question& question);
 
   // Its URL, without the login.
   std::string url() const;
 
  private:
-  outcome<registry_answer> read(const net::http_answer& answer) const;
+  registry_answer read(const net::http_answer& answer) const;
   failure unreachable(const error& why) const;
 
   std::vector<net::http_client> servers_;
@@ -56,10 +56,10 @@ class registry_client {
 };
 
 // By --registry, JACKDAW_REGISTRY or --config; else the one beside the brokers.
-outcome<registry_client> connect_registry(const context& ctx);
+registry_client connect_registry(const context& ctx);
 // Another one: by `urls`, with commas between them, and the client properties of its own in `config`, if that isn't
 // empty.
-outcome<registry_client> connect_registry(const context& ctx, const std::string& urls, const std::string& config);
+registry_client connect_registry(const context& ctx, const std::string& urls, const std::string& config);
 
 // What a registry refused, with what to do about it.
 failure refused(const registry_answer& answer);

@@ -42,12 +42,12 @@ std::vector<version_key> in_order_of_references(const registry_contents& all) {
 
 schema::schema_ptr parse_version(const registry_contents& all, const listed_version& version) {
   const auto type = schema::type_named(type_name_of(version));
-  const auto look_up = [&](const schema_reference& reference) -> outcome<json::value> {
+  const auto look_up = [&](const schema_reference& reference) -> json::value {
     const auto found = all.versions.find(target_of(reference, version.subject));
-    if (found == all.versions.end()) return failure{exit_status::not_found, reference.subject};
+    if (found == all.versions.end()) throw failure{exit_status::not_found, reference.subject};
     return found->second.body;
   };
-  const auto dependencies = dependencies_of(references_in(version.body), look_up);
+  const auto dependencies = attempt([&] { return dependencies_of(references_in(version.body), look_up); });
   if (!type || !dependencies) return nullptr;
   auto schema = schema::parse(*type, text_at(version.body, "schema"), *dependencies, schema::schema_age::old);
   return schema ? std::move(*schema) : nullptr;

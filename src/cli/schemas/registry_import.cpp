@@ -15,15 +15,13 @@ namespace json = boost::json;
 constexpr std::string_view import_mode = "IMPORT";
 
 // "config" or "mode" of a scope; nothing where it has none of its own.
-outcome<std::optional<json::value>> read_own(registry_client& registry, const std::string& what,
-                                             const std::string& scope) {
+std::optional<json::value> read_own(registry_client& registry, const std::string& what, const std::string& scope) {
   registry_question question{.path = {what}};
   if (!scope.empty()) question.path.push_back(scope);
   auto answer = registry.ask(question);
-  if (!answer) return answer.error();
-  if (answer->status == 404) return std::optional<json::value>();
-  if (answer->is_refusal()) return refused(*answer);
-  return std::optional(std::move(answer->body));
+  if (answer.status == 404) return std::optional<json::value>();
+  if (answer.is_refusal()) throw refused(answer);
+  return std::optional(std::move(answer.body));
 }
 
 // A registry shows the level under another name than it is sent by.
@@ -41,12 +39,11 @@ json::object sendable(const json::value& settings) {
   return out;
 }
 
-outcome<std::vector<std::string>> read_scopes(registry_client& registry, const registry_contents& found) {
+std::vector<std::string> read_scopes(registry_client& registry, const registry_contents& found) {
   std::set<std::string> scopes{""};
   const auto contexts = registry.ask({.path = {"contexts"}});
-  if (!contexts) return contexts.error();
-  if (!contexts->is_refusal() && contexts->body.is_array()) {
-    for (const auto& context : contexts->body.get_array()) {
+  if (!contexts.is_refusal() && contexts.body.is_array()) {
+    for (const auto& context : contexts.body.get_array()) {
       if (context.is_string() && context.get_string() != ".")
         scopes.insert(':' + std::string(context.get_string()) + ':');
     }
@@ -56,29 +53,25 @@ outcome<std::vector<std::string>> read_scopes(registry_client& registry, const r
                                                            {"mode", {{"mode", "READWRITE"}}}};
   for (const auto& [what, unset] : defaults) {
     const auto answer = registry.ask({.path = {what, scope_of_all_contexts}});
-    if (!answer) return answer.error();
-    if (!answer->is_refusal() && sendable(answer->body) != unset) scopes.insert(scope_of_all_contexts);
+    if (!answer.is_refusal() && sendable(answer.body) != unset) scopes.insert(scope_of_all_contexts);
   }
   for (const auto& [key, version] : found.versions) {
     scopes.insert(key.first);
     const auto* aliases = version.body.is_object() ? version.body.get_object().if_contains("aliases") : nullptr;
     if (aliases == nullptr || !aliases->is_array()) continue;
-    for (const auto& alias : aliases->get_array()) {
+    for (const auto& alias : aliases->get_array())
       if (alias.is_string()) scopes.emplace(alias.get_string());
-    }
   }
   return std::vector<std::string>(scopes.begin(), scopes.end());
 }
 
 // A registry's own settings file may give a level that no scope shows as its own.
-outcome<void> read_levels_of_contexts(registry_client& registry, registry_contents& into) {
+void read_levels_of_contexts(registry_client& registry, registry_contents& into) {
   for (const auto& scope : into.scopes) {
     if (scope.empty() || scope == scope_of_all_contexts || context_scope_of(scope) != scope) continue;
     const auto answer = registry.ask({.path = {"config", scope}, .query = {{"defaultToGlobal", "true"}}});
-    if (!answer) return answer.error();
-    if (!answer->is_refusal()) into.levels_of_contexts.emplace(scope, text_at(answer->body, "compatibilityLevel"));
+    if (!answer.is_refusal()) into.levels_of_contexts.emplace(scope, text_at(answer.body, "compatibilityLevel"));
   }
-  return boost::system::in_place_value;
 }
 
 class registry_importer {
@@ -87,30 +80,27 @@ class registry_importer {
                     const import_progress& on_progress)
       : to_(to), from_(from), there_(there), on_progress_(on_progress), plan_(plan_import(from, there)) {}
 
-  outcome<refusals> run() {
-    if (auto done = open_scopes(); !done) return done.error();
-    auto copied = copy_versions();
+  refusals run() {
+    open_scopes();
+    auto copied = attempt([&] { return copy_versions(); });
     // Whatever became of the versions, nobody else could register any before this is done.
-    auto settled = settle();
+    auto settled = attempt([&] { return settle(); });
     if (!settled) {
-      return failure{
-          settled.error().status,
-          settled.error().text + "; it may still be in mode IMPORT, until the same command comes to its end"};
+      throw failure{settled.error().status,
+                    settled.error().text + "; it may still be in mode IMPORT, until the same command comes to its end"};
     }
-    if (!copied) return copied.error();
+    if (!copied) throw failure(copied.error());
     return std::move(refusals_);
   }
 
  private:
   // What is refused is remembered, and the work goes on.
-  outcome<void> send(const version_key& about, const registry_question& question) {
+  void send(const version_key& about, const registry_question& question) {
     const auto answer = to_.ask(question);
-    if (!answer) return answer.error();
-    if (answer->is_refusal()) refusals_.emplace(about, answer->message);
-    return boost::system::in_place_value;
+    if (answer.is_refusal()) refusals_.emplace(about, answer.message);
   }
 
-  outcome<void> set_mode(const std::string& scope, const std::string* mode) {
+  void set_mode(const std::string& scope, const std::string* mode) {
     registry_question question{.method = mode ? "PUT" : "DELETE", .path = {"mode"}};
     if (!scope.empty()) question.path.push_back(scope);
     if (mode) {
@@ -121,7 +111,7 @@ class registry_importer {
   }
 
   // Ids are given only in this mode. A subject's own mode counts more than that of its context.
-  outcome<void> open_scopes() {
+  void open_scopes() {
     for (const auto* keys : {&plan_.registered, &plan_.deleted}) {
       for (const auto& [subject, version] : *keys) {
         opened_.insert(context_scope_of(subject));
@@ -129,35 +119,29 @@ class registry_importer {
       }
     }
     const std::string mode(import_mode);
-    for (const auto& scope : opened_) {
-      if (auto done = set_mode(scope, &mode); !done) return done;
-    }
-    return boost::system::in_place_value;
+    for (const auto& scope : opened_) set_mode(scope, &mode);
   }
 
-  outcome<void> copy_versions() {
+  void copy_versions() {
     std::size_t done = 0;
     for (const auto& key : plan_.registered) {
-      if (interrupted()) return failure{exit_status::failed, "interrupted; the same command goes on"};
+      if (interrupted()) throw failure{exit_status::failed, "interrupted; the same command goes on"};
       const registry_question question{.method = "POST",
                                        .path = {"subjects", key.first, "versions"},
                                        .body = registration_of(from_.versions.at(key))};
-      if (auto sent = send(key, question); !sent) return sent;
+      send(key, question);
       on_progress_(std::to_string(++done) + " of " + counted(plan_.registered.size(), "version") + " imported");
     }
     for (const auto& key : plan_.deleted) {
       const registry_question question{.method = "DELETE",
                                        .path = {"subjects", key.first, "versions", std::to_string(key.second)}};
-      if (auto sent = send(key, question); !sent) return sent;
+      send(key, question);
     }
-    return boost::system::in_place_value;
   }
 
   // Levels and modes come last: they could refuse what the other registry took before it had them.
-  outcome<void> settle() {
-    for (const auto& scope : from_.scopes) {
-      if (auto done = settle_settings(scope); !done) return done;
-    }
+  void settle() {
+    for (const auto& scope : from_.scopes) settle_settings(scope);
     std::set<std::string> scopes = opened_;
     scopes.insert(from_.scopes.begin(), from_.scopes.end());
     for (const auto& scope : scopes) {
@@ -167,12 +151,11 @@ class registry_importer {
       const std::string* before = known == there_.modes.end() ? nullptr : &known->second;
       const bool is_same = mode == before || (mode && before && *mode == *before);
       if (is_same && !opened_.contains(scope)) continue;
-      if (auto done = set_mode(scope, mode); !done) return done;
+      set_mode(scope, mode);
     }
-    return boost::system::in_place_value;
   }
 
-  outcome<void> settle_settings(const std::string& scope) {
+  void settle_settings(const std::string& scope) {
     const auto wanted = from_.settings.find(scope);
     const auto known = there_.settings.find(scope);
     const bool is_there = known != there_.settings.end();
@@ -180,9 +163,10 @@ class registry_importer {
     if (!scope.empty()) question.path.push_back(scope);
     if (wanted == from_.settings.end()) {
       question.method = "DELETE";
-      return is_there ? send({scope, 0}, question) : outcome<void>(boost::system::in_place_value);
+      if (is_there) send({scope, 0}, question);
+      return;
     }
-    if (is_there && known->second == wanted->second) return boost::system::in_place_value;
+    if (is_there && known->second == wanted->second) return;
     json::object body = wanted->second;
     if (is_there) {
       for (const auto& member : known->second) {
@@ -191,15 +175,13 @@ class registry_importer {
     }
     question.body = body;
     const auto answer = to_.ask(question);
-    if (!answer) return answer.error();
-    if (!answer->is_refusal()) return boost::system::in_place_value;
-    refusals_.emplace(version_key{scope, 0}, answer->message);
+    if (!answer.is_refusal()) return;
+    refusals_.emplace(version_key{scope, 0}, answer.message);
     // One unsupported setting must not cost the level, and the other settings.
     for (const auto& member : body) {
       question.body = json::object{{member.key(), member.value()}};
-      if (auto sent = send({scope, 0}, question); !sent) return sent;
+      send({scope, 0}, question);
     }
-    return boost::system::in_place_value;
   }
 
   registry_client& to_;
@@ -213,34 +195,29 @@ class registry_importer {
 
 }  // namespace
 
-outcome<registry_contents> read_contents(registry_client& registry, const import_progress& on_progress) {
+registry_contents read_contents(registry_client& registry, const import_progress& on_progress) {
   auto versions = list_versions(registry, {.with_deleted = true, .on_progress = [&](std::size_t count) {
                                              on_progress(counted(count, "version") + " read from " + registry.url());
                                            }});
-  if (!versions) return versions.error();
   registry_contents out;
-  for (auto& version : *versions) {
+  for (auto& version : versions) {
     const version_key key{version.subject, version.version};
     out.versions.emplace(key, std::move(version));
   }
-  auto scopes = read_scopes(registry, out);
-  if (!scopes) return scopes.error();
-  out.scopes = std::move(*scopes);
+  out.scopes = read_scopes(registry, out);
   for (const auto& scope : out.scopes) {
     auto settings = read_own(registry, "config", scope);
-    if (!settings) return settings.error();
-    if (*settings) out.settings.emplace(scope, sendable(**settings));
+    if (settings) out.settings.emplace(scope, sendable(*settings));
     auto mode = read_own(registry, "mode", scope);
-    if (!mode) return mode.error();
-    if (*mode) out.modes.emplace(scope, text_at(**mode, "mode"));
+    if (mode) out.modes.emplace(scope, text_at(*mode, "mode"));
     on_progress("levels and modes read from " + registry.url());
   }
-  if (auto read = read_levels_of_contexts(registry, out); !read) return read.error();
+  read_levels_of_contexts(registry, out);
   return out;
 }
 
-outcome<refusals> import_contents(registry_client& to, const registry_contents& from, const registry_contents& there,
-                                  const import_progress& on_progress) {
+refusals import_contents(registry_client& to, const registry_contents& from, const registry_contents& there,
+                         const import_progress& on_progress) {
   return registry_importer(to, from, there, on_progress).run();
 }
 

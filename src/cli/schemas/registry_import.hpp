@@ -12,13 +12,13 @@ namespace jackdaw::cli {
 // Told what is under way, now and then: "120 of 4000 versions".
 using import_progress = std::function<void(const std::string& what)>;
 
-outcome<registry_contents> read_contents(registry_client& registry, const import_progress& on_progress);
+registry_contents read_contents(registry_client& registry, const import_progress& on_progress);
 
 // Why a version or setting wasn't taken, by subject and version; version 0 for settings and modes.
 using refusals = std::map<version_key, std::string>;
 
 // Makes `to`, which has `there`, have what `from` has. Refusals don't end it; it fails where the registry is away.
-outcome<refusals> import_contents(registry_client& to, const registry_contents& from, const registry_contents& there,
-                                  const import_progress& on_progress);
+refusals import_contents(registry_client& to, const registry_contents& from, const registry_contents& there,
+                         const import_progress& on_progress);
 
 }  // namespace jackdaw::cli

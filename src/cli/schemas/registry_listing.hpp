@@ -27,6 +27,6 @@ struct listing_options {
 };
 
 // In the order of subjects and versions. Fails where the subject has none.
-outcome<std::vector<listed_version>> list_versions(registry_client& registry, const listing_options& options);
+std::vector<listed_version> list_versions(registry_client& registry, const listing_options& options);
 
 }  // namespace jackdaw::cli

@@ -20,26 +20,23 @@ struct list_schemas_options {
   bool deleted = false;
 };
 
-outcome<void> list_schemas(context& ctx, const list_schemas_options& o) {
+void list_schemas(context& ctx, const list_schemas_options& o) {
   auto registry = connect_registry(ctx);
-  if (!registry) return registry.error();
   auto versions = list_versions(
-      *registry, {.subject = o.subject, .is_last_only = o.subject.empty() && !o.deleted, .with_deleted = o.deleted});
-  if (!versions) return versions.error();
+      registry, {.subject = o.subject, .is_last_only = o.subject.empty() && !o.deleted, .with_deleted = o.deleted});
   std::vector<column> columns{{"subject"}, {"version"}, {"id"}, {"type"}};
   if (o.deleted) columns.push_back({"deleted"});
   table rows(std::move(columns));
-  for (const auto& v : *versions) {
+  for (const auto& v : versions) {
     const auto type = text_at(v.body, "schemaType");
     std::vector<cell> row{v.subject, std::int64_t{v.version}, std::int64_t{v.id}, type.empty() ? "AVRO" : type};
     if (o.deleted) row.emplace_back(v.is_deleted);
     rows.add(std::move(row));
   }
   if (rows.empty())
-    ctx.note("the registry at " + registry->url() +
+    ctx.note("the registry at " + registry.url() +
              " has no schemas, or none that you may see; add one: jackdaw schema register");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 struct get_schema_options {
@@ -48,27 +45,23 @@ struct get_schema_options {
   std::string id;
 };
 
-outcome<void> get_schema(context& ctx, const get_schema_options& o) {
-  if (o.subject.empty() == o.id.empty()) return usage("name a subject, or a schema by its --id");
+void get_schema(context& ctx, const get_schema_options& o) {
+  if (o.subject.empty() == o.id.empty()) throw usage("name a subject, or a schema by its --id");
   registry_question question{.path = {"subjects", o.subject, "versions", o.version}, .query = {{"deleted", "true"}}};
   if (!o.id.empty()) {
-    const auto id = parse_schema_id(o.id);
-    if (!id) return id.error();
+    parse_schema_id(o.id);  // refuses what is no id
     question = {.path = {"schemas", "ids", o.id}};
   }
   if (o.version == "latest") question.query.clear();
   auto registry = connect_registry(ctx);
-  if (!registry) return registry.error();
-  const auto found = registry->get(question);
-  if (!found) return found.error();
+  const auto found = registry.get(question);
   if (ctx.is_json()) {
-    context::print(json::serialize(*found) + '\n');
-    return boost::system::in_place_value;
+    context::print(json::serialize(found) + '\n');
+    return;
   }
-  std::string text = laid_out(text_at(*found, "schema"));
+  std::string text = laid_out(text_at(found, "schema"));
   if (!text.ends_with('\n')) text += '\n';
   context::print(text);
-  return boost::system::in_place_value;
 }
 
 struct delete_schema_options {
@@ -78,12 +71,11 @@ struct delete_schema_options {
   bool yes = false;
 };
 
-outcome<void> may_forget(const delete_schema_options& o) {
-  if (!o.permanent || o.yes) return boost::system::in_place_value;
+void may_forget(const delete_schema_options& o) {
+  if (!o.permanent || o.yes) return;
   const auto answer = confirm("Records written with it can't be read any more. Delete " + o.subject + " for good?");
-  if (!answer) return usage("--permanent makes records unreadable; add --yes if that is meant");
-  if (!*answer) return failure{exit_status::failed, "nothing is deleted"};
-  return boost::system::in_place_value;
+  if (!answer) throw usage("--permanent makes records unreadable; add --yes if that is meant");
+  if (!*answer) throw failure{exit_status::failed, "nothing is deleted"};
 }
 
 // What is deleted for good has to be deleted in the other way first; it may be already.
@@ -91,26 +83,23 @@ bool is_deleted_already(const registry_answer& answer) {
   return answer.error_code == 40404 || answer.error_code == 40406;
 }
 
-outcome<void> delete_schema(context& ctx, const delete_schema_options& o) {
-  if (auto sure = may_forget(o); !sure) return sure;
+void delete_schema(context& ctx, const delete_schema_options& o) {
+  may_forget(o);
   auto registry = connect_registry(ctx);
-  if (!registry) return registry.error();
   registry_question question{.method = "DELETE", .path = {"subjects", o.subject}};
   if (!o.version.empty()) question.path.insert(question.path.end(), {"versions", o.version});
-  auto done = registry->ask(question);
-  if (!done) return done.error();
-  if (done->is_refusal() && !(o.permanent && is_deleted_already(*done))) return refused(*done);
+  auto done = registry.ask(question);
+  if (done.is_refusal() && !(o.permanent && is_deleted_already(done))) throw refused(done);
   // The answer is the version's number: `latest` is another one by now.
-  if (!o.version.empty() && done->body.is_number()) question.path.back() = json::serialize(done->body);
+  if (!o.version.empty() && done.body.is_number()) question.path.back() = json::serialize(done.body);
   if (o.permanent) {
     question.query.emplace_back("permanent", "true");
-    done = registry->ask(question);
-    if (!done) return done.error();
-    if (done->is_refusal()) return refused(*done);
+    done = registry.ask(question);
+
+    if (done.is_refusal()) throw refused(done);
   }
   const std::string what = o.version.empty() ? o.subject : "version " + question.path.back() + " of " + o.subject;
   ctx.note(what + (o.permanent ? " is deleted for good" : " is deleted; its schemas can still be read by their ids"));
-  return boost::system::in_place_value;
 }
 
 struct register_schema_options {
@@ -118,16 +107,13 @@ struct register_schema_options {
   schema_file file;
 };
 
-outcome<void> register_new(context& ctx, const register_schema_options& o) {
+void register_new(context& ctx, const register_schema_options& o) {
   auto registry = connect_registry(ctx);
-  if (!registry) return registry.error();
-  const auto version = register_schema(*registry, o.subject, o.file);
-  if (!version) return version.error();
+  const auto version = register_schema(registry, o.subject, o.file);
   table rows({{"subject"}, {"version"}, {"id"}});
-  rows.add({text_at(*version, "subject"), std::int64_t{number_at(*version, "version")},
-            std::int64_t{number_at(*version, "id")}});
+  rows.add({text_at(version, "subject"), std::int64_t{number_at(version, "version")},
+            std::int64_t{number_at(version, "id")}});
   ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 void add_reading_verbs(const command& noun, context& ctx) {

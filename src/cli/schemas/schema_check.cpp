@@ -33,21 +33,17 @@ void print_verdict(const schema_verdict& verdict) {
   context::print(out);
 }
 
-outcome<void> check(context& ctx, const check_schema_options& o) {
+void check(context& ctx, const check_schema_options& o) {
   const auto body = read_schema(o.file);
-  if (!body) return body.error();
   auto registry = connect_registry(ctx);
-  if (!registry) return registry.error();
-  const auto verdict = check_schema(*registry, o.subject, o.version, o.file, *body);
-  if (!verdict) return verdict.error();
+  const auto verdict = check_schema(registry, o.subject, o.version, o.file, body);
   if (ctx.is_json()) {
-    print_verdict(*verdict);
+    print_verdict(verdict);
   } else {
-    for (const auto& reason : verdict->why.reasons) context::print("- " + reason + '\n');
+    for (const auto& reason : verdict.why.reasons) context::print("- " + reason + '\n');
   }
-  if (!verdict->is_compatible) return unfit(o.subject, verdict->why);
+  if (!verdict.is_compatible) throw unfit(o.subject, verdict.why);
   ctx.note(o.subject + " takes this schema");
-  return boost::system::in_place_value;
 }
 
 struct diff_options {
@@ -57,35 +53,31 @@ struct diff_options {
 };
 
 // Those that are named, or the last two.
-outcome<std::pair<std::string, std::string>> versions_to_compare(registry_client& registry, const diff_options& o) {
+std::pair<std::string, std::string> versions_to_compare(registry_client& registry, const diff_options& o) {
   if (!o.to.empty()) return std::pair(o.from, o.to);
   if (!o.from.empty()) return std::pair(o.from, std::string("latest"));
   const auto known = registry.get({.path = {"subjects", o.subject, "versions"}});
-  if (!known) return known.error();
-  const std::size_t count = known->is_array() ? known->get_array().size() : 0;
-  if (count < 2) return failure{exit_status::failed, o.subject + " has only one version"};
+  const std::size_t count = known.is_array() ? known.get_array().size() : 0;
+  if (count < 2) throw failure{exit_status::failed, o.subject + " has only one version"};
   const auto number = [&](std::size_t index) {
     boost::system::error_code bad;
-    return std::to_string(known->get_array()[index].to_number<std::int32_t>(bad));
+    return std::to_string(known.get_array()[index].to_number<std::int32_t>(bad));
   };
   return std::pair(number(count - 2), number(count - 1));
 }
 
-outcome<void> diff(context& ctx, const diff_options& o) {
+void diff(context& ctx, const diff_options& o) {
   auto registry = connect_registry(ctx);
-  if (!registry) return registry.error();
-  const auto versions = versions_to_compare(*registry, o);
-  if (!versions) return versions.error();
+  const auto versions = versions_to_compare(registry, o);
   std::string texts[2];
   std::string names[2];
-  const std::string wanted[2] = {versions->first, versions->second};
+  const std::string wanted[2] = {versions.first, versions.second};
   for (std::size_t i = 0; i < 2; ++i) {
     registry_question question{.path = {"subjects", o.subject, "versions", wanted[i]}};
     if (wanted[i] != "latest") question.query.emplace_back("deleted", "true");
-    const auto version = registry->get(question);
-    if (!version) return version.error();
-    texts[i] = laid_out(text_at(*version, "schema"));
-    names[i] = o.subject + " version " + std::to_string(number_at(*version, "version"));
+    const auto version = registry.get(question);
+    texts[i] = laid_out(text_at(version, "schema"));
+    names[i] = o.subject + " version " + std::to_string(number_at(version, "version"));
   }
   const auto text = differences(texts[0], texts[1], names[0], names[1]);
   if (ctx.is_json()) {
@@ -99,11 +91,10 @@ outcome<void> diff(context& ctx, const diff_options& o) {
     out.value(std::string_view(text));
     out.end_object();
     context::print(out);
-    return boost::system::in_place_value;
+    return;
   }
   context::print(text);
   if (text.empty()) ctx.note(names[0] + " and " + names[1] + " have the same schema");
-  return boost::system::in_place_value;
 }
 
 }  // namespace

@@ -22,20 +22,20 @@ std::optional<Number> number_above_0(std::string_view text) {
 }
 
 // Subjects may have colons in their names, versions don't.
-outcome<json::object> parse_reference(const std::string& text) {
+json::object parse_reference(const std::string& text) {
   const auto equals = text.find('=');
   const auto colon = text.rfind(':');
   const auto version = colon == std::string::npos ? std::nullopt : number_above_0<std::int32_t>(text.substr(colon + 1));
   if (equals == std::string::npos || !version || colon < equals + 2) {
-    return usage("'" + text + "' is no reference; it looks like NAME=SUBJECT:VERSION, as in " +
-                 "org.example.Address=address-value:1");
+    throw usage("'" + text + "' is no reference; it looks like NAME=SUBJECT:VERSION, as in " +
+                "org.example.Address=address-value:1");
   }
   return json::object{{"name", text.substr(0, equals)},
                       {"subject", text.substr(equals + 1, colon - equals - 1)},
                       {"version", *version}};
 }
 
-outcome<schema::schema_type> type_of(const schema_file& file, std::string_view text) {
+schema::schema_type type_of(const schema_file& file, std::string_view text) {
   if (file.type.empty()) return guess_type(file.path, text);
   if (file.type == "avro") return schema::schema_type::avro;
   return file.type == "protobuf" ? schema::schema_type::protobuf : schema::schema_type::json;
@@ -51,9 +51,8 @@ std::vector<std::string> texts_in(const json::value& answer, std::string_view na
   std::vector<std::string> texts;
   const auto* list = answer.is_object() ? answer.get_object().if_contains(name) : nullptr;
   if (list == nullptr || !list->is_array()) return texts;
-  for (const auto& text : list->get_array()) {
+  for (const auto& text : list->get_array())
     if (text.is_string()) texts.emplace_back(text.get_string());
-  }
   return texts;
 }
 
@@ -69,45 +68,42 @@ void declare_schema_file(command verb, schema_file& file) {
   verb.add_flag("--normalize", file.must_normalize, "Order and spelling that mean nothing don't make a version");
 }
 
-outcome<std::int32_t> parse_schema_id(const std::string& text) {
+std::int32_t parse_schema_id(const std::string& text) {
   const auto id = number_above_0<std::int32_t>(text);
-  if (!id) return usage("'" + text + "' is no schema's id; they are numbers from 1 on");
+  if (!id) throw usage("'" + text + "' is no schema's id; they are numbers from 1 on");
   return *id;
 }
 
-outcome<json::object> read_schema(const schema_file& file) {
+json::object read_schema(const schema_file& file) {
   const bool is_input = file.path.empty() || file.path == "-";
   const auto text = disk::text_file(is_input ? standard_input : file.path);
-  if (!text && text.error().code == errc::invalid_argument) return failure{exit_status::failed, text.error().detail};
-  if (!text && is_input) return usage("there is no schema on standard input; name a file with one");
-  if (!text) return failure{exit_status::not_found, text.error().detail};
+  if (!text && text.error().code == errc::invalid_argument) throw failure{exit_status::failed, text.error().detail};
+  if (!text && is_input) throw usage("there is no schema on standard input; name a file with one");
+  if (!text) throw failure{exit_status::not_found, text.error().detail};
   const auto type = type_of(file, *text);
-  if (!type) return type.error();
   json::array references;
   for (const auto& reference : file.references) {
     auto parsed = parse_reference(reference);
-    if (!parsed) return parsed.error();
-    references.emplace_back(std::move(*parsed));
+    references.emplace_back(std::move(parsed));
   }
-  return json::object{{"schemaType", schema::name_of(*type)}, {"schema", *text}, {"references", std::move(references)}};
+  return json::object{{"schemaType", schema::name_of(type)}, {"schema", *text}, {"references", std::move(references)}};
 }
 
-outcome<schema_verdict> check_schema(registry_client& registry, const std::string& subject, const std::string& version,
-                                     const schema_file& file, const json::object& body) {
+schema_verdict check_schema(registry_client& registry, const std::string& subject, const std::string& version,
+                            const schema_file& file, const json::object& body) {
   auto question = about(subject, file, body);
   question.path = {"compatibility", "subjects", subject, "versions"};
   if (!version.empty()) question.path.push_back(version);
   question.query.emplace_back("verbose", "true");
   const auto answer = registry.get(question);
-  if (!answer) return answer.error();
   // A lone message may say that the schema is invalid, which a registry refuses unless it is asked for reasons.
-  if (texts_in(*answer, "messages").size() == 1) {
+  if (texts_in(answer, "messages").size() == 1) {
     question.query.pop_back();
-    if (const auto plain = registry.get(question); !plain) return plain.error();
+    registry.get(question);
   }
-  const auto* is_fit = answer->is_object() ? answer->get_object().if_contains("is_compatible") : nullptr;
+  const auto* is_fit = answer.is_object() ? answer.get_object().if_contains("is_compatible") : nullptr;
   return schema_verdict{is_fit != nullptr && is_fit->is_bool() && is_fit->get_bool(),
-                        read_messages(texts_in(*answer, "messages"), text_at(body, "schema"))};
+                        read_messages(texts_in(answer, "messages"), text_at(body, "schema"))};
 }
 
 failure unfit(const std::string& subject, const incompatibility& why) {
@@ -118,22 +114,20 @@ failure unfit(const std::string& subject, const incompatibility& why) {
   return {exit_status::failed, std::move(text)};
 }
 
-outcome<json::value> register_schema(registry_client& registry, const std::string& subject, const schema_file& file) {
+json::value register_schema(registry_client& registry, const std::string& subject, const schema_file& file) {
   const auto body = read_schema(file);
-  if (!body) return body.error();
-  auto question = about(subject, file, *body);
+  auto question = about(subject, file, body);
   question.path.emplace_back("versions");
   const auto registered = registry.ask(question);
-  if (!registered) return registered.error();
-  if (registered->status == 409) {
-    const auto verdict = check_schema(registry, subject, "", file, *body);
-    if (!verdict || verdict->is_compatible || verdict->why.reasons.empty()) return refused(*registered);
+  if (registered.status == 409) {
+    const auto verdict = attempt([&] { return check_schema(registry, subject, "", file, body); });
+    if (!verdict || verdict->is_compatible || verdict->why.reasons.empty()) throw refused(registered);
     failure why = unfit(subject, verdict->why);
     for (const auto& reason : verdict->why.reasons) why.text += "\n- " + reason;
-    return why;
+    throw why;
   }
-  if (registered->is_refusal()) return refused(*registered);
-  return registry.get(about(subject, file, *body));
+  if (registered.is_refusal()) throw refused(registered);
+  return registry.get(about(subject, file, body));
 }
 
 }  // namespace jackdaw::cli

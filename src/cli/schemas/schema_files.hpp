@@ -21,7 +21,7 @@ struct schema_file {
 void declare_schema_file(command verb, schema_file& file);
 
 // A registry's request about the schema in `file`.
-outcome<boost::json::object> read_schema(const schema_file& file);
+boost::json::object read_schema(const schema_file& file);
 
 struct schema_verdict {
   bool is_compatible = false;
@@ -29,15 +29,14 @@ struct schema_verdict {
 };
 // Whether `subject` would take `body`, which was read from `file`. `version`: this one alone counts; empty: those that
 // the subject's level names.
-outcome<schema_verdict> check_schema(registry_client& registry, const std::string& subject, const std::string& version,
-                                     const schema_file& file, const boost::json::object& body);
+schema_verdict check_schema(registry_client& registry, const std::string& subject, const std::string& version,
+                            const schema_file& file, const boost::json::object& body);
 failure unfit(const std::string& subject, const incompatibility& why);
 
 // The version that `subject` has with this schema, from now on if it had none: its `version` and `id`.
-outcome<boost::json::value> register_schema(registry_client& registry, const std::string& subject,
-                                            const schema_file& file);
+boost::json::value register_schema(registry_client& registry, const std::string& subject, const schema_file& file);
 
 // Above 0.
-outcome<std::int32_t> parse_schema_id(const std::string& text);
+std::int32_t parse_schema_id(const std::string& text);
 
 }  // namespace jackdaw::cli

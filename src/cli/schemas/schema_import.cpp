@@ -103,39 +103,32 @@ void note_closed_scopes(const context& ctx, const registry_contents& contents) {
   }
 }
 
-outcome<void> import_registry(context& ctx, const import_options& o) {
+void import_registry(context& ctx, const import_options& o) {
   auto source = connect_registry(ctx, o.from, o.from_config);
-  if (!source) return source.error();
   auto target = connect_registry(ctx);
-  if (!target) return target.error();
   progress shown;
   const import_progress on_progress = [&shown](const std::string& what) {
     if (shown.is_due()) shown.show(what);
   };
-  const auto from = read_contents(*source, on_progress);
-  if (!from) return from.error();
-  auto to = read_contents(*target, on_progress);
-  if (!to) return to.error();
+  const auto from = read_contents(source, on_progress);
+  auto to = read_contents(target, on_progress);
   refusals refused_parts;
   if (!o.is_dry_run) {
     catch_interrupts();  // or the registry would stay in the mode for imports
-    auto imported = import_contents(*target, *from, *to, on_progress);
-    if (!imported) return imported.error();
-    refused_parts = std::move(*imported);
-    to = read_contents(*target, on_progress);
-    if (!to) return to.error();
+    refused_parts = import_contents(target, from, to, on_progress);
+    to = read_contents(target, on_progress);
   }
   shown.clear();
-  auto found = compare(*from, *to);
+  auto found = compare(from, to);
   for (auto& difference : found) {
     const auto why = refused_parts.find({difference.subject, difference.version});
     if (why != refused_parts.end()) difference.what += ": " + why->second;
   }
-  print_comparison(ctx, *from, found);
-  if (o.is_dry_run) return boost::system::in_place_value;
-  note_closed_scopes(ctx, *to);
-  if (found.empty()) return boost::system::in_place_value;
-  return failure{exit_status::failed, "not all of " + source->url() + " is in " + target->url()};
+  print_comparison(ctx, from, found);
+  if (o.is_dry_run) return;
+  note_closed_scopes(ctx, to);
+  if (found.empty()) return;
+  throw failure{exit_status::failed, "not all of " + source.url() + " is in " + target.url()};
 }
 
 }  // namespace

@@ -8,17 +8,15 @@ namespace jackdaw::cli {
 
 namespace {
 
-outcome<void> gather(const std::vector<schema_reference>& references, const version_lookup& look_up,
-                     std::vector<std::string>& seen, std::vector<schema::dependency>& found) {
+void gather(const std::vector<schema_reference>& references, const version_lookup& look_up,
+            std::vector<std::string>& seen, std::vector<schema::dependency>& found) {
   for (const auto& reference : references) {
     if (std::find(seen.begin(), seen.end(), reference.name) != seen.end()) continue;
     seen.push_back(reference.name);
     auto referred = look_up(reference);
-    if (!referred) return referred.error();
-    if (auto done = gather(references_in(*referred), look_up, seen, found); !done) return done;
-    found.push_back({reference.name, text_at(*referred, "schema")});
+    gather(references_in(referred), look_up, seen, found);
+    found.push_back({reference.name, text_at(referred, "schema")});
   }
-  return boost::system::in_place_value;
 }
 
 }  // namespace
@@ -32,11 +30,11 @@ std::vector<schema_reference> references_in(const boost::json::value& answer) {
   return out;
 }
 
-outcome<std::vector<schema::dependency>> dependencies_of(const std::vector<schema_reference>& references,
-                                                         const version_lookup& look_up) {
+std::vector<schema::dependency> dependencies_of(const std::vector<schema_reference>& references,
+                                                const version_lookup& look_up) {
   std::vector<std::string> seen;
   std::vector<schema::dependency> found;
-  if (auto done = gather(references, look_up, seen, found); !done) return done.error();
+  gather(references, look_up, seen, found);
   return found;
 }
 

@@ -22,10 +22,10 @@ struct schema_reference {
 std::vector<schema_reference> references_in(const boost::json::value& answer);
 
 // A registry's answer about a version, with its members `schema` and `references`.
-using version_lookup = std::function<outcome<boost::json::value>(const schema_reference& wanted)>;
+using version_lookup = std::function<boost::json::value(const schema_reference& wanted)>;
 
 // All that `references` lead to, in the order that schema::parse wants.
-outcome<std::vector<schema::dependency>> dependencies_of(const std::vector<schema_reference>& references,
-                                                         const version_lookup& look_up);
+std::vector<schema::dependency> dependencies_of(const std::vector<schema_reference>& references,
+                                                const version_lookup& look_up);
 
 }  // namespace jackdaw::cli

@@ -33,27 +33,23 @@ std::string_view meaning_of_mode(std::string_view mode) noexcept {
 const setting level_setting{"config", "compatibility", "compatibilityLevel", meaning_of};
 const setting mode_setting{"mode", "mode", "mode", meaning_of_mode};
 
-outcome<void> show_or_change(context& ctx, const setting& what, const setting_options& o) {
-  if (o.unset && !o.value.empty()) return usage("give one of --set and --unset");
+void show_or_change(context& ctx, const setting& what, const setting_options& o) {
+  if (o.unset && !o.value.empty()) throw usage("give one of --set and --unset");
   auto registry = connect_registry(ctx);
-  if (!registry) return registry.error();
   registry_question question{.path = {what.path}};
   if (!o.scope.empty()) question.path.push_back(o.scope);
   if (o.unset || !o.value.empty()) {
     auto change = question;
     change.method = o.unset ? "DELETE" : "PUT";
     if (!o.unset) change.body = boost::json::object{{what.sent, o.value}};
-    const auto changed = registry->get(change);
-    if (!changed) return changed.error();
+    registry.get(change);
   }
   question.query.emplace_back("defaultToGlobal", "true");
-  const auto shown = registry->get(question);
-  if (!shown) return shown.error();
-  const auto value = text_at(*shown, what.shown);
+  const auto shown = registry.get(question);
+  const auto value = text_at(shown, what.shown);
   table rows({{"subject"}, {&what == &level_setting ? "level" : "mode"}, {"meaning"}});
   rows.add({o.scope.empty() ? cell() : o.scope, value, std::string(what.meaning(value))});
   ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 void declare_setting(command verb, setting_options& o, const char* values) {

@@ -13,9 +13,8 @@ constexpr std::size_t line_width = 100;
 
 // Where the string that begins at `at` ends: behind its quote.
 std::size_t string_end(std::string_view text, std::size_t at) {
-  for (++at; at < text.size() && text[at] != '"'; ++at) {
+  for (++at; at < text.size() && text[at] != '"'; ++at)
     if (text[at] == '\\') ++at;
-  }
   return std::min(at + 1, text.size());
 }
 

@@ -24,19 +24,17 @@ std::string principal_named(const std::string& user) {
   return user.find(':') == std::string::npos ? "User:" + user : user;
 }
 
-outcome<std::vector<acl>> fetch_acls(context& ctx) {
-  auto client = ctx.client();
-  if (!client) return client.error();
+std::vector<acl> fetch_acls(context& ctx) {
+  auto& client = ctx.client();
   protocol::describe_acls_request all;
   constexpr std::int8_t any_number = 1;
   all.resource_type_filter = all.pattern_type_filter = all.operation = all.permission_type = any_number;
   all.resource_name_filter.reset();
   all.principal_filter.reset();
   all.host_filter.reset();
-  auto answered = (*client)->call<protocol::describe_acls_response>(all);
-  if (!answered) return failure(answered.error());
-  const auto& body = answered->body;
-  if (body.error_code != error_code::none) return refused("the ACLs", body.error_code, body.error_message);
+  auto answered = need(client.call<protocol::describe_acls_response>(all));
+  const auto& body = answered.body;
+  if (body.error_code != error_code::none) throw refused("the ACLs", body.error_code, body.error_message);
   std::vector<acl> found;
   for (const auto& r : body.resources) {
     for (const auto& e : r.acls) {
@@ -88,11 +86,10 @@ struct list_options {
   resource_options of;
 };
 
-outcome<void> list(context& ctx, const list_options& o) {
+void list(context& ctx, const list_options& o) {
   auto found = fetch_acls(ctx);
-  if (!found) return found.error();
   const auto wanted = resources_of(o.of);
-  std::erase_if(*found, [&](const acl& e) {
+  std::erase_if(found, [&](const acl& e) {
     const bool is_theirs = o.user.empty() || e.principal == principal_named(o.user);
     const bool is_of_it =
         wanted.empty() || std::any_of(wanted.begin(), wanted.end(), [&e](const auto& r) {
@@ -101,9 +98,8 @@ outcome<void> list(context& ctx, const list_options& o) {
         });
     return !is_theirs || !is_of_it;
   });
-  if (found->empty()) ctx.note("there are no such ACLs");
-  if (!found->empty() || ctx.is_json()) print_acls(ctx, *found);
-  return boost::system::in_place_value;
+  if (found.empty()) ctx.note("there are no such ACLs");
+  if (!found.empty() || ctx.is_json()) print_acls(ctx, found);
 }
 
 // ---- adding and removing
@@ -135,28 +131,27 @@ std::vector<operation_on> operations_of_role(std::string_view role) {
   return {};
 }
 
-outcome<std::vector<acl>> entries_of(const change_options& o) {
+std::vector<acl> entries_of(const change_options& o) {
   const auto on = resources_of(o.of);
-  if (on.empty()) return usage("name what it is about: --topic, --group, --transactional-id or --cluster");
+  if (on.empty()) throw usage("name what it is about: --topic, --group, --transactional-id or --cluster");
   std::set<acl> all;
   for (const auto& word : o.operations) {
     const auto role = operations_of_role(word);
     const auto single = role.empty() ? security::operation_named(word) : std::nullopt;
     if (role.empty() && (!single || *single == acl_operation::any))
-      return usage("'" + word + "' is no operation; there are read, write, create, delete, alter, describe, all and " +
-                   "others of Kafka's, and produce and consume for what clients need");
+      throw usage("'" + word + "' is no operation; there are read, write, create, delete, alter, describe, all and " +
+                  "others of Kafka's, and produce and consume for what clients need");
     for (const auto& r : on) {
       const auto add = [&](acl_operation what) {
         all.insert({r.type, o.of.is_prefix ? pattern_type::prefixed : pattern_type::literal, r.name,
                     principal_named(o.user), o.is_denied ? acl_permission::deny : acl_permission::allow, what, o.host});
       };
       if (single && security::is_done_with(*single, r.type)) add(*single);
-      for (const auto& needed : role) {
+      for (const auto& needed : role)
         if (needed.on == r.type) add(needed.what);
-      }
     }
   }
-  if (all.empty()) return usage("nothing of that is done with what you name");
+  if (all.empty()) throw usage("nothing of that is done with what you name");
   return std::vector<acl>(all.begin(), all.end());
 }
 
@@ -200,45 +195,36 @@ void warn_of_stars(const context& ctx, const resource_options& o) {
   }
 }
 
-outcome<void> add(context& ctx, const change_options& o) {
+void add(context& ctx, const change_options& o) {
   auto entries = entries_of(o);
-  if (!entries) return entries.error();
-  if (!security::is_host(o.host)) return usage("'" + o.host + "' is neither an address nor a range like 10.0.0.0/8");
+  if (!security::is_host(o.host)) throw usage("'" + o.host + "' is neither an address nor a range like 10.0.0.0/8");
   warn_of_stars(ctx, o.of);
-  auto client = ctx.client();
-  if (!client) return client.error();
+  auto& client = ctx.client();
   protocol::create_acls_request request;
-  for (const auto& e : *entries) request.creations.push_back(row_of<protocol::create_acls_request::acl_creation>(e));
-  auto answered = (*client)->call<protocol::create_acls_response>(request);
-  if (!answered) return failure(answered.error());
-  for (const auto& r : answered->body.results) {
-    if (r.error_code != error_code::none) return refused("the ACLs", r.error_code, r.error_message);
+  for (const auto& e : entries) request.creations.push_back(row_of<protocol::create_acls_request::acl_creation>(e));
+  auto answered = need(client.call<protocol::create_acls_response>(request));
+  for (const auto& r : answered.body.results) {
+    if (r.error_code != error_code::none) throw refused("the ACLs", r.error_code, r.error_message);
   }
   if (!ctx.is_json()) ctx.note("added:");
-  print_acls(ctx, *entries);
-  return boost::system::in_place_value;
+  print_acls(ctx, entries);
 }
 
-outcome<void> remove(context& ctx, const change_options& o) {
+void remove(context& ctx, const change_options& o) {
   auto entries = entries_of(o);
-  if (!entries) return entries.error();
-  auto client = ctx.client();
-  if (!client) return client.error();
+  auto& client = ctx.client();
   protocol::delete_acls_request request;
-  for (const auto& e : *entries)
-    request.filters.push_back(row_of<protocol::delete_acls_request::delete_acls_filter>(e));
-  auto answered = (*client)->call<protocol::delete_acls_response>(request);
-  if (!answered) return failure(answered.error());
+  for (const auto& e : entries) request.filters.push_back(row_of<protocol::delete_acls_request::delete_acls_filter>(e));
+  auto answered = need(client.call<protocol::delete_acls_response>(request));
   std::vector<acl> removed;
-  for (std::size_t i = 0; i < answered->body.filter_results.size() && i < entries->size(); ++i) {
-    const auto& r = answered->body.filter_results[i];
-    if (r.error_code != error_code::none) return refused("the ACLs", r.error_code, r.error_message);
-    if (!r.matching_acls.empty()) removed.push_back((*entries)[i]);
+  for (std::size_t i = 0; i < answered.body.filter_results.size() && i < entries.size(); ++i) {
+    const auto& r = answered.body.filter_results[i];
+    if (r.error_code != error_code::none) throw refused("the ACLs", r.error_code, r.error_message);
+    if (!r.matching_acls.empty()) removed.push_back(entries[i]);
   }
-  if (removed.empty()) return failure(exit_status::not_found, "there are no such ACLs; see: jackdaw acl list");
+  if (removed.empty()) throw failure(exit_status::not_found, "there are no such ACLs; see: jackdaw acl list");
   if (!ctx.is_json()) ctx.note("removed:");
   print_acls(ctx, removed);
-  return boost::system::in_place_value;
 }
 
 }  // namespace

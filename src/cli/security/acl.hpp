@@ -15,7 +15,7 @@ void add_acl_explain(command noun, context& ctx);
 // "alice" is "User:alice".
 std::string principal_named(const std::string& user);
 
-outcome<std::vector<metadata::acl>> fetch_acls(context& ctx);
+std::vector<metadata::acl> fetch_acls(context& ctx);
 void print_acls(const context& ctx, const std::vector<metadata::acl>& entries);
 
 // What an entry is about, as on the command line.

@@ -32,17 +32,14 @@ struct access_settings {
   bool makes_topics = true;  // when a client writes to one that isn't there
 };
 
-outcome<access_settings> fetch_settings(context& ctx) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto cluster = (*client)->call<protocol::describe_cluster_response>(protocol::describe_cluster_request());
-  if (!cluster) return failure(cluster.error());
-  if (cluster->body.brokers.empty()) return failure(exit_status::unreachable, "no broker serves at the moment");
-  const resource broker{resource_type::broker, std::to_string(cluster->body.brokers.front().broker_id.value())};
+access_settings fetch_settings(context& ctx) {
+  auto& client = ctx.client();
+  auto cluster = need(client.call<protocol::describe_cluster_response>(protocol::describe_cluster_request()));
+  if (cluster.body.brokers.empty()) throw failure(exit_status::unreachable, "no broker serves at the moment");
+  const resource broker{resource_type::broker, std::to_string(cluster.body.brokers.front().broker_id.value())};
   auto told = describe_configs(ctx, broker, false);
-  if (!told) return told.error();
   access_settings out;
-  for (const auto& c : told->body.results.front().configs) {
+  for (const auto& c : told.body.results.front().configs) {
     const auto value = c.value.value_or("");
     if (c.name == "authorizer.class.name") out.policy.is_enforced = !value.empty();
     if (c.name == "super.users") out.policy.super_users = security::parse_super_users(value);
@@ -52,26 +49,26 @@ outcome<access_settings> fetch_settings(context& ctx) {
   return out;
 }
 
-outcome<acl_operation> operation_of(const std::string& word) {
+acl_operation operation_of(const std::string& word) {
   if (word == "produce") return acl_operation::write;
   if (word == "consume") return acl_operation::read;
   const auto named = security::operation_named(word);
   if (!named || *named == acl_operation::any || *named == acl_operation::all)
-    return usage("'" + word + "' is no operation, such as read or write; produce and consume are what clients do");
+    throw usage("'" + word + "' is no operation, such as read or write; produce and consume are what clients do");
   return *named;
 }
 
-outcome<std::vector<used_resource>> resources_in(const explain_options& o) {
+std::vector<used_resource> resources_in(const explain_options& o) {
   std::vector<used_resource> all;
   if (!o.resource.empty()) {
     const auto type = o.resource.size() == 2 ? security::resource_type_named(o.resource.front())
                                              : std::optional(resource_kind::topic);
     if (!type || o.resource.size() > 2)
-      return usage("say what it is about: TOPIC, or a type and a name, as in group billing");
+      throw usage("say what it is about: TOPIC, or a type and a name, as in group billing");
     all.push_back({*type, o.resource.back()});
   }
   for (auto& r : resources_of(o.with)) all.push_back({r.type, std::move(r.name)});
-  if (all.empty()) return usage("say what it is about: a topic, or --group or --transactional-id");
+  if (all.empty()) throw usage("say what it is about: a topic, or --group or --transactional-id");
   return all;
 }
 
@@ -154,37 +151,31 @@ void tell_rights(const context& ctx, const explain_options& o, const std::vector
   if (!advice.empty()) ctx.print(advice + '\n');
 }
 
-outcome<void> explain(context& ctx, const explain_options& o) {
+void explain(context& ctx, const explain_options& o) {
   const auto what = operation_of(o.operation);
-  if (!what) return what.error();
   auto with = resources_in(o);
-  if (!with) return with.error();
   const auto settings = fetch_settings(ctx);
-  if (!settings) return settings.error();
   std::vector<metadata::acl> entries;
-  if (settings->policy.is_enforced) {
-    auto found = fetch_acls(ctx);
-    if (!found) return found.error();
-    entries = std::move(*found);
+  if (settings.policy.is_enforced) {
+    entries = fetch_acls(ctx);
   }
-  for (auto& r : *with) {
-    if (r.type != resource_kind::topic || !settings->makes_topics || *what != acl_operation::write) continue;
-    const auto topic = find_topic(**ctx.client(), r.name);
+  for (auto& r : with) {
+    if (r.type != resource_kind::topic || !settings.makes_topics || what != acl_operation::write) continue;
+    const auto topic = attempt([&] { return find_topic(ctx.client(), r.name); });
     r.is_to_be_made = !topic && topic.error().status == exit_status::not_found;
   }
-  const auto needed = security::rights_needed(*what, *with);
-  if (needed.empty()) return usage("nobody does " + o.operation + " with what you name");
+  const auto needed = security::rights_needed(what, with);
+  if (needed.empty()) throw usage("nobody does " + o.operation + " with what you name");
   const auto image = security::image_with(entries);
   const auto who = principal_named(o.user);
   std::vector<judged_right> all;
   for (const auto& right : needed) {
-    const auto ruling = security::decide(*image, settings->policy, {who, o.host}, right);
+    const auto ruling = security::decide(*image, settings.policy, {who, o.host}, right);
     // What comes along is only worth a word where it is missing.
-    const bool is_asked_for = right.what == *what && !right.name.empty();
+    const bool is_asked_for = right.what == what && !right.name.empty();
     if (is_asked_for || !ruling.is_allowed || needed.size() == 1) all.push_back({right, ruling});
   }
   tell_rights(ctx, o, all);
-  return boost::system::in_place_value;
 }
 
 }  // namespace

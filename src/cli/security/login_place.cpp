@@ -38,11 +38,10 @@ client_login login_of(const listener_settings& settings) {
   return found;
 }
 
-outcome<listener_settings> settings_of(context& ctx, broker_id broker) {
+listener_settings settings_of(context& ctx, broker_id broker) {
   const auto told = describe_configs(ctx, {resource_type::broker, std::to_string(broker.value())}, false);
-  if (!told) return told.error();
   listener_settings settings;
-  for (const auto& c : told->body.results.front().configs) {
+  for (const auto& c : told.body.results.front().configs) {
     if (c.name == "advertised.listeners") settings.places = c.value.value_or("");
     if (c.name == "listeners" && settings.places.empty()) settings.places = c.value.value_or("");
     if (c.name == "listener.security.protocol.map") settings.protocols = c.value.value_or("");
@@ -62,21 +61,19 @@ client_login login_of_all(const std::vector<client_login>& brokers) {
 
 }  // namespace
 
-outcome<client_login> find_login(context& ctx, const std::string& authority) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto cluster = (*client)->call<protocol::describe_cluster_response>(protocol::describe_cluster_request());
-  if (!cluster) return failure(cluster.error());
+client_login find_login(context& ctx, const std::string& authority) {
+  auto& client = ctx.client();
+  auto cluster = need(client.call<protocol::describe_cluster_response>(protocol::describe_cluster_request()));
   std::vector<client_login> brokers;
   std::optional<failure> silence;
-  for (const auto& broker : cluster->body.brokers) {
+  for (const auto& broker : cluster.body.brokers) {
     if (brokers.size() == bootstrap_servers_max) break;
-    const auto settings = settings_of(ctx, broker.broker_id);
+    const auto settings = attempt([&] { return settings_of(ctx, broker.broker_id); });
     if (!settings) silence = settings.error();
     if (auto login = settings ? login_of(*settings) : client_login{}; !login.bootstrap.empty())
       brokers.push_back(std::move(login));
   }
-  if (brokers.empty() && silence) return *silence;
+  if (brokers.empty() && silence) throw *silence;
   auto found = login_of_all(brokers);
   if (found.bootstrap.empty()) {
     ctx.note("no listener takes logins yet: docs/security.md says how to open one");

@@ -12,7 +12,7 @@ inline constexpr std::size_t bootstrap_servers_max = 3;
 // Of the listeners that take logins, as the brokers' settings have them: those with TLS, if there are any. Where there
 // is none yet, that is said, and the client gets the address that is used now. `authority`: the file of certificates
 // that the client is to trust, or empty.
-outcome<client_login> find_login(context& ctx, const std::string& authority);
+client_login find_login(context& ctx, const std::string& authority);
 
 // For a client that logs in where the command line does: the servers that it was given, and others where it was given
 // one broker of several.

@@ -31,7 +31,7 @@ struct entity_part {
   std::optional<std::string_view> name;  // nothing: the default of that type
 };
 
-outcome<std::vector<entity_part>> parts_of(const entity_options& o) {
+std::vector<entity_part> parts_of(const entity_options& o) {
   std::vector<entity_part> out;
   const auto add = [&](std::string_view type, const std::string& name, bool is_default) {
     if (is_default) out.push_back({type, std::nullopt});
@@ -40,8 +40,8 @@ outcome<std::vector<entity_part>> parts_of(const entity_options& o) {
   };
   const bool is_once = add("user", o.user, o.user_default) && add("client-id", o.client_id, o.client_id_default) &&
                        add("ip", o.ip, o.ip_default);
-  if (!is_once) return usage("name a user, client id or ip, or its default, but not both");
-  if (out.size() > 1 && out.back().type == "ip") return usage("a quota of an ip is for nothing else");
+  if (!is_once) throw usage("name a user, client id or ip, or its default, but not both");
+  if (out.size() > 1 && out.back().type == "ip") throw usage("a quota of an ip is for nothing else");
   return out;
 }
 
@@ -79,15 +79,12 @@ protocol::describe_client_quotas_request describe_request(const std::vector<enti
   return request;
 }
 
-outcome<void> describe_quotas(context& ctx, const describe_options& o) {
+void describe_quotas(context& ctx, const describe_options& o) {
   auto parts = parts_of(o.entity);
-  if (!parts) return parts.error();
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto answered = (*client)->call<protocol::describe_client_quotas_response>(describe_request(*parts));
-  if (!answered) return failure(answered.error());
-  const auto& body = answered->body;
-  if (body.error_code != error_code::none) return refused("the quotas", body.error_code, body.error_message);
+  auto& client = ctx.client();
+  auto answered = need(client.call<protocol::describe_client_quotas_response>(describe_request(parts)));
+  const auto& body = answered.body;
+  if (body.error_code != error_code::none) throw refused("the quotas", body.error_code, body.error_message);
   std::map<std::vector<std::string>, double> sorted;
   if (body.entries) {
     for (const auto& entry : *body.entries) {
@@ -109,9 +106,8 @@ outcome<void> describe_quotas(context& ctx, const describe_options& o) {
   for (const auto& [row, value] : sorted) {
     rows.add({known(row[0]), known(row[1]), known(row[2]), row[3], number(value)});
   }
-  if (rows.empty()) ctx.note(parts->empty() ? "there are no quotas" : "there are no such quotas");
+  if (rows.empty()) ctx.note(parts.empty() ? "there are no quotas" : "there are no such quotas");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 struct change_quota_options {
@@ -125,35 +121,29 @@ struct quota_change {
   std::optional<double> value;  // nothing: removed
 };
 
-outcome<quota_change> parse_set(const std::string& text) {
-  auto pair = parse_pair(text);
-  if (!pair) return failure(pair.error());
-  auto& [key, value] = *pair;
+quota_change parse_set(const std::string& text) {
+  auto pair = need(parse_pair(text));
+  auto& [key, value] = pair;
   double parsed = 0;
   const auto [end, status] = std::from_chars(value.data(), value.data() + value.size(), parsed);
   if (status == std::errc{} && end == value.data() + value.size()) return quota_change{key, parsed};
-  if (!key.ends_with("byte_rate")) return usage("'" + value + "' is no number, as the value of " + key + " must be");
-  auto bytes = parse_bytes(value);
-  if (!bytes) return failure(bytes.error());
-  return quota_change{key, static_cast<double>(*bytes)};
+  if (!key.ends_with("byte_rate")) throw usage("'" + value + "' is no number, as the value of " + key + " must be");
+  auto bytes = need(parse_bytes(value));
+  return quota_change{key, static_cast<double>(bytes)};
 }
 
-outcome<void> change(context& ctx, const change_quota_options& o, bool is_unset) {
+void change(context& ctx, const change_quota_options& o, bool is_unset) {
   auto parts = parts_of(o.entity);
-  if (!parts) return parts.error();
-  if (parts->empty()) return usage("name whom the quota is for: --user, --client-id, --ip, or a default of them");
+  if (parts.empty()) throw usage("name whom the quota is for: --user, --client-id, --ip, or a default of them");
   std::vector<quota_change> changes;
   for (const auto& item : o.items) {
-    auto parsed = is_unset ? outcome<quota_change>(quota_change{item, std::nullopt}) : parse_set(item);
-    if (!parsed) return parsed.error();
-    changes.push_back(std::move(*parsed));
+    changes.push_back(is_unset ? quota_change{item, std::nullopt} : parse_set(item));
   }
-  auto client = ctx.client();
-  if (!client) return client.error();
+  auto& client = ctx.client();
   protocol::alter_client_quotas_request request;
   request.validate_only = o.validate_only;
   auto& entry = request.entries.emplace_back();
-  for (const auto& part : *parts) {
+  for (const auto& part : parts) {
     auto& e = entry.entity.emplace_back();
     e.entity_type = part.type;
     e.entity_name = part.name;
@@ -164,13 +154,11 @@ outcome<void> change(context& ctx, const change_quota_options& o, bool is_unset)
     op.value = c.value.value_or(0);
     op.remove = !c.value;
   }
-  auto answered = (*client)->call<protocol::alter_client_quotas_response>(request);
-  if (!answered) return failure(answered.error());
-  for (const auto& e : answered->body.entries) {
-    if (e.error_code != error_code::none) return refused(describe(*parts), e.error_code, e.error_message);
+  auto answered = need(client.call<protocol::alter_client_quotas_response>(request));
+  for (const auto& e : answered.body.entries) {
+    if (e.error_code != error_code::none) throw refused(describe(parts), e.error_code, e.error_message);
   }
-  ctx.note(describe(*parts) + (o.validate_only ? ": could be changed" : ": changed"));
-  return boost::system::in_place_value;
+  ctx.note(describe(parts) + (o.validate_only ? ": could be changed" : ": changed"));
 }
 
 void add_entity(command verb, entity_options& o) {

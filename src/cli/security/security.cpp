@@ -26,21 +26,19 @@ constexpr int owner_only = 0600;
 constexpr int everybody_reads = 0644;
 
 // Never in the place of a file that is there.
-outcome<void> write_new(const fs::path& path, const std::string& text, int mode) {
+void write_new(const fs::path& path, const std::string& text, int mode) {
   const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   if (fd < 0 && errno == EEXIST)
-    return failure{exit_status::already_exists, path.string() + " is there already, and stays as it is"};
+    throw failure{exit_status::already_exists, path.string() + " is there already, and stays as it is"};
   const bool is_written = fd >= 0 && ::write(fd, text.data(), text.size()) == static_cast<ssize_t>(text.size());
   const bool is_closed = fd >= 0 && ::close(fd) == 0;
-  if (!is_written || !is_closed) return failure{exit_status::failed, path.string() + " can't be written"};
-  return boost::system::in_place_value;
+  if (!is_written || !is_closed) throw failure{exit_status::failed, path.string() + " can't be written"};
 }
 
-outcome<void> make_directory(const fs::path& directory) {
+void make_directory(const fs::path& directory) {
   std::error_code problem;
   fs::create_directories(directory, problem);
-  if (problem) return failure{exit_status::failed, directory.string() + ": " + problem.message()};
-  return boost::system::in_place_value;
+  if (problem) throw failure{exit_status::failed, directory.string() + ": " + problem.message()};
 }
 
 // ---- init
@@ -54,15 +52,13 @@ struct init_options {
   std::string name;  // of the cluster, for --config
 };
 
-outcome<void> write_node(const secured_cluster& cluster, const authority& by, std::size_t index) {
+void write_node(const secured_cluster& cluster, const authority& by, std::size_t index) {
   const fs::path directory(cluster.directory);
   const auto name = name_of_node(index);
   std::vector<std::string> hosts{cluster.hosts[index]};
   if (hosts.front() != "localhost") hosts.emplace_back("localhost");
-  const auto issued = by.issue(name, hosts);
-  if (!issued) return issued.error();
-  if (auto done = write_new(directory / (name + ".pem"), issued->key + issued->certificates, owner_only); !done)
-    return done;
+  const auto issued = need(by.issue(name, hosts));
+  write_new(directory / (name + ".pem"), issued.key + issued.certificates, owner_only);
   return write_new(directory / (name + ".properties"), settings_of_node(cluster, index), owner_only);
 }
 
@@ -84,43 +80,38 @@ void tell_what_next(const context& ctx, const secured_cluster& cluster, const st
   ctx.note(text.substr(0, text.size() - 1));
 }
 
-outcome<void> init(context& ctx, const init_options& o) {
+void init(context& ctx, const init_options& o) {
   secured_cluster cluster;
   auto random = random_by_chance();
   cluster.id = to_string(random_uuid(random));
   cluster.hosts = o.hosts;
   if (cluster.hosts.empty()) cluster.hosts.assign(static_cast<std::size_t>(o.nodes), "localhost");
   if (cluster.hosts.size() != 1 && cluster.hosts.size() != 3)
-    return usage("a cluster begins with one node or three, not " + counted(cluster.hosts.size(), "host"));
+    throw usage("a cluster begins with one node or three, not " + counted(cluster.hosts.size(), "host"));
   if (o.admin.find_first_of("\"\\=; ,") != std::string::npos)
-    return usage("'" + o.admin + "' can't be a user's name here");
+    throw usage("'" + o.admin + "' can't be a user's name here");
   cluster.first_port = static_cast<std::uint16_t>(o.port);
   cluster.directory = fs::absolute(o.directory).lexically_normal().string();
   while (cluster.directory.size() > 1 && cluster.directory.ends_with('/')) cluster.directory.pop_back();
   cluster.admin = o.admin;
   cluster.password = new_password();
-  const auto made = authority::make("Jackdaw cluster");
-  if (!made) return made.error();
-  const auto keys = made->keys();
-  if (!keys) return keys.error();
+  const auto made = need(authority::make("Jackdaw cluster"));
+  const auto keys = need(made.keys());
   const fs::path directory(cluster.directory);
-  if (auto done = make_directory(directory); !done) return done;
-  if (auto done = write_new(directory / "ca.key", keys->key, owner_only); !done) return done;
-  if (auto done = write_new(directory / "ca.pem", keys->certificates, everybody_reads); !done) return done;
-  for (std::size_t i = 0; i < cluster.hosts.size(); ++i) {
-    if (auto done = write_node(cluster, *made, i); !done) return done;
-  }
+  make_directory(directory);
+  write_new(directory / "ca.key", keys.key, owner_only);
+  write_new(directory / "ca.pem", keys.certificates, everybody_reads);
+  for (std::size_t i = 0; i < cluster.hosts.size(); ++i) write_node(cluster, made, i);
   const client_login login{bootstrap_of(cluster), true, cluster.directory + "/ca.pem", "PLAIN", cluster.admin,
                            cluster.password};
   const auto properties = *snippet_for("java", login);
-  if (auto done = write_new(directory / "admin.properties", properties, owner_only); !done) return done;
+  write_new(directory / "admin.properties", properties, owner_only);
   if (!o.name.empty()) {
     const fs::path remembered(file_of_cluster(o.name));
-    if (auto done = make_directory(remembered.parent_path()); !done) return done;
-    if (auto done = write_new(remembered, properties, owner_only); !done) return done;
+    make_directory(remembered.parent_path());
+    write_new(remembered, properties, owner_only);
   }
   tell_what_next(ctx, cluster, o.name.empty() ? cluster.directory + "/admin.properties" : o.name);
-  return boost::system::in_place_value;
 }
 
 // ---- certificate
@@ -132,29 +123,27 @@ struct certificate_options {
 };
 
 // Readers of the old file never see half of the new one.
-outcome<void> put_in_place(const fs::path& path, const std::string& text) {
+void put_in_place(const fs::path& path, const std::string& text) {
   const fs::path beside = path.string() + ".new";
   std::error_code problem;
   fs::remove(beside, problem);
-  if (auto done = write_new(beside, text, owner_only); !done) return done;
+  write_new(beside, text, owner_only);
   fs::rename(beside, path, problem);
-  if (problem) return failure{exit_status::failed, path.string() + ": " + problem.message()};
-  return boost::system::in_place_value;
+  if (problem) throw failure{exit_status::failed, path.string() + ": " + problem.message()};
 }
 
-outcome<void> certificate(context& ctx, const certificate_options& o) {
+void certificate(context& ctx, const certificate_options& o) {
   if (o.name.empty() || o.name.find('/') != std::string::npos || o.name == "ca")
-    return usage("'" + o.name + "' can't name a certificate and its file");
+    throw usage("'" + o.name + "' can't name a certificate and its file");
   const fs::path directory(o.directory);
   auto key = disk::whole_file(directory / "ca.key");
   auto own = disk::whole_file(directory / "ca.pem");
   if (!key || !own) {
-    return failure{exit_status::not_found,
-                   (key ? own.error() : key.error()).detail +
-                       ": `jackdaw security init` makes an authority; --directory says where it is"};
+    throw failure{exit_status::not_found,
+                  (key ? own.error() : key.error()).detail +
+                      ": `jackdaw security init` makes an authority; --directory says where it is"};
   }
-  const auto by = authority::read({std::move(*key), std::move(*own)});
-  if (!by) return by.error();
+  const auto by = need(authority::read({std::move(*key), std::move(*own)}));
   const auto path = directory / (o.name + ".pem");
   // A node that loses a name by which others reach it would lock them out.
   auto hosts = o.hosts;
@@ -163,14 +152,12 @@ outcome<void> certificate(context& ctx, const certificate_options& o) {
       if (std::find(hosts.begin(), hosts.end(), host) == hosts.end()) hosts.push_back(std::move(host));
     }
   }
-  const auto issued = by->issue(o.name, hosts);
-  if (!issued) return issued.error();
-  if (auto done = put_in_place(path, issued->key + issued->certificates); !done) return done;
+  const auto issued = need(by.issue(o.name, hosts));
+  put_in_place(path, issued.key + issued.certificates);
   ctx.note(path.string() + " is in the name of CN=" + o.name + ", for " +
            (hosts.empty() ? "a client"
                           : fmt::format("a server at {}; a node that has this file takes it up by itself",
                                         fmt::join(hosts, ", "))));
-  return boost::system::in_place_value;
 }
 
 }  // namespace

@@ -28,11 +28,9 @@ failure refused_token(error_code code) {
 }
 
 // As options have it; nothing given: `otherwise`.
-outcome<std::int64_t> period_of(const std::string& text, std::int64_t otherwise) {
+std::int64_t period_of(const std::string& text, std::int64_t otherwise) {
   if (text.empty()) return otherwise;
-  const auto ms = parse_duration_ms(text);
-  if (!ms) return failure(ms.error());
-  return *ms;
+  return need(parse_duration_ms(text));
 }
 
 // ---- create
@@ -45,17 +43,15 @@ struct new_token_options {
   std::string authority;
 };
 
-outcome<void> create_token(context& ctx, const new_token_options& o) {
+void create_token(context& ctx, const new_token_options& o) {
   client_login login;
   login.has_token = true;
   if (!o.client.empty() && !snippet_for(o.client, login))
-    return usage("'" + o.client + "' can't log in by a token: java and go can");
+    throw usage("'" + o.client + "' can't log in by a token: java and go can");
   const auto lifetime = period_of(o.lifetime, by_the_servers_settings);
-  if (!lifetime) return lifetime.error();
-  auto client = ctx.client();
-  if (!client) return client.error();
+  auto& client = ctx.client();
   protocol::create_delegation_token_request request;
-  request.max_lifetime_ms = *lifetime;
+  request.max_lifetime_ms = lifetime;
   request.owner_principal_name.reset();
   request.owner_principal_type.reset();
   if (!o.owner.empty()) {
@@ -63,50 +59,45 @@ outcome<void> create_token(context& ctx, const new_token_options& o) {
     request.owner_principal_name = o.owner;
   }
   for (const auto& name : o.renewers) request.renewers.push_back({"User", name, {}});
-  auto answered = (*client)->call<protocol::create_delegation_token_response>(request);
-  if (!answered) return failure(answered.error());
-  const auto& made = answered->body;
-  if (made.error_code != error_code::none) return refused_token(made.error_code);
+  auto answered = need(client.call<protocol::create_delegation_token_response>(request));
+  const auto& made = answered.body;
+  if (made.error_code != error_code::none) throw refused_token(made.error_code);
   const auto secret = security::password_of_token(as_text(made.hmac));
   if (o.client.empty()) {
     table rows({{"id"}, {"secret"}, {"owner"}, {"expires"}, {"ends"}});
     rows.add({std::string(made.token_id), secret, std::string(made.principal_name),
               format_time(made.expiry_timestamp_ms), format_time(made.max_timestamp_ms)});
     ctx.print(rows);
-    return boost::system::in_place_value;
+    return;
   }
   // Where its owner is let in, the token is, too.
-  const auto& own = (*client)->options().security;
-  login.bootstrap = servers_for_clients(ctx, **client);
+  const auto& own = client.options().security;
+  login.bootstrap = servers_for_clients(ctx, client);
   login.has_tls = own.tls != nullptr;
   login.authority = authority_for_clients(ctx, o.authority);
   login.mechanism = security::scram_mechanism_named(own.mechanism) ? own.mechanism : "SCRAM-SHA-512";
   login.user = made.token_id;
   login.password = secret;
   ctx.print(*snippet_for(o.client, login));
-  return boost::system::in_place_value;
 }
 
 // ---- list
 
-outcome<net::answer<protocol::describe_delegation_token_response>> fetch_tokens(context& ctx) {
-  auto client = ctx.client();
-  if (!client) return client.error();
+net::answer<protocol::describe_delegation_token_response> fetch_tokens(context& ctx) {
+  auto& client = ctx.client();
   protocol::describe_delegation_token_request all;
   all.owners.reset();
-  auto answered = (*client)->call<protocol::describe_delegation_token_response>(all);
-  if (!answered) return failure(answered.error());
-  if (answered->body.error_code != error_code::none) return refused_token(answered->body.error_code);
-  return std::move(*answered);
+  auto answered = need(client.call<protocol::describe_delegation_token_response>(all));
+  if (answered.body.error_code != error_code::none) throw refused_token(answered.body.error_code);
+  return answered;
 }
 
 struct list_tokens_options {};
 
-outcome<void> list_tokens(context& ctx, const list_tokens_options&) {
+void list_tokens(context& ctx, const list_tokens_options&) {
   const auto all = fetch_tokens(ctx);
-  if (!all) return all.error();
   table rows({{"id"}, {"owner"}, {"renewers"}, {"expires"}, {"ends"}});
-  for (const auto& t : all->body.tokens) {
+  for (const auto& t : all.body.tokens) {
     std::string renewers;
     for (const auto& r : t.renewers) renewers += (renewers.empty() ? "" : ", ") + std::string(r.principal_name);
     rows.add({std::string(t.token_id), std::string(t.principal_name), renewers, format_time(t.expiry_timestamp),
@@ -114,7 +105,6 @@ outcome<void> list_tokens(context& ctx, const list_tokens_options&) {
   }
   if (rows.empty()) ctx.note("there are no tokens that you may see; see: jackdaw token create --help");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 // ---- renew, remove
@@ -126,39 +116,32 @@ struct token_options {
 
 // Servers know a token by its secret, people by its id.
 template <class Response, class Request>
-outcome<std::int64_t> change_token(context& ctx, const std::string& id, Request request) {
+std::int64_t change_token(context& ctx, const std::string& id, Request request) {
   const auto all = fetch_tokens(ctx);
-  if (!all) return all.error();
-  const auto& tokens = all->body.tokens;
+  const auto& tokens = all.body.tokens;
   const auto found = std::find_if(tokens.begin(), tokens.end(), [&id](const auto& t) { return t.token_id == id; });
   if (found == tokens.end())
-    return failure(exit_status::not_found, "there is no token " + id + "; see: jackdaw token list");
+    throw failure(exit_status::not_found, "there is no token " + id + "; see: jackdaw token list");
   request.hmac = found->hmac;
-  const auto answered = (*ctx.client())->template call<Response>(request);
-  if (!answered) return failure(answered.error());
-  if (answered->body.error_code != error_code::none) return refused_token(answered->body.error_code);
-  return answered->body.expiry_timestamp_ms;
+  const auto answered = need(ctx.client().call<Response>(request));
+  if (answered.body.error_code != error_code::none) throw refused_token(answered.body.error_code);
+  return answered.body.expiry_timestamp_ms;
 }
 
-outcome<void> renew_token(context& ctx, const token_options& o) {
+void renew_token(context& ctx, const token_options& o) {
   const auto period = period_of(o.period, by_the_servers_settings);
-  if (!period) return period.error();
   protocol::renew_delegation_token_request request;
-  request.renew_period_ms = *period;
+  request.renew_period_ms = period;
   const auto expires = change_token<protocol::renew_delegation_token_response>(ctx, o.id, request);
-  if (!expires) return expires.error();
-  ctx.note("token " + o.id + " is good until " + format_time(*expires));
-  return boost::system::in_place_value;
+  ctx.note("token " + o.id + " is good until " + format_time(expires));
 }
 
-outcome<void> remove_token(context& ctx, const token_options& o) {
+void remove_token(context& ctx, const token_options& o) {
   constexpr std::int64_t at_once = -1;
   protocol::expire_delegation_token_request request;
   request.expiry_time_period_ms = at_once;
-  const auto expired = change_token<protocol::expire_delegation_token_response>(ctx, o.id, request);
-  if (!expired) return expired.error();
+  change_token<protocol::expire_delegation_token_response>(ctx, o.id, request);
   ctx.note("token " + o.id + " no longer logs in");
-  return boost::system::in_place_value;
 }
 
 }  // namespace

@@ -19,17 +19,15 @@ constexpr const char* mechanisms_known = "there are SCRAM-SHA-256 and SCRAM-SHA-
 
 struct list_users_options {};
 
-outcome<void> list_users(context& ctx, const list_users_options&) {
-  auto client = ctx.client();
-  if (!client) return client.error();
+void list_users(context& ctx, const list_users_options&) {
+  auto& client = ctx.client();
   protocol::describe_user_scram_credentials_request all;
   all.users.reset();
-  auto answered = (*client)->call<protocol::describe_user_scram_credentials_response>(all);
-  if (!answered) return failure(answered.error());
-  if (answered->body.error_code != error_code::none)
-    return refused("the users", answered->body.error_code, answered->body.error_message);
+  auto answered = need(client.call<protocol::describe_user_scram_credentials_response>(all));
+  if (answered.body.error_code != error_code::none)
+    throw refused("the users", answered.body.error_code, answered.body.error_message);
   table rows({{"user"}, {"mechanism"}, {"iterations"}});
-  for (const auto& user : answered->body.results) {
+  for (const auto& user : answered.body.results) {
     for (const auto& c : user.credential_infos) {
       rows.add({std::string(user.user),
                 std::string(security::name_of(static_cast<metadata::scram_mechanism>(c.mechanism))),
@@ -38,7 +36,6 @@ outcome<void> list_users(context& ctx, const list_users_options&) {
   }
   if (rows.empty()) ctx.note("nobody has a SCRAM password yet; see: jackdaw user add --help");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 // ---- add, remove
@@ -51,23 +48,20 @@ struct user_options {
   std::string authority;
 };
 
-outcome<void> alter(context& ctx, const protocol::alter_user_scram_credentials_request& request) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto answered = (*client)->call<protocol::alter_user_scram_credentials_response>(request);
-  if (!answered) return failure(answered.error());
-  for (const auto& r : answered->body.results) {
+void alter(context& ctx, const protocol::alter_user_scram_credentials_request& request) {
+  auto& client = ctx.client();
+  auto answered = need(client.call<protocol::alter_user_scram_credentials_response>(request));
+  for (const auto& r : answered.body.results) {
     if (r.error_code != error_code::none)
-      return refused("user '" + std::string(r.user) + "'", r.error_code, r.error_message);
+      throw refused("user '" + std::string(r.user) + "'", r.error_code, r.error_message);
   }
-  return boost::system::in_place_value;
 }
 
-outcome<void> add_user(context& ctx, const user_options& o) {
+void add_user(context& ctx, const user_options& o) {
   const auto mechanism = security::scram_mechanism_named(o.mechanism);
-  if (!mechanism) return usage("'" + o.mechanism + "' isn't a mechanism: " + mechanisms_known);
+  if (!mechanism) throw usage("'" + o.mechanism + "' isn't a mechanism: " + mechanisms_known);
   if (!o.client.empty() && !snippet_for(o.client, {}))
-    return usage("no client is called '" + o.client + "': there are java, librdkafka, python, kafkajs and go");
+    throw usage("no client is called '" + o.client + "': there are java, librdkafka, python, kafkajs and go");
   const auto password = o.password.empty() ? new_password() : o.password;
   const auto salt = new_password();
   const auto salted = security::salted_password_of(*mechanism, password, salt, metadata::scram_iterations_min);
@@ -78,27 +72,24 @@ outcome<void> add_user(context& ctx, const user_options& o) {
                                 as_bytes(salt),
                                 as_bytes(salted),
                                 {}});
-  if (auto done = alter(ctx, request); !done) return done;
+  alter(ctx, request);
   ctx.note("user '" + o.name + "' logs in by " + o.mechanism);
   if (o.password.empty() && o.client.empty()) ctx.print("password: " + password + '\n');
-  if (o.client.empty()) return boost::system::in_place_value;
+  if (o.client.empty()) return;
   auto login = find_login(ctx, o.authority);
-  if (!login) return login.error();
-  login->mechanism = o.mechanism;
-  login->user = o.name;
-  login->password = password;
-  ctx.print(*snippet_for(o.client, *login));
-  return boost::system::in_place_value;
+  login.mechanism = o.mechanism;
+  login.user = o.name;
+  login.password = password;
+  ctx.print(*snippet_for(o.client, login));
 }
 
-outcome<void> remove_user(context& ctx, const user_options& o) {
+void remove_user(context& ctx, const user_options& o) {
   const auto mechanism = security::scram_mechanism_named(o.mechanism);
-  if (!mechanism) return usage("'" + o.mechanism + "' isn't a mechanism: " + mechanisms_known);
+  if (!mechanism) throw usage("'" + o.mechanism + "' isn't a mechanism: " + mechanisms_known);
   protocol::alter_user_scram_credentials_request request;
   request.deletions.push_back({o.name, static_cast<std::int8_t>(*mechanism), {}});
-  if (auto done = alter(ctx, request); !done) return done;
+  alter(ctx, request);
   ctx.note("user '" + o.name + "' no longer logs in by " + o.mechanism);
-  return boost::system::in_place_value;
 }
 
 void add_name(command verb, user_options& o) {

@@ -31,15 +31,13 @@ cell value_of(const described_config& config) {
   return std::string(*config.value);
 }
 
-outcome<void> describe(context& ctx, const describe_configs_options& o) {
+void describe(context& ctx, const describe_configs_options& o) {
   auto of = parse_resource(o.type, o.name);
-  if (!of) return of.error();
-  auto answered = describe_configs(ctx, *of, o.help);
-  if (!answered) return answered.error();
+  auto answered = describe_configs(ctx, of, o.help);
   std::vector<column> columns{{"name"}, {"value"}, {"source"}, {"read_only"}};
   if (o.help) columns.push_back({"help"});
   table rows(std::move(columns));
-  auto& configs = answered->body.results.front().configs;
+  auto& configs = answered.body.results.front().configs;
   std::sort(configs.begin(), configs.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
   for (const auto& config : configs) {
     if (!is_wanted(config, o)) continue;
@@ -49,13 +47,12 @@ outcome<void> describe(context& ctx, const describe_configs_options& o) {
     rows.add(std::move(row));
   }
   if (rows.empty() && !o.keys.empty()) {
-    return failure{exit_status::not_found, of->describe() + " has no setting '" + o.keys.front() +
-                                               "'; see: jackdaw config describe " + o.type + ' ' +
-                                               word_for_shell(o.name) + " --all"};
+    throw failure{exit_status::not_found, of.describe() + " has no setting '" + o.keys.front() +
+                                              "'; see: jackdaw config describe " + o.type + ' ' +
+                                              word_for_shell(o.name) + " --all"};
   }
-  if (rows.empty()) ctx.note(of->describe() + " has no settings of its own; --all shows the defaults, too");
+  if (rows.empty()) ctx.note(of.describe() + " has no settings of its own; --all shows the defaults, too");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 struct change_configs_options {
@@ -66,29 +63,24 @@ struct change_configs_options {
 };
 
 // Brokers keep a setting of theirs that they don't know, where it does nothing: a slip would go unseen.
-outcome<void> check_spelling(const resource& of, const std::vector<config_change>& changes) {
+void check_spelling(const resource& of, const std::vector<config_change>& changes) {
   for (const auto& c : changes) {
     const bool is_known = find_key(config_scope::broker, c.name) != nullptr;
     if (of.type != resource_type::broker || c.operation == config_operation::remove || is_known) continue;
     if (const auto near = nearest_key(config_scope::broker, c.name)) {
-      return failure{exit_status::failed,
-                     of.describe() + " has no setting '" + c.name + "'; did you mean " + std::string(*near) + "?"};
+      throw failure{exit_status::failed,
+                    of.describe() + " has no setting '" + c.name + "'; did you mean " + std::string(*near) + "?"};
     }
   }
-  return boost::system::in_place_value;
 }
 
-outcome<void> change(context& ctx, const change_configs_options& o, bool is_unset) {
+void change(context& ctx, const change_configs_options& o, bool is_unset) {
   auto of = parse_resource(o.type, o.name);
-  if (!of) return of.error();
   const std::vector<std::string> none;
   auto changes = parse_changes(is_unset ? none : o.items, is_unset ? o.items : none);
-  if (!changes) return changes.error();
-  if (auto spelt = check_spelling(*of, *changes); !spelt) return spelt.error();
-  auto done = change_configs(ctx, *of, *changes, o.validate_only);
-  if (!done) return done.error();
-  ctx.note(of->describe() + (o.validate_only ? ": would be changed" : ": changed"));
-  return done;
+  check_spelling(of, changes);
+  change_configs(ctx, of, changes, o.validate_only);
+  ctx.note(of.describe() + (o.validate_only ? ": would be changed" : ": changed"));
 }
 
 void add_resource(command verb, std::string& type, std::string& name) {

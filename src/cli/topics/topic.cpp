@@ -28,7 +28,7 @@ struct create_options {
   bool validate_only = false;
 };
 
-outcome<void> report_created(context& ctx, const create_options& o, const protocol::create_topics_response& response) {
+void report_created(context& ctx, const create_options& o, const protocol::create_topics_response& response) {
   std::optional<failure> failed;
   table rows({{"topic"}, {"id"}, {"partitions"}, {"replicas"}});
   for (const auto& t : response.topics) {
@@ -44,21 +44,18 @@ outcome<void> report_created(context& ctx, const create_options& o, const protoc
     }
   }
   if (ctx.is_json()) ctx.print(rows);
-  if (failed) return *failed;
-  return boost::system::in_place_value;
+  if (failed) throw *failed;
 }
 
-outcome<void> create(context& ctx, const create_options& o) {
-  auto client = ctx.client();
-  if (!client) return client.error();
+void create(context& ctx, const create_options& o) {
+  auto& client = ctx.client();
   std::vector<std::pair<std::string, std::string>> configs;
   for (const auto& text : o.configs) {
-    auto pair = parse_setting(text);
-    if (!pair) return failure(pair.error());
-    configs.push_back(std::move(*pair));
+    auto pair = need(parse_setting(text));
+    configs.push_back(std::move(pair));
   }
   protocol::create_topics_request request;
-  request.timeout_ms = timeout_of(**client);
+  request.timeout_ms = timeout_of(client);
   request.validate_only = o.validate_only;
   for (const auto& name : o.names) {
     auto& topic = request.topics.emplace_back();
@@ -71,9 +68,8 @@ outcome<void> create(context& ctx, const create_options& o) {
       config.value = value;
     }
   }
-  auto answered = (*client)->call<protocol::create_topics_response>(request);
-  if (!answered) return failure(answered.error());
-  return report_created(ctx, o, answered->body);
+  auto answered = need(client.call<protocol::create_topics_response>(request));
+  return report_created(ctx, o, answered.body);
 }
 
 struct delete_topics_options {
@@ -81,17 +77,15 @@ struct delete_topics_options {
   bool if_exists = false;
 };
 
-outcome<void> remove(context& ctx, const delete_topics_options& o) {
-  auto client = ctx.client();
-  if (!client) return client.error();
+void remove(context& ctx, const delete_topics_options& o) {
+  auto& client = ctx.client();
   protocol::delete_topics_request request;
-  request.timeout_ms = timeout_of(**client);
+  request.timeout_ms = timeout_of(client);
   for (const auto& name : o.names) request.topic_names.emplace_back(name);
   auto answered =
-      (*client)->call<protocol::delete_topics_response>(request, net::client::any_broker, delete_by_name_max);
-  if (!answered) return failure(answered.error());
+      need(client.call<protocol::delete_topics_response>(request, net::client::any_broker, delete_by_name_max));
   std::optional<failure> failed;
-  for (const auto& t : answered->body.responses) {
+  for (const auto& t : answered.body.responses) {
     const std::string_view name = t.name.value_or("");
     if (t.error_code == error_code::none) {
       ctx.note(topic_named(name) + " deleted");
@@ -101,8 +95,7 @@ outcome<void> remove(context& ctx, const delete_topics_options& o) {
       failed = refused(topic_named(name), t.error_code, t.error_message);
     }
   }
-  if (failed) return *failed;
-  return boost::system::in_place_value;
+  if (failed) throw *failed;
 }
 
 struct partitions_options {
@@ -112,31 +105,27 @@ struct partitions_options {
   bool validate_only = false;
 };
 
-outcome<void> add_partitions(context& ctx, const partitions_options& o) {
-  if ((o.total == 0) == (o.more == 0)) return usage("give one of --total and --add");
-  auto client = ctx.client();
-  if (!client) return client.error();
+void add_partitions(context& ctx, const partitions_options& o) {
+  if ((o.total == 0) == (o.more == 0)) throw usage("give one of --total and --add");
+  auto& client = ctx.client();
   std::int32_t total = o.total;
   if (total == 0) {
-    auto topic = find_topic(**client, o.name);
-    if (!topic) return topic.error();
-    total = static_cast<std::int32_t>((*topic)->partitions.size()) + o.more;
+    auto topic = find_topic(client, o.name);
+    total = static_cast<std::int32_t>(topic->partitions.size()) + o.more;
   }
   protocol::create_partitions_request request;
-  request.timeout_ms = timeout_of(**client);
+  request.timeout_ms = timeout_of(client);
   request.validate_only = o.validate_only;
   auto& changed = request.topics.emplace_back();
   changed.name = o.name;
   changed.count = total;
   changed.assignments.reset();
-  auto answered = (*client)->call<protocol::create_partitions_response>(request);
-  if (!answered) return failure(answered.error());
-  for (const auto& r : answered->body.results) {
-    if (r.error_code != error_code::none) return refused(topic_named(r.name), r.error_code, r.error_message);
+  auto answered = need(client.call<protocol::create_partitions_response>(request));
+  for (const auto& r : answered.body.results) {
+    if (r.error_code != error_code::none) throw refused(topic_named(r.name), r.error_code, r.error_message);
   }
   ctx.note(topic_named(o.name) + (o.validate_only ? " could have " : " has ") +
            counted(static_cast<std::uint64_t>(total), "partition"));
-  return boost::system::in_place_value;
 }
 
 struct alter_options {
@@ -146,12 +135,10 @@ struct alter_options {
   bool validate_only = false;
 };
 
-outcome<void> alter(context& ctx, const alter_options& o) {
+void alter(context& ctx, const alter_options& o) {
   auto changes = parse_changes(o.set, o.unset);
-  if (!changes) return changes.error();
-  auto done = change_configs(ctx, {resource_type::topic, o.name}, *changes, o.validate_only);
-  if (done) ctx.note(topic_named(o.name) + (o.validate_only ? " could be changed" : " changed"));
-  return done;
+  change_configs(ctx, {resource_type::topic, o.name}, changes, o.validate_only);
+  ctx.note(topic_named(o.name) + (o.validate_only ? " could be changed" : " changed"));
 }
 
 void declare_create(command verb, create_options& o) {

@@ -12,12 +12,11 @@ struct list_topics_options {
   bool internal = false;
 };
 
-outcome<void> list_topics(context& ctx, const list_topics_options& o) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  if (auto fresh = (*client)->refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+void list_topics(context& ctx, const list_topics_options& o) {
+  auto& client = ctx.client();
+  need(client.refresh_metadata(std::nullopt));
   table rows({{"topic"}, {"partitions"}, {"replicas"}, {"under_replicated"}, {"id"}});
-  for (const auto& [name, topic] : (*client)->metadata().topics()) {
+  for (const auto& [name, topic] : client.metadata().topics()) {
     if (topic.is_internal && !o.internal) continue;
     const auto lagging = std::count_if(topic.partitions.begin(), topic.partitions.end(),
                                        [](const auto& p) { return p.in_sync.size() < p.replicas.size(); });
@@ -27,7 +26,6 @@ outcome<void> list_topics(context& ctx, const list_topics_options& o) {
   }
   if (rows.empty()) ctx.note("there are no topics, or none that you may see; make one with: jackdaw topic create NAME");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 struct describe_topics_options {
@@ -41,18 +39,16 @@ cell leader_of(const net::partition_metadata& p) {
   return std::int64_t{p.leader.value()};
 }
 
-outcome<table> partition_rows(net::client& client, const net::topic_metadata& topic, bool with_offsets) {
+table partition_rows(net::client& client, const net::topic_metadata& topic, bool with_offsets) {
   std::vector<column> columns{{"partition"}, {"leader"}, {"epoch"}, {"replicas"}, {"in_sync"}, {"offline"}};
   std::map<partition_id, offset> first;
   std::map<partition_id, offset> end;
   if (with_offsets) {
     columns.insert(columns.end(), {{"first"}, {"end"}, {"records"}});
     auto begins = list_offsets(client, topic.name, all_partitions(topic), earliest_offset);
-    if (!begins) return begins.error();
     auto ends = list_offsets(client, topic.name, all_partitions(topic), latest_offset);
-    if (!ends) return ends.error();
-    first = std::move(*begins);
-    end = std::move(*ends);
+    first = std::move(begins);
+    end = std::move(ends);
   }
   table rows(std::move(columns));
   for (const auto& p : topic.partitions) {
@@ -68,11 +64,10 @@ outcome<table> partition_rows(net::client& client, const net::topic_metadata& to
 
 using settings = std::vector<std::pair<std::string, std::string>>;
 
-outcome<settings> own_settings(context& ctx, const std::string& topic) {
+settings own_settings(context& ctx, const std::string& topic) {
   auto answered = describe_configs(ctx, {resource_type::topic, topic}, false);
-  if (!answered) return answered.error();
   settings out;
-  for (const auto& config : answered->body.results.front().configs) {
+  for (const auto& config : answered.body.results.front().configs) {
     if (config.config_source == source_topic) out.emplace_back(config.name, config.value.value_or(""));
   }
   return out;
@@ -106,46 +101,38 @@ void append_json(protocol::json_printer& json, const net::topic_metadata& topic,
   json.end_object();
 }
 
-outcome<std::vector<std::string>> names_to_describe(net::client& client, const describe_topics_options& o) {
+std::vector<std::string> names_to_describe(net::client& client, const describe_topics_options& o) {
   if (o.names.empty()) {
-    if (auto fresh = client.refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+    need(client.refresh_metadata(std::nullopt));
     std::vector<std::string> all;
     for (const auto& [name, topic] : client.metadata().topics()) {
       if (!topic.is_internal || o.internal) all.push_back(name);
     }
     return all;
   }
-  for (const auto& name : o.names) {
-    auto found = find_topic(client, name);
-    if (!found) return found.error();
-  }
+  for (const auto& name : o.names) find_topic(client, name);
   return o.names;
 }
 
-outcome<void> describe(context& ctx, const describe_topics_options& o) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto names = names_to_describe(**client, o);
-  if (!names) return names.error();
+void describe(context& ctx, const describe_topics_options& o) {
+  auto& client = ctx.client();
+  auto names = names_to_describe(client, o);
   protocol::json_printer json;
   json.begin_array();
   bool first = true;
-  for (const auto& name : *names) {
-    const net::topic_metadata topic = *(*client)->metadata().topic(name);
-    auto rows = partition_rows(**client, topic, o.offsets);
-    if (!rows) return rows.error();
+  for (const auto& name : names) {
+    const net::topic_metadata topic = *client.metadata().topic(name);
+    auto rows = partition_rows(client, topic, o.offsets);
     auto own = own_settings(ctx, name);
-    if (!own) return own.error();
     if (ctx.is_json()) {
-      append_json(json, topic, *own, *rows);
+      append_json(json, topic, own, rows);
     } else {
       if (!std::exchange(first, false)) context::print("\n");
-      print_people(ctx, topic, *own, *rows);
+      print_people(ctx, topic, own, rows);
     }
   }
   json.end_array();
   if (ctx.is_json()) context::print(json);
-  return boost::system::in_place_value;
 }
 
 }  // namespace

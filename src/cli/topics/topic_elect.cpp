@@ -18,45 +18,39 @@ struct elect_options {
 };
 
 // Nothing: all partitions of the cluster.
-outcome<std::optional<std::vector<topic_partition>>> partitions_to_elect(net::client& client,
-                                                                         const partition_selection& selection) {
+std::optional<std::vector<topic_partition>> partitions_to_elect(net::client& client,
+                                                                const partition_selection& selection) {
   if (selection.empty()) return std::optional<std::vector<topic_partition>>{};
   std::vector<topic_partition> out;
   for (const auto& [name, partitions] : selection) {
     auto topic = find_topic(client, name);
-    if (!topic) return topic.error();
-    for (const partition_id id : partitions ? *partitions : all_partitions(**topic)) out.emplace_back(name, id);
+    for (const partition_id id : partitions ? *partitions : all_partitions(*topic)) out.emplace_back(name, id);
   }
   return std::optional(std::move(out));
 }
 
-outcome<void> may_lose_records(const elect_options& o) {
-  if (o.topics.empty()) return usage("--unclean wants the partitions that it is for: topic, or topic:0,2-4");
-  if (o.yes) return boost::system::in_place_value;
+void may_lose_records(const elect_options& o) {
+  if (o.topics.empty()) throw usage("--unclean wants the partitions that it is for: topic, or topic:0,2-4");
+  if (o.yes) return;
   const auto answer = confirm(
       "Partitions without leader get one that may lack records which were acknowledged. Those records are lost for "
       "good. Go on?");
-  if (!answer) return usage("an unclean election can lose records that were acknowledged; say that you want it: --yes");
-  if (!*answer) return failure{exit_status::failed, "nothing is changed"};
-  return boost::system::in_place_value;
+  if (!answer) throw usage("an unclean election can lose records that were acknowledged; say that you want it: --yes");
+  if (!*answer) throw failure{exit_status::failed, "nothing is changed"};
 }
 
-outcome<void> elect_leaders(context& ctx, const elect_options& o) {
+void elect_leaders(context& ctx, const elect_options& o) {
   auto selection = parse_selection(o.topics);
-  if (!selection) return selection.error();
   if (o.unclean) {
-    if (auto sure = may_lose_records(o); !sure) return sure;
+    may_lose_records(o);
   }
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto partitions = partitions_to_elect(**client, *selection);
-  if (!partitions) return partitions.error();
-  auto results = elect(**client, o.unclean ? election::unclean : election::preferred, *partitions);
-  if (!results) return results.error();
+  auto& client = ctx.client();
+  auto partitions = partitions_to_elect(client, selection);
+  auto results = elect(client, o.unclean ? election::unclean : election::preferred, partitions);
   std::size_t elected = 0;
   std::size_t failed = 0;
   table rows({{"topic"}, {"partition"}, {"result"}});
-  for (const auto& r : *results) {
+  for (const auto& r : results) {
     const bool is_needless = r.error == error_code::election_not_needed;
     if (r.error == error_code::none) ++elected;
     if (r.error != error_code::none && !is_needless) ++failed;
@@ -69,10 +63,9 @@ outcome<void> elect_leaders(context& ctx, const elect_options& o) {
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
   ctx.note(elected == 0 ? "no partition got another leader" : counted(elected, "partition") + " got another leader");
   if (failed != 0) {
-    return failure{exit_status::failed,
-                   counted(failed, "partition") + " couldn't get one; see why: jackdaw cluster explain"};
+    throw failure{exit_status::failed,
+                  counted(failed, "partition") + " couldn't get one; see why: jackdaw cluster explain"};
   }
-  return boost::system::in_place_value;
 }
 
 }  // namespace

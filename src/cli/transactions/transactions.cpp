@@ -29,34 +29,33 @@ bool is_same(std::string_view a, std::string_view b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(), [&](char x, char y) { return lower(x) == lower(y); });
 }
 
-outcome<std::vector<std::string_view>> exact(const std::vector<std::string>& wanted) {
+std::vector<std::string_view> exact(const std::vector<std::string>& wanted) {
   std::vector<std::string_view> out;
   for (const auto& text : wanted) {
     const auto* const known =
         std::find_if(std::begin(states), std::end(states), [&](auto name) { return is_same(name, text); });
     if (known == std::end(states)) {
-      return usage("'" + text +
-                   "' is no state of a transaction; there are empty, ongoing, preparecommit, "
-                   "prepareabort, completecommit and completeabort");
+      throw usage("'" + text +
+                  "' is no state of a transaction; there are empty, ongoing, preparecommit, "
+                  "prepareabort, completecommit and completeabort");
     }
     out.push_back(*known);
   }
   return out;
 }
 
-outcome<void> ask_leader(net::client& client, broker_id leader, const std::string& topic,
-                         const std::vector<partition_id>& partitions, std::vector<open_transaction>& out) {
+void ask_leader(net::client& client, broker_id leader, const std::string& topic,
+                const std::vector<partition_id>& partitions, std::vector<open_transaction>& out) {
   protocol::describe_producers_request request;
   auto& asked = request.topics.emplace_back();
   asked.name = topic;
   asked.partition_indexes = partitions;
-  auto answered = client.call<protocol::describe_producers_response>(request, leader);
-  if (!answered) return failure(answered.error());
-  for (const auto& t : answered->body.topics) {
+  auto answered = need(client.call<protocol::describe_producers_response>(request, leader));
+  for (const auto& t : answered.body.topics) {
     for (const auto& p : t.partitions) {
       if (p.error_code != error_code::none) {
-        return refused("topic '" + topic + "' partition " + std::to_string(p.partition_index.value()), p.error_code,
-                       p.error_message);
+        throw refused("topic '" + topic + "' partition " + std::to_string(p.partition_index.value()), p.error_code,
+                      p.error_message);
       }
       for (const auto& who : p.active_producers) {
         if (who.current_txn_start_offset.value() < 0) continue;
@@ -65,18 +64,16 @@ outcome<void> ask_leader(net::client& client, broker_id leader, const std::strin
       }
     }
   }
-  return boost::system::in_place_value;
 }
 
 }  // namespace
 
-outcome<std::vector<transaction_listing>> list_transactions(net::client& client, const transaction_filter& filter) {
+std::vector<transaction_listing> list_transactions(net::client& client, const transaction_filter& filter) {
   auto wanted = exact(filter.states);
-  if (!wanted) return wanted.error();
-  if (auto fresh = client.refresh_metadata(std::vector<std::string>{}); !fresh) return failure(fresh.error());
+  need(client.refresh_metadata(std::vector<std::string>{}));
   const auto make = [&](std::int16_t version) {
     protocol::list_transactions_request request;
-    request.state_filters.assign(wanted->begin(), wanted->end());
+    request.state_filters.assign(wanted.begin(), wanted.end());
     request.producer_id_filters.assign(filter.producers.begin(), filter.producers.end());
     if (version >= first_with_duration) request.duration_filter = filter.longer_than_ms;
     if (version >= first_with_pattern && !filter.pattern.empty()) request.transactional_id_pattern = filter.pattern;
@@ -85,15 +82,14 @@ outcome<std::vector<transaction_listing>> list_transactions(net::client& client,
   std::map<std::string, transaction_listing> found;
   for (const broker_id broker : brokers_up(client)) {
     for (int tries = 1;; ++tries) {
-      auto answered = client.call_as<protocol::list_transactions_response>(make, broker);
-      if (!answered) return failure(answered.error());
-      if (is_moving(answered->body.error_code) && tries < coordinators::tries_max) {
+      auto answered = need(client.call_as<protocol::list_transactions_response>(make, broker));
+      if (is_moving(answered.body.error_code) && tries < coordinators::tries_max) {
         coordinators(client).pause();
         continue;
       }
-      if (answered->body.error_code != error_code::none)
-        return refused("broker " + std::to_string(broker.value()), answered->body.error_code);
-      for (const auto& t : answered->body.transaction_states) {
+      if (answered.body.error_code != error_code::none)
+        throw refused("broker " + std::to_string(broker.value()), answered.body.error_code);
+      for (const auto& t : answered.body.transaction_states) {
         found[std::string(t.transactional_id)] = {std::string(t.transactional_id), t.producer_id,
                                                   std::string(t.transaction_state)};
       }
@@ -105,7 +101,7 @@ outcome<std::vector<transaction_listing>> list_transactions(net::client& client,
   return out;
 }
 
-outcome<coordinated_transaction> describe_transaction(coordinators& directory, const std::string& transactional_id) {
+coordinated_transaction describe_transaction(coordinators& directory, const std::string& transactional_id) {
   protocol::describe_transactions_request request;
   request.transactional_ids.emplace_back(transactional_id);
   auto answered = ask_coordinator<protocol::describe_transactions_response>(
@@ -114,15 +110,14 @@ outcome<coordinated_transaction> describe_transaction(coordinators& directory, c
         return body.transaction_states.empty() ? error_code::unknown_server_error
                                                : body.transaction_states.front().error_code;
       });
-  if (!answered) return answered.error();
-  if (answered->body.transaction_states.empty())
-    return refused(directory.named(transactional_id), error_code::unknown_server_error);
-  const auto& t = answered->body.transaction_states.front();
+  if (answered.body.transaction_states.empty())
+    throw refused(directory.named(transactional_id), error_code::unknown_server_error);
+  const auto& t = answered.body.transaction_states.front();
   if (t.error_code == error_code::transactional_id_not_found) {
-    return failure{exit_status::not_found,
-                   directory.named(transactional_id) + " isn't known; see what there is with: jackdaw txn list"};
+    throw failure{exit_status::not_found,
+                  directory.named(transactional_id) + " isn't known; see what there is with: jackdaw txn list"};
   }
-  if (t.error_code != error_code::none) return refused(directory.named(transactional_id), t.error_code);
+  if (t.error_code != error_code::none) throw refused(directory.named(transactional_id), t.error_code);
   coordinated_transaction out;
   out.transactional_id = transactional_id;
   out.producer = t.producer_id;
@@ -138,24 +133,21 @@ outcome<coordinated_transaction> describe_transaction(coordinators& directory, c
   return out;
 }
 
-outcome<std::vector<open_transaction>> open_transactions(net::client& client, const partition_selection& selection) {
+std::vector<open_transaction> open_transactions(net::client& client, const partition_selection& selection) {
   std::vector<open_transaction> out;
   for (const auto& [name, partitions] : selection) {
     auto topic = find_topic(client, name);
-    if (!topic) return topic.error();
     std::map<broker_id, std::vector<partition_id>> by_leader;
-    for (const auto p : partitions ? *partitions : all_partitions(**topic)) {
+    for (const auto p : partitions ? *partitions : all_partitions(*topic)) {
       const auto* known = client.metadata().partition(name, p);
-      if (known == nullptr) return usage("topic '" + name + "' has no partition " + std::to_string(p.value()));
+      if (known == nullptr) throw usage("topic '" + name + "' has no partition " + std::to_string(p.value()));
       if (known->leader.value() < 0) {
-        return failure{exit_status::failed, "topic '" + name + "' partition " + std::to_string(p.value()) +
-                                                " has no leader now; see: jackdaw cluster explain " + name};
+        throw failure{exit_status::failed, "topic '" + name + "' partition " + std::to_string(p.value()) +
+                                               " has no leader now; see: jackdaw cluster explain " + name};
       }
       by_leader[known->leader].push_back(p);
     }
-    for (const auto& [leader, share] : by_leader) {
-      if (auto asked = ask_leader(client, leader, name, share, out); !asked) return asked.error();
-    }
+    for (const auto& [leader, share] : by_leader) ask_leader(client, leader, name, share, out);
   }
   std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) {
     return std::tie(a.topic, a.partition, a.start) < std::tie(b.topic, b.partition, b.start);
@@ -163,8 +155,8 @@ outcome<std::vector<open_transaction>> open_transactions(net::client& client, co
   return out;
 }
 
-outcome<std::map<producer_id, coordinated_transaction>> transactions_of(net::client& client,
-                                                                        const std::vector<open_transaction>& open) {
+std::map<producer_id, coordinated_transaction> transactions_of(net::client& client,
+                                                               const std::vector<open_transaction>& open) {
   std::map<producer_id, coordinated_transaction> out;
   if (open.empty()) return out;
   std::set<std::int64_t> producers;
@@ -172,27 +164,25 @@ outcome<std::map<producer_id, coordinated_transaction>> transactions_of(net::cli
   transaction_filter filter;
   filter.producers.assign(producers.begin(), producers.end());
   auto listed = list_transactions(client, filter);
-  if (!listed) return listed.error();
   coordinators directory(client, coordinators::coordinated::transactions);
-  for (const auto& l : *listed) {
-    auto described = describe_transaction(directory, l.transactional_id);
+  for (const auto& l : listed) {
+    auto described = attempt([&] { return describe_transaction(directory, l.transactional_id); });
     if (described) {
       out[l.producer] = std::move(*described);
     } else if (described.error().status != exit_status::not_found) {
-      return described.error();
+      throw failure(described.error());
     }
   }
   return out;
 }
 
-outcome<std::vector<open_transaction>> hanging(net::client& client, const std::vector<open_transaction>& open) {
+std::vector<open_transaction> hanging(net::client& client, const std::vector<open_transaction>& open) {
   auto known = transactions_of(client, open);
-  if (!known) return known.error();
   std::vector<open_transaction> suspects;
   partition_selection again;
   for (const auto& o : open) {
-    const auto at = known->find(o.producer);
-    if (!is_hanging(o, at == known->end() ? nullptr : &at->second)) continue;
+    const auto at = known.find(o.producer);
+    if (!is_hanging(o, at == known.end() ? nullptr : &at->second)) continue;
     suspects.push_back(o);
     auto& partitions = again[o.topic];
     if (!partitions) partitions.emplace();
@@ -200,9 +190,8 @@ outcome<std::vector<open_transaction>> hanging(net::client& client, const std::v
   }
   if (suspects.empty()) return suspects;
   auto still = open_transactions(client, again);
-  if (!still) return still.error();
   std::erase_if(suspects, [&](const auto& s) {
-    return std::none_of(still->begin(), still->end(), [&](const auto& o) {
+    return std::none_of(still.begin(), still.end(), [&](const auto& o) {
       return o.topic == s.topic && o.partition == s.partition && o.key() == s.key();
     });
   });

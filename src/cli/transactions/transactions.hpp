@@ -23,20 +23,20 @@ struct transaction_listing {
   std::string state;
 };
 // Of every coordinator, by transactional id.
-outcome<std::vector<transaction_listing>> list_transactions(net::client& client, const transaction_filter& filter);
+std::vector<transaction_listing> list_transactions(net::client& client, const transaction_filter& filter);
 
 // "Not found" for a transactional id that no coordinator knows.
-outcome<coordinated_transaction> describe_transaction(coordinators& directory, const std::string& transactional_id);
+coordinated_transaction describe_transaction(coordinators& directory, const std::string& transactional_id);
 
 // Those that are open in the selected partitions now, by partition and first offset. The selection names topics.
-outcome<std::vector<open_transaction>> open_transactions(net::client& client, const partition_selection& selection);
+std::vector<open_transaction> open_transactions(net::client& client, const partition_selection& selection);
 
 // What coordinators know of these producers; those that no transactional id has are left out.
-outcome<std::map<producer_id, coordinated_transaction>> transactions_of(net::client& client,
-                                                                        const std::vector<open_transaction>& open);
+std::map<producer_id, coordinated_transaction> transactions_of(net::client& client,
+                                                               const std::vector<open_transaction>& open);
 
 // Those of `open` that nobody will end. One that was ended while it was looked at isn't among them.
-outcome<std::vector<open_transaction>> hanging(net::client& client, const std::vector<open_transaction>& open);
+std::vector<open_transaction> hanging(net::client& client, const std::vector<open_transaction>& open);
 
 void add_txn_hanging(command noun, context& ctx);
 void add_txn_abort(command noun, context& ctx);

@@ -13,35 +13,30 @@ struct list_txn_options {
   std::string pattern;
 };
 
-outcome<void> list_txn(context& ctx, const list_txn_options& o) {
+void list_txn(context& ctx, const list_txn_options& o) {
   transaction_filter filter;
   filter.states = o.states;
   filter.pattern = o.pattern;
   if (!o.longer_than.empty()) {
-    auto ms = parse_duration_ms(o.longer_than);
-    if (!ms) return failure(ms.error());
-    filter.longer_than_ms = *ms;
+    auto ms = need(parse_duration_ms(o.longer_than));
+    filter.longer_than_ms = ms;
     if (filter.states.empty()) filter.states = {"Ongoing", "PrepareCommit", "PrepareAbort"};
   }
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto all = list_transactions(**client, filter);
-  if (!all) return all.error();
+  auto& client = ctx.client();
+  auto all = list_transactions(client, filter);
   table rows({{"transactional_id"}, {"producer_id"}, {"state"}});
-  for (const auto& t : *all) rows.add({t.transactional_id, t.producer.value(), t.state});
+  for (const auto& t : all) rows.add({t.transactional_id, t.producer.value(), t.state});
   if (rows.empty()) ctx.note("there are no such transactional ids");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 struct describe_txn_options {
   std::vector<std::string> ids;
 };
 
-outcome<void> describe_txn(context& ctx, const describe_txn_options& o) {
-  auto client = ctx.client();
-  if (!client) return client.error();
-  coordinators directory(**client, coordinators::coordinated::transactions);
+void describe_txn(context& ctx, const describe_txn_options& o) {
+  auto& client = ctx.client();
+  coordinators directory(client, coordinators::coordinated::transactions);
   table rows({{"transactional_id"},
               {"producer_id"},
               {"producer_epoch"},
@@ -51,13 +46,11 @@ outcome<void> describe_txn(context& ctx, const describe_txn_options& o) {
               {"partitions"}});
   for (const auto& id : o.ids) {
     auto t = describe_transaction(directory, id);
-    if (!t) return t.error();
-    rows.add({id, t->producer.value(), std::int64_t{t->producer_epoch}, t->state,
-              t->started_ms < 0 ? cell{} : cell{format_time(t->started_ms)}, std::int64_t{t->timeout_ms},
-              t->partitions.empty() ? cell{} : cell{format_partitions(t->partitions)}});
+    rows.add({id, t.producer.value(), std::int64_t{t.producer_epoch}, t.state,
+              t.started_ms < 0 ? cell{} : cell{format_time(t.started_ms)}, std::int64_t{t.timeout_ms},
+              t.partitions.empty() ? cell{} : cell{format_partitions(t.partitions)}});
   }
   ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 }  // namespace

@@ -23,17 +23,12 @@ void tell_way_out(const context& ctx, const std::vector<open_transaction>& left)
   }
 }
 
-outcome<void> explain_txn(context& ctx, const explain_txn_options& o) {
+void explain_txn(context& ctx, const explain_txn_options& o) {
   auto selection = parse_selection(o.partitions);
-  if (!selection) return selection.error();
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto open = open_transactions(**client, *selection);
-  if (!open) return open.error();
-  auto known = transactions_of(**client, *open);
-  if (!known) return known.error();
-  auto left = hanging(**client, *open);
-  if (!left) return left.error();
+  auto& client = ctx.client();
+  auto open = open_transactions(client, selection);
+  auto known = transactions_of(client, open);
+  auto left = hanging(client, open);
   table rows({{"partition"},
               {"waits_at"},
               {"producer_id"},
@@ -42,12 +37,12 @@ outcome<void> explain_txn(context& ctx, const explain_txn_options& o) {
               {"since"},
               {"times_out"},
               {"last_write"}});
-  for (const auto& t : *open) {
-    const bool is_left = std::any_of(left->begin(), left->end(), [&](const auto& h) {
+  for (const auto& t : open) {
+    const bool is_left = std::any_of(left.begin(), left.end(), [&](const auto& h) {
       return h.topic == t.topic && h.partition == t.partition && h.key() == t.key();
     });
-    const auto at = known->find(t.producer);
-    const auto* by = at == known->end() ? nullptr : &at->second;
+    const auto at = known.find(t.producer);
+    const auto* by = at == known.end() ? nullptr : &at->second;
     const bool is_its = by != nullptr && !is_left;
     rows.add({name_of(t), t.start.value(), t.producer.value(), by != nullptr ? cell{by->transactional_id} : cell{},
               is_left  ? std::string("hanging")
@@ -58,8 +53,7 @@ outcome<void> explain_txn(context& ctx, const explain_txn_options& o) {
   }
   if (rows.empty()) ctx.note("no transaction is open there: who reads committed records waits for nobody");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
-  tell_way_out(ctx, *left);
-  return boost::system::in_place_value;
+  tell_way_out(ctx, left);
 }
 
 }  // namespace

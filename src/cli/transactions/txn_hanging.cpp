@@ -23,35 +23,29 @@ std::int64_t wall_clock_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(since).count();
 }
 
-outcome<partition_selection> selected(net::client& client, const std::vector<std::string>& texts) {
+partition_selection selected(net::client& client, const std::vector<std::string>& texts) {
   if (!texts.empty()) return parse_selection(texts);
-  if (auto fresh = client.refresh_metadata(std::nullopt); !fresh) return failure(fresh.error());
+  need(client.refresh_metadata(std::nullopt));
   partition_selection all;
   for (const auto& [name, topic] : client.metadata().topics()) all[name].reset();
   return all;
 }
 
-outcome<void> find_hanging(context& ctx, const hanging_options& o) {
-  auto longer = parse_duration_ms(o.longer_than);
-  if (!longer) return failure(longer.error());
-  auto client = ctx.client();
-  if (!client) return client.error();
-  auto selection = selected(**client, o.topics);
-  if (!selection) return selection.error();
-  auto open = open_transactions(**client, *selection);
-  if (!open) return open.error();
-  const auto limit = wall_clock_ms() - *longer;
-  std::erase_if(*open, [limit](const auto& t) { return t.last_write_ms > limit; });
-  auto left = hanging(**client, *open);
-  if (!left) return left.error();
+void find_hanging(context& ctx, const hanging_options& o) {
+  auto longer = need(parse_duration_ms(o.longer_than));
+  auto& client = ctx.client();
+  auto selection = selected(client, o.topics);
+  auto open = open_transactions(client, selection);
+  const auto limit = wall_clock_ms() - longer;
+  std::erase_if(open, [limit](const auto& t) { return t.last_write_ms > limit; });
+  auto left = hanging(client, open);
   table rows({{"partition"}, {"start_offset"}, {"producer_id"}, {"producer_epoch"}, {"last_write"}});
-  for (const auto& t : *left) {
+  for (const auto& t : left) {
     rows.add({t.topic + ':' + std::to_string(t.partition.value()), t.start.value(), t.producer.value(),
               std::int64_t{t.producer_epoch}, format_time(t.last_write_ms)});
   }
   if (rows.empty()) ctx.note("no transaction hangs");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
-  return boost::system::in_place_value;
 }
 
 // ---- abort
@@ -63,33 +57,31 @@ struct abort_options {
 
 // As a new producer of the id would: the coordinator ends what the old one had open, everywhere, and lets it write no
 // more.
-outcome<void> abort_of(context& ctx, coordinators& directory, const std::string& id) {
+void abort_of(context& ctx, coordinators& directory, const std::string& id) {
   auto now = describe_transaction(directory, id);
-  if (!now) return now.error();
-  if (!now->is_open()) {
+  if (!now.is_open()) {
     ctx.note(directory.named(id) + " has no transaction open");
-    return boost::system::in_place_value;
+    return;
   }
   protocol::init_producer_id_request request;
   request.transactional_id = id;
-  request.transaction_timeout_ms = now->timeout_ms;
+  request.transaction_timeout_ms = now.timeout_ms;
   for (int tries = 1;; ++tries) {
     auto answered = ask_coordinator<protocol::init_producer_id_response>(
         directory, id, [&](std::int16_t) -> const auto& { return request; },
         [](const auto& body) { return body.error_code; });
-    if (!answered) return answered.error();
-    const auto code = answered->body.error_code;
+    const auto code = answered.body.error_code;
     if (code == error_code::concurrent_transactions && tries < coordinators::tries_max) {
       directory.pause();
       continue;
     }
-    if (code != error_code::none) return refused(directory.named(id), code);
+    if (code != error_code::none) throw refused(directory.named(id), code);
     ctx.note(directory.named(id) + ": aborted, and its producer is fenced");
-    return boost::system::in_place_value;
+    return;
   }
 }
 
-outcome<void> write_marker(net::client& client, const open_transaction& t) {
+void write_marker(net::client& client, const open_transaction& t) {
   protocol::write_txn_markers_request request;
   auto& m = request.markers.emplace_back();
   m.producer_id = t.producer;
@@ -100,48 +92,36 @@ outcome<void> write_marker(net::client& client, const open_transaction& t) {
   topic.partition_indexes = {t.partition};
   const auto* known = client.metadata().partition(t.topic, t.partition);
   const auto leader = known != nullptr ? known->leader : net::client::any_broker;
-  auto answered = client.call<protocol::write_txn_markers_response>(request, leader);
-  if (!answered) return failure(answered.error());
-  for (const auto& marker : answered->body.markers) {
+  auto answered = need(client.call<protocol::write_txn_markers_response>(request, leader));
+  for (const auto& marker : answered.body.markers) {
     for (const auto& row : marker.topics) {
       for (const auto& p : row.partitions) {
         if (p.error_code != error_code::none)
-          return refused("topic '" + t.topic + "' partition " + std::to_string(t.partition.value()), p.error_code);
+          throw refused("topic '" + t.topic + "' partition " + std::to_string(t.partition.value()), p.error_code);
       }
     }
   }
-  return boost::system::in_place_value;
 }
 
-outcome<void> abort_in(context& ctx, net::client& client, const std::vector<std::string>& partitions) {
+void abort_in(context& ctx, net::client& client, const std::vector<std::string>& partitions) {
   auto selection = parse_selection(partitions);
-  if (!selection) return selection.error();
-  auto open = open_transactions(client, *selection);
-  if (!open) return open.error();
-  auto left = hanging(client, *open);
-  if (!left) return left.error();
-  for (const auto& t : *left) {
-    if (auto written = write_marker(client, t); !written) return written.error();
-  }
-  if (left->size() < open->size()) {
-    ctx.note("left alone: " + counted(open->size() - left->size(), "transaction") +
+  auto open = open_transactions(client, selection);
+  auto left = hanging(client, open);
+  for (const auto& t : left) write_marker(client, t);
+  if (left.size() < open.size()) {
+    ctx.note("left alone: " + counted(open.size() - left.size(), "transaction") +
              " that will be ended; see them with: jackdaw txn explain, and end one by its transactional id");
   }
-  ctx.note(counted(left->size(), "hanging transaction") + " aborted");
-  return boost::system::in_place_value;
+  ctx.note(counted(left.size(), "hanging transaction") + " aborted");
 }
 
-outcome<void> abort_txn(context& ctx, const abort_options& o) {
+void abort_txn(context& ctx, const abort_options& o) {
   if (o.ids.empty() == o.partitions.empty())
-    return usage("name transactional ids, or with --partition where transactions hang");
-  auto client = ctx.client();
-  if (!client) return client.error();
-  if (!o.partitions.empty()) return abort_in(ctx, **client, o.partitions);
-  coordinators directory(**client, coordinators::coordinated::transactions);
-  for (const auto& id : o.ids) {
-    if (auto done = abort_of(ctx, directory, id); !done) return done.error();
-  }
-  return boost::system::in_place_value;
+    throw usage("name transactional ids, or with --partition where transactions hang");
+  auto& client = ctx.client();
+  if (!o.partitions.empty()) return abort_in(ctx, client, o.partitions);
+  coordinators directory(client, coordinators::coordinated::transactions);
+  for (const auto& id : o.ids) abort_of(ctx, directory, id);
 }
 
 }  // namespace

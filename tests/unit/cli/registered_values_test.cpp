@@ -17,10 +17,10 @@ class registered_values : public ::testing::Test {
  protected:
   registered_values() { ctx_.registry = server_.url(); }
 
-  registry_client client() const { return *connect_registry(ctx_); }
+  registry_client client() const { return connect_registry(ctx_); }
   outcome<registered_writer> writer(const std::string& named, std::string_view format = "") const {
     auto registry = client();
-    return registered_writer::make(registry, "orders-value", named, format);
+    return attempt([&] { return registered_writer::make(registry, "orders-value", named, format); });
   }
   // The text of a file that lives as long as the process.
   static std::string file(const std::string& name, const std::string& text) {

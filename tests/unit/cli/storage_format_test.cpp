@@ -42,7 +42,7 @@ class storage_format : public ::testing::Test {
     return w;
   }
   outcome<std::vector<std::string>> run(const broker_config& c, const storage_wish& w) {
-    return format_storage(disk, c, w, random);
+    return attempt([&] { return format_storage(disk, c, w, random); });
   }
   std::string refused(const broker_config& c, const storage_wish& w) {
     const auto came = run(c, w);
