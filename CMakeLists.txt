@@ -75,6 +75,7 @@ jackdaw_module(net         LINKS jackdaw_broker jackdaw_disk Threads::Threads sp
 jackdaw_module(http        LINKS jackdaw_net Threads::Threads spdlog::spdlog OpenSSL::SSL PkgConfig::ZLIB ASIO)
 jackdaw_module(app         LINKS jackdaw_http jackdaw_metrics jackdaw_net jackdaw_disk jackdaw_broker spdlog::spdlog)
 jackdaw_module(cli         LINKS jackdaw_net jackdaw_disk jackdaw_security jackdaw_schema jackdaw_protocol CLI11::CLI11 Boost::json)
+jackdaw_tools()
 # No hot path of the broker is in it: what the optimizer would gain is less than the time it takes.
 target_compile_options(jackdaw_cli PRIVATE $<$<CONFIG:Release>:-Og>)
 if(JACKDAW_SANITIZE MATCHES address)

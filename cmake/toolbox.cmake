@@ -40,6 +40,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${alone})
 file(STRINGS ${alone} JACKDAW_ALONE)
 function(jackdaw_units TARGET)
   get_target_property(sources ${TARGET} SOURCES)
+  list(FILTER sources EXCLUDE REGEX "/src/cli/tools/")  # see jackdaw_tools
   list(LENGTH sources count)
   math(EXPR units "(${count} + 59) / 60")
   set(position 0)
@@ -230,4 +231,23 @@ std::span<const embedded_file> embedded_files() noexcept {
 }
 ]])
   target_sources(${TARGET} PRIVATE ${out})
+endfunction()
+
+# jackdaw_tools(): src/cli/tools/kafka_NAME.cpp is the tool kafka-NAME. Sets JACKDAW_TOOLS to these names, and lists them
+# for tools.cpp. The folder is a unit of its own, so that a change of a tool doesn't compile the verbs.
+function(jackdaw_tools)
+  file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR} src/cli/tools/*.cpp)
+  foreach(source ${sources})
+    if(NOT source IN_LIST JACKDAW_ALONE)
+      set_source_files_properties(${source} PROPERTIES UNITY_GROUP tools)
+    endif()
+    if(source MATCHES "/(kafka_[a-z_]+)\\.cpp$")
+      string(APPEND rows "JACKDAW_TOOL(${CMAKE_MATCH_1})\n")
+      list(APPEND names ${CMAKE_MATCH_1})
+    endif()
+  endforeach()
+  file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/generated/cli/tool_list.inc CONTENT "${rows}")
+  target_include_directories(jackdaw_cli PRIVATE ${CMAKE_BINARY_DIR}/generated/cli)
+  list(TRANSFORM names REPLACE "_" "-")
+  set(JACKDAW_TOOLS ${names} PARENT_SCOPE)
 endfunction()

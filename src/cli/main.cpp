@@ -1,3 +1,7 @@
 #include "jackdaw/cli/app.hpp"
+#include "jackdaw/cli/tools.hpp"
 
-int main(int argc, char** argv) { return jackdaw::cli::run(argc, argv, JACKDAW_VERSION); }
+int main(int argc, char** argv) {
+  if (const auto status = jackdaw::cli::run_as_tool(argc, argv, JACKDAW_VERSION)) return *status;
+  return jackdaw::cli::run(argc, argv, JACKDAW_VERSION);
+}

@@ -72,7 +72,7 @@ def check_private(tree, path, line, module, quote, name):
     if quote == '"' and not name.startswith('jackdaw/'):
         if path.startswith('include/'):
             yield path, line, f'a public header includes the private {name}'
-        elif not name.endswith('.pb.h') and not own_private(tree, path, module, name):
+        elif not name.endswith(('.pb.h', '.inc')) and not own_private(tree, path, module, name):
             yield path, line, f"{name} is no file of src/{module}/"
 
 
@@ -82,7 +82,7 @@ def own_private(tree, path, module, name):
 
 
 def check_library(path, line, module, name, table):
-    if name.endswith('.pb.h') and path.endswith('.hpp'):
+    if name.endswith(('.pb.h', '.inc')) and path.endswith('.hpp'):
         yield path, line, 'Protobuf headers belong into .cpp files'
     for prefix, modules, sources_only in table.libraries:
         if name == prefix or (name.startswith(prefix) and (prefix.endswith('/') or name[len(prefix)] in '/.')):

@@ -26,6 +26,8 @@ enum class exit_status : int {
 struct failure : std::exception {
   exit_status status = exit_status::failed;
   std::string text;
+  protocol::error_code code = protocol::error_code::none;  // of a broker's refusal
+  std::string message;                                     // the broker's own words for it; may be empty
 
   failure() = default;
   failure(exit_status s, std::string t) : status(s), text(std::move(t)) {}

@@ -11,7 +11,7 @@ namespace jackdaw::cli {
 
 namespace {
 
-using kind = finding::kind;
+using finding_kind = finding::kind;
 
 template <class Wanted>
 broker_ids those(const broker_ids& all, const Wanted& is_wanted) {
@@ -35,7 +35,7 @@ const char* are(const broker_ids& all) { return all.size() == 1 ? " is " : " are
 
 class findings {
  public:
-  void add(kind is, const partition_state& p, std::string reason, std::string way_out) {
+  void add(finding_kind is, const partition_state& p, std::string reason, std::string way_out) {
     all_[{is, std::move(reason), std::move(way_out)}][p.topic].push_back(p.id);
   }
   std::vector<finding> take() {
@@ -48,7 +48,7 @@ class findings {
   }
 
  private:
-  std::map<std::tuple<kind, std::string, std::string>, std::map<std::string, std::vector<partition_id>>> all_;
+  std::map<std::tuple<finding_kind, std::string, std::string>, std::map<std::string, std::vector<partition_id>>> all_;
 };
 
 constexpr std::string_view if_gone_for_good =
@@ -62,17 +62,18 @@ void explain_offline(const partition_state& p, const std::set<broker_id>& up, fi
   std::copy(p.eligible.begin(), p.eligible.end(), std::back_inserter(last));
   if (last.empty()) last = p.last_known_eligible;
   if (down.empty() && last.empty()) {
-    return out.add(kind::offline, p, "the broker that had everything has come back without its disk",
+    return out.add(finding_kind::offline, p, "the broker that had everything has come back without its disk",
                    "bring that disk back" + std::string(if_gone_for_good));
   }
   last = those(last, is_down);
   if (down.empty()) {
-    return out.add(kind::offline, p, "its replicas are up, and no leader is elected yet",
+    return out.add(finding_kind::offline, p, "its replicas are up, and no leader is elected yet",
                    "try again in a moment; if it stays so: jackdaw quorum describe");
   }
   const broker_ids without_disk = those(last, [&](broker_id b) { return up.contains(b); });
   if (!last.empty() && without_disk == last) {
-    return out.add(kind::offline, p, "everything that was acknowledged is on a disk that " + named(last) + " can't use",
+    return out.add(finding_kind::offline, p,
+                   "everything that was acknowledged is on a disk that " + named(last) + " can't use",
                    "bring that disk back and restart the broker" + std::string(if_gone_for_good));
   }
   std::string reason = named(down) + are(down) + "down";
@@ -80,7 +81,7 @@ void explain_offline(const partition_state& p, const std::set<broker_id>& up, fi
   const broker_ids& missed = last.empty() ? down : last;
   std::string way_out = std::string("start ") + (missed.size() == 1 ? "" : "one of ") + named(missed);
   if (down.size() < p.replicas.size()) way_out += if_gone_for_good;
-  out.add(kind::offline, p, std::move(reason), std::move(way_out));
+  out.add(finding_kind::offline, p, std::move(reason), std::move(way_out));
 }
 
 struct cause {
@@ -124,10 +125,10 @@ void explain_leader(const partition_state& p, findings& out) {
   const std::string leads =
       "broker " + std::to_string(p.leader.value()) + " leads instead of " + std::to_string(first.value()) + ", which ";
   if (contains(p.in_sync, first)) {
-    return out.add(kind::not_preferred, p, leads + "is in sync again",
+    return out.add(finding_kind::not_preferred, p, leads + "is in sync again",
                    "jackdaw topic elect; a cluster with auto.leader.rebalance.enable does it by itself after a while");
   }
-  out.add(kind::not_preferred, p, leads + "isn't in sync", "it has to catch up first");
+  out.add(finding_kind::not_preferred, p, leads + "isn't in sync", "it has to catch up first");
 }
 
 // More than there are replicas aren't asked for.
@@ -145,46 +146,46 @@ void explain_in_sync(const partition_state& p, const std::set<broker_id>& up, fi
   const auto in_sync = static_cast<std::int32_t>(p.in_sync.size());
   if (missing.empty()) {
     if (in_sync > demanded(p) || in_sync < 2) return;
-    return out.add(kind::none_to_spare, p,
+    return out.add(finding_kind::none_to_spare, p,
                    wants(p) + ": when one stops, writes with acks=all are refused, though all replicas are well",
                    "give it another replica: jackdaw reassign run TOPIC --replicas " + std::to_string(in_sync + 1));
   }
   const cause why = why_missing(p, up, missing);
   if (in_sync < demanded(p)) {
-    return out.add(kind::below_min_in_sync, p, wants(p) + ": writes with acks=all are refused; " + why.reason,
+    return out.add(finding_kind::below_min_in_sync, p, wants(p) + ": writes with acks=all are refused; " + why.reason,
                    why.way_out);
   }
   if (in_sync == demanded(p)) {
-    return out.add(kind::at_min_in_sync, p,
+    return out.add(finding_kind::at_min_in_sync, p,
                    wants(p) + ": when one more stops, " +
                        (in_sync == 1 ? "it is offline; " : "writes with acks=all are refused; ") + why.reason,
                    why.way_out);
   }
-  out.add(kind::under_replicated, p, why.reason, why.way_out);
+  out.add(finding_kind::under_replicated, p, why.reason, why.way_out);
 }
 
 }  // namespace
 
-const char* words_for(kind kind) noexcept {
+const char* words_for(finding_kind kind) noexcept {
   switch (kind) {
-    case kind::offline: return "without leader";
-    case kind::below_min_in_sync: return "below min.insync.replicas";
-    case kind::at_min_in_sync: return "under-replicated, down to min.insync.replicas";
-    case kind::none_to_spare: return "without a replica to spare";
-    case kind::under_replicated: return "under-replicated";
-    case kind::not_preferred: return "not led by the preferred replica";
+    case finding_kind::offline: return "without leader";
+    case finding_kind::below_min_in_sync: return "below min.insync.replicas";
+    case finding_kind::at_min_in_sync: return "under-replicated, down to min.insync.replicas";
+    case finding_kind::none_to_spare: return "without a replica to spare";
+    case finding_kind::under_replicated: return "under-replicated";
+    case finding_kind::not_preferred: return "not led by the preferred replica";
   }
   return "";
 }
 
-const char* name_of(kind kind) noexcept {
+const char* name_of(finding_kind kind) noexcept {
   switch (kind) {
-    case kind::offline: return "offline";
-    case kind::below_min_in_sync: return "below_min_in_sync";
-    case kind::at_min_in_sync:
-    case kind::none_to_spare: return "at_min_in_sync";
-    case kind::under_replicated: return "under_replicated";
-    case kind::not_preferred: return "not_preferred";
+    case finding_kind::offline: return "offline";
+    case finding_kind::below_min_in_sync: return "below_min_in_sync";
+    case finding_kind::at_min_in_sync:
+    case finding_kind::none_to_spare: return "at_min_in_sync";
+    case finding_kind::under_replicated: return "under_replicated";
+    case finding_kind::not_preferred: return "not_preferred";
   }
   return "";
 }
@@ -210,11 +211,11 @@ std::vector<finding> if_stopped(const std::vector<partition_state>& partitions, 
     const auto left = static_cast<std::int32_t>(p.in_sync.size()) - 1;
     if (left == 0) {
       const bool is_only = p.replicas.size() == 1;
-      out.add(kind::offline, p, is_only ? "its only replica is there" : "no other replica is in sync",
+      out.add(finding_kind::offline, p, is_only ? "its only replica is there" : "no other replica is in sync",
               is_only ? "move it away with --replicas, or do without it meanwhile"
                       : "wait until others are in sync; see: jackdaw cluster explain");
     } else if (left < demanded(p)) {
-      out.add(kind::below_min_in_sync, p,
+      out.add(finding_kind::below_min_in_sync, p,
               "min.insync.replicas is " + std::to_string(p.min_in_sync) + ", and only " + std::to_string(left) +
                   (left == 1 ? " replica" : " replicas") + " would be in sync: writes with acks=all would be refused",
               p.in_sync.size() < p.replicas.size() ? "wait until others are in sync; see: jackdaw cluster explain"

@@ -47,23 +47,20 @@ std::string protocol_of(const client_settings& all) {
   return boost::to_upper_copy(setting_of(all, "security.protocol", "PLAINTEXT"));
 }
 
-result<net::client_security> read_security(const std::string& path, std::string& bootstrap) {
-  const auto all = read_properties(path);
-  if (!all) return all.error();
-  bootstrap = setting_of(*all, "bootstrap.servers", bootstrap);
-  const auto protocol = protocol_of(*all);
+result<net::client_security> read_security(const client_settings& all, const std::string& path) {
+  const auto protocol = protocol_of(all);
   if (!has_tls(protocol) && !has_sasl(protocol) && protocol != "PLAINTEXT") {
     return fail(errc::invalid_argument, path + ": security.protocol=" + protocol +
                                             "; allowed is one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL");
   }
   net::client_security out;
   if (has_tls(protocol)) {
-    auto tls = tls_of(*all);
+    auto tls = tls_of(all);
     if (!tls) return fail(tls.error().code, path + ": " + tls.error().detail);
     out.tls = std::move(*tls);
   }
   if (has_sasl(protocol)) {
-    if (auto read = read_login(*all, out); !read) return fail(read.error().code, path + ": " + read.error().detail);
+    if (auto read = read_login(all, out); !read) return fail(read.error().code, path + ": " + read.error().detail);
   }
   return out;
 }
@@ -120,8 +117,14 @@ std::string file_of_cluster(const std::string& name) {
   return folder + "/jackdaw/" + name + ".properties";
 }
 
-net::client_security read_client_properties(const std::string& path, std::string& bootstrap) {
-  auto read = read_security(file_of(path), bootstrap);
+client_settings read_client_properties(const std::string& path) {
+  auto read = read_properties(file_of(path));
+  if (!read) throw usage(read.error().detail);
+  return std::move(*read);
+}
+
+net::client_security security_of(const client_settings& all, const std::string& path) {
+  auto read = read_security(all, path.empty() ? "the client's properties" : file_of(path));
   if (!read) throw usage(read.error().detail);
   return std::move(*read);
 }

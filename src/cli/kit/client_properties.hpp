@@ -6,15 +6,17 @@
 
 #include "jackdaw/cli/failure.hpp"
 #include "jackdaw/net/client_options.hpp"
+#include "login_settings.hpp"
 
 namespace jackdaw::cli {
 
 // Where the properties of a cluster lie that is remembered by name: ~/.config/jackdaw/NAME.properties.
 std::string file_of_cluster(const std::string& name);
 
-// `path` may be such a name, too. security.protocol, sasl.*, ssl.* of the file. `bootstrap` becomes its
-// bootstrap.servers, if it has any.
-net::client_security read_client_properties(const std::string& path, std::string& bootstrap);
+// `path` may be such a name, too.
+client_settings read_client_properties(const std::string& path);
+// By security.protocol, sasl.* and ssl.*. Failures name `path` as the origin of the settings; it may be empty.
+net::client_security security_of(const client_settings& all, const std::string& path);
 
 // The file's ssl.truststore.location, if that is PEM, which clients of all languages read; else empty.
 std::string pem_truststore_of(const std::string& path);

@@ -1,28 +1,55 @@
 #include "context.hpp"
 
 #include <cstdio>
+#include <thread>
 
 #include "client_properties.hpp"
 #include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/cli/terminal.hpp"
+#include "jackdaw/protocol/messages/api_versions.hpp"
 
 namespace jackdaw::cli {
 
+namespace {
+
+void wait_for_broker(net::client& client, std::chrono::milliseconds patience) {
+  const auto until = net::client::clock::now() + patience;
+  protocol::api_versions_request request;
+  request.client_software_name = "jackdaw";
+  request.client_software_version = client.options().software_version;
+  for (bool is_told = false;; is_told = true) {
+    const auto answered = client.call<protocol::api_versions_response>(request);
+    if (answered) return;
+    const failure why(answered.error());
+    // A refused login or certificate stays refused.
+    const bool may_come = answered.error().code == errc::closed || answered.error().code == errc::timed_out;
+    if (!may_come || net::client::clock::now() >= until) throw failure(why);
+    if (!is_told) std::fprintf(stderr, "waiting for a broker: %s\n", answered.error().detail.c_str());
+    std::this_thread::sleep_for(retry_pause);
+  }
+}
+
+}  // namespace
+
+client_settings context::client_properties() const {
+  auto all = typed_properties;
+  if (!config.empty()) all.merge(read_client_properties(config));
+  return all;
+}
+
 net::client& context::client() {
   if (client_) return *client_;
+  const auto properties = client_properties();
+  if (!is_bootstrap_given) bootstrap = setting_of(properties, "bootstrap.servers", bootstrap);
   net::client_options options;
-  if (!config.empty()) {
-    auto at = bootstrap;
-    options.security = read_client_properties(config, at);
-    if (!is_bootstrap_given) bootstrap = std::move(at);
-  }
-  auto endpoints = need(net::parse_endpoints(bootstrap));
-  auto timeout_ms = need(parse_duration_ms(timeout));
-  options.bootstrap = std::move(endpoints);
+  options.security = security_of(properties, config);
+  options.bootstrap = need(net::parse_endpoints(bootstrap));
+  options.client_id = client_id;
   options.software_version = version;
-  options.request_timeout = std::chrono::milliseconds(timeout_ms);
+  options.request_timeout = std::chrono::milliseconds(need(parse_duration_ms(timeout)));
   options.connect_timeout = std::min(options.connect_timeout, options.request_timeout);
   client_ = std::make_unique<net::client>(std::move(options));
+  if (patience.count() > 0) wait_for_broker(*client_, patience);
   return *client_;
 }
 

@@ -10,6 +10,7 @@
 #include "jackdaw/cli/table.hpp"
 #include "jackdaw/net/client.hpp"
 #include "jackdaw/protocol/json_printer.hpp"
+#include "login_settings.hpp"
 
 namespace jackdaw::cli {
 
@@ -21,8 +22,11 @@ class context {
   std::string bootstrap = "localhost:9092";
   std::string output = "table";
   std::string timeout = "30s";
-  std::string config;    // a file of client properties; empty: none
-  std::string registry;  // URLs of the schema registry; empty: the one beside the brokers
+  std::string config;                // a file of client properties; empty: none
+  std::string registry;              // URLs of the schema registry; empty: the one beside the brokers
+  client_settings typed_properties;  // of the command line: they count before the file's
+  std::string client_id = "jackdaw";
+  std::chrono::milliseconds patience{0};  // so long client() waits for a broker that isn't up yet
   bool is_bootstrap_given = false;
   std::string version;
   // What the verb does with the cluster, as `acl explain` takes it: "consume orders --group billing".
@@ -31,7 +35,9 @@ class context {
   std::function<void()> verb;
 
   bool is_json() const noexcept { return output == "json"; }
-  // Made at the first call; connects with the first request.
+  // The file's and the typed ones.
+  client_settings client_properties() const;
+  // Made at the first call; without patience it connects with the first request.
   net::client& client();
   // As a table that fits the terminal, or as a JSON array.
   void print(const table& rows) const;

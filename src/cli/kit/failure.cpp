@@ -82,7 +82,10 @@ failure refused(std::string_view what, error_code code, std::optional<std::strin
     text += "; ";
     text += next;
   }
-  return {status_of(code), std::move(text)};
+  failure why{status_of(code), std::move(text)};
+  why.code = code;
+  why.message = message.value_or("");
+  return why;
 }
 
 }  // namespace jackdaw::cli

@@ -51,8 +51,7 @@ TEST_F(registered_values, json_comes_back_as_it_went_in) {
     auto registry = client();
     const auto to = registered_writer::make(registry, "topic" + name, path, "");
     fs::remove(path);
-    ASSERT_TRUE(to) << to.error().text;
-    const auto bytes = to->write(R"({"id":7})");
+    const auto bytes = to.write(R"({"id":7})");
     ASSERT_TRUE(bytes) << bytes.error().detail;
     const auto read = reader.read("t", partition_id{0}, record(*bytes));
     ASSERT_TRUE(read.value) << name;
@@ -64,10 +63,9 @@ TEST_F(registered_values, json_comes_back_as_it_went_in) {
 // As Confluent's serializers write them with HeaderSchemaIdSerializer.
 TEST_F(registered_values, the_schema_may_be_named_by_a_header) {
   auto registry = client();
-  const auto added = registry.get(
+  registry.get(
       {.method = "POST", .path = {"subjects", "orders-value", "versions"}, .body = {{"schema", "\"string\""}}});
-  ASSERT_TRUE(added) << added.error().text;
-  const auto guid = text_at(*registry.get({.path = {"subjects", "orders-value", "versions", "1"}}), "guid");
+  const auto guid = text_at(registry.get({.path = {"subjects", "orders-value", "versions", "1"}}), "guid");
   std::string named("\1");
   for (std::size_t i = 0; i < guid.size(); i += guid[i] == '-' ? 1 : 2) {
     if (guid[i] != '-') named += static_cast<char>(std::stoi(guid.substr(i, 2), nullptr, 16));
@@ -145,11 +143,9 @@ TEST_F(registered_values, old_schemas_are_read_whatever_is_wrong_with_them) {
   const registry_question question{.method = "POST",
                                    .path = {"subjects", "orders-value", "versions"},
                                    .body = {{"schema", text}, {"id", 40}, {"version", 1}}};
-  const auto imported = registry.get(question);
-  ASSERT_TRUE(imported) << imported.error().text;
+  registry.get(question);
   EXPECT_FALSE(schema::parse(schema::schema_type::avro, text)) << "nothing is wrong with it";
-  const auto found = find_schema(registry, 40);
-  EXPECT_TRUE(found) << found.error().text;
+  EXPECT_EQ(find_schema(registry, 40).id, 40);
 }
 
 TEST_F(registered_values, are_json_among_other_members) {

@@ -1,0 +1,64 @@
+#include "help.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "given_flags.hpp"
+
+namespace jackdaw::cli {
+namespace {
+
+std::string with_value(std::string_view names, const flag& f) {
+  return f.value.empty() ? std::string(names) : fmt::format("{} {}", names, f.value);
+}
+
+std::string with_verb(std::string_view help, std::string_view verb) {
+  return verb.empty() ? std::string(help) : fmt::format("{} (jackdaw {})", help, verb);
+}
+
+std::string help_row(std::string_view left, std::string_view right) { return fmt::format("{:<40} {}\n", left, right); }
+
+std::string rows_of_flags(const tool& table, std::vector<flag> flags) {
+  std::ranges::sort(flags, {}, &flag::names);
+  std::string text;
+  for (const auto& f : flags) {
+    const auto names = names_in(f.names);
+    const auto named = std::ranges::find(table.actions, names.front(), &action::name);
+    text += help_row(with_value(fmt::format("{}", fmt::join(names, ", ")), f),
+                     with_verb(f.help, named == table.actions.end() ? "" : named->verb));
+  }
+  return text;
+}
+
+std::string help_of_words(const tool& table, std::string_view name, const action* worded) {
+  const auto flags = worded != nullptr ? flags_of({.syntax = flag_syntax::words}, worded) : flags_of(table, nullptr);
+  std::string text =
+      fmt::format("usage: {}{}{}", name, worded != nullptr ? " " : "", worded != nullptr ? worded->name : "");
+  for (const auto& f : flags) {
+    const auto first = names_in(f.names).front();
+    text += " [" + with_value(first == "--help" ? "-h" : first, f) + ']';
+  }
+  std::vector<std::string_view> words;
+  std::string rows;
+  for (const auto& a : table.actions) {
+    if (worded != nullptr || a.name.empty() || a.name.starts_with('-')) continue;
+    words.push_back(a.name);
+    rows += help_row(a.name, with_verb(a.help, a.verb));
+  }
+  if (!words.empty()) text += fmt::format(" {{{}}} ...", fmt::join(words, ","));
+  const auto summary = worded != nullptr ? with_verb(worded->help, worded->verb) : std::string(table.summary);
+  return text + "\n\n" + summary + "\n\n" + (rows.empty() ? "" : rows + '\n') + rows_of_flags(table, flags);
+}
+
+}  // namespace
+
+std::string help_of(const tool& table, std::string_view name, const action* worded) {
+  if (table.syntax == flag_syntax::words) return help_of_words(table, name, worded);
+  const auto unnamed = std::ranges::find(table.actions, "", &action::name);
+  return with_verb(table.summary, unnamed == table.actions.end() ? "" : unnamed->verb) + '\n' +
+         help_row("Option", "Description") + help_row("------", "-----------") +
+         rows_of_flags(table, flags_of(table, nullptr));
+}
+
+}  // namespace jackdaw::cli
