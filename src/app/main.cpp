@@ -14,6 +14,7 @@
 #include "jackdaw/net/outlets.hpp"
 #include "logging.hpp"
 #include "process.hpp"
+#include "service_manager.hpp"
 
 namespace jackdaw::app {
 namespace {
@@ -45,6 +46,7 @@ int serve(loaded_config loaded, time_point started_at) {
     return complain(fmt::format("no thread for the log ({}): {}", refused.what(), disk::thread_limit_advice));
   }
   for (const auto& warning : loaded.warnings) spdlog::warn("{}", warning);
+  notify_service_manager(service_state::starting);
   auto process = broker_process::start(std::move(loaded.config), JACKDAW_VERSION, std::move(loggers), started_at,
                                        is_stop_signal_pending);
   if (!process && process.error().code == errc::closed && is_stop_signal_pending()) {
@@ -55,7 +57,9 @@ int serve(loaded_config loaded, time_point started_at) {
     spdlog::error("{}", process.error().detail);
     return 1;
   }
+  notify_service_manager(service_state::ready);
   spdlog::info("Stopping because of {}; a second signal ends it at once", wait_for_stop_signal());
+  notify_service_manager(service_state::stopping);
   (*process)->stop();
   process->reset();
   spdlog::info("Stopped");
