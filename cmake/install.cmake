@@ -1,14 +1,50 @@
 # What `cmake --install` puts below its prefix. Image and packages are made of the same.
+#   programs   jackdawd, jackdaw, and the links by which jackdaw is one of Kafka's tools
+#   samples    settings, the unit for systemd, rules and a dashboard for monitoring
+#   manuals    man pages and completion. Only by `--component manuals`: the programs write them, and a cross-compiled
+#              program can't run
 include(GNUInstallDirs)
 
-install(TARGETS jackdawd jackdaw)
+install(TARGETS jackdawd jackdaw COMPONENT programs)
 
 # Called by the name of one of Kafka's tools, jackdaw is that tool: src/cli/tools/kafka_log_dirs.cpp is kafka-log-dirs.
 file(GLOB tools CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/src/cli/tools ${CMAKE_SOURCE_DIR}/src/cli/tools/kafka_*.cpp)
 list(TRANSFORM tools REPLACE "\\.cpp$" "")
 list(TRANSFORM tools REPLACE "_" "-")
-foreach(tool ${tools})
-  foreach(name ${tool} ${tool}.sh)
-    install(CODE "file(CREATE_LINK jackdaw \$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_BINDIR}/${name} SYMBOLIC)")
+list(JOIN tools " " tool_words)
+
+string(CONFIGURE [[
+  cmake_path(ABSOLUTE_PATH CMAKE_INSTALL_PREFIX OUTPUT_VARIABLE bin)
+  cmake_path(APPEND bin "@CMAKE_INSTALL_BINDIR@")
+  foreach(tool @tool_words@)
+    foreach(link "${bin}/${tool}" "${bin}/${tool}.sh")
+      set(target "")
+      if(IS_SYMLINK "$ENV{DESTDIR}${link}")
+        file(READ_SYMLINK "$ENV{DESTDIR}${link}" target)
+      endif()
+      if(EXISTS "$ENV{DESTDIR}${link}" AND NOT target STREQUAL "jackdaw")
+        message(STATUS "Left alone, since it is another program: $ENV{DESTDIR}${link}")
+      else()
+        file(CREATE_LINK jackdaw "$ENV{DESTDIR}${link}" SYMBOLIC)
+        list(APPEND CMAKE_INSTALL_MANIFEST_FILES "${link}")
+      endif()
+    endforeach()
   endforeach()
-endforeach()
+]] code @ONLY)
+install(CODE "${code}" COMPONENT programs)
+
+install(FILES config/server.properties config/jackdaw.service DESTINATION ${CMAKE_INSTALL_DATADIR}/jackdaw COMPONENT samples)
+install(DIRECTORY config/monitoring DESTINATION ${CMAKE_INSTALL_DATADIR}/jackdaw COMPONENT samples PATTERN "*_test.yml" EXCLUDE)
+
+string(CONFIGURE [[
+  file(REMOVE_RECURSE "@CMAKE_BINARY_DIR@/manuals")
+  execute_process(COMMAND "@Python3_EXECUTABLE@" "@CMAKE_SOURCE_DIR@/packaging/manuals.py" "@CMAKE_RUNTIME_OUTPUT_DIRECTORY@"
+    "@CMAKE_BINARY_DIR@/manuals" @tool_words@ COMMAND_ERROR_IS_FATAL ANY)
+]] code @ONLY)
+install(CODE "${code}" COMPONENT manuals EXCLUDE_FROM_ALL)
+install(DIRECTORY ${CMAKE_BINARY_DIR}/manuals/ DESTINATION ${CMAKE_INSTALL_DATADIR} COMPONENT manuals EXCLUDE_FROM_ALL)
+
+# The tarball's bin/jackdawd and bin/jackdaw.
+add_executable(launcher packaging/launcher.cpp)
+target_compile_options(launcher PRIVATE -Wall -Wextra -Werror)
+target_link_options(launcher PRIVATE -static -Wl,--gc-sections)
