@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -11,13 +12,16 @@
 
 #include "http_admission.hpp"
 #include "http_service.hpp"
+#include "image_start.hpp"
 #include "jackdaw/base/counted.hpp"
+#include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/broker/node.hpp"
 #include "jackdaw/broker/shard_options.hpp"
 #include "jackdaw/broker/sync_workers.hpp"
 #include "jackdaw/disk/posix_disk.hpp"
+#include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/disk/worker_pool.hpp"
 #include "jackdaw/net/server.hpp"
 #include "key_fetcher.hpp"
@@ -152,6 +156,7 @@ struct broker_process::parts final : broker::node_host {
   result<void> open_listeners();
   void hand_over();
   void close_node();
+  void log_start(const std::string& version, time_point started_at) const;
 
   stop_question is_stop_wanted;
   net::admission_options admission;              // what the server was told last; shard 0's, once it runs
@@ -267,6 +272,26 @@ void broker_process::parts::close_node() {
   }
 }
 
+void broker_process::parts::log_start(const std::string& version, time_point started_at) const {
+  const auto& made = node->info();
+  spdlog::info("Broker {} of cluster {} has {}, version {}: Transitioning from RECOVERY to RUNNING",
+               made.config.node_id.value(), made.cluster_id, counted(server.shard_count(), "shard"), version);
+  if (!made.config.controller_listeners.empty()) {
+    spdlog::info("Controllers are reached on {}",
+                 listener_list(with_bound_ports(made.config, made.config.controller_listeners, server)));
+  }
+  for (const auto& warning : {warning_of_open_listeners(made.config), warning_of_readable_passwords(made.config)}) {
+    if (!warning.empty()) spdlog::warn("{}", warning);
+  }
+  const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(net::system_now().steady - started_at);
+  const auto clients = listener_list(with_bound_ports(made.config, made.config.listeners, server));
+  spdlog::info("Kafka Server started: {}{}, ready after {} ms",
+               clients.empty() ? "no clients are served" : "clients are served on ", clients, took.count());
+  // Testcontainers' modules wait for this line where they take Kafka to need ZooKeeper.
+  if (std::getenv("KAFKA_ZOOKEEPER_CONNECT") != nullptr)
+    spdlog::info("[KafkaServer id={}] started", made.config.node_id.value());
+}
+
 broker_process::broker_process() = default;
 broker_process::~broker_process() = default;
 
@@ -287,6 +312,9 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
     for (const auto& name : p.left_out)
       spdlog::warn("Nobody can log in by {} on the listener {}: that mechanism isn't there yet", name, p.listener);
   }
+  const auto of_image = read_image_variables(environment_variables(environ), disk::whole_file);
+  if (!of_image) return of_image.error();
+  if (auto written = write_first_users(config, *of_image); !written) return written.error();
   std::unique_ptr<broker_process> process(new broker_process());
   process->parts_ =
       std::make_unique<parts>(config, static_cast<std::uint32_t>(shards), std::move(*secured), is_stop_wanted);
@@ -296,20 +324,10 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
     process->stop();
     return opened.error();
   }
-  const auto& made = parts.node->info();
-  spdlog::info("Broker {} of cluster {} has {}, version {}: Transitioning from RECOVERY to RUNNING",
-               made.config.node_id.value(), made.cluster_id, counted(shards, "shard"), version);
-  if (!made.config.controller_listeners.empty()) {
-    spdlog::info("Controllers are reached on {}",
-                 listener_list(with_bound_ports(made.config, made.config.controller_listeners, parts.server)));
-  }
-  for (const auto& warning : {warning_of_open_listeners(made.config), warning_of_readable_passwords(made.config)}) {
-    if (!warning.empty()) spdlog::warn("{}", warning);
-  }
-  const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(net::system_now().steady - started_at);
-  const auto clients = listener_list(with_bound_ports(made.config, made.config.listeners, parts.server));
-  spdlog::info("Kafka Server started: {}{}, ready after {} ms",
-               clients.empty() ? "no clients are served" : "clients are served on ", clients, took.count());
+  // Before the lines that tests wait for: a producer would create these topics with other settings.
+  auto waiting = create_first_topics(parts, *parts.node, of_image->topics, false);
+  parts.log_start(version, started_at);
+  await_first_topics(parts, *parts.node, std::move(waiting), is_stop_wanted);
   return process;
 }
 

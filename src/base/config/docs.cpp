@@ -40,10 +40,8 @@ works in the same way without the last two rules. Variables for start scripts an
 sets for a service (`KAFKA_SERVICE_HOST`, `KAFKA_PORT=tcp://…`, `KAFKA_PORT_9092_TCP`). `CLUSTER_ID` gives the cluster
 id. When only `KAFKA_ADVERTISED_LISTENERS` is set, the server listens on those ports on all interfaces.
 
-Jackdaw's own image sets `JACKDAW_CONTAINER`: without any configuration the server then listens on all interfaces and is
-called `localhost:9092`, so that `docker run -p 9092:9092` is enough. Metrics and the schema registry are on all
-interfaces there, and without a file as argument `/mnt/shared/config/server.properties` is read if it exists, as in
-Apache's image.
+Jackdaw's own image sets `JACKDAW_CONTAINER`. The server then also takes what the start scripts of Kafka's images take:
+mounted files, `_FILE` variables, key stores, users and first topics. [Containers](containers.md) lists them.
 
 A value may stand elsewhere: `${file:PATH:KEY}`, `${directory:PATH:FILE}` or `${env:NAME}`, with `config.providers=file`
 and `config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider`, or `DirectoryConfigProvider`

@@ -1,6 +1,7 @@
 // The variables of Kafka's container images as settings.
 #include <algorithm>
 
+#include "image.hpp"
 #include "jackdaw/base/config_broker.hpp"
 #include "text.hpp"
 
@@ -9,19 +10,38 @@ namespace {
 
 // Variables for the start scripts and the JVM of the images, not for the server.
 constexpr std::string_view script_variables[] = {
+    "KAFKA_CERTIFICATE_PASSWORD",
+    "KAFKA_CLIENT_LISTENER_NAME",
+    "KAFKA_CLIENT_PASSWORDS",
+    "KAFKA_CLIENT_USERS",
+    "KAFKA_CONTROLLER_PASSWORD",
+    "KAFKA_CONTROLLER_USER",
     "KAFKA_CREATE_TOPICS",
+    "KAFKA_CREATE_TOPICS_SEPARATOR",
+    "KAFKA_ENABLE_KRAFT",
     "KAFKA_GC_LOG_OPTS",
     "KAFKA_HEAP_OPTS",
     "KAFKA_HOME",
+    "KAFKA_INITIAL_CONTROLLERS",
+    "KAFKA_INTER_BROKER_PASSWORD",
+    "KAFKA_INTER_BROKER_USER",
     "KAFKA_JMX_HOSTNAME",
     "KAFKA_JMX_OPTS",
     "KAFKA_JMX_PORT",
     "KAFKA_JVM_PERFORMANCE_OPTS",
+    "KAFKA_KRAFT_BOOTSTRAP_SCRAM_USERS",
     "KAFKA_LOG4J_LOGGERS",
     "KAFKA_LOG4J_OPTS",
     "KAFKA_LOG4J_ROOT_LOGLEVEL",
     "KAFKA_OPTS",
     "KAFKA_REST_BOOTSTRAP_SERVERS",
+    "KAFKA_SSL_KEYSTORE_CREDENTIALS",
+    "KAFKA_SSL_KEYSTORE_FILENAME",
+    "KAFKA_SSL_KEY_CREDENTIALS",
+    "KAFKA_SSL_TRUSTSTORE_CREDENTIALS",
+    "KAFKA_SSL_TRUSTSTORE_FILENAME",
+    "KAFKA_TLS_TRUSTSTORE_FILE",
+    "KAFKA_TLS_TYPE",
     "KAFKA_TOOLS_LOG4J_LOGLEVEL",
     "KAFKA_VERSION",
 };
@@ -76,11 +96,16 @@ std::optional<std::string> setting_name(std::string_view variable) {
     if (variable == id) return "jackdaw.cluster.id";
   }
   if (!variable.starts_with("KAFKA_") || variable.size() == std::string_view("KAFKA_").size()) return std::nullopt;
-  if (std::binary_search(std::begin(script_variables), std::end(script_variables), variable)) return std::nullopt;
+  if (config_loader::is_script_variable(variable)) return std::nullopt;
   return variable.starts_with("KAFKA_CFG_") ? bitnami_key_of(variable) : key_of(variable);
 }
 
 }  // namespace
+
+bool config_loader::is_script_variable(std::string_view name) {
+  if (name.starts_with("KAFKA_TLS_") && name.ends_with("_CLIENT_AUTH")) return true;  // for all listeners, or for one
+  return std::binary_search(std::begin(script_variables), std::end(script_variables), name);
+}
 
 std::vector<config_setting> settings_from_environment(
     const std::vector<std::pair<std::string, std::string>>& environment) {

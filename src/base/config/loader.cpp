@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "image.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "sources.hpp"
 #include "text.hpp"
@@ -208,7 +209,8 @@ void default_listeners(settings& s, bool outside_configuration, bool in_containe
 }
 
 // Earlier releases didn't read the mounted file, and kept their data in the image's volume.
-void check_data_of_image(settings& s, const config_input& input, const broker_config& config) {
+void check_data_of_image(settings& s, const config_input& input, const broker_config& config,
+                         const std::string& mounted_file) {
   const auto has_data = [&input](const std::string& directory) {
     return input.read_file(directory + "/meta.properties").has_value();
   };
@@ -245,7 +247,12 @@ result<loaded_config> load_broker_config(const config_input& input) {
   if (given->is_in_container) default_in_container(s);
   read_identity(s, out.config);
   default_listeners(s, given->has_file_or_variables, given->is_in_container);
+  if (given->is_in_container) default_image_listeners(s, input.read_file);
   read_listeners(s, out.config);
+  if (given->is_in_container) {
+    add_image_security(s, out.config, given->environment, input.read_file);
+    default_image_directory(s, given->environment, input.read_file);
+  }
   read_quorum(s, out.config);
   read_connections(s, out.config);
   read_authorization(s, out.config);
@@ -253,7 +260,8 @@ result<loaded_config> load_broker_config(const config_input& input) {
   read_topics_and_logs(s, out.config);
   read_own(s, out.config);
   warn_of_unread_keys(s, out.config);
-  if (given->has_mounted_file) check_data_of_image(s, input, out.config);
+  if (!given->mounted_file.empty()) check_data_of_image(s, input, out.config, given->mounted_file);
+  if (given->is_in_container) warn_of_data_outside_volumes(s, out.config, input.read_file);
 
   std::vector<std::string> problems = s.problems();
   problems.insert(problems.end(), given->problems.begin(), given->problems.end());

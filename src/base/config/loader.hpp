@@ -40,6 +40,7 @@ class settings {
 
   // "server.properties:7: listeners=...: what is wrong"
   void problem(std::string_view key, std::string_view what);
+  void problem(std::string sentence) { problems_.push_back(std::move(sentence)); }
   void warn(std::string sentence) { warnings_.push_back(std::move(sentence)); }
 
   const std::vector<std::string>& problems() const { return problems_; }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "image.hpp"
 #include "jackdaw/base/config_providers.hpp"
 #include "text.hpp"
 
@@ -14,17 +15,29 @@ bool is_in_container(const std::vector<std::pair<std::string, std::string>>& env
 namespace config_loader {
 namespace {
 
-// Nothing: there is no file.
-result<std::optional<std::vector<config_setting>>> lines_of_file(const config_input& input, bool is_in_container) {
-  const bool is_named = !input.file_name.empty();
-  if (!is_named && (!is_in_container || input.read_file == nullptr))
-    return std::optional<std::vector<config_setting>>();
-  const auto text = is_named ? result<std::string>(input.file_text) : input.read_file(mounted_file);
-  if (!text && text.error().code == errc::not_found) return std::optional<std::vector<config_setting>>();
-  if (!text) return text.error();
-  auto lines = parse_properties(*text, is_named ? input.file_name : mounted_file);
+// Where Apache's and Bitnami's images take their settings from. They may ask for logins, so no file is passed over.
+constexpr const char* mounted_files[] = {"/mnt/shared/config/server.properties",
+                                         "/bitnami/kafka/config/server.properties",
+                                         "/opt/bitnami/kafka/config/server.properties"};
+
+result<void> add_file(std::string_view text, std::string_view name, given_settings& to) {
+  auto lines = parse_properties(text, name);
   if (!lines) return lines.error();
-  return std::optional(std::move(*lines));
+  to.settings = std::move(*lines);
+  to.has_file_or_variables = true;
+  return {};
+}
+
+result<void> add_mounted_file(const config_input& input, given_settings& to) {
+  if (!to.is_in_container || input.read_file == nullptr) return {};
+  for (const char* path : mounted_files) {
+    const auto text = input.read_file(path);
+    if (!text && text.error().code == errc::not_found) continue;
+    if (!text) return text.error();
+    to.mounted_file = path;
+    return add_file(*text, path, to);
+  }
+  return {};
 }
 
 void add_overrides(const config_input& input, given_settings& to) {
@@ -75,12 +88,15 @@ void resolve_references(const config_input& input, given_settings& given) {
 result<given_settings> read_sources(const config_input& input) {
   given_settings given;
   given.is_in_container = is_in_container(input.environment);
-  auto lines = lines_of_file(input, given.is_in_container);
-  if (!lines) return lines.error();
-  const auto variables = settings_from_environment(input.environment);
-  given.has_mounted_file = lines->has_value() && input.file_name.empty();
-  given.has_file_or_variables = lines->has_value() || !variables.empty();
-  if (auto& of_file = *lines) given.settings = std::move(*of_file);
+  const auto file =
+      input.file_name.empty() ? add_mounted_file(input, given) : add_file(input.file_text, input.file_name, given);
+  if (!file) return file.error();
+  auto environment = given.is_in_container ? with_file_variables(input.environment, input.read_file)
+                                           : result<variable_list>(input.environment);
+  if (!environment) return environment.error();
+  given.environment = std::move(*environment);
+  const auto variables = settings_from_environment(given.environment);
+  given.has_file_or_variables = given.has_file_or_variables || !variables.empty();
   given.settings.insert(given.settings.end(), variables.begin(), variables.end());
   add_overrides(input, given);
   resolve_references(input, given);

@@ -11,15 +11,13 @@ namespace jackdaw::config_loader {
 
 inline constexpr std::string_view override_origin = "--override";
 
-// Where Apache's image takes its settings from. They may ask for logins, so the file is never passed over.
-inline constexpr const char* mounted_file = "/mnt/shared/config/server.properties";
-
 struct given_settings {
   std::vector<config_setting> settings;  // of one key the last counts
   std::vector<std::string> problems;     // a sentence for each setting that is left out
   bool has_file_or_variables = false;
   bool is_in_container = false;
-  bool has_mounted_file = false;  // that nobody has named
+  std::string mounted_file;                                      // that was read, though nobody has named it; or empty
+  std::vector<std::pair<std::string, std::string>> environment;  // in a container with the values of NAME_FILE
 };
 
 // An error: the file can't be read, or isn't one of properties.

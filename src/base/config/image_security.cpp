@@ -1,0 +1,154 @@
+// Keys, certificates and logins by the variables and paths of Kafka's images. A setting that is given always wins.
+#include <algorithm>
+
+#include "image.hpp"
+#include "jackdaw/base/image_variables.hpp"
+#include "jackdaw/base/node_listeners.hpp"
+#include "text.hpp"
+
+namespace jackdaw::config_loader {
+namespace {
+
+class image_security {
+ public:
+  image_security(settings& to, const variable_list& environment, read_file_function read_file)
+      : to_(to), environment_(environment), read_file_(read_file) {}
+
+  // Apache's and Confluent's variables name files in /etc/kafka/secrets.
+  void add_secrets_folder() {
+    const std::string folder = "/etc/kafka/secrets/";
+    for (const auto& [variable, key] : {std::pair("KAFKA_SSL_KEYSTORE_FILENAME", "ssl.keystore.location"),
+                                        {"KAFKA_SSL_TRUSTSTORE_FILENAME", "ssl.truststore.location"}}) {
+      if (!value(variable).empty()) offer(key, folder + value(variable), variable);
+    }
+    for (const auto& [variable, key] : {std::pair("KAFKA_SSL_KEYSTORE_CREDENTIALS", "ssl.keystore.password"),
+                                        {"KAFKA_SSL_KEY_CREDENTIALS", "ssl.key.password"},
+                                        {"KAFKA_SSL_TRUSTSTORE_CREDENTIALS", "ssl.truststore.password"}}) {
+      if (!value(variable).empty()) offer_file(key, folder + value(variable), variable);
+    }
+  }
+
+  // Bitnami's files have fixed names.
+  void add_bitnami_certificates(const std::vector<listener_config>& listeners) {
+    if (to_.has("ssl.keystore.location") || to_.has("ssl.keystore.key")) return;
+    const char* const variable = "KAFKA_TLS_TYPE";
+    const bool is_pem = config_text::to_upper(value(variable)) == "PEM";
+    const std::string keys = bitnami_file(is_pem ? "kafka.keystore.key" : "kafka.keystore.jks");
+    if (keys.empty()) return;
+    std::string trusted = value("KAFKA_TLS_TRUSTSTORE_FILE");
+    if (trusted.empty()) trusted = bitnami_file(is_pem ? "kafka.truststore.pem" : "kafka.truststore.jks");
+    if (!trusted.empty()) offer("ssl.truststore.location", trusted, variable);
+    if (is_pem) {
+      offer("ssl.keystore.type", "PEM", variable);
+      offer("ssl.truststore.type", "PEM", variable);
+      offer_file("ssl.keystore.key", keys, variable);
+      offer_file("ssl.keystore.certificate.chain", keys.substr(0, keys.rfind('.')) + ".pem", variable);
+    } else {
+      offer("ssl.keystore.location", keys, variable);
+      offer_variable("ssl.keystore.password", "KAFKA_CERTIFICATE_PASSWORD");
+      offer_variable("ssl.truststore.password", "KAFKA_CERTIFICATE_PASSWORD");
+    }
+    offer_variable("ssl.key.password", "KAFKA_CERTIFICATE_PASSWORD");
+    offer_variable("ssl.client.auth", "KAFKA_TLS_CLIENT_AUTH");
+    const auto has_no_login = [](const auto& l) { return l.security == security_protocol::ssl; };
+    if (std::ranges::any_of(listeners, has_no_login)) offer("ssl.client.auth", "required", "KAFKA_TLS_CLIENT_AUTH");
+    for (const auto& l : listeners)
+      offer_variable(listener_prefix(l.name) + "ssl.client.auth", "KAFKA_TLS_" + l.name + "_CLIENT_AUTH");
+  }
+
+  void add_bitnami_logins(const broker_config& config, const image_users& users) {
+    const char* const variable = "KAFKA_CLIENT_USERS";
+    offer("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512", variable);
+    const config_list enabled = to_.list("sasl.enabled.mechanisms");
+    const bool has_plain = enabled.empty() || std::ranges::count(enabled, "PLAIN") > 0;
+    offer("sasl.mechanism.inter.broker.protocol", has_plain ? "PLAIN" : enabled.front(), variable);
+    offer("sasl.mechanism.controller.protocol", "PLAIN", variable);
+    for (const auto& l : config.listeners) {
+      const auto node = l.name == config.inter_broker_listener ? users.broker : std::nullopt;
+      if (has_sasl(l.security)) offer_logins(l.name, node, users.clients);
+    }
+    auto of_controllers = config.controller_listeners;
+    if (const auto l = listener_of_controllers(config); l && of_controllers.empty()) of_controllers.push_back(*l);
+    for (const auto& l : of_controllers) {
+      if (!has_sasl(l.security)) continue;
+      offer(listener_prefix(l.name) + "sasl.enabled.mechanisms", to_.text("sasl.mechanism.controller.protocol"),
+            variable);
+      offer_logins(l.name, users.controller, {});
+    }
+  }
+
+ private:
+  std::string value(std::string_view variable) const { return variable_value(environment_, variable); }
+
+  void offer(const std::string& key, const std::string& text, const std::string& variable) {
+    if (!to_.has(key)) to_.add({key, text, "variable " + variable}, false);
+  }
+  void offer_variable(const std::string& key, const std::string& variable) {
+    if (!value(variable).empty()) offer(key, value(variable), variable);
+  }
+  void offer_file(const std::string& key, const std::string& path, const std::string& variable) {
+    if (to_.has(key)) return;
+    const auto text = secret_in_file(path, read_file_);
+    if (text) return offer(key, *text, variable);
+    to_.problem("variable " + variable + "=" + value(variable) + ": " + text.error().detail);
+  }
+
+  // Empty: it is in neither folder. A file that can't be read is named by the error of the listener.
+  std::string bitnami_file(std::string_view name) const {
+    for (const char* folder : {"/opt/bitnami/kafka/config/certs/", "/bitnami/kafka/config/certs/"}) {
+      const std::string path = folder + std::string(name);
+      if (const auto text = read_file_(path); text || text.error().code != errc::not_found) return path;
+    }
+    return {};
+  }
+
+  static std::string jaas_option(const std::string& name, std::string_view text) {
+    std::string option = ' ' + name + "=\"";
+    for (const char c : text) {
+      if (c == '"' || c == '\\') option += '\\';
+      option += c;
+    }
+    return option + '"';
+  }
+
+  // `node`: as whom this node logs in to others on that listener.
+  void offer_logins(const std::string& listener, const std::optional<image_user>& node, std::vector<image_user> users) {
+    std::string own;
+    if (node) own = jaas_option("username", node->name) + jaas_option("password", node->password);
+    if (node && std::ranges::count(users, node->name, &image_user::name) == 0) users.push_back(*node);
+    std::string plain = "plain.PlainLoginModule required" + own;
+    for (const auto& user : users) plain += jaas_option("user_" + user.name, user.password);
+    const std::string scram = "scram.ScramLoginModule required" + own;
+    for (const auto& [mechanism, module] :
+         {std::pair("plain", plain), {"scram-sha-256", scram}, {"scram-sha-512", scram}}) {
+      offer(listener_prefix(listener) + mechanism + ".sasl.jaas.config",
+            "org.apache.kafka.common.security." + module + ';', "KAFKA_CLIENT_USERS");
+    }
+  }
+
+  settings& to_;
+  const variable_list& environment_;
+  read_file_function read_file_;
+};
+
+}  // namespace
+
+void add_image_security(settings& to, const broker_config& config, const variable_list& environment,
+                        read_file_function read_file) {
+  image_security security(to, environment, read_file);
+  const auto listeners = all_listeners(config);
+  if (read_file != nullptr && std::ranges::any_of(listeners, has_tls, &listener_config::security)) {
+    security.add_secrets_folder();
+    security.add_bitnami_certificates(listeners);
+  }
+  const auto variables = read_image_variables(environment, read_file);
+  if (!variables) return to.problem(variables.error().detail);
+  const bool has_jaas_file =
+      variable_value(environment, "KAFKA_OPTS").find("java.security.auth.login.config") != std::string::npos;
+  if (!variables->users.controller || has_jaas_file) return;
+  broker_config so_far = config;
+  so_far.settings = to.plain();
+  security.add_bitnami_logins(so_far, variables->users);
+}
+
+}  // namespace jackdaw::config_loader
