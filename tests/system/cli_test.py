@@ -72,6 +72,8 @@ class CommandLine(unittest.TestCase):
         self.jackdaw('topic', 'alter', self.name, '--set', 'retention.bytes=50G')
         values = {row['name']: row['value'] for row in self.rows('config', 'describe', 'topic', self.name)}
         self.assertEqual((values['retention.ms'], values['retention.bytes']), ('604800000', '53687091200'))
+        unlisted = self.rows('config', 'describe', 'topic', self.name, 'errors.deadletterqueue.topic.name')
+        self.assertEqual([row['source'] for row in unlisted], ['default'])
         said = self.jackdaw('config', 'describe', 'topic', self.name, 'no.such.key', status=NOT_FOUND)[1]
         self.assertIn('retention.ms', self.jackdaw(*said.split('see: jackdaw ')[1].split())[0], 'the advice can be run')
 

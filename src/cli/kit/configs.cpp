@@ -72,7 +72,8 @@ const char* name_of_config_source(std::int8_t source) noexcept {
 }
 
 net::answer<protocol::describe_configs_response> describe_configs(context& ctx, const resource& of,
-                                                                  bool with_documentation) {
+                                                                  bool with_documentation,
+                                                                  const std::vector<std::string>& keys) {
   auto& client = ctx.client();
   auto to = broker_for(client, of);
   protocol::describe_configs_request request;
@@ -81,6 +82,7 @@ net::answer<protocol::describe_configs_response> describe_configs(context& ctx, 
   asked.resource_type = static_cast<std::int8_t>(of.type);
   asked.resource_name = of.name;
   asked.configuration_keys.reset();
+  if (!keys.empty()) asked.configuration_keys.emplace(keys.begin(), keys.end());
   request.include_documentation = with_documentation;
   auto answered = need(client.call<protocol::describe_configs_response>(request, to));
   if (answered.body.results.empty()) throw refused(of.describe(), error_code::resource_not_found);

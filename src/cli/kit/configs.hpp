@@ -36,9 +36,10 @@ inline constexpr std::int8_t source_topic = 1;
 inline constexpr std::int8_t source_default = 5;
 const char* name_of_config_source(std::int8_t source) noexcept;
 
-// The answer holds one result, without error.
+// The answer holds one result, without error. Without `keys` it has all settings that the broker lists.
 net::answer<protocol::describe_configs_response> describe_configs(context& ctx, const resource& of,
-                                                                  bool with_documentation);
+                                                                  bool with_documentation,
+                                                                  const std::vector<std::string>& keys = {});
 void change_configs(context& ctx, const resource& of, const std::vector<config_change>& changes, bool validate_only);
 
 // "key=value" texts as changes; "key+=item" and "key-=item" change a list.

@@ -33,7 +33,7 @@ cell value_of(const described_config& config) {
 
 void describe(context& ctx, const describe_configs_options& o) {
   auto of = parse_resource(o.type, o.name);
-  auto answered = describe_configs(ctx, of, o.help);
+  auto answered = describe_configs(ctx, of, o.help, o.keys);
   std::vector<column> columns{{"name"}, {"value"}, {"source"}, {"read_only"}};
   if (o.help) columns.push_back({"help"});
   table rows(std::move(columns));
