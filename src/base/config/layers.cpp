@@ -100,23 +100,36 @@ void add_defaults(const std::vector<config_synonym_rule>& rules, std::vector<con
   }
 }
 
+// The settings of a chain of broker keys, strongest first. As in Kafka, the list begins with the first setting of the
+// key `name` itself, and is empty if that key has neither a setting nor a default: `log.retention.hours` in the
+// settings file gives `retention.ms` its value, but isn't named as its source.
+std::vector<config_synonym> settings_from_key(std::string_view name, const std::vector<config_synonym_rule>& chain,
+                                              const config_layers& layers) {
+  std::vector<config_synonym> all;
+  add_explicit(chain, layers, all);
+  add_defaults(chain, all);
+  all.erase(all.begin(), std::find_if(all.begin(), all.end(), [name](const auto& s) { return s.name == name; }));
+  return all;
+}
+
+// A key in a coarser unit, such as `log.retention.minutes`, is in the chain of the key in milliseconds.
+std::vector<config_synonym_rule> chain_with(const config_key& key) {
+  if (const auto unit = unit_of(key); unit == "hours" || unit == "minutes") {
+    const std::string in_ms = std::string(key.name.substr(0, key.name.size() - unit.size())) + "ms";
+    if (const config_key* finest = find_key(config_scope::broker, in_ms); finest && !finest->synonyms.empty())
+      return synonyms_of(*finest);
+  }
+  return synonyms_of(key);
+}
+
 described_value describe_broker_key(const config_key& key, const config_layers& layers) {
   described_value out;
-  const auto rules = synonyms_of(key);
-  add_explicit(rules, layers, out.synonyms);
-  const auto own = std::find_if(out.synonyms.begin(), out.synonyms.end(),
-                                [&](const config_synonym& s) { return s.name == key.name; });
-  if (own != out.synonyms.end()) {
-    JD_ASSERT(own->value, key.name);
-    out.text = canonical(key, *own->value);
-    out.source = own->source;
-  } else if (key.fallback) {
-    out.text = std::string(*key.fallback);
-  } else {
-    out.synonyms.clear();
-    return out;
-  }
-  add_defaults(rules, out.synonyms);
+  out.synonyms = settings_from_key(key.name, chain_with(key), layers);
+  if (out.synonyms.empty()) return out;
+  const config_synonym& own = out.synonyms.front();
+  JD_ASSERT(own.value, key.name);
+  out.source = own.source;
+  out.text = own.source == config_source::default_config ? *own.value : canonical(key, *own.value);
   return out;
 }
 
@@ -124,20 +137,16 @@ described_value describe_broker_key(const config_key& key, const config_layers& 
 
 described_value describe(config_scope scope, const config_key& key, const config_layers& layers) {
   if (scope == config_scope::broker) return describe_broker_key(key, layers);
-  const effective_value value = effective(scope, key, layers);
-  described_value out{value.text, value.source, {}};
-  if (const std::string* own = find_in(layers.resource, key.name))
-    out.synonyms.push_back({std::string(key.name), canonical(key, *own), resource_source(scope)});
+  described_value out{effective(scope, key, layers).text, config_source::default_config, {}};
   const auto rules = broker_rules(scope, key);
-  add_explicit(rules, layers, out.synonyms);
-  if (rules.empty()) {
-    if (scope == config_scope::group && key.fallback)
-      out.synonyms.push_back({std::string(key.name), std::string(*key.fallback), config_source::default_config});
-    return out;
+  if (!rules.empty()) {
+    out.synonyms = settings_from_key(rules.front().name, rules, layers);
+  } else if (scope == config_scope::group && key.fallback) {
+    out.synonyms.push_back({std::string(key.name), std::string(*key.fallback), config_source::default_config});
   }
-  const config_key* primary = find_key(config_scope::broker, rules.front().name);
-  const bool has_default = primary != nullptr && primary->fallback;
-  if (!out.synonyms.empty() || has_default) add_defaults(rules, out.synonyms);
+  if (const std::string* own = find_in(layers.resource, key.name))
+    out.synonyms.insert(out.synonyms.begin(), {std::string(key.name), canonical(key, *own), resource_source(scope)});
+  if (!out.synonyms.empty()) out.source = out.synonyms.front().source;
   return out;
 }
 

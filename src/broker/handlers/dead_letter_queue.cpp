@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "entry/own_requests.hpp"
+#include "jackdaw/base/config_validation.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "partitions/topic_settings.hpp"
@@ -14,6 +15,7 @@ using protocol::error_code;
 
 constexpr std::int16_t produce_by_name = 12;
 constexpr std::int16_t creation_version = 7;
+constexpr std::string_view queue_name_key = "errors.deadletterqueue.topic.name";
 
 error_code code_of_write(bytes_view answer) {
   const auto told = protocol::decode_response<protocol::produce_response>(answer, produce_by_name);
@@ -23,6 +25,10 @@ error_code code_of_write(bytes_view answer) {
 }
 
 }  // namespace
+
+bool is_unused_queue_key(const config_key& key, const config_layers& layers) {
+  return key.name == queue_name_key && !effective_record_validation(layers).is_on();
+}
 
 bool may_create_queues(const shard_state& home) {
   const auto* row = find_key(config_scope::broker, "errors.deadletterqueue.auto.create.topics.enable");
@@ -35,12 +41,11 @@ bool takes_dead_letters(const shard_state& home, const std::string& topic) {
 }
 
 bool may_set(const request& r, std::string_view topic, std::string_view key, std::string_view value) {
-  constexpr std::string_view queue_key = "errors.deadletterqueue.topic.name";
   const auto& now = r.home().image->configs(metadata::config_resource::topic, topic);
-  const auto queue = now.find(queue_key);
+  const auto queue = now.find(queue_name_key);
   const bool has_queue = queue != now.end() && !queue->second.empty();
   const bool decides_refusals = key.starts_with("confluent.") || key == "jackdaw.schema.validation";
-  if (key == queue_key ? value.empty() : !(has_queue && decides_refusals)) return true;
+  if (key == queue_name_key ? value.empty() : !(has_queue && decides_refusals)) return true;
   const auto named = now.find(key);
   return (named != now.end() && named->second == value) ||
          is_allowed_or_told(r, acl_operation::read, resource_type::topic, topic);

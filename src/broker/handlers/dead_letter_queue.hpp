@@ -12,6 +12,10 @@
 
 namespace jackdaw::broker {
 
+// Whether `key` names a topic's queue, and the topic validates no schemas. Kafka's topics have no such setting, so
+// lists of a topic's settings leave out its default. `layers.resource` holds the topic's own settings.
+bool is_unused_queue_key(const config_key& key, const config_layers& layers);
+
 // Whether a queue that isn't there is to be created.
 bool may_create_queues(const shard_state& home);
 

@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "dead_letter_queue.hpp"
 #include "handlers.hpp"
 #include "internal_topics.hpp"
 #include "jackdaw/controller/configs.hpp"
@@ -165,8 +166,12 @@ class configs_answer {
     return "all that have no level of their own";
   }
 
+  static bool wants_all(const resource_asked& resource) {
+    return !resource.configuration_keys || resource.configuration_keys->empty();
+  }
+
   static bool wants(const resource_asked& resource, std::string_view key) {
-    if (!resource.configuration_keys || resource.configuration_keys->empty()) return true;
+    if (wants_all(resource)) return true;
     return std::find(resource.configuration_keys->begin(), resource.configuration_keys->end(), key) !=
            resource.configuration_keys->end();
   }
@@ -178,6 +183,7 @@ class configs_answer {
       auto value = describe(scope, *key, layers);
       const bool is_set = value.source != config_source::default_config;
       if (!is_set && (only_set || key->internal)) continue;
+      if (!is_set && scope == config_scope::topic && wants_all(resource) && is_unused_queue_key(*key, layers)) continue;
       if (only_set) {
         const auto is_default = [](const config_synonym& s) { return s.source == config_source::default_config; };
         value.synonyms.erase(std::remove_if(value.synonyms.begin(), value.synonyms.end(), is_default),

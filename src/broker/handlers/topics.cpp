@@ -16,15 +16,16 @@ using create_change = mutating_change<protocol::create_topics_request, std::vect
 using delete_change = mutating_change<protocol::delete_topics_request, std::vector<controller::deleted_topic>, 5>;
 using grow_change = mutating_change<protocol::create_partitions_request, std::vector<controller::grown_topic>, 3>;
 
-// All settings of the new topic, as DescribeConfigs would say (KIP-525).
+// All settings of the new topic (KIP-525). As in Kafka, a setting in hours counts as a source here, which it doesn't in
+// DescribeConfigs.
 void add_configs(request& r, const controller::created_topic& topic,
                  protocol::create_topics_response::creatable_topic_result& row) {
   auto layers = layers_for_broker(*r.home().image, r.home().config());
   layers.resource = &topic.configs;
   auto& configs = row.configs.emplace();
   for (const auto* key : keys_of(config_scope::topic)) {
-    const auto value = describe(config_scope::topic, *key, layers);
-    if (key->internal && value.source == config_source::default_config) continue;
+    const auto value = effective(config_scope::topic, *key, layers);
+    if (value.source == config_source::default_config && (key->internal || is_unused_queue_key(*key, layers))) continue;
     auto& c = configs.emplace_back();
     c.name = key->name;
     c.value = value.text && !key->is_sensitive() ? std::optional<std::string_view>(r.keep(*value.text)) : std::nullopt;

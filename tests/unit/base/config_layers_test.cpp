@@ -71,7 +71,34 @@ TEST(config_layers, all_layers_in_order) {
   EXPECT_EQ(describe_topic("retention.ms", m).source, config_source::dynamic_default_broker);
   m.all.clear();
   EXPECT_EQ(describe_topic("retention.ms", m).text, "18000000");
-  EXPECT_EQ(describe_topic("retention.ms", m).source, config_source::static_broker);
+}
+
+// Kafka's own server.properties has log.retention.hours, and `kafka-topics --describe` shows no retention.ms there.
+TEST(config_layers, a_setting_in_another_unit_gives_the_value_but_is_no_source) {
+  maps m;
+  m.file = {{"log.retention.hours", "5"},
+            {"log.roll.hours", "2"},
+            {"log.roll.jitter.hours", "1"},
+            {"log.flush.scheduler.interval.ms", "1000"}};
+  const config_map values{
+      {"retention.ms", "18000000"}, {"segment.ms", "7200000"}, {"segment.jitter.ms", "3600000"}, {"flush.ms", "1000"}};
+  for (const auto& [name, value] : values) {
+    const auto d = describe_topic(name.c_str(), m);
+    EXPECT_EQ(d.text, value) << name;
+    EXPECT_EQ(d.source, config_source::default_config) << name;
+    EXPECT_EQ(synonyms(d), rows{}) << name;
+  }
+  m.resource["retention.ms"] = "77";
+  EXPECT_EQ(synonyms(describe_topic("retention.ms", m)), (rows{{"retention.ms", "77", config_source::dynamic_topic}}));
+}
+
+TEST(config_layers, minutes_list_the_hours_behind_them) {
+  maps m;
+  m.file = {{"log.retention.ms", "9"}, {"log.retention.minutes", "7"}, {"log.retention.hours", "5"}};
+  EXPECT_EQ(synonyms(describe_broker("log.retention.minutes", m)),
+            (rows{{"log.retention.minutes", "7", config_source::static_broker},
+                  {"log.retention.hours", "5", config_source::static_broker},
+                  {"log.retention.hours", "168", config_source::default_config}}));
 }
 
 TEST(config_layers, milliseconds_come_before_minutes_before_hours) {

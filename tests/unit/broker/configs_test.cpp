@@ -177,10 +177,22 @@ TEST_F(configs, a_broker_setting_that_nobody_knows_is_kept_shown_and_said) {
   EXPECT_TRUE(describe(b, broker_type, "1", {"log.retension.ms"}).configs.empty());
 }
 
-TEST_F(configs, a_key_of_a_feature_that_is_not_there_is_not_shown) {
+TEST_F(configs, a_topic_lists_kafkas_dead_letter_key_and_its_own_queue_only_where_it_validates) {
   test_broker b;
+  const auto lists = [&b](std::string_view topic, std::string_view key) {
+    const auto all = describe(b, topic_type, topic).configs;
+    return std::any_of(all.begin(), all.end(), [key](const row& c) { return c.name == key; });
+  };
+  constexpr std::string_view queue = "errors.deadletterqueue.topic.name";
   ASSERT_EQ(create_topic(b, "t"), error_code::none);
-  EXPECT_TRUE(describe(b, topic_type, "t", {"errors.deadletterqueue.group.enable"}).configs.empty());
+  ASSERT_EQ(create_topic(b, "validated", 1, {{"confluent.value.schema.validation", "true"}}), error_code::none);
+  EXPECT_TRUE(lists("t", "errors.deadletterqueue.group.enable"));
+  EXPECT_FALSE(lists("t", "internal.segment.bytes"));
+  EXPECT_FALSE(lists("t", queue));
+  EXPECT_TRUE(lists("validated", queue));
+  EXPECT_EQ(one(b, topic_type, "t", queue).value, "") << "asked for by name";
+  ASSERT_EQ(alter(b, topic_type, "t", queue, "dlq.t"), error_code::none);
+  EXPECT_TRUE(lists("t", queue));
 }
 
 TEST_F(configs, a_smaller_max_message_bytes_takes_effect_on_an_open_partition_and_goes_when_unset) {
