@@ -41,6 +41,7 @@ result<void> partition_log::make_state(timestamp_ms now) {
   auto made = std::make_unique<state>();
   made->segments.emplace_back(log_end_, now);
   if (auto created = made->segments.back().create(disk_, directory_); !created) return created;
+  made->segments.back().create_blank_indexes(disk_, directory_);
   made->names_changed();
   made->parent_changed = made->sequence;
   if (!epochs_.empty()) made->epochs_changed = made->sequence;
@@ -72,6 +73,7 @@ result<void> partition_log::roll(timestamp_ms now) {
   }
   if (auto f = old.log_file(disk_, directory_)) state_->must_sync(std::move(*f));
   for (auto& f : old.index_files()) state_->must_sync(std::move(f));
+  next.create_blank_indexes(disk_, directory_);
   write_producer_snapshot();
   state_->names_changed();
   state_->wants_flush = true;

@@ -165,6 +165,7 @@ result<void> partition_log::truncate_fully_and_start_at(offset start) {
     s.reserved_to = 0;
     s.cleaned_to = offset{0};
     created = next.create(disk_, directory_);
+    if (created) next.create_blank_indexes(disk_, directory_);
     s.segments.push_back(std::move(next));
     s.tail.restart(0);
     s.names_changed();

@@ -93,6 +93,15 @@ result<void> segment::create(disk& d, const std::string& directory) {
   return {};
 }
 
+void segment::create_blank_indexes(disk& d, const std::string& directory) const {
+  JD_ASSERT(index_count_ == 0 && !index_file_, base_.value(), index_count_);
+  // create_indexes() or rewind() cuts the zeros before an entry is written.
+  constexpr std::byte zeros[offset_entry::encoded_bytes]{};
+  const bytes_view parts[] = {zeros};
+  if (auto index = d.open(path(directory, ".index"), open_mode::truncate)) (void)(*index)->write_at(parts, 0);
+  (void)d.open(path(directory, ".timeindex"), open_mode::truncate);
+}
+
 void segment::note_batch(const appended_batch& batch, std::uint32_t index_interval_bytes) {
   JD_ASSERT(batch.base >= end_ && batch.last >= batch.base, batch.base.value(), batch.last.value(), end_.value());
   if (!first_timestamp_) first_timestamp_ = batch.max_timestamp;
@@ -139,7 +148,7 @@ result<void> segment::open_indexes(disk& d, const std::string& directory) {
 }
 
 result<void> segment::create_indexes(disk& d, const std::string& directory) {
-  // Without entries there is no file yet; a file that a crash left may have entries for other records.
+  // Without entries the file is blank or missing; a file that a crash left may have entries for other records.
   const auto mode_for = [](std::uint32_t count) { return count == 0 ? open_mode::truncate : open_mode::create; };
   if (!index_file_) {
     auto opened = d.open(path(directory, ".index"), mode_for(index_count_));

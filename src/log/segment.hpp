@@ -57,6 +57,9 @@ class segment {
   result<std::shared_ptr<file>> log_file(disk& d, const std::string& directory);
   // Makes the file.
   result<void> create(disk& d, const std::string& directory);
+  // Makes the index files of a new segment ahead of their entries, for Kafka's tools: these fail at a missing index,
+  // and expect zeros where entries are still to come. Nothing else needs the files yet, so errors are ignored.
+  void create_blank_indexes(disk& d, const std::string& directory) const;
 
   // After the batch's bytes were written at size_bytes().
   void note_batch(const appended_batch& batch, std::uint32_t index_interval_bytes);

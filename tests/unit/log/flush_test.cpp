@@ -94,6 +94,28 @@ TEST_F(flush_test, a_roll_wants_a_flush_that_takes_indexes_and_snapshot_along) {
   EXPECT_TRUE(has_file("00000000000000000001.snapshot"));
 }
 
+// kafka-dump-log fails at an index that is missing, and checks only one that has room for an entry.
+TEST_F(flush_test, the_segment_in_use_has_blank_indexes_until_it_has_entries) {
+  const auto index_of = [this](const std::string& base) { return disk.content(dir + "/" + base + ".index"); };
+  const std::string first = "00000000000000000000";
+  const std::string second = "00000000000000000001";
+  const std::vector<std::byte> blank(8);
+  put(1);
+  ASSERT_TRUE(has_file(first + ".index") && has_file(first + ".timeindex"));
+  EXPECT_EQ(index_of(first), blank);
+  ASSERT_TRUE(log->roll(now));
+  EXPECT_THAT(index_of(first), IsEmpty()) << "a closed segment has its entries alone";
+  ASSERT_TRUE(has_file(second + ".index") && has_file(second + ".timeindex"));
+  EXPECT_EQ(index_of(second), blank);
+  put(1);
+  log.reset();
+  open();
+  EXPECT_THAT(index_of(second), IsEmpty()) << "recovery takes no zeros for an entry";
+  EXPECT_THAT(values(read_all()), ElementsAre("v0", "v0"));
+  ASSERT_TRUE(log->truncate_fully_and_start_at(offset{7}));
+  EXPECT_TRUE(has_file("00000000000000000007.index"));
+}
+
 TEST_F(flush_test, a_truncation_takes_a_flush_back) {
   put(1);
   put(1);
