@@ -29,6 +29,10 @@ std::vector<metadata::record> records_of(const std::string& group, const stored_
   return records;
 }
 
+const metadata::share_group_head& head_in(const metadata::record& r) {
+  return std::get<metadata::share_group_change>(std::get<metadata::group_changed>(r).change->what).group.head;
+}
+
 share_answer refused_member(error_code code, std::string why) { return {code, std::move(why)}; }
 
 }  // namespace
@@ -60,10 +64,35 @@ void share_requests::heartbeat(const std::string& group, share_heartbeat request
   if (!std::holds_alternative<share_group>(*kind)) kind = &runtime_.replace(group, share_group(group, now));
   group_effects effects;
   auto told = std::get<share_group>(*kind).heartbeat(request, runtime_.around(), now, effects);
+  if (told.assignment) initialize_partitions(group, *told.assignment, effects);
   const bool is_new_state = !effects.records.empty();
   if (is_new_state) effects.when_stored.emplace_back(w, std::move(told));
   runtime_.settle(group, effects, out);
   if (!is_new_state) runtime_.answer_when_stored(w, std::move(told), out);
+}
+
+// As in Kafka, a group has a partition from its first assignment on, without a start: administrators see it and can
+// delete it before any record is read. Partitions that a limit leaves out here are added by begin_to_lead().
+void share_requests::initialize_partitions(const std::string& group,
+                                           const std::vector<metadata::topic_partitions>& assigned,
+                                           group_effects& effects) const {
+  constexpr std::size_t partitions_per_record_max = 10'000;
+  if (runtime_.use().is_spent()) return;
+  const auto* state = newest(group);
+  std::vector<share_partition_change> added;
+  for (const auto& t : assigned) {
+    for (const auto partition : t.partitions) {
+      if (added.size() == partitions_per_record_max) break;
+      if (state && state->find(share_partition_key{t.topic, partition})) continue;
+      added.push_back(
+          {t.topic, partition, share_partition_change::kind::begun_anew, next_state_epoch(nullptr), leader_epoch{0}});
+    }
+  }
+  if (added.empty()) return;
+  JD_ASSERT(state || !effects.records.empty(), group);
+  // Every record of a group has its head, which the heartbeat may have changed.
+  const auto head = effects.records.empty() ? state->head() : head_in(effects.records.back());
+  effects.records.push_back(record_of(group, head, std::move(added)));
 }
 
 // ---- leaders

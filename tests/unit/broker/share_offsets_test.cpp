@@ -38,6 +38,12 @@ class share_offsets : public share_test {
     const auto a = b.call<protocol::alter_share_group_offsets_response>(0, asked);
     return a.error_code != error_code::none ? a.error_code : a.responses.at(0).partitions.at(0).error_code;
   }
+  error_code delete_offsets() {
+    protocol::delete_share_group_offsets_request asked;
+    asked.group_id = "g";
+    asked.topics.emplace_back().topic_name = "t";
+    return b.call<protocol::delete_share_group_offsets_response>(0, asked).responses.at(0).error_code;
+  }
 
   void keep_copies_of_rejected() {
     EXPECT_EQ(create_topic(b, "dlq.t", 1, {{"errors.deadletterqueue.group.enable", "true"}}), error_code::none);
@@ -70,12 +76,28 @@ TEST_F(share_offsets, are_set_and_deleted_while_nobody_is_in_the_group) {
   join(b);
   EXPECT_EQ(fetch(b, "m", 0), "7-9:1");
   EXPECT_EQ(beat(b, "g", "m", -1).error_code, error_code::none);
-  protocol::delete_share_group_offsets_request asked;
-  asked.group_id = "g";
-  asked.topics.emplace_back().topic_name = "t";
-  EXPECT_EQ(b.call<protocol::delete_share_group_offsets_response>(0, asked).responses.at(0).error_code,
-            error_code::none);
+  EXPECT_EQ(delete_offsets(), error_code::none);
   EXPECT_EQ(describe(), "");
+}
+
+TEST_F(share_offsets, are_described_and_deleted_though_nothing_was_read) {
+  join(b);
+  EXPECT_EQ(beat(b, "g", "m", -1).error_code, error_code::none);
+  EXPECT_EQ(describe(), "-1 -1");
+  EXPECT_EQ(delete_offsets(), error_code::none);
+  EXPECT_EQ(describe(), "");
+  EXPECT_EQ(delete_offsets(), error_code::unknown_topic_or_partition);
+}
+
+TEST_F(share_offsets, a_leader_can_not_bring_back_deleted_ones_when_a_member_returns) {
+  join(b);
+  write(b, 10);
+  fetch(b, "m", 0);
+  EXPECT_EQ(beat(b, "g", "m", -1).error_code, error_code::none);
+  EXPECT_EQ(delete_offsets(), error_code::none);
+  join(b);
+  EXPECT_EQ(acknowledge(b, "m", 1, {{0, 1, {accept}}}), error_code::fenced_state_epoch);
+  EXPECT_EQ(describe(), "-1 -1");
 }
 
 TEST_F(share_offsets, the_next_member_begins_where_they_were_set) {

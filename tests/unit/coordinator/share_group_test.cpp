@@ -273,9 +273,24 @@ TEST_F(share_groups, offsets_are_set_while_nobody_reads) {
   EXPECT_EQ(write(late), error_code::fenced_state_epoch);
   EXPECT_EQ(expire(), "");
   store();
-  EXPECT_EQ(stored()->partitions().size(), 1) << "time alone takes nothing away";
+  EXPECT_EQ(stored()->partitions().size(), 3) << "time alone takes nothing away";
   EXPECT_EQ(forget(), error_code::none);
   EXPECT_EQ(forget(), error_code::unknown_topic_or_partition);
+}
+
+TEST_F(share_groups, have_their_partitions_before_any_is_read) {
+  const auto epoch = told("a", 0, {{"t"}}).member_epoch;
+  EXPECT_EQ(stored()->head().group_epoch, epoch);
+  ASSERT_EQ(stored()->partitions().size(), 3);
+  const auto first = begin_to_lead(0, 0).state;
+  EXPECT_EQ(first.start, no_offset);
+  auto change = of_partition(0, 0, 10);
+  change.state_epoch = first.state_epoch;
+  EXPECT_EQ(write(change), error_code::none);
+  set_topics({{"t", topic_t, 4}});
+  told("a", epoch);
+  EXPECT_EQ(stored()->partitions().size(), 4);
+  EXPECT_EQ(begin_to_lead(0, 0).state.start, offset{10}) << "a later assignment leaves the progress alone";
 }
 
 TEST_F(share_groups, deleted_topics_are_forgotten) {

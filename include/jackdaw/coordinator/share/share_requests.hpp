@@ -58,6 +58,8 @@ class share_requests {
  private:
   const stored_share_group* newest(std::string_view group) const noexcept;
   std::optional<protocol::error_code> why_not_administer(const std::string& group) const;
+  void initialize_partitions(const std::string& group, const std::vector<metadata::topic_partitions>& assigned,
+                             group_effects& effects) const;
   std::int32_t next_state_epoch(const metadata::share_partition_change* before) const noexcept;
 
   group_runtime& runtime_;
