@@ -36,8 +36,9 @@ std::int16_t level_now(const metadata::image& image, std::string_view feature) {
 }
 
 // Every broker knows the levels of these features: they are older than the feature lists in registrations.
-bool is_older_than_registrations(std::string_view feature) {
-  return feature == eligible_replicas_feature || feature == voters_feature || feature == metadata_version_feature;
+bool is_older_than_registrations(std::string_view feature, std::int16_t level) {
+  if (feature == metadata_version_feature) return level <= stored_metadata_version_level;
+  return feature == eligible_replicas_feature || feature == voters_feature;
 }
 
 std::optional<broker_id> broker_without(const metadata::image& image, std::string_view feature, std::int16_t level) {
@@ -60,7 +61,9 @@ std::optional<std::string> why_not(const metadata::image& image, const asked_fea
                                    [&asked](const feature_range& f) { return f.name == asked.feature; });
   if (range == std::end(supported)) return "there is no such feature here";
   if (level < range->min || level > range->max) return range_text(*range);
-  const auto now = level_now(image, asked.feature);
+  // An upgrade is measured by the stored level, so that scripts which ask for 4.3 go on working.
+  const auto now =
+      type == change_type::upgrade ? level_now(image, asked.feature) : finalized_level(image, asked.feature);
   if (const auto who = level > now ? broker_without(image, asked.feature, level) : std::nullopt) {
     return "broker " + std::to_string(who->value()) +
            " doesn't know it: start a later version of its program first, or unregister it if it is gone for good";
@@ -115,6 +118,14 @@ std::optional<broker_id> broker_without_schemas(const metadata::image& image) {
   return broker_without(image, schemas_feature, schemas_level);
 }
 
+std::int16_t finalized_level(const metadata::image& image, std::string_view feature) {
+  const auto stored = level_now(image, feature);
+  if (feature != metadata_version_feature || stored < stored_metadata_version_level) return stored;
+  auto level = metadata_version_level;
+  while (level > stored && broker_without(image, feature, level)) --level;
+  return std::max(level, stored);
+}
+
 bool keeps_eligible_replicas(const metadata::image& image) {
   return level_now(image, eligible_replicas_feature) >= eligible_replicas_level;
 }
@@ -133,7 +144,7 @@ std::vector<metadata::feature_support> features_of_registration() {
 }
 
 bool supports(const metadata::broker_registered& broker, std::string_view feature, std::int16_t level) {
-  if (broker.features.empty()) return is_older_than_registrations(feature);
+  if (broker.features.empty()) return is_older_than_registrations(feature, level);
   return std::any_of(broker.features.begin(), broker.features.end(),
                      [&](const auto& f) { return f.name == feature && level >= f.min && level <= f.max; });
 }
@@ -163,7 +174,10 @@ decision<updated_features> update_features(const metadata::image& image,
 
 std::vector<metadata::record> records_of_new_cluster(std::string cluster_id, const broker_config& config) {
   std::vector<metadata::record> out{metadata::cluster_created{std::move(cluster_id)}};
-  for (const auto& f : supported) out.push_back(metadata::feature_level_set{std::string(f.name), f.max});
+  for (const auto& f : supported) {
+    const auto level = f.name == metadata_version_feature ? stored_metadata_version_level : f.max;
+    out.push_back(metadata::feature_level_set{std::string(f.name), level});
+  }
   settle_min_insync_replicas(*metadata::image::empty(), config, out);
   return out;
 }

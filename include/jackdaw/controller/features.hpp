@@ -22,8 +22,15 @@ struct feature_range {
 };
 
 inline constexpr std::string_view metadata_version_feature = "metadata.version";
-// The level of Kafka's metadata.version whose behaviour Jackdaw offers: 4.3-IV0. A new cluster begins with it.
-inline constexpr std::int16_t metadata_version_level = 30;
+// The level of Kafka's metadata.version whose behaviour Jackdaw offers: 4.4-IV2. Above 4.3-IV0 it brings
+// dead-letter queues of share groups (31), ranges of addresses in ACLs (32) and UnregisterController (33).
+inline constexpr std::int16_t metadata_version_level = 33;
+// The level that a new cluster stores, 4.3-IV0: a higher one would keep out programs of release 99aace6, though the
+// levels above it change nothing in Jackdaw's records.
+inline constexpr std::int16_t stored_metadata_version_level = 30;
+// A feature's level as clients are told it. That is the stored level, except that metadata.version rises from
+// stored_metadata_version_level to the highest level that all registered brokers know.
+std::int16_t finalized_level(const metadata::image& image, std::string_view feature);
 
 // Eligible leader replicas (KIP-966): 1 on a new cluster, 0 or not set: the cluster doesn't keep them.
 inline constexpr std::string_view eligible_replicas_feature = "eligible.leader.replicas.version";
@@ -88,8 +95,8 @@ decision<updated_features> update_features(const metadata::image& image,
                                            const protocol::update_features_request& request, std::int16_t version,
                                            const broker_config& config);
 
-// The records that a cluster begins with: its id, each feature at its highest level, and the min.insync.replicas of
-// `config` for all brokers.
+// The records that a cluster begins with: its id, each feature at its highest level (but see
+// stored_metadata_version_level), and the min.insync.replicas of `config` for all brokers.
 std::vector<metadata::record> records_of_new_cluster(std::string cluster_id, const broker_config& config);
 
 }  // namespace jackdaw::controller

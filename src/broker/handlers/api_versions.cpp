@@ -64,11 +64,10 @@ void add_features(api_versions_response& answer, const shard_state& home, std::i
     row.max_version = f.max;
   }
   answer.finalized_features_epoch = home.image->position().index.value();
-  for (const auto& [name, level] : home.image->features()) {
+  for (const auto& [name, stored_level] : home.image->features()) {
     auto& row = answer.finalized_features.emplace_back();
     row.name = name;
-    row.min_version_level = level;
-    row.max_version_level = level;
+    row.min_version_level = row.max_version_level = controller::finalized_level(*home.image, name);
   }
 }
 

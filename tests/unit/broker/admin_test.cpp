@@ -109,7 +109,7 @@ TEST_F(admin, only_features_that_are_there_are_offered) {
     EXPECT_EQ(finalized, (std::map<std::string_view, int>{{"eligible.leader.replicas.version", 1},
                                                           {"group.version", 1},
                                                           {"kraft.version", 1},
-                                                          {"metadata.version", 30},
+                                                          {"metadata.version", 33},
                                                           {"share.version", 2},
                                                           {"streams.version", 1},
                                                           {"transaction.version", 2}}));
@@ -137,7 +137,7 @@ TEST_F(admin, features_are_updated_in_every_version) {
   }
   const auto features = hello(b).finalized_features;
   EXPECT_TRUE(std::any_of(features.begin(), features.end(),
-                          [](const auto& f) { return f.name == "metadata.version" && f.max_version_level == 30; }));
+                          [](const auto& f) { return f.name == "metadata.version" && f.max_version_level == 33; }));
 }
 
 TEST_F(admin, this_node_can_not_be_unregistered_while_it_runs) {

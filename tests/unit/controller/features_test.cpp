@@ -37,7 +37,7 @@ class features : public ::testing::Test {
 TEST_F(features, a_level_rises_within_what_is_supported) {
   EXPECT_TRUE(update("metadata.version", 25).ok());
   EXPECT_EQ(level(), 25);
-  EXPECT_EQ(update("metadata.version", 31).code, error_code::invalid_update_version);
+  EXPECT_EQ(update("metadata.version", 34).code, error_code::invalid_update_version);
   EXPECT_EQ(update("metadata.version", 6).code, error_code::invalid_update_version);
   EXPECT_TRUE(update("metadata.version", 30).ok());
   EXPECT_TRUE(update("metadata.version", 30).ok()) << "the level that it has";
@@ -102,7 +102,7 @@ TEST_F(features, a_new_cluster_has_the_highest_levels) {
   cluster fresh;
   fresh.apply(records_of_new_cluster("abc", broker_config{}));
   EXPECT_EQ(fresh.image().cluster_id(), "abc");
-  for (const auto& f : supported_features()) EXPECT_EQ(fresh.image().features().at(std::string(f.name)), f.max);
+  for (const auto& f : supported_features()) EXPECT_EQ(finalized_level(fresh.image(), f.name), f.max);
   EXPECT_TRUE(keeps_eligible_replicas(fresh.image()));
   EXPECT_EQ(fresh.image().configs(metadata::config_resource::broker, ""), (config_map{{"min.insync.replicas", "1"}}));
 }
@@ -125,6 +125,44 @@ TEST_F(features, a_level_waits_for_the_last_broker_that_does_not_know_it) {
     EXPECT_EQ(update(feature, 2).ok(), id == 2);
   }
   EXPECT_TRUE(serves_transactions(c_.image()));
+}
+
+// The features that a broker of release 99aace6 names.
+std::vector<metadata::feature_support> features_up_to_4_3() {
+  auto all = features_of_registration();
+  for (auto& f : all) {
+    if (f.name == "metadata.version") f.max = 30;
+  }
+  return all;
+}
+
+TEST_F(features, a_new_cluster_lets_in_the_release_before) {
+  cluster fresh;
+  fresh.apply(records_of_new_cluster("abc", broker_config{}));
+  registration who;
+  who.id = broker_id{1};
+  who.features = features_up_to_4_3();
+  const auto decided = register_broker(fresh.image(), who, broker_epoch{5}, false);
+  EXPECT_TRUE(decided.reply.outcome.ok());
+  EXPECT_EQ(finalized_level(fresh.apply(decided.records).image(), "metadata.version"), 30);
+}
+
+TEST_F(features, metadata_version_is_4_4_once_all_brokers_know_it) {
+  constexpr std::string_view feature = "metadata.version";
+  c_.brokers(2);
+  EXPECT_EQ(finalized_level(c_.image(), feature), 20) << "a level below 4.3 waits for an administrator";
+  ASSERT_TRUE(update(feature, 30).ok());
+  auto second = *c_.image().find_broker(broker_id{2});
+  for (const auto& older : {features_up_to_4_3(), std::vector<metadata::feature_support>{}}) {
+    second.features = older;
+    EXPECT_EQ(finalized_level(c_.apply({second}).image(), feature), 30);
+    EXPECT_EQ(update(feature, 33).code, error_code::invalid_update_version);
+  }
+  second.features = features_of_registration();
+  EXPECT_EQ(finalized_level(c_.apply({second}).image(), feature), 33);
+  EXPECT_EQ(update(feature, 30, 2).code, error_code::invalid_update_version) << "a downgrade";
+  EXPECT_TRUE(update(feature, 33).ok());
+  EXPECT_EQ(level(), 33);
 }
 
 TEST_F(features, transactions_stay_once_they_are_there) {
