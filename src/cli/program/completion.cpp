@@ -50,7 +50,8 @@ _jackdaw() {
   done
   (( ${#candidates} )) && _describe jackdaw candidates
 }
-compdef _jackdaw jackdaw
+# Loaded from $fpath, this file is the function's body, and has to answer the first tab itself.
+if [[ $funcstack[1] == _jackdaw ]]; then _jackdaw "$@"; else compdef _jackdaw jackdaw; fi
 )";
 
 constexpr std::string_view fish_script = R"(# fish: jackdaw completion fish | source
