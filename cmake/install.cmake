@@ -7,12 +7,8 @@ include(GNUInstallDirs)
 
 install(TARGETS jackdawd jackdaw COMPONENT programs)
 
-# Called by the name of one of Kafka's tools, jackdaw is that tool: src/cli/tools/kafka_log_dirs.cpp is kafka-log-dirs.
-file(GLOB tools CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/src/cli/tools ${CMAKE_SOURCE_DIR}/src/cli/tools/kafka_*.cpp)
-list(TRANSFORM tools REPLACE "\\.cpp$" "")
-list(TRANSFORM tools REPLACE "_" "-")
-list(JOIN tools " " tool_words)
-
+# Called by the name of one of Kafka's tools, jackdaw is that tool.
+list(JOIN JACKDAW_TOOLS " " tool_words)
 string(CONFIGURE [[
   cmake_path(ABSOLUTE_PATH CMAKE_INSTALL_PREFIX OUTPUT_VARIABLE bin)
   cmake_path(APPEND bin "@CMAKE_INSTALL_BINDIR@")
