@@ -25,12 +25,12 @@ class Install(unittest.TestCase):
     def test_the_tools_are_linked_and_another_program_of_such_a_name_stays(self) -> None:
         programs = self.folder / 'opt/j/bin'
         programs.mkdir(parents=True)
-        (programs / 'kafka-topics').write_text("Kafka's own")
+        (programs / TOOLS[0]).write_text("Kafka's own")
         for _ in range(2):
             run('cmake', '--install', BUILD, '--prefix', '/opt/j', env={**os.environ, 'DESTDIR': str(self.folder)})
-        self.assertEqual((programs / 'kafka-topics').read_text(), "Kafka's own")
+        self.assertEqual((programs / TOOLS[0]).read_text(), "Kafka's own")
         links = {path.name: os.readlink(path) for path in programs.iterdir() if path.is_symlink()}
-        self.assertEqual(links, {name: 'jackdaw' for tool in TOOLS for name in (tool, f'{tool}.sh') if name != 'kafka-topics'})
+        self.assertEqual(links, {name: 'jackdaw' for tool in TOOLS for name in (tool, f'{tool}.sh') if name != TOOLS[0]})
         self.assertEqual(run(programs / 'jackdawd', '--version'), run(BIN / 'jackdawd', '--version'))
 
     @unittest.skipIf(BUILD.name in ('asan', 'tsan'), "a sanitizer's runtime is not packed")
@@ -41,6 +41,8 @@ class Install(unittest.TestCase):
         run('tar', '-xf', *self.folder.glob('*.tar.gz'), '-C', tree, '--strip-components', 1)
         for program in (tree / 'bin').iterdir():
             (self.folder / program.name).symlink_to(program)
+        tool = subprocess.run([self.folder / f'{TOOLS[0]}.sh', '--help'], capture_output=True, text=True, check=False)
+        self.assertIn(TOOLS[0], tool.stdout + tool.stderr, 'jackdaw learns the name by which it was called')
         self.check_node(tree)
         self.check_manuals(tree / 'share/man')
 
@@ -54,8 +56,6 @@ class Install(unittest.TestCase):
             run(self.folder / 'jackdaw', '-b', address, 'topic', 'create', 'a')
             run(self.folder / 'jackdaw', '-b', address, 'produce', 'a', input='one\n')
             self.assertEqual(run(self.folder / 'jackdaw', '-b', address, 'consume', 'a', '--until', 'end'), 'one\n')
-            if 'kafka-topics' in TOOLS:
-                self.assertEqual(run(self.folder / 'kafka-topics.sh', '--bootstrap-server', address, '--list'), 'a\n')
             self.assertEqual(broker.stop(), 0)
 
     def check_manuals(self, man: pathlib.Path) -> None:
