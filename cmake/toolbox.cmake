@@ -13,6 +13,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # overlapping (its bugs 105562 and 105651).
   target_compile_options(jackdaw_options INTERFACE -Wno-maybe-uninitialized -Wno-restrict)
 endif()
+if(CMAKE_SYSTEM_PROCESSOR MATCHES "aarch64")
+  # The code is tested where char has a sign. GCC's notes on its calling conventions before version 10 concern no caller.
+  target_compile_options(jackdaw_options INTERFACE -fsigned-char -Wno-psabi)
+endif()
 if(JACKDAW_SANITIZE)
   target_compile_options(jackdaw_options INTERFACE -fsanitize=${JACKDAW_SANITIZE} -fno-sanitize-recover=all)
   target_link_options(jackdaw_options INTERFACE -fsanitize=${JACKDAW_SANITIZE})
