@@ -1,8 +1,18 @@
 #include "protobuf/type_pool.hpp"
 
 #include <fmt/format.h>
+#include <google/protobuf/any.pb.h>
+#include <google/protobuf/api.pb.h>
 #include <google/protobuf/compiler/parser.h>
 #include <google/protobuf/descriptor.pb.h>
+#include <google/protobuf/duration.pb.h>
+#include <google/protobuf/empty.pb.h>
+#include <google/protobuf/field_mask.pb.h>
+#include <google/protobuf/source_context.pb.h>
+#include <google/protobuf/struct.pb.h>
+#include <google/protobuf/timestamp.pb.h>
+#include <google/protobuf/type.pb.h>
+#include <google/protobuf/wrappers.pb.h>
 
 #include <algorithm>
 #include <array>
@@ -17,15 +27,25 @@
 namespace jackdaw::schema::proto {
 namespace {
 
-// The library has these files compiled in. Each comes after the files that it imports.
-constexpr std::array library_files{
-    "google/protobuf/any.proto",       "google/protobuf/source_context.proto", "google/protobuf/type.proto",
-    "google/protobuf/api.proto",       "google/protobuf/descriptor.proto",     "google/protobuf/duration.proto",
-    "google/protobuf/empty.proto",     "google/protobuf/field_mask.proto",     "google/protobuf/struct.proto",
-    "google/protobuf/timestamp.proto", "google/protobuf/wrappers.proto"};
+// The library has these files compiled in. Each comes after the files that it imports. They are found by a type, not by
+// name: the linker leaves out a file of the static library that nothing refers to.
+std::array<const pb::FileDescriptor*, 11> library_files() {
+  return {pb::Any::descriptor()->file(),
+          pb::SourceContext::descriptor()->file(),
+          pb::Type::descriptor()->file(),
+          pb::Api::descriptor()->file(),
+          pb::DescriptorProto::descriptor()->file(),
+          pb::Duration::descriptor()->file(),
+          pb::Empty::descriptor()->file(),
+          pb::FieldMask::descriptor()->file(),
+          pb::Struct::descriptor()->file(),
+          pb::Timestamp::descriptor()->file(),
+          pb::BoolValue::descriptor()->file()};
+}
 
 bool is_library_file(std::string_view name) noexcept {
-  return std::find(library_files.begin(), library_files.end(), name) != library_files.end();
+  static const auto all = library_files();
+  return std::ranges::any_of(all, [name](const pb::FileDescriptor* file) { return file->name() == name; });
 }
 
 bool is_known_file(std::string_view name) noexcept {
@@ -126,13 +146,11 @@ std::vector<std::string> settle_imports(const pb::DescriptorPool& pool, pb::File
 
 std::unique_ptr<pb::DescriptorPool> build_known_files() {
   auto pool = std::make_unique<pb::DescriptorPool>();
-  for (const char* name : library_files) {
-    const pb::FileDescriptor* compiled = pb::DescriptorPool::generated_pool()->FindFileByName(name);
-    JD_ASSERT(compiled != nullptr, name);
+  for (const pb::FileDescriptor* compiled : library_files()) {
     pb::FileDescriptorProto file;
     compiled->CopyTo(&file);
     const bool is_built = pool->BuildFile(file) != nullptr;
-    JD_ASSERT(is_built, name);
+    JD_ASSERT(is_built, compiled->name());
   }
   for (const embedded_file& known : embedded_files()) {
     const auto read = read_source(known.text, known.name);
