@@ -46,6 +46,7 @@ struct partition_move {
   partition_id id;
   std::vector<broker_id> from;
   std::vector<broker_id> to;
+  std::vector<std::string> directories{};  // none, or one for each of `to`; "any": the broker chooses
 
   std::vector<broker_id> added() const;
   std::vector<broker_id> removed() const;
@@ -60,7 +61,12 @@ result<std::vector<partition_move>> plan_moves(const std::vector<plan_broker>& b
                                                const std::vector<plan_partition>& partitions, const plan_goal& goal);
 
 // Kafka's format: {"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}. `from` stays empty.
-result<std::vector<partition_move>> parse_moves(std::string_view text);
+// Without `with_directories` a plan that names any in "log_dirs" is refused.
+result<std::vector<partition_move>> parse_moves(std::string_view text, bool with_directories = false);
 std::string format_moves(const std::vector<partition_move>& moves);
+// Kafka's list of topics to plan for: {"version":1,"topics":[{"topic":"t"}]}.
+result<std::vector<std::string>> parse_topic_list(std::string_view text);
+// Kafka's list of partitions for elections, sorted: {"partitions":[{"topic":"t","partition":0}]}.
+result<std::vector<std::pair<std::string, partition_id>>> parse_partition_list(std::string_view text);
 
 }  // namespace jackdaw::cli

@@ -2,9 +2,8 @@
 #include "cluster.hpp"
 
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/protocol/messages/describe_cluster.hpp"
-#include "jackdaw/protocol/messages/unregister_broker.hpp"
 #include "kit/brokers_up.hpp"
+#include "nodes.hpp"
 
 namespace jackdaw::cli {
 
@@ -41,16 +40,13 @@ totals count(const net::cluster_metadata& metadata) {
 
 // Fenced brokers are known to DescribeCluster only, which old brokers don't offer.
 void add_fenced_brokers(net::client& client, table& rows, const totals& t) {
-  protocol::describe_cluster_request request;
-  request.include_fenced_brokers = true;
-  auto answered = client.call<protocol::describe_cluster_response>(request);
-  if (!answered || answered->body.error_code != protocol::error_code::none) return;
-  for (const auto& b : answered->body.brokers) {
+  const auto listed = attempt([&] { return list_nodes(client, node_kind::broker, true); });
+  if (!listed) return;
+  for (const auto& b : listed->nodes) {
     if (!b.is_fenced) continue;
-    const auto l = t.by_broker.find(b.broker_id.value());
-    rows.add({std::int64_t{b.broker_id.value()}, std::string(b.host), std::int64_t{b.port},
-              std::string(b.rack.value_or("")), std::string("fenced"), std::int64_t{0},
-              l == t.by_broker.end() ? 0 : l->second.holds});
+    const auto l = t.by_broker.find(b.id.value());
+    rows.add({std::int64_t{b.id.value()}, b.at.host, std::int64_t{b.at.port}, b.rack.value_or(""),
+              std::string("fenced"), std::int64_t{0}, l == t.by_broker.end() ? 0 : l->second.holds});
   }
 }
 
@@ -111,16 +107,10 @@ void describe(context& ctx, const no_options&) {
 
 // One small question: also whether the cluster answers at all.
 void list_brokers(context& ctx, const no_options&) {
-  auto& client = ctx.client();
-  protocol::describe_cluster_request asked;
-  asked.include_fenced_brokers = true;
-  auto answered = need(client.call<protocol::describe_cluster_response>(asked));
-  const auto& body = answered.body;
-  if (body.error_code != protocol::error_code::none) throw refused("the cluster", body.error_code, body.error_message);
   table rows({{"id"}, {"host"}, {"port"}, {"rack"}, {"state"}});
-  for (const auto& b : body.brokers) {
-    rows.add({std::int64_t{b.broker_id.value()}, std::string(b.host), std::int64_t{b.port},
-              std::string(b.rack.value_or("")), std::string(b.is_fenced ? "fenced" : "up")});
+  for (const auto& b : list_nodes(ctx.client(), node_kind::broker, true).nodes) {
+    rows.add({std::int64_t{b.id.value()}, b.at.host, std::int64_t{b.at.port}, b.rack.value_or(""),
+              std::string(b.is_fenced ? "fenced" : "up")});
   }
   ctx.print(rows);
 }
@@ -130,14 +120,8 @@ struct unregister_options {
 };
 
 void unregister(context& ctx, const unregister_options& o) {
-  auto& client = ctx.client();
-  protocol::unregister_broker_request asked;
-  asked.broker_id = broker_id{o.broker};
-  auto answered = need(client.call<protocol::unregister_broker_response>(asked));
-  const auto& body = answered.body;
-  const std::string broker = "broker " + std::to_string(o.broker);
-  if (body.error_code != protocol::error_code::none) throw refused(broker, body.error_code, body.error_message);
-  ctx.note(broker + " is forgotten");
+  unregister_node(ctx.client(), node_kind::broker, broker_id{o.broker});
+  ctx.note("broker " + std::to_string(o.broker) + " is forgotten");
 }
 
 }  // namespace

@@ -1,9 +1,7 @@
 // jackdaw cluster log-dirs
 #include "cluster.hpp"
-#include "groups/groups.hpp"
 #include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/protocol/messages/describe_log_dirs.hpp"
-#include "kit/brokers_up.hpp"
+#include "replicas/data_directories.hpp"
 
 namespace jackdaw::cli {
 
@@ -17,73 +15,16 @@ struct log_dirs_options {
   bool partitions = false;
 };
 
-struct replica {
-  std::string topic;
-  std::int32_t partition = 0;
-  std::int64_t size_bytes = 0;
-  std::int64_t offset_lag = 0;
-  bool is_future = false;
-};
-
-struct directory {
-  std::int32_t broker = 0;
-  std::string path;
-  error_code error = error_code::none;
-  std::int64_t total_bytes = -1;  // of its volume; -1: the broker is too old to say
-  std::int64_t usable_bytes = -1;
-  std::vector<replica> replicas;
-
-  std::int64_t size_bytes() const {
-    std::int64_t sum = 0;
-    for (const auto& r : replicas) sum += r.size_bytes;
-    return sum;
-  }
-};
-
-void ask(net::client& client, broker_id broker, const partition_selection& selection, std::vector<directory>& out) {
-  auto answered = need(
-      client.call<protocol::describe_log_dirs_response>(protocol::describe_log_dirs_request{std::nullopt, {}}, broker));
-  if (answered.body.error_code != error_code::none) {
-    throw refused("broker " + std::to_string(broker.value()), answered.body.error_code);
-  }
-  for (const auto& d : answered.body.results) {
-    directory dir{broker.value(), std::string(d.log_dir), d.error_code, d.total_bytes, d.usable_bytes, {}};
-    for (const auto& t : d.topics) {
-      for (const auto& p : t.partitions) {
-        if (!is_selected(selection, {std::string(t.name), p.partition_index})) continue;
-        dir.replicas.push_back(
-            {std::string(t.name), p.partition_index.value(), p.partition_size, p.offset_lag, p.is_future_key});
-      }
-    }
-    out.push_back(std::move(dir));
-  }
-}
-
-std::vector<broker_id> brokers_to_ask(net::client& client, const std::vector<std::int32_t>& wanted) {
-  need(client.refresh_metadata(std::vector<std::string>{}));
-  std::vector<broker_id> out;
-  for (const std::int32_t id : wanted) {
-    if (client.metadata().broker(broker_id{id}) == nullptr) {
-      throw failure{exit_status::not_found,
-                    "there is no broker " + std::to_string(id) + "; see: jackdaw cluster describe"};
-    }
-    out.emplace_back(id);
-  }
-  if (wanted.empty()) {
-    const auto up = brokers_up(client);
-    out.assign(up.begin(), up.end());
-  }
-  return out;
-}
-
 cell bytes(const context& ctx, std::int64_t count) {
   if (count < 0) return {};
   return ctx.is_json() ? cell{count} : cell{format_bytes(static_cast<double>(count))};
 }
 
-cell state_of(const directory& d) { return std::string(d.error == error_code::none ? "online" : name_of(d.error)); }
+cell state_of(const data_directory& d) {
+  return std::string(d.error == error_code::none ? "online" : name_of(d.error));
+}
 
-table directory_rows(const context& ctx, const std::vector<directory>& all) {
+table directory_rows(const context& ctx, const std::vector<data_directory>& all) {
   table rows({{"broker"}, {"directory"}, {"state"}, {"partitions"}, {"size", true}, {"free", true}, {"volume", true}});
   for (const auto& d : all) {
     rows.add({std::int64_t{d.broker}, d.path, state_of(d), static_cast<std::int64_t>(d.replicas.size()),
@@ -93,7 +34,7 @@ table directory_rows(const context& ctx, const std::vector<directory>& all) {
 }
 
 // The largest first, by broker and directory.
-table topic_rows(const context& ctx, const std::vector<directory>& all) {
+table topic_rows(const context& ctx, const std::vector<data_directory>& all) {
   struct sum {
     std::int64_t partitions = 0;
     std::int64_t size_bytes = 0;
@@ -115,7 +56,7 @@ table topic_rows(const context& ctx, const std::vector<directory>& all) {
   return rows;
 }
 
-table partition_rows(const context& ctx, const std::vector<directory>& all) {
+table partition_rows(const context& ctx, const std::vector<data_directory>& all) {
   table rows({{"broker"}, {"directory"}, {"topic"}, {"partition"}, {"size", true}, {"offset_lag"}, {"moving_in"}});
   for (const auto& d : all) {
     auto sorted = d.replicas;
@@ -133,9 +74,7 @@ table partition_rows(const context& ctx, const std::vector<directory>& all) {
 void log_dirs(context& ctx, const log_dirs_options& o) {
   auto selection = parse_selection(o.topics);
   auto& client = ctx.client();
-  auto brokers = brokers_to_ask(client, o.brokers);
-  std::vector<directory> all;
-  for (const broker_id b : brokers) ask(client, b, selection, all);
+  const auto all = directories_of_brokers(client, brokers_to_ask(client, o.brokers), selection);
   const table directories = directory_rows(ctx, all);
   const table rows = o.partitions ? partition_rows(ctx, all) : topic_rows(ctx, all);
   if (!ctx.is_json()) {

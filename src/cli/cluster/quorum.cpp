@@ -1,8 +1,11 @@
 // jackdaw quorum describe|add-voter|remove-voter
+#include "quorum.hpp"
+
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "jackdaw/protocol/messages/add_raft_voter.hpp"
-#include "jackdaw/protocol/messages/describe_quorum.hpp"
 #include "jackdaw/protocol/messages/remove_raft_voter.hpp"
 #include "kit/verbs.hpp"
 
@@ -13,7 +16,6 @@ using protocol::error_code;
 namespace {
 
 using quorum_partition = protocol::describe_quorum_response::partition_data;
-using quorum_node = protocol::describe_quorum_response::node;
 
 constexpr const char* directory_help =
     "The id of its metadata directory; unless given, that by which it votes or follows";
@@ -26,37 +28,6 @@ struct voter_options {
   std::string endpoint;
   std::string listener = "CONTROLLER";
 };
-
-// Where a voter listens for the others; empty: the cluster doesn't say.
-std::string endpoints_of(const std::vector<quorum_node>& nodes, broker_id id) {
-  std::string out;
-  for (const auto& n : nodes) {
-    if (n.node_id != id) continue;
-    for (const auto& l : n.listeners) {
-      if (!out.empty()) out += ',';
-      out += std::string(l.name) + "://" + std::string(l.host) + ':' + std::to_string(l.port);
-    }
-  }
-  return out;
-}
-
-using quorum_answer = net::answer<protocol::describe_quorum_response>;
-
-// An answer that describes one partition.
-quorum_answer ask_for_quorum(net::client& client) {
-  protocol::describe_quorum_request asked;
-  auto& topic = asked.topics.emplace_back();
-  topic.topic_name = "__cluster_metadata";
-  topic.partitions.emplace_back();
-  auto answered = need(client.call<protocol::describe_quorum_response>(asked));
-  const auto& body = answered.body;
-  if (body.error_code != error_code::none) throw refused("the quorum", body.error_code, body.error_message);
-  if (body.topics.empty() || body.topics.front().partitions.empty())
-    throw failure{exit_status::failed, "the quorum: the answer says nothing of it"};
-  const quorum_partition& p = body.topics.front().partitions.front();
-  if (p.error_code != error_code::none) throw refused("the quorum", p.error_code, p.error_message);
-  return answered;
-}
 
 void describe_quorum(context& ctx, const quorum_describe_options&) {
   auto& client = ctx.client();
@@ -76,7 +47,7 @@ void describe_quorum(context& ctx, const quorum_describe_options&) {
               v.log_end_offset.value(), newest - v.log_end_offset.value(),
               is_known ? cell(std::max<std::int64_t>(leader_time - v.last_caught_up_timestamp, 0)) : cell(),
               v.replica_directory_id.is_zero() ? cell() : cell(to_string(v.replica_directory_id)),
-              endpoints_of(body.nodes, v.replica_id)});
+              fmt::format("{}", fmt::join(endpoints_of_voter(answered, v.replica_id), ","))});
   };
   for (const auto& v : p.current_voters) add(v, "voter");
   for (const auto& v : p.observers) add(v, "observer");
@@ -89,12 +60,7 @@ void describe_quorum(context& ctx, const quorum_describe_options&) {
 
 // The id that was given, or the one by which the node follows the metadata log now.
 uuid directory_of(const voter_options& o, net::client& client) {
-  if (!o.directory.empty()) {
-    const auto id = parse_uuid(o.directory);
-    if (id) return *id;
-    throw usage("'" + o.directory +
-                "' is no directory id; see meta.properties of the node, or: jackdaw quorum describe");
-  }
+  if (!o.directory.empty()) return parse_directory_id(o.directory);
   const auto answered = ask_for_quorum(client);
   const quorum_partition& p = answered.body.topics.front().partitions.front();
   for (const auto* all : {&p.current_voters, &p.observers}) {
@@ -112,38 +78,71 @@ void add_voter(context& ctx, const voter_options& o) {
   if (!at || at->size() != 1)
     throw usage("--endpoint wants one HOST:PORT, where the node listens for other controllers");
   auto& client = ctx.client();
-  const auto directory = directory_of(o, client);
-  protocol::add_raft_voter_request asked;
-  asked.cluster_id.reset();
-  asked.timeout_ms = 30000;
-  asked.voter_id = broker_id{o.id};
-  asked.voter_directory_id = directory;
-  auto& listener = asked.listeners.emplace_back();
-  listener.name = o.listener;
-  listener.host = at->front().host;
-  listener.port = at->front().port;
-  auto answered = need(client.call<protocol::add_raft_voter_response>(asked));
-  const auto& body = answered.body;
-  if (body.error_code != error_code::none)
-    throw refused("node " + std::to_string(o.id), body.error_code, body.error_message);
+  add_to_voters(client, broker_id{o.id}, directory_of(o, client), {{o.listener, at->front().host, at->front().port}});
   ctx.note("node " + std::to_string(o.id) + " is a voter now");
 }
 
 void remove_voter(context& ctx, const voter_options& o) {
   auto& client = ctx.client();
-  const auto directory = directory_of(o, client);
-  protocol::remove_raft_voter_request asked;
-  asked.cluster_id.reset();
-  asked.voter_id = broker_id{o.id};
-  asked.voter_directory_id = directory;
-  auto answered = need(client.call<protocol::remove_raft_voter_response>(asked));
-  const auto& body = answered.body;
-  if (body.error_code != error_code::none)
-    throw refused("node " + std::to_string(o.id), body.error_code, body.error_message);
+  remove_from_voters(client, broker_id{o.id}, directory_of(o, client));
   ctx.note("node " + std::to_string(o.id) + " is no voter any more");
 }
 
 }  // namespace
+
+quorum_answer ask_for_quorum(net::client& client) {
+  protocol::describe_quorum_request asked;
+  auto& topic = asked.topics.emplace_back();
+  topic.topic_name = "__cluster_metadata";
+  topic.partitions.emplace_back();
+  auto answered = need(client.call<protocol::describe_quorum_response>(asked));
+  const auto& body = answered.body;
+  if (body.error_code != error_code::none) throw refused("the quorum", body.error_code, body.error_message);
+  if (body.topics.empty() || body.topics.front().partitions.empty())
+    throw failure{exit_status::failed, "the quorum: the answer says nothing of it"};
+  const quorum_partition& p = body.topics.front().partitions.front();
+  if (p.error_code != error_code::none) throw refused("the quorum", p.error_code, p.error_message);
+  return answered;
+}
+
+std::vector<std::string> endpoints_of_voter(const quorum_answer& quorum, broker_id id) {
+  std::vector<std::string> out;
+  for (const auto& n : quorum.body.nodes) {
+    if (n.node_id != id) continue;
+    for (const auto& l : n.listeners) out.push_back(fmt::format("{}://{}:{}", l.name, l.host, l.port));
+  }
+  return out;
+}
+
+uuid parse_directory_id(const std::string& text) {
+  if (const auto id = parse_uuid(text)) return *id;
+  throw usage("'" + text + "' is no directory id; see meta.properties of the node, or: jackdaw quorum describe");
+}
+
+void add_to_voters(net::client& client, broker_id id, const uuid& directory,
+                   const std::vector<listener_config>& listeners) {
+  protocol::add_raft_voter_request asked;
+  asked.cluster_id.reset();
+  asked.timeout_ms = 30000;
+  asked.voter_id = id;
+  asked.voter_directory_id = directory;
+  for (const auto& l : listeners) asked.listeners.push_back({l.name, l.host, l.port, {}});
+  const auto answered = need(client.call<protocol::add_raft_voter_response>(asked));
+  const auto& body = answered.body;
+  if (body.error_code != error_code::none)
+    throw refused("node " + std::to_string(id.value()), body.error_code, body.error_message);
+}
+
+void remove_from_voters(net::client& client, broker_id id, const uuid& directory) {
+  protocol::remove_raft_voter_request asked;
+  asked.cluster_id.reset();
+  asked.voter_id = id;
+  asked.voter_directory_id = directory;
+  const auto answered = need(client.call<protocol::remove_raft_voter_response>(asked));
+  const auto& body = answered.body;
+  if (body.error_code != error_code::none)
+    throw refused("node " + std::to_string(id.value()), body.error_code, body.error_message);
+}
 
 void add_quorum(command app, context& ctx) {
   const command noun = add_noun(app, "quorum", "The metadata quorum: who votes, who leads");

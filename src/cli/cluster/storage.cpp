@@ -1,8 +1,6 @@
 // jackdaw storage format|info|random-uuid
 #include <unistd.h>
 
-#include <algorithm>
-
 #include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/disk/posix_disk.hpp"
 #include "jackdaw/disk/whole_file.hpp"
@@ -24,24 +22,8 @@ struct storage_info_options {
 
 struct random_uuid_options {};
 
-// As jackdawd reads them: the file, then variables.
-broker_config settings_of(const std::string& file) {
-  config_input input;
-  input.environment = environment_variables(environ);
-  input.read_file = disk::whole_file;
-  if (!file.empty()) {
-    auto text = disk::whole_file(file);
-    if (!text) throw failure{exit_status::not_found, "can't read " + file};
-    input.file_name = file;
-    input.file_text = std::move(*text);
-  }
-  auto loaded = load_broker_config(input);
-  if (!loaded) throw failure{exit_status::failed, loaded.error().detail};
-  return std::move(loaded->config);
-}
-
 void format(context& ctx, const storage_format_options& o) {
-  const auto config = settings_of(o.config);
+  const auto config = settings_of_node(o.config);
   auto random = random_by_chance();
   storage_wish wish = static_cast<const storage_wish&>(o);
   if (wish.cluster_id.empty()) wish.cluster_id = config.cluster_id;
@@ -58,17 +40,13 @@ void format(context& ctx, const storage_format_options& o) {
 }
 
 void info(context& ctx, const storage_info_options& o) {
-  const auto config = settings_of(o.config);
-  auto directories = config.log_dirs;
-  if (std::find(directories.begin(), directories.end(), config.metadata_log_dir) == directories.end())
-    directories.push_back(config.metadata_log_dir);
+  const auto config = settings_of_node(o.config);
   disk::posix_disk disk;
   table rows({{"directory"}, {"cluster_id"}, {"node"}, {"directory_id"}});
   bool is_all = true;
-  for (const auto& directory : directories) {
-    const auto bytes = log::read_whole(disk, directory + "/meta.properties", 1 << 20);
-    const auto meta =
-        bytes ? log::meta_properties::decode(as_text(*bytes)) : result<log::meta_properties>(bytes.error());
+  for (const auto& directory : directories_of_node(config)) {
+    const auto read = attempt([&] { return meta_properties_in(disk, directory); });
+    const auto meta = read ? *read : std::nullopt;
     is_all = is_all && meta;
     if (meta) {
       rows.add({directory, meta->cluster_id, std::int64_t{meta->node.value()}, to_string(meta->directory_id)});
@@ -86,6 +64,21 @@ void print_random_uuid(context&, const random_uuid_options&) {
 }
 
 }  // namespace
+
+broker_config settings_of_node(const std::string& file) {
+  config_input input;
+  input.environment = environment_variables(environ);
+  input.read_file = disk::whole_file;
+  if (!file.empty()) {
+    auto text = disk::whole_file(file);
+    if (!text) throw failure{exit_status::not_found, "can't read " + file};
+    input.file_name = file;
+    input.file_text = std::move(*text);
+  }
+  auto loaded = load_broker_config(input);
+  if (!loaded) throw failure{exit_status::failed, loaded.error().detail};
+  return std::move(loaded->config);
+}
 
 void add_storage(command app, context& ctx) {
   const command noun = add_noun(app, "storage", "Data directories of a node that doesn't run");

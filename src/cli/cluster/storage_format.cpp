@@ -1,10 +1,12 @@
 #include "storage_format.hpp"
 
 #include <algorithm>
-#include <optional>
+#include <boost/algorithm/string/case_conv.hpp>
+#include <boost/algorithm/string/trim.hpp>
 
 #include "jackdaw/base/initial_controllers.hpp"
-#include "jackdaw/log/log_directory.hpp"
+#include "jackdaw/cli/arguments.hpp"
+#include "jackdaw/net/client_options.hpp"
 #include "jackdaw/net/host_name.hpp"
 #include "jackdaw/security/first_users.hpp"
 
@@ -35,32 +37,15 @@ void check_kind(const broker_config& config, const storage_wish& wish, bool is_b
   }
 }
 
-std::vector<std::string> directories_of(const broker_config& config) {
-  auto all = config.log_dirs;
-  if (std::find(all.begin(), all.end(), config.metadata_log_dir) == all.end()) all.push_back(config.metadata_log_dir);
-  return all;
-}
-
-// Nothing: it isn't formatted.
-std::optional<log::meta_properties> meta_of(log::disk& disk, const std::string& directory) {
-  const std::string path = directory + "/meta.properties";
-  const auto bytes = log::read_whole(disk, path, 1 << 20);
-  if (!bytes && bytes.error().code == errc::not_found) return std::optional<log::meta_properties>{};
-  if (!bytes) throw refuse(bytes.error().detail);
-  auto meta = log::meta_properties::decode(as_text(*bytes));
-  if (!meta) throw refuse(path + ": " + meta.error().detail);
-  return std::optional(std::move(*meta));
-}
-
 // Those that aren't formatted yet.
 std::vector<std::string> unformatted(log::disk& disk, const broker_config& config, const storage_wish& wish) {
   std::vector<std::string> out;
   std::optional<std::string> formatted;
-  for (const auto& directory : directories_of(config)) {
+  for (const auto& directory : directories_of_node(config)) {
     // A disk that fails doesn't keep others from being replaced.
     const auto bytes = log::read_whole(disk, directory + "/meta.properties", 1 << 20);
     if (wish.ignore_formatted && !bytes && bytes.error().code == errc::io) continue;
-    const auto meta = meta_of(disk, directory);
+    const auto meta = meta_properties_in(disk, directory);
     if (!meta) {
       out.push_back(directory);
       continue;
@@ -123,7 +108,7 @@ std::string line_for(const broker_config& config, const beginning& b, const std:
            : is_dynamic ? "dynamic metadata directory "
                         : "metadata directory ";
   }
-  return "Formatting " + (what + directory) + '.';
+  return "Formatting " + (what + directory);
 }
 
 std::vector<security::first_user> users_of(const storage_wish& wish, random_source& random) {
@@ -145,9 +130,44 @@ void write_beginning(log::disk& disk, const std::string& directory, std::string_
 
 }  // namespace
 
+std::vector<std::string> directories_of_node(const broker_config& config) {
+  auto all = config.log_dirs;
+  if (std::find(all.begin(), all.end(), config.metadata_log_dir) == all.end()) all.push_back(config.metadata_log_dir);
+  return all;
+}
+
+std::optional<log::meta_properties> meta_properties_in(log::disk& disk, const std::string& directory) {
+  const std::string path = directory + "/meta.properties";
+  const auto bytes = log::read_whole(disk, path, 1 << 20);
+  if (!bytes && bytes.error().code == errc::not_found) return std::optional<log::meta_properties>{};
+  if (!bytes) throw refuse(bytes.error().detail);
+  auto meta = log::meta_properties::decode(as_text(*bytes));
+  if (!meta) throw refuse(path + ": " + meta.error().detail);
+  return std::optional(std::move(*meta));
+}
+
+std::vector<listener_config> advertised_for_controllers(const broker_config& config) {
+  auto all = config.controller_listeners;
+  const auto advertised = config.settings.find("advertised.listeners");
+  for (const auto& text : split_list(advertised == config.settings.end() ? "" : advertised->second)) {
+    const auto scheme = text.find("://");
+    const auto named =
+        std::ranges::find(all, boost::to_upper_copy(boost::trim_copy(text.substr(0, scheme))), &listener_config::name);
+    if (named == all.end() || scheme == std::string::npos) continue;
+    if (const auto at = net::parse_endpoints(text.substr(scheme + 3)); at && at->size() == 1) {
+      named->host = at->front().host;
+      named->port = at->front().port;
+    }
+  }
+  for (auto& l : all) {
+    if (l.host.empty()) l.host = net::canonical_host_name();
+  }
+  return all;
+}
+
 std::vector<std::string> format_storage(log::disk& disk, const broker_config& config, const storage_wish& wish,
                                         random_source& random) {
-  const auto all = directories_of(config);
+  const auto all = directories_of_node(config);
   const bool is_begun = std::any_of(all.begin(), all.end(), [&disk](const auto& directory) {
     return disk.exists(directory + "/__cluster_metadata-0");
   });
@@ -170,7 +190,8 @@ std::vector<std::string> format_storage(log::disk& disk, const broker_config& co
                                     has_metadata ? begins.directory : random_uuid(random)};
     const auto opened = log::log_directory::open(disk, directory, meta, uuid{});
     if (!opened) throw refuse(opened.error().detail);
-    lines.push_back(line_for(config, begins, directory));
+    lines.push_back(line_for(config, begins, directory) +
+                    (wish.release.empty() ? "" : " with metadata.version " + wish.release) + '.');
   }
   if (lines.empty()) lines.emplace_back("All of the log directories are already formatted.");
   return lines;

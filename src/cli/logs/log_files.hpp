@@ -2,9 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "jackdaw/base/bytes.hpp"
+#include "jackdaw/protocol/record_reader.hpp"
 #include "kit/command_line.hpp"
 #include "kit/context.hpp"
 
@@ -35,6 +37,12 @@ class mapped_file {
 
 // The offset that a file is named after: "00000000000000000042.log". Nothing for other names.
 std::optional<std::int64_t> base_offset_of(const std::string& path);
+
+inline constexpr std::size_t dump_memory_limit_bytes = 256 * 1024 * 1024;
+// Whether the rest of a segment is zeros, which a broker that runs or was killed has reserved.
+bool is_reserve(bytes_view rest);
+result<void> each_record_of(const protocol::batch_view& batch, protocol::record_reader& reader,
+                            const std::function<void(const protocol::record_view&)>& function);
 
 void add_log_explain(command noun, context& ctx);
 void add_log_orphans(command noun, context& ctx);

@@ -14,8 +14,6 @@ using namespace protocol;
 
 namespace {
 
-constexpr std::size_t memory_limit_bytes = 256 * 1024 * 1024;
-
 std::string quoted_text(const std::optional<bytes_view>& bytes) {
   if (!bytes) return "null";
   if (!is_utf8(as_text(*bytes))) return std::to_string(bytes->size()) + " bytes";
@@ -106,14 +104,15 @@ void print_fields(json_printer& json, const batch_view& batch, std::size_t posit
 
 class segment_dump {
  public:
-  segment_dump(const context& ctx, const dump_options& o) : ctx_(ctx), options_(o), reader_(memory_limit_bytes) {}
+  segment_dump(const context& ctx, const dump_options& o) : ctx_(ctx), options_(o), reader_(dump_memory_limit_bytes) {}
 
   result<void> add(const batch_view& batch, std::size_t position) {
     auto valid = validate(batch);
     if (!ctx_.is_json()) {
       context::print(line_for(batch, position, valid.has_value()));
       if (!valid || !options_.deep) return valid;
-      return each_record(batch, [&](const record_view& r) { context::print(line_for(batch, r, options_.print)); });
+      return each_record_of(batch, reader_,
+                            [&](const record_view& r) { context::print(line_for(batch, r, options_.print)); });
     }
     json_printer json;
     json.begin_object();
@@ -122,7 +121,7 @@ class segment_dump {
     if (valid && options_.deep) {
       json.key("records");
       json.begin_array();
-      done = each_record(batch, [&](const record_view& r) { print_record(json, r); });
+      done = each_record_of(batch, reader_, [&](const record_view& r) { print_record(json, r); });
       json.end_array();
     }
     json.end_object();
@@ -131,7 +130,7 @@ class segment_dump {
   }
 
   result<void> add_legacy(bytes_view message, std::size_t position) {
-    auto records = read_legacy_records(message, memory_limit_bytes);
+    auto records = read_legacy_records(message, dump_memory_limit_bytes);
     if (!records) return records.error();
     const auto& outer = records->outer;
     if (ctx_.is_json()) {
@@ -156,18 +155,6 @@ class segment_dump {
   }
 
  private:
-  template <class Function>
-  result<void> each_record(const batch_view& batch, Function&& function) {
-    if (auto opened = reader_.open(batch); !opened) return opened;
-    record_view record;
-    while (true) {
-      auto more = reader_.next(record);
-      if (!more) return more.error();
-      if (!*more) return {};
-      function(record);
-    }
-  }
-
   void print_record(json_printer& json, const record_view& record) const {
     json.begin_object();
     json.key("offset");
@@ -190,10 +177,6 @@ class segment_dump {
   record_reader reader_;
 };
 
-bool only_zeros(bytes_view bytes) {
-  return std::all_of(bytes.begin(), bytes.end(), [](std::byte b) { return b == std::byte{0}; });
-}
-
 std::string reserve_text(std::size_t bytes, std::size_t position) {
   return std::to_string(bytes) + " bytes of zeros at position " + std::to_string(position) +
          ": reserved by a broker that runs or was killed\n";
@@ -205,6 +188,22 @@ error at_position(const error& e, const std::string& path, std::size_t position)
 
 }  // namespace
 
+bool is_reserve(bytes_view rest) {
+  return !rest.empty() && std::all_of(rest.begin(), rest.end(), [](std::byte b) { return b == std::byte{0}; });
+}
+
+result<void> each_record_of(const batch_view& batch, record_reader& reader,
+                            const std::function<void(const record_view&)>& function) {
+  if (auto opened = reader.open(batch); !opened) return opened;
+  record_view record;
+  while (true) {
+    auto more = reader.next(record);
+    if (!more) return more.error();
+    if (!*more) return {};
+    function(record);
+  }
+}
+
 void dump_segment(const context& ctx, const std::string& path, const dump_options& o) {
   auto file = mapped_file::open(path);
   batch_iterator batches(file.bytes());
@@ -212,7 +211,7 @@ void dump_segment(const context& ctx, const std::string& path, const dump_option
   std::optional<error> damage;
   while (true) {
     const std::size_t position = batches.position();
-    if (const auto rest = file.bytes().subspan(position); !rest.empty() && only_zeros(rest)) {
+    if (const auto rest = file.bytes().subspan(position); is_reserve(rest)) {
       if (!ctx.is_json()) context::print(reserve_text(rest.size(), position));
       if (damage) throw failure(*damage);
       return;

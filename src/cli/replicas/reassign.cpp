@@ -129,6 +129,32 @@ std::vector<partition_move> make_plan(context& ctx, const plan_options& o) {
   return std::move(*moves);
 }
 
+std::vector<partition_move> spread_topics(const net::cluster_metadata& metadata, const std::vector<std::string>& topics,
+                                          const broker_ids& over, bool by_racks) {
+  std::vector<plan_broker> brokers;
+  std::set<bool> has_rack;
+  for (const auto& [id, b] : all_brokers(metadata)) {
+    brokers.push_back({id, by_racks ? b.rack : "", contains(over, id) ? state::serves : state::leaving});
+    if (contains(over, id)) has_rack.insert(!brokers.back().rack.empty());
+  }
+  if (has_rack.size() > 1)
+    throw usage("only some of the brokers have a rack; plan without racks: --disable-rack-aware");
+  std::vector<plan_partition> partitions;
+  std::map<topic_partition, partition_move> all;
+  for (const auto& [name, topic] : metadata.topics()) {
+    if (std::ranges::count(topics, name) == 0) continue;
+    for (const auto& p : topic.partitions) {
+      if (p.replicas.empty()) continue;
+      partitions.push_back({name, p.id, p.replicas, p.in_sync});
+      all[{name, p.id}] = {name, p.id, p.replicas, p.replicas};
+    }
+  }
+  for (const auto& m : need(plan_moves(brokers, partitions, {std::nullopt, true}))) all[{m.topic, m.id}] = m;
+  std::vector<partition_move> out;
+  for (auto& [partition, m] : all) out.push_back(std::move(m));
+  return out;
+}
+
 std::string summary_of(context& ctx, const std::vector<partition_move>& moves) {
   std::set<topic_partition> copied;
   std::size_t replicas = 0;

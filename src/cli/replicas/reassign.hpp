@@ -20,6 +20,10 @@ struct plan_options {
 };
 void declare_plan(command verb, plan_options& o);
 std::vector<partition_move> make_plan(context& ctx, const plan_options& o);
+// Each partition of these topics, also one that stays, spread evenly over these brokers and no others. `metadata` knows
+// all of them.
+std::vector<partition_move> spread_topics(const net::cluster_metadata& metadata, const std::vector<std::string>& topics,
+                                          const broker_ids& over, bool by_racks);
 
 // How much has to be copied, and who leads elsewhere: "2 partitions change: 3 replicas to copy, 1.2 GiB".
 std::string summary_of(context& ctx, const std::vector<partition_move>& moves);

@@ -25,7 +25,8 @@ std::optional<std::int32_t> integer_of(const json::value* value) {
   return number;
 }
 
-// Other directories than the one that the broker chooses are asked for by another request, which nobody sends here.
+// Other directories than the one that the broker chooses are asked for by another request, which only
+// kafka-reassign-partitions sends.
 bool names_directories(const json::object& of) {
   const auto* all = of.if_contains("log_dirs");
   if (all == nullptr || !all->is_array()) return false;
@@ -34,7 +35,35 @@ bool names_directories(const json::object& of) {
   return false;
 }
 
-result<partition_move> parse_move(const json::value& value) {
+result<partition_move> with_its_directories(partition_move move, const json::object& of, const std::string& name) {
+  const auto* all = of.if_contains("log_dirs");
+  if (all == nullptr) return move;
+  if (!all->is_array() || all->get_array().size() != move.to.size())
+    return no_plan(name + " hasn't as many \"log_dirs\" as replicas");
+  for (const auto& dir : all->get_array()) {
+    if (!dir.is_string()) return no_plan(name + " has \"log_dirs\" that are no paths");
+    move.directories.emplace_back(dir.get_string());
+  }
+  return move;
+}
+
+// The objects of the array `key`, each of which has a "topic". Nothing: the text is of another shape.
+std::optional<json::array> entries_with_topics(std::string_view text, std::string_view key) {
+  boost::system::error_code bad;
+  const json::value whole = json::parse({text.data(), text.size()}, bad);
+  const auto* object = whole.if_object();
+  const auto* all = object == nullptr ? nullptr : object->if_contains(key);
+  if (all == nullptr || !all->is_array()) return std::nullopt;
+  const auto* version = object->if_contains("version");
+  if (version != nullptr && integer_of(version) != 1) return std::nullopt;
+  for (const auto& entry : all->get_array()) {
+    const auto* topic = entry.is_object() ? entry.get_object().if_contains("topic") : nullptr;
+    if (topic == nullptr || !topic->is_string()) return std::nullopt;
+  }
+  return all->get_array();
+}
+
+result<partition_move> parse_move(const json::value& value, bool with_directories) {
   const auto* object = value.if_object();
   if (object == nullptr) return no_plan("a partition is no object");
   partition_move out;
@@ -45,7 +74,7 @@ result<partition_move> parse_move(const json::value& value) {
   if (!id) return no_plan("a partition of '" + out.topic + "' has no \"partition\", its number");
   out.id = partition_id{*id};
   const std::string name = out.topic + ":" + std::to_string(*id);
-  if (names_directories(*object)) return no_plan(name + " names \"log_dirs\" other than \"any\"");
+  if (!with_directories && names_directories(*object)) return no_plan(name + " names \"log_dirs\" other than \"any\"");
   const auto* replicas = object->if_contains("replicas");
   if (replicas == nullptr || !replicas->is_array() || replicas->get_array().empty()) {
     return no_plan(name + " has no \"replicas\"");
@@ -58,12 +87,13 @@ result<partition_move> parse_move(const json::value& value) {
     }
     out.to.emplace_back(*broker);
   }
+  if (with_directories) return with_its_directories(std::move(out), *object, name);
   return out;
 }
 
 }  // namespace
 
-result<std::vector<partition_move>> parse_moves(std::string_view text) {
+result<std::vector<partition_move>> parse_moves(std::string_view text, bool with_directories) {
   boost::system::error_code bad;
   const json::value whole = json::parse({text.data(), text.size()}, bad);
   if (bad) return no_plan("it is no JSON");
@@ -75,7 +105,7 @@ result<std::vector<partition_move>> parse_moves(std::string_view text) {
   std::vector<partition_move> out;
   std::set<std::pair<std::string, partition_id>> seen;
   for (const auto& value : partitions->get_array()) {
-    auto move = parse_move(value);
+    auto move = parse_move(value, with_directories);
     if (!move) return move.error();
     if (!seen.emplace(move->topic, move->id).second) {
       return no_plan(move->topic + ":" + std::to_string(move->id.value()) + " is there twice");
@@ -102,11 +132,45 @@ std::string format_moves(const std::vector<partition_move>& moves) {
     out.begin_array();
     for (const broker_id b : m.to) out.value(b);
     out.end_array();
+    if (!m.directories.empty()) {
+      out.key("log_dirs");
+      out.begin_array();
+      for (const auto& directory : m.directories) out.value(std::string_view(directory));
+      out.end_array();
+    }
     out.end_object();
   }
   out.end_array();
   out.end_object();
   return out.text();
+}
+
+result<std::vector<std::string>> parse_topic_list(std::string_view text) {
+  const auto entries = entries_with_topics(text, "topics");
+  if (!entries)
+    return fail(errc::invalid_argument, R"(no list of topics; it looks like {"version":1,"topics":[{"topic":"t"}]})");
+  std::set<std::string> out;
+  for (const auto& entry : *entries) {
+    const std::string topic(entry.at("topic").get_string());
+    if (!out.insert(topic).second) return fail(errc::invalid_argument, "topic '" + topic + "' is there twice");
+  }
+  return std::vector(out.begin(), out.end());
+}
+
+result<std::vector<std::pair<std::string, partition_id>>> parse_partition_list(std::string_view text) {
+  const auto no_list = fail(errc::invalid_argument,
+                            R"(no list of partitions; it looks like {"partitions":[{"topic":"t","partition":0}]})");
+  const auto entries = entries_with_topics(text, "partitions");
+  if (!entries) return no_list;
+  std::set<std::pair<std::string, partition_id>> out;
+  for (const auto& entry : *entries) {
+    const std::string topic(entry.at("topic").get_string());
+    const auto id = integer_of(entry.get_object().if_contains("partition"));
+    if (!id) return no_list;
+    if (!out.emplace(topic, partition_id{*id}).second)
+      return fail(errc::invalid_argument, topic + ":" + std::to_string(*id) + " is there twice");
+  }
+  return std::vector(out.begin(), out.end());
 }
 
 }  // namespace jackdaw::cli

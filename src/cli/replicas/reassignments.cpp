@@ -3,13 +3,12 @@
 #include <algorithm>
 #include <charconv>
 
+#include "directory_moves.hpp"
 #include "jackdaw/cli/terminal.hpp"
 #include "jackdaw/protocol/messages/alter_partition_reassignments.hpp"
-#include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 #include "jackdaw/protocol/messages/describe_topic_partitions.hpp"
 #include "jackdaw/protocol/messages/elect_leaders.hpp"
 #include "jackdaw/protocol/messages/list_partition_reassignments.hpp"
-#include "kit/brokers_up.hpp"
 #include "kit/configs.hpp"
 #include "kit/offsets.hpp"
 
@@ -75,9 +74,10 @@ std::vector<ongoing_move> list_moves(net::client& client) {
   return out;
 }
 
-void start_moves(context& ctx, const std::vector<partition_move>& moves) {
-  auto& client = ctx.client();
+std::vector<refused_move> ask_for_moves(net::client& client, const std::vector<partition_move>& moves,
+                                        bool may_change_factor) {
   protocol::alter_partition_reassignments_request asked;
+  asked.allow_replication_factor_change = may_change_factor;
   asked.timeout_ms = timeout_of(client);
   for (const auto& m : moves) {
     if (asked.topics.empty() || asked.topics.back().name != m.topic) asked.topics.emplace_back().name = m.topic;
@@ -89,15 +89,22 @@ void start_moves(context& ctx, const std::vector<partition_move>& moves) {
   auto answered = need(client.call<protocol::alter_partition_reassignments_response>(asked));
   const auto& body = answered.body;
   if (body.error_code != error_code::none) throw refused("the cluster", body.error_code, body.error_message);
-  std::optional<failure> failed;
+  std::vector<refused_move> out;
   for (const auto& t : body.responses) {
     for (const auto& p : t.partitions) {
       if (p.error_code == error_code::none) continue;
-      if (failed) ctx.note(failed->text);
-      failed = refused(named(t.name, p.partition_index), p.error_code, p.error_message);
+      out.push_back({{std::string(t.name), p.partition_index},
+                     refused(named(t.name, p.partition_index), p.error_code, p.error_message)});
     }
   }
-  if (failed) throw *failed;
+  return out;
+}
+
+void start_moves(context& ctx, const std::vector<partition_move>& moves) {
+  const auto refusals = ask_for_moves(ctx.client(), moves, true);
+  if (refusals.empty()) return;
+  for (std::size_t i = 0; i + 1 < refusals.size(); ++i) ctx.note(refusals[i].why.text);
+  throw refusals.back().why;
 }
 
 std::vector<election_result> elect(net::client& client, election kind,
@@ -126,23 +133,9 @@ std::vector<election_result> elect(net::client& client, election kind,
 }
 
 replica_sizes sizes_in_bytes(net::client& client, const std::set<topic_partition>& partitions) {
-  protocol::describe_log_dirs_request asked;
-  auto& topics = asked.topics.emplace();
-  for (const auto& [topic, id] : partitions) {
-    if (topics.empty() || topics.back().topic != topic) topics.emplace_back().topic = topic;
-    topics.back().partitions.push_back(id);
-  }
   replica_sizes out;
-  for (const broker_id broker : brokers_up(client)) {
-    auto answered = client.call<protocol::describe_log_dirs_response>(asked, broker);
-    if (!answered) continue;
-    for (const auto& dir : answered->body.results) {
-      for (const auto& t : dir.topics) {
-        for (const auto& p : t.partitions) {
-          if (!p.is_future_key) out[{{std::string(t.name), p.partition_index}, broker}] = p.partition_size;
-        }
-      }
-    }
+  for (const auto& [replica, place] : places_of_replicas(client, partitions)) {
+    if (!place.directory.empty()) out[replica] = place.size_bytes;
   }
   return out;
 }

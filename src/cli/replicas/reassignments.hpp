@@ -25,6 +25,14 @@ std::vector<ongoing_move> list_moves(net::client& client);
 // Starts these moves. Where `to` is empty the move that is under way is taken back. One refusal: the failure names it,
 // the others go on.
 void start_moves(context& ctx, const std::vector<partition_move>& moves);
+// The same, for a caller that tells of refusals itself. Without `may_change_factor` a move keeps the number of
+// replicas.
+struct refused_move {
+  topic_partition partition;
+  failure why;
+};
+std::vector<refused_move> ask_for_moves(net::client& client, const std::vector<partition_move>& moves,
+                                        bool may_change_factor);
 
 enum class election : std::int8_t { preferred = 0, unclean = 1 };
 struct election_result {

@@ -26,7 +26,7 @@ void append(std::string& list, partition_id partition, const std::vector<broker_
 }
 
 // One request for all topics. An empty value takes the setting away.
-void change_topics(net::client& client, const topic_settings& all) {
+void change_topics(net::client& client, const topic_settings& all, config_operation how) {
   protocol::incremental_alter_configs_request asked;
   for (const auto& [topic, settings] : all) {
     auto& resource = asked.resources.emplace_back();
@@ -35,8 +35,7 @@ void change_topics(net::client& client, const topic_settings& all) {
     for (const auto& [key, value] : settings) {
       auto& config = resource.configs.emplace_back();
       config.name = key;
-      config.config_operation =
-          static_cast<std::int8_t>(value.empty() ? config_operation::remove : config_operation::append);
+      config.config_operation = static_cast<std::int8_t>(value.empty() ? config_operation::remove : how);
       if (!value.empty()) config.value = value;
     }
   }
@@ -49,27 +48,55 @@ void change_topics(net::client& client, const topic_settings& all) {
   }
 }
 
-void change_broker(context& ctx, broker_id id, const std::string& value) {
-  std::vector<config_change> changes;
-  for (const char* key : rates) {
-    changes.push_back({key, value.empty() ? config_operation::remove : config_operation::set, value});
-  }
-  return change_configs(ctx, {resource_type::broker, std::to_string(id.value())}, changes, false);
-}
-
-}  // namespace
-
-void throttle_moves(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second) {
-  auto& client = ctx.client();
+// A topic without added replicas has no lists.
+topic_settings throttled_replicas(const std::vector<partition_move>& moves) {
   topic_settings topics;
   for (const auto& m : moves) {
     if (m.added().empty()) continue;
     append(topics[m.topic][leaders], m.id, m.from);
     append(topics[m.topic][followers], m.id, m.added());
   }
+  return topics;
+}
+
+}  // namespace
+
+void limit_copying(context& ctx, broker_id id, copying what, std::optional<std::uint64_t> bytes_per_second) {
+  std::vector<config_change> changes;
+  const auto add = [&](const char* key) {
+    changes.push_back({key, bytes_per_second ? config_operation::set : config_operation::remove,
+                       std::to_string(bytes_per_second.value_or(0))});
+  };
+  if (what != copying::between_directories) std::ranges::for_each(rates, add);
+  if (what != copying::between_brokers) add("replica.alter.log.dirs.io.max.bytes.per.second");
+  change_configs(ctx, {resource_type::broker, std::to_string(id.value())}, changes, false);
+}
+
+void throttle_beside_ongoing(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second) {
+  std::map<topic_partition, partition_move> by_partition;
+  for (const auto& m : moves) by_partition[{m.topic, m.id}] = m;
+  for (const auto& o : list_moves(ctx.client())) {
+    auto& m =
+        by_partition.try_emplace(o.partition, partition_move{o.partition.first, o.partition.second, {}, o.replicas})
+            .first->second;
+    m.from = o.replicas;
+    std::erase_if(m.from, [&o](broker_id id) { return contains(o.adding, id); });
+  }
+  std::vector<partition_move> all;
+  for (const auto& [partition, m] : by_partition) all.push_back(m);
+  change_topics(ctx.client(), throttled_replicas(all), config_operation::set);
+  for (const broker_id id : brokers_up(ctx.client())) {
+    if (std::ranges::any_of(all, [id](const auto& m) { return contains(m.from, id) || contains(m.to, id); }))
+      limit_copying(ctx, id, copying::between_brokers, bytes_per_second);
+  }
+}
+
+void throttle_moves(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second) {
+  auto& client = ctx.client();
+  const auto topics = throttled_replicas(moves);
   if (topics.empty()) return;
-  for (const broker_id id : brokers_up(client)) change_broker(ctx, id, std::to_string(bytes_per_second));
-  return change_topics(client, topics);
+  for (const broker_id id : brokers_up(client)) limit_copying(ctx, id, copying::between_brokers, bytes_per_second);
+  change_topics(client, topics, config_operation::append);
 }
 
 throttle find_throttle(context& ctx) {
@@ -98,8 +125,8 @@ void remove_throttle(context& ctx, const throttle& found) {
   auto& client = ctx.client();
   topic_settings topics;
   for (const auto& topic : found.topics) topics[topic] = {{leaders, ""}, {followers, ""}};
-  change_topics(client, topics);
-  for (const broker_id id : found.brokers) change_broker(ctx, id, "");
+  change_topics(client, topics, config_operation::remove);
+  for (const broker_id id : found.brokers) limit_copying(ctx, id, copying::between_brokers, std::nullopt);
 }
 
 }  // namespace jackdaw::cli

@@ -8,6 +8,14 @@ namespace jackdaw::cli {
 // Replicas that leave and replicas that come, each broker at most so many bytes per second each way.
 void throttle_moves(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second);
 
+// The same as Kafka's tool does it: for these moves and those that are under way, on the brokers that take part. The
+// topics' lists name no other replicas afterwards.
+void throttle_beside_ongoing(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second);
+
+enum class copying { between_brokers, between_directories, both };
+// Nothing takes the limit away.
+void limit_copying(context& ctx, broker_id id, copying what, std::optional<std::uint64_t> bytes_per_second);
+
 struct throttle {
   std::vector<broker_id> brokers;
   std::vector<std::string> topics;
