@@ -89,7 +89,9 @@ given_flags::given_flags(const tool& table, const std::vector<std::string>& word
       if (!has_next) throw misuse(fmt::format("{} needs a value: {}", typed, found->value));
       given.value = *++at;
     }
-    entries_.push_back(std::move(given));
+    entries_.push_back(given);
+    while (found->value.ends_with(" ...") && at + 1 != words.end() && !looks_like_flag(at[1]))
+      entries_.push_back({given.name, given.role, *++at});
   }
 }
 

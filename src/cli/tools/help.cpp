@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 #include "given_flags.hpp"
 
@@ -19,14 +20,25 @@ std::string with_verb(std::string_view help, std::string_view verb) {
 
 std::string help_row(std::string_view left, std::string_view right) { return fmt::format("{:<40} {}\n", left, right); }
 
+// The long names behind a flag's first and its short one.
+std::vector<std::string_view> older_names(const flag& f) {
+  auto names = names_in(f.names);
+  names.erase(names.begin());
+  std::erase_if(names, [](auto name) { return !name.starts_with("--"); });
+  return names;
+}
+
 std::string rows_of_flags(const tool& table, std::vector<flag> flags) {
   std::ranges::sort(flags, {}, &flag::names);
   std::string text;
   for (const auto& f : flags) {
     const auto names = names_in(f.names);
     const auto named = std::ranges::find(table.actions, names.front(), &action::name);
-    text += help_row(with_value(fmt::format("{}", fmt::join(names, ", ")), f),
+    const auto older = older_names(f);
+    const auto present = std::span(names).first(names.size() - older.size());
+    text += help_row(with_value(fmt::format("{}", fmt::join(present, ", ")), f),
                      with_verb(f.help, named == table.actions.end() ? "" : named->verb));
+    for (const auto name : older) text += help_row(with_value(name, f), fmt::format("An older name of {}", names[0]));
   }
   return text;
 }
@@ -38,6 +50,7 @@ std::string help_of_words(const tool& table, std::string_view name, const action
   for (const auto& f : flags) {
     const auto first = names_in(f.names).front();
     text += " [" + with_value(first == "--help" ? "-h" : first, f) + ']';
+    for (const auto older : older_names(f)) text += " [" + with_value(older, f) + ']';
   }
   std::vector<std::string_view> words;
   std::string rows;

@@ -19,7 +19,7 @@ enum class flag_role { own, servers, client_file, client_property };
 
 struct flag {
   std::string_view names;  // with spaces between; the first is the one to ask for: "--config -c"
-  std::string_view value;  // its word in the help: "FILE"; "[GROUP]" may be left out; empty: it takes none
+  std::string_view value;  // its word in the help: "FILE"; "[GROUP]" may be left out; "ID ..." many; empty: none
   std::string_view help;
   flag_role role = flag_role::own;
 };
