@@ -59,6 +59,8 @@ class client_fetcher {
     offset high_watermark;  // -1: not known yet
   };
   std::vector<position> positions() const;
+  // Only within the handler: the batch of its record.
+  const protocol::batch_view& current_batch() const noexcept;
   std::uint64_t bytes_fetched() const noexcept { return bytes_fetched_; }
 
  private:

@@ -29,6 +29,7 @@ class client_group {
   // Nothing is left to be done, or can be.
   bool is_over() const noexcept { return failure_ || member_.is_over(); }
   const group_member& member() const noexcept { return member_; }
+  group_member& member() noexcept { return member_; }
 
  private:
   using step_kind = group_member::step;

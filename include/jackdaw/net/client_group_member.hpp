@@ -30,6 +30,7 @@ struct group_member_options {
   std::string group;
   std::vector<std::string> topics;
   std::string instance_id;  // empty: a dynamic member; a static one doesn't leave when it ends (KIP-345)
+  std::vector<std::string> assignors = {"range", "roundrobin"};  // some of these two, the preferred one first
   std::chrono::milliseconds session_timeout{45'000};
   std::chrono::milliseconds rebalance_timeout{60'000};
   std::chrono::milliseconds heartbeat_interval{3'000};
@@ -64,6 +65,13 @@ class group_member {
   // Commits, leaves, and is over; of what is under way, only is_last_word() is still waited for.
   void stop();
   static bool is_last_word(step s) noexcept { return s == step::commit || s == step::leave; }
+
+  // The next commit doesn't wait for the commit interval.
+  void commit_soon() noexcept { is_commit_wanted_ = true; }
+  // The offsets that the coordinator has confirmed since the last call.
+  group_positions take_confirmed() { return std::exchange(confirmed_, {}); }
+  // Commits and joins again with these topics. False, and no change, unless it reads and awaits no answer.
+  bool subscribe(std::vector<std::string> topics, time_point now);
 
   // For the step `assign`: the topics of all members, and how many partitions those that exist have.
   const std::vector<std::string>& topics_to_count() const noexcept { return all_topics_; }
@@ -133,6 +141,8 @@ class group_member {
 
   group_positions committed_;
   group_positions committing_;
+  group_positions confirmed_;
+  bool is_commit_wanted_ = false;
   bool is_last_commit_ = false;  // made when nothing was read any more
 
   time_point not_before_{};

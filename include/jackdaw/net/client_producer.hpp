@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <deque>
+#include <limits>
 #include <map>
 #include <memory>
 #include <optional>
@@ -30,6 +31,12 @@ struct producer_options {
   int in_flight_max = 5;                        // requests for each broker
   std::chrono::milliseconds delivery_timeout{120000};
   std::chrono::milliseconds retry_backoff{100};
+  std::int32_t retries_max = std::numeric_limits<std::int32_t>::max();  // of one batch
+  std::chrono::milliseconds metadata_age_max{300000};                   // then it looks for new partitions
+  bool splits_batches = false;  // a batch that is too large for its topic is sent again in halves
+  // Not empty: batches are transactional. The caller adds partitions to transactions and ends them, and calls
+  // take_new_id() in the place of start().
+  std::string transactional_id;
 };
 
 // What became of one batch.
@@ -56,9 +63,12 @@ class client_producer {
   // Called for each batch, from send(), step() and flush(). Without on_failed, failed records are only counted.
   void when_delivered(on_delivery call) { delivered_ = std::move(call); }
   void when_failed(on_failure call) { failed_ = std::move(call); }
+  // Called by send() for each record that it takes, before any word on its batch.
+  void when_queued(unique_function<void(partition_id)> call) { queued_ = std::move(call); }
 
   // Gets a producer id when idempotent. Once, before the first send.
   result<void> start();
+  void take_new_id(producer_id id, producer_epoch epoch);
   // Looks the topic up; its handle is for send().
   result<int> add_topic(std::string_view name, std::chrono::milliseconds patience);
   std::int32_t partition_count(int topic) const;
@@ -104,7 +114,10 @@ class client_producer {
   void retry(const batch_ptr& failed, const error& why);
   void expire(client::clock::time_point now);
   void request_new_id();
-  void take_new_id(producer_id id, producer_epoch epoch);
+  void split(const batch_ptr& large);
+  batch_ptr make_batch(partition_queue& queue, protocol::batch_builder& records, client::clock::time_point created);
+  protocol::batch_options batch_format() const;
+  void add_partitions(topic_state& topic);
   void stamp(batch& sealed);
   void remove(const batch_ptr& done);
   client::clock::time_point next_due(client::clock::time_point now) const;
@@ -121,6 +134,7 @@ class client_producer {
   std::map<std::int32_t, int> in_flight_;  // by broker
   std::size_t buffered_bytes_ = 0;
   std::size_t batches_ = 0;  // open, queued or in flight
+  client::clock::time_point next_refresh_;
   bool linger_over_ = false;
   bool is_refused_ = false;
   std::uint64_t records_delivered_ = 0;
@@ -129,6 +143,7 @@ class client_producer {
   std::optional<error> last_retry_;
   on_delivery delivered_;
   on_failure failed_;
+  unique_function<void(partition_id)> queued_;
 };
 
 }  // namespace jackdaw::net

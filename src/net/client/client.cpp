@@ -129,9 +129,9 @@ result<raw_reply> client::wait_for(raw_request request, broker_id to) {
   return first;
 }
 
-result<void> client::refresh_metadata(const std::optional<std::vector<std::string>>& topics) {
+result<void> client::refresh_metadata(const std::optional<std::vector<std::string>>& topics, bool may_create) {
   protocol::metadata_request request;
-  request.allow_auto_topic_creation = false;
+  request.allow_auto_topic_creation = may_create;
   if (topics) {
     for (const auto& name : *topics) request.topics->emplace_back().name = name;
   } else {

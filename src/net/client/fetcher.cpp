@@ -73,6 +73,8 @@ std::vector<client_fetcher::position> client_fetcher::positions() const {
   return out;
 }
 
+const protocol::batch_view& client_fetcher::current_batch() const noexcept { return *ready_.front().current; }
+
 void client_fetcher::back_off(source& from) { from.not_before = client_clock::now() + options_.retry_backoff; }
 
 // Asks for metadata, and gives up on a topic that stays unknown.

@@ -11,8 +11,6 @@ using protocol::error_code;
 namespace {
 
 constexpr std::string_view protocol_type = "consumer";
-constexpr std::string_view range_name = "range";
-constexpr std::string_view round_robin_name = "roundrobin";
 
 }  // namespace
 
@@ -47,14 +45,14 @@ group_member::step group_member::next_while_reading(time_point now) {
     return next(now);
   }
   if (now >= next_heartbeat_) return start(step::heartbeat);
-  if (now < next_commit_) return step::none;
+  if (!std::exchange(is_commit_wanted_, false) && now < next_commit_) return step::none;
   is_last_commit_ = false;
   return start(step::commit);
 }
 
 group_member::time_point group_member::due() const {
   if (under_way_ != step::none || state_ == state::over) return time_point::max();
-  if (!has_coordinator_ || state_ != state::reading) return not_before_;
+  if (!has_coordinator_ || state_ != state::reading || is_commit_wanted_) return not_before_;
   return std::max(not_before_, std::min({next_heartbeat_, next_commit_, session_end_}));
 }
 
@@ -111,6 +109,14 @@ void group_member::revoke(std::string reason, time_point now) {
   revoke_end_ = now + options_.rebalance_timeout / 2;
 }
 
+bool group_member::subscribe(std::vector<std::string> topics, time_point now) {
+  if (!may_read() || under_way_ != step::none) return false;
+  options_.topics = std::move(topics);
+  subscription_ = encode_subscription(options_.topics);
+  revoke("the consumer has other topics now", now);
+  return true;
+}
+
 void group_member::leave() {
   set_assigned({});
   const bool stays = !options_.instance_id.empty() || member_id_.empty();
@@ -162,7 +168,7 @@ void group_member::on_commit(error_code code, time_point now) {
   // A topic that was deleted takes no offsets; the others are there.
   const bool is_done = code == error_code::none || code == error_code::unknown_topic_or_partition;
   if (is_done) {
-    for (const auto& [tp, at] : committing_) committed_[tp] = at;
+    for (const auto& [tp, at] : committing_) committed_[tp] = confirmed_[tp] = at;
     if (state_ == state::revoking && is_last_commit_) rejoin();
   } else if (code == error_code::rebalance_in_progress) {
     rejoin();  // too late for a commit: what was read since the last one is read again
@@ -224,7 +230,7 @@ protocol::join_group_request group_member::join_request(std::int16_t) const {
   request.member_id = member_id_;
   request.group_instance_id = instance_id();
   request.protocol_type = protocol_type;
-  for (const auto name : {range_name, round_robin_name}) {
+  for (const auto& name : options_.assignors) {
     auto& offered = request.protocols.emplace_back();
     offered.name = name;
     offered.metadata = bytes_view(subscription_);

@@ -11,7 +11,10 @@ using client_clock = client::clock;
 using std::chrono::milliseconds;
 
 client_producer::client_producer(client& via, producer_options options, std::uint64_t seed)
-    : via_(via), options_(std::move(options)), random_(seed) {}
+    : via_(via),
+      options_(std::move(options)),
+      random_(seed),
+      next_refresh_(client_clock::now() + options_.metadata_age_max) {}
 
 client_producer::~client_producer() = default;
 
@@ -42,14 +45,21 @@ result<int> client_producer::add_topic(std::string_view name, milliseconds patie
   if (!found) return found.error();
   auto topic = std::make_unique<topic_state>();
   topic->name = name;
-  for (const auto& p : (*found)->partitions) {
-    auto& queue = topic->partitions.emplace_back(std::make_unique<partition_queue>());
-    queue->topic = topic.get();
-    queue->id = p.id;
-  }
+  add_partitions(*topic);
   topic->sticky = random_.below(topic->partitions.size());
   topics_.push_back(std::move(topic));
   return static_cast<int>(topics_.size() - 1);
+}
+
+// Keys are hashed over all partitions that the topic has now, as by every other producer.
+void client_producer::add_partitions(topic_state& topic) {
+  const topic_metadata* known = via_.metadata().topic(topic.name);
+  while (known != nullptr && topic.partitions.size() < known->partitions.size()) {
+    const partition_id id = known->partitions[topic.partitions.size()].id;
+    auto& queue = topic.partitions.emplace_back(std::make_unique<partition_queue>());
+    queue->topic = &topic;
+    queue->id = id;
+  }
 }
 
 std::int32_t client_producer::partition_count(int topic) const {
@@ -81,11 +91,10 @@ result<void> client_producer::send(int topic, std::optional<partition_id> partit
   }
   while (buffered_bytes_ + bound > options_.buffer_bytes && batches_ != 0) step(milliseconds(100));
   partition_queue& queue = choose(to, partition, record);
+  if (queued_) queued_(queue.id);
   if (!queue.filling.empty() && queue.filling.uncompressed_size_bytes() + bound > options_.batch_bytes) seal(queue);
   if (queue.filling.empty()) {
-    protocol::batch_options o;
-    o.compression = options_.compression;
-    queue.filling.reset(o);
+    queue.filling.reset(batch_format());
     queue.filling_since = client_clock::now();
     ++batches_;
   }
@@ -100,16 +109,57 @@ result<void> client_producer::send(int topic, std::optional<partition_id> partit
   return {};
 }
 
-void client_producer::seal(partition_queue& queue) {
-  if (queue.filling.empty()) return;
+protocol::batch_options client_producer::batch_format() const {
+  protocol::batch_options format;
+  format.compression = options_.compression;
+  format.is_transactional = !options_.transactional_id.empty();
+  return format;
+}
+
+client_producer::batch_ptr client_producer::make_batch(partition_queue& queue, protocol::batch_builder& records,
+                                                       client_clock::time_point created) {
   auto sealed = std::make_shared<batch>();
   sealed->queue = &queue;
-  sealed->records = queue.filling.record_count();
-  sealed->buffered_bytes = queue.filling.uncompressed_size_bytes() - protocol::batch_header_bytes;
-  sealed->created = queue.filling_since;
-  auto built = queue.filling.finish();
+  sealed->records = records.record_count();
+  sealed->buffered_bytes = records.uncompressed_size_bytes() - protocol::batch_header_bytes;
+  sealed->created = created;
+  auto built = records.finish();
   JD_ASSERT(built.has_value(), built.error().detail);  // levels are checked when options are read
   sealed->bytes.assign(built->bytes().begin(), built->bytes().end());
+  return sealed;
+}
+
+// The halves keep the sequences of their records, so that the batches behind them stay in order.
+void client_producer::split(const batch_ptr& large) {
+  partition_queue& queue = *large->queue;
+  const protocol::batch_view whole = **protocol::batch_iterator(large->bytes).next();
+  protocol::record_reader reader;
+  const bool is_open = reader.open(whole).has_value();
+  JD_ASSERT(is_open);
+  auto at = queue.sealed.erase(std::find(queue.sealed.begin(), queue.sealed.end(), large));
+  buffered_bytes_ -= large->buffered_bytes;
+  const std::int32_t middle = large->records / 2;
+  for (const auto& [first, end] : {std::pair(0, middle), std::pair(middle, large->records)}) {
+    protocol::batch_builder records(batch_format());
+    protocol::record_view record;
+    for (auto n = first; n < end && reader.next(record).value(); ++n) {
+      const std::vector<protocol::record_header> headers(record.headers.begin(), record.headers.end());
+      records.add({record.timestamp, record.key, record.value, headers});
+    }
+    auto half = make_batch(queue, records, large->created);
+    if (options_.is_idempotent)
+      protocol::mutable_batch(half->bytes).set_producer(id_, epoch_, whole.sequence_at(first));
+    buffered_bytes_ += half->buffered_bytes;
+    at = std::next(queue.sealed.insert(at, std::move(half)));
+  }
+  ++batches_;
+  queue.is_retrying = true;
+  options_.batch_bytes = std::min(options_.batch_bytes, large->buffered_bytes / 2 + protocol::batch_header_bytes);
+}
+
+void client_producer::seal(partition_queue& queue) {
+  if (queue.filling.empty()) return;
+  auto sealed = make_batch(queue, queue.filling, queue.filling_since);
   queue.filling.reset({});
   if (options_.is_idempotent) stamp(*sealed);
   queue.sealed.push_back(std::move(sealed));
@@ -131,6 +181,7 @@ void client_producer::take_new_id(producer_id id, producer_epoch epoch) {
   for (auto& topic : topics_) {
     for (auto& queue : topic->partitions) {
       queue->next_sequence = 0;
+      queue->has_delivered = false;
       for (auto& sealed : queue->sealed) stamp(*sealed);
     }
   }
@@ -165,7 +216,15 @@ bool client_producer::step(milliseconds wait, int also_fd) {
   send_ready(now);
   const auto due = next_due(now);
   if (due < now + wait) wait = std::chrono::ceil<milliseconds>(due - now);
+  if (now >= next_refresh_) {
+    next_refresh_ = now + options_.metadata_age_max;
+    via_.refresh_metadata_later();
+  }
   const bool input = via_.poll(wait, also_fd);
+  // A transaction has only the partitions that were added to it.
+  if (options_.transactional_id.empty()) {
+    for (auto& topic : topics_) add_partitions(*topic);
+  }
   if (is_idle()) linger_over_ = false;
   return input;
 }

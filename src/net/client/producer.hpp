@@ -17,6 +17,7 @@ struct client_producer::batch {
   std::int32_t records = 0;
   std::size_t buffered_bytes = 0;  // what it counts in the producer's buffer
   client::clock::time_point created;
+  std::int32_t retries = 0;
   bool in_flight = false;
 };
 
@@ -31,6 +32,7 @@ struct client_producer::partition_queue {
   std::deque<batch_ptr> sealed;  // in flight ones first
   std::size_t in_flight = 0;
   bool is_retrying = false;
+  bool has_delivered = false;              // with the present producer id
   client::clock::time_point not_before{};  // back-off
 };
 

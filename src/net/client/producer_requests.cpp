@@ -12,7 +12,8 @@ using protocol::error_code;
 
 namespace {
 
-constexpr std::int16_t last_version_with_names = 12;  // from 13 on a topic goes by its id
+constexpr std::int16_t last_version_with_names = 12;     // from 13 on a topic goes by its id
+constexpr std::int16_t last_with_added_partitions = 11;  // from 12 on a transaction follows KIP-890
 
 std::string hint_for(error_code code) {
   switch (code) {
@@ -47,7 +48,9 @@ bool client_producer::may_pass(const batch_ptr& failed, error_code code) const {
 
 bool client_producer::is_sendable(const partition_queue& queue, client::clock::time_point now) const {
   if (queue.sealed.size() == queue.in_flight || now < queue.not_before) return false;
-  return !queue.is_retrying || queue.in_flight == 0;
+  // A broker takes any sequence from a producer that is new to it: a second batch would overtake the first's halves.
+  const bool may_be_split = options_.splits_batches && !queue.has_delivered;
+  return (!queue.is_retrying && !may_be_split) || queue.in_flight == 0;
 }
 
 void client_producer::request_new_id() {
@@ -121,6 +124,7 @@ void client_producer::send_request(broker_id to, produced batches) {
   raw_request raw;
   raw.key = protocol::api_key::produce;
   if (!has_ids) raw.version_max = last_version_with_names;
+  if (!options_.transactional_id.empty()) raw.version_max = last_with_added_partitions;
   raw.has_reply = options_.acks != 0;
   auto shared = std::make_shared<const produced>(std::move(batches));
   raw.encode = [this, shared](std::int16_t version, correlation_id id) { return encode(*shared, version, id); };
@@ -132,6 +136,7 @@ result<std::vector<std::byte>> client_producer::encode(const produced& batches, 
                                                        correlation_id id) const {
   protocol::produce_request request;
   request.acks = options_.acks;
+  if (!options_.transactional_id.empty()) request.transactional_id = options_.transactional_id;
   request.timeout_ms = static_cast<std::int32_t>(via_.options().request_timeout.count());
   for (const auto& b : batches) {
     const std::string& name = b->queue->topic->name;
@@ -183,7 +188,9 @@ void client_producer::on_reply(broker_id from, const produced& batches, result<r
         what = {p.error_code, std::string(p.error_message.value_or("")), p.base_offset};
       }
     }
-    if (may_pass(b, what.code)) {
+    if (what.code == error_code::message_too_large && options_.splits_batches && b->records > 1) {
+      split(b);
+    } else if (may_pass(b, what.code)) {
       if (wants_metadata_refresh(what.code)) via_.refresh_metadata_later();
       retry(b, fail(errc::busy, std::string(name_of(what.code)) + hint_for(what.code)));
     } else {
@@ -204,12 +211,14 @@ void client_producer::finish(const batch_ptr& done, const outcome& what) {
   remove(done);
   // A duplicate was written by an earlier try whose answer got lost.
   if (what.code == error_code::none || what.code == error_code::duplicate_sequence_number) {
+    done->queue->has_delivered = true;
     records_delivered_ += static_cast<std::uint64_t>(done->records);
     if (delivered_) delivered_(told);
     return;
   }
   records_failed_ += static_cast<std::uint64_t>(done->records);
-  if (options_.is_idempotent && id_state_ == id_state::valid) id_state_ = id_state::draining;
+  const bool needs_new_id = options_.is_idempotent && options_.transactional_id.empty();
+  if (needs_new_id && id_state_ == id_state::valid) id_state_ = id_state::draining;
   error why = fail(errc::invalid_argument, "topic '" + done->queue->topic->name + "' partition " +
                                                std::to_string(done->queue->id.value()) + ": " +
                                                std::string(name_of(what.code)) +
@@ -225,6 +234,8 @@ void client_producer::retry(const batch_ptr& failed, const error& why) {
   queue.not_before = now + options_.retry_backoff;
   // What follows a refused batch is out of order because of it: that says nothing.
   if (!last_retry_ || queue.sealed.front() == failed) last_retry_ = why;
+  if (queue.sealed.front() == failed && failed->retries++ >= options_.retries_max)
+    finish(failed, {error_code::request_timed_out, "no retry is left, last: " + why.detail, no_offset});
 }
 
 // What can't be delivered in time fails, oldest first; not while it is in flight, when nobody knows.
