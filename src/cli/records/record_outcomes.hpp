@@ -1,0 +1,46 @@
+// What became of each record, where the producer tells of batches.
+#pragma once
+
+#include <deque>
+#include <functional>
+
+#include "topic_writer.hpp"
+
+namespace jackdaw::cli {
+
+// `Note`: what the caller remembers of a record.
+template <class Note>
+class record_outcomes {
+ public:
+  // `why` is null for a record that is written. Called from within the producer, so it mustn't throw.
+  using on_outcome = std::function<void(const Note&, offset, partition_id, const error* why)>;
+
+  // `writer` isn't used after this object's end.
+  record_outcomes(topic_writer& writer, on_outcome tell) : writer_(writer), tell_(std::move(tell)) {
+    writer.producer().when_queued([this](partition_id p) { waiting_[p].push_back(std::move(next_)); });
+    writer.producer().when_delivered([this](const net::delivery& d) { finish(d, nullptr); });
+    writer.producer().when_failed([this](const net::delivery& d, const error& why) { finish(d, &why); });
+  }
+  record_outcomes(const record_outcomes&) = delete;
+  record_outcomes& operator=(const record_outcomes&) = delete;
+
+  void send(const protocol::new_record& record, Note note) {
+    next_ = std::move(note);
+    writer_.send(record);
+  }
+
+ private:
+  // The batches of a partition end in the order of their records.
+  void finish(const net::delivery& batch, const error* why) {
+    auto& notes = waiting_[batch.partition];
+    for (std::int32_t n = 0; n < batch.records; ++n, notes.pop_front())
+      tell_(notes.front(), batch.base_offset == no_offset ? no_offset : batch.base_offset + n, batch.partition, why);
+  }
+
+  topic_writer& writer_;
+  on_outcome tell_;
+  Note next_;
+  std::map<partition_id, std::deque<Note>> waiting_;
+};
+
+}  // namespace jackdaw::cli

@@ -1,0 +1,13 @@
+// SIGINT and SIGTERM for the tools that run until they are stopped.
+#pragma once
+
+namespace jackdaw::cli {
+
+// From now on a signal is only noted, and a closed pipe is an error of the write. A signal that follows the first
+// within a second is taken for the same, since `timeout` sends two; a later one ends the process.
+void catch_stop_signals();
+bool is_stop_signalled();
+// What a shell shows for a process that the signal has ended; 0 without a signal.
+int stop_signal_status();
+
+}  // namespace jackdaw::cli

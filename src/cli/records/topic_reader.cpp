@@ -1,0 +1,219 @@
+#include "topic_reader.hpp"
+
+#include <algorithm>
+
+#include "consuming.hpp"
+#include "groups/groups.hpp"
+#include "kit/offsets.hpp"
+#include "membership.hpp"
+#include "subscription.hpp"
+
+namespace jackdaw::cli {
+
+using std::chrono::milliseconds;
+using clock = std::chrono::steady_clock;
+
+namespace {
+
+class topic_reader {
+ public:
+  topic_reader(context& ctx, const reading_options& options, record_sink& sink)
+      : ctx_(ctx), client_(ctx.client()), options_(options), sink_(sink), directory_(client_), wanted_(ctx, options) {
+    positions_ = [this] { return options_.commits == commit_policy::never ? net::group_positions() : written_; };
+    handler_ = [this](std::string_view topic, partition_id p, const protocol::record_view& r) {
+      const auto added = attempt([&] { sink_.add({topic, p, r, fetcher_->current_batch().timestamp_type()}); });
+      if (!added) unwritten_ = {{std::string(topic), p}, r.offset, added.error()};
+      return added && ++records_ != options_.count && !options_.is_stopped();
+    };
+  }
+
+  reading_end run() {
+    const auto done = attempt([this] { return read_until_enough(); });
+    const auto left = group_ ? leave() : result<void>();
+    if (!done) throw failure(done.error());
+    need(left);
+    return *done;
+  }
+
+ private:
+  // A record that the sink has failed on.
+  struct unwritten_record {
+    topic_partition place;
+    offset at;
+    failure why;
+  };
+
+  bool has_group() const { return !options_.member.group.empty(); }
+  bool is_reading() const { return fetcher_ && (!group_ || group_->may_read()); }
+
+  reading_end read_until_enough() {
+    while (!options_.is_stopped()) {
+      if (records_ >= options_.count) return reading_end::counted;
+      if (options_.is_patient) wanted_.refresh();
+      if (has_group()) {
+        follow_group();
+      } else if (wanted_.is_known() && wanted_.partitions() != assigned_) {
+        assign(wanted_.partitions());
+      }
+      if (!fetcher_ && !assigned_.empty()) start_fetching();
+      if (wanted_.is_known() && (fetcher_ || assigned_.empty())) has_begun_ = true;
+      read();
+      const bool may_idle = options_.idle_limit && (options_.is_patient || is_reading());
+      if (may_idle && !has_read_ && clock::now() - last_record_ >= *options_.idle_limit) return reading_end::idle;
+    }
+    return reading_end::stopped;
+  }
+
+  void follow_group() {
+    if (!group_) {
+      if (options_.is_patient && !wanted_.is_known()) return;
+      auto member = options_.member;
+      member.topics = wanted_.topics();
+      subscribed_ = wanted_.partitions();
+      group_ = join_group(client_, std::move(member), options_.remote_assignor);
+    }
+    auto& member = *group_;
+    if (subscribed_ != wanted_.partitions() && member.subscribe(wanted_.topics())) subscribed_ = wanted_.partitions();
+    need(step_group());
+    if (member.assignment_count() == std::exchange(seen_, member.assignment_count())) return;
+    written_.clear();
+    if (options_.is_verbose) tell(member);
+    assign(member.assigned());
+  }
+
+  result<void> step_group() {
+    auto stepped = group_->step(positions_);
+    if (const auto confirmed = group_->take_confirmed(); !confirmed.empty()) sink_.on_committed(confirmed);
+    return stepped;
+  }
+
+  void assign(const net::assigned_partitions& assigned) {
+    fetcher_.reset();
+    assigned_ = assigned;
+    sink_.on_assigned(assigned_);
+    if (!assigned_.empty()) last_record_ = clock::now();
+  }
+
+  // Whatever it ends by: the others get its partitions at once, not when its session is over. The first error counts.
+  result<void> leave() {
+    result<void> left;
+    group_->stop();
+    for (const auto until = clock::now() + options_.farewell_time; clock::now() < until;
+         client_.poll(group_->wait(poll_interval))) {
+      if (auto stepped = step_group(); !stepped && left) left = stepped;
+      if (group_->is_over()) return left;
+    }
+    ctx_.note("the coordinator of " + group_named(options_.member.group) + " didn't answer the farewell");
+    return left;
+  }
+
+  void read() {
+    const milliseconds most = options_.is_patient ? retry_pause : poll_interval;
+    const milliseconds wait = group_ ? group_->wait(most) : most;
+    has_read_ = false;
+    if (!is_reading()) {
+      client_.poll(wait);
+      return;
+    }
+    const auto got = fetcher_->step(wait, handler_);
+    // Only what was written out may be committed.
+    sink_.flush();
+    for (const auto& p : fetcher_->positions()) written_[{p.topic, p.partition}] = p.next;
+    if (unwritten_) {
+      written_[unwritten_->place] = unwritten_->at;
+      throw unwritten_->why;
+    }
+    if (!got) return recover_from(got.error());
+    if (*got == 0) return;
+    has_read_ = true;
+    last_record_ = clock::now();
+    if (group_ && options_.commits == commit_policy::each_round) group_->commit_soon();
+  }
+
+  // Retention, a truncation or a deletion took what was to be read next. What was handed out is not handed out again.
+  void recover_from(const error& why) {
+    const bool is_deleted = options_.is_patient && why.code == errc::not_found;
+    if (why.code != errc::out_of_range && !is_deleted) throw failure(why);
+    fetcher_.reset();
+  }
+
+  void tell(const membership& member) const {
+    std::string text = group_named(options_.member.group) + " generation " + std::to_string(member.generation()) + ":";
+    if (member.assigned().empty()) text += " no partitions";
+    for (const auto& [topic, partitions] : member.assigned()) text += ' ' + topic + ':' + format_partitions(partitions);
+    ctx_.note(text);
+  }
+
+  void start_fetching() {
+    auto fetching = options_.fetching;
+    fetching.lane = net::client_lane::fetches;
+    fetcher_ = std::make_unique<net::client_fetcher>(client_, fetching);
+    const auto started = attempt([this] {
+      auto was = written_;
+      if (group_ && was.empty()) was = fetch_committed(directory_, options_.member.group);
+      for (const auto& [topic, partitions] : assigned_) add_topic(topic, partitions, was);
+    });
+    if (started) return;
+    fetcher_.reset();
+    if (!options_.is_patient || !may_pass(started.error())) throw failure(started.error());
+    ctx_.note("trying again: " + started.error().text);
+    wanted_.refresh_soon();
+  }
+
+  // From where the reader was, as long as the log holds that; else from where the user wants to start.
+  void add_topic(const std::string& topic, const std::vector<partition_id>& partitions, committed_offsets& was) {
+    const auto found = attempt([&] { return find_topic(client_, topic); });
+    if (!found && found.error().status == exit_status::not_found) return;  // deleted since it was assigned
+    if (!found) throw failure(found.error());
+    auto begins = list_offsets(client_, topic, partitions, earliest_offset);
+    auto ends = list_offsets(client_, topic, partitions, latest_offset);
+    auto starts = options_.start ? resolve(client_, topic, partitions, *options_.start) : ends;
+    if (options_.first_position && !has_begun_) {
+      for (const auto& [p, first] : resolve(client_, topic, partitions, *options_.first_position))
+        was[{topic, p}] = first;
+    }
+    for (const partition_id p : partitions) {
+      // All records of a partition that was made after the start are new to a reader.
+      if (!group_ && has_begun_) was.try_emplace({topic, p}, begins[p]);
+      const auto at = was.find({topic, p});
+      const bool is_there = at != was.end() && at->second >= begins[p] && at->second <= ends[p];
+      const auto name = "topic '" + topic + "' partition " + std::to_string(p.value());
+      if (!is_there && !options_.start)
+        throw usage(name + " has no offset to go on from, and the reset policy is none");
+      const offset from = std::clamp(is_there ? at->second : starts[p], begins[p], std::max(begins[p], ends[p]));
+      if (at != was.end() && !is_there) {
+        ctx_.note(name + " has no offset " + std::to_string(at->second.value()) +
+                  (group_ ? " any more, where the group was" : "") + "; it goes on at " + std::to_string(from.value()));
+      }
+      fetcher_->add(topic, p, from);
+    }
+  }
+
+  context& ctx_;
+  net::client& client_;
+  const reading_options& options_;
+  record_sink& sink_;
+  coordinators directory_;
+  subscription wanted_;
+  std::unique_ptr<membership> group_;
+  net::assigned_partitions subscribed_;  // the wanted partitions when the group was last told
+  net::assigned_partitions assigned_;
+  unique_function<net::group_positions()> positions_;
+  net::client_fetcher::on_record handler_;
+  std::unique_ptr<net::client_fetcher> fetcher_;
+  net::group_positions written_;
+  std::optional<unwritten_record> unwritten_;
+  std::uint64_t seen_ = 0;
+  std::uint64_t records_ = 0;
+  bool has_begun_ = false;  // the partitions of the start have their positions
+  bool has_read_ = false;   // in the last round
+  clock::time_point last_record_ = clock::now();
+};
+
+}  // namespace
+
+reading_end read_topics(context& ctx, const reading_options& options, record_sink& sink) {
+  return topic_reader(ctx, options, sink).run();
+}
+
+}  // namespace jackdaw::cli

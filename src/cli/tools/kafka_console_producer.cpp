@@ -1,0 +1,133 @@
+// kafka-console-producer: lines of standard input become records.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cstring>
+
+#include "jackdaw/base/counted.hpp"
+#include "jackdaw/cli/terminal.hpp"
+#include "kit/text_input.hpp"
+#include "record_tools.hpp"
+#include "records/line_reader.hpp"
+#include "records/stop_signals.hpp"
+#include "records/topic_writer.hpp"
+
+namespace jackdaw::cli::kafka_console_producer {
+namespace {
+
+constexpr std::string_view usual_reader = "org.apache.kafka.tools.LineMessageReader";
+
+// As with Kafka's tool, a record that isn't written is told of, and ends the tool only with --sync.
+class line_feed {
+ public:
+  line_feed(topic_writer& to, line_reader lines, bool is_sync) : to_(to), lines_(std::move(lines)), is_sync_(is_sync) {
+    if (!is_sync)
+      to.producer().when_failed([](const net::delivery& d, const error& why) { tell_loss(d.records, why.detail); });
+  }
+
+  void read_input() {
+    const bool has_prompt = ::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0;
+    record_splitter input("\n");
+    std::vector<char> chunk(64 * 1024);
+    for (ssize_t got = 1; got != 0;) {
+      if (has_prompt) write_out(">");
+      while (!is_stop_signalled() && !to_.producer().step(retry_pause, STDIN_FILENO)) continue;
+      if (is_stop_signalled()) return;
+      got = ::read(STDIN_FILENO, chunk.data(), chunk.size());
+      if (got < 0) throw failure{exit_status::failed, std::string("the input can't be read, ") + std::strerror(errno)};
+      need(got == 0 ? input.finish() : input.add({chunk.data(), static_cast<std::size_t>(got)}));
+      while (const auto line = input.next()) add_lines(*line);
+    }
+  }
+
+ private:
+  static void tell_loss(std::int32_t records, const std::string& why) {
+    fmt::print(stderr, "ERROR {} not written: {}\n", counted(static_cast<std::uint64_t>(records), "record"), why);
+  }
+
+  // To Java a carriage return ends a line, too.
+  void add_lines(std::string_view text) {
+    if (text.ends_with('\r')) text.remove_suffix(1);
+    for (auto end = text.find('\r'); end != std::string_view::npos; end = text.find('\r')) {
+      add_line(text.substr(0, end));
+      text.remove_prefix(end + 1);
+    }
+    add_line(text);
+  }
+
+  void add_line(std::string_view line) {
+    auto record = lines_.read(line);
+    record.timestamp = {wall_clock_ms()};
+    const auto sent = attempt([&] { to_.send(record); });
+    if (!sent && (is_sync_ || is_stop_signalled())) throw failure(sent.error());
+    if (!sent) return tell_loss(1, sent.error().text);
+    if (!is_sync_) return;
+    to_.producer().flush();
+    if (const auto& why = to_.producer().first_failure()) throw failure(*why);
+  }
+
+  topic_writer& to_;
+  line_reader lines_;
+  bool is_sync_;
+};
+
+void produce(context& ctx, const given_flags& given) {
+  if (const auto name = given.find("--line-reader"); name && *name != usual_reader)
+    throw usage(fmt::format("the reader {} can't be loaded, there is no Java; {} is built in", *name, usual_reader));
+  line_reader lines(properties_of_flags(given, "--reader-config", "--reader-property"));
+  if (const auto ms = given.number("--request-timeout-ms", 1, java_int_max)) ctx.timeout = fmt::format("{}ms", *ms);
+  auto all = prepare_client(ctx, given, "console-producer",
+                            {{"--batch-size", "batch.size"},
+                             {"--max-partition-memory-bytes", "batch.size"},
+                             {"--max-block-ms", "max.block.ms"},
+                             {"--max-memory-bytes", "buffer.memory"},
+                             {"--message-send-max-retries", "retries"},
+                             {"--metadata-expiry-ms", "metadata.max.age.ms"},
+                             {"--request-required-acks", "acks"},
+                             {"--retry-backoff-ms", "retry.backoff.ms"},
+                             {"--timeout", "linger.ms"}});
+  // Kafka's tool overrides the property, too.
+  all["compression.type"] =
+      given.has("--compression-codec") ? given.find("--compression-codec").value_or("gzip") : "none";
+  if (all.contains("transactional.id")) throw usage("this tool writes no transactions; leave transactional.id out");
+  topic_writer writer(ctx, given.value("--topic"), writing_options_of(all));
+  const auto fed = attempt([&] { line_feed(writer, std::move(lines), given.has("--sync")).read_input(); });
+  // What was read before a bad line is still delivered.
+  writer.producer().flush();
+  if (!fed) throw failure(fed.error());
+  exit_if_signalled();
+}
+
+}  // namespace
+
+tool declare() {
+  return {
+      .summary = "Writes each line of standard input as a record",
+      .flags = {bootstrap_server,
+                {"--topic", "TOPIC", "Where the records go"},
+                {"--reader-property --property", "KEY=VALUE",
+                 "How a line is cut: parse.key, key.separator, parse.headers, headers.delimiter, headers.separator, "
+                 "headers.key.separator, null.marker, ignore.error"},
+                {"--reader-config", "FILE", "Such properties in a file"},
+                {"--line-reader", "CLASS", "Only org.apache.kafka.tools.LineMessageReader"},
+                {"--command-config --producer.config", "FILE", command_config.help, flag_role::client_file},
+                {"--command-property --producer-property", "KEY=VALUE", command_property.help,
+                 flag_role::client_property},
+                {"--sync", "", "Waits for each record, and ends with status 1 when one isn't written"},
+                {"--compression-codec", "[CODEC]", "none, gzip, snappy, lz4 or zstd; without a name gzip"},
+                {"--request-required-acks", "ACKS",
+                 "Who must have a record: 0 nobody, 1 the leader, all in-sync replicas"},
+                {"--batch-size", "BYTES", "Largest batch"},
+                {"--max-partition-memory-bytes", "BYTES", "The same"},
+                {"--timeout", "MS", "How long a batch waits for more records"},
+                {"--max-block-ms", "MS", "How long a record waits for a broker and the topic"},
+                {"--max-memory-bytes", "BYTES", "Room for records that aren't written yet"},
+                {"--message-send-max-retries", "COUNT", "How often a batch is sent again; else for two minutes"},
+                {"--retry-backoff-ms", "MS", "The pause before that"},
+                {"--request-timeout-ms", "MS", "How long a broker may take to answer"},
+                {"--metadata-expiry-ms", "MS", "How often it looks for new partitions"},
+                {"--socket-buffer-size", "BYTES", "Changes nothing: the kernel sizes the buffers"}},
+      .actions = {{"", "", "produce", produce, "--topic"}}};
+}
+
+}  // namespace jackdaw::cli::kafka_console_producer

@@ -1,0 +1,100 @@
+// kafka-verifiable-producer: writes numbers, and a line of JSON for what became of each.
+#include "jackdaw/cli/terminal.hpp"
+#include "record_tools.hpp"
+#include "records/record_outcomes.hpp"
+#include "records/stop_signals.hpp"
+
+namespace jackdaw::cli::kafka_verifiable_producer {
+namespace {
+
+using std::chrono::steady_clock;
+
+struct numbered_record {
+  std::optional<std::string> key;
+  std::string value;
+};
+
+void print_outcome(std::string_view topic, const numbered_record& sent, offset at, partition_id partition,
+                   const error* why) {
+  json_event event(why == nullptr ? "producer_send_success" : "producer_send_error");
+  event.add_text("key", sent.key).add_text("value", sent.value).add("topic", topic);
+  if (why == nullptr) {
+    event.add("partition", partition).add("offset", at);
+  } else {
+    event.add_text("exception", "class org.apache.kafka.common.KafkaException").add_text("message", why->detail);
+  }
+  event.print();
+  std::fflush(stdout);
+}
+
+writing_options options_of(context& ctx, const given_flags& given) {
+  auto all = prepare_client(ctx, given, "producer-1", {});
+  all.try_emplace("acks", given.find("--acks").value_or("-1"));
+  all.try_emplace("retries", "0");  // so that a checker sees each failure
+  if (all.contains("transactional.id")) throw usage("this tool writes no transactions; leave transactional.id out");
+  auto options = writing_options_of(all);
+  // Without idempotence a retry could overtake, and an outcome be told of the wrong record.
+  if (!options.producer.is_idempotent) options.producer.in_flight_max = 1;
+  return options;
+}
+
+void produce(context& ctx, const given_flags& given) {
+  const auto topic = given.value("--topic");
+  const auto count = given.number("--max-messages").value_or(-1);
+  const auto rate = given.number("--throughput").value_or(-1);
+  const auto keys = given.number("--repeating-keys", 1);
+  const auto prefix = given.has("--value-prefix") ? std::to_string(*given.number("--value-prefix")) + '.' : "";
+  const auto first_time =
+      given.number("--message-create-time", -1, std::numeric_limits<std::int64_t>::max() / 2).value_or(-1);
+  topic_writer writer(ctx, topic, options_of(ctx, given));
+  record_outcomes<numbered_record> outcomes(writer, [&](const auto&... outcome) { print_outcome(topic, outcome...); });
+  json_event("startup_complete").print();
+  const auto start = steady_clock::now();
+  const auto time_shift = first_time < 0 ? 0 : first_time - wall_clock_ms();
+  std::int64_t sent = 0;
+  for (; sent != count && !is_stop_signalled(); ++sent) {
+    write_out("");
+    const numbered_record next{keys ? std::optional(std::to_string(sent % *keys)) : std::nullopt,
+                               prefix + std::to_string(sent)};
+    const protocol::new_record record{{wall_clock_ms() + time_shift},
+                                      next.key ? std::optional(as_bytes(*next.key)) : std::nullopt,
+                                      as_bytes(next.value),
+                                      {}};
+    if (const auto taken = attempt([&] { outcomes.send(record, next); }); !taken) {
+      const error why = fail(errc::invalid_argument, taken.error().text);
+      print_outcome(topic, next, no_offset, {}, &why);
+    }
+    if (sent + 1 != count) writer.pace(start, static_cast<std::uint64_t>(sent + 1), static_cast<double>(rate));
+  }
+  writer.producer().flush();
+  json_event("shutdown_complete").print();
+  const auto acked = static_cast<std::int64_t>(writer.producer().records_delivered());
+  const double average =
+      static_cast<double>(acked) / std::chrono::duration<double>(steady_clock::now() - start).count();
+  json_event("tool_data")
+      .add("sent", sent)
+      .add("acked", acked)
+      .add("target_throughput", rate)
+      .add("avg_throughput", average)
+      .print();
+  exit_if_signalled();
+}
+
+}  // namespace
+
+tool declare() {
+  return {.summary = "Writes the numbers from 0 on, and prints a line of JSON for what became of each",
+          .syntax = flag_syntax::words,
+          .flags = {bootstrap_server,
+                    {"--topic", "TOPIC", "Where the records go"},
+                    {"--max-messages", "COUNT", "How many; else until it is stopped"},
+                    {"--throughput", "RATE", "Records per second at most; -1: no limit"},
+                    {"--acks", "ACKS", "Who must have a record: 0 nobody, 1 the leader, -1 all in-sync replicas"},
+                    {"--message-create-time", "MS", "The timestamp of the first record, since 1970"},
+                    {"--value-prefix", "NUMBER", "Stands with a dot before each value"},
+                    {"--repeating-keys", "COUNT", "Keys are the numbers below this one, in turn"},
+                    {"--command-config --producer.config", "FILE", command_config.help, flag_role::client_file}},
+          .actions = {{"", "", "", produce, "--topic"}}};
+}
+
+}  // namespace jackdaw::cli::kafka_verifiable_producer
