@@ -198,14 +198,18 @@ class ThreeNodes(Tools):
             rows = [line.split() for line in self.tool('metadata-quorum', 'describe', '--replication').splitlines()]
             return [row for row in rows if row[-1] in ('Leader', 'Follower')]
         node, directory, *_ = voters()[-1]
+        standby = (self.nodes.controllers or self.nodes.brokers)[int(node) % CONTROLLERS_FROM]
+        at_standby = ('--bootstrap-controller', re.findall(r'CONTROLLER://([^, ]+)', ' '.join(standby.arguments))[0])
+        self.assertIn('LeaderId:', self.offline('metadata-quorum', *at_standby, 'describe', '--status'))
+        self.offline('features', *at_standby, 'disable', '--feature', 'group.version', '--dry-run')
+        self.offline('reassign-partitions', *at_standby, '--list')
         remove = ('metadata-quorum', 'remove-controller', '-i', node, '-d', directory)
         self.assertIn('DRY RUN', self.tool(*remove, '--dry-run'))
         self.assertEqual(len(voters()), 3)
         self.tool(*remove)
         self.assertEqual(len(voters()), 2)
-        controller = (self.nodes.controllers or self.nodes.brokers)[int(node) % CONTROLLERS_FROM]
         settings = self.folder / 'controller.properties'
-        settings.write_text('\n'.join(controller.arguments[1::2]))
+        settings.write_text('\n'.join(standby.arguments[1::2]))
         add = ('metadata-quorum', '--command-config', settings, 'add-controller')
         self.assertIn(f'DRY RUN of adding controller {node} with directory id {directory}', self.tool(*add, '--dry-run'))
         self.assertEqual(len(voters()), 2)

@@ -25,6 +25,9 @@ struct node_list {
   std::vector<listed_node> nodes;
 };
 
+// Controllers don't pass requests on to the active one, as brokers do. For a context whose addresses are controllers',
+// before its client is made.
+void turn_to_active_controller(context& ctx);
 node_list list_nodes(net::client& client, node_kind kind, bool with_fenced = false);
 void unregister_node(net::client& client, node_kind kind, broker_id id);
 

@@ -15,7 +15,7 @@ void cluster_id(context& ctx, const given_flags& given) {
 template <node_kind Kind>
 void unregister(context& ctx, const given_flags& given) {
   const auto id = node_id_of(given, "--id");
-  unregister_node(ctx.client(), Kind, id);
+  unregister_node(client_of_quorum(ctx, given), Kind, id);
   context::print(
       fmt::format("{} {} is no longer registered.\n", Kind == node_kind::broker ? "Broker" : "Controller", id.value()));
 }

@@ -62,7 +62,7 @@ levels levels_asked(const given_flags& given, level_change how) {
 // `verb`: "upgrade", "downgrade" or "disable".
 void change(context& ctx, const given_flags& given, std::string_view verb, level_change how, const levels& all) {
   const bool is_dry = given.has("--dry-run");
-  const auto refusals = change_levels(ctx.client(), {all.begin(), all.end()}, how, is_dry);
+  const auto refusals = change_levels(client_of_quorum(ctx, given), {all.begin(), all.end()}, how, is_dry);
   for (const auto& [name, level] : all) {
     const auto to = verb == "disable" ? "" : fmt::format(" to {}", level);
     if (const auto why = refusals.find(name); why != refusals.end()) {

@@ -97,7 +97,7 @@ void print_replication(const quorum_answer& quorum, bool is_for_people) {
 void describe(context& ctx, const given_flags& given) {
   const bool is_for_people = given.has("--human-readable");
   if (is_for_people && given.has("--status")) throw misuse("--human-readable goes only with --replication");
-  const auto quorum = ask_for_quorum(ctx.client());
+  const auto quorum = ask_for_quorum(client_of_quorum(ctx, given));
   if (given.has("--replication")) return print_replication(quorum, is_for_people);
   print_status(quorum, list_nodes(ctx.client(), kind_asked(given)).cluster_id);
 }
@@ -112,7 +112,7 @@ void add_controller(context& ctx, const given_flags& given) {
   const auto meta = meta_properties_in(disk, config.metadata_log_dir);
   if (!meta) throw usage(config.metadata_log_dir + " has no meta.properties: run this where the new controller runs");
   const bool is_dry = given.has("--dry-run");
-  if (!is_dry) add_to_voters(ctx.client(), config.node_id, meta->directory_id, listeners);
+  if (!is_dry) add_to_voters(client_of_quorum(ctx, given), config.node_id, meta->directory_id, listeners);
   std::vector<std::string> endpoints;
   for (const auto& l : listeners) endpoints.push_back(l.name + "://" + net::to_string({l.host, l.port}));
   context::print(fmt::format("{} controller {} with directory id {} and endpoints: {}\n",
@@ -124,7 +124,7 @@ void remove_controller(context& ctx, const given_flags& given) {
   const auto id = node_id_of(given, "--controller-id");
   const auto directory = parse_directory_id(given.value("--controller-directory-id"));
   const bool is_dry = given.has("--dry-run");
-  if (!is_dry) remove_from_voters(ctx.client(), id, directory);
+  if (!is_dry) remove_from_voters(client_of_quorum(ctx, given), id, directory);
   context::print(fmt::format("{} KRaft controller {} with directory id {}\n",
                              is_dry ? "DRY RUN of removing" : "Removed", id.value(), to_string(directory)));
   if (!given.has("--unregister")) return;

@@ -269,8 +269,8 @@ void cancel(context& ctx, const given_flags& given) {
   clear_throttles(ctx, given, moves);
 }
 
-void list(context& ctx, const given_flags&) {
-  const auto all = list_moves(ctx.client());
+void list(context& ctx, const given_flags& given) {
+  const auto all = list_moves(client_of_quorum(ctx, given));
   say(all.empty() ? "No partition reassignments found." : "Current partition reassignments:");
   const auto part = [](const char* name, const broker_ids& ids) {
     return ids.empty() ? "" : fmt::format(" {}: {}.", name, listed(ids));

@@ -82,6 +82,11 @@ node_kind kind_asked(const given_flags& given) {
   return given.has("--bootstrap-controller") ? node_kind::controller : node_kind::broker;
 }
 
+net::client& client_of_quorum(context& ctx, const given_flags& given) {
+  if (kind_asked(given) == node_kind::controller) turn_to_active_controller(ctx);
+  return ctx.client();
+}
+
 broker_id node_id_of(const given_flags& given, std::string_view flag_name) {
   const auto id = given.number(flag_name, 0, std::numeric_limits<std::int32_t>::max());
   if (!id) throw misuse(fmt::format("{} is missing", flag_name));

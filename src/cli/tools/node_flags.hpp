@@ -12,6 +12,8 @@ namespace jackdaw::cli {
 inline constexpr std::string_view servers_or_controllers = "--bootstrap-server|--bootstrap-controller";
 
 node_kind kind_asked(const given_flags& given);
+// For what only the active controller answers; called in place of the first ctx.client().
+net::client& client_of_quorum(context& ctx, const given_flags& given);
 broker_id node_id_of(const given_flags& given, std::string_view flag_name);
 // "1,2,3"
 std::vector<std::int32_t> broker_list_of(const given_flags& given);
