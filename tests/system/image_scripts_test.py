@@ -74,6 +74,8 @@ class ImageScripts(unittest.TestCase):
         node = self.container(self.steps / 'run', CLUSTER_ID=CLUSTER)
         self.assertEqual(node.process.wait(30), 1, 'run checks the id')
         self.assertIn(CLUSTER, node.output())
+        shutil.rmtree(self.root / 'data')
+        self.container(self.steps / 'launch', CLUSTER_ID=CLUSTER).said(f'cluster {CLUSTER}')
 
     def test_first_controllers_and_first_scripts_count_once(self) -> None:
         for folder in 'docker-entrypoint-initdb.d', 'bitnami/kafka':

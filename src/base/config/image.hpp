@@ -25,7 +25,7 @@ result<std::string> secret_in_file(const std::string& path, read_file_function r
 result<variable_list> with_file_variables(const variable_list& environment, read_file_function read_file);
 
 // Before read_listeners: what the images' own server.properties say of listeners.
-void default_image_listeners(settings& to, read_file_function read_file);
+void default_image_listeners(settings& to, const variable_list& environment, read_file_function read_file);
 // After read_listeners: keys, certificates and logins that no setting names.
 void add_image_security(settings& to, const broker_config& config, const variable_list& environment,
                         read_file_function read_file);

@@ -19,10 +19,16 @@ bool has_unknown_host_name(read_file_function read_file) {
 
 }  // namespace
 
-void default_image_listeners(settings& to, read_file_function read_file) {
+void default_image_listeners(settings& to, const variable_list& environment, read_file_function read_file) {
   const bool is_alone = !to.has("controller.quorum.voters") && !to.has("controller.quorum.bootstrap.servers");
   if (is_alone && !to.has("listeners") && !to.has("advertised.listeners") && has_unknown_host_name(read_file))
     to.fill_in("advertised.listeners", "PLAINTEXT://localhost:9092");
+  const auto zookeeper = variable_value(environment, "KAFKA_ZOOKEEPER_CONNECT") +
+                         variable_value(environment, "KAFKA_CFG_ZOOKEEPER_CONNECT");
+  if (is_alone && !zookeeper.empty() && !zookeeper.starts_with("localhost:")) {
+    to.warn("This node is a cluster by itself, whoever else names the ZooKeeper " + zookeeper +
+            ": several nodes find each other by controller.quorum.voters");
+  }
   constexpr std::string_view protocols = "listener.security.protocol.map";
   if (to.has(protocols)) return;
   const auto has_listener = [all = to.list("listeners")](std::string_view prefix) {

@@ -247,7 +247,7 @@ result<loaded_config> load_broker_config(const config_input& input) {
   if (given->is_in_container) default_in_container(s);
   read_identity(s, out.config);
   default_listeners(s, given->has_file_or_variables, given->is_in_container);
-  if (given->is_in_container) default_image_listeners(s, input.read_file);
+  if (given->is_in_container) default_image_listeners(s, given->environment, input.read_file);
   read_listeners(s, out.config);
   if (given->is_in_container) {
     add_image_security(s, out.config, given->environment, input.read_file);

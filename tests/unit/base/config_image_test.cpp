@@ -178,6 +178,11 @@ TEST_F(config_image, a_host_name_that_nobody_knows_is_not_advertised) {
   EXPECT_EQ(shown(loaded(in).advertised_listeners), "PLAINTEXT://:9092/PLAINTEXT ");
 }
 
+TEST_F(config_image, brokers_of_one_zookeeper_are_told_that_they_are_apart) {
+  set({{"KAFKA_ZOOKEEPER_CONNECT", "zookeeper:2181"}});
+  EXPECT_THAT(warnings(in), ::testing::Contains(HasSubstr("a cluster by itself")));
+}
+
 TEST_F(config_image, the_usual_listeners_need_no_protocol_map) {
   set({{"KAFKA_LISTENERS", "PLAINTEXT://:1,CONTROLLER://:2,PLAINTEXT_HOST://:3"}});
   EXPECT_EQ(shown(loaded(in).listeners), "PLAINTEXT://:1/PLAINTEXT PLAINTEXT_HOST://:3/PLAINTEXT ");
