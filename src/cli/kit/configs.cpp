@@ -1,9 +1,11 @@
 #include "configs.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 #include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
+#include "jackdaw/protocol/messages/list_config_resources.hpp"
 
 namespace jackdaw::cli {
 
@@ -14,17 +16,18 @@ namespace {
 struct type_name {
   std::string_view name;
   resource_type type;
+  std::int8_t own_source;
 };
-constexpr type_name types[] = {{"topic", resource_type::topic},
-                               {"broker", resource_type::broker},
-                               {"broker-logger", resource_type::broker_logger},
-                               {"group", resource_type::group},
-                               {"client-metrics", resource_type::client_metrics}};
+constexpr type_name types[] = {{"topic", resource_type::topic, source_topic},
+                               {"broker", resource_type::broker, 2},
+                               {"broker-logger", resource_type::broker_logger, 6},
+                               {"group", resource_type::group, 8},
+                               {"client-metrics", resource_type::client_metrics, 7}};
 
 // What belongs to one broker is asked of that broker; the rest of anybody.
 broker_id broker_for(net::client& client, const resource& of) {
   const bool is_brokers = of.type == resource_type::broker || of.type == resource_type::broker_logger;
-  if (!is_brokers || of.name.empty()) return net::client::any_broker;
+  if (!is_brokers || of.name.empty() || of.is_at_controller) return net::client::any_broker;
   need(client.refresh_metadata(std::vector<std::string>{}));
   std::int32_t id = -1;
   std::from_chars(of.name.data(), of.name.data() + of.name.size(), id);
@@ -41,6 +44,12 @@ std::string resource::describe() const {
     if (t.type == type) return std::string(t.name) + " '" + (name.empty() ? "default" : name) + "'";
   }
   return name;
+}
+
+std::int8_t resource::own_source() const noexcept {
+  constexpr std::int8_t source_all_brokers = 3;
+  if (type == resource_type::broker && name.empty()) return source_all_brokers;
+  return std::ranges::find(types, type, &type_name::type)->own_source;
 }
 
 resource parse_resource(std::string_view type, std::string_view name) {
@@ -78,17 +87,41 @@ net::answer<protocol::describe_configs_response> describe_configs(context& ctx, 
   auto to = broker_for(client, of);
   protocol::describe_configs_request request;
   request.include_synonyms = true;
-  auto& asked = request.resources.emplace_back();
-  asked.resource_type = static_cast<std::int8_t>(of.type);
-  asked.resource_name = of.name;
-  asked.configuration_keys.reset();
-  if (!keys.empty()) asked.configuration_keys.emplace(keys.begin(), keys.end());
+  request.resources.push_back({static_cast<std::int8_t>(of.type), of.name, std::nullopt, {}});
+  if (!keys.empty()) request.resources.back().configuration_keys.emplace(keys.begin(), keys.end());
   request.include_documentation = with_documentation;
   auto answered = need(client.call<protocol::describe_configs_response>(request, to));
   if (answered.body.results.empty()) throw refused(of.describe(), error_code::resource_not_found);
   const auto& result = answered.body.results.front();
   if (result.error_code != error_code::none) throw refused(of.describe(), result.error_code, result.error_message);
   return answered;
+}
+
+net::answer<protocol::describe_configs_response> describe_topic_configs(net::client& client,
+                                                                        const std::vector<std::string>& topics,
+                                                                        const std::vector<std::string>& keys) {
+  std::optional<std::vector<std::string_view>> wanted;
+  if (!keys.empty()) wanted.emplace(keys.begin(), keys.end());
+  protocol::describe_configs_request request;
+  for (const auto& name : topics)
+    request.resources.push_back({static_cast<std::int8_t>(resource_type::topic), name, wanted, {}});
+  return need(client.call<protocol::describe_configs_response>(request));
+}
+
+std::vector<std::string> list_config_resources(net::client& client, resource_type type) {
+  const auto answered = need(client.call_as<protocol::list_config_resources_response>([type](std::int16_t version) {
+    protocol::list_config_resources_request request;
+    // Version 0 lists subscriptions only.
+    if (version > 0) request.resource_types.push_back(static_cast<std::int8_t>(type));
+    return request;
+  }));
+  if (answered.body.error_code != error_code::none) throw refused("the list of settings", answered.body.error_code);
+  std::vector<std::string> names;
+  for (const auto& r : answered.body.config_resources) {
+    if (r.resource_type == static_cast<std::int8_t>(type)) names.emplace_back(r.resource_name);
+  }
+  std::ranges::sort(names);
+  return names;
 }
 
 void change_configs(context& ctx, const resource& of, const std::vector<config_change>& changes, bool validate_only) {

@@ -1,4 +1,4 @@
-// DescribeConfigs and IncrementalAlterConfigs for the verbs of topic and config.
+// DescribeConfigs, IncrementalAlterConfigs and ListConfigResources, for verbs and tools.
 #pragma once
 
 #include <string>
@@ -16,9 +16,12 @@ enum class resource_type : std::int8_t { topic = 2, broker = 4, broker_logger = 
 
 struct resource {
   resource_type type = resource_type::topic;
-  std::string name;  // empty: all brokers
+  std::string name;               // empty: all brokers
+  bool is_at_controller = false;  // the client talks to a controller, which names no brokers
 
   std::string describe() const;
+  // The source of the settings that are set on this very resource.
+  std::int8_t own_source() const noexcept;
 };
 
 // "topic", "broker", "broker-logger", "group", "client-metrics"; for a broker the name is its id or "default".
@@ -35,6 +38,16 @@ struct config_change {
 inline constexpr std::int8_t source_topic = 1;
 inline constexpr std::int8_t source_default = 5;
 const char* name_of_config_source(std::int8_t source) noexcept;
+
+using described_resource = protocol::describe_configs_response::describe_configs_result;
+using described_config = protocol::describe_configs_response::describe_configs_resource_result;
+
+// In one request; all settings where `keys` is empty. Each result's error code is the caller's.
+net::answer<protocol::describe_configs_response> describe_topic_configs(net::client& client,
+                                                                        const std::vector<std::string>& topics,
+                                                                        const std::vector<std::string>& keys = {});
+// Sorted names of groups or subscriptions that have settings.
+std::vector<std::string> list_config_resources(net::client& client, resource_type type);
 
 // The answer holds one result, without error. Without `keys` it has all settings that the broker lists.
 net::answer<protocol::describe_configs_response> describe_configs(context& ctx, const resource& of,

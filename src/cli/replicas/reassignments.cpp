@@ -6,11 +6,11 @@
 #include "directory_moves.hpp"
 #include "jackdaw/cli/terminal.hpp"
 #include "jackdaw/protocol/messages/alter_partition_reassignments.hpp"
-#include "jackdaw/protocol/messages/describe_topic_partitions.hpp"
 #include "jackdaw/protocol/messages/elect_leaders.hpp"
 #include "jackdaw/protocol/messages/list_partition_reassignments.hpp"
 #include "kit/configs.hpp"
 #include "kit/offsets.hpp"
+#include "replicas/eligible_replicas.hpp"
 
 namespace jackdaw::cli {
 
@@ -26,32 +26,17 @@ std::string named(std::string_view topic, partition_id id) {
 
 // Who could lead a partition that nobody leads is told by a newer request only.
 void add_eligible(net::client& client, std::vector<partition_state>& all) {
-  protocol::describe_topic_partitions_request asked;
-  std::map<topic_partition, partition_state*> without_leader;
-  for (auto& p : all) {
-    if (p.leader.value() >= 0) continue;
-    without_leader[{p.topic, p.id}] = &p;
-    if (asked.topics.empty() || asked.topics.back().name != p.topic) asked.topics.emplace_back().name = p.topic;
+  std::set<std::string> topics;
+  for (const auto& p : all) {
+    if (p.leader.value() < 0) topics.insert(p.topic);
   }
-  std::optional<protocol::describe_topic_partitions_request::cursor_entry> from;
-  std::string from_topic;
-  while (!asked.topics.empty()) {
-    asked.cursor = from;
-    auto answered = client.call<protocol::describe_topic_partitions_response>(asked);
-    if (!answered) return;
-    for (const auto& t : answered->body.topics) {
-      for (const auto& p : t.partitions) {
-        const auto at = without_leader.find({std::string(t.name.value_or("")), p.partition_index});
-        if (at == without_leader.end()) continue;
-        if (p.eligible_leader_replicas) at->second->eligible = *p.eligible_leader_replicas;
-        if (p.last_known_elr) at->second->last_known_eligible = *p.last_known_elr;
-      }
-    }
-    if (!answered->body.next_cursor) return;
-    from_topic = std::string(answered->body.next_cursor->topic_name);
-    auto& next = from.emplace(protocol::describe_topic_partitions_request::cursor_entry{});
-    next.topic_name = from_topic;
-    next.partition_index = answered->body.next_cursor->partition_index;
+  const auto found = attempt([&] { return describe_eligible(client, {topics.begin(), topics.end()}); });
+  if (!found) return;
+  for (auto& p : all) {
+    const auto at = found->find({p.topic, p.id});
+    if (p.leader.value() >= 0 || at == found->end()) continue;
+    p.eligible = at->second.eligible;
+    p.last_known_eligible = at->second.last_known;
   }
 }
 
@@ -142,17 +127,9 @@ replica_sizes sizes_in_bytes(net::client& client, const std::set<topic_partition
 
 topic_settings settings_of(net::client& client, const std::vector<std::string>& topics,
                            const std::vector<std::string>& keys, bool with_defaults) {
-  protocol::describe_configs_request asked;
-  for (const auto& topic : topics) {
-    auto& r = asked.resources.emplace_back();
-    r.resource_type = static_cast<std::int8_t>(resource_type::topic);
-    r.resource_name = topic;
-    auto& wanted = r.configuration_keys.emplace();
-    for (const auto& key : keys) wanted.emplace_back(key);
-  }
   topic_settings out;
   if (topics.empty()) return out;
-  auto answered = need(client.call<protocol::describe_configs_response>(asked));
+  const auto answered = describe_topic_configs(client, topics, keys);
   for (const auto& r : answered.body.results) {
     for (const auto& c : r.configs) {
       if (!with_defaults && c.config_source != source_topic) continue;

@@ -5,9 +5,6 @@
 #include <set>
 
 #include "jackdaw/base/shell_words.hpp"
-#include "jackdaw/protocol/messages/create_acls.hpp"
-#include "jackdaw/protocol/messages/delete_acls.hpp"
-#include "jackdaw/protocol/messages/describe_acls.hpp"
 #include "jackdaw/security/access.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "jackdaw/security/needed_rights.hpp"
@@ -18,33 +15,9 @@ using metadata::acl;
 using metadata::acl_operation;
 using metadata::acl_permission;
 using metadata::pattern_type;
-using protocol::error_code;
 
 std::string principal_named(const std::string& user) {
   return user.find(':') == std::string::npos ? "User:" + user : user;
-}
-
-std::vector<acl> fetch_acls(context& ctx) {
-  auto& client = ctx.client();
-  protocol::describe_acls_request all;
-  constexpr std::int8_t any_number = 1;
-  all.resource_type_filter = all.pattern_type_filter = all.operation = all.permission_type = any_number;
-  all.resource_name_filter.reset();
-  all.principal_filter.reset();
-  all.host_filter.reset();
-  auto answered = need(client.call<protocol::describe_acls_response>(all));
-  const auto& body = answered.body;
-  if (body.error_code != error_code::none) throw refused("the ACLs", body.error_code, body.error_message);
-  std::vector<acl> found;
-  for (const auto& r : body.resources) {
-    for (const auto& e : r.acls) {
-      found.push_back({static_cast<metadata::resource_type>(r.resource_type), static_cast<pattern_type>(r.pattern_type),
-                       std::string(r.resource_name), std::string(e.principal),
-                       static_cast<acl_permission>(e.permission_type), static_cast<acl_operation>(e.operation),
-                       std::string(e.host)});
-    }
-  }
-  return found;
 }
 
 void add_names(command verb, resource_options& o) {
@@ -112,25 +85,6 @@ struct change_options {
   bool is_denied = false;
 };
 
-struct operation_on {
-  acl_operation what = acl_operation::any;
-  metadata::resource_type on = metadata::resource_type::topic;
-};
-
-// What producers and consumers need of each, as `kafka-acls --producer` and `--consumer` have it.
-std::vector<operation_on> operations_of_role(std::string_view role) {
-  using enum acl_operation;
-  constexpr auto topic = metadata::resource_type::topic;
-  constexpr auto group = metadata::resource_type::group;
-  constexpr auto transactional_id = metadata::resource_type::transactional_id;
-  if (role == "produce") {
-    return {
-        {write, topic}, {describe, topic}, {create, topic}, {write, transactional_id}, {describe, transactional_id}};
-  }
-  if (role == "consume") return {{read, topic}, {describe, topic}, {read, group}};
-  return {};
-}
-
 std::vector<acl> entries_of(const change_options& o) {
   const auto on = resources_of(o.of);
   if (on.empty()) throw usage("name what it is about: --topic, --group, --transactional-id or --cluster");
@@ -164,19 +118,6 @@ void add_change(command verb, change_options& o) {
   verb.add_flag("--deny", o.is_denied, "Forbids it, whatever else allows it");
 }
 
-// An entry to create and a filter for just that entry have the same fields.
-template <class Row>
-Row row_of(const acl& e) {
-  return {static_cast<std::int8_t>(e.type),
-          e.name,
-          static_cast<std::int8_t>(e.pattern),
-          e.principal,
-          e.host,
-          static_cast<std::int8_t>(e.operation),
-          static_cast<std::int8_t>(e.permission),
-          {}};
-}
-
 // The entry is added all the same, as by Kafka's tool: scripts go on, and a group may have a star in its name.
 void warn_of_stars(const context& ctx, const resource_options& o) {
   for (const auto& r : resources_of(o)) {
@@ -199,29 +140,15 @@ void add(context& ctx, const change_options& o) {
   auto entries = entries_of(o);
   if (!security::is_host(o.host)) throw usage("'" + o.host + "' is neither an address nor a range like 10.0.0.0/8");
   warn_of_stars(ctx, o.of);
-  auto& client = ctx.client();
-  protocol::create_acls_request request;
-  for (const auto& e : entries) request.creations.push_back(row_of<protocol::create_acls_request::acl_creation>(e));
-  auto answered = need(client.call<protocol::create_acls_response>(request));
-  for (const auto& r : answered.body.results) {
-    if (r.error_code != error_code::none) throw refused("the ACLs", r.error_code, r.error_message);
-  }
+  create_acls(ctx, entries);
   if (!ctx.is_json()) ctx.note("added:");
   print_acls(ctx, entries);
 }
 
 void remove(context& ctx, const change_options& o) {
-  auto entries = entries_of(o);
-  auto& client = ctx.client();
-  protocol::delete_acls_request request;
-  for (const auto& e : entries) request.filters.push_back(row_of<protocol::delete_acls_request::delete_acls_filter>(e));
-  auto answered = need(client.call<protocol::delete_acls_response>(request));
-  std::vector<acl> removed;
-  for (std::size_t i = 0; i < answered.body.filter_results.size() && i < entries.size(); ++i) {
-    const auto& r = answered.body.filter_results[i];
-    if (r.error_code != error_code::none) throw refused("the ACLs", r.error_code, r.error_message);
-    if (!r.matching_acls.empty()) removed.push_back(entries[i]);
-  }
+  std::vector<acl_filter> filters;
+  for (const auto& e : entries_of(o)) filters.push_back(filter_for(e));
+  const auto removed = delete_acls(ctx, filters);
   if (removed.empty()) throw failure(exit_status::not_found, "there are no such ACLs; see: jackdaw acl list");
   if (!ctx.is_json()) ctx.note("removed:");
   print_acls(ctx, removed);

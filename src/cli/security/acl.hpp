@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "acl_requests.hpp"
 #include "jackdaw/security/access.hpp"
 #include "kit/verbs.hpp"
 
@@ -15,7 +16,6 @@ void add_acl_explain(command noun, context& ctx);
 // "alice" is "User:alice".
 std::string principal_named(const std::string& user);
 
-std::vector<metadata::acl> fetch_acls(context& ctx);
 void print_acls(const context& ctx, const std::vector<metadata::acl>& entries);
 
 // What an entry is about, as on the command line.

@@ -3,18 +3,14 @@
 #include <cmath>
 
 #include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/protocol/messages/alter_client_quotas.hpp"
-#include "jackdaw/protocol/messages/describe_client_quotas.hpp"
 #include "kit/verbs.hpp"
+#include "quota_requests.hpp"
 
 namespace jackdaw::cli {
-
-using protocol::error_code;
 
 namespace {
 
 constexpr std::string_view entity_types[] = {"user", "client-id", "ip"};
-constexpr std::string_view default_name = "(default)";
 
 // Whom a quota is for, as on the command line.
 struct entity_options {
@@ -26,13 +22,8 @@ struct entity_options {
   bool ip_default = false;
 };
 
-struct entity_part {
-  std::string_view type;
-  std::optional<std::string_view> name;  // nothing: the default of that type
-};
-
-std::vector<entity_part> parts_of(const entity_options& o) {
-  std::vector<entity_part> out;
+std::vector<quota_entity_part> parts_of(const entity_options& o) {
+  std::vector<quota_entity_part> out;
   const auto add = [&](std::string_view type, const std::string& name, bool is_default) {
     if (is_default) out.push_back({type, std::nullopt});
     if (!name.empty()) out.push_back({type, name});
@@ -42,16 +33,6 @@ std::vector<entity_part> parts_of(const entity_options& o) {
                        add("ip", o.ip, o.ip_default);
   if (!is_once) throw usage("name a user, client id or ip, or its default, but not both");
   if (out.size() > 1 && out.back().type == "ip") throw usage("a quota of an ip is for nothing else");
-  return out;
-}
-
-std::string describe(const std::vector<entity_part>& parts) {
-  std::string out;
-  for (const auto& p : parts) {
-    if (!out.empty()) out += ", ";
-    out += p.type;
-    out += p.name ? " '" + std::string(*p.name) + "'" : " " + std::string(default_name);
-  }
   return out;
 }
 
@@ -66,25 +47,10 @@ struct describe_options {
   entity_options entity;
 };
 
-protocol::describe_client_quotas_request describe_request(const std::vector<entity_part>& parts) {
-  constexpr std::int8_t match_exact = 0;
-  constexpr std::int8_t match_default = 1;
-  protocol::describe_client_quotas_request request;
-  for (const auto& part : parts) {
-    auto& c = request.components.emplace_back();
-    c.entity_type = part.type;
-    c.match_type = part.name ? match_exact : match_default;
-    c.match = part.name;
-  }
-  return request;
-}
-
-void describe_quotas(context& ctx, const describe_options& o) {
+void show_quotas(context& ctx, const describe_options& o) {
   auto parts = parts_of(o.entity);
-  auto& client = ctx.client();
-  auto answered = need(client.call<protocol::describe_client_quotas_response>(describe_request(parts)));
+  const auto answered = describe_quotas(ctx.client(), parts, false);
   const auto& body = answered.body;
-  if (body.error_code != error_code::none) throw refused("the quotas", body.error_code, body.error_message);
   std::map<std::vector<std::string>, double> sorted;
   if (body.entries) {
     for (const auto& entry : *body.entries) {
@@ -92,7 +58,7 @@ void describe_quotas(context& ctx, const describe_options& o) {
       for (const auto& e : entry.entity) {
         const auto at = std::find(std::begin(entity_types), std::end(entity_types), e.entity_type);
         if (at == std::end(entity_types)) continue;
-        row[static_cast<std::size_t>(at - std::begin(entity_types))] = e.entity_name.value_or(default_name);
+        row[static_cast<std::size_t>(at - std::begin(entity_types))] = e.entity_name.value_or(default_entity_name);
       }
       row.emplace_back();
       for (const auto& value : entry.values) {
@@ -116,11 +82,6 @@ struct change_quota_options {
   bool validate_only = false;
 };
 
-struct quota_change {
-  std::string key;
-  std::optional<double> value;  // nothing: removed
-};
-
 quota_change parse_set(const std::string& text) {
   auto pair = need(parse_pair(text));
   auto& [key, value] = pair;
@@ -139,26 +100,8 @@ void change(context& ctx, const change_quota_options& o, bool is_unset) {
   for (const auto& item : o.items) {
     changes.push_back(is_unset ? quota_change{item, std::nullopt} : parse_set(item));
   }
-  auto& client = ctx.client();
-  protocol::alter_client_quotas_request request;
-  request.validate_only = o.validate_only;
-  auto& entry = request.entries.emplace_back();
-  for (const auto& part : parts) {
-    auto& e = entry.entity.emplace_back();
-    e.entity_type = part.type;
-    e.entity_name = part.name;
-  }
-  for (const auto& c : changes) {
-    auto& op = entry.ops.emplace_back();
-    op.key = c.key;
-    op.value = c.value.value_or(0);
-    op.remove = !c.value;
-  }
-  auto answered = need(client.call<protocol::alter_client_quotas_response>(request));
-  for (const auto& e : answered.body.entries) {
-    if (e.error_code != error_code::none) throw refused(describe(parts), e.error_code, e.error_message);
-  }
-  ctx.note(describe(parts) + (o.validate_only ? ": could be changed" : ": changed"));
+  change_quotas(ctx.client(), parts, changes, o.validate_only);
+  ctx.note(quota_entity_named(parts) + (o.validate_only ? ": could be changed" : ": changed"));
 }
 
 void add_entity(command verb, entity_options& o) {
@@ -185,7 +128,7 @@ void add_quota(command app, context& ctx) {
       "controller_mutation_rate (partitions a second), and for an ip connection_creation_rate.");
   add_verb<describe_options>(
       noun, ctx, "describe", "Shows quotas: all, or those that name whom you name",
-      [](command verb, describe_options& o) { add_entity(verb, o.entity); }, describe_quotas);
+      [](command verb, describe_options& o) { add_entity(verb, o.entity); }, show_quotas);
   add_verb<change_quota_options>(
       noun, ctx, "set", "Sets quotas: producer_byte_rate=10M",
       [](command verb, change_quota_options& o) { add_change(verb, o, "key=value ..."); },

@@ -2,30 +2,17 @@
 #include <algorithm>
 
 #include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/protocol/messages/create_delegation_token.hpp"
-#include "jackdaw/protocol/messages/describe_delegation_token.hpp"
-#include "jackdaw/protocol/messages/expire_delegation_token.hpp"
-#include "jackdaw/protocol/messages/renew_delegation_token.hpp"
 #include "jackdaw/security/sasl.hpp"
 #include "jackdaw/security/token.hpp"
 #include "kit/verbs.hpp"
 #include "login_place.hpp"
+#include "token_requests.hpp"
 
 namespace jackdaw::cli {
-
-using protocol::error_code;
 
 namespace {
 
 constexpr std::int64_t by_the_servers_settings = -1;
-
-failure refused_token(error_code code) {
-  if (code == error_code::delegation_token_request_not_allowed)
-    return {exit_status::failed, "only who has logged in gets tokens, and not by a token: see --config"};
-  if (code == error_code::delegation_token_auth_disabled)
-    return {exit_status::failed, "there are no tokens until delegation.token.secret.key is set on all nodes"};
-  return refused("the token", code);
-}
 
 // As options have it; nothing given: `otherwise`.
 std::int64_t period_of(const std::string& text, std::int64_t otherwise) {
@@ -50,18 +37,12 @@ void create_token(context& ctx, const new_token_options& o) {
     throw usage("'" + o.client + "' can't log in by a token: java and go can");
   const auto lifetime = period_of(o.lifetime, by_the_servers_settings);
   auto& client = ctx.client();
-  protocol::create_delegation_token_request request;
-  request.max_lifetime_ms = lifetime;
-  request.owner_principal_name.reset();
-  request.owner_principal_type.reset();
-  if (!o.owner.empty()) {
-    request.owner_principal_type = "User";
-    request.owner_principal_name = o.owner;
-  }
-  for (const auto& name : o.renewers) request.renewers.push_back({"User", name, {}});
-  auto answered = need(client.call<protocol::create_delegation_token_response>(request));
+  std::optional<token_principal> owner;
+  if (!o.owner.empty()) owner = {"User", o.owner};
+  std::vector<token_principal> renewers;
+  for (const auto& name : o.renewers) renewers.push_back({"User", name});
+  const auto answered = issue_token(client, owner, renewers, lifetime);
   const auto& made = answered.body;
-  if (made.error_code != error_code::none) throw refused_token(made.error_code);
   const auto secret = security::password_of_token(as_text(made.hmac));
   if (o.client.empty()) {
     table rows({{"id"}, {"secret"}, {"owner"}, {"expires"}, {"ends"}});
@@ -83,19 +64,10 @@ void create_token(context& ctx, const new_token_options& o) {
 
 // ---- list
 
-net::answer<protocol::describe_delegation_token_response> fetch_tokens(context& ctx) {
-  auto& client = ctx.client();
-  protocol::describe_delegation_token_request all;
-  all.owners.reset();
-  auto answered = need(client.call<protocol::describe_delegation_token_response>(all));
-  if (answered.body.error_code != error_code::none) throw refused_token(answered.body.error_code);
-  return answered;
-}
-
 struct list_tokens_options {};
 
 void list_tokens(context& ctx, const list_tokens_options&) {
-  const auto all = fetch_tokens(ctx);
+  const auto all = fetch_tokens(ctx.client(), {});
   table rows({{"id"}, {"owner"}, {"renewers"}, {"expires"}, {"ends"}});
   for (const auto& t : all.body.tokens) {
     std::string renewers;
@@ -115,32 +87,24 @@ struct token_options {
 };
 
 // Servers know a token by its secret, people by its id.
-template <class Response, class Request>
-std::int64_t change_token(context& ctx, const std::string& id, Request request) {
-  const auto all = fetch_tokens(ctx);
+std::string hmac_of_token(context& ctx, const std::string& id) {
+  const auto all = fetch_tokens(ctx.client(), {});
   const auto& tokens = all.body.tokens;
   const auto found = std::find_if(tokens.begin(), tokens.end(), [&id](const auto& t) { return t.token_id == id; });
   if (found == tokens.end())
     throw failure(exit_status::not_found, "there is no token " + id + "; see: jackdaw token list");
-  request.hmac = found->hmac;
-  const auto answered = need(ctx.client().call<Response>(request));
-  if (answered.body.error_code != error_code::none) throw refused_token(answered.body.error_code);
-  return answered.body.expiry_timestamp_ms;
+  return std::string(as_text(found->hmac));
 }
 
 void renew_token(context& ctx, const token_options& o) {
   const auto period = period_of(o.period, by_the_servers_settings);
-  protocol::renew_delegation_token_request request;
-  request.renew_period_ms = period;
-  const auto expires = change_token<protocol::renew_delegation_token_response>(ctx, o.id, request);
+  const auto expires = extend_token(ctx.client(), hmac_of_token(ctx, o.id), period);
   ctx.note("token " + o.id + " is good until " + format_time(expires));
 }
 
 void remove_token(context& ctx, const token_options& o) {
   constexpr std::int64_t at_once = -1;
-  protocol::expire_delegation_token_request request;
-  request.expiry_time_period_ms = at_once;
-  change_token<protocol::expire_delegation_token_response>(ctx, o.id, request);
+  expire_token(ctx.client(), hmac_of_token(ctx, o.id), at_once);
   ctx.note("token " + o.id + " no longer logs in");
 }
 

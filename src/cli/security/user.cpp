@@ -1,15 +1,11 @@
 // jackdaw user list|add|remove: who logs in by SCRAM.
-#include "jackdaw/protocol/messages/alter_user_scram_credentials.hpp"
-#include "jackdaw/protocol/messages/describe_user_scram_credentials.hpp"
 #include "jackdaw/security/sasl.hpp"
-#include "jackdaw/security/scram.hpp"
 #include "kit/by_chance.hpp"
 #include "kit/verbs.hpp"
 #include "login_place.hpp"
+#include "scram_requests.hpp"
 
 namespace jackdaw::cli {
-
-using protocol::error_code;
 
 namespace {
 
@@ -20,12 +16,7 @@ constexpr const char* mechanisms_known = "there are SCRAM-SHA-256 and SCRAM-SHA-
 struct list_users_options {};
 
 void list_users(context& ctx, const list_users_options&) {
-  auto& client = ctx.client();
-  protocol::describe_user_scram_credentials_request all;
-  all.users.reset();
-  auto answered = need(client.call<protocol::describe_user_scram_credentials_response>(all));
-  if (answered.body.error_code != error_code::none)
-    throw refused("the users", answered.body.error_code, answered.body.error_message);
+  const auto answered = describe_credentials(ctx.client());
   table rows({{"user"}, {"mechanism"}, {"iterations"}});
   for (const auto& user : answered.body.results) {
     for (const auto& c : user.credential_infos) {
@@ -48,31 +39,13 @@ struct user_options {
   std::string authority;
 };
 
-void alter(context& ctx, const protocol::alter_user_scram_credentials_request& request) {
-  auto& client = ctx.client();
-  auto answered = need(client.call<protocol::alter_user_scram_credentials_response>(request));
-  for (const auto& r : answered.body.results) {
-    if (r.error_code != error_code::none)
-      throw refused("user '" + std::string(r.user) + "'", r.error_code, r.error_message);
-  }
-}
-
 void add_user(context& ctx, const user_options& o) {
   const auto mechanism = security::scram_mechanism_named(o.mechanism);
   if (!mechanism) throw usage("'" + o.mechanism + "' isn't a mechanism: " + mechanisms_known);
   if (!o.client.empty() && !snippet_for(o.client, {}))
     throw usage("no client is called '" + o.client + "': there are java, librdkafka, python, kafkajs and go");
   const auto password = o.password.empty() ? new_password() : o.password;
-  const auto salt = new_password();
-  const auto salted = security::salted_password_of(*mechanism, password, salt, metadata::scram_iterations_min);
-  protocol::alter_user_scram_credentials_request request;
-  request.upsertions.push_back({o.name,
-                                static_cast<std::int8_t>(*mechanism),
-                                metadata::scram_iterations_min,
-                                as_bytes(salt),
-                                as_bytes(salted),
-                                {}});
-  alter(ctx, request);
+  change_credentials(ctx.client(), o.name, {{*mechanism, password}});
   ctx.note("user '" + o.name + "' logs in by " + o.mechanism);
   if (o.password.empty() && o.client.empty()) ctx.print("password: " + password + '\n');
   if (o.client.empty()) return;
@@ -86,9 +59,7 @@ void add_user(context& ctx, const user_options& o) {
 void remove_user(context& ctx, const user_options& o) {
   const auto mechanism = security::scram_mechanism_named(o.mechanism);
   if (!mechanism) throw usage("'" + o.mechanism + "' isn't a mechanism: " + mechanisms_known);
-  protocol::alter_user_scram_credentials_request request;
-  request.deletions.push_back({o.name, static_cast<std::int8_t>(*mechanism), {}});
-  alter(ctx, request);
+  change_credentials(ctx.client(), o.name, {{*mechanism}});
   ctx.note("user '" + o.name + "' no longer logs in by " + o.mechanism);
 }
 

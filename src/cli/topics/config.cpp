@@ -10,8 +10,6 @@ namespace jackdaw::cli {
 
 namespace {
 
-using described_config = protocol::describe_configs_response::describe_configs_resource_result;
-
 struct describe_configs_options {
   std::string type;
   std::string name;

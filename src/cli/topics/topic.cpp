@@ -3,21 +3,15 @@
 
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/protocol/messages/create_partitions.hpp"
-#include "jackdaw/protocol/messages/create_topics.hpp"
-#include "jackdaw/protocol/messages/delete_topics.hpp"
 #include "kit/configs.hpp"
 #include "kit/offsets.hpp"
+#include "topic_requests.hpp"
 
 namespace jackdaw::cli {
 
 using protocol::error_code;
 
 namespace {
-
-constexpr std::int16_t delete_by_name_max = 5;  // DeleteTopics: from 6 on topics are structs
-
-std::string topic_named(std::string_view name) { return "topic '" + std::string(name) + "'"; }
 
 struct create_options {
   std::vector<std::string> names;
@@ -49,26 +43,9 @@ void report_created(context& ctx, const create_options& o, const protocol::creat
 
 void create(context& ctx, const create_options& o) {
   auto& client = ctx.client();
-  std::vector<std::pair<std::string, std::string>> configs;
-  for (const auto& text : o.configs) {
-    auto pair = need(parse_setting(text));
-    configs.push_back(std::move(pair));
-  }
-  protocol::create_topics_request request;
-  request.timeout_ms = timeout_of(client);
-  request.validate_only = o.validate_only;
-  for (const auto& name : o.names) {
-    auto& topic = request.topics.emplace_back();
-    topic.name = name;
-    topic.num_partitions = o.partitions;
-    topic.replication_factor = o.replicas;
-    for (const auto& [key, value] : configs) {
-      auto& config = topic.configs.emplace_back();
-      config.name = key;
-      config.value = value;
-    }
-  }
-  auto answered = need(client.call<protocol::create_topics_response>(request));
+  topic_layout layout{o.partitions, o.replicas};
+  for (const auto& text : o.configs) layout.configs.push_back(need(parse_setting(text)));
+  const auto answered = create_topics(client, o.names, layout, o.validate_only);
   return report_created(ctx, o, answered.body);
 }
 
@@ -78,12 +55,7 @@ struct delete_topics_options {
 };
 
 void remove(context& ctx, const delete_topics_options& o) {
-  auto& client = ctx.client();
-  protocol::delete_topics_request request;
-  request.timeout_ms = timeout_of(client);
-  for (const auto& name : o.names) request.topic_names.emplace_back(name);
-  auto answered =
-      need(client.call<protocol::delete_topics_response>(request, net::client::any_broker, delete_by_name_max));
+  const auto answered = delete_topics(ctx.client(), o.names);
   std::optional<failure> failed;
   for (const auto& t : answered.body.responses) {
     const std::string_view name = t.name.value_or("");
@@ -113,17 +85,7 @@ void add_partitions(context& ctx, const partitions_options& o) {
     auto topic = find_topic(client, o.name);
     total = static_cast<std::int32_t>(topic->partitions.size()) + o.more;
   }
-  protocol::create_partitions_request request;
-  request.timeout_ms = timeout_of(client);
-  request.validate_only = o.validate_only;
-  auto& changed = request.topics.emplace_back();
-  changed.name = o.name;
-  changed.count = total;
-  changed.assignments.reset();
-  auto answered = need(client.call<protocol::create_partitions_response>(request));
-  for (const auto& r : answered.body.results) {
-    if (r.error_code != error_code::none) throw refused(topic_named(r.name), r.error_code, r.error_message);
-  }
+  create_partitions(client, {{o.name, total}}, o.validate_only);
   ctx.note(topic_named(o.name) + (o.validate_only ? " could have " : " has ") +
            counted(static_cast<std::uint64_t>(total), "partition"));
 }
