@@ -59,7 +59,7 @@ class RecordTools(unittest.TestCase):
         return self.jackdaw(f'consume {self.name} --until end -F {layout}\\n {more}').splitlines()
 
     def read(self, count: int, more: str = '') -> list[str]:
-        return self.tool('console-consumer', f'--from-beginning --max-messages {count} {more}').stdout.splitlines()
+        return self.tool('console-consumer', f'--from-beginning --max-messages {count} --timeout-ms 15000 {more}').stdout.splitlines()
 
     def test_keys_go_where_kafkas_producer_puts_them(self) -> None:
         self.create(3)

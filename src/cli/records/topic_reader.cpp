@@ -116,7 +116,8 @@ class topic_reader {
       return;
     }
     const auto got = fetcher_->step(wait, handler_);
-    // Only what was written out may be committed.
+    // Only what was written out may be committed. When the output fails, earlier records may be unread in a pipe, too.
+    if (group_) written_.clear();
     sink_.flush();
     for (const auto& p : fetcher_->positions()) written_[{p.topic, p.partition}] = p.next;
     if (unwritten_) {
