@@ -74,7 +74,7 @@ jackdaw_module(disk        LINKS jackdaw_log Threads::Threads)
 jackdaw_module(net         LINKS jackdaw_broker jackdaw_disk Threads::Threads spdlog::spdlog OpenSSL::SSL ASIO)
 jackdaw_module(http        LINKS jackdaw_net Threads::Threads spdlog::spdlog OpenSSL::SSL PkgConfig::ZLIB ASIO)
 jackdaw_module(app         LINKS jackdaw_http jackdaw_metrics jackdaw_net jackdaw_disk jackdaw_broker spdlog::spdlog)
-jackdaw_module(cli         LINKS jackdaw_net jackdaw_disk jackdaw_security jackdaw_schema jackdaw_protocol CLI11::CLI11 Boost::json)
+jackdaw_module(cli         LINKS jackdaw_net jackdaw_disk jackdaw_security jackdaw_schema jackdaw_protocol CLI11::CLI11 Boost::json PkgConfig::RE2)
 jackdaw_tools()
 # No hot path of the broker is in it: what the optimizer would gain is less than the time it takes.
 target_compile_options(jackdaw_cli PRIVATE $<$<CONFIG:Release>:-Og>)

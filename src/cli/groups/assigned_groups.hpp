@@ -28,9 +28,8 @@ net::assigned_partitions assigned_of(const TopicPartitions& topics) {
 // Hands the group to `take` if it is of the kind that `Request` asks for. False when it is none, or the broker doesn't
 // know that kind.
 template <class Request, class Response, class Take>
-bool describe_assigned(coordinators& directory, const std::string& name, const Take& take) {
+bool describe_assigned(coordinators& directory, const std::string& name, const Take& take, Request request = {}) {
   auto at = directory.of(name);
-  Request request;
   request.group_ids.emplace_back(name);
   auto answered = directory.client().call<Response>(request, at);
   if (!answered && answered.error().code == errc::unsupported) return false;

@@ -32,16 +32,24 @@ protocol::offset_fetch_request fetch_request(std::span<const std::string> groups
   return request;
 }
 
-committed_offsets offsets_in(const auto& topics) {
-  committed_offsets out;
+std::map<topic_partition, commit_with_epoch> commits_in(const auto& topics) {
+  std::map<topic_partition, commit_with_epoch> out;
   for (const auto& t : topics) {
     for (const auto& p : t.partitions) {
       if (p.error_code != error_code::none || p.committed_offset.value() < 0) continue;
-      out[{std::string(t.name), p.partition_index}] = p.committed_offset;
+      out[{std::string(t.name), p.partition_index}] = {p.committed_offset, p.committed_leader_epoch};
     }
   }
   return out;
 }
+
+committed_offsets without_epochs(const std::map<topic_partition, commit_with_epoch>& commits) {
+  committed_offsets out;
+  for (const auto& [tp, commit] : commits) out.emplace_hint(out.end(), tp, commit.at);
+  return out;
+}
+
+committed_offsets offsets_in(const auto& topics) { return without_epochs(commits_in(topics)); }
 
 error_code code_of(const protocol::offset_fetch_response& body) {
   return body.groups.empty() ? body.error_code : body.groups.front().error_code;
@@ -50,14 +58,19 @@ error_code code_of(const protocol::offset_fetch_response& body) {
 }  // namespace
 
 committed_offsets fetch_committed(coordinators& directory, const std::string& group) {
+  return without_epochs(fetch_commits_with_epochs(directory, group));
+}
+
+std::map<topic_partition, commit_with_epoch> fetch_commits_with_epochs(coordinators& directory,
+                                                                       const std::string& group) {
   const auto make = [&](std::int16_t version) { return fetch_request({&group, 1}, version); };
   auto answered =
       ask_coordinator<protocol::offset_fetch_response>(directory, group, make, code_of, last_offset_fetch_names);
   const error_code code = code_of(answered.body);
-  if (code == error_code::group_id_not_found) return committed_offsets{};
+  if (code == error_code::group_id_not_found) return {};
   if (code != error_code::none) throw refused(group_named(group), code);
-  if (answered.body.groups.empty()) return offsets_in(answered.body.topics);
-  return offsets_in(answered.body.groups.front().topics);
+  if (answered.body.groups.empty()) return commits_in(answered.body.topics);
+  return commits_in(answered.body.groups.front().topics);
 }
 
 std::map<std::string, committed_offsets> fetch_committed(coordinators& directory,

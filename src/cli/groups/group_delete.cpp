@@ -1,10 +1,8 @@
 // jackdaw group delete
 #include "group.hpp"
-#include "groups.hpp"
+#include "group_changes.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
-#include "jackdaw/protocol/messages/delete_groups.hpp"
-#include "jackdaw/protocol/messages/offset_delete.hpp"
 #include "share_groups.hpp"
 
 namespace jackdaw::cli {
@@ -19,23 +17,12 @@ struct delete_groups_options {
   bool if_exists = false;
 };
 
-void delete_group(context& ctx, coordinators& directory, const std::string& name, bool if_exists) {
-  protocol::delete_groups_request request;
-  request.groups_names.emplace_back(name);
-  auto answered = ask_coordinator<protocol::delete_groups_response>(
-      directory, name, [&](std::int16_t) -> const auto& { return request; },
-      [](const auto& body) {
-        return body.results.empty() ? error_code::unknown_server_error : body.results.front().error_code;
-      });
-  for (const auto& r : answered.body.results) {
-    if (r.error_code == error_code::group_id_not_found && if_exists) {
-      ctx.note(group_named(name) + " doesn't exist");
-      return;
-    }
-    if (r.error_code == error_code::group_id_not_found) throw no_such_group(name);
-    if (r.error_code != error_code::none) throw refused(group_named(name), r.error_code, r.error_message);
-  }
-  ctx.note(group_named(name) + " deleted");
+void delete_whole(context& ctx, coordinators& directory, const std::string& name, bool if_exists) {
+  const auto done = attempt([&] { delete_group(directory, name); });
+  if (done) return ctx.note(group_named(name) + " deleted");
+  if (done.error().code != error_code::group_id_not_found) throw failure(done.error());
+  if (!if_exists) throw no_such_group(name);
+  ctx.note(group_named(name) + " doesn't exist");
 }
 
 // Those that are committed and selected.
@@ -57,7 +44,8 @@ void delete_share_topics(context& ctx, coordinators& directory, const std::strin
       throw usage("a share group's offsets go by whole topics; write --topic " + topic + " without partitions");
     topics.push_back(topic);
   }
-  delete_share_offsets(directory, name, topics);
+  const auto refusals = delete_share_offsets(directory, name, topics);
+  if (!refusals.empty()) throw failure(refusals.begin()->second);
   ctx.note(group_named(name) + ": offsets of " + counted(topics.size(), "topic") + " deleted");
 }
 
@@ -70,25 +58,9 @@ void delete_offsets(context& ctx, coordinators& directory, const std::string& na
     throw failure{exit_status::not_found,
                   group_named(name) + " has no such offsets; see: jackdaw group offsets " + word_for_shell(name)};
   }
-  protocol::offset_delete_request request;
-  request.group_id = name;
-  for (const auto& [topic, p] : partitions) {
-    if (request.topics.empty() || request.topics.back().name != topic) request.topics.emplace_back().name = topic;
-    request.topics.back().partitions.push_back({p});
-  }
-  auto answered = ask_coordinator<protocol::offset_delete_response>(
-      directory, name, [&](std::int16_t) -> const auto& { return request; },
-      [](const auto& body) { return body.error_code; });
-  const auto& body = answered.body;
-  if (body.error_code == error_code::group_id_not_found) throw no_such_group(name);
-  if (body.error_code != error_code::none) throw refused(group_named(name), body.error_code);
-  for (const auto& t : body.topics) {
-    for (const auto& p : t.partitions) {
-      if (p.error_code == error_code::none) continue;
-      throw refused(group_named(name) + " at " + std::string(t.name) + ":" + std::to_string(p.partition_index.value()),
-                    p.error_code);
-    }
-  }
+  const auto refusals = attempt([&] { return delete_commits(directory, name, partitions); });
+  if (!refusals) throw refusals.error().code == error_code::group_id_not_found ? no_such_group(name) : refusals.error();
+  if (!refusals->empty()) throw failure(refusals->begin()->second);
   ctx.note(group_named(name) + ": " + counted(partitions.size(), "offset") + " deleted");
 }
 
@@ -100,7 +72,7 @@ void remove(context& ctx, const delete_groups_options& o) {
   std::optional<failure> failed;
   for (const auto& name : o.names) {
     const auto done = attempt([&] {
-      selection.empty() ? delete_group(ctx, directory, name, o.if_exists)
+      selection.empty() ? delete_whole(ctx, directory, name, o.if_exists)
                         : delete_offsets(ctx, directory, name, selection);
     });
     if (done) continue;

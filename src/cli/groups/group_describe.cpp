@@ -8,6 +8,7 @@
 #include "jackdaw/protocol/messages/consumer_group_describe.hpp"
 #include "jackdaw/protocol/messages/describe_groups.hpp"
 #include "share_groups.hpp"
+#include "streams_groups.hpp"
 
 namespace jackdaw::cli {
 
@@ -15,7 +16,6 @@ using protocol::error_code;
 
 namespace {
 
-// Java brokers put a slash before an address.
 group_description describe_classic(coordinators& directory, const std::string& name) {
   protocol::describe_groups_request request;
   request.groups.emplace_back(name);
@@ -57,6 +57,7 @@ void take_consumer_group(group_description& out, const protocol::consumer_group_
   out.protocol_type = "consumer";
   out.assignor = g.assignor_name;
   out.epoch = g.group_epoch;
+  out.target_epoch = g.assignment_epoch;
   for (const auto& m : g.members) {
     group_member_description member{std::string(m.member_id),
                                     std::string(m.instance_id.value_or("")),
@@ -64,6 +65,9 @@ void take_consumer_group(group_description& out, const protocol::consumer_group_
                                     host_of(m.client_host),
                                     {}};
     member.assigned = assigned_of(m.assignment.topic_partitions);
+    member.target = assigned_of(m.target_assignment.topic_partitions);
+    member.epoch = m.member_epoch;
+    member.is_classic = m.member_type == 0;
     out.members.push_back(std::move(member));
   }
 }

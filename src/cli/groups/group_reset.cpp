@@ -1,23 +1,17 @@
 // jackdaw group reset
 #include "group.hpp"
-#include "groups.hpp"
+#include "group_changes.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/cli/offset_reset.hpp"
 #include "jackdaw/cli/terminal.hpp"
-#include "jackdaw/protocol/messages/offset_commit.hpp"
 #include "kit/offsets.hpp"
 #include "kit/text_input.hpp"
-#include "share_groups.hpp"
 
 namespace jackdaw::cli {
 
-using protocol::error_code;
-
 namespace {
-
-constexpr std::int16_t last_commit_with_names = 9;  // OffsetCommit: afterwards topics have ids
 
 struct reset_options {
   std::string name;
@@ -66,24 +60,10 @@ file_offsets read_file(const reset_options& o) {
   return std::move(*offsets);
 }
 
-struct moved {
-  reset_input in;
-  std::optional<reset_plan> plan;
-};
-using moved_offsets = std::map<topic_partition, moved>;
-
-committed_offsets share_starts(coordinators& directory, const std::string& group) {
-  auto progress = fetch_share_progress(directory, group);
-  committed_offsets out;
-  for (const auto& [tp, p] : progress)
-    if (p.start.value() >= 0) out[tp] = p.start;
-  return out;
-}
-
 // What is committed, what the file names, and all partitions of a topic that --topic names.
 moved_offsets partitions_to_move(coordinators& directory, const reset_options& o, bool is_share,
                                  const partition_selection& selection, const file_offsets& file) {
-  auto committed = is_share ? share_starts(directory, o.name) : fetch_committed(directory, o.name);
+  auto committed = fetch_positions(directory, o.name, is_share);
   moved_offsets out;
   for (const auto& [tp, at] : file)
     if (is_selected(selection, tp)) out[tp].in.in_file = at;
@@ -100,77 +80,10 @@ moved_offsets partitions_to_move(coordinators& directory, const reset_options& o
   return out;
 }
 
-// Asks for the offsets that the rules need.
-void look_up(net::client& client, const reset_target& target, const partition_selection& selection,
-             moved_offsets& all) {
-  std::map<std::string, std::vector<partition_id>> by_topic;
-  for (const auto& [tp, m] : all) by_topic[tp.first].push_back(tp.second);
-  for (const auto& [topic, partitions] : by_topic) {
-    auto found = attempt([&] { return find_topic(client, topic); });
-    const bool is_gone = !found && found.error().status == exit_status::not_found;
-    if (is_gone && !selection.contains(topic)) continue;  // what is committed for a deleted topic stays as it is
-    if (!found) throw failure(found.error());
-    auto starts = list_offsets(client, topic, partitions, earliest_offset);
-    auto ends = list_offsets(client, topic, partitions, latest_offset);
-    std::map<partition_id, offset> timed;
-    if (target.to == reset_target::kind::time) {
-      timed = list_offsets(client, topic, partitions, target.value);
-    }
-    for (const partition_id p : partitions) {
-      auto& m = all[{topic, p}];
-      m.in.log_start = starts[p];
-      m.in.log_end = ends[p];
-      if (const auto at = timed.find(p); at != timed.end() && at->second.value() >= 0) m.in.at_time = at->second;
-      m.plan = plan_reset(target, m.in);
-    }
-  }
-}
-
-void commit(coordinators& directory, const std::string& group, bool is_share, const moved_offsets& all) {
-  if (is_share) {
-    committed_offsets to;
-    for (const auto& [tp, m] : all)
-      if (m.plan) to[tp] = m.plan->to;
-    return alter_share_offsets(directory, group, to);
-  }
-  protocol::offset_commit_request request;
-  request.group_id = group;
-  for (const auto& [tp, m] : all) {
-    if (!m.plan) continue;
-    if (request.topics.empty() || request.topics.back().name != tp.first) request.topics.emplace_back().name = tp.first;
-    auto& p = request.topics.back().partitions.emplace_back();
-    p.partition_index = tp.second;
-    p.committed_offset = m.plan->to;
-    p.committed_metadata = "";
-  }
-  const auto first_error = [](const protocol::offset_commit_response& body) {
-    for (const auto& t : body.topics) {
-      for (const auto& p : t.partitions)
-        if (p.error_code != error_code::none) return p.error_code;
-    }
-    return error_code::none;
-  };
-  auto answered = ask_coordinator<protocol::offset_commit_response>(
-      directory, group, [&](std::int16_t) -> const auto& { return request; }, first_error, last_commit_with_names);
-  const error_code code = first_error(answered.body);
-  if (code == error_code::unknown_member_id || code == error_code::illegal_generation) {
-    throw failure{exit_status::failed, group_named(group) +
-                                           " got a member meanwhile, nothing is changed; stop its members first, see "
-                                           "them with: jackdaw group describe " +
-                                           word_for_shell(group)};
-  }
-  if (code != error_code::none) throw refused(group_named(group), code);
-}
-
 cell known(offset at) { return at.value() < 0 ? cell{} : cell{at.value()}; }
 
 void print_moves(context& ctx, const reset_options& o, const moved_offsets& all) {
-  if (o.do_export) {
-    file_offsets file;
-    for (const auto& [tp, m] : all)
-      if (m.plan) file[tp] = m.plan->to;
-    return context::print(format_offsets_file(file));
-  }
+  if (o.do_export) return context::print(format_offsets_file(planned_offsets(all)));
   table rows({{"topic"}, {"partition"}, {"current"}, {"new"}, {"log_start"}, {"log_end"}, {"note"}});
   for (const auto& [tp, m] : all) {
     cell note;
@@ -211,9 +124,9 @@ void reset(context& ctx, const reset_options& o) {
     throw failure{exit_status::not_found,
                   group_named(o.name) + " has no offsets yet; name what it shall read with --topic"};
   }
-  look_up(client, target, selection, all);
+  plan_moves(client, target, selection, all);
   if (o.execute) {
-    commit(directory, o.name, is_share, all);
+    move_offsets(directory, o.name, is_share, all);
   }
   print_moves(ctx, o, all);
   if (o.execute) ctx.note(group_named(o.name) + ": offsets moved");

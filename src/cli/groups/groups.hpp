@@ -74,12 +74,25 @@ struct group_listing {
 std::vector<group_listing> list_groups(net::client& client, const std::vector<std::string>& states,
                                        const std::vector<std::string>& types);
 
+// Of a member of a streams group: partitions by the id of their subtopology.
+struct streams_tasks {
+  net::assigned_partitions active;
+  net::assigned_partitions standby;
+  net::assigned_partitions warmup;
+};
 struct group_member_description {
   std::string id;
   std::string instance_id;  // empty: none
   std::string client_id;
   std::string host;
   net::assigned_partitions assigned;
+  // The fields below are known only where the coordinator assigns.
+  std::optional<std::int32_t> epoch = {};
+  net::assigned_partitions target = {};
+  bool is_classic = false;  // the member speaks the older protocol
+  std::string process_id = {};
+  streams_tasks tasks = {};
+  streams_tasks target_tasks = {};
 };
 struct group_description {
   std::string name;
@@ -88,8 +101,13 @@ struct group_description {
   std::string protocol_type;
   std::string assignor;
   std::optional<std::int32_t> epoch;  // of the newer protocol's groups
+  std::optional<std::int32_t> target_epoch;
   broker_id coordinator;
   std::vector<group_member_description> members;
+  // From the topology of a streams group.
+  std::optional<std::int32_t> topology_epoch;
+  std::set<std::string> input_topics;
+  std::set<std::string> internal_topics;  // changelogs and repartition topics
 
   // Nobody is in it, so that its offsets can be changed.
   bool is_inactive() const { return state == "Empty" || state == "Dead"; }
@@ -99,13 +117,16 @@ group_description describe_group(coordinators& directory, const std::string& nam
 // The same, with a group that doesn't exist as one in state Dead.
 group_description describe_group_or_none(coordinators& directory, const std::string& name);
 
-// If it is a streams group (KIP-1071). False when it is none, or the broker doesn't know them.
-bool describe_streams(coordinators& directory, const std::string& name, group_description& out);
-
 using topic_partition = std::pair<std::string, partition_id>;
 using committed_offsets = std::map<topic_partition, offset>;
 // All that the group has committed.
 committed_offsets fetch_committed(coordinators& directory, const std::string& group);
+struct commit_with_epoch {
+  offset at;
+  leader_epoch epoch;  // -1: the consumer named none
+};
+std::map<topic_partition, commit_with_epoch> fetch_commits_with_epochs(coordinators& directory,
+                                                                       const std::string& group);
 
 // The same of many groups; those that can't be asked now are left out.
 std::map<std::string, committed_offsets> fetch_committed(coordinators& directory,

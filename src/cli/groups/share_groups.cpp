@@ -17,10 +17,12 @@ bool describe_share(coordinators& directory, const std::string& name, group_desc
         out.state = g.group_state;
         out.assignor = g.assignor_name;
         out.epoch = g.group_epoch;
+        out.target_epoch = g.assignment_epoch;
         for (const auto& m : g.members) {
           group_member_description member{
               std::string(m.member_id), {}, std::string(m.client_id), host_of(m.client_host), {}};
           member.assigned = assigned_of(m.assignment.topic_partitions);
+          member.epoch = m.member_epoch;
           out.members.push_back(std::move(member));
         }
       });
@@ -38,7 +40,8 @@ std::map<topic_partition, share_progress> fetch_share_progress(coordinators& dir
   for (const auto& g : answered.body.groups) {
     if (g.error_code != error_code::none) throw refused(group_named(group), g.error_code, g.error_message);
     for (const auto& t : g.topics) {
-      for (const auto& p : t.partitions) out[{std::string(t.topic_name), p.partition_index}] = {p.start_offset, p.lag};
+      for (const auto& p : t.partitions)
+        out[{std::string(t.topic_name), p.partition_index}] = {p.start_offset, p.lag, p.leader_epoch};
     }
   }
   return out;
@@ -67,7 +70,8 @@ void alter_share_offsets(coordinators& directory, const std::string& group, cons
   }
 }
 
-void delete_share_offsets(coordinators& directory, const std::string& group, const std::vector<std::string>& topics) {
+std::map<std::string, failure> delete_share_offsets(coordinators& directory, const std::string& group,
+                                                    const std::vector<std::string>& topics) {
   protocol::delete_share_group_offsets_request request;
   request.group_id = group;
   for (const auto& topic : topics) request.topics.emplace_back().topic_name = topic;
@@ -76,10 +80,13 @@ void delete_share_offsets(coordinators& directory, const std::string& group, con
       [](const auto& body) { return body.error_code; });
   const auto& body = answered.body;
   if (body.error_code != error_code::none) throw refused(group_named(group), body.error_code, body.error_message);
+  std::map<std::string, failure> refusals;
   for (const auto& t : body.responses) {
+    const std::string topic(t.topic_name);
     if (t.error_code != error_code::none)
-      throw refused(group_named(group) + " at " + std::string(t.topic_name), t.error_code, t.error_message);
+      refusals[topic] = refused(group_named(group) + " at " + topic, t.error_code, t.error_message);
   }
+  return refusals;
 }
 
 }  // namespace jackdaw::cli

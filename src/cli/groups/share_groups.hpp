@@ -16,11 +16,13 @@ bool describe_share(coordinators& directory, const std::string& name, group_desc
 struct share_progress {
   offset start;           // -1: it hasn't begun there
   std::int64_t lag = -1;  // records that aren't done with; -1: unknown
+  leader_epoch epoch{-1};
 };
 std::map<topic_partition, share_progress> fetch_share_progress(coordinators& directory, const std::string& group);
 // Sets where the group goes on; it must have no members.
 void alter_share_offsets(coordinators& directory, const std::string& group, const committed_offsets& to);
-// All that is known of these topics.
-void delete_share_offsets(coordinators& directory, const std::string& group, const std::vector<std::string>& topics);
+// All that is known of these topics. Returns the topics that were refused.
+[[nodiscard]] std::map<std::string, failure> delete_share_offsets(coordinators& directory, const std::string& group,
+                                                                  const std::vector<std::string>& topics);
 
 }  // namespace jackdaw::cli

@@ -1,6 +1,7 @@
 #include "offsets.hpp"
 
 #include "context.hpp"
+#include "jackdaw/protocol/messages/delete_records.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 
 namespace jackdaw::cli {
@@ -75,7 +76,49 @@ void ask_leaders(net::client& client, std::string_view topic, const std::vector<
   }
 }
 
+// Nothing: the leader has moved or is gone, and `why` says which.
+std::optional<offset> delete_at_leader(net::client& client, const std::string& topic, partition_id partition,
+                                       offset before, failure& why) {
+  const auto what = "topic '" + topic + "' partition " + std::to_string(partition.value());
+  const auto* known_topic = client.metadata().topic(topic);
+  if (known_topic != nullptr && known_topic->error != error_code::none) throw refused(what, known_topic->error);
+  const auto* known = client.metadata().partition(topic, partition);
+  if (known == nullptr) throw refused(what, error_code::unknown_topic_or_partition);
+  why = no_leader(topic, partition);
+  if (known->leader.value() < 0) return std::nullopt;
+  protocol::delete_records_request request;
+  request.timeout_ms = timeout_of(client);
+  request.topics.emplace_back().name = topic;
+  request.topics.back().partitions.push_back({partition, before, {}});
+  const auto answered = client.call<protocol::delete_records_response>(request, known->leader);
+  if (!answered) {
+    why = failure(answered.error());
+    if (answered.error().code != errc::closed) throw failure(why);
+    return std::nullopt;
+  }
+  for (const auto& t : answered->body.topics) {
+    for (const auto& p : t.partitions) {
+      if (p.error_code == error_code::none) return offset{p.low_watermark};
+      why = refused(what, p.error_code);
+      if (!wants_metadata_refresh(p.error_code)) throw failure(why);
+    }
+  }
+  return std::nullopt;
+}
+
 }  // namespace
+
+offset delete_records(net::client& client, const std::string& topic, partition_id partition, offset before) {
+  const auto until = clock::now() + succession_time;
+  if (client.metadata().topic(topic) == nullptr) need(client.refresh_metadata(std::vector{topic}));
+  for (failure why;;) {
+    if (const auto start = delete_at_leader(client, topic, partition, before, why)) return *start;
+    if (clock::now() >= until) throw failure(why);
+    client.poll(retry_pause);
+    const auto fresh = client.refresh_metadata(std::vector{topic});
+    if (!fresh && fresh.error().code != errc::closed) throw failure(fresh.error());
+  }
+}
 
 std::map<partition_id, offset> list_offsets(net::client& client, std::string_view topic,
                                             const std::vector<partition_id>& partitions, std::int64_t timestamp) {

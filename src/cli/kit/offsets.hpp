@@ -1,4 +1,4 @@
-// Asking for offsets of many partitions at once.
+// What the leaders of partitions are asked about offsets.
 #pragma once
 
 #include <map>
@@ -17,6 +17,9 @@ inline constexpr std::int64_t earliest_offset = -2;
 // is no such record. The client must know the topic.
 std::map<partition_id, offset> list_offsets(net::client& client, std::string_view topic,
                                             const std::vector<partition_id>& partitions, std::int64_t timestamp);
+
+// Deletes the records before an offset (-1: all that can be read), and returns the partition's new first offset.
+offset delete_records(net::client& client, const std::string& topic, partition_id partition, offset before);
 
 std::vector<partition_id> all_partitions(const net::topic_metadata& topic);
 

@@ -23,6 +23,7 @@ std::string help_row(std::string_view left, std::string_view right) { return fmt
 // The long names behind a flag's first and its short one.
 std::vector<std::string_view> older_names(const flag& f) {
   auto names = names_in(f.names);
+  if (!names.front().starts_with("--")) return {};  // "-v --version": the long name is today's
   names.erase(names.begin());
   std::erase_if(names, [](auto name) { return !name.starts_with("--"); });
   return names;
@@ -59,7 +60,9 @@ std::string help_of_words(const tool& table, std::string_view name, const action
     words.push_back(a.name);
     rows += help_row(a.name, with_verb(a.help, a.verb));
   }
-  if (!words.empty()) text += fmt::format(" {{{}}} ...", fmt::join(words, ","));
+  const auto choice =
+      table.actions_word.empty() ? fmt::format("{{{}}}", fmt::join(words, ",")) : std::string(table.actions_word);
+  if (!words.empty()) text += " " + choice + " ...";
   const auto summary = worded != nullptr ? with_verb(worded->help, worded->verb) : std::string(table.summary);
   return text + "\n\n" + summary + "\n\n" + (rows.empty() ? "" : rows + '\n') + rows_of_flags(table, flags);
 }

@@ -65,6 +65,7 @@ struct tool {
   // Prints what an action has thrown, and returns the exit status. Null: a line on standard error, and 1. It doesn't
   // get a `misuse`.
   int (*report)(const failure&) = nullptr;
+  std::string_view actions_word = {};  // stands in the usage line for the list of the actions' words
 };
 
 // The command line makes no sense: a line on standard error, and the tool's misuse_status.

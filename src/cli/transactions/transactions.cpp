@@ -7,7 +7,9 @@
 
 #include "jackdaw/protocol/messages/describe_producers.hpp"
 #include "jackdaw/protocol/messages/describe_transactions.hpp"
+#include "jackdaw/protocol/messages/init_producer_id.hpp"
 #include "jackdaw/protocol/messages/list_transactions.hpp"
+#include "jackdaw/protocol/messages/write_txn_markers.hpp"
 #include "kit/brokers_up.hpp"
 #include "kit/offsets.hpp"
 
@@ -44,13 +46,13 @@ std::vector<std::string_view> exact(const std::vector<std::string>& wanted) {
   return out;
 }
 
-void ask_leader(net::client& client, broker_id leader, const std::string& topic,
-                const std::vector<partition_id>& partitions, std::vector<open_transaction>& out) {
+void ask_for_producers(net::client& client, broker_id broker, const std::string& topic,
+                       const std::vector<partition_id>& partitions, std::vector<active_producer>& out) {
   protocol::describe_producers_request request;
   auto& asked = request.topics.emplace_back();
   asked.name = topic;
   asked.partition_indexes = partitions;
-  auto answered = need(client.call<protocol::describe_producers_response>(request, leader));
+  auto answered = need(client.call<protocol::describe_producers_response>(request, broker));
   for (const auto& t : answered.body.topics) {
     for (const auto& p : t.partitions) {
       if (p.error_code != error_code::none) {
@@ -58,9 +60,9 @@ void ask_leader(net::client& client, broker_id leader, const std::string& topic,
                       p.error_message);
       }
       for (const auto& who : p.active_producers) {
-        if (who.current_txn_start_offset.value() < 0) continue;
-        out.push_back({topic, p.partition_index, who.producer_id, who.producer_epoch, who.coordinator_epoch,
-                       who.current_txn_start_offset, who.last_timestamp});
+        out.push_back({{topic, p.partition_index, who.producer_id, who.producer_epoch, who.coordinator_epoch,
+                        who.current_txn_start_offset, who.last_timestamp},
+                       who.last_sequence});
       }
     }
   }
@@ -91,7 +93,7 @@ std::vector<transaction_listing> list_transactions(net::client& client, const tr
         throw refused("broker " + std::to_string(broker.value()), answered.body.error_code);
       for (const auto& t : answered.body.transaction_states) {
         found[std::string(t.transactional_id)] = {std::string(t.transactional_id), t.producer_id,
-                                                  std::string(t.transaction_state)};
+                                                  std::string(t.transaction_state), broker};
       }
       break;
     }
@@ -133,22 +135,30 @@ coordinated_transaction describe_transaction(coordinators& directory, const std:
   return out;
 }
 
-std::vector<open_transaction> open_transactions(net::client& client, const partition_selection& selection) {
-  std::vector<open_transaction> out;
+std::vector<active_producer> describe_producers(net::client& client, const partition_selection& selection,
+                                                std::optional<broker_id> replica) {
+  std::vector<active_producer> out;
   for (const auto& [name, partitions] : selection) {
     auto topic = find_topic(client, name);
-    std::map<broker_id, std::vector<partition_id>> by_leader;
+    std::map<broker_id, std::vector<partition_id>> by_broker;
     for (const auto p : partitions ? *partitions : all_partitions(*topic)) {
       const auto* known = client.metadata().partition(name, p);
       if (known == nullptr) throw usage("topic '" + name + "' has no partition " + std::to_string(p.value()));
-      if (known->leader.value() < 0) {
+      if (!replica && known->leader.value() < 0) {
         throw failure{exit_status::failed, "topic '" + name + "' partition " + std::to_string(p.value()) +
                                                " has no leader now; see: jackdaw cluster explain " + name};
       }
-      by_leader[known->leader].push_back(p);
+      by_broker[replica.value_or(known->leader)].push_back(p);
     }
-    for (const auto& [leader, share] : by_leader) ask_leader(client, leader, name, share, out);
+    for (const auto& [broker, share] : by_broker) ask_for_producers(client, broker, name, share, out);
   }
+  return out;
+}
+
+std::vector<open_transaction> open_transactions(net::client& client, const partition_selection& selection) {
+  std::vector<open_transaction> out;
+  for (auto& producer : describe_producers(client, selection))
+    if (producer.state.start.value() >= 0) out.push_back(std::move(producer.state));
   std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) {
     return std::tie(a.topic, a.partition, a.start) < std::tie(b.topic, b.partition, b.start);
   });
@@ -196,6 +206,44 @@ std::vector<open_transaction> hanging(net::client& client, const std::vector<ope
     });
   });
   return suspects;
+}
+
+void fence_producer(coordinators& directory, const std::string& transactional_id, std::int32_t timeout_ms) {
+  protocol::init_producer_id_request request;
+  request.transactional_id = transactional_id;
+  request.transaction_timeout_ms = timeout_ms;
+  for (int tries = 1;; ++tries) {
+    auto answered = ask_coordinator<protocol::init_producer_id_response>(
+        directory, transactional_id, [&](std::int16_t) -> const auto& { return request; },
+        [](const auto& body) { return body.error_code; });
+    const auto code = answered.body.error_code;
+    if (code == error_code::none) return;
+    if (code != error_code::concurrent_transactions || tries == coordinators::tries_max)
+      throw refused(directory.named(transactional_id), code);
+    directory.pause();
+  }
+}
+
+void write_abort_marker(net::client& client, const open_transaction& t) {
+  protocol::write_txn_markers_request request;
+  auto& m = request.markers.emplace_back();
+  m.producer_id = t.producer;
+  m.producer_epoch = producer_epoch{static_cast<std::int16_t>(t.producer_epoch)};
+  m.coordinator_epoch = std::max(t.coordinator_epoch, 0);
+  auto& topic = m.topics.emplace_back();
+  topic.name = t.topic;
+  topic.partition_indexes = {t.partition};
+  const auto* known = client.metadata().partition(t.topic, t.partition);
+  const auto leader = known != nullptr ? known->leader : net::client::any_broker;
+  auto answered = need(client.call<protocol::write_txn_markers_response>(request, leader));
+  for (const auto& marker : answered.body.markers) {
+    for (const auto& row : marker.topics) {
+      for (const auto& p : row.partitions) {
+        if (p.error_code != error_code::none)
+          throw refused("topic '" + t.topic + "' partition " + std::to_string(t.partition.value()), p.error_code);
+      }
+    }
+  }
 }
 
 }  // namespace jackdaw::cli

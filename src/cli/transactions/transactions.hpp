@@ -21,6 +21,7 @@ struct transaction_listing {
   std::string transactional_id;
   producer_id producer;
   std::string state;
+  broker_id coordinator;
 };
 // Of every coordinator, by transactional id.
 std::vector<transaction_listing> list_transactions(net::client& client, const transaction_filter& filter);
@@ -28,7 +29,14 @@ std::vector<transaction_listing> list_transactions(net::client& client, const tr
 // "Not found" for a transactional id that no coordinator knows.
 coordinated_transaction describe_transaction(coordinators& directory, const std::string& transactional_id);
 
-// Those that are open in the selected partitions now, by partition and first offset. The selection names topics.
+struct active_producer {
+  open_transaction state;  // its start is -1 when the producer has no transaction open
+  std::int32_t last_sequence = -1;
+};
+// The selection names topics. Without `replica` the leaders are asked.
+std::vector<active_producer> describe_producers(net::client& client, const partition_selection& selection,
+                                                std::optional<broker_id> replica = {});
+// The transactions that are open in the selected partitions now, by partition and first offset.
 std::vector<open_transaction> open_transactions(net::client& client, const partition_selection& selection);
 
 // What coordinators know of these producers; those that no transactional id has are left out.
@@ -37,6 +45,12 @@ std::map<producer_id, coordinated_transaction> transactions_of(net::client& clie
 
 // Those of `open` that nobody will end. One that was ended while it was looked at isn't among them.
 std::vector<open_transaction> hanging(net::client& client, const std::vector<open_transaction>& open);
+
+// As a new producer of the id would: the coordinator ends what the old producer had open, everywhere, and lets it write
+// no more.
+void fence_producer(coordinators& directory, const std::string& transactional_id, std::int32_t timeout_ms);
+// Aborts the transaction in its partition only, past the coordinator. The client must know the topic.
+void write_abort_marker(net::client& client, const open_transaction& t);
 
 void add_txn_hanging(command noun, context& ctx);
 void add_txn_abort(command noun, context& ctx);

@@ -1,15 +1,10 @@
 // jackdaw txn find-hanging|abort
-#include <chrono>
-
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/protocol/messages/init_producer_id.hpp"
-#include "jackdaw/protocol/messages/write_txn_markers.hpp"
+#include "jackdaw/cli/terminal.hpp"
 #include "transactions.hpp"
 
 namespace jackdaw::cli {
-
-using protocol::error_code;
 
 namespace {
 
@@ -17,11 +12,6 @@ struct hanging_options {
   std::vector<std::string> topics;
   std::string longer_than = "15m";  // transaction.max.timeout.ms: nobody is allowed to take longer
 };
-
-std::int64_t wall_clock_ms() {
-  const auto since = std::chrono::system_clock::now().time_since_epoch();
-  return std::chrono::duration_cast<std::chrono::milliseconds>(since).count();
-}
 
 partition_selection selected(net::client& client, const std::vector<std::string>& texts) {
   if (!texts.empty()) return parse_selection(texts);
@@ -55,59 +45,21 @@ struct abort_options {
   std::vector<std::string> partitions;
 };
 
-// As a new producer of the id would: the coordinator ends what the old one had open, everywhere, and lets it write no
-// more.
 void abort_of(context& ctx, coordinators& directory, const std::string& id) {
   auto now = describe_transaction(directory, id);
   if (!now.is_open()) {
     ctx.note(directory.named(id) + " has no transaction open");
     return;
   }
-  protocol::init_producer_id_request request;
-  request.transactional_id = id;
-  request.transaction_timeout_ms = now.timeout_ms;
-  for (int tries = 1;; ++tries) {
-    auto answered = ask_coordinator<protocol::init_producer_id_response>(
-        directory, id, [&](std::int16_t) -> const auto& { return request; },
-        [](const auto& body) { return body.error_code; });
-    const auto code = answered.body.error_code;
-    if (code == error_code::concurrent_transactions && tries < coordinators::tries_max) {
-      directory.pause();
-      continue;
-    }
-    if (code != error_code::none) throw refused(directory.named(id), code);
-    ctx.note(directory.named(id) + ": aborted, and its producer is fenced");
-    return;
-  }
-}
-
-void write_marker(net::client& client, const open_transaction& t) {
-  protocol::write_txn_markers_request request;
-  auto& m = request.markers.emplace_back();
-  m.producer_id = t.producer;
-  m.producer_epoch = producer_epoch{static_cast<std::int16_t>(t.producer_epoch)};
-  m.coordinator_epoch = std::max(t.coordinator_epoch, 0);
-  auto& topic = m.topics.emplace_back();
-  topic.name = t.topic;
-  topic.partition_indexes = {t.partition};
-  const auto* known = client.metadata().partition(t.topic, t.partition);
-  const auto leader = known != nullptr ? known->leader : net::client::any_broker;
-  auto answered = need(client.call<protocol::write_txn_markers_response>(request, leader));
-  for (const auto& marker : answered.body.markers) {
-    for (const auto& row : marker.topics) {
-      for (const auto& p : row.partitions) {
-        if (p.error_code != error_code::none)
-          throw refused("topic '" + t.topic + "' partition " + std::to_string(t.partition.value()), p.error_code);
-      }
-    }
-  }
+  fence_producer(directory, id, now.timeout_ms);
+  ctx.note(directory.named(id) + ": aborted, and its producer is fenced");
 }
 
 void abort_in(context& ctx, net::client& client, const std::vector<std::string>& partitions) {
   auto selection = parse_selection(partitions);
   auto open = open_transactions(client, selection);
   auto left = hanging(client, open);
-  for (const auto& t : left) write_marker(client, t);
+  for (const auto& t : left) write_abort_marker(client, t);
   if (left.size() < open.size()) {
     ctx.note("left alone: " + counted(open.size() - left.size(), "transaction") +
              " that will be ended; see them with: jackdaw txn explain, and end one by its transactional id");

@@ -1,0 +1,126 @@
+// Finding the groups that a command line means.
+#include "group_tools.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/algorithm/string/predicate.hpp>
+#include <boost/algorithm/string/trim.hpp>
+
+#include "jackdaw/cli/arguments.hpp"
+
+namespace jackdaw::cli::group_tools {
+namespace {
+
+// The items of a flag's list, each one of `known` in any case.
+std::vector<std::string> filter_of(const given_flags& given, std::string_view flag_name, std::string_view known) {
+  const auto names = names_in(known);
+  std::vector<std::string> out;
+  for (const auto& item : split_list(given.find(flag_name).value_or(""))) {
+    const auto found =
+        std::ranges::find_if(names, [&](auto name) { return boost::iequals(name, boost::trim_copy(item)); });
+    if (found == names.end())
+      throw misuse(fmt::format("{} takes some of {}, not '{}'", flag_name, fmt::join(names, ", "), item));
+    out.emplace_back(*found);
+  }
+  return out;
+}
+
+}  // namespace
+
+std::vector<flag> common_flags(std::vector<flag> own) {
+  own.insert(
+      own.end(),
+      {bootstrap_server,
+       command_config,
+       {"--group", "GROUP", "The group; may be given again, but not for --delete-offsets"},
+       {"--all-groups", "", "Every group of this tool's kind"},
+       {"--timeout", "MS", "How long to wait for the cluster; 30000 if not given"},
+       {"--state", "[STATES]", "With --describe: the group's state. With --list: a column, or only these states"},
+       {"--members", "", "With --describe: the members"},
+       {"--offsets", "", "With --describe: offsets and lag, as without this flag"},
+       {"--verbose", "", "With --describe: epochs and assignments, too"},
+       {"--dry-run", "", "With --reset-offsets: shows the new offsets, and changes nothing"},
+       {"--execute", "", "With --reset-offsets: moves the offsets"},
+       {"--export", "", "With --reset-offsets: prints lines for --from-file"},
+       {"--from-file", "FILE", "To the offsets in lines of topic,partition,offset; for several groups, group first"},
+       {"--to-earliest", "", "To the first record that there is"},
+       {"--to-latest", "", "To the end"},
+       {"--to-current", "", "To where the group is; partitions without offset to the end"},
+       {"--to-offset", "OFFSET", "To this offset, or the nearer end of the log"},
+       {"--to-datetime", "TIME", "To the first record since then: 2026-05-01T10:20:30.000, UTC without a zone"}});
+  return own;
+}
+
+net::client& connect(context& ctx, const given_flags& given) {
+  const auto ms = given.number("--timeout", 0, std::numeric_limits<std::int32_t>::max());
+  if (ms) ctx.timeout = fmt::format("{}ms", std::max<std::int64_t>(*ms, 1));
+  ctx.patience = ms ? std::chrono::milliseconds(*ms) : std::min(ctx.patience, std::chrono::milliseconds(30'000));
+  return ctx.client();
+}
+
+std::vector<group_listing> listed(context& ctx, const given_flags& given, const group_kind& kind) {
+  const bool has_filters = given.has("--list");
+  const auto states = has_filters ? filter_of(given, "--state", kind.states) : std::vector<std::string>();
+  const auto types = has_filters ? filter_of(given, "--type", "Classic Consumer") : std::vector<std::string>();
+  auto all = list_groups(connect(ctx, given), states, types);
+  std::erase_if(all, [&kind](const group_listing& g) {
+    // Connect's workers and registries have classic groups, too.
+    const bool has_other_protocol = !g.protocol_type.empty() && g.protocol_type != kind.name;
+    return has_other_protocol || !kind.has_type(g.type.empty() ? "classic" : g.type);
+  });
+  return all;
+}
+
+std::vector<std::string> named_groups(context& ctx, const given_flags& given, const group_kind& kind) {
+  auto names = given.values("--group");
+  if (given.has("--all-groups")) {
+    for (const auto& g : listed(ctx, given, kind)) names.push_back(g.name);
+  }
+  std::ranges::sort(names);
+  names.erase(std::unique(names.begin(), names.end()), names.end());
+  return names;
+}
+
+group_description described_or_dead(coordinators& directory, const std::string& name, const group_kind& kind) {
+  auto group = describe_group_or_none(directory, name);
+  if (group.state != "Dead" && !kind.has_type(group.type))
+    throw failure{exit_status::not_found, fmt::format("Group {} is not a {} group.", name, kind.name)};
+  return group;
+}
+
+std::vector<group_description> described_groups(context& ctx, const given_flags& given, coordinators& directory,
+                                                const group_kind& kind) {
+  const auto names = named_groups(ctx, given, kind);
+  directory.find(names);
+  std::vector<group_description> all;
+  for (const auto& name : names) {
+    auto group = described_or_dead(directory, name, kind);
+    if (group.state != "Dead") {
+      all.push_back(std::move(group));
+    } else if (!given.has("--all-groups")) {
+      throw failure{exit_status::not_found, fmt::format("Group {} not found.", name)};
+    }
+  }
+  return all;
+}
+
+void list_with_states(context& ctx, const given_flags& given, const group_kind& kind) {
+  padded_rows rows({{"GROUP"}, {"STATE"}});
+  std::string names;
+  for (const auto& g : listed(ctx, given, kind)) {
+    rows.add({g.name, g.state});
+    names += g.name + '\n';
+  }
+  context::print(given.has("--state") ? rows.with_spaces() : names);
+}
+
+std::string_view chosen_view(const given_flags& given, std::string_view views) {
+  if (given.find("--state")) throw misuse("--state takes no value with --describe");
+  auto named = names_in(views);
+  std::erase_if(named, [&given](auto name) { return !given.has(name); });
+  if (named.size() > 1) throw misuse(fmt::format("give at most one of {}", fmt::join(named, ", ")));
+  return named.empty() ? "--offsets" : named.front();
+}
+
+}  // namespace jackdaw::cli::group_tools

@@ -1,0 +1,201 @@
+// --reset-offsets of the tools for groups.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/algorithm/string/case_conv.hpp>
+#include <boost/algorithm/string/replace.hpp>
+
+#include "group_tools.hpp"
+#include "groups/group_changes.hpp"
+#include "jackdaw/cli/arguments.hpp"
+#include "jackdaw/cli/terminal.hpp"
+#include "kit/offsets.hpp"
+#include "kit/text_input.hpp"
+
+namespace jackdaw::cli::group_tools {
+namespace {
+
+struct reset_order {
+  reset_target target;
+  partition_selection selection;  // empty: all that the group has offsets of
+  std::string file_name;
+  std::string file_text;
+};
+
+// jackdaw's own verbs take more forms, in which a slip like "20260501" would be a time in 1970.
+std::int64_t datetime_ms(std::string text) {
+  constexpr std::size_t seconds_end = 19;
+  if (text.size() <= seconds_end || text[10] != 'T' || text[seconds_end] != '.')
+    throw misuse("--to-datetime takes a time like 2026-05-01T10:20:30.000, not '" + text + "'");
+  if (text.find_first_of("+-", seconds_end) == text.size() - 3) text += "00";  // a zone of whole hours
+  return need(parse_time_ms(text, 0));
+}
+
+std::int64_t duration_ms(const std::string& text) {
+  const auto upper = boost::to_upper_copy(text);
+  if (!upper.starts_with('P')) throw misuse("--by-duration takes a duration like PT5M or P1DT2H, not '" + text + "'");
+  return need(parse_duration_ms(upper));
+}
+
+reset_target given_target(const given_flags& given) {
+  using kind = reset_target::kind;
+  // Below 0 a time would ask the leader for something else.
+  const auto since = [](std::int64_t ms) { return reset_target{kind::time, std::max<std::int64_t>(ms, 0)}; };
+  std::vector<reset_target> all;
+  if (const auto at = given.number("--to-offset")) all.push_back({kind::offset, *at});
+  if (const auto by = given.number("--shift-by")) all.push_back({kind::shift, *by});
+  if (const auto text = given.find("--to-datetime")) all.push_back(since(datetime_ms(*text)));
+  if (const auto text = given.find("--by-duration")) all.push_back(since(wall_clock_ms() - duration_ms(*text)));
+  if (given.has("--to-earliest")) all.push_back({kind::earliest});
+  if (given.has("--to-latest")) all.push_back({kind::latest});
+  if (given.has("--to-current")) all.push_back({kind::current});
+  if (given.has("--from-file")) all.push_back({kind::file});
+  if (all.size() != 1) throw misuse("say once where the offsets go: --to-earliest, --to-offset, --from-file, ...");
+  return all.front();
+}
+
+reset_order given_order(const given_flags& given, const group_kind& kind) {
+  reset_order order{given_target(given), selected_topics(given, kind), given.find("--from-file").value_or(""), ""};
+  const bool is_all = given.has(kind.all_topics_flag);
+  if (given.has("--dry-run") && given.has("--execute")) throw misuse("give only one of --dry-run, --execute");
+  if (order.target.to == reset_target::kind::file) {
+    order.file_text = read_text(order.file_name);
+  } else if (!is_all && order.selection.empty()) {
+    throw misuse(fmt::format("say what to reset: {} or {}", kind.topic_flag, kind.all_topics_flag));
+  }
+  // As with Kafka's tools, the wider flag counts, and the file alone names its partitions.
+  if (is_all || order.target.to == reset_target::kind::file) order.selection.clear();
+  return order;
+}
+
+moved_offsets meant_partitions(net::client& client, const reset_order& order, const group_description& group,
+                               const committed_offsets& positions) {
+  moved_offsets all;
+  if (order.target.to == reset_target::kind::file) {
+    const auto file = parse_offsets_file(order.file_text, group.name);
+    if (!file) throw failure{exit_status::failed, order.file_name + ": " + file.error().detail};
+    if (file->empty()) print_error(fmt::format("No reset plan for group {} found", group.name));
+    for (const auto& [tp, at] : *file) all[tp].in.in_file = at;
+  } else if (order.selection.empty()) {
+    for (const auto& [tp, at] : input_offsets(positions, group)) all[tp];
+  }
+  for (const auto& [topic, partitions] : order.selection) {
+    for (const partition_id p : partitions ? *partitions : all_partitions(*find_topic(client, topic))) all[{topic, p}];
+  }
+  for (auto& [tp, m] : all) {
+    if (const auto at = positions.find(tp); at != positions.end()) m.in.current = at->second;
+  }
+  return all;
+}
+
+// Where Kafka's rules differ from those of `jackdaw group reset`, or have something to say.
+void finish_plan(const reset_target& target, const topic_partition& tp, offset_move& m, bool is_export) {
+  using kind = reset_target::kind;
+  const auto place = fmt::format("{}-{}", tp.first, tp.second.value());
+  if (!m.plan && m.in.log_end.value() < 0) {
+    if (m.in.in_file) throw refused(place, protocol::error_code::unknown_topic_or_partition);
+    return;
+  }
+  if (!m.plan) throw misuse("the group has no offset to shift in " + place);
+  if (target.to == kind::current && m.in.current) m.plan = reset_plan{*m.in.current};
+  if (m.plan->is_clamped)
+    fmt::print(stderr, "{}: the offset is outside of the log; {} is taken\n", place, m.plan->to.value());
+  if (target.to == kind::time && !m.in.at_time) {
+    // Among exported lines the warning would spoil the file.
+    fmt::print(is_export ? stderr : stdout,
+               "\nWarn: Partition {} from topic {} is empty. Falling back to latest known offset.\n", tp.second.value(),
+               tp.first);
+  }
+}
+
+bool has_offsets_of(const committed_offsets& positions, const partition_selection& selection) {
+  return std::ranges::all_of(selection, [&positions](const auto& topic) {
+    const auto first = positions.lower_bound({topic.first, partition_id{0}});
+    return first != positions.end() && first->first.first == topic.first;
+  });
+}
+
+// Empty where the group can't be reset; the reason is printed.
+moved_offsets plan_of_group(coordinators& directory, const given_flags& given, const reset_order& order,
+                            const std::string& name, const group_kind& kind) {
+  const auto group = described_or_dead(directory, name, kind);
+  if (!group.is_inactive()) {
+    print_error(kind.name == "share" ? fmt::format("Share group '{}' is not empty.", name)
+                                     : fmt::format("Assignments can only be reset if the group '{}' is inactive, but "
+                                                   "the current state is {}.",
+                                                   name, group.state));
+    return {};
+  }
+  const auto positions = fetch_positions(directory, name, kind.name == "share");
+  if (kind.name == "streams" && !has_offsets_of(positions, order.selection)) {
+    print_error(fmt::format("One or more topics are not part of the group '{}'.", name));
+    return {};
+  }
+  auto all = meant_partitions(directory.client(), order, group, positions);
+  plan_moves(directory.client(), order.target, order.selection, all);
+  for (auto& [tp, m] : all) finish_plan(order.target, tp, m, given.has("--export"));
+  std::erase_if(all, [](const auto& row) { return !row.second.plan; });
+  return all;
+}
+
+std::string csv_field(const std::string& text) {
+  if (text.find_first_of(",\"") == std::string::npos) return text;
+  return '"' + boost::replace_all_copy(text, "\"", "\"\"") + '"';
+}
+
+void print_plans(const given_flags& given, const group_kind& kind, const std::map<std::string, moved_offsets>& plans) {
+  const std::size_t width = kind.name == "streams" ? 30 : 15;
+  const bool is_one_group = given.values("--group").size() == 1;
+  padded_rows rows({{"GROUP", width}, {"TOPIC", width}, {"PARTITION", 10}, {"NEW-OFFSET"}});
+  std::string lines;
+  for (const auto& [name, all] : plans) {
+    for (const auto& [tp, to] : planned_offsets(all)) {
+      rows.add({name, tp.first, std::to_string(tp.second.value()), std::to_string(to.value())});
+      lines += (is_one_group ? "" : csv_field(name) + ',') + format_offsets_file({{tp, to}});
+    }
+  }
+  context::print(given.has("--export") ? lines + '\n' : '\n' + rows.with_spaces());
+}
+
+}  // namespace
+
+partition_selection selected_topics(const given_flags& given, const group_kind& kind) {
+  const auto texts = given.values(kind.topic_flag);
+  for (const auto& text : texts) {
+    // Kafka's tools for groups take no ranges, and kafka-get-offsets reads them otherwise than jackdaw's verbs.
+    if (text.find('-', text.find(':')) != std::string::npos)
+      throw misuse("'" + text + "' has a range; name each partition, as in orders:0,1,2");
+  }
+  return parse_selection(texts);
+}
+
+committed_offsets input_offsets(committed_offsets positions, const group_description& group) {
+  std::erase_if(positions, [&group](const auto& row) { return group.internal_topics.contains(row.first.first); });
+  return positions;
+}
+
+std::vector<std::string> reset_offsets(context& ctx, const given_flags& given, const group_kind& kind) {
+  const auto order = given_order(given, kind);
+  if (!given.has("--execute") && !given.has("--dry-run"))
+    fmt::print(stderr, "WARN: No action will be performed without --execute; write --dry-run if that is meant.\n");
+  coordinators directory(connect(ctx, given));
+  // All are planned before one is moved, so that a mistake in the command line moves none.
+  std::map<std::string, moved_offsets> plans;
+  for (const auto& name : named_groups(ctx, given, kind))
+    plans[name] = plan_of_group(directory, given, order, name, kind);
+  std::vector<std::string> moved;
+  for (auto& [name, all] : plans) {
+    if (all.empty() || !given.has("--execute")) continue;
+    const auto done = attempt([&] { move_offsets(directory, name, kind.name == "share", all); });
+    if (done) {
+      moved.push_back(name);
+      continue;
+    }
+    print_error(fmt::format("Executing {} group command failed due to {}", kind.name, done.error().text));
+    all.clear();
+  }
+  print_plans(given, kind, plans);
+  return moved;
+}
+
+}  // namespace jackdaw::cli::group_tools

@@ -1,0 +1,71 @@
+// kafka-delete-records
+#include <fmt/format.h>
+
+#include <boost/json/parse.hpp>
+
+#include "group_tools.hpp"
+#include "kit/offsets.hpp"
+#include "kit/text_input.hpp"
+
+namespace jackdaw::cli::kafka_delete_records {
+namespace {
+
+failure bad_file(const std::string& path, std::string_view why) {
+  return usage(fmt::format(R"({}: {}; it looks like {})", path, why,
+                           R"({"version":1,"partitions":[{"topic":"orders","partition":0,"offset":5}]})"));
+}
+
+const boost::json::value& field_of(const boost::json::value& object, std::string_view key) {
+  static const boost::json::value missing;
+  const auto* found = object.is_object() ? object.get_object().if_contains(key) : nullptr;
+  return found != nullptr ? *found : missing;
+}
+
+// The whole file is checked before a record is deleted.
+committed_offsets read_offsets(const std::string& path) {
+  boost::system::error_code bad;
+  const auto document = boost::json::parse(read_text(path), bad);
+  if (bad) throw bad_file(path, "no JSON, " + bad.message());
+  const auto& version = field_of(document, "version");
+  if (!version.is_null() && version != 1) throw bad_file(path, "its version isn't 1");
+  const auto* rows = field_of(document, "partitions").if_array();
+  if (rows == nullptr) throw bad_file(path, "the list \"partitions\" is missing");
+  committed_offsets out;
+  for (const auto& row : *rows) {
+    const auto* topic = field_of(row, "topic").if_string();
+    const auto* partition = field_of(row, "partition").if_int64();
+    const auto* before = field_of(row, "offset").if_int64();
+    if (topic == nullptr || partition == nullptr || before == nullptr || !std::in_range<std::int32_t>(*partition))
+      throw bad_file(path,
+                     fmt::format("entry {} lacks a topic, or a whole number for partition or offset", out.size() + 1));
+    const topic_partition tp{std::string(*topic), partition_id{static_cast<std::int32_t>(*partition)}};
+    if (!out.emplace(tp, offset{*before}).second)
+      throw usage(fmt::format("{} names {}-{} twice", path, tp.first, *partition));
+  }
+  return out;
+}
+
+void remove(context& ctx, const given_flags& given) {
+  const auto offsets = read_offsets(given.value("--offset-json-file"));
+  auto& client = ctx.client();
+  context::print("Executing records delete operation\nRecords delete operation completed:\n");
+  for (const auto& [tp, before] : offsets) {
+    const auto start = attempt([&] { return delete_records(client, tp.first, tp.second, before); });
+    context::print(fmt::format("partition: {}-{}\t{}\n", tp.first, tp.second.value(),
+                               start ? fmt::format("low_watermark: {}", start->value())
+                                     : "error: " + group_tools::sentence_of(start.error())));
+  }
+}
+
+}  // namespace
+
+tool declare() {
+  return {.summary = "Deletes the records of partitions before given offsets",
+          .flags = {bootstrap_server,
+                    command_config,
+                    {"--offset-json-file", "FILE",
+                     R"({"partitions":[{"topic":"orders","partition":0,"offset":5}]}; -1 is the end)"}},
+          .actions = {{"", "", "", remove, "--bootstrap-server --offset-json-file"}}};
+}
+
+}  // namespace jackdaw::cli::kafka_delete_records

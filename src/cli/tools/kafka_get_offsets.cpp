@@ -1,0 +1,122 @@
+// kafka-get-offsets
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <set>
+
+#include "given_flags.hpp"
+#include "jackdaw/cli/arguments.hpp"
+#include "kit/offsets.hpp"
+#include "topic_arguments.hpp"
+
+namespace jackdaw::cli::kafka_get_offsets {
+namespace {
+
+struct partition_rule {
+  std::string topics;  // a pattern
+  std::int64_t first = 0;
+  std::int64_t end = std::numeric_limits<std::int64_t>::max();  // behind the last
+};
+
+std::int64_t partition_number(std::string_view text) {
+  std::int32_t number = 0;
+  const auto [stop, problem] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (problem != std::errc() || stop != text.data() + text.size() || number < 0)
+    throw misuse(fmt::format("'{}' is no number of a partition", text));
+  return number;
+}
+
+// "orders", "orders:1", "orders:1-3", ":-3", "orders:1-"
+partition_rule rule_of(const std::string& text) {
+  const auto colon = text.find(':');
+  partition_rule rule{colon == 0 ? ".*" : text.substr(0, colon)};
+  const auto range = colon == std::string::npos ? "" : text.substr(colon + 1);
+  const auto dash = range.find('-');
+  if (!range.empty() && dash != 0) rule.first = partition_number(range.substr(0, dash));
+  if (!range.empty() && dash != range.size() - 1)
+    rule.end = dash == std::string::npos ? rule.first + 1 : partition_number(range.substr(dash + 1));
+  return rule;
+}
+
+std::vector<partition_rule> given_rules(const given_flags& given) {
+  std::vector<partition_rule> rules;
+  if (const auto list = given.find("--topic-partitions")) {
+    if (given.has("--topic") || given.has("--partitions"))
+      throw misuse("--topic-partitions goes with neither --topic nor --partitions");
+    for (const auto& text : split_list(*list)) rules.push_back(rule_of(text));
+  }
+  const auto topics = given.find("--topic").value_or(".*");
+  for (const auto& text : split_list(given.find("--partitions").value_or("")))
+    rules.push_back({topics, partition_number(text), partition_number(text) + 1});
+  if (rules.empty()) rules.push_back({topics});
+  return rules;
+}
+
+std::int64_t given_time(const given_flags& given) {
+  // ListOffsets knows them as -1, -2, and so on.
+  const auto names = names_in("latest earliest max-timestamp earliest-local latest-tiered earliest-pending-upload");
+  const auto named = std::ranges::find(names, given.find("--time").value_or("latest"));
+  return named != names.end() ? -1 - (named - names.begin()) : *given.number("--time");
+}
+
+void print_offsets(net::client& client, const std::string& topic, std::vector<partition_id> partitions,
+                   std::int64_t time) {
+  const auto skip = [&topic](partition_id p, std::string_view why) {
+    fmt::print(stderr, "Skip getting offsets for topic-partition {}:{} due to error: {}\n", topic, p.value(), why);
+  };
+  std::erase_if(partitions, [&](partition_id p) {
+    const auto* known = client.metadata().partition(topic, p);
+    const bool has_leader = known != nullptr && known->leader.value() >= 0;
+    if (!has_leader) skip(p, "it has no leader now");
+    return !has_leader;
+  });
+  const auto found = attempt([&] { return list_offsets(client, topic, partitions, time); });
+  if (!found) {
+    if (found.error().code == protocol::error_code::none) throw failure(found.error());
+    for (const partition_id p : partitions) skip(p, found.error().text);
+    return;
+  }
+  for (const auto& [p, at] : *found)
+    if (at.value() >= 0) context::print(fmt::format("{}:{}:{}\n", topic, p.value(), at.value()));
+}
+
+void get_offsets(context& ctx, const given_flags& given) {
+  const auto rules = given_rules(given);
+  const auto time = given_time(given);
+  auto& client = ctx.client();
+  need(client.refresh_metadata(std::nullopt));
+  std::vector<std::string> names;
+  for (const auto& [name, topic] : client.metadata().topics())
+    if (!topic.is_internal || !given.has("--exclude-internal-topics")) names.push_back(name);
+  std::map<std::string, std::set<partition_id>> selected;
+  for (const auto& rule : rules) {
+    for (const auto& name : names_matching_list(rule.topics, names)) {
+      for (const auto& p : client.metadata().topic(name)->partitions)
+        if (rule.first <= p.id.value() && p.id.value() < rule.end) selected[name].insert(p.id);
+    }
+  }
+  if (selected.empty())
+    throw failure{exit_status::not_found, "Could not match any topic-partitions with the specified filters"};
+  for (const auto& [topic, partitions] : selected)
+    print_offsets(client, topic, {partitions.begin(), partitions.end()}, time);
+}
+
+}  // namespace
+
+tool declare() {
+  return {.summary = "Prints topic:partition:offset for the ends or beginnings of partitions, or for a time",
+          .flags = {bootstrap_server,
+                    command_config,
+                    {"--topic", "PATTERN", "Topics whose whole name matches; all if not given"},
+                    {"--partitions", "LIST", "Only these partitions: 0,1,2"},
+                    {"--topic-partitions", "LIST",
+                     "Patterns with partitions: orders:1,pay.*:0-3,:4- (a range leaves out its end)"},
+                    {"--time", "TIME",
+                     "Milliseconds since 1970, or latest (-1), earliest (-2), max-timestamp (-3), earliest-local "
+                     "(-4), latest-tiered (-5), earliest-pending-upload (-6)"},
+                    {"--exclude-internal-topics", "", "Leaves out the brokers' own topics"}},
+          .actions = {{"", "", "topic describe", get_offsets, "--bootstrap-server"}}};
+}
+
+}  // namespace jackdaw::cli::kafka_get_offsets
