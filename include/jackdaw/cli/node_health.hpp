@@ -9,13 +9,13 @@
 
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/time.hpp"
+#include "jackdaw/cli/finding.hpp"
 
 namespace jackdaw::cli {
 
 struct node_problem {
   const char* name;  // "broker_down": for scripts
-  std::string reason;
-  std::string way_out;
+  finding found;
 };
 
 // From this share of its size on a disk is nearly full.

@@ -10,6 +10,7 @@
 
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/cli/broker_ids.hpp"
+#include "jackdaw/cli/finding.hpp"
 
 namespace jackdaw::cli {
 
@@ -26,7 +27,7 @@ struct partition_state {
   std::int32_t min_in_sync = 1;                  // min.insync.replicas
 };
 
-struct finding {
+struct partition_finding : finding {
   enum class kind {
     offline,
     below_min_in_sync,
@@ -36,21 +37,19 @@ struct finding {
     not_preferred
   };
   kind is;
-  std::string reason;
-  std::string way_out;
   std::map<std::string, std::vector<partition_id>> partitions;  // by topic
 };
 
 // "without leader", "under-replicated": for people. "offline", "under_replicated": for scripts.
-const char* words_for(finding::kind kind) noexcept;
-const char* name_of(finding::kind kind) noexcept;
+const char* words_for(partition_finding::kind kind) noexcept;
+const char* name_of(partition_finding::kind kind) noexcept;
 
 // The worst first; partitions with the same reason together. `up` are the brokers that serve.
-std::vector<finding> explain(const std::vector<partition_state>& partitions, const std::set<broker_id>& up);
+std::vector<partition_finding> explain(const std::vector<partition_state>& partitions, const std::set<broker_id>& up);
 
 // What would be wrong if this broker stopped now: partitions without anybody who could lead, or below
 // min.insync.replicas. Those that it still leads are the caller's.
-std::vector<finding> if_stopped(const std::vector<partition_state>& partitions, broker_id stopped);
+std::vector<partition_finding> if_stopped(const std::vector<partition_state>& partitions, broker_id stopped);
 
 // "orders:0-3,7 payments:0": as the verbs take them.
 std::string format_partitions(const std::map<std::string, std::vector<partition_id>>& partitions);

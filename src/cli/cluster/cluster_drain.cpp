@@ -59,7 +59,7 @@ void move_leaders(context& ctx, net::client& client, broker_id from) {
 struct drained {
   std::size_t leads = 0;
   std::size_t holds = 0;
-  std::vector<finding> findings;
+  std::vector<partition_finding> findings;
 
   bool is_safe() const { return leads == 0 && findings.empty(); }
 };

@@ -15,18 +15,12 @@ struct explain_cluster_options {
   std::vector<std::string> topics;
 };
 
-std::size_t count_of(const finding& f) {
-  std::size_t sum = 0;
-  for (const auto& [topic, ids] : f.partitions) sum += ids.size();
-  return sum;
-}
-
-table rows_of(const std::vector<finding>& all) {
+table rows_of(const std::vector<partition_finding>& all) {
   table rows({{"problem"}, {"topic"}, {"partition"}, {"reason"}, {"way_out"}});
   for (const auto& f : all) {
     for (const auto& [topic, ids] : f.partitions) {
       for (const partition_id id : ids) {
-        rows.add({std::string(name_of(f.is)), topic, std::int64_t{id.value()}, f.reason, f.way_out});
+        rows.add({std::string(name_of(f.is)), topic, std::int64_t{id.value()}, f.why, f.way_out});
       }
     }
   }
@@ -35,13 +29,12 @@ table rows_of(const std::vector<finding>& all) {
 
 }  // namespace
 
-void print_findings(const context& ctx, const std::vector<finding>& all) {
+void print_findings(const context& ctx, const std::vector<partition_finding>& all) {
   if (ctx.is_json()) return ctx.print(rows_of(all));
   bool first = true;
   for (const auto& f : all) {
     if (!std::exchange(first, false)) context::print("\n");
-    context::print(counted(count_of(f), "partition") + ' ' + words_for(f.is) + ": " + f.reason + "\n  " +
-                   format_partitions(f.partitions) + "\n  -> " + f.way_out + "\n");
+    context::print(f.paragraph(format_partitions(f.partitions)));
   }
 }
 
@@ -56,7 +49,7 @@ void explain_cluster(context& ctx, const explain_cluster_options& o) {
   const auto of_nodes = o.topics.empty() ? node_problems(client) : std::vector<node_problem>();
   if (ctx.is_json()) {
     auto rows = rows_of(found);
-    for (const auto& n : of_nodes) rows.add({std::string(n.name), {}, {}, n.reason, n.way_out});
+    for (const auto& n : of_nodes) rows.add({std::string(n.name), {}, {}, n.found.what, n.found.way_out});
     ctx.print(rows);
     return;
   }
@@ -68,7 +61,7 @@ void explain_cluster(context& ctx, const explain_cluster_options& o) {
   }
   bool is_first = found.empty();
   for (const auto& n : of_nodes) {
-    context::print((std::exchange(is_first, false) ? "" : "\n") + n.reason + "\n  -> " + n.way_out + "\n");
+    context::print((std::exchange(is_first, false) ? "" : "\n") + n.found.paragraph());
   }
 }
 

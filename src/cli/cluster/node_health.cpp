@@ -7,14 +7,16 @@
 namespace jackdaw::cli {
 
 node_problem broker_down(broker_id broker) {
-  return {"broker_down", fmt::format("Broker {} is down", broker.value()),
-          fmt::format("start it; its log says why it ended. One that is gone for good: jackdaw cluster unregister {}",
-                      broker.value())};
+  return {"broker_down",
+          {fmt::format("Broker {} is down", broker.value()), "",
+           fmt::format("start it; its log says why it ended. One that is gone for good: jackdaw cluster unregister {}",
+                       broker.value())}};
 }
 
 node_problem directory_failed(broker_id broker, const std::string& directory) {
-  return {"directory_failed", fmt::format("A data directory on broker {} has failed: {}", broker.value(), directory),
-          "mend the disk and start the broker anew; the others have its replicas meanwhile"};
+  return {"directory_failed",
+          {fmt::format("A data directory on broker {} has failed: {}", broker.value(), directory), "",
+           "mend the disk and start the broker anew; the others have its replicas meanwhile"}};
 }
 
 std::optional<node_problem> disk_nearly_full(broker_id broker, const std::string& directory, std::int64_t total_bytes,
@@ -24,9 +26,9 @@ std::optional<node_problem> disk_nearly_full(broker_id broker, const std::string
   if (share <= disk_share_told) return std::nullopt;
   return node_problem{
       "disk_nearly_full",
-      fmt::format("The disk of {} on broker {} is {:.0f}% full", directory, broker.value(), share * 100),
-      "see what takes the room: jackdaw cluster log-dirs; keep less (retention.ms, retention.bytes), or "
-      "move replicas away: jackdaw reassign run --balance"};
+      {fmt::format("The disk of {} on broker {} is {:.0f}% full", directory, broker.value(), share * 100), "",
+       "see what takes the room: jackdaw cluster log-dirs; keep less (retention.ms, retention.bytes), or "
+       "move replicas away: jackdaw reassign run --balance"}};
 }
 
 std::optional<node_problem> certificate_ends(broker_id broker, const std::string& listener, timestamp_ms until,
@@ -35,8 +37,8 @@ std::optional<node_problem> certificate_ends(broker_id broker, const std::string
   if (!when) return std::nullopt;
   return node_problem{
       "certificate_ends",
-      fmt::format("The certificate of the listener {} on broker {} {}", listener, broker.value(), *when),
-      "put a new one in its place: it is taken up within seconds"};
+      {fmt::format("The certificate of the listener {} on broker {} {}", listener, broker.value(), *when), "",
+       "put a new one in its place: it is taken up within seconds"}};
 }
 
 std::optional<node_problem> settings_differ(const std::string& key, const std::map<broker_id, std::string>& by_broker) {
@@ -52,9 +54,10 @@ std::optional<node_problem> settings_differ(const std::string& key, const std::m
     if (!values.empty()) values += "; ";
     values += fmt::format("{} on {}", value.empty() ? "nothing" : value, brokers);
   }
-  return node_problem{"settings_differ", fmt::format("Brokers differ in {}: {}", key, values),
-                      "groups and transactions have one value in the whole cluster (docs/operations.md says which): "
-                      "write the same into each broker's file, and restart those that change"};
+  return node_problem{"settings_differ",
+                      {fmt::format("Brokers differ in {}: {}", key, values), "",
+                       "groups and transactions have one value in the whole cluster (docs/operations.md says which): "
+                       "write the same into each broker's file, and restart those that change"}};
 }
 
 }  // namespace jackdaw::cli

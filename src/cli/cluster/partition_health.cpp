@@ -11,7 +11,7 @@ namespace jackdaw::cli {
 
 namespace {
 
-using finding_kind = finding::kind;
+using finding_kind = partition_finding::kind;
 
 template <class Wanted>
 broker_ids those(const broker_ids& all, const Wanted& is_wanted) {
@@ -38,11 +38,16 @@ class findings {
   void add(finding_kind is, const partition_state& p, std::string reason, std::string way_out) {
     all_[{is, std::move(reason), std::move(way_out)}][p.topic].push_back(p.id);
   }
-  std::vector<finding> take() {
-    std::vector<finding> out;
+  std::vector<partition_finding> take() {
+    std::vector<partition_finding> out;
     for (auto& [key, partitions] : all_) {
-      for (auto& [topic, ids] : partitions) std::sort(ids.begin(), ids.end());
-      out.push_back({std::get<0>(key), std::get<1>(key), std::get<2>(key), std::move(partitions)});
+      const auto& [is, why, way_out] = key;
+      std::size_t count = 0;
+      for (auto& [topic, ids] : partitions) {
+        std::sort(ids.begin(), ids.end());
+        count += ids.size();
+      }
+      out.push_back({{counted(count, "partition") + ' ' + words_for(is), why, way_out}, is, std::move(partitions)});
     }
     return out;
   }
@@ -190,7 +195,7 @@ const char* name_of(finding_kind kind) noexcept {
   return "";
 }
 
-std::vector<finding> explain(const std::vector<partition_state>& partitions, const std::set<broker_id>& up) {
+std::vector<partition_finding> explain(const std::vector<partition_state>& partitions, const std::set<broker_id>& up) {
   findings out;
   for (const auto& p : partitions) {
     if (p.replicas.empty()) continue;
@@ -204,7 +209,7 @@ std::vector<finding> explain(const std::vector<partition_state>& partitions, con
   return out.take();
 }
 
-std::vector<finding> if_stopped(const std::vector<partition_state>& partitions, broker_id stopped) {
+std::vector<partition_finding> if_stopped(const std::vector<partition_state>& partitions, broker_id stopped) {
   findings out;
   for (const auto& p : partitions) {
     if (!contains(p.in_sync, stopped)) continue;

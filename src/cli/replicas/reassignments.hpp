@@ -59,7 +59,7 @@ topic_settings settings_of(net::client& client, const std::vector<std::string>& 
                            const std::vector<std::string>& keys, bool with_defaults);
 
 // For people: a paragraph each; for scripts: a row for each partition.
-void print_findings(const context& ctx, const std::vector<finding>& all);
+void print_findings(const context& ctx, const std::vector<partition_finding>& all);
 
 // A pause between two looks; false when the user wants to end.
 bool pause(net::client& client);

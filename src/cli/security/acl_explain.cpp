@@ -4,6 +4,7 @@
 
 #include "acl.hpp"
 #include "jackdaw/base/shell_words.hpp"
+#include "jackdaw/cli/finding.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "jackdaw/security/needed_rights.hpp"
@@ -137,14 +138,16 @@ void tell_rights(const context& ctx, const explain_options& o, const std::vector
   const auto advice = missing.empty() ? std::string() : "to allow it: " + command_for(o.user, missing);
   table rows({{"principal"}, {"operation"}, {"type"}, {"name"}, {"is_allowed"}, {"why"}});
   for (const auto& [right, ruling] : all) {
-    auto why = sentence_of(ruling, who);
+    // People get one way out for all findings, at the end.
+    const finding found{who + (ruling.is_allowed ? " may " : " may not ") + deed_of(right), sentence_of(ruling, who),
+                        ""};
     if (ctx.is_json()) {
-      if (!ruling.is_allowed && ruling.entry == nullptr) why += "; " + advice;
+      const auto why = !ruling.is_allowed && ruling.entry == nullptr ? found.why + "; " + advice : found.why;
       rows.add({who, std::string(security::word_of(right.what)), std::string(security::word_of(right.on)), right.name,
                 ruling.is_allowed, why});
       continue;
     }
-    ctx.print(who + (ruling.is_allowed ? " may " : " may not ") + deed_of(right) + ": " + why + '\n');
+    ctx.print(found.paragraph());
     if (ruling.entry != nullptr) print_acls(ctx, {*ruling.entry});
   }
   if (ctx.is_json()) return ctx.print(rows);

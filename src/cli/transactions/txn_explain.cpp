@@ -1,5 +1,6 @@
 // jackdaw txn explain
 #include "jackdaw/cli/arguments.hpp"
+#include "jackdaw/cli/finding.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 #include "kit/offsets.hpp"
 #include "transactions.hpp"
@@ -18,8 +19,9 @@ cell time_of(std::optional<std::int64_t> ms) { return ms && *ms >= 0 ? cell{form
 
 void tell_way_out(const context& ctx, const std::vector<open_transaction>& left) {
   for (const auto& o : left) {
-    ctx.note(name_of(o) + ": nobody will end the transaction of producer " + std::to_string(o.producer.value()) +
-             "; end it with: jackdaw txn abort --partition " + name_of(o));
+    const finding hangs{name_of(o), "nobody will end the transaction of producer " + std::to_string(o.producer.value()),
+                        "end it with: jackdaw txn abort --partition " + name_of(o)};
+    ctx.note(hangs.sentence());
   }
 }
 

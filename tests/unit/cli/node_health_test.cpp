@@ -21,7 +21,7 @@ TEST(node_health, a_disk_is_told_of_from_four_fifths_on) {
   EXPECT_FALSE(disk_nearly_full(broker_id{2}, "/data", -1, -1)) << "a broker too old to say";
   const auto full = disk_nearly_full(broker_id{2}, "/data", 1000, 90);
   ASSERT_TRUE(full);
-  EXPECT_EQ(full->reason, "The disk of /data on broker 2 is 91% full");
+  EXPECT_EQ(full->found.what, "The disk of /data on broker 2 is 91% full");
 }
 
 TEST(node_health, a_certificate_is_told_of_in_its_last_month) {
@@ -29,7 +29,7 @@ TEST(node_health, a_certificate_is_told_of_in_its_last_month) {
   EXPECT_FALSE(certificate_ends(broker_id{1}, "TLS", timestamp_ms{now.value + 31 * day_ms}, now));
   const auto ends = certificate_ends(broker_id{1}, "TLS", timestamp_ms{now.value + 12 * day_ms}, now);
   ASSERT_TRUE(ends);
-  EXPECT_EQ(ends->reason, "The certificate of the listener TLS on broker 1 ends in 12 days");
+  EXPECT_EQ(ends->found.what, "The certificate of the listener TLS on broker 1 ends in 12 days");
 }
 
 TEST(node_health, brokers_that_differ_in_a_setting_of_groups_are_named) {
@@ -38,7 +38,7 @@ TEST(node_health, brokers_that_differ_in_a_setting_of_groups_are_named) {
   const auto differ =
       settings_differ(key, {{broker_id{1}, "525600"}, {broker_id{2}, "10080"}, {broker_id{3}, "525600"}});
   ASSERT_TRUE(differ);
-  EXPECT_EQ(differ->reason, "Brokers differ in offsets.retention.minutes: 10080 on 2; 525600 on 1, 3");
+  EXPECT_EQ(differ->found.what, "Brokers differ in offsets.retention.minutes: 10080 on 2; 525600 on 1, 3");
 }
 
 // What an alert's summary may look like once Prometheus has filled it in.
@@ -67,11 +67,12 @@ std::vector<std::regex> summaries_of_alerts() {
 }
 
 TEST(node_health, alerts_say_what_cluster_explain_says) {
-  using problem = finding::kind;
+  using problem = partition_finding::kind;
   const timestamp_ms now{1'000 * day_ms};
-  std::vector<std::string> told{broker_down(broker_id{3}).reason, directory_failed(broker_id{3}, "/data").reason,
-                                disk_nearly_full(broker_id{3}, "/data", 100, 5)->reason,
-                                certificate_ends(broker_id{3}, "TLS", timestamp_ms{now.value + day_ms}, now)->reason};
+  std::vector<std::string> told{
+      broker_down(broker_id{3}).found.what, directory_failed(broker_id{3}, "/data").found.what,
+      disk_nearly_full(broker_id{3}, "/data", 100, 5)->found.what,
+      certificate_ends(broker_id{3}, "TLS", timestamp_ms{now.value + day_ms}, now)->found.what};
   for (const auto kind : {problem::offline, problem::below_min_in_sync, problem::at_min_in_sync,
                           problem::under_replicated, problem::not_preferred}) {
     told.push_back(counted(2, "partition") + ' ' + words_for(kind));

@@ -5,7 +5,7 @@
 namespace jackdaw::cli {
 namespace {
 
-using problem = finding::kind;
+using problem = partition_finding::kind;
 
 std::vector<broker_id> health_ids(std::initializer_list<std::int32_t> numbers) {
   std::vector<broker_id> out;
@@ -50,7 +50,7 @@ TEST(partition_health, partitions_with_the_same_reason_come_together) {
   ASSERT_EQ(found.size(), 1U);
   EXPECT_EQ(found[0].is, problem::under_replicated);
   EXPECT_EQ(format_partitions(found[0].partitions), "orders:0-2");
-  EXPECT_EQ(found[0].reason, "broker 3 is down");
+  EXPECT_EQ(found[0].why, "broker 3 is down");
   EXPECT_TRUE(mentions(found[0].way_out, "reassign run --remove 3"));
 }
 
@@ -69,13 +69,13 @@ TEST(partition_health, a_partition_without_leader_names_who_has_everything) {
   const auto found = explain({p}, serving({3}));
   ASSERT_EQ(found.size(), 1U);
   EXPECT_EQ(found[0].is, problem::offline);
-  EXPECT_EQ(found[0].reason, "brokers 1 and 2 are down, and only broker 2 had everything that was acknowledged");
+  EXPECT_EQ(found[0].why, "brokers 1 and 2 are down, and only broker 2 had everything that was acknowledged");
   EXPECT_TRUE(mentions(found[0].way_out, "start broker 2;"));
   EXPECT_TRUE(mentions(found[0].way_out, "--unclean"));
   const auto all_down = explain({health_of(0, -1, {1, 2}, {2, 1})}, serving({3}));
   EXPECT_EQ(all_down[0].way_out, "start one of brokers 1 and 2");
   const auto emptied = explain({health_of(0, -1, {1, 2}, {})}, serving({1, 2}));
-  EXPECT_TRUE(mentions(emptied[0].reason, "without its disk"));
+  EXPECT_TRUE(mentions(emptied[0].why, "without its disk"));
   EXPECT_TRUE(mentions(emptied[0].way_out, "--unclean"));
 }
 
@@ -87,7 +87,7 @@ TEST(partition_health, refused_writes_come_before_those_that_could_be) {
   const auto found = explain({tight, at, below}, serving({1, 3}));
   ASSERT_EQ(found.size(), 3U);
   EXPECT_EQ(found[0].is, problem::below_min_in_sync);
-  EXPECT_TRUE(mentions(found[0].reason, "are refused; broker 2 is down")) << found[0].reason;
+  EXPECT_TRUE(mentions(found[0].why, "are refused; broker 2 is down")) << found[0].why;
   EXPECT_EQ(found[1].is, problem::at_min_in_sync);
   EXPECT_EQ(found[2].is, problem::none_to_spare);
   EXPECT_EQ(found[2].partitions.at("orders").front(), partition_id{2});
@@ -95,7 +95,7 @@ TEST(partition_health, refused_writes_come_before_those_that_could_be) {
 }
 
 TEST(partition_health, tells_a_slow_replica_from_one_that_is_copied_and_one_whose_disk_failed) {
-  const auto reason = [](const partition_state& p) { return explain({p}, serving({1, 2, 3})).front().reason; };
+  const auto reason = [](const partition_state& p) { return explain({p}, serving({1, 2, 3})).front().why; };
   auto p = health_of(0, 1, {1, 2, 3}, {1, 3});
   EXPECT_TRUE(mentions(reason(p), "broker 2 is up, but hasn't caught up"));
   p.adding = health_ids({2});
@@ -108,7 +108,7 @@ TEST(partition_health, says_who_leads_in_place_of_the_preferred_replica) {
   const auto found = explain({health_of(0, 2, {1, 2}, {1, 2})}, serving({1, 2}));
   ASSERT_EQ(found.size(), 1U);
   EXPECT_EQ(found[0].is, problem::not_preferred);
-  EXPECT_EQ(found[0].reason, "broker 2 leads instead of 1, which is in sync again");
+  EXPECT_EQ(found[0].why, "broker 2 leads instead of 1, which is in sync again");
 }
 
 TEST(partition_health, a_broker_that_runs_without_a_disk_is_not_called_down) {
@@ -116,7 +116,7 @@ TEST(partition_health, a_broker_that_runs_without_a_disk_is_not_called_down) {
   p.eligible = p.offline = health_ids({1});
   const auto found = explain({p}, serving({1, 2}));
   ASSERT_EQ(found.size(), 1U);
-  EXPECT_TRUE(mentions(found[0].reason, "on a disk that broker 1 can't use")) << found[0].reason;
+  EXPECT_TRUE(mentions(found[0].why, "on a disk that broker 1 can't use")) << found[0].why;
   EXPECT_TRUE(mentions(found[0].way_out, "--unclean"));
 }
 
