@@ -57,6 +57,22 @@ class Listeners(unittest.TestCase):
                 self.assertEqual(self.kcat(f'127.0.0.1:{broker.port}', '-C', '-q', '-t', 'greetings', '-o', 'beginning', '-e'), 'hello\n')
                 broker.kill()
 
+    def test_a_controller_is_known_by_its_advertised_address_unless_that_is_local(self):
+        for advertised, known in (('one.invalid:19093', 'one.invalid:19093'), ('localhost:19093', '127.0.0.2:')):
+            with self.subTest(advertised):
+                port, controller = free_port(), free_port()
+                broker = Broker(port=port)
+                settings = (f'log.dirs={broker.data}', f'listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.2:{controller}',
+                            'controller.listener.names=CONTROLLER',
+                            f'advertised.listeners=PLAINTEXT://127.0.0.1:{port}, CONTROLLER://{advertised}')
+                broker.arguments = [word for setting in settings for word in ('--override', setting)]
+                self.addCleanup(broker.__exit__)
+                broker.start()
+                told = subprocess.check_output([broker.program.with_name('jackdaw'), '-b', f'127.0.0.1:{port}', '-o', 'json', 'quorum', 'describe'],
+                                               text=True, timeout=60)
+                self.assertIn(known, told)
+                broker.kill()
+
     def test_no_meta_address_is_advertised(self):
         for settings in (['listeners=PLAINTEXT://0.0.0.0:0'], ['listeners=PLAINTEXT://:0', 'advertised.listeners=PLAINTEXT://[::]:9']):
             broker = Broker(overrides=settings)

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "jackdaw/base/advertised_controller.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/node_listeners.hpp"
 #include "loader.hpp"
@@ -267,6 +268,19 @@ std::vector<listener_config> read_http_listeners(settings& from, std::string_vie
 }
 
 }  // namespace config_loader
+
+std::optional<endpoint_config> advertised_controller(const broker_config& config) {
+  const auto given = config.settings.find("advertised.listeners");
+  if (given == config.settings.end() || config.controller_listeners.empty()) return std::nullopt;
+  for (const auto text : config_text::split(given->second, ',')) {
+    const auto l = config_loader::parse_listener(config_text::trim(text));
+    if (!l || l->name != config.controller_listeners.front().name) continue;
+    const bool is_local = l->host == "localhost" || l->host == "::1" || l->host.starts_with("127.");
+    if (!is_local && l->port != 0 && !config_loader::is_all_interfaces(l->host))
+      return endpoint_config{l->host, l->port};
+  }
+  return std::nullopt;
+}
 
 std::vector<listener_config> all_listeners(const broker_config& config) {
   auto all = config.listeners;

@@ -4,6 +4,7 @@
 #include <boost/algorithm/string/case_conv.hpp>
 #include <boost/algorithm/string/trim.hpp>
 
+#include "jackdaw/base/advertised_controller.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
 #include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/net/client_options.hpp"
@@ -66,6 +67,7 @@ std::vector<std::string> unformatted(log::disk& disk, const broker_config& confi
 
 // Where other controllers reach this one.
 endpoint_config own_endpoint(const broker_config& config) {
+  if (auto told = advertised_controller(config)) return std::move(*told);
   const auto& listeners = config.controller_listeners.empty() ? config.listeners : config.controller_listeners;
   if (listeners.empty() || listeners.front().port == 0)
     throw refuse(
