@@ -29,8 +29,7 @@ COPY docker/unpack-debian /
 RUN /unpack-debian "$TARGETARCH" /image
 COPY docker/add-jackdaw /
 COPY docker/root /image
-COPY LICENSE /image/usr/share/doc/jackdaw/copyright
-COPY --from=programs /usr/bin /image/usr/bin
+COPY --from=programs /usr /image/usr
 RUN /add-jackdaw /image
 
 FROM scratch
