@@ -68,8 +68,8 @@ class Listeners(unittest.TestCase):
                 broker.arguments = [word for setting in settings for word in ('--override', setting)]
                 self.addCleanup(broker.__exit__)
                 broker.start()
-                told = subprocess.check_output([broker.program.with_name('jackdaw'), '-b', f'127.0.0.1:{port}', '-o', 'json', 'quorum', 'describe'],
-                                               text=True, timeout=60)
+                command = [broker.program.with_name('jackdaw'), '-b', f'127.0.0.1:{port}', '-o', 'json', 'quorum', 'describe']
+                told = subprocess.check_output(command, text=True, timeout=60)
                 self.assertIn(known, told)
                 broker.kill()
 

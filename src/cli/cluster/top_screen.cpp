@@ -4,6 +4,7 @@
 
 #include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/cli/top_view.hpp"
+#include "kit/listing.hpp"
 
 namespace jackdaw::cli {
 
@@ -23,96 +24,112 @@ cell shown(const rate& r, bool with_sign = false) {
 
 cell id_of(broker_id id) { return id.value() < 0 ? cell{} : cell{std::int64_t{id.value()}}; }
 cell exact(const rate& r) { return r ? cell{*r} : cell{}; }
-cell shown_bytes(const rate& r) { return r ? cell{format_bytes(*r)} : cell{}; }
 double to_ms(std::int64_t us) { return static_cast<double>(us) / 1000; }
 
-template <class Row, class Cells>
-table make_table(std::vector<column> columns, const std::vector<Row>& rows, std::size_t most, const Cells& cells) {
-  table out(std::move(columns));
-  for (std::size_t i = 0; i < std::min(rows.size(), most); ++i) out.add(cells(rows[i]));
-  return out;
+rate rate_in(const cell& c) { return std::holds_alternative<double>(c) ? rate(std::get<double>(c)) : rate(); }
+cell as_rate(const cell& c) { return shown(rate_in(c)); }
+cell as_trend(const cell& c) { return shown(rate_in(c), true); }
+cell as_is(const cell& c) { return c; }
+cell as_bytes_text(const cell& c) {
+  if (const auto* count = std::get_if<std::int64_t>(&c)) return format_bytes(static_cast<double>(*count));
+  return rate_in(c) ? cell{format_bytes(*rate_in(c))} : cell{};
+}
+cell counter_of(const top_view::broker& b, std::int64_t broker_activity::*count) {
+  return b.activity ? cell{(*b.activity).*count} : cell{};
+}
+bool is_busy(const top_view::topic& t) { return t.busiest_produced.value_or(0) > 0; }
+
+listing<top_view::broker> broker_fields() {
+  using row = const top_view::broker&;
+  return {{"broker", "id", [](row r) { return id_of(r.id); }},
+          {"address", "address", [](row r) { return r.address; }},
+          {"role", "", [](row r) { return r.is_controller ? cell{std::string("controller")} : cell{}; }},
+          {"", "is_controller", [](row r) { return r.is_controller; }},
+          {"leads", "leads", [](row r) { return r.leads; }},
+          {"produced/s", "produced_per_s", [](row r) { return exact(r.produced); }, as_rate},
+          {"conns", "connections", [](row r) { return counter_of(r, &broker_activity::connections); }, as_is},
+          {"", "accepted", [](row r) { return counter_of(r, &broker_activity::accepted); }},
+          {"req/s", "requests_per_s", [](row r) { return exact(r.requests); }, as_rate},
+          {"", "received_bytes", [](row r) { return counter_of(r, &broker_activity::received_bytes); }},
+          {"in/s", "received_bytes_per_s", [](row r) { return exact(r.received_bytes); }, as_bytes_text},
+          {"", "sent_bytes", [](row r) { return counter_of(r, &broker_activity::sent_bytes); }},
+          {"out/s", "sent_bytes_per_s", [](row r) { return exact(r.sent_bytes); }, as_bytes_text}};
 }
 
-table brokers(const top_view& v, std::size_t most) {
-  return make_table({{"broker"},
-                     {"address"},
-                     {"role"},
-                     {"leads"},
-                     {"produced/s", true},
-                     {"conns", true},
-                     {"req/s", true},
-                     {"in/s", true},
-                     {"out/s", true}},
-                    v.brokers, most, [](const top_view::broker& b) -> std::vector<cell> {
-                      return {id_of(b.id),
-                              b.address,
-                              b.is_controller ? cell{std::string("controller")} : cell{},
-                              b.leads,
-                              shown(b.produced),
-                              b.activity ? cell{b.activity->connections} : cell{},
-                              shown(b.requests),
-                              shown_bytes(b.received_bytes),
-                              shown_bytes(b.sent_bytes)};
-                    });
+listing<top_view::topic> topic_fields() {
+  using row = const top_view::topic&;
+  return {{"topic", "topic", [](row r) { return r.name; }},
+          {"partitions", "partitions", [](row r) { return r.partitions; }},
+          {"produced/s", "produced_per_s", [](row r) { return exact(r.produced); }, as_rate},
+          {"busiest_partition", "", [](row r) { return is_busy(r) ? cell{std::int64_t{r.busiest.value()}} : cell{}; }},
+          {"of_it/s", "", [](row r) { return is_busy(r) ? exact(r.busiest_produced) : cell{}; }, as_rate}};
 }
 
-table topics(const top_view& v, std::size_t most) {
-  return make_table({{"topic"}, {"partitions"}, {"produced/s", true}, {"busiest_partition"}, {"of_it/s", true}},
-                    v.topics, most, [](const top_view::topic& t) -> std::vector<cell> {
-                      const bool is_busy = t.busiest_produced.value_or(0) > 0;
-                      return {t.name, t.partitions, shown(t.produced),
-                              is_busy ? cell{std::int64_t{t.busiest.value()}} : cell{},
-                              is_busy ? shown(t.busiest_produced) : cell{}};
-                    });
+listing<top_view::partition> partition_fields() {
+  using row = const top_view::partition&;
+  return {{"topic", "topic", [](row r) { return r.topic; }},
+          {"partition", "partition", [](row r) { return std::int64_t{r.id.value()}; }},
+          {"leader", "leader", [](row r) { return id_of(r.leader); }},
+          {"log_end", "log_end", [](row r) { return r.end; }},
+          {"produced/s", "produced_per_s", [](row r) { return exact(r.produced); }, as_rate}};
 }
 
-table partitions(const top_view& v, std::size_t most) {
-  return make_table({{"topic"}, {"partition"}, {"leader"}, {"log_end"}, {"produced/s", true}}, v.partitions, most,
-                    [](const top_view::partition& p) -> std::vector<cell> {
-                      return {p.topic, std::int64_t{p.id.value()}, id_of(p.leader), p.end, shown(p.produced)};
-                    });
+listing<top_view::group> group_fields() {
+  using row = const top_view::group&;
+  return {{"group", "group", [](row r) { return r.name; }},
+          {"state", "state", [](row r) { return r.state; }},
+          {"lag", "lag", [](row r) { return r.lag; }},
+          {"lag_changes/s", "lag_change_per_s", [](row r) { return exact(r.trend); }, as_trend},
+          {"committed/s", "committed_per_s", [](row r) { return exact(r.consumed); }, as_rate}};
 }
 
-table groups(const top_view& v, std::size_t most) {
-  return make_table({{"group"}, {"state"}, {"lag"}, {"lag_changes/s", true}, {"committed/s", true}}, v.groups, most,
-                    [](const top_view::group& g) -> std::vector<cell> {
-                      return {g.name, g.state, g.lag, shown(g.trend, true), shown(g.consumed)};
-                    });
+listing<top_view::lag> lag_fields() {
+  using row = const top_view::lag&;
+  return {{"largest_lags_of", "group", [](row r) { return r.group; }},
+          {"topic", "topic", [](row r) { return r.topic; }},
+          {"partition", "partition", [](row r) { return std::int64_t{r.partition.value()}; }},
+          {"lag", "lag", [](row r) { return r.records; }},
+          {"lag_changes/s", "lag_change_per_s", [](row r) { return exact(r.trend); }, as_trend}};
 }
 
-table lags(const top_view& v, std::size_t most) {
-  return make_table({{"largest_lags_of"}, {"topic"}, {"partition"}, {"lag"}, {"lag_changes/s", true}}, v.lags, most,
-                    [](const top_view::lag& l) -> std::vector<cell> {
-                      return {l.group, l.topic, std::int64_t{l.partition.value()}, l.records, shown(l.trend, true)};
-                    });
+listing<top_view::api> api_fields() {
+  using row = const top_view::api&;
+  return {{"", "broker", [](row r) { return id_of(r.broker); }},
+          {"", "api", [](row r) { return r.name; }},
+          {"", "answered", [](row r) { return r.answered; }},
+          {"", "requests_per_s", [](row r) { return exact(r.requests); }}};
 }
 
-table slowest(const top_view& v, std::size_t most) {
-  return make_table({{"slowest_requests"}, {"broker"}, {"api"}, {"client_id"}, {"from"}, {"ms"}}, v.slowest, most,
-                    [](const top_view::slow_request& s) -> std::vector<cell> {
-                      const auto& r = s.request;
-                      return {format_time(r.began_ms).substr(11, 8) + 'Z',
-                              id_of(s.broker),
-                              api_name(r.api_key) + " v" + std::to_string(r.api_version),
-                              r.client_id.empty() ? cell{} : cell{r.client_id},
-                              r.peer_address,
-                              to_ms(r.took_us)};
-                    });
+listing<top_view::slow_request> slow_fields() {
+  using row = const top_view::slow_request&;
+  return {{"slowest_requests", "", [](row r) { return format_time(r.request.began_ms).substr(11, 8) + 'Z'; }},
+          {"", "began_ms", [](row r) { return r.request.began_ms; }},
+          {"broker", "broker", [](row r) { return id_of(r.broker); }},
+          {"api", "", [](row r) { return api_name(r.request.api_key) + " v" + std::to_string(r.request.api_version); }},
+          {"", "api", [](row r) { return api_name(r.request.api_key); }},
+          {"", "version", [](row r) { return std::int64_t{r.request.api_version}; }},
+          {"client_id", "", [](row r) { return r.request.client_id.empty() ? cell{} : cell{r.request.client_id}; }},
+          {"", "client_id", [](row r) { return r.request.client_id; }},
+          {"from", "from", [](row r) { return r.request.peer_address; }},
+          {"ms", "ms", [](row r) { return to_ms(r.request.took_us); }},
+          {"", "request_bytes", [](row r) { return r.request.request_bytes; }},
+          {"", "answer_bytes", [](row r) { return r.request.answer_bytes; }}};
+}
+
+listing<top_view::budget> memory_fields() {
+  using row = const top_view::budget&;
+  return {{"memory_of", "", [](row r) { return r.use.kind; }},
+          {"broker", "broker", [](row r) { return id_of(r.broker); }},
+          {"", "kind", [](row r) { return r.use.kind; }},
+          {"used", "used_bytes", [](row r) { return r.use.used_bytes; }, as_bytes_text},
+          {"limit", "limit_bytes", [](row r) { return r.use.limit_bytes; }, as_bytes_text},
+          {"refused", "refused", [](row r) { return r.use.refused; }}};
 }
 
 std::vector<top_view::budget> short_memory(const top_view& v) {
   std::vector<top_view::budget> out;
   std::copy_if(v.memory.begin(), v.memory.end(), std::back_inserter(out), [](const auto& m) { return m.is_short(); });
   return out;
-}
-
-table memory(const std::vector<top_view::budget>& rows, std::size_t most) {
-  const auto bytes = [](std::int64_t n) { return format_bytes(static_cast<double>(n)); };
-  return make_table(
-      {{"memory_of"}, {"broker"}, {"used", true}, {"limit", true}, {"refused"}}, rows, most,
-      [&](const top_view::budget& m) -> std::vector<cell> {
-        return {m.use.kind, id_of(m.broker), bytes(m.use.used_bytes), bytes(m.use.limit_bytes), m.use.refused};
-      });
 }
 
 std::string headline(const top_view& v, const std::string& title) {
@@ -163,9 +180,13 @@ std::string to_screen(const top_view& view, const std::string& title, bool with_
   std::string head = headline(view, title);
   if (width != 0 && display_width(head) > width) head.resize(width);
   std::string out = head + '\n';
-  const table lists[] = {brokers(view, rows[0]), with_partitions ? partitions(view, rows[1]) : topics(view, rows[1]),
-                         groups(view, rows[2]),  lags(view, rows[3]),
-                         slowest(view, rows[4]), memory(scarce, rows[5])};
+  const table lists[] = {table_of(broker_fields(), view.brokers, false, rows[0]),
+                         with_partitions ? table_of(partition_fields(), view.partitions, false, rows[1])
+                                         : table_of(topic_fields(), view.topics, false, rows[1]),
+                         table_of(group_fields(), view.groups, false, rows[2]),
+                         table_of(lag_fields(), view.lags, false, rows[3]),
+                         table_of(slow_fields(), view.slowest, false, rows[4]),
+                         table_of(memory_fields(), scarce, false, rows[5])};
   std::size_t lines = 1;
   for (const table& list : lists) {
     if (list.empty()) continue;
@@ -179,50 +200,10 @@ std::string to_screen(const top_view& view, const std::string& title, bool with_
   return out;
 }
 
-namespace {
-
-std::vector<column> broker_columns() {
-  return {{"id"},          {"address"},         {"is_controller"},  {"leads"},          {"produced_per_s"},
-          {"connections"}, {"accepted"},        {"requests_per_s"}, {"received_bytes"}, {"received_bytes_per_s"},
-          {"sent_bytes"},  {"sent_bytes_per_s"}};
-}
-
-std::vector<cell> broker_cells(const top_view::broker& b) {
-  const auto told = [&](std::int64_t broker_activity::*count) {
-    return b.activity ? cell{(*b.activity).*count} : cell{};
-  };
-  return {id_of(b.id),
-          b.address,
-          b.is_controller,
-          b.leads,
-          exact(b.produced),
-          told(&broker_activity::connections),
-          told(&broker_activity::accepted),
-          exact(b.requests),
-          told(&broker_activity::received_bytes),
-          exact(b.received_bytes),
-          told(&broker_activity::sent_bytes),
-          exact(b.sent_bytes)};
-}
-
-std::vector<column> slow_columns() {
-  return {{"began_ms"}, {"broker"}, {"api"},           {"version"},     {"client_id"},
-          {"from"},     {"ms"},     {"request_bytes"}, {"answer_bytes"}};
-}
-
-std::vector<cell> slow_cells(const top_view::slow_request& s) {
-  const auto& r = s.request;
-  return {r.began_ms,    id_of(s.broker), api_name(r.api_key), std::int64_t{r.api_version},
-          r.client_id,   r.peer_address,  to_ms(r.took_us),    r.request_bytes,
-          r.answer_bytes};
-}
-
-}  // namespace
-
 void print(protocol::json_printer& out, const top_view& v) {
-  const auto list = [&](std::string_view name, std::vector<column> columns, const auto& rows, const auto& cells) {
+  const auto list = [&](std::string_view name, const auto& fields, const auto& rows) {
     out.key(name);
-    make_table(std::move(columns), rows, rows.size(), cells).print(out);
+    table_of(fields, rows, true, rows.size()).print(out);
   };
   const auto value = [&](std::string_view name, const cell& c) {
     out.key(name);
@@ -233,30 +214,14 @@ void print(protocol::json_printer& out, const top_view& v) {
   value("under_replicated", v.under_replicated);
   value("without_leader", v.without_leader);
   value("produced_per_s", exact(v.produced));
-  list("brokers", broker_columns(), v.brokers, broker_cells);
-  list("topics", {{"topic"}, {"partitions"}, {"produced_per_s"}}, v.topics, [](const auto& t) -> std::vector<cell> {
-    return {t.name, t.partitions, exact(t.produced)};
-  });
-  list("partitions", {{"topic"}, {"partition"}, {"leader"}, {"log_end"}, {"produced_per_s"}}, v.partitions,
-       [](const auto& p) -> std::vector<cell> {
-         return {p.topic, std::int64_t{p.id.value()}, id_of(p.leader), p.end, exact(p.produced)};
-       });
-  list("groups", {{"group"}, {"state"}, {"lag"}, {"lag_change_per_s"}, {"committed_per_s"}}, v.groups,
-       [](const auto& g) -> std::vector<cell> {
-         return {g.name, g.state, g.lag, exact(g.trend), exact(g.consumed)};
-       });
-  list("lags", {{"group"}, {"topic"}, {"partition"}, {"lag"}, {"lag_change_per_s"}}, v.lags,
-       [](const auto& l) -> std::vector<cell> {
-         return {l.group, l.topic, std::int64_t{l.partition.value()}, l.records, exact(l.trend)};
-       });
-  list("apis", {{"broker"}, {"api"}, {"answered"}, {"requests_per_s"}}, v.apis, [](const auto& a) -> std::vector<cell> {
-    return {id_of(a.broker), a.name, a.answered, exact(a.requests)};
-  });
-  list("slowest_requests", slow_columns(), v.slowest, slow_cells);
-  list("memory", {{"broker"}, {"kind"}, {"used_bytes"}, {"limit_bytes"}, {"refused"}}, v.memory,
-       [](const auto& m) -> std::vector<cell> {
-         return {id_of(m.broker), m.use.kind, m.use.used_bytes, m.use.limit_bytes, m.use.refused};
-       });
+  list("brokers", broker_fields(), v.brokers);
+  list("topics", topic_fields(), v.topics);
+  list("partitions", partition_fields(), v.partitions);
+  list("groups", group_fields(), v.groups);
+  list("lags", lag_fields(), v.lags);
+  list("apis", api_fields(), v.apis);
+  list("slowest_requests", slow_fields(), v.slowest);
+  list("memory", memory_fields(), v.memory);
   out.end_object();
 }
 
