@@ -108,7 +108,10 @@ result<void> write_first_users(const broker_config& config, const image_variable
   const auto has_log = [&disk](const std::string& directory) {
     return disk.exists(directory + "/__cluster_metadata-0");
   };
-  if (has_log(config.metadata_log_dir) || std::ranges::any_of(config.log_dirs, has_log)) return {};
+  if (has_log(config.metadata_log_dir) || std::ranges::any_of(config.log_dirs, has_log)) {
+    spdlog::info("The variables made SCRAM users only at the first start: `jackdaw user` changes and removes those");
+    return {};
+  }
   std::vector<security::first_user> credentials;
   if (const auto formatted = log::read_whole(disk, path, 1 << 20)) {
     auto of_format = security::decode_first_users(*formatted);

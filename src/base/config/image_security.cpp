@@ -28,30 +28,25 @@ class image_security {
     }
   }
 
-  // Bitnami's files have fixed names.
   void add_bitnami_certificates(const std::vector<listener_config>& listeners) {
-    if (to_.has("ssl.keystore.location") || to_.has("ssl.keystore.key")) return;
-    const char* const variable = "KAFKA_TLS_TYPE";
-    const bool is_pem = config_text::to_upper(value(variable)) == "PEM";
-    const std::string keys = bitnami_file(is_pem ? "kafka.keystore.key" : "kafka.keystore.jks");
-    if (keys.empty()) return;
-    std::string trusted = value("KAFKA_TLS_TRUSTSTORE_FILE");
-    if (trusted.empty()) trusted = bitnami_file(is_pem ? "kafka.truststore.pem" : "kafka.truststore.jks");
-    if (!trusted.empty()) offer("ssl.truststore.location", trusted, variable);
-    if (is_pem) {
-      offer("ssl.keystore.type", "PEM", variable);
-      offer("ssl.truststore.type", "PEM", variable);
-      offer_file("ssl.keystore.key", keys, variable);
-      offer_file("ssl.keystore.certificate.chain", keys.substr(0, keys.rfind('.')) + ".pem", variable);
-    } else {
-      offer("ssl.keystore.location", keys, variable);
-      offer_variable("ssl.keystore.password", "KAFKA_CERTIFICATE_PASSWORD");
-      offer_variable("ssl.truststore.password", "KAFKA_CERTIFICATE_PASSWORD");
+    const auto has_keys = [this](const std::string& prefix) {
+      return to_.has(prefix + "ssl.keystore.location") || to_.has(prefix + "ssl.keystore.key");
+    };
+    const auto lacks_keys = [&](const auto& l) { return has_tls(l.security) && !has_keys(listener_prefix(l.name)); };
+    const bool has_bitnami_keys =
+        has_keys("") ? to_.text("ssl.keystore.location").find("/bitnami/kafka/config/certs/") != std::string::npos
+                     : std::ranges::any_of(listeners, lacks_keys) && add_bitnami_keys();
+    if (has_bitnami_keys) add_bitnami_authorities();
+    for (const std::string store : {"ssl.keystore", "ssl.truststore"}) {
+      if (to_.has(store + ".location") && config_text::to_upper(to_.text(store + ".type")) != "PEM")
+        offer_variable(store + ".password", "KAFKA_CERTIFICATE_PASSWORD");
     }
-    offer_variable("ssl.key.password", "KAFKA_CERTIFICATE_PASSWORD");
+    if (has_keys("")) offer_variable("ssl.key.password", "KAFKA_CERTIFICATE_PASSWORD");
+    // Wherever the keys come from: without these settings a client that has no certificate gets in.
     offer_variable("ssl.client.auth", "KAFKA_TLS_CLIENT_AUTH");
     const auto has_no_login = [](const auto& l) { return l.security == security_protocol::ssl; };
-    if (std::ranges::any_of(listeners, has_no_login)) offer("ssl.client.auth", "required", "KAFKA_TLS_CLIENT_AUTH");
+    if (has_bitnami_keys && std::ranges::any_of(listeners, has_no_login))
+      offer("ssl.client.auth", "required", "KAFKA_TLS_CLIENT_AUTH");
     for (const auto& l : listeners)
       offer_variable(listener_prefix(l.name) + "ssl.client.auth", "KAFKA_TLS_" + l.name + "_CLIENT_AUTH");
   }
@@ -79,6 +74,30 @@ class image_security {
 
  private:
   std::string value(std::string_view variable) const { return variable_value(environment_, variable); }
+
+  bool is_pem() const { return config_text::to_upper(value("KAFKA_TLS_TYPE")) == "PEM"; }
+
+  // Bitnami's files have fixed names. False: there is none.
+  bool add_bitnami_keys() {
+    const char* const variable = "KAFKA_TLS_TYPE";
+    const std::string keys = bitnami_file(is_pem() ? "kafka.keystore.key" : "kafka.keystore.jks");
+    if (keys.empty()) return false;
+    if (is_pem()) {
+      offer("ssl.keystore.type", "PEM", variable);
+      offer_file("ssl.keystore.key", keys, variable);
+      offer_file("ssl.keystore.certificate.chain", keys.substr(0, keys.rfind('.')) + ".pem", variable);
+    } else {
+      offer("ssl.keystore.location", keys, variable);
+    }
+    return true;
+  }
+
+  void add_bitnami_authorities() {
+    std::string trusted = value("KAFKA_TLS_TRUSTSTORE_FILE");
+    if (trusted.empty()) trusted = bitnami_file(is_pem() ? "kafka.truststore.pem" : "kafka.truststore.jks");
+    if (!trusted.empty()) offer("ssl.truststore.location", trusted, "KAFKA_TLS_TYPE");
+    if (is_pem()) offer("ssl.truststore.type", "PEM", "KAFKA_TLS_TYPE");
+  }
 
   void offer(const std::string& key, const std::string& text, const std::string& variable) {
     if (!to_.has(key)) to_.add({key, text, "variable " + variable}, false);
@@ -143,6 +162,8 @@ void add_image_security(settings& to, const broker_config& config, const variabl
   }
   const auto variables = read_image_variables(environment, read_file);
   if (!variables) return to.problem(variables.error().detail);
+  if (variables->users.clients.empty() && !variable_value(environment, "KAFKA_CLIENT_USERS").empty())
+    to.warn("KAFKA_CLIENT_USERS makes no user without KAFKA_CLIENT_PASSWORDS: there is no default password");
   const bool has_jaas_file =
       variable_value(environment, "KAFKA_OPTS").find("java.security.auth.login.config") != std::string::npos;
   if (!variables->users.controller || has_jaas_file) return;

@@ -33,6 +33,7 @@ std::vector<std::string> items_of_variable(const variable_list& environment, std
 result<std::vector<image_user>> client_users(const variable_list& environment) {
   auto names = items_of_variable(environment, "KAFKA_CLIENT_USERS");
   const auto passwords = items_of_variable(environment, "KAFKA_CLIENT_PASSWORDS");
+  if (passwords.empty()) return std::vector<image_user>();
   if (names.empty() && passwords.size() == 1) names = {"user"};
   if (names.size() != passwords.size() || std::ranges::count(names, "") + std::ranges::count(passwords, "") > 0) {
     return fail(errc::invalid_argument,

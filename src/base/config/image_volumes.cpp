@@ -9,6 +9,7 @@ namespace jackdaw::config_loader {
 namespace {
 
 constexpr std::string_view image_volume = "/var/lib/kafka/data";
+constexpr std::string_view working_data = "./data";  // the default of log.dirs
 
 struct data_place {
   std::string_view directory;
@@ -53,18 +54,43 @@ const mount_point* mount_of(const std::vector<mount_point>& mounts, std::string_
   return found;
 }
 
-// Empty: ./data.
-std::string_view mounted_directory(const std::vector<mount_point>& mounts, const std::string& working_directory) {
-  for (const auto& place : places_of_other_images) {
-    const auto* mount = mount_of(mounts, place.directory);
-    if (mount != nullptr && mount->path.size() >= place.widest_mount.size()) return place.directory;
-  }
+bool is_mounted(const std::vector<mount_point>& mounts, const data_place& place) {
+  const auto* mount = mount_of(mounts, place.directory);
+  return mount != nullptr && mount->path.size() >= place.widest_mount.size();
+}
+
+// The directory in a volume that the user has named for data. Empty: there is none.
+std::string_view named_volume(const std::vector<mount_point>& mounts) {
   const auto* own = mount_of(mounts, image_volume);
-  if (own == nullptr) return {};
+  const bool is_own_named = own != nullptr && !own->is_anonymous;
+  for (const auto& place : places_of_other_images) {
+    // A mount below /tmp may be a tmpfs.
+    if (is_mounted(mounts, place) && !(is_own_named && place.directory.starts_with("/tmp/"))) return place.directory;
+  }
+  if (is_own_named) return image_volume;
   const auto* above = mount_of(mounts, beside_image_volume);
-  if (own->is_anonymous && above != nullptr && !above->is_anonymous) return beside_image_volume;
-  const bool is_elsewhere = !working_directory.empty() && mount_of(mounts, working_directory + "/data") == nullptr;
-  return is_elsewhere ? image_volume : std::string_view();
+  return own != nullptr && above != nullptr && !above->is_anonymous ? beside_image_volume : std::string_view();
+}
+
+// Of the directories that an earlier start may have chosen, those that it has formatted.
+std::vector<std::string_view> places_with_data(const std::vector<mount_point>& mounts, read_file_function read_file) {
+  // A file that is another user's counts: the start then ends with that directory's name.
+  const auto identity_of = [read_file](std::string_view directory) -> std::optional<std::string> {
+    auto text = read_file(std::string(directory) + "/meta.properties");
+    if (text) return std::move(*text);
+    return text.error().code == errc::not_found ? std::nullopt : std::optional<std::string>("");
+  };
+  std::vector<std::string_view> found;
+  const auto here = identity_of("data");
+  if (here) found.push_back(working_data);
+  const auto look_at = [&](const data_place& place) {
+    const auto there = is_mounted(mounts, place) ? identity_of(place.directory) : std::nullopt;
+    if (there && (place.directory != image_volume || there != here)) found.push_back(place.directory);
+  };
+  look_at({image_volume, "/"});
+  look_at({beside_image_volume, "/"});
+  std::ranges::for_each(places_of_other_images, look_at);
+  return found;
 }
 
 }  // namespace
@@ -72,35 +98,37 @@ std::string_view mounted_directory(const std::vector<mount_point>& mounts, const
 void default_image_directory(settings& to, const variable_list& environment, read_file_function read_file) {
   if (read_file == nullptr || to.has("log.dirs") || to.has("log.dir")) return;
   const auto mounts = mount_points(read_file);
-  // A file that is another user's counts: the start then ends with that directory's name.
-  const auto has_data = [read_file](std::string_view directory) {
-    const auto text = read_file(std::string(directory) + "/meta.properties");
-    return text || text.error().code != errc::not_found;
-  };
-  const std::string_view mounted = mounted_directory(mounts, variable_value(environment, "PWD"));
-  std::string_view chosen = mounted;
-  if (has_data("data")) {
-    chosen = {};
-  } else if (mount_of(mounts, image_volume) != nullptr && has_data(image_volume)) {
-    chosen = image_volume;
+  const auto used = places_with_data(mounts, read_file);
+  if (used.size() > 1) {
+    return to.problem("Both " + std::string(used[0]) + " and " + std::string(used[1]) +
+                      " have a node's data: set log.dirs (KAFKA_LOG_DIRS) to the one that is meant");
   }
-  if (!chosen.empty()) to.fill_in("log.dirs", std::string(chosen));
-  if (chosen == mounted || mounted.empty() || mounted == image_volume) return;
-  to.warn("The data stays in " + std::string(chosen.empty() ? "./data" : chosen) + ", where an earlier start put it, " +
-          "and the volume with " + std::string(mounted) + " isn't used: move the data there while the node is stopped");
+  const std::string_view named = named_volume(mounts);
+  std::string_view chosen = used.empty() ? named : used.front();
+  if (chosen.empty() && mount_of(mounts, image_volume) != nullptr) chosen = image_volume;
+  const std::string working_directory = variable_value(environment, "PWD");
+  const bool is_elsewhere = !working_directory.empty() && mount_of(mounts, working_directory + "/data") == nullptr;
+  const bool is_default =
+      chosen.empty() || chosen == working_data || (chosen == image_volume && used.empty() && !is_elsewhere);
+  if (!is_default) to.fill_in("log.dirs", std::string(chosen));
+  if (named.empty() || chosen == named || (chosen == working_data && named == image_volume)) return;
+  to.warn("The data stays in " + std::string(chosen) + ", where an earlier start put it, and the volume with " +
+          std::string(named) + " isn't used: move the data there while the node is stopped");
 }
 
 void warn_of_data_outside_volumes(settings& to, const broker_config& config, read_file_function read_file) {
   if (read_file == nullptr) return;
   const auto mounts = mount_points(read_file);
-  const auto* own = mount_of(mounts, image_volume);
-  if (own == nullptr || own->is_anonymous) return;
-  const auto is_in_volume = [&](const std::string& d) { return !d.starts_with('/') || mount_of(mounts, d) != nullptr; };
-  const auto outside = std::ranges::find_if_not(config.log_dirs, is_in_volume);
-  if (outside == config.log_dirs.end()) return;
+  const auto named = named_volume(mounts);
+  const auto outside = std::ranges::find_if(config.log_dirs, [&](const std::string& directory) {
+    const auto* mount = mount_of(mounts, directory);
+    return directory.starts_with('/') && directory != named && (mount == nullptr || mount->is_anonymous);
+  });
+  if (named.empty() || outside == config.log_dirs.end()) return;
   to.warn("The data directory " + *outside +
-          " is in no volume and is removed with the container. To keep the data in " +
-          "the volume that is mounted, set log.dirs=" + std::string(image_volume));
+          " is in no named volume, and a new container won't have it. To keep the "
+          "data in the volume that is mounted, set log.dirs=" +
+          std::string(named));
 }
 
 }  // namespace jackdaw::config_loader

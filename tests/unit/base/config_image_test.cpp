@@ -157,6 +157,53 @@ TEST_F(config_image, data_of_an_earlier_start_is_not_left_behind) {
   EXPECT_THAT(warnings(in), ElementsAre(HasSubstr("/bitnami/kafka/data")));
 }
 
+TEST_F(config_image, data_is_found_whatever_is_mounted_beside_it) {
+  mount("/tmp/kafka-logs", "/");
+  mount("/var/lib/kafka");
+  mount("/var/lib/kafka/data");
+  EXPECT_EQ(directory(), "./data") << "a tmpfs doesn't win over the named volume";
+  files["/var/lib/kafka/logs/meta.properties"] = "x";
+  EXPECT_EQ(directory(), "/var/lib/kafka/logs");
+}
+
+TEST_F(config_image, data_in_two_places_ends_the_start) {
+  mount("/bitnami");
+  files["data/meta.properties"] = files["/var/lib/kafka/data/meta.properties"] = "x";
+  EXPECT_EQ(problems(in), "") << "these are two paths of one directory";
+  files["/bitnami/kafka/data/meta.properties"] = "y";
+  EXPECT_THAT(problems(in), AllOf(HasSubstr("./data and /bitnami/kafka/data"), HasSubstr("log.dirs")));
+}
+
+TEST_F(config_image, data_in_the_engines_own_volume_is_warned_of) {
+  set({{"KAFKA_LOG_DIRS", "/var/lib/kafka/data"}});
+  mount("/var/lib/kafka");
+  EXPECT_THAT(warnings(in), ElementsAre(HasSubstr("log.dirs=/var/lib/kafka/logs")));
+}
+
+TEST_F(config_image, clients_need_certificates_wherever_the_keys_are) {
+  set({{"KAFKA_CFG_LISTENERS", "SSL://:1"},
+       {"KAFKA_CFG_SSL_KEYSTORE_LOCATION", "/own.jks"},
+       {"KAFKA_CERTIFICATE_PASSWORD", "secret"}});
+  EXPECT_EQ(setting("ssl.client.auth"), "not set");
+  EXPECT_EQ(setting("ssl.keystore.password"), "secret");
+  set({{"KAFKA_TLS_SSL_CLIENT_AUTH", "required"}});
+  EXPECT_EQ(setting("listener.name.ssl.ssl.client.auth"), "required");
+  set({{"KAFKA_CFG_SSL_KEYSTORE_LOCATION", "/opt/bitnami/kafka/config/certs/own.jks"}});
+  EXPECT_EQ(setting("ssl.client.auth"), "required");
+  set({{"KAFKA_CFG_SSL_KEYSTORE_LOCATION", "/own.jks"}, {"KAFKA_TLS_CLIENT_AUTH", "requested"}});
+  EXPECT_EQ(setting("ssl.client.auth"), "requested");
+}
+
+TEST_F(config_image, variables_that_are_not_needed_do_not_end_the_start) {
+  set({{"KAFKA_CFG_LISTENERS", "SSL://:1"},
+       {"KAFKA_CFG_LISTENER_NAME_SSL_SSL_KEYSTORE_LOCATION", "/own.jks"},
+       {"KAFKA_CLIENT_USERS", "alice"}});
+  for (const std::string store : {"keystore", "truststore"})
+    files["/opt/bitnami/kafka/config/certs/kafka." + store + ".jks"] = "x";
+  EXPECT_EQ(setting("ssl.truststore.location"), "not set");
+  EXPECT_THAT(warnings(in), ElementsAre(HasSubstr("no default password")));
+}
+
 TEST_F(config_image, a_volume_that_stays_empty_is_warned_of) {
   set({{"KAFKA_LOG_DIRS", "/tmp/kraft-combined-logs"}});
   EXPECT_THAT(warnings(in), IsEmpty());
