@@ -41,7 +41,7 @@ class Install(unittest.TestCase):
         run('tar', '-xf', *self.folder.glob('*.tar.gz'), '-C', tree, '--strip-components', 1)
         for program in (tree / 'bin').iterdir():
             (self.folder / program.name).symlink_to(program)
-        tool = subprocess.run([self.folder / f'{TOOLS[0]}.sh', '--help'], capture_output=True, text=True, check=False)
+        tool = subprocess.run([self.folder / f'{TOOLS[0]}.sh', '--no-such-flag'], capture_output=True, text=True, check=False)
         self.assertIn(TOOLS[0], tool.stdout + tool.stderr, 'jackdaw learns the name by which it was called')
         self.check_node(tree)
         self.check_manuals(tree / 'share/man')

@@ -203,6 +203,9 @@ class ThreeNodes(Tools):
         self.assertIn('LeaderId:', self.offline('metadata-quorum', *at_standby, 'describe', '--status'))
         self.offline('features', *at_standby, 'disable', '--feature', 'group.version', '--dry-run')
         self.offline('reassign-partitions', *at_standby, '--list')
+        self.offline('configs', *at_standby, '--alter', '--broker-defaults', '--add-config', 'log.retention.ms=5000')
+        other = voters()[0][0]
+        self.assertIn(f' node.id={other} ', self.offline('configs', *at_standby, '--describe', '--broker', other, '--all'))
         remove = ('metadata-quorum', 'remove-controller', '-i', node, '-d', directory)
         self.assertIn('DRY RUN', self.tool(*remove, '--dry-run'))
         self.assertEqual(len(voters()), 3)

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Kafka's tools that write and read records, by their names, against a running broker."""
+import itertools
 import json
 import os
 import pathlib
@@ -65,6 +66,38 @@ class RecordTools(unittest.TestCase):
         self.create(3)
         self.tool('console-producer', '--property parse.key=true --property key.separator=|', '1|a\r\n2|b\r3|c|d')
         self.assertEqual(sorted(self.stored('%p:%k:%v')), ['0:1:a', '2:2:b', '2:3:c|d'])
+
+    def test_files_of_properties_may_have_white_space_be_empty_or_be_pipes(self) -> None:
+        self.create()
+        separators = self.links / 'separators'
+        separators.write_text('parse.key=true\nprint.key=true\nkey.separator=\\t\nline.separator=\\n\n')
+        self.tool('console-producer', f'--reader-config {separators} --command-config /dev/null', 'k\tv\nl\tw\n')
+        self.assertEqual(self.stored('%k=%v'), ['k=v', 'l=w'])
+        self.assertEqual(self.read(2, f'--formatter-config {separators}'), ['k\tv', 'l\tw'])
+        self.tool('console-consumer', '--from-beginning --max-messages 1 --command-config /dev/stdin', 'group.id=of-pipe\n')
+        self.assertIn('of-pipe', self.jackdaw('group list'))
+
+    def test_a_topic_that_is_made_again_is_written_and_read_whole(self) -> None:
+        self.create(4)
+        producer = self.start('console-producer', '--property parse.key=true --metadata-expiry-ms 1')
+        consumer = self.start('console-consumer', '--from-beginning --timeout-ms 15000')
+
+        def passed_on(word: str) -> list[str]:
+            producer.stdin.write(''.join(f'{n}\t{word}\n' for n in range(20)))
+            producer.stdin.flush()
+            return list(itertools.islice((line for line in consumer.stdout if line != 'probe\n'), 20))
+        self.assertEqual(passed_on('old'), ['old\n'] * 20)
+        self.jackdaw(f'topic delete {self.name}')
+        self.create(1)
+        self.jackdaw(f'produce {self.name}', 'other\n' * 20)
+        self.assertEqual([consumer.stdout.readline() for _ in range(20)], ['other\n'] * 20)
+        for _ in range(100):  # a record makes the producer look at the cluster; until then its partition may be gone
+            producer.stdin.write('2\tprobe\n')
+            producer.stdin.flush()
+            time.sleep(0.15)
+            if 'probe' in self.stored():
+                break
+        self.assertEqual(passed_on('new'), ['new\n'] * 20)
 
     def test_keys_follow_new_partitions(self) -> None:
         producer = self.start('console-producer', '--property parse.key=true --metadata-expiry-ms 1')

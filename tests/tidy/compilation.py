@@ -5,7 +5,7 @@ import pathlib
 import re
 import shlex
 
-UNITY = re.compile(r'/unity_\d+_cxx\.cxx$')
+UNITY = re.compile(r'/unity_\w+_cxx\.cxx$')
 INCLUDED = re.compile(r'^#include "(.+)"$', re.MULTILINE)
 
 

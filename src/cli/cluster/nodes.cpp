@@ -32,13 +32,13 @@ context context_at(const context& ctx, const std::string& addresses) {
 
 }  // namespace
 
-void turn_to_active_controller(context& ctx) {
+void turn_to_controller(context& ctx, std::optional<broker_id> wanted) {
   auto first = context_at(ctx, ctx.bootstrap);
   first.patience = ctx.patience;
   const auto answered = ask_for_nodes(first.client(), node_kind::controller, false);
   for (const auto& c : answered.body.brokers) {
     // The given addresses stay behind it: the cluster's own may be of no use from here.
-    if (c.broker_id == answered.body.controller_id)
+    if (c.broker_id == wanted.value_or(answered.body.controller_id))
       ctx.bootstrap.insert(0, net::to_string({std::string(c.host), static_cast<std::uint16_t>(c.port)}) + ',');
   }
 }

@@ -27,7 +27,8 @@ struct node_list {
 
 // Controllers don't pass requests on to the active one, as brokers do. For a context whose addresses are controllers',
 // before its client is made.
-void turn_to_active_controller(context& ctx);
+// With `wanted`: to that node, if it is a controller.
+void turn_to_controller(context& ctx, std::optional<broker_id> wanted = {});
 node_list list_nodes(net::client& client, node_kind kind, bool with_fenced = false);
 void unregister_node(net::client& client, node_kind kind, broker_id id);
 

@@ -121,9 +121,10 @@ broker_id coordinators::of(const std::string& group) {
   return known_[group];
 }
 
-std::vector<group_listing> list_groups(net::client& client, const std::vector<std::string>& states,
-                                       const std::vector<std::string>& types) {
-  need(client.refresh_metadata(std::vector<std::string>{}));
+namespace {
+
+std::vector<group_listing> ask_brokers_for_groups(net::client& client, const std::vector<std::string>& states,
+                                                  const std::vector<std::string>& types) {
   const auto make = [&](std::int16_t version) {
     protocol::list_groups_request request;
     if (version >= first_with_states) request.states_filter.assign(states.begin(), states.end());
@@ -152,6 +153,23 @@ std::vector<group_listing> list_groups(net::client& client, const std::vector<st
   std::vector<group_listing> out;
   for (auto& [name, listing] : found) out.push_back(std::move(listing));
   return out;
+}
+
+}  // namespace
+
+std::vector<group_listing> list_groups(net::client& client, const std::vector<std::string>& states,
+                                       const std::vector<std::string>& types) {
+  // The cluster names a broker that has died until it is fenced.
+  const auto until =
+      net::client::clock::now() + std::min(client.options().request_timeout, coordinators::tries_max * retry_pause);
+  while (true) {
+    need(client.refresh_metadata(std::vector<std::string>{}));
+    auto listed = attempt([&] { return ask_brokers_for_groups(client, states, types); });
+    if (listed) return std::move(*listed);
+    if (listed.error().status != exit_status::unreachable || net::client::clock::now() >= until)
+      throw failure(listed.error());
+    coordinators(client).pause();
+  }
 }
 
 partition_selection parse_selection(const std::vector<std::string>& texts) {

@@ -25,13 +25,25 @@ result<std::shared_ptr<const net::tls_context>> tls_of(const client_settings& al
   return net::tls_context::for_client(*options);
 }
 
-result<client_settings> read_properties(const std::string& path) {
-  const auto text = disk::whole_file(path);
+// A pipe gives its text only once, and a second look must not find the login gone.
+result<std::string> text_of_properties(const std::string& path) {
+  static std::map<std::string, std::string> of_pipes;
+  if (const auto known = of_pipes.find(path); known != of_pipes.end()) return known->second;
+  auto text = disk::whole_file(path);
+  std::error_code ignored;
+  if (!text && ::access(path.c_str(), R_OK) == 0 && !std::filesystem::is_directory(path, ignored)) text = std::string();
+  if (text && !std::filesystem::is_regular_file(path, ignored)) of_pipes.emplace(path, *text);
+  return text;
+}
+
+result<client_settings> read_properties(const std::string& path, bool is_trimmed = true) {
+  const auto text = text_of_properties(path);
   if (!text) return text.error();
   const auto lines = parse_properties(*text, path);
   if (!lines) return lines.error();
   client_settings all;
-  for (const auto& line : *lines) all.insert_or_assign(line.key, boost::trim_copy(line.value));
+  for (const auto& line : *lines)
+    all.insert_or_assign(line.key, is_trimmed ? boost::trim_copy(line.value) : line.value);
   const config_providers providers(all, environment_variables(environ), disk::whole_file);
   for (auto& [key, value] : all) {
     auto found = providers.resolve(value);
@@ -122,6 +134,8 @@ client_settings read_client_properties(const std::string& path) {
   if (!read) throw usage(read.error().detail);
   return std::move(*read);
 }
+
+client_settings read_untrimmed_properties(const std::string& path) { return need(read_properties(path, false)); }
 
 net::client_security security_of(const client_settings& all, const std::string& path) {
   auto read = read_security(all, path.empty() ? "the client's properties" : file_of(path));

@@ -15,6 +15,8 @@ std::string file_of_cluster(const std::string& name);
 
 // `path` may be such a name, too.
 client_settings read_client_properties(const std::string& path);
+// For values that may be white space, as separators are.
+client_settings read_untrimmed_properties(const std::string& path);
 // By security.protocol, sasl.* and ssl.*. Failures name `path` as the origin of the settings; it may be empty.
 net::client_security security_of(const client_settings& all, const std::string& path);
 

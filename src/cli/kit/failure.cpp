@@ -59,9 +59,9 @@ const char* advice(error_code code) {
 failure::failure(const error& e) : status(status_of(e.code)), text(e.detail) {
   if (e.code == errc::closed)
     text +=
-        "; check the address given with --bootstrap, that the broker runs, and whether it wants TLS or a login: "
-        "--config";
-  if (e.code == errc::timed_out) text += "; try again, or raise --timeout";
+        "; check the address given with --bootstrap-server, that the broker runs, and whether it wants TLS or a login: "
+        "--command-config";
+  if (e.code == errc::timed_out) text += "; try again, or raise --timeout (of Kafka's tools: request.timeout.ms)";
 }
 
 void throw_exception_from_error(const failure& f, const boost::source_location& where) {

@@ -111,6 +111,7 @@ class topic_reader {
     const milliseconds most = options_.is_patient ? retry_pause : poll_interval;
     const milliseconds wait = group_ ? group_->wait(most) : most;
     has_read_ = false;
+    if (fetcher_ && !group_ && has_replaced_topic()) return fetcher_.reset();
     if (!is_reading()) {
       client_.poll(wait);
       return;
@@ -129,6 +130,16 @@ class topic_reader {
     has_read_ = true;
     last_record_ = clock::now();
     if (group_ && options_.commits == commit_policy::each_round) group_->commit_soon();
+  }
+
+  // The fetcher would go on in the new topic at the offsets of the deleted one.
+  bool has_replaced_topic() const {
+    return std::ranges::any_of(assigned_, [this](const auto& assigned) {
+      const auto* now = client_.metadata().topic(assigned.first);
+      const auto before = topic_ids_.find(assigned.first);
+      return now != nullptr && !now->id.is_zero() && !now->partitions.empty() && before != topic_ids_.end() &&
+             now->id != before->second;
+    });
   }
 
   // Retention, a truncation or a deletion took what was to be read next. What was handed out is not handed out again.
@@ -166,6 +177,12 @@ class topic_reader {
     const auto found = attempt([&] { return find_topic(client_, topic); });
     if (!found && found.error().status == exit_status::not_found) return;  // deleted since it was assigned
     if (!found) throw failure(found.error());
+    // The offsets of a deleted topic say nothing about a new one of its name.
+    const uuid before = std::exchange(topic_ids_[topic], (*found)->id);
+    if (!before.is_zero() && before != (*found)->id && !group_) {
+      for (auto* offsets : {&was, &written_})
+        std::erase_if(*offsets, [&](const auto& o) { return o.first.first == topic; });
+    }
     auto begins = list_offsets(client_, topic, partitions, earliest_offset);
     auto ends = list_offsets(client_, topic, partitions, latest_offset);
     auto starts = options_.start ? resolve(client_, topic, partitions, *options_.start) : ends;
@@ -203,6 +220,7 @@ class topic_reader {
   net::client_fetcher::on_record handler_;
   std::unique_ptr<net::client_fetcher> fetcher_;
   net::group_positions written_;
+  std::map<std::string, uuid> topic_ids_;
   std::optional<unwritten_record> unwritten_;
   std::uint64_t seen_ = 0;
   std::uint64_t records_ = 0;

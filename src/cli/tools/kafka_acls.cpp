@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "cluster/nodes.hpp"
 #include "given_flags.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "jackdaw/security/needed_rights.hpp"
@@ -152,6 +153,7 @@ entries_by_pattern entries_of(const given_flags& given) {
 bool has_principal(const given_flags& given) { return given.has("--allow-principal") || given.has("--deny-principal"); }
 
 void add(context& ctx, const given_flags& given) {
+  if (given.has("--bootstrap-controller")) turn_to_controller(ctx);
   if (const auto kind = pattern_type_of(given); kind == pattern_type::any || kind == pattern_type::match)
     throw misuse("--add takes --resource-pattern-type literal or prefixed");
   auto all = entries_of(given);
@@ -177,6 +179,7 @@ bool is_confirmed(const std::string& question) {
 }
 
 void remove(context& ctx, const given_flags& given) {
+  if (given.has("--bootstrap-controller")) turn_to_controller(ctx);
   const auto all = entries_of(given);
   // Kafka's tool passes over these flags then, and removes every ACL of the resource.
   for (const auto name : names_in("--operation --allow-host --deny-host --producer --consumer")) {

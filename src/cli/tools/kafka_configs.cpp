@@ -1,11 +1,14 @@
 // kafka-configs
 #include <fmt/format.h>
 
+#include <charconv>
+
 #include <boost/algorithm/string/trim.hpp>
 #include <charconv>
 #include <cmath>
 #include <cstring>
 
+#include "cluster/nodes.hpp"
 #include "config_arguments.hpp"
 #include "groups/groups.hpp"
 #include "jackdaw/base/config_broker.hpp"
@@ -146,9 +149,19 @@ void print_credentials(context& ctx, const config_entity& e) {
   }
 }
 
+// A node tells its own settings and keeps its own loggers; the active controller makes all other changes.
+void choose_controller(context& ctx, const given_flags& given, const config_entity& e, bool is_change) {
+  if (!given.has("--bootstrap-controller")) return;
+  const bool is_of_node = e.name && (e.type == "broker-loggers" || (e.type == "brokers" && !is_change));
+  std::int32_t id = -1;
+  if (is_of_node) std::from_chars(e.name->data(), e.name->data() + e.name->size(), id);
+  turn_to_controller(ctx, is_of_node ? std::optional(broker_id{id}) : std::nullopt);
+}
+
 void describe(context& ctx, const given_flags& given) {
   const auto all = config_entities_of(given);
   const auto& first = all.front();
+  choose_controller(ctx, given, first, false);
   if (const auto type = resource_type_of(first)) return describe_resources(ctx, given, first, *type);
   print_quotas(ctx, all);
   if (all.size() == 1 && first.type == "users" && !first.is_default) print_credentials(ctx, first);
@@ -225,6 +238,7 @@ void alter(context& ctx, const given_flags& given) {
   }
   const auto changes = changes_of(given);
   const auto& first = all.front();
+  choose_controller(ctx, given, first, true);
   if (const auto type = resource_type_of(first)) {
     change_configs(ctx, resource_of(given, *type, first.name.value_or("")), changes, false);
   } else if (std::ranges::any_of(changes, is_credential)) {

@@ -83,7 +83,7 @@ node_kind kind_asked(const given_flags& given) {
 }
 
 net::client& client_of_quorum(context& ctx, const given_flags& given) {
-  if (kind_asked(given) == node_kind::controller) turn_to_active_controller(ctx);
+  if (kind_asked(given) == node_kind::controller) turn_to_controller(ctx);
   return ctx.client();
 }
 

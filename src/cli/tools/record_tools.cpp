@@ -51,8 +51,7 @@ message_formatter formatter_of(const given_flags& given) {
 
 client_settings properties_of_flags(const given_flags& given, std::string_view file_flag, std::string_view pair_flag) {
   client_settings all;
-  if (const auto path = given.find(file_flag))
-    all = read_client_properties(path->starts_with('/') ? *path : "./" + *path);
+  if (const auto path = given.find(file_flag)) all = read_untrimmed_properties(*path);
   for (const auto& pair : given.values(pair_flag)) {
     const auto equals = pair.find('=');
     all[pair.substr(0, equals)] = equals == std::string::npos ? "" : pair.substr(equals + 1);

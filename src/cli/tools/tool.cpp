@@ -17,6 +17,7 @@ std::string plain_addresses(std::string_view list) {
   std::vector<std::string> all = split_list(list);
   for (auto& one : all) {
     if (const auto scheme = one.find("://"); scheme != std::string::npos) one.erase(0, scheme + 3);
+    if (one.ends_with('/')) one.pop_back();
     if (one.starts_with(':')) one.insert(0, "localhost");
   }
   return fmt::format("{}", fmt::join(all, ","));

@@ -1,6 +1,9 @@
 #include "jackdaw/cli/tools.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <csignal>
 
 #include "tool.hpp"
 
@@ -36,6 +39,10 @@ std::optional<int> run_as_tool(int argc, char** argv, const char* version) {
   std::ranges::replace(name, '-', '_');
   const auto* const found = std::ranges::find(all_tools, name, &named_tool::name);
   if (found == std::end(all_tools)) return std::nullopt;
+  // The first process of a container gets no signal for which it has no handler.
+  if (::getpid() == 1) {
+    for (const int number : {SIGINT, SIGTERM}) std::signal(number, [](int received) { ::_exit(128 + received); });
+  }
   context ctx;
   ctx.version = version;
   return run_tool(found->declare(), called, {argv + 1, argv + argc}, ctx);

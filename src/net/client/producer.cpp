@@ -60,17 +60,20 @@ void client_producer::add_partitions(topic_state& topic) {
     queue->topic = &topic;
     queue->id = id;
   }
+  if (known == nullptr || known->partitions.empty()) return;
+  topic.count = known->partitions.size();
+  topic.sticky %= topic.count;
 }
 
 std::int32_t client_producer::partition_count(int topic) const {
-  return static_cast<std::int32_t>(topics_.at(static_cast<std::size_t>(topic))->partitions.size());
+  return static_cast<std::int32_t>(topics_.at(static_cast<std::size_t>(topic))->count);
 }
 
 client_producer::partition_queue& client_producer::choose(topic_state& topic, std::optional<partition_id> wanted,
                                                           const protocol::new_record& record) {
   if (wanted) return *topic.partitions[static_cast<std::size_t>(wanted->value())];
   if (record.key) {
-    const auto count = static_cast<std::int32_t>(topic.partitions.size());
+    const auto count = static_cast<std::int32_t>(topic.count);
     return *topic.partitions[static_cast<std::size_t>(protocol::partition_of_key(*record.key, count).value())];
   }
   return *topic.partitions[topic.sticky];
@@ -164,7 +167,7 @@ void client_producer::seal(partition_queue& queue) {
   if (options_.is_idempotent) stamp(*sealed);
   queue.sealed.push_back(std::move(sealed));
   topic_state& topic = *queue.topic;
-  if (&queue == topic.partitions[topic.sticky].get()) topic.sticky = random_.below(topic.partitions.size());
+  if (&queue == topic.partitions[topic.sticky].get()) topic.sticky = random_.below(topic.count);
 }
 
 void client_producer::stamp(batch& sealed) {
