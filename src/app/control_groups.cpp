@@ -110,12 +110,6 @@ std::optional<std::uint64_t> memory_in(const std::string& directory, bool is_v1,
                                           : statistics.substr(at + inherited.size()));
 }
 
-std::optional<std::uint64_t> spare_threads_in(const std::string& directory, bool, const text_reader& text_of) {
-  const auto most = limit_in(text_of(directory + "/pids.max"));
-  if (!most) return std::nullopt;
-  return *most - std::min(*most, limit_in(text_of(directory + "/pids.current")).value_or(0));
-}
-
 }  // namespace
 
 control_group_limits find_control_group_limits(const text_reader& text_of) {
@@ -129,7 +123,7 @@ control_group_limits find_control_group_limits(const text_reader& text_of) {
     }
     return least;
   };
-  return {lowest("cpu", cores_in), lowest("memory", memory_in), lowest("pids", spare_threads_in)};
+  return {lowest("cpu", cores_in), lowest("memory", memory_in)};
 }
 
 }  // namespace jackdaw::app

@@ -1,5 +1,5 @@
-// The limits of processor time, memory and threads that control groups set for this process: cgroup v1 and v2, in a
-// container with or without a namespace for them, and in systemd's slices. Pure.
+// The limits of processor time and memory that control groups set for this process: cgroup v1 and v2, in a container
+// with or without a namespace for them, and in systemd's slices. Pure.
 #pragma once
 
 #include <cstddef>
@@ -14,7 +14,6 @@ namespace jackdaw::app {
 struct control_group_limits {
   std::optional<std::size_t> cores;  // the quota, rounded up
   std::optional<std::uint64_t> memory_bytes;
-  std::optional<std::uint64_t> spare_threads;  // how many more may start, at the time of the look
 };
 
 // `text_of` gives a file's content by its path, or an empty text.

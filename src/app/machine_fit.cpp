@@ -43,7 +43,6 @@ void find_directories_in_latin_1(broker_config& config) {
 
 result<std::size_t> choose_shard_count(const broker_config& config, std::size_t other_threads) {
   const auto wanted = config.shards > 0 ? static_cast<std::size_t>(config.shards) : usable_cores();
-  if (is_far_from_thread_limits(other_threads + wanted)) return wanted;
   const auto available = disk::available_threads(other_threads + wanted);
   if (available == other_threads + wanted) return wanted;
   if (available <= other_threads) {

@@ -6,7 +6,6 @@
 #include <sched.h>
 #include <signal.h>
 #include <sys/resource.h>
-#include <sys/sysinfo.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -148,16 +147,6 @@ std::size_t usable_cores() {
   std::size_t cores = 1;
   if (::sched_getaffinity(0, sizeof cpus, &cpus) == 0) cores = static_cast<std::size_t>(std::max(CPU_COUNT(&cpus), 1));
   return std::min(cores, own_limits().cores.value_or(cores));
-}
-
-bool is_far_from_thread_limits(std::size_t wanted) {
-  constexpr std::uint64_t margin = 256;  // for what other processes start meanwhile
-  const std::uint64_t needed = wanted + margin;
-  rlimit of_user{};
-  struct sysinfo machine {};
-  if (::getrlimit(RLIMIT_NPROC, &of_user) != 0 || ::sysinfo(&machine) != 0) return false;
-  // The user has at most all threads of the machine.
-  return of_user.rlim_cur >= machine.procs + needed && own_limits().spare_threads.value_or(needed) >= needed;
 }
 
 std::optional<std::uint64_t> memory_limit_bytes() { return own_limits().memory_bytes; }

@@ -32,9 +32,6 @@ std::string random_secret();
 
 // Cores that this process may use, its control group's quota included; at least 1.
 std::size_t usable_cores();
-
-// Whether `wanted` more threads are far below `ulimit -u` and the control groups' limits. False: only a trial tells.
-bool is_far_from_thread_limits(std::size_t wanted);
 // The memory that its control group allows this process; nothing: it has no limit.
 std::optional<std::uint64_t> memory_limit_bytes();
 

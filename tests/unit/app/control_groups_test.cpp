@@ -73,22 +73,5 @@ TEST(control_groups, files_that_are_missing_or_make_no_sense_set_no_limit) {
   EXPECT_EQ(limits_of("0::x\n::\n:", v2_mount("\\") + "- - -\n", {{"/sys/fs/cgroup/cpu.max", "100 0"}}), "0 0");
 }
 
-TEST(control_groups, spare_threads_are_those_of_the_fullest_group) {
-  kernel_files files{
-      {"/proc/self/cgroup", "0::/a.slice/b.service\n"},       {"/proc/self/mountinfo", v2_mount("/")},
-      {"/sys/fs/cgroup/a.slice/b.service/pids.max", "100\n"}, {"/sys/fs/cgroup/a.slice/b.service/pids.current", "1\n"},
-      {"/sys/fs/cgroup/a.slice/pids.max", "5000\n"},          {"/sys/fs/cgroup/a.slice/pids.current", "4990\n"}};
-  const auto spare = [&files] {
-    return find_control_group_limits([&files](const std::string& path) { return files[path]; }).spare_threads;
-  };
-  EXPECT_EQ(spare(), 10U);
-  files["/sys/fs/cgroup/a.slice/pids.current"] = "5001\n";
-  EXPECT_EQ(spare(), 0U);
-  files["/sys/fs/cgroup/a.slice/pids.max"] = "max\n";
-  EXPECT_EQ(spare(), 99U);
-  files["/sys/fs/cgroup/a.slice/b.service/pids.max"] = "max\n";
-  EXPECT_EQ(spare(), std::nullopt);
-}
-
 }  // namespace
 }  // namespace jackdaw::app
