@@ -173,7 +173,7 @@ class topic_reader {
   }
 
   // From where the reader was, as long as the log holds that; else from where the user wants to start.
-  void add_topic(const std::string& topic, const std::vector<partition_id>& partitions, committed_offsets& was) {
+  void add_topic(const std::string& topic, std::vector<partition_id> partitions, committed_offsets& was) {
     const auto found = attempt([&] { return find_topic(client_, topic); });
     if (!found && found.error().status == exit_status::not_found) return;  // deleted since it was assigned
     if (!found) throw failure(found.error());
@@ -182,6 +182,9 @@ class topic_reader {
     if (!before.is_zero() && before != (*found)->id && !group_) {
       for (auto* offsets : {&was, &written_})
         std::erase_if(*offsets, [&](const auto& o) { return o.first.first == topic; });
+
+      std::erase_if(partitions, [&](partition_id p) { return client_.metadata().partition(topic, p) == nullptr; });
+      wanted_.refresh_soon();
     }
     auto begins = list_offsets(client_, topic, partitions, earliest_offset);
     auto ends = list_offsets(client_, topic, partitions, latest_offset);
