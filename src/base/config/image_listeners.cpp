@@ -29,6 +29,12 @@ void default_image_listeners(settings& to, const variable_list& environment, rea
     to.warn("This node is a cluster by itself, whoever else names the ZooKeeper " + zookeeper +
             ": several nodes find each other by controller.quorum.voters");
   }
+  if (is_alone && !variable_value(environment, "SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS").empty()) {
+    to.warn(
+        "This node keeps schemas in its own data directory, not in the cluster of "
+        "SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: "
+        "give it a volume, or use the registry that each of Jackdaw's brokers has on port 8081");
+  }
   constexpr std::string_view protocols = "listener.security.protocol.map";
   if (to.has(protocols)) return;
   const auto has_listener = [all = to.list("listeners")](std::string_view prefix) {

@@ -230,6 +230,11 @@ TEST_F(config_image, brokers_of_one_zookeeper_are_told_that_they_are_apart) {
   EXPECT_THAT(warnings(in), ::testing::Contains(HasSubstr("a cluster by itself")));
 }
 
+TEST_F(config_image, a_node_in_the_place_of_a_registry_is_told_where_its_schemas_are) {
+  set({{"SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS", "kafka1:29092"}});
+  EXPECT_THAT(warnings(in), ::testing::Contains(HasSubstr("schemas in its own data directory")));
+}
+
 TEST_F(config_image, the_usual_listeners_need_no_protocol_map) {
   set({{"KAFKA_LISTENERS", "PLAINTEXT://:1,CONTROLLER://:2,PLAINTEXT_HOST://:3"}});
   EXPECT_EQ(shown(loaded(in).listeners), "PLAINTEXT://:1/PLAINTEXT PLAINTEXT_HOST://:3/PLAINTEXT ");
