@@ -14,7 +14,7 @@ enable_testing()
 
 include(cmake/toolbox.cmake)
 
-# Binding the symbols of shared C++ libraries is a sixth of a node's start, and much of a call of the command line.
+# Binding the symbols of shared C++ libraries is a tenth of a node's start, and much of a call of the command line.
 if(NOT JACKDAW_SANITIZE)
   set(Protobuf_USE_STATIC_LIBS ON)
   set(Boost_USE_STATIC_LIBS ON)

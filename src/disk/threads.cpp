@@ -1,6 +1,7 @@
 #include "jackdaw/disk/threads.hpp"
 
 #include <fmt/format.h>
+#include <pthread.h>
 
 #include <chrono>
 #include <cstdio>
@@ -11,18 +12,25 @@
 
 namespace jackdaw::disk {
 
+// Not std::thread: each of those maps a stack of megabytes, and a heap of its own when it frees its function.
 std::size_t available_threads(std::size_t wanted) {
+  constexpr std::size_t stack_bytes = 256 * 1024;
+  pthread_attr_t small;
+  ::pthread_attr_init(&small);
+  ::pthread_attr_setstacksize(&small, stack_bytes);
   std::mutex gate;
   std::unique_lock closed(gate);
-  std::vector<std::thread> started;
+  const auto pass = [](void* at) -> void* {
+    const std::lock_guard passed(*static_cast<std::mutex*>(at));
+    return nullptr;
+  };
+  std::vector<pthread_t> started;
   started.reserve(wanted);
-  try {
-    while (started.size() < wanted) started.emplace_back([&gate] { const std::lock_guard passed(gate); });
-  } catch (const std::system_error&) {
-    // The limit is reached.
-  }
+  for (pthread_t one{}; started.size() < wanted && ::pthread_create(&one, &small, pass, &gate) == 0;)
+    started.push_back(one);
   closed.unlock();
-  for (auto& one : started) one.join();
+  for (const pthread_t one : started) ::pthread_join(one, nullptr);
+  ::pthread_attr_destroy(&small);
   return started.size();
 }
 
