@@ -53,7 +53,7 @@ class SecurityInit(unittest.TestCase):
     def mistakes_of_a_first_hour(self) -> None:
         forgotten = self.jackdaw('--bootstrap-server', self.servers[0], 'topic', 'list')
         self.assertEqual(forgotten.returncode, 3, forgotten.stderr)
-        self.assertIn('TLS or a login: --config', forgotten.stderr)
+        self.assertIn('TLS or a login: --command-config', forgotten.stderr)
         elsewhere = f'localhost:{free_port()}'
         by_file = self.jackdaw('topic', 'list', user='tested', JACKDAW_BOOTSTRAP=elsewhere)
         self.assertIn('orders', by_file.stdout, by_file.stderr)
