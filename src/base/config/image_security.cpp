@@ -115,7 +115,7 @@ class image_security {
   // Empty: it is in neither folder. A file that can't be read is named by the error of the listener.
   std::string bitnami_file(std::string_view name) const {
     for (const char* folder : {"/opt/bitnami/kafka/config/certs/", "/bitnami/kafka/config/certs/"}) {
-      const std::string path = folder + std::string(name);
+      std::string path = folder + std::string(name);
       if (const auto text = read_file_(path); text || text.error().code != errc::not_found) return path;
     }
     return {};
