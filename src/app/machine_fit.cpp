@@ -66,7 +66,7 @@ void fit_memory_budgets(broker_config& config, std::size_t shards) {
     budget = share;
     lowered.push_back(fmt::format("{}={}", key, share));
   };
-  // Not the budget of groups: their stored state may be above it, and nobody could join a group any more.
+  // The budget of groups stays: their stored state may be above a lower one, and no consumer could join a group.
   const auto of_shard = std::max(all / 4 / static_cast<std::int64_t>(shards), 16 * mib);
   fit("jackdaw.memory.shard.bytes", config.memory_shard_bytes, of_shard);
   // One client that doesn't read must leave room for the others of its shard.

@@ -126,7 +126,7 @@ class client {
 
   const cluster_metadata& metadata() const noexcept { return metadata_; }
   // Fetches metadata of these topics; of all when `topics` is nothing. `may_create`: a broker with
-  // auto.create.topics.enable makes those that are missing.
+  // auto.create.topics.enable makes the missing topics.
   result<void> refresh_metadata(const std::optional<std::vector<std::string>>& topics, bool may_create = false);
   // The same without waiting; does nothing while one is under way or was sent within the last 100 ms. Topics that
   // were ever asked for are asked for again.

@@ -72,7 +72,7 @@ std::string_view named_volume(const std::vector<mount_point>& mounts) {
   return own != nullptr && above != nullptr && !above->is_anonymous ? beside_image_volume : std::string_view();
 }
 
-// Of the directories that an earlier start may have chosen, those that it has formatted.
+// The data directories that an earlier start has chosen and formatted.
 std::vector<std::string_view> places_with_data(const std::vector<mount_point>& mounts, read_file_function read_file) {
   // A file that is another user's counts: the start then ends with that directory's name.
   const auto identity_of = [read_file](std::string_view directory) -> std::optional<std::string> {

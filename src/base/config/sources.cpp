@@ -15,7 +15,7 @@ bool is_in_container(const std::vector<std::pair<std::string, std::string>>& env
 namespace config_loader {
 namespace {
 
-// Where Apache's and Bitnami's images take their settings from. They may ask for logins, so no file is passed over.
+// Where Apache's and Bitnami's images take their settings from. A file may ask for logins, so none is passed over.
 constexpr const char* mounted_files[] = {"/mnt/shared/config/server.properties",
                                          "/bitnami/kafka/config/server.properties",
                                          "/opt/bitnami/kafka/config/server.properties"};

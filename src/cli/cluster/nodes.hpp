@@ -35,7 +35,7 @@ void unregister_node(net::client& client, node_kind kind, broker_id id);
 using node_versions = net::answer<protocol::api_versions_response>;
 // Of the node that the client is connected to.
 node_versions versions_of_node(net::client& client);
-// Of this very node, which may be a controller: Metadata doesn't name those.
+// The versions of this very node, by a connection of its own: Metadata names no controllers.
 node_versions versions_of_node(const context& ctx, const listed_node& node);
 
 }  // namespace jackdaw::cli

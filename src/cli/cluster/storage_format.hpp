@@ -23,7 +23,7 @@ struct storage_wish {
   std::string release{};             // that the lines name, as those of Kafka's tool do; empty: none
 };
 
-// Those of log.dirs, and that of the metadata log.
+// The directories of log.dirs, and the directory of the metadata log.
 std::vector<std::string> directories_of_node(const broker_config& config);
 // Nothing: the directory isn't formatted.
 std::optional<log::meta_properties> meta_properties_in(log::disk& disk, const std::string& directory);

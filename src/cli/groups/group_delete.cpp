@@ -25,7 +25,7 @@ void delete_whole(context& ctx, coordinators& directory, const std::string& name
   ctx.note(group_named(name) + " doesn't exist");
 }
 
-// Those that are committed and selected.
+// The selected partitions for which the group has committed an offset.
 std::set<topic_partition> offsets_to_delete(coordinators& directory, const std::string& name,
                                             const partition_selection& selection) {
   std::set<topic_partition> out;
