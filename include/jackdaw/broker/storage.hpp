@@ -223,15 +223,11 @@ class storage {
     found_log log;
   };
   std::vector<found_orphan> orphans_;
-  // A log whose name a log of another topic in another data directory has, too: reconcile() says which one counts.
-  struct namesake {
-    log::topic_partition tp;
-    found_log log;
-  };
-  std::vector<namesake> namesakes_;
-  std::vector<namesake> older_copies_;                             // of the same topic
-  std::unique_ptr<std::atomic<bool>[]> failed_;                    // as many as directories_
-  std::unique_ptr<std::atomic<std::int64_t>[]> partition_counts_;  // as many
+  // Logs whose name a log in another data directory has, too: reconcile() says which one counts.
+  std::vector<std::pair<log::topic_partition, found_log>> namesakes_;     // of another topic
+  std::vector<std::pair<log::topic_partition, found_log>> older_copies_;  // of the same topic
+  std::unique_ptr<std::atomic<bool>[]> failed_;                           // as many as directories_
+  std::unique_ptr<std::atomic<std::int64_t>[]> partition_counts_;         // as many
   std::vector<error> failed_at_start_;
 };
 

@@ -8,24 +8,23 @@ namespace jackdaw::broker {
 namespace {
 
 constexpr const char* lock_name = "/.lock";
-constexpr std::string_view registered_key = "registered.as=";
-constexpr std::string_view kept_key = "kept=";
-constexpr std::string_view mount_key = "mount=";
-constexpr std::string_view metadata_key = "metadata.directory.path=";
 
 }  // namespace
 
-std::string broker_run::encode() const {
-  return fmt::format("{}{:020}\n{}{}\n", registered_key, registered_as.value(), kept_key, is_kept ? 1 : 0);
+std::pair<std::string_view, std::string_view> key_and_value(std::string_view line) {
+  const auto sign = line.find('=');
+  return {line.substr(0, sign == std::string_view::npos ? 0 : sign), line.substr(sign + 1)};
 }
 
-bool broker_run::decode_line(std::string_view line) {
-  if (line.starts_with(registered_key)) {
-    registered_as = broker_epoch{log::parse_number(line.substr(registered_key.size())).value_or(-1)};
-    is_kept = registered_as != broker_epoch{};
-  }
-  if (line.starts_with(kept_key)) is_kept = line.substr(kept_key.size()) == "1";
-  return line.starts_with(registered_key) || line.starts_with(kept_key);
+std::string broker_run::encode() const {
+  return fmt::format("registered.as={:020}\nkept={:d}\n", registered_as.value(), is_kept);
+}
+
+bool broker_run::decode_line(std::string_view key, std::string_view value) {
+  if (key == "registered.as") registered_as = broker_epoch{log::parse_number(value).value_or(-1)};
+  if (key == "registered.as") is_kept = registered_as != broker_epoch{};
+  if (key == "kept") is_kept = value == "1";
+  return key == "registered.as" || key == "kept";
 }
 
 directory_note read_note(log::disk& d, const std::string& directory) {
@@ -33,10 +32,10 @@ directory_note read_note(log::disk& d, const std::string& directory) {
   const auto bytes = log::read_whole(d, directory + lock_name, 1 << 16);
   if (!bytes) return note;
   for (log::text_lines lines(as_text(*bytes)); !lines.at_end();) {
-    const auto line = lines.next();
-    note.last_run.decode_line(line);
-    if (line.starts_with(mount_key)) note.mount = std::string(line.substr(mount_key.size()));
-    if (line.starts_with(metadata_key)) note.metadata_path = std::string(line.substr(metadata_key.size()));
+    const auto [key, value] = key_and_value(lines.next());
+    note.last_run.decode_line(key, value);
+    if (key == "mount") note.mount = value;
+    if (key == "metadata.directory.path") note.metadata_path = value;
   }
   return note;
 }
@@ -45,7 +44,7 @@ bool write_note(log::disk& d, const std::string& directory, const directory_note
   auto file = d.open(directory + lock_name, log::open_mode::write_existing);
   if (!file) return false;
   const auto text =
-      fmt::format("{}{}{}\n{}{}\n", note.last_run.encode(), mount_key, note.mount, metadata_key, note.metadata_path);
+      note.last_run.encode() + "mount=" + note.mount + "\nmetadata.directory.path=" + note.metadata_path + '\n';
   const bytes_view parts[] = {as_bytes(text)};
   const bool is_written = (*file)->write_at(parts, 0).has_value();
   return (*file)->truncate(is_written ? text.size() : 0) && is_written && (!durable || (*file)->sync());

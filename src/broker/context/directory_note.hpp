@@ -7,11 +7,15 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/log/disk.hpp"
 
 namespace jackdaw::broker {
+
+// Splits `key=value` at the first sign. A line without a sign has an empty key.
+std::pair<std::string_view, std::string_view> key_and_value(std::string_view line);
 
 // A process of the broker, as far as it wrote to the data directories.
 struct broker_run {
@@ -22,7 +26,7 @@ struct broker_run {
   // The lines `registered.as` and `kept`. They are always as long, so that they can be written over.
   std::string encode() const;
   // Takes over one of these lines. False: it is another one.
-  bool decode_line(std::string_view line);
+  bool decode_line(std::string_view key, std::string_view value);
 };
 
 struct directory_note {

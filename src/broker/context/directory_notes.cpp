@@ -10,7 +10,7 @@ namespace {
 
 // Whether a directory isn't there that was, or whose loss the cluster hasn't heard of.
 bool lacks_more(const known_directories& before, const known_directories& now) {
-  return std::any_of(now.all.begin(), now.all.end(), [&before](const auto& k) {
+  return std::ranges::any_of(now.all, [&before](const auto& k) {
     const auto* earlier = before.find(k.id);
     const bool was_in_use = earlier != nullptr && earlier->state == directory_state::in_use;
     return k.state != directory_state::in_use && (was_in_use || before.lacks_more);
@@ -78,7 +78,7 @@ broker_epoch directory_notes::untouched_epoch() const noexcept {
 }
 
 bool directory_notes::lacks_directory() const {
-  return std::any_of(known_.all.begin(), known_.all.end(), [this](const auto& k) {
+  return std::ranges::any_of(known_.all, [this](const auto& k) {
     const auto* earlier = before_.find(k.id);
     return k.state != directory_state::in_use && (earlier == nullptr || earlier->state != directory_state::given_up);
   });
@@ -103,7 +103,7 @@ std::optional<broker_epoch> directory_notes::find_kept_epoch() const {
     if (storage_.is_failed(i)) continue;
     const auto* known = before_.find(storage_.directory_id(i));
     const auto is_here = [i](const auto& log) { return log.second.directory == i; };
-    if (known == nullptr && !before_.all.empty() && std::none_of(found.begin(), found.end(), is_here)) continue;
+    if (known == nullptr && !before_.all.empty() && std::ranges::none_of(found, is_here)) continue;
     // Without the file beside the metadata log, whose disk is lost, the notes have to do.
     auto kept = kept_by(i, before_.all.empty() ? notes_[i].last_run : before_.last_run);
     // Replicas stay eligible while their directory is away, so it has to come back with all that it had.

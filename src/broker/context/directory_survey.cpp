@@ -14,15 +14,13 @@ namespace {
 bool is_of_formatting(std::string_view name) {
   constexpr std::string_view names[] = {"meta.properties", ".lock", "initial-users", "bootstrap.checkpoint",
                                         "lost+found"};
-  return std::find(std::begin(names), std::end(names), name) != std::end(names) || name.ends_with(".tmp") ||
-         name == initial_controllers_file.substr(1);
+  return std::ranges::count(names, name) != 0 || name.ends_with(".tmp") || name == initial_controllers_file.substr(1);
 }
 
 // With the file's content, as far as `known` has it.
 error without_identity(const std::string& path, const std::string& partition, const known_directories& known,
                        broker_id node) {
-  const auto was_here =
-      std::find_if(known.all.begin(), known.all.end(), [&path](const auto& k) { return k.path == path; });
+  const auto was_here = std::ranges::find(known.all, path, &known_directory::path);
   const auto id = was_here == known.all.end() ? std::string("(as it was)") : to_string(was_here->id);
   const auto cluster = known.cluster_id.empty() ? "(that of the other nodes)" : known.cluster_id;
   return fail(errc::corrupt, path + " has the partition " + partition +
@@ -69,8 +67,7 @@ result<surveyed_directory> survey(log::disk& d, const std::string& path) {
 
 result<std::vector<surveyed_directory>> survey_directories(log::disk& d, const broker_config& config) {
   std::vector<std::string> paths = config.log_dirs;
-  if (std::find(paths.begin(), paths.end(), config.metadata_log_dir) == paths.end())
-    paths.push_back(config.metadata_log_dir);
+  if (std::ranges::find(paths, config.metadata_log_dir) == paths.end()) paths.push_back(config.metadata_log_dir);
   if (auto is_ours = refuse_kafka_directories(d, paths); !is_ours) return is_ours.error();
   std::vector<surveyed_directory> all;
   for (const auto& path : paths) {
@@ -80,7 +77,7 @@ result<std::vector<surveyed_directory>> survey_directories(log::disk& d, const b
       return s->meta && other.meta && !s->meta->directory_id.is_zero() &&
              s->meta->directory_id == other.meta->directory_id;
     };
-    if (const auto other = std::find_if(all.begin(), all.end(), is_copy); other != all.end()) {
+    if (const auto other = std::ranges::find_if(all, is_copy); other != all.end()) {
       return fail(errc::invalid_argument, other->path + " and " + path +
                                               " have the same directory.id in their meta.properties: one is a copy of "
                                               "the other. Take the one away that isn't wanted");
@@ -113,7 +110,7 @@ bool is_named(const broker_config& config) {
 result<std::string> begin_in(const std::string& path, const std::vector<surveyed_directory>& all,
                              const broker_config& config) {
   const auto knows_another = [&path](const auto& s) { return !s.metadata_path.empty() && s.metadata_path != path; };
-  const auto witness = std::find_if(all.begin(), all.end(), knows_another);
+  const auto witness = std::ranges::find_if(all, knows_another);
   if (is_named(config) || witness == all.end()) return path;
   return fail(errc::invalid_argument, "the metadata log was in " + witness->metadata_path + ", and " + path +
                                           " is new: mount the disk that has the log, and name it in log.dirs. If it "
@@ -124,12 +121,11 @@ result<std::string> begin_in(const std::string& path, const std::vector<surveyed
 }  // namespace
 
 result<std::string> find_metadata_directory(const std::vector<surveyed_directory>& all, const broker_config& config) {
-  const auto holds_it = [](const auto& s) { return s.has_metadata_log; };
-  const auto holder = std::find_if(all.begin(), all.end(), holds_it);
-  const auto named =
-      std::find_if(all.begin(), all.end(), [&](const auto& s) { return s.path == config.metadata_log_dir; });
+  const auto holds_it = &surveyed_directory::has_metadata_log;
+  const auto holder = std::ranges::find_if(all, holds_it);
+  const auto named = std::ranges::find(all, config.metadata_log_dir, &surveyed_directory::path);
   if (holder != all.end()) {
-    const auto other = std::find_if(std::next(holder), all.end(), holds_it);
+    const auto other = std::ranges::find_if(std::next(holder), all.end(), holds_it);
     if (other != all.end()) {
       return fail(errc::invalid_argument, "the metadata log is in two data directories, " + holder->path + " and " +
                                               other->path + ": take the one away that isn't wanted");
@@ -139,12 +135,12 @@ result<std::string> find_metadata_directory(const std::vector<surveyed_directory
                                             holder->path + ": set metadata.log.dir to that");
   }
   // A directory that an operator has formatted may have been made for the metadata log.
-  const auto made = std::find_if(all.begin(), all.end(), [](const auto& s) { return s.is_new(); });
+  const auto made = std::ranges::find_if(all, [](const auto& s) { return s.is_new(); });
   if (named->is_new() || named->awaits_metadata_log || !named->is_readable) return begin_in(named->path, all, config);
   if (made != all.end() && !is_named(config)) return begin_in(made->path, all, config);
-  const auto begun = std::find_if(all.begin(), all.end(), [](const auto& s) { return s.awaits_metadata_log; });
+  const auto begun = std::ranges::find_if(all, [](const auto& s) { return s.awaits_metadata_log; });
   if (begun != all.end() && !is_named(config)) return begin_in(begun->path, all, config);
-  const auto used = std::find_if(all.begin(), all.end(), [](const auto& s) { return s.is_used || !s.is_readable; });
+  const auto used = std::ranges::find_if(all, [](const auto& s) { return s.is_used || !s.is_readable; });
   if (used == all.end()) return named->path;
   // Empty directories beside one that can't be read may be mount points of a node that has a past.
   return fail(errc::invalid_argument, "no data directory has the metadata log, and " + used->path +
@@ -155,7 +151,7 @@ std::set<std::string> compare_directories(const std::vector<surveyed_directory>&
   std::vector<known_directory*> missing;
   std::set<std::string> unmounted;
   const auto find = [&all](const known_directory& k) {
-    return std::find_if(all.begin(), all.end(), [&k](const auto& s) { return s.meta && s.meta->directory_id == k.id; });
+    return std::ranges::find_if(all, [&k](const auto& s) { return s.meta && s.meta->directory_id == k.id; });
   };
   const auto before = known.all;
   for (auto& k : known.all) {
@@ -163,8 +159,7 @@ std::set<std::string> compare_directories(const std::vector<surveyed_directory>&
     const auto is_hidden_by = [&](const known_directory& other) {
       return other.state != directory_state::given_up && other.path == found->path && find(other) == all.end();
     };
-    if (found != all.end() && k.state == directory_state::given_up &&
-        std::any_of(before.begin(), before.end(), is_hidden_by)) {
+    if (found != all.end() && k.state == directory_state::given_up && std::ranges::any_of(before, is_hidden_by)) {
       unmounted.insert(found->path);
     } else if (found != all.end()) {
       k.state = directory_state::in_use;
@@ -179,12 +174,10 @@ std::set<std::string> compare_directories(const std::vector<surveyed_directory>&
     if (s.is_empty()) empty.insert(s.path);
   }
   // An older release may not have noted which directories there were.
-  const bool is_unknown =
-      known.all.empty() && std::any_of(all.begin(), all.end(), [](const auto& s) { return s.has_metadata_log; });
-  if (is_unknown) return empty;
+  if (known.all.empty() && std::ranges::any_of(all, &surveyed_directory::has_metadata_log)) return empty;
   std::erase_if(missing, [&](known_directory* k) {
     const auto is_in_its_place = [k](const auto& s) { return s.is_new() && s.path == k->path; };
-    if (std::any_of(all.begin(), all.end(), is_in_its_place)) k->state = directory_state::given_up;
+    if (std::ranges::any_of(all, is_in_its_place)) k->state = directory_state::given_up;
     if (k->state == directory_state::given_up) return true;
     if (empty.erase(k->path) == 0) return false;
     unmounted.insert(k->path);
@@ -197,9 +190,8 @@ std::set<std::string> compare_directories(const std::vector<surveyed_directory>&
 }
 
 result<void> check_metadata_directory(const std::vector<surveyed_directory>& all, const std::string& path) {
-  const auto own = std::find_if(all.begin(), all.end(), [&path](const auto& s) { return s.path == path; });
-  const auto is_newer = [&own](const auto& s) { return s.registered_as > own->registered_as; };
-  const auto newer = std::find_if(all.begin(), all.end(), is_newer);
+  const auto own = std::ranges::find(all, path, &surveyed_directory::path);
+  const auto newer = std::ranges::find_if(all, [&own](const auto& s) { return s.registered_as > own->registered_as; });
   if (own->registered_as == broker_epoch{} || newer == all.end()) return {};
   return fail(errc::invalid_argument,
               path + " has the metadata log, and is an older copy than " + newer->path +

@@ -41,13 +41,22 @@ result<known_directories> load_older(log::disk& d, const std::string& metadata_d
   return known;
 }
 
+// An unreadable note has the older program take each partition without a log for one that may be in that directory.
+constexpr std::string_view older_note = "see data-directories\n";
+
+void write_older_note(log::disk& d, const std::string& path) {
+  const auto bytes = log::read_whole(d, path, size_max);
+  if (!bytes || as_text(*bytes) != older_note)
+    static_cast<void>(log::replace_file(d, path, as_bytes(older_note), false));
+}
+
 // False: the value makes no sense.
 bool decode_line(known_directory& d, std::string_view key, std::string_view value) {
   if (key == "path") d.path = std::string(value);
   if (key == "left.as") d.left = broker_run{broker_epoch{log::parse_number(value).value_or(-1)}};
   if (key == "left.kept" && d.left) d.left->is_kept = value == "1";
   if (key != "state") return true;
-  const auto at = std::find(state_names.begin(), state_names.end(), value);
+  const auto at = std::ranges::find(state_names, value);
   if (at == state_names.end()) return false;
   d.state = static_cast<directory_state>(at - state_names.begin());
   if (d.state != directory_state::in_use) d.left.emplace();  // nothing is known of that run, unless lines follow
@@ -57,12 +66,12 @@ bool decode_line(known_directory& d, std::string_view key, std::string_view valu
 }  // namespace
 
 const known_directory* known_directories::find(const uuid& id) const noexcept {
-  const auto at = std::find_if(all.begin(), all.end(), [&id](const auto& d) { return d.id == id; });
+  const auto at = std::ranges::find_if(all, [&id](const auto& d) { return d.id == id; });
   return at == all.end() ? nullptr : &*at;
 }
 
 bool known_directories::has(directory_state state) const noexcept {
-  return std::any_of(all.begin(), all.end(), [state](const auto& d) { return d.state == state; });
+  return std::ranges::any_of(all, [state](const auto& d) { return d.state == state; });
 }
 
 std::string known_directories::encode() const {
@@ -71,11 +80,9 @@ std::string known_directories::encode() const {
   if (is_formatted) text += "formatted=yes\n";
   if (lacks_more) text += "lacks.more=yes\n";
   for (const auto& d : all) {
-    text += "directory.id=" + to_string(d.id) + "\nstate=";
-    text += state_names[static_cast<std::size_t>(d.state)];
-    text += "\npath=" + d.path + '\n';
-    if (d.left)
-      text += fmt::format("left.as={}\nleft.kept={}\n", d.left->registered_as.value(), d.left->is_kept ? 1 : 0);
+    text += fmt::format("directory.id={}\nstate={}\npath={}\n", to_string(d.id),
+                        state_names[static_cast<std::size_t>(d.state)], d.path);
+    if (d.left) text += fmt::format("left.as={}\nleft.kept={:d}\n", d.left->registered_as.value(), d.left->is_kept);
   }
   return text;
 }
@@ -88,26 +95,18 @@ result<known_directories> known_directories::decode(std::string_view text) {
   if (!text.starts_with("version=0\n")) return damaged(text.substr(0, text.find('\n')));
   for (log::text_lines lines(text); !lines.at_end();) {
     const auto line = lines.next();
-    if (known.last_run.decode_line(line)) continue;
-    const auto equals = line.find('=');
-    if (equals == std::string_view::npos) return damaged(line);
-    const auto key = line.substr(0, equals);
-    const auto value = line.substr(equals + 1);
+    const auto [key, value] = key_and_value(line);
+    if (known.last_run.decode_line(key, value)) continue;
+    if (key == "cluster.id") known.cluster_id = value;
+    if (key == "metadata.log") known.has_log = value == "yes";
+    if (key == "formatted") known.is_formatted = value == "yes";
+    if (key == "lacks.more") known.lacks_more = value == "yes";
     if (key == "directory.id") {
       const auto id = parse_uuid(value);
       if (!id) return damaged(line);
       known.all.push_back({*id});
-    } else if (key == "cluster.id") {
-      known.cluster_id = std::string(value);
-    } else if (key == "metadata.log") {
-      known.has_log = value == "yes";
-    } else if (key == "formatted") {
-      known.is_formatted = value == "yes";
-    } else if (key == "lacks.more") {
-      known.lacks_more = value == "yes";
-    } else if (!known.all.empty() && !decode_line(known.all.back(), key, value)) {
-      return damaged(line);
     }
+    if (key.empty() || (!known.all.empty() && !decode_line(known.all.back(), key, value))) return damaged(line);
   }
   return known;
 }
@@ -118,13 +117,11 @@ result<known_directories> load_known_directories(log::disk& d, const std::string
   if (!bytes && bytes.error().code == errc::not_found) return load_older(d, metadata_directory);
   if (!bytes) return bytes.error();
   auto known = known_directories::decode(as_text(*bytes));
-  if (!known) {
-    return fail(errc::corrupt,
-                path + " is damaged: " + known.error().detail +
-                    ". Mount all data directories that the node had, and remove the file: the next start "
-                    "writes it again");
-  }
-  return known;
+  if (known) return known;
+  return fail(
+      errc::corrupt,
+      path + " is damaged: " + known.error().detail +
+          ". Mount all data directories that the node had, and remove the file: the next start writes it again");
 }
 
 result<void> store_known_directories(log::disk& d, const std::string& metadata_directory,
@@ -139,19 +136,6 @@ result<void> store_run(log::disk& d, const std::string& metadata_directory, cons
   const bytes_view parts[] = {as_bytes(lines)};
   return (*file)->write_at(parts, std::string_view("version=0\n").size());
 }
-
-namespace {
-
-// An unreadable note has the older program take each partition without a log for one that may be in that directory.
-constexpr std::string_view older_note = "see data-directories\n";
-
-void write_older_note(log::disk& d, const std::string& path) {
-  const auto bytes = log::read_whole(d, path, size_max);
-  if (!bytes || as_text(*bytes) != older_note)
-    static_cast<void>(log::replace_file(d, path, as_bytes(older_note), false));
-}
-
-}  // namespace
 
 bool was_used_by_99aace6(log::disk& d, const std::string& directory) {
   const auto bytes = log::read_whole(d, directory + older_registration, size_max);

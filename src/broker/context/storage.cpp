@@ -31,8 +31,7 @@ std::map<std::string, error> reasons_against(log::disk& d, const std::set<std::s
             ? " is a data directory that was replaced, and the one that came in its place isn't there: mount the disk "
               "that has it. To use the old one again, too, name it in log.dirs by another path"
             : " is empty, but this node had another data directory: mount the disk that has it. If it is lost for "
-              "good, "
-              "`jackdaw storage format --ignore-formatted` begins a new one";
+              "good, `jackdaw storage format --ignore-formatted` begins a new one";
     reasons.emplace(path, fail(errc::io, path + why));
   }
   for (const auto& path : older_copies) {
@@ -65,11 +64,9 @@ result<std::unique_ptr<storage>> storage::open(log::disk& d, const broker_config
     if (s->cluster_id_.empty()) s->cluster_id_ = f.meta->cluster_id;
     if (f.path == s->metadata_path_ && !f.meta->directory_id.is_zero()) s->metadata_id_ = f.meta->directory_id;
   }
-  if (s->cluster_id_.empty()) {
-    auto chosen = id_of_new_cluster(config, random);
-    if (!chosen) return chosen.error();
-    s->cluster_id_ = std::move(*chosen);
-  }
+  auto cluster_id = s->cluster_id_.empty() ? id_of_new_cluster(config, random) : s->cluster_id_;
+  if (!cluster_id) return cluster_id.error();
+  s->cluster_id_ = std::move(*cluster_id);
   if (auto opened = s->open_all(*found, config, random); !opened) return opened.error();
   s->partition_counts_ = std::make_unique<std::atomic<std::int64_t>[]>(config.log_dirs.size());
   s->count_partitions();
@@ -90,7 +87,7 @@ result<void> storage::open_all(const std::vector<surveyed_directory>& found, con
   const auto unmounted = compare_directories(found, now);
   const auto unusable = reasons_against(disk_, unmounted, find_older_copies(found, now));
   const auto& all = config.log_dirs;
-  const bool holds_partitions = std::find(all.begin(), all.end(), metadata_path_) != all.end();
+  const bool holds_partitions = std::ranges::find(all, metadata_path_) != all.end();
   for (const auto& f : found)
     now.is_formatted = now.is_formatted || (f.path == metadata_path_ && holds_partitions && f.is_new());
   notes_ = std::make_unique<directory_notes>(*this, metadata_path_, std::move(*known), std::move(now));
@@ -170,7 +167,7 @@ std::vector<storage::directory_failure> storage::check_directories(const std::ve
     if (is_failed(i)) continue;
     if (auto checked = directories_[i]->check(); !checked) {
       failures.push_back({i, true, checked.error()});
-    } else if (std::find(suspects.begin(), suspects.end(), i) != suspects.end()) {
+    } else if (std::ranges::find(suspects, i) != suspects.end()) {
       if (auto written = directories_[i]->check_writes(); !written) failures.push_back({i, false, written.error()});
     }
   }
@@ -229,14 +226,14 @@ result<void> storage::take_partition(const log::found_partition& p) {
   const auto topic = log::topic_id_of(disk_, directories_.back()->partition_path(p.tp));
   const auto topic_before = log::topic_id_of(disk_, directories_[other]->partition_path(p.tp));
   if (topic && topic_before && *topic != *topic_before) {
-    namesakes_.push_back({p.tp, f});
+    namesakes_.emplace_back(p.tp, f);
     return {};
   }
   // Until the cluster's state says which one it means (reconcile).
   const auto extent_in = [&](std::size_t i) { return log::extent_of(disk_, directories_[i]->partition_path(p.tp)); };
   const bool has_moved = has_moved_to(f.directory);
   const bool is_newer = has_moved == has_moved_to(other) ? extent_in(f.directory) > extent_in(other) : has_moved;
-  older_copies_.push_back({p.tp, is_newer ? std::exchange(earlier->second, f) : f});
+  older_copies_.emplace_back(p.tp, is_newer ? std::exchange(earlier->second, f) : f);
   return {};
 }
 

@@ -27,7 +27,7 @@ void storage::forget_checkpoints(const metadata::image& image, broker_id self, c
     auto& directory = *directories_[i];
     const auto is_orphan = [&](const log::topic_partition& tp) {
       return set_aside.contains(directory.partition_path(tp)) ||
-             std::any_of(orphans_.begin(), orphans_.end(), [&](const found_orphan& o) {
+             std::ranges::any_of(orphans_, [&](const found_orphan& o) {
                return o.log.directory == i && o.name.topic == tp.topic && o.name.partition == tp.partition;
              });
     };
