@@ -74,10 +74,10 @@ std::string at_host(std::string digest, std::string_view host) { return digest.a
 
 }  // namespace
 
-http_logins::http_logins(const broker::server_info& server, broker::shard& home, broker::environment& env)
+http_logins::http_logins(const broker::server_info& server, broker::shard& shard, broker::environment& env)
     : policies_(policies_of_clients(server)),
       refusals_take_(duration_of_ms(server.config.failed_authentication_delay_ms)),
-      home_(home),
+      shard_(shard),
       env_(env),
       right_(server.login_secret),
       refused_(server.login_secret) {}
@@ -90,9 +90,9 @@ void http_logins::check(security::http_credentials given, std::string address, o
   a->given = std::move(given);
   const auto& [by, user, password] = a->given;
   if (by == security::http_credentials::scheme::token) return check_on_worker(std::move(a), std::move(from));
-  if (auto holder = broker::holder_of_token(home_, user, password)) return from.let_in(std::move(*holder));
+  if (auto holder = broker::holder_of_token(shard_, user, password)) return from.let_in(std::move(*holder));
   const auto now = env_.read_clock();
-  a->stored = broker::passwords_of(home_, user);
+  a->stored = broker::passwords_of(shard_, user);
   a->digest = right_.digest_of(user, password, security::digest_of_stored(a->stored));
   // Only what its own address has sent spares an asker the wait: else a guesser who is told to wait would still learn
   // which guess is right.
@@ -181,7 +181,7 @@ void http_logins::finish(attempt& a) {
 void http_logins::refuse(attempt& a) {
   const auto& first = a.askers.front().address;
   const bool has_token = a.given.by == security::http_credentials::scheme::token;
-  broker::tell_refused_login(home_, {"HTTP", has_token ? "a token" : "a password", first, a.given.user, a.reason});
+  broker::tell_refused_login(shard_, {"HTTP", has_token ? "a token" : "a password", first, a.given.user, a.reason});
   auto refusal = login_refusal("Nobody logs in with these credentials");
   refusal.held_for = refusals_take_;
   for (auto& one : a.askers) one.done(refusal);

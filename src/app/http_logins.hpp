@@ -23,8 +23,8 @@ namespace jackdaw::app {
 // Runs on the thread of one shard. A worker makes the slow checks.
 class http_logins {
  public:
-  // All outlive this object. It runs on the thread of the shard `home`, and `env` is that shard's.
-  http_logins(const broker::server_info& server, broker::shard& home, broker::environment& env);
+  // All outlive this object. It runs on the thread of the shard `shard`, and `env` is that shard's.
+  http_logins(const broker::server_info& server, broker::shard& shard, broker::environment& env);
 
   // The caller, or the refusal.
   using outcome = std::variant<broker::outside_caller, http::response>;
@@ -46,7 +46,7 @@ class http_logins {
 
   const std::vector<const security::login_policy*> policies_;  // of the listeners for clients
   const duration refusals_take_;
-  broker::shard& home_;
+  broker::shard& shard_;
   broker::environment& env_;
   security::checked_passwords right_;
   security::checked_passwords refused_;  // a program with an old password doesn't guess

@@ -13,11 +13,11 @@
 namespace jackdaw::broker {
 
 // The SCRAM credentials of a user: none, or one for each mechanism.
-security::stored_passwords passwords_of(shard& home, const std::string& user);
+security::stored_passwords passwords_of(broker::shard& shard, const std::string& user);
 
 // The user in whose name a delegation token speaks (KIP-48), by the id and the password that clients log in with.
 // Nothing: there is no such token, or it has ended.
-std::optional<outside_caller> holder_of_token(shard& home, const std::string& id, std::string_view password);
+std::optional<outside_caller> holder_of_token(broker::shard& shard, const std::string& id, std::string_view password);
 
 struct refused_login {
   std::string_view listener;
@@ -27,10 +27,10 @@ struct refused_login {
   std::string_view reason;  // without secrets
 };
 // Logs a refused login once, then only how often it came again.
-void tell_refused_login(shard& home, const refused_login& login);
+void tell_refused_login(broker::shard& shard, const refused_login& login);
 
 // Whether the ACLs allow it; a refusal is told in the log.
-bool may(shard& home, const outside_caller& who, metadata::acl_operation what, metadata::resource_type type,
+bool may(broker::shard& shard, const outside_caller& who, metadata::acl_operation what, metadata::resource_type type,
          std::string_view name);
 
 }  // namespace jackdaw::broker

@@ -40,8 +40,8 @@ security::rate_window mutation_window_of(const broker_config& config) noexcept {
   return window(config.controller_quota_window_num, config.controller_quota_window_size_seconds);
 }
 
-client_quotas::client_quotas(shard_context& home, unique_function<void(shard_id, const quota_uses&)> tell)
-    : home_(home), tell_(std::move(tell)) {}
+client_quotas::client_quotas(shard_context& shard, unique_function<void(shard_id, const quota_uses&)> tell)
+    : shard_(shard), tell_(std::move(tell)) {}
 
 // The first change comes on top of a snapshot, whose quotas it doesn't name.
 void client_quotas::apply(const metadata::delta& change) {
@@ -54,14 +54,14 @@ void client_quotas::apply(const metadata::delta& change) {
     meters_.clear();
     buckets_.clear();
   }
-  if (home_.id() != shard_id{0} || !home_.options.connection_rates_changed) return;
+  if (shard_.id() != shard_id{0} || !shard_.options.connection_rates_changed) return;
   const auto is_ip = [](const quota_entity& e) { return e.parts.contains("ip"); };
   if (is_first ? are_set_ : std::any_of(change.quotas.begin(), change.quotas.end(), is_ip)) tell_connection_rates();
 }
 
 void client_quotas::tell_connection_rates() const {
   connection_rates rates;
-  for (const auto& [entity, values] : home_.image->quotas()) {
+  for (const auto& [entity, values] : shard_.image->quotas()) {
     const auto ip = entity.parts.find("ip");
     const auto value = values->find("connection_creation_rate");
     if (ip == entity.parts.end() || value == values->end()) continue;
@@ -71,7 +71,7 @@ void client_quotas::tell_connection_rates() const {
       rates.of_any_ip = value->second;
     }
   }
-  home_.options.connection_rates_changed(rates);
+  shard_.options.connection_rates_changed(rates);
 }
 
 void quota_meter::note_wait(std::int32_t wait_ms, time_point now) {
@@ -96,7 +96,7 @@ const quota_binding::limit& client_quotas::limit_of(connection& c, std::string_v
     fresh->client_id = client_id;
     fresh->generation = generation_;
     for (const auto each : {kind::produce, kind::fetch, kind::request}) {
-      const auto found = security::find_quota(home_.image->quotas(), each, c.from->who.name, client_id);
+      const auto found = security::find_quota(shard_.image->quotas(), each, c.from->who.name, client_id);
       if (!found) continue;
       fresh->limits[static_cast<std::size_t>(each)] = {found->limit, meter_of(each, found->counted)};
     }
@@ -109,7 +109,8 @@ const quota_binding::limit& client_quotas::limit_of(connection& c, std::string_v
 std::shared_ptr<quota_meter> client_quotas::meter_of(kind k, const quota_entity& entity) {
   auto& meter = meters_[{k, entity}];
   if (!meter) {
-    meter = std::make_shared<quota_meter>(quota_meter{k, entity, security::paced_use(quota_window_of(home_.config()))});
+    meter =
+        std::make_shared<quota_meter>(quota_meter{k, entity, security::paced_use(quota_window_of(shard_.config()))});
     arm_sweep();
   }
   return meter;
@@ -119,24 +120,24 @@ std::int32_t client_quotas::charge(connection& c, std::string_view client_id, ki
   const auto& limit = limit_of(c, client_id, k);
   if (!limit.meter) return 0;
   note_use(limit.meter, amount);
-  const auto wait = security::throttle_ms(limit.meter->used.charge(amount, limit.per_second, home_.now.steady));
+  const auto wait = security::throttle_ms(limit.meter->used.charge(amount, limit.per_second, shard_.now.steady));
   if (wait != 0) tell_others();  // the client may be back at once, by another connection
-  limit.meter->note_wait(wait, home_.now.steady);
+  limit.meter->note_wait(wait, shard_.now.steady);
   return wait;
 }
 
 std::int32_t client_quotas::wait_before(connection& c, std::string_view client_id, kind k, double amount) {
   const auto& limit = limit_of(c, client_id, k);
   if (!limit.meter) return 0;
-  const auto wait = security::throttle_ms(limit.meter->used.wait_before(amount, limit.per_second, home_.now.steady));
-  limit.meter->note_wait(wait, home_.now.steady);
+  const auto wait = security::throttle_ms(limit.meter->used.wait_before(amount, limit.per_second, shard_.now.steady));
+  limit.meter->note_wait(wait, shard_.now.steady);
   return wait;
 }
 
 std::optional<double> client_quotas::portion_of(connection& c, std::string_view client_id, kind k) {
   const auto& limit = limit_of(c, client_id, k);
   if (!limit.meter) return std::nullopt;
-  return limit.meter->used.portion(limit.per_second, home_.now.steady);
+  return limit.meter->used.portion(limit.per_second, shard_.now.steady);
 }
 
 // ---- time
@@ -144,7 +145,7 @@ std::optional<double> client_quotas::portion_of(connection& c, std::string_view 
 void client_quotas::begin_request(connection& c, std::string_view client_id) {
   JD_ASSERT(!paying_, client_id);
   paying_ = limit_of(c, client_id, kind::request).meter;
-  if (paying_) paying_since_ = home_.env.read_clock();
+  if (paying_) paying_since_ = shard_.env.read_clock();
 }
 
 void client_quotas::end_request() {
@@ -154,7 +155,7 @@ void client_quotas::end_request() {
 }
 
 void client_quotas::charge_section() {
-  const auto now = home_.env.read_clock();
+  const auto now = shard_.env.read_clock();
   charge_time(paying_, now - std::exchange(paying_since_, now));
 }
 
@@ -162,10 +163,10 @@ std::int32_t client_quotas::request_wait(connection& c, std::string_view client_
   const auto& limit = limit_of(c, client_id, kind::request);
   if (!limit.meter) return 0;
   if (paying_ == limit.meter) charge_section();
-  const auto longest = quota_window_of(home_.config()).sample;
-  const auto wait = limit.meter->used.window().wait_for(limit.per_second, home_.now.steady);
+  const auto longest = quota_window_of(shard_.config()).sample;
+  const auto wait = limit.meter->used.window().wait_for(limit.per_second, shard_.now.steady);
   const auto wait_ms = security::throttle_ms(std::min(wait, longest));
-  limit.meter->note_wait(wait_ms, home_.now.steady);
+  limit.meter->note_wait(wait_ms, shard_.now.steady);
   return wait_ms;
 }
 
@@ -182,7 +183,7 @@ void client_quotas::charge_time(const quota_payer& payer, duration used) {
 void client_quotas::charge_time(const std::shared_ptr<quota_meter>& meter, duration used) {
   const double percent = percent_seconds(used);
   note_use(meter, percent);
-  meter->used.window().add(percent, home_.now.steady);
+  meter->used.window().add(percent, shard_.now.steady);
 }
 
 paid_time::paid_time(client_quotas& there, quota_payer payer) : there_(there), payer_(std::move(payer)) {
@@ -196,15 +197,15 @@ paid_time::~paid_time() {
 // ---- what all shards use
 
 void client_quotas::note_use(const std::shared_ptr<quota_meter>& meter, double amount) {
-  if (home_.shard_count() == 1) return;
+  if (shard_.shard_count() == 1) return;
   meter->unshared += amount;
   if (!std::exchange(meter->is_listed, true)) unshared_.push_back(meter);
   if (std::exchange(is_share_due_, true)) return;
-  home_.timers.schedule(home_.now.steady + share_every, [this] { share(); });
+  shard_.timers.schedule(shard_.now.steady + share_every, [this] { share(); });
 }
 
 void client_quotas::share() {
-  JD_ASSERT(is_share_due_ && home_.shard_count() > 1, unshared_.size());
+  JD_ASSERT(is_share_due_ && shard_.shard_count() > 1, unshared_.size());
   is_share_due_ = false;
   tell_others();
 }
@@ -217,28 +218,28 @@ void client_quotas::tell_others() {
     meter->is_listed = false;
     used->push_back({meter->kind, meter->entity, std::exchange(meter->unshared, 0)});
   }
-  for (std::uint32_t i = 0; i < home_.shard_count(); ++i) {
-    if (shard_id{i} != home_.id()) tell_(shard_id{i}, used);
+  for (std::uint32_t i = 0; i < shard_.shard_count(); ++i) {
+    if (shard_id{i} != shard_.id()) tell_(shard_id{i}, used);
   }
 }
 
 void client_quotas::learn(const std::vector<quota_use>& used) {
   if (!are_set_) return;
-  for (const auto& u : used) meter_of(u.kind, u.entity)->used.learn(u.amount, home_.now.steady);
+  for (const auto& u : used) meter_of(u.kind, u.entity)->used.learn(u.amount, shard_.now.steady);
 }
 
 void client_quotas::arm_sweep() {
   if (std::exchange(is_sweep_due_, true)) return;
-  const auto c = home_.config();
+  const auto c = shard_.config();
   const auto period = std::max(quota_window_of(c).whole(), mutation_window_of(c).whole());
-  home_.timers.schedule(home_.now.steady + period, [this] { sweep(); });
+  shard_.timers.schedule(shard_.now.steady + period, [this] { sweep(); });
 }
 
 // Forgets clients that have no connection and used nothing lately: clients choose their ids, which may be very many. As
 // long as they are few, metrics show them for an hour, as Kafka's do.
 void client_quotas::sweep() {
   is_sweep_due_ = false;
-  const auto now = home_.now.steady;
+  const auto now = shard_.now.steady;
   const auto shown_for = meters_.size() > meters_shown ? duration::zero() : std::chrono::hours(1);
   std::erase_if(meters_, [now, shown_for](const auto& entry) {
     auto& m = *entry.second;
@@ -248,7 +249,7 @@ void client_quotas::sweep() {
       m.unused_since = now;
     return m.unused_since && now - *m.unused_since >= shown_for;
   });
-  const double burst_seconds = seconds(mutation_window_of(home_.config()).whole());
+  const double burst_seconds = seconds(mutation_window_of(shard_.config()).whole());
   std::erase_if(buckets_, [now, burst_seconds](const auto& entry) {
     auto& b = *entry.second;
     const double burst = b.per_second * burst_seconds;
@@ -262,7 +263,7 @@ void client_quotas::sweep() {
 std::optional<mutation_budget> client_quotas::mutations_of(std::string_view user, std::string_view client_id,
                                                            bool strict) {
   if (!are_set_) return std::nullopt;
-  const auto found = security::find_quota(home_.image->quotas(), quota_kind::mutation, user, client_id);
+  const auto found = security::find_quota(shard_.image->quotas(), quota_kind::mutation, user, client_id);
   if (!found) return std::nullopt;
   auto& b = buckets_[found->counted];
   if (!b) {
@@ -271,7 +272,7 @@ std::optional<mutation_budget> client_quotas::mutations_of(std::string_view user
   }
   b->per_second = found->limit;
   const std::shared_ptr<security::token_bucket> tokens(b, &b->tokens);
-  return mutation_budget({tokens, found->limit, mutation_window_of(home_.config()), strict}, home_.now.steady);
+  return mutation_budget({tokens, found->limit, mutation_window_of(shard_.config()), strict}, shard_.now.steady);
 }
 
 }  // namespace jackdaw::broker

@@ -87,7 +87,7 @@ class client_quotas {
   using kind = security::quota_kind;
 
   // `tell` brings to another shard's learn() what was used here.
-  client_quotas(shard_context& home, unique_function<void(shard_id to, const quota_uses&)> tell);
+  client_quotas(shard_context& shard, unique_function<void(shard_id to, const quota_uses&)> tell);
 
   // False: no client has a quota, and callers needn't ask further.
   bool are_set() const noexcept { return are_set_; }
@@ -108,14 +108,14 @@ class client_quotas {
   std::int32_t request_wait(connection& c, std::string_view client_id);
   quota_payer payer_of(connection& c, std::string_view client_id);
   void charge_time(const quota_payer& payer, duration used);
-  time_point read_clock() const { return home_.env.read_clock(); }
+  time_point read_clock() const { return shard_.env.read_clock(); }
 
   void learn(const std::vector<quota_use>& used);
 
   // Every entity that used a quota lately: `f(meter, rate)`, with the rate per second in the quota's unit.
   template <class F>
   void for_each_use(F&& f) {
-    for (const auto& [key, meter] : meters_) f(*meter, meter->used.window().per_second(home_.now.steady));
+    for (const auto& [key, meter] : meters_) f(*meter, meter->used.window().per_second(shard_.now.steady));
   }
 
   // On shard 0: what one request may change. Nothing: no limit.
@@ -140,7 +140,7 @@ class client_quotas {
   void arm_sweep();
   void tell_connection_rates() const;
 
-  shard_context& home_;
+  shard_context& shard_;
   unique_function<void(shard_id, const quota_uses&)> tell_;
   bool are_set_ = false;
   std::uint64_t generation_ = 0;

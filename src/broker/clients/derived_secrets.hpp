@@ -17,12 +17,12 @@
 namespace jackdaw::broker {
 
 // Empty: this broker doesn't use delegation tokens.
-std::string token_secret_of(const shard_context& home);
+std::string token_secret_of(const shard_context& shard);
 
 // On its shard's thread.
 class derived_secrets {
  public:
-  explicit derived_secrets(shard_context& home) : home_(home), right_(home.server().login_secret) {}
+  explicit derived_secrets(shard_context& shard) : shard_(shard), right_(shard.server().login_secret) {}
 
   // `done` runs, at once or later, when the functions below can answer the question of a login by this mechanism.
   void derive(const security::login_policy& policy, std::string_view mechanism, const security::sasl_question& asked,
@@ -41,7 +41,7 @@ class derived_secrets {
   void once(const std::string& key, unique_function<void()> work, unique_function<void()> keep,
             unique_function<void()> done);
 
-  shard_context& home_;
+  shard_context& shard_;
   std::map<metadata::scram_user, metadata::scram_credential> tokens_;  // by id and mechanism
   security::checked_passwords right_;
   std::map<std::string, std::vector<unique_function<void()>>> waiting_;

@@ -10,11 +10,11 @@
 namespace jackdaw::broker {
 
 // Notes how the client has to log in on this listener, and who it is if a certificate says so.
-void meet_client(const shard_state& home, connection& c) {
-  c.from = home.caller_on(c.info, {}, {});
-  c.is_for_controller = use_of(home.config(), c.info.listener) == listener_use::controllers;
-  c.is_for_nodes = takes_nodes(home.config(), c.info.listener);
-  const auto& policies = home.server().login_policies;
+void meet_client(const shard_state& shard, connection& c) {
+  c.from = shard.caller_on(c.info, {}, {});
+  c.is_for_controller = use_of(shard.config(), c.info.listener) == listener_use::controllers;
+  c.is_for_nodes = takes_nodes(shard.config(), c.info.listener);
+  const auto& policies = shard.server().login_policies;
   const auto policy =
       std::find_if(policies.begin(), policies.end(), [&c](const auto& p) { return p.listener == c.info.listener; });
   if (policy == policies.end()) return;
@@ -22,7 +22,7 @@ void meet_client(const shard_state& home, connection& c) {
     c.login = std::make_unique<client_login>(*policy);
   } else if (!c.info.certificate_subject.empty()) {
     const auto user = policy->certificates.user_of(c.info.certificate_subject);
-    if (user) c.from = home.caller_on(c.info, {"User", *user}, "a certificate");
+    if (user) c.from = shard.caller_on(c.info, {"User", *user}, "a certificate");
     if (!user) c.refusal = "no rule of ssl.principal.mapping.rules fits " + c.info.certificate_subject;
   }
 }
@@ -40,7 +40,7 @@ std::string why_not_asked(const connection& c, const api_entry& entry, const pro
 
 // Why this caller isn't taken for a node of the cluster; empty if it is. With ACLs a node needs CLUSTER_ACTION, the
 // right to speak for the whole cluster.
-std::string why_no_node(const shard_state& home, const connection& c, time_point now) {
+std::string why_no_node(const shard_state& shard, const connection& c, time_point now) {
   if (!c.is_for_nodes)
     return fmt::format(
         "the listener {} is for clients: nodes reach each other at those that controller.listener.names and "
@@ -54,7 +54,7 @@ std::string why_no_node(const shard_state& home, const connection& c, time_point
         c.info.listener, why);
   const security::asker who{c.from->name, c.from->host};
   const bool is_allowed =
-      c.from->may_do_everything || security::decide(*home.image, home.access, who, acl_operation::cluster_action,
+      c.from->may_do_everything || security::decide(*shard.image, shard.access, who, acl_operation::cluster_action,
                                                     {resource_type::cluster, metadata::cluster_resource})
                                        .is_allowed;
   if (is_allowed) return {};

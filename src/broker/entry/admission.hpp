@@ -11,10 +11,10 @@
 namespace jackdaw::broker {
 
 // Notes how the client has to log in on this listener, and who it is if a certificate says so.
-void meet_client(const shard_state& home, connection& c);
+void meet_client(const shard_state& shard, connection& c);
 
 // Why this caller isn't taken for a node of the cluster; empty if it is.
-std::string why_no_node(const shard_state& home, const connection& c, time_point now);
+std::string why_no_node(const shard_state& shard, const connection& c, time_point now);
 
 // Why requests of this kind have no answer on this connection now; empty if they have.
 std::string why_not_asked(const connection& c, const api_entry& entry, const protocol::api_description& api,

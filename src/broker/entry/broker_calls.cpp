@@ -9,43 +9,45 @@ namespace {
 
 using frame_function = unique_function<void(bytes_view frame)>;
 
-void send_to_broker(shard_state& home, const std::optional<peer_address>& to, std::vector<std::byte> frame,
+void send_to_broker(shard_state& shard, const std::optional<peer_address>& to, std::vector<std::byte> frame,
                     frame_function done) {
   if (!to) return done({});
-  home.env.call_peer(*to, peer_lane::relay, std::move(frame),
-                     [done = std::move(done)](const result<std::shared_ptr<buffer>>& came) mutable {
-                       done(came ? (*came)->view() : bytes_view{});
-                     });
+  shard.env.call_peer(*to, peer_lane::relay, std::move(frame),
+                      [done = std::move(done)](const result<std::shared_ptr<buffer>>& came) mutable {
+                        done(came ? (*came)->view() : bytes_view{});
+                      });
 }
 
 // A controller that is no broker logs in with a password that the broker has sent, and shard 0 knows it.
-void send_from_zero(shard_state& home, broker_id to, std::vector<std::byte> frame, frame_function done) {
-  home.env.post(shard_zero, [to, frame = std::move(frame), done = std::move(done), back = home.id()](shard& s) mutable {
-    auto& zero = s.state();
-    const auto at = zero.metadata ? zero.metadata->address_of_broker(to) : std::nullopt;
-    send_to_broker(zero, at, std::move(frame), [&zero, back, done = std::move(done)](bytes_view came) mutable {
-      std::vector<std::byte> answer(came.begin(), came.end());
-      zero.env.post(back, [answer = std::move(answer), done = std::move(done)](shard&) mutable { done(answer); });
-    });
-  });
+void send_from_zero(shard_state& shard, broker_id to, std::vector<std::byte> frame, frame_function done) {
+  shard.env.post(
+      shard_zero, [to, frame = std::move(frame), done = std::move(done), back = shard.id()](broker::shard& s) mutable {
+        auto& zero = s.state();
+        const auto at = zero.metadata ? zero.metadata->address_of_broker(to) : std::nullopt;
+        send_to_broker(zero, at, std::move(frame), [&zero, back, done = std::move(done)](bytes_view came) mutable {
+          std::vector<std::byte> answer(came.begin(), came.end());
+          zero.env.post(back,
+                        [answer = std::move(answer), done = std::move(done)](broker::shard&) mutable { done(answer); });
+        });
+      });
 }
 
 }  // namespace
 
-void call_broker(shard_state& home, broker_id to, std::int16_t version, const protocol::message_ref& message,
+void call_broker(shard_state& shard, broker_id to, std::int16_t version, const protocol::message_ref& message,
                  unique_function<void(bytes_view frame)> done) {
-  const auto image = home.metadata ? home.metadata->committed() : home.image;
+  const auto image = shard.metadata ? shard.metadata->committed() : shard.image;
   const auto* broker = image->find_broker(to);
   if (broker == nullptr) return done({});
-  const bool is_broker = home.config().is_broker;
-  if (is_broker && to == home.node_id()) return ask_here(home, {}, version, message, std::move(done));
+  const bool is_broker = shard.config().is_broker;
+  if (is_broker && to == shard.node_id()) return ask_here(shard, {}, version, message, std::move(done));
   protocol::request_header header;
   header.api_version = version;
   auto frame = protocol::encode_request_frame(std::move(header), message);
   if (!frame) return done({});
-  if (is_broker) return send_to_broker(home, home.node_address_of(*broker), std::move(*frame), std::move(done));
-  if (!home.metadata) return send_from_zero(home, to, std::move(*frame), std::move(done));
-  send_to_broker(home, home.metadata->address_of_broker(to), std::move(*frame), std::move(done));
+  if (is_broker) return send_to_broker(shard, shard.node_address_of(*broker), std::move(*frame), std::move(done));
+  if (!shard.metadata) return send_from_zero(shard, to, std::move(*frame), std::move(done));
+  send_to_broker(shard, shard.metadata->address_of_broker(to), std::move(*frame), std::move(done));
 }
 
 }  // namespace jackdaw::broker

@@ -9,8 +9,8 @@
 namespace jackdaw::broker {
 
 void denials::tell(const caller& who, metadata::acl_operation what, metadata::resource_type on, std::string_view name) {
-  if (home_.image->acls_made_by() != acls_) {
-    acls_ = home_.image->acls_made_by();
+  if (shard_.image->acls_made_by() != acls_) {
+    acls_ = shard_.image->acls_made_by();
     told_.clear();
   }
   const auto operation = security::word_of(what);
@@ -18,9 +18,9 @@ void denials::tell(const caller& who, metadata::acl_operation what, metadata::re
   name = shown_name(name);
   const auto key = fmt::format("{} {} {} {}", who.name, operation, type, name);
   const bool is_new = told_.add(who.name, key);
-  if (is_new && home_.id() != shard_zero) {
+  if (is_new && shard_.id() != shard_zero) {
     // Shard 0 writes and counts it, so that a caller with connections on several shards gets one line.
-    return home_.env.post(shard_zero, [who, what, on, name = std::string(name)](shard& s) {
+    return shard_.env.post(shard_zero, [who, what, on, name = std::string(name)](broker::shard& s) {
       s.state().denials.tell(who, what, on, name);
     });
   }
@@ -28,9 +28,9 @@ void denials::tell(const caller& who, metadata::acl_operation what, metadata::re
   if (!is_new) return;
   const auto user = word_for_shell(who.name);
   const auto what_on = fmt::format("{} {} {}", operation, type, word_for_shell(name));
-  home_.log(log_level::warning,
-            fmt::format("{0} from {1} may not {2}: `jackdaw acl explain {0} {2}` says why, and what to add", user,
-                        who.host, what_on));
+  shard_.log(log_level::warning,
+             fmt::format("{0} from {1} may not {2}: `jackdaw acl explain {0} {2}` says why, and what to add", user,
+                         who.host, what_on));
 }
 
 }  // namespace jackdaw::broker

@@ -15,14 +15,14 @@ namespace jackdaw::broker {
 // Each shard has one.
 class denials {
  public:
-  explicit denials(const shard_context& home) noexcept : home_(home) {}
+  explicit denials(const shard_context& shard) noexcept : shard_(shard) {}
 
   void tell(const caller& who, metadata::acl_operation what, metadata::resource_type on, std::string_view name);
   // How many refusals there were since the start, by the kind of resource.
   const std::map<metadata::resource_type, std::uint64_t>& counts() const noexcept { return counts_; }
 
  private:
-  const shard_context& home_;
+  const shard_context& shard_;
   metadata::edit_id acls_;  // the ACLs by which the refusals in `told_` were decided
   logged_lines told_;       // by principal
   std::map<metadata::resource_type, std::uint64_t> counts_;

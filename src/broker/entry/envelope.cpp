@@ -114,8 +114,8 @@ void answer_with(request& outer, const api_entry& entry, const reply& inner) {
 }
 
 // Only apis whose requests brokers forward come in an envelope.
-const api_entry* find_enveloped(const shard_state& home, const protocol::request_header& header) {
-  const auto* entry = home.find_api(header.api_key);
+const api_entry* find_enveloped(const shard_state& shard, const protocol::request_header& header) {
+  const auto* entry = shard.find_api(header.api_key);
   if (entry == nullptr || entry->by == answerer::this_broker) return nullptr;
   const bool in_range = header.api_version >= entry->version_min && header.api_version <= entry->version_max;
   return in_range ? entry : nullptr;
@@ -125,7 +125,7 @@ const api_entry* find_enveloped(const shard_state& home, const protocol::request
 // the controller its own settings do; where these name no authorizer, and some broker has one, the brokers' settings
 // count, too: else ACLs would end once controllers run apart.
 caller_ptr as_its_broker_says(const caller_ptr& here, const protocol::envelope_request& asked,
-                              const shard_state& home) {
+                              const shard_state& shard) {
   static const security::access_policy with_acls{true, {}, false};
   static const security::access_policy open_without_acls{true, {}, true};
   const auto* tag = asked.unknown_tags.find(caller_tag);
@@ -138,8 +138,8 @@ caller_ptr as_its_broker_says(const caller_ptr& here, const protocol::envelope_r
   if (!told->has_authorizer) {
     // Such a broker would open what all others guard by ACLs. It may be the next one to be restarted with an
     // authorizer, so the settings of a node that has one count.
-    const auto others = home.has_authorizer() ? coordinator::acl_settings_of_brokers(*home.image) : std::nullopt;
-    if (others && home.access.is_enforced) return here;
+    const auto others = shard.has_authorizer() ? coordinator::acl_settings_of_brokers(*shard.image) : std::nullopt;
+    if (others && shard.access.is_enforced) return here;
     is_exempt = !others || std::ranges::binary_search(security::parse_super_users(others->super_users), made.name);
     is_open = others && others->is_open_without_acls;
   }
@@ -148,33 +148,33 @@ caller_ptr as_its_broker_says(const caller_ptr& here, const protocol::envelope_r
   return std::make_shared<const caller>(std::move(made));
 }
 
-std::unique_ptr<connection> client_of(const shard_state& home, const protocol::envelope_request& asked,
+std::unique_ptr<connection> client_of(const shard_state& shard, const protocol::envelope_request& asked,
                                       const connection& from, principal who, answerer by) {
   auto client = std::make_unique<connection>();
   const auto& address = asked.client_host_address;
   client->info.id = from.info.id;
   client->info.listener = from.info.listener;
   client->info.peer_address.assign(reinterpret_cast<const char*>(address.data()), address.size());
-  client->from = home.caller_on(client->info, std::move(who), {});
-  const bool is_open_here = !home.access.is_enforced && home.has_authorizer();
-  if (by == answerer::coordinator || is_open_here) client->from = as_its_broker_says(client->from, asked, home);
+  client->from = shard.caller_on(client->info, std::move(who), {});
+  const bool is_open_here = !shard.access.is_enforced && shard.has_authorizer();
+  if (by == answerer::coordinator || is_open_here) client->from = as_its_broker_says(client->from, asked, shard);
   return client;
 }
 
 void execute(const outer_ptr& outer, const protocol::envelope_request& asked, const connection& from) {
-  auto& home = (*outer)->home();
+  auto& shard = (*outer)->home();
   auto frame = std::make_shared<buffer>(asked.request_data.size());
   std::copy(asked.request_data.begin(), asked.request_data.end(), frame->data());
   protocol::reader in(frame->view());
   auto header = protocol::decode_request_header(in);
-  const auto* entry = header ? find_enveloped(home, *header) : nullptr;
+  const auto* entry = header ? find_enveloped(shard, *header) : nullptr;
   if (entry == nullptr) return refuse_envelope(**outer, error_code::invalid_request);
   const auto who = asked.request_principal ? to_principal(*asked.request_principal) : std::nullopt;
   if (!who) return refuse_envelope(**outer, error_code::principal_deserialization_failure);
-  auto client = client_of(home, asked, from, *who, entry->by);
+  auto client = client_of(shard, asked, from, *who, entry->by);
   const auto* api = protocol::find_api(header->api_key);
   const auto body_at = in.position();
-  auto inner = std::make_unique<request>(home, from.info.id, client->from, *api, std::move(*header), std::move(frame),
+  auto inner = std::make_unique<request>(shard, from.info.id, client->from, *api, std::move(*header), std::move(frame),
                                          body_at, [outer, entry](reply r) { answer_with(**outer, *entry, r); });
   inner->speak_for(std::move(client));
   inner->be_exempt();

@@ -60,9 +60,9 @@ duration longest_wait(const request& r, protocol::api_key key) {
 
 // A client whose JoinGroup is refused here may join through another broker as a new member (KafkaJS does): the other
 // members would wait for its old member until that one's session ends.
-void withdraw_join(shard_state& home, const request& r) {
+void withdraw_join(shard_state& shard, const request& r) {
   protocol::join_group_request joining;
-  if (r.client() == nullptr || !home.controller.elsewhere || !r.peek(joining)) return;
+  if (r.client() == nullptr || !shard.controller.elsewhere || !r.peek(joining)) return;
   if (joining.member_id.empty() || joining.group_instance_id) return;
   protocol::leave_group_request message;
   message.group_id = joining.group_id;
@@ -75,9 +75,9 @@ void withdraw_join(shard_state& home, const request& r) {
   header.client_id = r.client_id();
   const auto frame = protocol::encode_request_frame(std::move(header), message);
   JD_ASSERT(frame, to_string(frame.error()));
-  home.env.call_peer(*home.controller.elsewhere, peer_lane::forward,
-                     to_envelope(r, bytes_view(*frame).subspan(sizeof(std::int32_t))),
-                     [](const result<std::shared_ptr<buffer>>&) {});
+  shard.env.call_peer(*shard.controller.elsewhere, peer_lane::forward,
+                      to_envelope(r, bytes_view(*frame).subspan(sizeof(std::int32_t))),
+                      [](const result<std::shared_ptr<buffer>>&) {});
 }
 
 // Requests after which a client has to look for another coordinator when this broker stops. Clients do so if they are
@@ -91,28 +91,28 @@ bool is_for_named_coordinator(const request& r, const api_entry& entry) {
 
 }  // namespace
 
-forwarding::~forwarding() { home_.timers.cancel(again_); }
+forwarding::~forwarding() { shard_.timers.cancel(again_); }
 
 // ---- to the active controller
 
 bool forwarding::is_anybody_known() const noexcept {
-  return home_.controller.is_here || home_.controller.elsewhere.has_value();
+  return shard_.controller.is_here || shard_.controller.elsewhere.has_value();
 }
 
 void forwarding::pass_on(request_ptr r, const api_entry& entry) {
   const number n = ++last_;
   // `parted_` is set sooner than the image here says that this broker leaves.
-  const bool is_told = is_for_named_coordinator(*r, entry) && (parted_ || is_leaving(*home_.image, home_.node_id()));
+  const bool is_told = is_for_named_coordinator(*r, entry) && (parted_ || is_leaving(*shard_.image, shard_.node_id()));
   note_transaction(*r, entry.key, is_told);
   if (is_told) {
-    if (entry.key == protocol::api_key::join_group) withdraw_join(home_, *r);
+    if (entry.key == protocol::api_key::join_group) withdraw_join(shard_, *r);
     return refuse(n, {std::move(r), &entry});
   }
-  const auto give_up = home_.now.steady + longest_wait(*r, entry.key);
+  const auto give_up = shard_.now.steady + longest_wait(*r, entry.key);
   passed p{std::move(r), &entry, give_up};
   // Requests that wait already go first.
   const bool waits = !waiting_.empty() || !is_anybody_known();
-  if (!waits && home_.controller.is_here) return handle_here(n, std::move(p));
+  if (!waits && shard_.controller.is_here) return handle_here(n, std::move(p));
   if (has_stopped_) return refuse(n, std::move(p));
   if (auto* c = p.r->client()) c->forwarded.push_back(n);
   if (waits) return enqueue(n, std::move(p));
@@ -120,12 +120,12 @@ void forwarding::pass_on(request_ptr r, const api_entry& entry) {
 }
 
 void forwarding::enqueue(number n, passed p) {
-  p.timer = home_.timers.schedule(p.give_up, [this, n] { give_up(n); });
+  p.timer = shard_.timers.schedule(p.give_up, [this, n] { give_up(n); });
   waiting_.emplace(n, std::move(p));
 }
 
 void forwarding::go(number n, passed p) {
-  if (home_.controller.is_here) return handle_here(n, std::move(p));
+  if (shard_.controller.is_here) return handle_here(n, std::move(p));
   send(n, std::move(p));
 }
 
@@ -143,19 +143,19 @@ void forwarding::handle_here(number n, passed p) {
 }
 
 void forwarding::send(number n, passed p) {
-  JD_ASSERT(home_.controller.elsewhere.has_value(), n);
+  JD_ASSERT(shard_.controller.elsewhere.has_value(), n);
   auto* c = p.r->client();
   if (c == nullptr) return;
   c->last_forwarded = std::max(c->last_forwarded, n);
-  p.sent_to = home_.controller.elsewhere->id;
-  p.sent = home_.now.steady;
+  p.sent_to = shard_.controller.elsewhere->id;
+  p.sent = shard_.now.steady;
   auto frame = to_envelope(*p.r);
   const bool is_new = away_.emplace(n, std::move(p)).second;
   JD_ASSERT(is_new, n);
-  home_.env.call_peer(*home_.controller.elsewhere, peer_lane::forward, std::move(frame),
-                      [this, n, alive = std::weak_ptr(alive_)](const result<std::shared_ptr<buffer>>& came) {
-                        if (!alive.expired()) returned(n, came);
-                      });
+  shard_.env.call_peer(*shard_.controller.elsewhere, peer_lane::forward, std::move(frame),
+                       [this, n, alive = std::weak_ptr(alive_)](const result<std::shared_ptr<buffer>>& came) {
+                         if (!alive.expired()) returned(n, came);
+                       });
 }
 
 // ---- back
@@ -164,7 +164,7 @@ void forwarding::returned(number n, const result<std::shared_ptr<buffer>>& came)
   auto found = away_.extract(n);
   if (!found) return;  // its client is gone, or it was refused meanwhile
   auto p = std::move(found.mapped());
-  if (waits_for_members(p.entry->key)) p.r->did_wait(home_.now.steady - p.sent);
+  if (waits_for_members(p.entry->key)) p.r->did_wait(shard_.now.steady - p.sent);
   if (came) return arrived(n, std::move(p), *came);
   if (came.error().code == errc::unreachable) return undone(n, std::move(p));
   lost(n, std::move(p));
@@ -190,25 +190,26 @@ void forwarding::arrived(number n, passed p, std::shared_ptr<buffer> frame) {
 void forwarding::settle(number n, passed p, raft_index changed) {
   const bool waits = changed > raft_index{};
   if (waits) {
-    p.timer = home_.timers.schedule(home_.now.steady + settle_at_most, [this, n] { finish(n); });
+    p.timer = shard_.timers.schedule(shard_.now.steady + settle_at_most, [this, n] { finish(n); });
   }
   away_.emplace(n, std::move(p));
   if (!waits) return finish(n);
-  home_.env.post(shard_zero, [this, n, changed, alive = std::weak_ptr(alive_), to = home_.id()](shard& s) mutable {
-    auto& zero = s.state();
-    zero.metadata->when_published(changed, [this, n, alive = std::move(alive), to, &zero]() mutable {
-      zero.env.post(to, [this, n, alive = std::move(alive)](shard&) {
-        if (!alive.expired()) finish(n);
-      });
-    });
-  });
+  shard_.env.post(shard_zero,
+                  [this, n, changed, alive = std::weak_ptr(alive_), to = shard_.id()](broker::shard& s) mutable {
+                    auto& zero = s.state();
+                    zero.metadata->when_published(changed, [this, n, alive = std::move(alive), to, &zero]() mutable {
+                      zero.env.post(to, [this, n, alive = std::move(alive)](broker::shard&) {
+                        if (!alive.expired()) finish(n);
+                      });
+                    });
+                  });
 }
 
 void forwarding::finish(number n) {
   auto found = away_.extract(n);
   if (!found) return;
   auto& p = found.mapped();
-  home_.timers.cancel(p.timer);
+  shard_.timers.cancel(p.timer);
   forget(n, *p.r);
   hand_back(p);
 }
@@ -233,7 +234,7 @@ void forwarding::undone(number n, passed p) {
 void forwarding::lost(number n, passed p) {
   if (p.entry->is_repeatable) {
     // The request waited for a controller that is gone; the next one gets as much time.
-    p.give_up = home_.now.steady + wait_at_most;
+    p.give_up = shard_.now.steady + wait_at_most;
     return undone(n, std::move(p));
   }
   refuse(n, std::move(p));
@@ -252,8 +253,8 @@ void forwarding::forget(number n, const request& r) {
 void forwarding::closed(const connection& c) {
   heard(c.info.id);
   for (const auto n : c.forwarded) {
-    if (auto gone = waiting_.extract(n)) home_.timers.cancel(gone.mapped().timer);
-    if (auto gone = away_.extract(n)) home_.timers.cancel(gone.mapped().timer);
+    if (auto gone = waiting_.extract(n)) shard_.timers.cancel(gone.mapped().timer);
+    if (auto gone = away_.extract(n)) shard_.timers.cancel(gone.mapped().timer);
   }
 }
 
@@ -262,7 +263,7 @@ void forwarding::closed(const connection& c) {
 void forwarding::controller_moved() {
   pause_ = {};
   if (!away_.empty()) {
-    home_.timers.schedule(home_.now.steady + wait_at_most, [this, n = last_] { abandon(n); });
+    shard_.timers.schedule(shard_.now.steady + wait_at_most, [this, n = last_] { abandon(n); });
   }
   if (is_anybody_known()) go_on();
 }
@@ -270,7 +271,7 @@ void forwarding::controller_moved() {
 void forwarding::abandon(number n) {
   std::vector<number> gone;
   for (const auto& [k, p] : away_) {
-    if (k <= n && p.frame == nullptr && p.sent_to != home_.controller.id) gone.push_back(k);
+    if (k <= n && p.frame == nullptr && p.sent_to != shard_.controller.id) gone.push_back(k);
   }
   std::sort(gone.begin(), gone.end());
   for (const auto k : gone) {
@@ -282,16 +283,16 @@ void forwarding::abandon(number n) {
 void forwarding::try_later() {
   if (again_ != timer_queue::handle{}) return;
   pause_ = std::clamp(pause_ * 2, first_pause, longest_pause);
-  again_ = home_.timers.schedule(home_.now.steady + pause_, [this] {
+  again_ = shard_.timers.schedule(shard_.now.steady + pause_, [this] {
     again_ = {};
     if (is_anybody_known()) go_on();
   });
 }
 
 void forwarding::go_on() {
-  home_.timers.cancel(std::exchange(again_, {}));
+  shard_.timers.cancel(std::exchange(again_, {}));
   for (auto& [n, p] : std::exchange(waiting_, {})) {
-    home_.timers.cancel(p.timer);
+    shard_.timers.cancel(p.timer);
     go(n, std::move(p));
   }
 }
@@ -306,13 +307,13 @@ void forwarding::stop() {
   has_stopped_ = true;
   leaders_.stop();
   for (auto& [n, p] : std::exchange(waiting_, {})) {
-    home_.timers.cancel(p.timer);
+    shard_.timers.cancel(p.timer);
     refuse(n, std::move(p));
   }
   for (auto& [n, p] : std::exchange(away_, {})) {
-    home_.timers.cancel(p.timer);
+    shard_.timers.cancel(p.timer);
     if (p.frame == nullptr) {
-      if (p.entry->key == protocol::api_key::join_group) withdraw_join(home_, *p.r);
+      if (p.entry->key == protocol::api_key::join_group) withdraw_join(shard_, *p.r);
       refuse(n, std::move(p));
       continue;
     }

@@ -26,7 +26,7 @@ namespace jackdaw::broker {
 // Used on one shard's thread.
 class forwarding {
  public:
-  explicit forwarding(shard_state& home) : home_(home), leaders_(home) {}
+  explicit forwarding(shard_state& shard) : shard_(shard), leaders_(shard) {}
   forwarding(const forwarding&) = delete;
   forwarding& operator=(const forwarding&) = delete;
   ~forwarding();
@@ -83,7 +83,7 @@ class forwarding {
   void go_on();
   void give_up(number n);
 
-  shard_state& home_;
+  shard_state& shard_;
   lost_leaders leaders_;
   number last_ = 0;
   std::map<number, passed> waiting_;

@@ -23,9 +23,9 @@ std::optional<broker_id> coordinator_of(const metadata::image& image, coordinato
 
 // Removes the rows that another broker than this one coordinates.
 template <class Rows, class Key>
-void keep_own(Rows& rows, const shard_context& home, coordinator::state_topic topic, Key key_of) {
+void keep_own(Rows& rows, const shard_context& shard, coordinator::state_topic topic, Key key_of) {
   std::erase_if(rows,
-                [&](const auto& row) { return coordinator_of(*home.image, topic, key_of(row)) != home.node_id(); });
+                [&](const auto& row) { return coordinator_of(*shard.image, topic, key_of(row)) != shard.node_id(); });
 }
 
 // Whether the broker is about to stop and hands over its partitions: then it coordinates no groups either.

@@ -24,10 +24,10 @@ constexpr std::size_t partitions_max = 10'000;
 
 }  // namespace
 
-void decide_isr(shard_state& home, std::shared_ptr<isr_decision> d, unique_function<void()> done) {
+void decide_isr(shard_state& shard, std::shared_ptr<isr_decision> d, unique_function<void()> done) {
   submit_metadata(
-      home,
-      [d, server = home.options.server](const metadata::image& image, random_source&) {
+      shard,
+      [d, server = shard.options.server](const metadata::image& image, random_source&) {
         auto decided = controller::alter_partition(image, d->asked, server->config);
         d->reply = std::move(decided.reply);
         return std::move(decided.records);
@@ -53,16 +53,16 @@ void isr_changes::end_of_batch() {
 
 // Whether the partition's state that the proposal is to change is still the newest.
 bool isr_changes::is_open(const partition_key& key, const proposal& p) const {
-  const auto* state = home_.image->find_partition(key.topic_id, key.partition);
-  return state != nullptr && state->leader == home_.node_id() && state->leader_epoch == p.epoch &&
+  const auto* state = shard_.image->find_partition(key.topic_id, key.partition);
+  return state != nullptr && state->leader == shard_.node_id() && state->leader_epoch == p.epoch &&
          state->partition_epoch.value() == p.isr.partition_epoch;
 }
 
 // False if there is nothing to ask.
 bool isr_changes::gather(protocol::alter_partition_request& request) {
   has_news_ = false;
-  request.broker_id = home_.node_id();
-  request.broker_epoch = epoch_of_this_process(home_);
+  request.broker_id = shard_.node_id();
+  request.broker_epoch = epoch_of_this_process(shard_);
   std::size_t named = 0;
   for (auto at = open_.begin(); at != open_.end();) {
     auto& [key, p] = *at;
@@ -84,7 +84,7 @@ bool isr_changes::gather(protocol::alter_partition_request& request) {
     for (std::size_t i = 0; i < p.isr.isr.size(); ++i) {
       auto& member = row.new_isr_with_epochs.emplace_back();
       member.broker_id = p.isr.isr[i];
-      member.broker_epoch = member.broker_id == home_.node_id() ? request.broker_epoch : p.isr.epochs[i];
+      member.broker_epoch = member.broker_id == shard_.node_id() ? request.broker_epoch : p.isr.epochs[i];
     }
     ++at;
   }
@@ -94,7 +94,7 @@ bool isr_changes::gather(protocol::alter_partition_request& request) {
 void isr_changes::ask() {
   protocol::alter_partition_request request;
   if (!gather(request)) return;
-  const auto& at = home_.controller;
+  const auto& at = shard_.controller;
   if (request.broker_epoch == broker_epoch{} || (!at.is_here && !at.elsewhere)) return ask_again_later();
   is_asking_ = true;
   at.is_here ? ask_here(std::move(request)) : ask_elsewhere(request);
@@ -103,7 +103,7 @@ void isr_changes::ask() {
 void isr_changes::ask_here(protocol::alter_partition_request request) {
   auto d = std::make_shared<isr_decision>();
   d->asked = std::move(request);
-  decide_isr(home_, d, [this, d] { take(d->reply); });
+  decide_isr(shard_, d, [this, d] { take(d->reply); });
 }
 
 void isr_changes::ask_elsewhere(const protocol::alter_partition_request& request) {
@@ -111,8 +111,8 @@ void isr_changes::ask_elsewhere(const protocol::alter_partition_request& request
   header.api_version = alter_partition_version;
   auto frame = protocol::encode_request_frame(std::move(header), request);
   JD_ASSERT(frame, to_string(frame.error()));
-  home_.env.call_peer(*home_.controller.elsewhere, peer_lane::forward, std::move(*frame),
-                      [this](const result<std::shared_ptr<buffer>>& answer) { answered(answer); });
+  shard_.env.call_peer(*shard_.controller.elsewhere, peer_lane::forward, std::move(*frame),
+                       [this](const result<std::shared_ptr<buffer>>& answer) { answered(answer); });
 }
 
 // ---- answers
@@ -121,7 +121,7 @@ void isr_changes::answered(const result<std::shared_ptr<buffer>>& frame) {
   if (frame) {
     const auto decoded = protocol::decode_response<reply>((*frame)->view(), alter_partition_version);
     if (decoded) return take(decoded->body);
-    home_.log(log_level::error, "the active controller's answer can't be read: " + to_string(decoded.error()));
+    shard_.log(log_level::error, "the active controller's answer can't be read: " + to_string(decoded.error()));
   }
   is_asking_ = false;
   ask_again_later();
@@ -166,15 +166,15 @@ void isr_changes::refuse_later(std::vector<partition_key> refused) {
     const auto found = open_.extract(key);
     if (found) rows.push_back({key, found.mapped().epoch, found.mapped().isr.number});
   }
-  home_.timers.schedule(home_.now.steady + want_again_after, [this, rows = std::move(rows)] {
-    for (const auto& r : rows) home_.partitions.isr_refused(r.key, r.epoch, r.number);
+  shard_.timers.schedule(shard_.now.steady + want_again_after, [this, rows = std::move(rows)] {
+    for (const auto& r : rows) shard_.partitions.isr_refused(r.key, r.epoch, r.number);
   });
 }
 
 void isr_changes::ask_again_later() {
   has_news_ = true;
   if (pause_ != timer_queue::handle{}) return;
-  pause_ = home_.timers.schedule(home_.now.steady + ask_again_after, [this] { pause_ = {}; });
+  pause_ = shard_.timers.schedule(shard_.now.steady + ask_again_after, [this] { pause_ = {}; });
 }
 
 }  // namespace jackdaw::broker

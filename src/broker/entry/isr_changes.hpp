@@ -29,14 +29,14 @@ struct isr_decision {
   protocol::alter_partition_response reply;
 };
 
-// Asks the controller if it is on this node. `done` runs on `home`'s thread, when all shards here know the decision.
-// Without a decision the reply is an error.
-void decide_isr(shard_state& home, std::shared_ptr<isr_decision> d, unique_function<void()> done);
+// Asks the controller if it is on this node. `done` runs on `broker::shard`'s thread, when all shards here know the
+// decision. Without a decision the reply is an error.
+void decide_isr(shard_state& shard, std::shared_ptr<isr_decision> d, unique_function<void()> done);
 
 // Used on one shard's thread only.
 class isr_changes {
  public:
-  explicit isr_changes(shard_state& home) : home_(home) {}
+  explicit isr_changes(shard_state& shard) : shard_(shard) {}
 
   void propose(const partition_key& key, leader_epoch epoch, const replica::isr_proposal& isr);
   void end_of_batch();
@@ -60,7 +60,7 @@ class isr_changes {
   void refuse_later(std::vector<partition_key> refused);
   void ask_again_later();
 
-  shard_state& home_;
+  shard_state& shard_;
   std::map<partition_key, proposal> open_;  // wanted, and not known to be decided or refused
   bool is_asking_ = false;
   bool has_news_ = false;

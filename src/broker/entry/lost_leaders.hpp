@@ -17,7 +17,7 @@ namespace jackdaw::broker {
 // Used on one shard's thread.
 class lost_leaders {
  public:
-  explicit lost_leaders(shard_context& home) : home_(home) {}
+  explicit lost_leaders(shard_context& shard) : shard_(shard) {}
   lost_leaders(const lost_leaders&) = delete;
   lost_leaders& operator=(const lost_leaders&) = delete;
   ~lost_leaders();
@@ -60,7 +60,7 @@ class lost_leaders {
   void lose(broker_id id, duration patience);
   void finish_check(std::uint64_t number);
 
-  shard_context& home_;
+  shard_context& shard_;
   std::map<broker_id, timer_queue::handle> lost_;  // dead leaders, each until its timer ends
   std::vector<waiting> waiting_;                   // in the order in which they came
   std::map<std::uint64_t, check> checks_;

@@ -6,21 +6,22 @@
 
 namespace jackdaw::broker {
 
-void submit_metadata(shard_state& home, decide_function decide, unique_function<void(result<void>)> done) {
+void submit_metadata(shard_state& shard, decide_function decide, unique_function<void(result<void>)> done) {
   submit_metadata(
-      home, [](shard_state&) {}, std::move(decide), std::move(done));
+      shard, [](shard_state&) {}, std::move(decide), std::move(done));
 }
 
-void submit_metadata(shard_state& home, unique_function<void(shard_state& zero)> prepare, decide_function decide,
+void submit_metadata(shard_state& shard, unique_function<void(shard_state& zero)> prepare, decide_function decide,
                      unique_function<void(result<void>)> done) {
-  home.env.post(shard_zero, [prepare = std::move(prepare), decide = std::move(decide), done = std::move(done),
-                             to = home.id()](shard& s) mutable {
+  shard.env.post(shard_zero, [prepare = std::move(prepare), decide = std::move(decide), done = std::move(done),
+                              to = shard.id()](broker::shard& s) mutable {
     auto& zero = s.state();
     JD_ASSERT(zero.metadata != nullptr, to.value());
     prepare(zero);
     zero.metadata->submit(std::move(decide), [&zero, to, done = std::move(done)](result<void> outcome) mutable {
-      zero.env.post(
-          to, [done = std::move(done), outcome = std::move(outcome)](shard&) mutable { done(std::move(outcome)); });
+      zero.env.post(to, [done = std::move(done), outcome = std::move(outcome)](broker::shard&) mutable {
+        done(std::move(outcome));
+      });
     });
   });
 }

@@ -7,9 +7,9 @@ namespace jackdaw::broker {
 
 // No epoch while only an earlier process of this node is registered: the controller would take this one's reports for
 // that one's.
-inline broker_epoch epoch_of_this_process(const shard_state& home) {
-  const auto* self = home.image->find_broker(home.node_id());
-  return self != nullptr && self->incarnation == home.server().incarnation ? self->epoch : broker_epoch{};
+inline broker_epoch epoch_of_this_process(const shard_state& shard) {
+  const auto* self = shard.image->find_broker(shard.node_id());
+  return self != nullptr && self->incarnation == shard.server().incarnation ? self->epoch : broker_epoch{};
 }
 
 }  // namespace jackdaw::broker

@@ -21,15 +21,15 @@ asker asker_of(const request& r) {
   return {r.shared_from(), std::string(r.client_id()), c != nullptr ? c->info.peer_address : std::string()};
 }
 
-void ask_here(shard_state& home, const asker& in_name_of, std::int16_t version, const protocol::message_ref& message,
+void ask_here(shard_state& shard, const asker& in_name_of, std::int16_t version, const protocol::message_ref& message,
               unique_function<void(bytes_view frame)> done) {
-  ask_for_all(home, in_name_of, version, message, [done = std::move(done)](const reply& answer) mutable {
+  ask_for_all(shard, in_name_of, version, message, [done = std::move(done)](const reply& answer) mutable {
     done(answer.what == reply::action::send ? answer.bytes.view().subspan(sizeof(std::int32_t)) : bytes_view{});
   });
 }
 
-void ask_for_all(shard_state& home, const asker& in_name_of, std::int16_t version, const protocol::message_ref& message,
-                 reply_sink done) {
+void ask_for_all(shard_state& shard, const asker& in_name_of, std::int16_t version,
+                 const protocol::message_ref& message, reply_sink done) {
   protocol::request_header header;
   header.api_version = version;
   header.client_id = in_name_of.client_id;
@@ -40,13 +40,13 @@ void ask_for_all(shard_state& home, const asker& in_name_of, std::int16_t versio
   protocol::reader in(frame->view());
   auto decoded = protocol::decode_request_header(in);
   JD_ASSERT(decoded, message.name, version);
-  const auto* entry = home.find_api(message.api_key);
+  const auto* entry = shard.find_api(message.api_key);
   JD_ASSERT(entry != nullptr, message.name);
   const auto body_at = in.position();
   auto client = std::make_unique<connection>();
   client->info.peer_address = in_name_of.address;
   client->from = in_name_of.from;
-  auto r = std::make_unique<request>(home, connection_id{}, in_name_of.from, *protocol::find_api(message.api_key),
+  auto r = std::make_unique<request>(shard, connection_id{}, in_name_of.from, *protocol::find_api(message.api_key),
                                      std::move(*decoded), std::move(frame), body_at, std::move(done));
   r->speak_for(std::move(client));
   r->be_exempt();

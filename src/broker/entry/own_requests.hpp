@@ -23,11 +23,11 @@ asker asker_of(const request& r);
 
 // `done` gets the answer's frame, without its size, on this thread; nothing if the request can't be read. There is
 // always an answer, in the end the error that says that there is no active controller.
-void ask_here(shard_state& home, const asker& in_name_of, std::int16_t version, const protocol::message_ref& message,
+void ask_here(shard_state& shard, const asker& in_name_of, std::int16_t version, const protocol::message_ref& message,
               unique_function<void(bytes_view frame)> done);
 
 // The same with all that comes back: slices of files, or why there is no answer.
-void ask_for_all(shard_state& home, const asker& in_name_of, std::int16_t version, const protocol::message_ref& message,
-                 reply_sink done);
+void ask_for_all(shard_state& shard, const asker& in_name_of, std::int16_t version,
+                 const protocol::message_ref& message, reply_sink done);
 
 }  // namespace jackdaw::broker

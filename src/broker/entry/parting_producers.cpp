@@ -29,7 +29,7 @@ bool do_others_serve(const metadata::image& image, broker_id self) {
 void forwarding::note_transaction(const request& r, protocol::api_key key, bool is_told) {
   if (!r.came_directly() || !is_of_transaction(key)) return;
   if (is_told) return heard(r.connection());
-  transactional_[r.connection()] = home_.now.steady;
+  transactional_[r.connection()] = shard_.now.steady;
 }
 
 void forwarding::heard(connection_id id) {
@@ -40,12 +40,12 @@ void forwarding::heard(connection_id id) {
 void forwarding::part_with_transactions(unique_function<void()> done) {
   JD_ASSERT(!parted_, transactional_.size());
   std::erase_if(transactional_,
-                [this](const auto& asked) { return asked.second + transactions_within < home_.now.steady; });
+                [this](const auto& asked) { return asked.second + transactions_within < shard_.now.steady; });
   // Without another serving broker there is no coordinator to send the producers to.
-  if (!do_others_serve(*home_.image, home_.node_id())) return done();
+  if (!do_others_serve(*shard_.image, shard_.node_id())) return done();
   parted_ = std::move(done);
   if (transactional_.empty()) return std::exchange(parted_, [] {})();
-  home_.timers.schedule(home_.now.steady + transactions_within, [this] { std::exchange(parted_, [] {})(); });
+  shard_.timers.schedule(shard_.now.steady + transactions_within, [this] { std::exchange(parted_, [] {})(); });
 }
 
 }  // namespace jackdaw::broker

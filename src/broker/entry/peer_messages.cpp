@@ -21,15 +21,15 @@ std::int16_t version_of(bytes_view frame) noexcept {
 }
 
 // Why the message isn't for this node; empty if it is.
-std::string why_not_for(const shard_state& home, const protocol::peer_message& m) {
-  if (m.cluster_id != home.server().cluster_id) {
+std::string why_not_for(const shard_state& shard, const protocol::peer_message& m) {
+  if (m.cluster_id != shard.server().cluster_id) {
     return fmt::format("node {} is of cluster {}, this one of {}: look at controller.quorum.voters and CLUSTER_ID",
-                       m.from_id.value(), m.cluster_id, home.server().cluster_id);
+                       m.from_id.value(), m.cluster_id, shard.server().cluster_id);
   }
   const bool is_for_whoever = m.to_id == broker_id{};  // the sender knows an address, but no id
-  if (!is_for_whoever && m.to_id != home.node_id()) {
+  if (!is_for_whoever && m.to_id != shard.node_id()) {
     return fmt::format("node {} takes this node for node {}, it is {}: look at controller.quorum.voters and node.id",
-                       m.from_id.value(), m.to_id.value(), home.node_id().value());
+                       m.from_id.value(), m.to_id.value(), shard.node_id().value());
   }
   return {};
 }
@@ -42,7 +42,7 @@ bool is_peer_message(bytes_view frame) noexcept {
   return in.fixed<std::int16_t>() == key && in.ok();
 }
 
-void take_peer_message(shard_state& home, const caller& by, const buffer& frame, reply_sink sink) {
+void take_peer_message(shard_state& shard, const caller& by, const buffer& frame, reply_sink sink) {
   // What follows may look different in another version.
   if (const auto theirs = version_of(frame.view()); theirs != peer_message_version) {
     return sink(reply::refuse_node(
@@ -51,14 +51,14 @@ void take_peer_message(shard_state& home, const caller& by, const buffer& frame,
   }
   const auto m = protocol::decode_message<protocol::peer_message>(frame.view(), peer_message_version);
   if (!m) return sink(reply::close_connection(m.error().detail));
-  if (auto why = why_not_for(home, *m); !why.empty()) return sink(reply::refuse_node(std::move(why)));
+  if (auto why = why_not_for(shard, *m); !why.empty()) return sink(reply::refuse_node(std::move(why)));
   sink(reply::nothing());
   auto from = address_in(*m);
   std::vector<std::byte> payload(m->payload.begin(), m->payload.end());
   const bool is_authenticated = !by.proof.empty() && !m->is_stranger;
-  home.env.post(shard_zero, [from = std::move(from), is_authenticated, clock = timestamp_ms{m->wall_clock_ms},
-                             asked = m->do_you_reach, reached = m->i_reach, missed = m->i_miss,
-                             taken_by = std::string(m->id_taken_by), payload = std::move(payload)](shard& s) {
+  shard.env.post(shard_zero, [from = std::move(from), is_authenticated, clock = timestamp_ms{m->wall_clock_ms},
+                              asked = m->do_you_reach, reached = m->i_reach, missed = m->i_miss,
+                              taken_by = std::string(m->id_taken_by), payload = std::move(payload)](broker::shard& s) {
     auto* member = s.state().metadata.get();
     if (member == nullptr) return;
     if (!taken_by.empty()) return member->id_is_taken(taken_by);

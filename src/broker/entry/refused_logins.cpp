@@ -14,31 +14,33 @@ constexpr std::chrono::seconds counted_every{10};
 }  // namespace
 
 void refused_logins::tell(const refused_login& login) {
-  if (home_.id() != shard_zero) {
+  if (shard_.id() != shard_zero) {
     // Shard 0 writes it, so that a client whose next connection is on another shard gets one line.
-    return home_.env.post(shard_zero, [listener = std::string(login.listener), mechanism = std::string(login.mechanism),
-                                       peer = std::string(login.peer), whom = std::string(shown_name(login.whom)),
-                                       reason = std::string(login.reason)](shard& s) {
-      s.state().refused_logins.tell({listener, mechanism, peer, whom, reason});
-    });
+    return shard_.env.post(shard_zero,
+                           [listener = std::string(login.listener), mechanism = std::string(login.mechanism),
+                            peer = std::string(login.peer), whom = std::string(shown_name(login.whom)),
+                            reason = std::string(login.reason)](broker::shard& s) {
+                             s.state().refused_logins.tell({listener, mechanism, peer, whom, reason});
+                           });
   }
   if (told_.is_empty()) {
-    began_ = home_.now.steady;
-    home_.timers.schedule(began_ + counted_every, [this] { tell_rest(); });
+    began_ = shard_.now.steady;
+    shard_.timers.schedule(began_ + counted_every, [this] { tell_rest(); });
   }
   const auto host = host_of(login.peer);
   const auto whom = login.whom.empty() ? "" : fmt::format(" ({})", shown_name(login.whom));
   const auto what = fmt::format("on {} by {} was refused: {}{}", login.listener, login.mechanism, login.reason, whom);
-  if (told_.add(host, what)) home_.log(log_level::warning, fmt::format("A login from {} {}", login.peer, what));
+  if (told_.add(host, what)) shard_.log(log_level::warning, fmt::format("A login from {} {}", login.peer, what));
 }
 
 void refused_logins::tell_rest() {
   for (const auto& [host, count, last] : told_.take_rest()) {
-    home_.log(log_level::warning, fmt::format("{} more logins from {} were refused within {} s; the last one {}", count,
-                                              host.empty() ? "other hosts" : host, counted_every.count(), last));
+    shard_.log(log_level::warning,
+               fmt::format("{} more logins from {} were refused within {} s; the last one {}", count,
+                           host.empty() ? "other hosts" : host, counted_every.count(), last));
   }
-  if (home_.now.steady - began_ >= told_again_after) return told_.clear();
-  home_.timers.schedule(home_.now.steady + counted_every, [this] { tell_rest(); });
+  if (shard_.now.steady - began_ >= told_again_after) return told_.clear();
+  shard_.timers.schedule(shard_.now.steady + counted_every, [this] { tell_rest(); });
 }
 
 }  // namespace jackdaw::broker

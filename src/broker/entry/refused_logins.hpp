@@ -11,14 +11,14 @@ namespace jackdaw::broker {
 // Each shard has one.
 class refused_logins {
  public:
-  explicit refused_logins(shard_context& home) noexcept : home_(home) {}
+  explicit refused_logins(shard_context& shard) noexcept : shard_(shard) {}
 
   void tell(const refused_login& login);
 
  private:
   void tell_rest();
 
-  shard_context& home_;
+  shard_context& shard_;
   logged_lines told_;   // by host; empty some time after the last refusal
   time_point began_{};  // when it was empty
 };

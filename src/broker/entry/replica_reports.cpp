@@ -31,7 +31,7 @@ constexpr std::size_t reported_max = 10'000;
 void replica_reports::report(const partition_key& key, const uuid& where) {
   open_.insert_or_assign(key, where);
   has_news_ = true;
-  home_.timers.cancel(std::exchange(pause_, {}));  // the pause was for earlier reports
+  shard_.timers.cancel(std::exchange(pause_, {}));  // the pause was for earlier reports
 }
 
 void replica_reports::end_of_batch() {
@@ -39,31 +39,31 @@ void replica_reports::end_of_batch() {
 }
 
 bool replica_reports::is_heard(const metadata::partition_state& state, const uuid& where) const {
-  const auto self = home_.node_id();
+  const auto self = shard_.node_id();
   if (metadata::is_no_directory(where)) {
-    return metadata::all_know_directories(*home_.image) ? metadata::has_heard(state, self, where)
-                                                        : state.lost_replicas.contains(self);
+    return metadata::all_know_directories(*shard_.image) ? metadata::has_heard(state, self, where)
+                                                         : state.lost_replicas.contains(self);
   }
-  return !state.lost_replicas.contains(self) && !metadata::has_to_name(*home_.image, state, self, where);
+  return !state.lost_replicas.contains(self) && !metadata::has_to_name(*shard_.image, state, self, where);
 }
 
 // Drops reports that the cluster's state has already, or doesn't need. False if none is left.
 bool replica_reports::gather(protocol::assign_replicas_to_dirs_request& request) {
   has_news_ = false;
-  request.broker_id = home_.node_id();
-  request.broker_epoch = epoch_of_this_process(home_);
-  const bool can_note = metadata::all_know_lost_replicas(*home_.image);
-  const bool knows_directories = metadata::all_know_directories(*home_.image);
+  request.broker_id = shard_.node_id();
+  request.broker_epoch = epoch_of_this_process(shard_);
+  const bool can_note = metadata::all_know_lost_replicas(*shard_.image);
+  const bool knows_directories = metadata::all_know_directories(*shard_.image);
   std::size_t named = 0;
   for (auto at = open_.begin(); at != open_.end() && named < reported_max;) {
     const auto& [key, where] = *at;
-    const auto* state = home_.image->find_partition(key.topic_id, key.partition);
-    const bool is_held = state != nullptr && state->replicas.contains(home_.node_id());
+    const auto* state = shard_.image->find_partition(key.topic_id, key.partition);
+    const bool is_held = state != nullptr && state->replicas.contains(shard_.node_id());
     if (!is_held || is_heard(*state, where)) {
       at = open_.erase(at);
       continue;
     }
-    if (metadata::is_no_directory(where) && !can_note && !state->isr.contains(home_.node_id())) {
+    if (metadata::is_no_directory(where) && !can_note && !state->isr.contains(shard_.node_id())) {
       ++at;
       continue;
     }
@@ -91,7 +91,7 @@ void replica_reports::ask() {
   }
   if (request.broker_epoch == broker_epoch{}) return ask_again_later();
   is_asking_ = true;
-  ask_here(home_, {}, assign_version, protocol::message_ref::of(request),
+  ask_here(shard_, {}, assign_version, protocol::message_ref::of(request),
            [this](bytes_view frame) { answered(frame); });
 }
 
@@ -112,24 +112,24 @@ void replica_reports::ask_again_later() { ask_again_after(report_again_after); }
 void replica_reports::ask_again_after(duration pause) {
   has_news_ = true;
   if (pause_ != timer_queue::handle{}) return;
-  pause_ = home_.timers.schedule(home_.now.steady + pause, [this] { pause_ = {}; });
+  pause_ = shard_.timers.schedule(shard_.now.steady + pause, [this] { pause_ = {}; });
 }
 
 void replica_reports::limit() {
   const auto* key = find_key(config_scope::broker, "log.dir.failure.timeout.ms");
-  JD_ASSERT(key != nullptr, home_.id().value());
+  JD_ASSERT(key != nullptr, shard_.id().value());
   const auto limit_ms =
-      effective_parsed(config_scope::broker, *key, layers_for_broker(*home_.image, home_.config())).integer();
-  home_.timers.schedule(home_.now.steady + duration_of_ms(limit_ms), [this] {
+      effective_parsed(config_scope::broker, *key, layers_for_broker(*shard_.image, shard_.config())).integer();
+  shard_.timers.schedule(shard_.now.steady + duration_of_ms(limit_ms), [this] {
     protocol::assign_replicas_to_dirs_request unheard;
     if (!gather(unheard)) return;
     has_news_ = true;
     const bool is_any_lost =
         std::any_of(open_.begin(), open_.end(), [](const auto& r) { return metadata::is_no_directory(r.second); });
     if (is_any_lost) {
-      home_.env.fail(fail(errc::io,
-                          "a data directory has failed, and no controller could be told of its replicas within "
-                          "log.dir.failure.timeout.ms"));
+      shard_.env.fail(fail(errc::io,
+                           "a data directory has failed, and no controller could be told of its replicas within "
+                           "log.dir.failure.timeout.ms"));
     }
   });
 }

@@ -18,7 +18,7 @@ class shard_state;
 // Used on one shard's thread only.
 class replica_reports {
  public:
-  explicit replica_reports(shard_state& home) : home_(home) {}
+  explicit replica_reports(shard_state& shard) : shard_(shard) {}
 
   // `where` as in partition_events.
   void report(const partition_key& key, const uuid& where);
@@ -35,7 +35,7 @@ class replica_reports {
   void ask_again_later();
   void ask_again_after(duration pause);
 
-  shard_state& home_;
+  shard_state& shard_;
   std::map<partition_key, uuid> open_;  // where each replica is; until the cluster's state says the same
   bool is_asking_ = false;
   bool has_news_ = false;

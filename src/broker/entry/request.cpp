@@ -8,9 +8,9 @@
 
 namespace jackdaw::broker {
 
-request::request(shard_state& home, connection_id connection, caller_ptr from, const protocol::api_description& api,
+request::request(shard_state& shard, connection_id connection, caller_ptr from, const protocol::api_description& api,
                  protocol::request_header header, std::shared_ptr<buffer> frame, std::size_t body_at, reply_sink sink)
-    : home_(&home),
+    : shard_(&shard),
       connection_(connection),
       from_(std::move(from)),
       api_(&api),
@@ -18,14 +18,14 @@ request::request(shard_state& home, connection_id connection, caller_ptr from, c
       frame_(std::move(frame)),
       body_at_(body_at),
       sink_(std::move(sink)),
-      arrived_(home.now.steady),
-      begun_(home.env.read_clock()) {
+      arrived_(shard.now.steady),
+      begun_(shard.env.read_clock()) {
   JD_ASSERT(from_ != nullptr, connection_.value());
-  home.activity.times.begins(begun_);
+  shard.activity.times.begins(begun_);
 }
 
 broker::connection* request::client() const noexcept {
-  return spoken_for_ ? spoken_for_.get() : home_->find_connection(connection_);
+  return spoken_for_ ? spoken_for_.get() : shard_->find_connection(connection_);
 }
 
 void request::respond_bytes(bytes_view answer) {
@@ -64,25 +64,25 @@ void request::deliver(reply r) {
 }
 
 void request::note_answer(const broker::connection& from, reply& r) {
-  const now_t& now = home_->now;
-  if (home_->env.is_logged(log_level::debug, log_component::requests)) log_answer(from, r);
+  const now_t& now = shard_->now;
+  if (shard_->env.is_logged(log_level::debug, log_component::requests)) log_answer(from, r);
   r.about = {arrived_, is_of_follower_ ? request_times::followers_fetch : static_cast<std::uint16_t>(header_.api_key)};
-  home_->activity.times.answered(r.about.row, version(), errors_, {arrived_, begun_, now.steady});
+  shard_->activity.times.answered(r.about.row, version(), errors_, {arrived_, begun_, now.steady});
   const duration since = now.steady - arrived_;
   const duration took = since - std::min(waited_, since);
-  if (!home_->activity.slowest.wants(took, now.steady)) return;
+  if (!shard_->activity.slowest.wants(took, now.steady)) return;
   const timestamp_ms began{now.wall.value - std::chrono::duration_cast<std::chrono::milliseconds>(since).count()};
-  home_->activity.slowest.add({began, took, header_.api_key, version(), std::string(cut_client_id(client_id())),
-                               from.info.peer_address, frame_->size(), r.size_bytes()},
-                              now.steady);
+  shard_->activity.slowest.add({began, took, header_.api_key, version(), std::string(cut_client_id(client_id())),
+                                from.info.peer_address, frame_->size(), r.size_bytes()},
+                               now.steady);
 }
 
 void request::log_answer(const broker::connection& from, const reply& r) const {
-  const auto took = std::chrono::duration<double, std::milli>(home_->env.read_clock() - arrived_);
-  home_->log(log_level::debug,
-             fmt::format("{} v{} of {} from {} on {}, client id \"{}\": {} bytes, answered with {} after {:.3f} ms",
-                         api_->name, version(), from_->name, from.info.peer_address, from.info.listener,
-                         cut_client_id(client_id()), frame_->size(), r.size_bytes(), took.count()));
+  const auto took = std::chrono::duration<double, std::milli>(shard_->env.read_clock() - arrived_);
+  shard_->log(log_level::debug,
+              fmt::format("{} v{} of {} from {} on {}, client id \"{}\": {} bytes, answered with {} after {:.3f} ms",
+                          api_->name, version(), from_->name, from.info.peer_address, from.info.listener,
+                          cut_client_id(client_id()), frame_->size(), r.size_bytes(), took.count()));
 }
 
 void request::respond_nothing() {
@@ -94,21 +94,21 @@ void request::respond_nothing() {
 void request::close_connection(std::string reason) { deliver(reply::close_connection(std::move(reason))); }
 
 void request::charge(security::quota_kind kind, double amount) {
-  if (is_exempt_ || !home_->quotas.are_set()) return;
-  if (auto* c = client()) throttle(home_->quotas.charge(*c, client_id(), kind, amount));
+  if (is_exempt_ || !shard_->quotas.are_set()) return;
+  if (auto* c = client()) throttle(shard_->quotas.charge(*c, client_id(), kind, amount));
 }
 
 std::int32_t request::wait_for_time() {
-  if (!is_exempt_ && home_->quotas.are_set()) {
-    if (auto* c = client()) throttle(home_->quotas.request_wait(*c, client_id()));
+  if (!is_exempt_ && shard_->quotas.are_set()) {
+    if (auto* c = client()) throttle(shard_->quotas.request_wait(*c, client_id()));
   }
   return throttle_ms_;
 }
 
 quota_payer request::payer() {
-  if (is_exempt_ || !home_->quotas.are_set()) return nullptr;
+  if (is_exempt_ || !shard_->quotas.are_set()) return nullptr;
   auto* c = client();
-  return c != nullptr ? home_->quotas.payer_of(*c, client_id()) : nullptr;
+  return c != nullptr ? shard_->quotas.payer_of(*c, client_id()) : nullptr;
 }
 
 void request::refuse_bytes(const protocol::reader& in) {

@@ -27,10 +27,10 @@ namespace jackdaw::broker {
 // Lives on the shard that took it, or travels inside a message that comes back there; answered and destroyed at home.
 class request {
  public:
-  request(shard_state& home, connection_id connection, caller_ptr from, const protocol::api_description& api,
+  request(shard_state& shard, connection_id connection, caller_ptr from, const protocol::api_description& api,
           protocol::request_header header, std::shared_ptr<buffer> frame, std::size_t body_at, reply_sink sink);
 
-  shard_state& home() const noexcept { return *home_; }
+  shard_state& home() const noexcept { return *shard_; }
   connection_id connection() const noexcept { return connection_; }
   // The connection of the client that sent it; null once that is closed.
   broker::connection* client() const noexcept;
@@ -223,7 +223,7 @@ class request {
   void note_answer(const broker::connection& from, reply& r);
   void log_answer(const broker::connection& from, const reply& r) const;
 
-  shard_state* home_;
+  shard_state* shard_;
   connection_id connection_;
   caller_ptr from_;
   const protocol::api_description* api_;

@@ -58,14 +58,14 @@ const security::access_policy& policy_for(const request& r) noexcept {
 bool is_allowed(const request& r, acl_operation what, resource_type on, std::string_view name) {
   const auto& who = r.from();
   if (who.may_do_everything) return true;
-  const auto& home = r.home();
-  const auto acls = home.image->acls_made_by();
+  const auto& shard = r.home();
+  const auto acls = shard.image->acls_made_by();
   auto* c = r.client();
   const bool remembers = c != nullptr && r.came_directly() && c->from == r.shared_from();
   if (remembers && c->rights) {
     if (const auto known = c->rights->find(acls, {what, on, name})) return *known;
   }
-  const bool is = security::decide(*home.image, policy_for(r), asker_of(who), what, {on, name}).is_allowed;
+  const bool is = security::decide(*shard.image, policy_for(r), asker_of(who), what, {on, name}).is_allowed;
   if (remembers) {
     if (!c->rights) c->rights = std::make_unique<known_rights>();
     c->rights->put(acls, {what, on, name}, is);

@@ -31,14 +31,14 @@ struct activity_round {
 
 }  // namespace
 
-void gather_activity(shard_state& home, unique_function<void(const activity_report&)> done) {
-  const auto count = home.shard_count();
+void gather_activity(shard_state& shard, unique_function<void(const activity_report&)> done) {
+  const auto count = shard.shard_count();
   const std::shared_ptr<activity_round> all(new activity_round{count, {}, std::move(done)});
-  if (const auto& certificates = home.server().certificates) all->sum.certificates = certificates();
+  if (const auto& certificates = shard.server().certificates) all->sum.certificates = certificates();
   for (std::uint32_t i = 0; i < count; ++i) {
-    home.env.post(shard_id{i}, [all, to = home.id()](shard& s) {
+    shard.env.post(shard_id{i}, [all, to = shard.id()](broker::shard& s) {
       auto& there = s.state();
-      there.env.post(to, [all, part = report_of(there)](shard&) mutable {
+      there.env.post(to, [all, part = report_of(there)](broker::shard&) mutable {
         JD_ASSERT(all->left > 0);
         all->sum.add(std::move(part));
         if (--all->left != 0) return;

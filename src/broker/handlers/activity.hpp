@@ -9,7 +9,7 @@
 namespace jackdaw::broker {
 
 // Asks all shards for their part; `done` runs at home.
-void gather_activity(shard_state& home, unique_function<void(const activity_report&)> done);
+void gather_activity(shard_state& shard, unique_function<void(const activity_report&)> done);
 // The message has views of `report`.
 protocol::broker_activity to_message(const activity_report& report);
 

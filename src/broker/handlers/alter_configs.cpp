@@ -105,14 +105,14 @@ controller::verdict refuse_another(broker_id self, std::string_view name) {
                             fmt::format("Unexpected broker id, expected {}, but received {}", self.value(), name));
 }
 
-controller::verdict alter_here(const shard_state& home, const replaced_resource& resource, bool) {
-  return refuse_another(home.node_id(), resource.resource_name);
+controller::verdict alter_here(const shard_state& shard, const replaced_resource& resource, bool) {
+  return refuse_another(shard.node_id(), resource.resource_name);
 }
 
-controller::verdict alter_here(const shard_state& home, const asked_resource& resource, bool validate_only) {
-  if (resource.resource_name != std::to_string(home.node_id().value()))
-    return refuse_another(home.node_id(), resource.resource_name);
-  const auto& control = home.options.server->loggers;
+controller::verdict alter_here(const shard_state& shard, const asked_resource& resource, bool validate_only) {
+  if (resource.resource_name != std::to_string(shard.node_id().value()))
+    return refuse_another(shard.node_id(), resource.resource_name);
+  const auto& control = shard.options.server->loggers;
   if (!control) return {};
   for (const auto& c : resource.configs) {
     if (auto refused = check_logger(*control, c); !refused.ok()) return refused;
@@ -132,29 +132,29 @@ controller::verdict alter_here(const shard_state& home, const asked_resource& re
 
 using decision_on_configs = controller::decision<std::vector<controller::altered_resource>>;
 
-decision_on_configs dry_run(const shard_state& home, const protocol::alter_configs_request& asked) {
-  return controller::alter_configs(*home.image, asked, home.config());
+decision_on_configs dry_run(const shard_state& shard, const protocol::alter_configs_request& asked) {
+  return controller::alter_configs(*shard.image, asked, shard.config());
 }
-decision_on_configs dry_run(const shard_state& home, const protocol::incremental_alter_configs_request& asked) {
-  return controller::incremental_alter_configs(*home.image, asked, home.config());
+decision_on_configs dry_run(const shard_state& shard, const protocol::incremental_alter_configs_request& asked) {
+  return controller::incremental_alter_configs(*shard.image, asked, shard.config());
 }
 
 // dynamic_config::tls after the request; nothing if that changes none of it.
 template <class Request>
-std::optional<config_map> changed_tls(const shard_state& home, Request asked) {
+std::optional<config_map> changed_tls(const shard_state& shard, Request asked) {
   asked.validate_only = false;
-  const auto self = std::to_string(home.node_id().value());
-  auto own = home.image->configs(metadata::config_resource::broker, self);
-  for (const auto& record : dry_run(home, asked).records) {
+  const auto self = std::to_string(shard.node_id().value());
+  auto own = shard.image->configs(metadata::config_resource::broker, self);
+  for (const auto& record : dry_run(shard, asked).records) {
     const auto* c = std::get_if<metadata::config_changed>(&record);
     if (c == nullptr || c->type != metadata::config_resource::broker || c->name != self) continue;
     if (c->value) own.insert_or_assign(c->key, *c->value);
     if (!c->value) own.erase(c->key);
   }
-  auto layers = layers_for_broker(*home.image, home.config());
+  auto layers = layers_for_broker(*shard.image, shard.config());
   layers.dynamic_broker = &own;
   auto tls = effective_dynamic_config(layers).tls;
-  return tls == home.dynamic.tls ? std::nullopt : std::optional(std::move(tls));
+  return tls == shard.dynamic.tls ? std::nullopt : std::optional(std::move(tls));
 }
 
 controller::verdict check_tls(const server_info& server, const config_map& tls) {
@@ -208,12 +208,12 @@ void answer_with_rest(request& r, const Request& asked, const own_part& own, Res
 template <class Response, class Request>
 void alter_here_and_rest(request_ptr r, Request asked, own_part own) {
   auto rest = asked;
-  auto& home = r->home();
+  auto& shard = r->home();
   std::erase_if(rest.resources, [&own](const auto& resource) { return own.has(resource); });
   if (rest.resources.empty()) return answer_with_rest(*r, asked, own, Response{});
   const auto in_name_of = asker_of(*r);
   const auto version = r->version();
-  ask_here(home, in_name_of, version, protocol::message_ref::of(rest),
+  ask_here(shard, in_name_of, version, protocol::message_ref::of(rest),
            [r = std::move(r), asked = std::move(asked), own = std::move(own)](bytes_view frame) {
              auto answer = protocol::decode_response<Response>(frame, r->version());
              if (!answer) return r->close_connection(to_string(answer.error()));
@@ -224,14 +224,14 @@ void alter_here_and_rest(request_ptr r, Request asked, own_part own) {
 // The same, once a worker has read the key files that the request names for listeners of this broker.
 template <class Response, class Request>
 void check_and_alter(request_ptr r, Request asked) {
-  auto& home = r->home();
-  const auto self = home.node_id();
-  auto tls = home.server().check_tls ? changed_tls(home, asked) : std::nullopt;
+  auto& shard = r->home();
+  const auto self = shard.node_id();
+  auto tls = shard.server().check_tls ? changed_tls(shard, asked) : std::nullopt;
   if (!tls) return alter_here_and_rest<Response>(std::move(r), std::move(asked), {self, {}});
   auto outcome = std::make_shared<controller::verdict>();
-  home.env.run_on_worker(
+  shard.env.run_on_worker(
       work_class::bulk,
-      [server = home.options.server, tls = *std::move(tls), outcome] { *outcome = check_tls(*server, tls); },
+      [server = shard.options.server, tls = *std::move(tls), outcome] { *outcome = check_tls(*server, tls); },
       [r = std::move(r), asked = std::move(asked), outcome, self]() mutable {
         alter_here_and_rest<Response>(std::move(r), std::move(asked), {self, std::move(*outcome)});
       });

@@ -29,9 +29,9 @@ bool is_half_addressed(const api_versions_request& asked) {
 
 // Whether the client wanted another broker, say because this one has got its port meanwhile: the client has to begin
 // anew with the addresses that it was configured with.
-bool is_misrouted(const api_versions_request& asked, const shard_state& home) {
-  const auto& ours = home.image->cluster_id();  // empty: the id isn't known yet
-  return asked.cluster_id && ((!ours.empty() && *asked.cluster_id != ours) || asked.node_id != home.node_id());
+bool is_misrouted(const api_versions_request& asked, const shard_state& shard) {
+  const auto& ours = shard.image->cluster_id();  // empty: the id isn't known yet
+  return asked.cluster_id && ((!ours.empty() && *asked.cluster_id != ours) || asked.node_id != shard.node_id());
 }
 
 // Clients that are told of the telemetry apis ask for an instance id, and some say so on their console. Like Kafka
@@ -41,9 +41,9 @@ bool is_about_telemetry(const api_entry& e) {
 }
 
 // Apis for nodes are named only on controllers' listeners, where nodes ask.
-bool is_advertised(const api_entry& e, const connection& to, const shard_state& home) {
+bool is_advertised(const api_entry& e, const connection& to, const shard_state& shard) {
   if (to.is_for_controller) return is_answered_on(e, to);
-  return e.who == audience::clients && (home.telemetry.wants_any() || !is_about_telemetry(e));
+  return e.who == audience::clients && (shard.telemetry.wants_any() || !is_about_telemetry(e));
 }
 
 api_versions_response::api_version version_row(const api_entry& e) {
@@ -54,7 +54,7 @@ api_versions_response::api_version version_row(const api_entry& e) {
   return row;
 }
 
-void add_features(api_versions_response& answer, const shard_state& home, std::int16_t version) {
+void add_features(api_versions_response& answer, const shard_state& shard, std::int16_t version) {
   for (const auto& f : controller::supported_features()) {
     // Older clients can't read a lowest level of 0 (KIP-1022).
     if (f.min == 0 && version < 4) continue;
@@ -63,11 +63,11 @@ void add_features(api_versions_response& answer, const shard_state& home, std::i
     row.min_version = f.min;
     row.max_version = f.max;
   }
-  answer.finalized_features_epoch = home.image->position().index.value();
-  for (const auto& [name, stored_level] : home.image->features()) {
+  answer.finalized_features_epoch = shard.image->position().index.value();
+  for (const auto& [name, stored_level] : shard.image->features()) {
     auto& row = answer.finalized_features.emplace_back();
     row.name = name;
-    row.min_version_level = row.max_version_level = controller::finalized_level(*home.image, name);
+    row.min_version_level = row.max_version_level = controller::finalized_level(*shard.image, name);
   }
 }
 

@@ -44,7 +44,7 @@ void give_reply(request_ptr r, Reply& reply, Answer& answer) {
 // back to be forwarded (request::go_back), or `reply` gets no_coordinator().
 template <class Answer, class Ask, class Reply>
 void ask_coordinator(request_ptr r, Ask ask, Reply reply) {
-  auto& home = r->home();
+  auto& shard = r->home();
   static constexpr auto nobody = [](request_ptr it, Reply& answer_it) {
     if (it->can_go_back()) return request::go_back(std::move(it));
     auto none = no_coordinator<Answer>();
@@ -57,30 +57,29 @@ void ask_coordinator(request_ptr r, Ask ask, Reply reply) {
     give_reply(std::move(it), answer_it, answer);
   };
   if (r->is_refused()) return nobody(std::move(r), reply);
-  if (home.id() == shard_zero) {
-    auto* groups = home.groups();
+  if (shard.id() == shard_zero) {
+    auto* groups = shard.groups();
     if (groups == nullptr || !groups->takes_requests()) return nobody(std::move(r), reply);
     auto& asked = *r;
     return ask(*groups, asked, [r = std::move(r), reply = std::move(reply)](Answer answer) mutable {
       answer_by(std::move(r), reply, answer);
     });
   }
-  home.env.post(
-      shard_zero, [r = std::move(r), ask = std::move(ask), reply = std::move(reply), to = home.id()](shard& s) mutable {
-        auto& zero = s.state();
-        auto* groups = zero.groups();
-        if (groups == nullptr || !groups->takes_requests()) {
-          return zero.env.post(
-              to, [r = std::move(r), reply = std::move(reply)](shard&) mutable { nobody(std::move(r), reply); });
-        }
-        auto& asked = *r;
-        zero.work.begins(asked.api().name, zero.env.read_clock());
-        ask(*groups, asked, [&zero, to, r = std::move(r), reply = std::move(reply)](Answer answer) mutable {
-          zero.env.post(to, [r = std::move(r), reply = std::move(reply), answer = std::move(answer)](shard&) mutable {
-            answer_by(std::move(r), reply, answer);
-          });
-        });
-      });
+  shard.env.post(shard_zero, [r = std::move(r), ask = std::move(ask), reply = std::move(reply),
+                              to = shard.id()](broker::shard& s) mutable {
+    auto& zero = s.state();
+    auto* groups = zero.groups();
+    if (groups == nullptr || !groups->takes_requests()) {
+      return zero.env.post(
+          to, [r = std::move(r), reply = std::move(reply)](broker::shard&) mutable { nobody(std::move(r), reply); });
+    }
+    auto& asked = *r;
+    zero.work.begins(asked.api().name, zero.env.read_clock());
+    ask(*groups, asked, [&zero, to, r = std::move(r), reply = std::move(reply)](Answer answer) mutable {
+      zero.env.post(to, [r = std::move(r), reply = std::move(reply), answer = std::move(answer)](
+                            broker::shard&) mutable { answer_by(std::move(r), reply, answer); });
+    });
+  });
 }
 
 // The same for transactions: `ask(transaction_requests&, waiter, now, effects)` decides, and the waiter gets the

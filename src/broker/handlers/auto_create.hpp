@@ -17,6 +17,6 @@ void auto_create_topics(const request& r, const std::vector<std::string>& names,
 // The same for a streams application's internal topics, each with the settings that it needs.
 void create_internal_topics(const request& r, const std::vector<metadata::streams_topic>& topics);
 // Why the controller refused to create these topics the last time; empty if it didn't refuse.
-std::string why_not_created(const shard_state& home, const std::vector<metadata::streams_topic>& topics);
+std::string why_not_created(const shard_state& shard, const std::vector<metadata::streams_topic>& topics);
 
 }  // namespace jackdaw::broker

@@ -63,27 +63,28 @@ constexpr duration look_again_after = std::chrono::milliseconds(10);
 
 // Names the voters of the metadata quorum, with their endpoints for the quorum, whichever listener was asked.
 void answer_controllers(request_ptr r, protocol::describe_cluster_response answer, time_point until) {
-  auto& home = r->home();
-  if (home.controller.id == broker_id{} && home.now.steady < until && !home.forwarding->has_stopped()) {
-    home.timers.schedule(home.now.steady + look_again_after,
-                         [r = std::move(r), answer = std::move(answer), until]() mutable {
-                           answer_controllers(std::move(r), std::move(answer), until);
-                         });
+  auto& shard = r->home();
+  if (shard.controller.id == broker_id{} && shard.now.steady < until && !shard.forwarding->has_stopped()) {
+    shard.timers.schedule(shard.now.steady + look_again_after,
+                          [r = std::move(r), answer = std::move(answer), until]() mutable {
+                            answer_controllers(std::move(r), std::move(answer), until);
+                          });
     return;
   }
-  home.env.post(shard_zero, [r = std::move(r), answer = std::move(answer), to = home.id()](shard& s) mutable {
+  shard.env.post(shard_zero, [r = std::move(r), answer = std::move(answer), to = shard.id()](broker::shard& s) mutable {
     auto& zero = s.state();
     auto voters = zero.metadata->controllers();
-    zero.env.post(to, [r = std::move(r), answer = std::move(answer), voters = std::move(voters)](shard&) mutable {
-      answer.controller_id = r->home().controller.id;
-      for (const auto& v : voters) {
-        auto& row = answer.brokers.emplace_back();
-        row.broker_id = v.id;
-        row.host = v.host;
-        row.port = v.port;
-      }
-      r->respond(answer);
-    });
+    zero.env.post(to,
+                  [r = std::move(r), answer = std::move(answer), voters = std::move(voters)](broker::shard&) mutable {
+                    answer.controller_id = r->home().controller.id;
+                    for (const auto& v : voters) {
+                      auto& row = answer.brokers.emplace_back();
+                      row.broker_id = v.id;
+                      row.host = v.host;
+                      row.port = v.port;
+                    }
+                    r->respond(answer);
+                  });
   });
 }
 
@@ -113,8 +114,8 @@ void handle_describe_cluster(request_ptr r) {
   add_brokers(answer, *image, c->info.listener, asked.include_fenced_brokers);
   if (!asks_for_addition(asked) || !may_see_addition(*r)) return r->respond(answer);
   // The answer has views of the frame, which the request keeps, and of the image.
-  auto& home = r->home();
-  gather_activity(home, [r = std::move(r), answer, image](const activity_report& report) mutable {
+  auto& shard = r->home();
+  gather_activity(shard, [r = std::move(r), answer, image](const activity_report& report) mutable {
     add_activity(*r, answer, report);
     r->respond(answer);
   });

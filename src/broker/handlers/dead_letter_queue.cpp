@@ -30,14 +30,14 @@ bool is_unused_queue_key(const config_key& key, const config_layers& layers) {
   return key.name == queue_name_key && !effective_record_validation(layers).is_on();
 }
 
-bool may_create_queues(const shard_state& home) {
+bool may_create_queues(const shard_state& shard) {
   const auto* row = find_key(config_scope::broker, "errors.deadletterqueue.auto.create.topics.enable");
-  return effective_parsed(config_scope::broker, *row, layers_for_broker(*home.image, home.config())).boolean();
+  return effective_parsed(config_scope::broker, *row, layers_for_broker(*shard.image, shard.config())).boolean();
 }
 
-bool takes_dead_letters(const shard_state& home, const std::string& topic) {
+bool takes_dead_letters(const shard_state& shard, const std::string& topic) {
   const auto* row = find_key(config_scope::topic, "errors.deadletterqueue.group.enable");
-  return effective_parsed(config_scope::topic, *row, layers_for_topic(*home.image, home.config(), topic)).boolean();
+  return effective_parsed(config_scope::topic, *row, layers_for_topic(*shard.image, shard.config(), topic)).boolean();
 }
 
 bool may_set(const request& r, std::string_view topic, std::string_view key, std::string_view value) {
@@ -51,7 +51,7 @@ bool may_set(const request& r, std::string_view topic, std::string_view key, std
          is_allowed_or_told(r, acl_operation::read, resource_type::topic, topic);
 }
 
-void create_queue(shard_state& home, const std::string& name, unique_function<void(error_code)> done) {
+void create_queue(shard_state& shard, const std::string& name, unique_function<void(error_code)> done) {
   protocol::create_topics_request asked;
   asked.timeout_ms = 30'000;
   auto& topic = asked.topics.emplace_back();
@@ -60,7 +60,7 @@ void create_queue(shard_state& home, const std::string& name, unique_function<vo
   topic.replication_factor = -1;
   topic.configs.push_back({"errors.deadletterqueue.group.enable", "true", {}});
   topic.configs.push_back({"message.timestamp.type", "CreateTime", {}});
-  ask_here(home, {}, creation_version, protocol::message_ref::of(asked),
+  ask_here(shard, {}, creation_version, protocol::message_ref::of(asked),
            [done = std::move(done)](bytes_view frame) mutable {
              const auto answer = protocol::decode_response<protocol::create_topics_response>(frame, creation_version);
              const bool is_there = answer && answer->body.topics.size() == 1;
@@ -68,7 +68,7 @@ void create_queue(shard_state& home, const std::string& name, unique_function<vo
            });
 }
 
-void write_to_queue(shard_state& home, const metadata::topic& queue, partition_id partition, bytes_view batch,
+void write_to_queue(shard_state& shard, const metadata::topic& queue, partition_id partition, bytes_view batch,
                     unique_function<void(error_code)> done) {
   protocol::produce_request asked;
   asked.acks = -1;
@@ -79,19 +79,19 @@ void write_to_queue(shard_state& home, const metadata::topic& queue, partition_i
   part.index = partition;
   part.records = protocol::records_view::of(batch);
   const broker_id leader = queue.partition(partition).leader;
-  if (leader == home.node_id()) {
-    return ask_here(home, {}, produce_by_name, protocol::message_ref::of(asked),
+  if (leader == shard.node_id()) {
+    return ask_here(shard, {}, produce_by_name, protocol::message_ref::of(asked),
                     [done = std::move(done)](bytes_view frame) mutable { done(code_of_write(frame)); });
   }
   protocol::request_header header;
   header.api_version = produce_by_name;
   auto frame = protocol::encode_request_frame(std::move(header), asked);
-  const auto to = home.address_of_broker(leader);
+  const auto to = shard.address_of_broker(leader);
   if (!frame || !to) return done(error_code::leader_not_available);
-  home.env.call_peer(*to, peer_lane::relay, std::move(*frame),
-                     [done = std::move(done)](const result<std::shared_ptr<buffer>>& came) mutable {
-                       done(code_of_write(came ? (*came)->view() : bytes_view{}));
-                     });
+  shard.env.call_peer(*to, peer_lane::relay, std::move(*frame),
+                      [done = std::move(done)](const result<std::shared_ptr<buffer>>& came) mutable {
+                        done(code_of_write(came ? (*came)->view() : bytes_view{}));
+                      });
 }
 
 }  // namespace jackdaw::broker

@@ -17,11 +17,11 @@ namespace jackdaw::broker {
 bool is_unused_queue_key(const config_key& key, const config_layers& layers);
 
 // Whether a queue that isn't there is to be created.
-bool may_create_queues(const shard_state& home);
+bool may_create_queues(const shard_state& shard);
 
 // Whether the topic's owner allows brokers to write dead letters into it (KIP-1191). They do so in their own name, for
 // whoever has named the topic as a queue.
-bool takes_dead_letters(const shard_state& home, const std::string& topic);
+bool takes_dead_letters(const shard_state& shard, const std::string& topic);
 
 // Whether the sender may give the topic this setting. Who names a topic's queue, or says which records go there,
 // decides where they can be read, and needs READ on the topic for that.
@@ -49,11 +49,11 @@ void guard_queues(request& r) {
 }
 
 // `done` gets the controller's code, once, on this thread, now or later.
-void create_queue(shard_state& home, const std::string& name, unique_function<void(protocol::error_code)> done);
+void create_queue(shard_state& shard, const std::string& name, unique_function<void(protocol::error_code)> done);
 
 // Writes the batch at the partition's leader, whichever broker that is, acknowledged by all in-sync replicas. `done`
 // gets Produce's code, or LEADER_NOT_AVAILABLE or NETWORK_EXCEPTION if the leader couldn't be asked.
-void write_to_queue(shard_state& home, const metadata::topic& queue, partition_id partition, bytes_view batch,
+void write_to_queue(shard_state& shard, const metadata::topic& queue, partition_id partition, bytes_view batch,
                     unique_function<void(protocol::error_code)> done);
 
 }  // namespace jackdaw::broker

@@ -30,9 +30,9 @@ constexpr duration first_pause_between_tries = std::chrono::milliseconds(100);
 constexpr std::size_t batch_bytes_max = 512 << 10;
 constexpr std::int64_t batch_records_max = 1000;
 
-std::string prefix_of_queues(const shard_state& home) {
+std::string prefix_of_queues(const shard_state& shard) {
   const auto* row = find_key(config_scope::broker, "errors.deadletterqueue.topic.name.prefix");
-  return effective_parsed(config_scope::broker, *row, layers_for_broker(*home.image, home.config())).text();
+  return effective_parsed(config_scope::broker, *row, layers_for_broker(*shard.image, shard.config())).text();
 }
 
 std::optional<std::vector<std::byte>> to_copy(const std::optional<bytes_view>& bytes) {
@@ -94,11 +94,11 @@ struct dead_letters::letters {
 
 void dead_letters::write(const share_key& key, const dead_records& dead, const share_config& config,
                          unique_function<void()> done) {
-  const auto* topic = home_.image->find_topic(key.partition.topic_id);
-  if (topic == nullptr || !has_dead_letter_queues(*home_.image)) return done();
+  const auto* topic = shard_.image->find_topic(key.partition.topic_id);
+  if (topic == nullptr || !has_dead_letter_queues(*shard_.image)) return done();
   auto l = std::make_shared<letters>(letters{key, topic->name(), dead, dead.first, config, std::move(done)});
   // Posted, because the caller is still in the middle of giving up the records.
-  home_.env.post(home_.id(), [this, l](shard&) { go_on(l); });
+  shard_.env.post(shard_.id(), [this, l](broker::shard&) { go_on(l); });
 }
 
 void dead_letters::go_on(const letters_ptr& l) {
@@ -111,15 +111,15 @@ void dead_letters::go_on(const letters_ptr& l) {
 // Null: the queue can't be used yet. Its creation or the next try goes on with the letters, or they are given up.
 const metadata::topic* dead_letters::find_queue(const letters_ptr& l) {
   const auto& name = l->config.dead_letter_topic;
-  const auto prefix = prefix_of_queues(home_);
-  const auto* topic = home_.image->find_topic(name);
+  const auto prefix = prefix_of_queues(shard_);
+  const auto* topic = shard_.image->find_topic(name);
   if (!name.starts_with(prefix)) {
     failed(l, "its name doesn't begin with '" + prefix + "' (errors.deadletterqueue.topic.name.prefix)", 1);
-  } else if (topic == nullptr && may_create_queues(home_)) {
+  } else if (topic == nullptr && may_create_queues(shard_)) {
     create(l);
   } else if (topic == nullptr) {
     failed(l, "there is no such topic, and errors.deadletterqueue.auto.create.topics.enable is false", 1);
-  } else if (!takes_dead_letters(home_, name)) {
+  } else if (!takes_dead_letters(shard_, name)) {
     failed(l, "errors.deadletterqueue.group.enable of the topic is false", 1);
   } else {
     return topic;
@@ -128,8 +128,8 @@ const metadata::topic* dead_letters::find_queue(const letters_ptr& l) {
 }
 
 void dead_letters::create(const letters_ptr& l) {
-  create_queue(home_, l->config.dead_letter_topic, [this, l](error_code code) {
-    if (code == error_code::none && home_.image->find_topic(l->config.dead_letter_topic) != nullptr) return go_on(l);
+  create_queue(shard_, l->config.dead_letter_topic, [this, l](error_code code) {
+    if (code == error_code::none && shard_.image->find_topic(l->config.dead_letter_topic) != nullptr) return go_on(l);
     failed(l, "it could not be created: " + std::string(protocol::name_of(code)), tries_max);
   });
 }
@@ -154,12 +154,12 @@ void dead_letters::read(const letters_ptr& l) {
       copy_records(l, std::make_shared<file_slice>(std::move(given.records)));
     }
   };
-  home_.partitions.read(std::move(job));
+  shard_.partitions.read(std::move(job));
 }
 
 void dead_letters::copy_records(const letters_ptr& l, const std::shared_ptr<file_slice>& slice) {
   auto copied = std::make_shared<result<read_records>>(fail(errc::io, "nothing was read"));
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::read, [l, slice, copied] { *copied = records_in(*slice, l->dead.first, l->dead.last); },
       [this, l, copied] {
         if (!*copied) return failed(l, "they can't be read: " + to_string(copied->error()), reads_max);
@@ -210,7 +210,7 @@ offset dead_letters::fill(protocol::batch_builder& builder, const letters& l) co
          d.is_rejected ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."}};
     const auto headers = text.headers();
     protocol::new_record record;
-    record.timestamp = home_.now.wall;
+    record.timestamp = shard_.now.wall;
     record.headers = headers;
     if (l.records) {
       if (at >= l.records->end) break;
@@ -235,7 +235,7 @@ void dead_letters::send(const letters_ptr& l) {
   const auto made = builder.finish();
   JD_ASSERT(made, l->key.group);
   const partition_id to{l->key.partition.partition.value() % queue->partition_count()};
-  write_to_queue(home_, *queue, to, made->bytes(), [this, l](error_code code) { sent(l, code); });
+  write_to_queue(shard_, *queue, to, made->bytes(), [this, l](error_code code) { sent(l, code); });
 }
 
 void dead_letters::sent(const letters_ptr& l, error_code code) {
@@ -257,7 +257,7 @@ void dead_letters::written(const letters_ptr& l) {
 }
 
 void dead_letters::log_lost(const letters& l, offset last, const std::string& why) const {
-  home_.log(
+  shard_.log(
       log_level::warning,
       fmt::format("records {} to {} of {}-{}, given up by the share group {}, are not in its dead-letter queue {}: {}",
                   l.dead.first.value(), last.value(), l.source, l.key.partition.partition.value(), l.key.group,
@@ -267,7 +267,7 @@ void dead_letters::log_lost(const letters& l, offset last, const std::string& wh
 void dead_letters::failed(const letters_ptr& l, const std::string& why, int tries) {
   if (++l->tries < tries) {
     const auto pause = std::min<duration>(first_pause_between_tries * (1 << l->tries), longest_pause_between_tries);
-    home_.timers.schedule(home_.now.steady + pause, [this, l] { go_on(l); });
+    shard_.timers.schedule(shard_.now.steady + pause, [this, l] { go_on(l); });
     return;
   }
   log_lost(*l, l->dead.last, why);

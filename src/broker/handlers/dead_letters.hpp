@@ -28,7 +28,7 @@ struct letter_content {
 // Lives on the shard that owns the records' partition.
 class dead_letters {
  public:
-  explicit dead_letters(shard_state& home) : home_(home) {}
+  explicit dead_letters(shard_state& shard) : shard_(shard) {}
 
   // `done` runs when the letters are written, or have failed after some tries: then the broker's log names the records
   // that have none.
@@ -52,7 +52,7 @@ class dead_letters {
   // Tries again a little later, up to `tries` times.
   void failed(const letters_ptr& l, const std::string& why, int tries);
 
-  shard_state& home_;
+  shard_state& shard_;
 };
 
 }  // namespace jackdaw::broker

@@ -84,7 +84,7 @@ void refuse_change(Change& c, Decide& decide, const error& why) {
 // on goes back to be forwarded, if it can (request::go_back).
 template <class Change, class Decide, class Answer>
 void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
-  auto& home = c->r->home();
+  auto& shard = c->r->home();
   auto* raw = c.get();
   auto finish = [c = std::move(c), decide, answer](const result<void>& outcome) mutable {
     const bool is_undecided = !outcome && !c->is_decided;
@@ -97,7 +97,7 @@ void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
   if (raw->r->is_refused()) return finish(fail(errc::not_leader, "no active controller answered; try again"));
   if constexpr (with_quota<Change>) raw->user = raw->r->from().who.name;
   submit_metadata(
-      home, [raw](shard_state& zero) { raw->prepare(zero); },
+      shard, [raw](shard_state& zero) { raw->prepare(zero); },
       [raw, decide](const metadata::image& image, random_source& random) {
         auto decided = decide(*raw, image, random);
         raw->reply = std::move(decided.reply);

@@ -35,13 +35,13 @@ token_times times_of(const broker_config& config) {
           token_setting(config, "delegation.token.expiry.time.ms")};
 }
 
-std::string hmac_of_token(const shard_state& home, std::string_view id) {
-  return security::token_hmac(token_secret_of(home), id);
+std::string hmac_of_token(const shard_state& shard, std::string_view id) {
+  return security::token_hmac(token_secret_of(shard), id);
 }
 
 // Clients name a token by its secret. Empty: no token of this cluster has such a secret.
-std::string id_of_token(const shard_state& home, bytes_view hmac) {
-  return security::token_of_hmac(token_secret_of(home), as_text(hmac)).value_or(std::string());
+std::string id_of_token(const shard_state& shard, bytes_view hmac) {
+  return security::token_of_hmac(token_secret_of(shard), as_text(hmac)).value_or(std::string());
 }
 
 // Why this client can't use tokens; `none` if it can.
@@ -162,8 +162,8 @@ void handle_describe_delegation_token(request_ptr r) {
   protocol::describe_delegation_token_response message;
   message.error_code = why_no_tokens(*r);
   if (message.error_code != error_code::none) return r->respond(message);
-  const auto& home = r->home();
-  const auto image = home.image;
+  const auto& shard = r->home();
+  const auto image = shard.image;
   const auto& who = r->from().name;
   // Kafka's tool names its own user as owner, and is told the tokens that this user may renew, too.
   std::set<std::string> named;
@@ -188,7 +188,7 @@ void handle_describe_delegation_token(request_ptr r) {
     row.expiry_timestamp = token->expires.value;
     row.max_timestamp = token->ends.value;
     row.token_id = id;
-    row.hmac = as_bytes(r->keep(hmac_of_token(home, id)));
+    row.hmac = as_bytes(r->keep(hmac_of_token(shard, id)));
     for (const auto& renewer : token->renewers) {
       const auto [type, name] = parts_of_principal(renewer);
       row.renewers.push_back({type, name, {}});

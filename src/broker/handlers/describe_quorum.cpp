@@ -147,10 +147,10 @@ void handle_describe_quorum(request_ptr r) {
   describe_quorum_request asked;
   if (!r->decode(asked)) return;
   if (!is_about_metadata(asked)) return refuse(*r, asked);
-  auto& home = r->home();
-  home.env.post(shard_id{0}, [r = std::move(r), to = home.id()](shard& zero) mutable {
+  auto& shard = r->home();
+  shard.env.post(shard_id{0}, [r = std::move(r), to = shard.id()](shard& zero) mutable {
     auto q = read_quorum(zero.state());
-    zero.state().env.post(to, [r = std::move(r), q = std::move(q)](shard&) mutable {
+    zero.state().env.post(to, [r = std::move(r), q = std::move(q)](broker::shard&) mutable {
       if (!q.is_leader && r->can_go_back()) return request::go_back(std::move(r));
       answer(*r, q);
     });

@@ -12,14 +12,14 @@ using protocol::error_code;
 void handle_fetch(request_ptr r) { fetch_operation::start(std::move(r)); }
 
 void fetch_operation::start(request_ptr r) {
-  auto& home = r->home();
-  const auto id = ++home.last_fetch_id;
-  auto& op = *home.fetches.emplace(id, std::make_unique<fetch_operation>(id, std::move(r))).first->second;
+  auto& shard = r->home();
+  const auto id = ++shard.last_fetch_id;
+  auto& op = *shard.fetches.emplace(id, std::make_unique<fetch_operation>(id, std::move(r))).first->second;
   if (!op.r_->decode(op.asked_)) {
-    home.fetches.erase(id);
+    shard.fetches.erase(id);
     return;
   }
-  if (auto* c = home.find_connection(op.r_->connection())) c->parked_fetches.push_back(id);
+  if (auto* c = shard.find_connection(op.r_->connection())) c->parked_fetches.push_back(id);
   op.begin();
 }
 
@@ -68,7 +68,7 @@ error_code fetch_operation::why_not_read(const metadata::topic* topic, const fet
 
 void fetch_operation::read(bool may_wait) {
   JD_ASSERT(jobs_left_ == 0 && !waiting_, id_, jobs_left_);
-  auto& home = r_->home();
+  auto& shard = r_->home();
   available_bytes_ = arrived_bytes_ = 0;
   is_urgent_ = false;
   try_again_after_ = {};
@@ -78,7 +78,7 @@ void fetch_operation::read(bool may_wait) {
   const bool is_first = !std::exchange(has_read_, true);
   for (std::size_t i = 0; i < items_.size(); ++i) {
     const auto& target = items_[i].target;
-    const auto* topic = by_id ? home.image->find_topic(target.topic_id) : home.image->find_topic(target.topic_name);
+    const auto* topic = by_id ? shard.image->find_topic(target.topic_id) : shard.image->find_topic(target.topic_name);
     const bool was_known = !is_first && !target.topic_name.empty();
     items_[i].records = {};
     items_[i].available_bytes = 0;
@@ -86,7 +86,7 @@ void fetch_operation::read(bool may_wait) {
     if (items_[i].error != error_code::none) continue;
     // A session made by name follows the name: the topic may have been deleted and made again.
     items_[i].target.topic_id = topic->id();
-    auto& job = jobs[home.owner_of(topic->id(), target.partition)];
+    auto& job = jobs[shard.owner_of(topic->id(), target.partition)];
     if (!job) job = std::make_unique<read_job>();
     auto& item = job->items.emplace_back();
     item.target = items_[i].target;
@@ -99,24 +99,24 @@ void fetch_operation::read(bool may_wait) {
   const auto payer = r_->payer();
   for (auto& [owner, job] : jobs) {
     complete(*job, may_wait);
-    post_read(home, owner, std::move(job), payer);
+    post_read(shard, owner, std::move(job), payer);
   }
 }
 
 // Adds what the partitions' owner has to know besides the partitions.
 void fetch_operation::complete(read_job& job, bool may_wait) const {
-  const auto& home = r_->home();
-  job.max_bytes = std::min(asked_.max_bytes, home.config().fetch_max_bytes);
+  const auto& shard = r_->home();
+  job.max_bytes = std::min(asked_.max_bytes, shard.config().fetch_max_bytes);
   job.reader = reader_of(asked_, r_->version());
   job.read_committed = asked_.isolation_level == 1;
   job.only_from_leader = job.reader.is_replica() || (!job.reader.sees_all() && r_->version() < 11);
-  if (!job.reader.sees_all() && r_->version() >= 11 && home.config().replicas_serve_clients)
+  if (!job.reader.sees_all() && r_->version() >= 11 && shard.config().replicas_serve_clients)
     job.client_rack = asked_.rack_id;
   job.watch_below_bytes = may_wait ? min_bytes_ : 0;
-  job.watcher = {home.id(), id_};
+  job.watcher = {shard.id(), id_};
   // A session that has ended meanwhile doesn't watch partitions: nothing would end the watch.
-  if (session_ && home.sessions.find_numbered(session_->number()) != nullptr) {
-    job.session = fetch_key{home.id(), session_->number()};
+  if (session_ && shard.sessions.find_numbered(session_->number()) != nullptr) {
+    job.session = fetch_key{shard.id(), session_->number()};
     job.session_min_bytes = session_->wanted_bytes();
   }
 }
@@ -124,26 +124,26 @@ void fetch_operation::complete(read_job& job, bool may_wait) const {
 namespace {
 
 // The fetch and its session may be gone when the read comes back: their connection closed.
-void take_back(shard_state& home, std::uint64_t id, read_job_ptr filled, shard_id owner) {
-  if (filled->session && home.sessions.find_numbered(filled->session->fetch_id) == nullptr)
-    post_unwatch(home, owner, *filled->session);
-  if (const auto found = home.fetches.find(id); found != home.fetches.end()) {
+void take_back(shard_state& shard, std::uint64_t id, read_job_ptr filled, shard_id owner) {
+  if (filled->session && shard.sessions.find_numbered(filled->session->fetch_id) == nullptr)
+    post_unwatch(shard, owner, *filled->session);
+  if (const auto found = shard.fetches.find(id); found != shard.fetches.end()) {
     found->second->take(std::move(filled), owner);
   } else if (filled->is_watched) {
-    post_unwatch(home, owner, {home.id(), id});
+    post_unwatch(shard, owner, {shard.id(), id});
   }
 }
 
 }  // namespace
 
-void post_read(shard_state& home, shard_id owner, read_job_ptr job, const quota_payer& payer) {
+void post_read(shard_state& shard, shard_id owner, read_job_ptr job, const quota_payer& payer) {
   const auto id = job->watcher.fetch_id;
-  if (owner == home.id()) {
-    job->done = [&home, id, owner](read_job_ptr filled) { take_back(home, id, std::move(filled), owner); };
-    home.internal->views.read(std::move(job));
+  if (owner == shard.id()) {
+    job->done = [&shard, id, owner](read_job_ptr filled) { take_back(shard, id, std::move(filled), owner); };
+    shard.internal->views.read(std::move(job));
     return;
   }
-  home.env.post(owner, [job = std::move(job), payer, id, owner, to = home.id()](shard& s) mutable {
+  shard.env.post(owner, [job = std::move(job), payer, id, owner, to = shard.id()](broker::shard& s) mutable {
     auto& there = s.state();
     for (const auto& item : job->items) {
       const auto& t = item.target;
@@ -159,9 +159,9 @@ void post_read(shard_state& home, shard_id owner, read_job_ptr job, const quota_
   });
 }
 
-void post_unwatch(shard_state& home, shard_id owner, fetch_key key) {
-  if (owner == home.id()) return home.partitions.unwatch(key);
-  home.env.post(owner, [key](shard& s) { s.state().partitions.unwatch(key); });
+void post_unwatch(shard_state& shard, shard_id owner, fetch_key key) {
+  if (owner == shard.id()) return shard.partitions.unwatch(key);
+  shard.env.post(owner, [key](broker::shard& s) { s.state().partitions.unwatch(key); });
 }
 
 void fetch_operation::take(read_job_ptr filled, shard_id owner) {
@@ -223,13 +223,13 @@ void fetch_operation::read_again() {
 
 void fetch_operation::wait() {
   JD_ASSERT(!waiting_ && jobs_left_ == 0, id_, jobs_left_);
-  auto& home = r_->home();
+  auto& shard = r_->home();
   waiting_ = true;
   settle();
-  waits_since_ = home.now.steady;
+  waits_since_ = shard.now.steady;
   duration longest = std::chrono::milliseconds(asked_.max_wait_ms);
   if (try_again_after_ > duration::zero()) longest = std::min(longest, try_again_after_);
-  timer_ = home.timers.schedule(waits_since_ + longest, [this] {
+  timer_ = shard.timers.schedule(waits_since_ + longest, [this] {
     timer_ = {};
     end_wait();
     read_again();
@@ -256,9 +256,9 @@ void fetch_operation::data_arrived(std::int64_t bytes) {
 }
 
 void fetch_operation::stop_waiting() {
-  auto& home = r_->home();
-  home.timers.cancel(timer_);
-  for (const auto owner : std::exchange(watching_, {})) post_unwatch(home, owner, {home.id(), id_});
+  auto& shard = r_->home();
+  shard.timers.cancel(timer_);
+  for (const auto owner : std::exchange(watching_, {})) post_unwatch(shard, owner, {shard.id(), id_});
   give_back();
   if (session_ && session_->fetch == id_) session_->fetch = 0;
 }

@@ -69,11 +69,11 @@ void fetch_operation::add_row(read_item& item) {
 
 // The client's quota limits what is read at once, and what is waited for.
 void fetch_operation::limit_by_quota() {
-  auto& home = r_->home();
-  if (!home.quotas.are_set()) return;
-  auto* c = home.find_connection(r_->connection());
-  const auto portion =
-      c != nullptr ? home.quotas.portion_of(*c, r_->client_id(), security::quota_kind::fetch) : std::optional<double>();
+  auto& shard = r_->home();
+  if (!shard.quotas.are_set()) return;
+  auto* c = shard.find_connection(r_->connection());
+  const auto portion = c != nullptr ? shard.quotas.portion_of(*c, r_->client_id(), security::quota_kind::fetch)
+                                    : std::optional<double>();
   if (!portion || *portion >= asked_.max_bytes) return;
   asked_.max_bytes = static_cast<std::int32_t>(std::max(*portion, 1.0));
 }
@@ -96,12 +96,12 @@ void fetch_operation::trim() {
 }
 
 bool fetch_operation::is_over_quota() {
-  auto& home = r_->home();
-  if (!home.quotas.are_set()) return false;
+  auto& shard = r_->home();
+  if (!shard.quotas.are_set()) return false;
   double bytes = 0;
   for (const auto& item : items_) bytes += item.records.size;
-  if (auto* c = home.find_connection(r_->connection()))
-    r_->throttle(home.quotas.wait_before(*c, r_->client_id(), security::quota_kind::fetch, bytes));
+  if (auto* c = shard.find_connection(r_->connection()))
+    r_->throttle(shard.quotas.wait_before(*c, r_->client_id(), security::quota_kind::fetch, bytes));
   return r_->wait_for_time() > 0;
 }
 
@@ -121,12 +121,12 @@ void fetch_operation::answer_throttled() {
 
 // Charges the quota for the answer; is_over_quota() has decided before whether the client has to wait.
 void fetch_operation::charge_answer() {
-  auto& home = r_->home();
-  if (!home.quotas.are_set()) return;
+  auto& shard = r_->home();
+  if (!shard.quotas.are_set()) return;
   auto bytes = static_cast<double>(answer_.encoded_size(r_->version()));
   for (const auto& slice : slices_) bytes += slice.size;
-  if (auto* c = home.find_connection(r_->connection()))
-    home.quotas.charge(*c, r_->client_id(), security::quota_kind::fetch, bytes);
+  if (auto* c = shard.find_connection(r_->connection()))
+    shard.quotas.charge(*c, r_->client_id(), security::quota_kind::fetch, bytes);
 }
 
 void fetch_operation::answer() {
@@ -158,9 +158,9 @@ void fetch_operation::answer() {
 
 void fetch_operation::finish() {
   stop_waiting();
-  auto& home = r_->home();
-  if (auto* c = home.find_connection(r_->connection())) std::erase(c->parked_fetches, id_);
-  home.fetches.erase(id_);
+  auto& shard = r_->home();
+  if (auto* c = shard.find_connection(r_->connection())) std::erase(c->parked_fetches, id_);
+  shard.fetches.erase(id_);
 }
 
 }  // namespace jackdaw::broker

@@ -9,15 +9,15 @@ using protocol::error_code;
 
 // False when the request was answered with an error.
 bool fetch_operation::open_session() {
-  auto& home = r_->home();
+  auto& shard = r_->home();
   const bool by_id = r_->version() >= 13;
   if (asked_.session_epoch == fetch_session::epoch_final || asked_.session_epoch == fetch_session::epoch_initial) {
-    if (asked_.session_id != 0) home.sessions.remove(asked_.session_id);
+    if (asked_.session_id != 0) shard.sessions.remove(asked_.session_id);
     if (asked_.session_epoch == fetch_session::epoch_final) return true;
     begin_session(by_id);
     return true;
   }
-  session_ = home.sessions.find(asked_.session_id, home.now.steady);
+  session_ = shard.sessions.find(asked_.session_id, shard.now.steady);
   auto problem = error_code::none;
   if (!session_) {
     problem = error_code::fetch_session_id_not_found;
@@ -40,14 +40,14 @@ bool fetch_operation::open_session() {
 }
 
 void fetch_operation::begin_session(bool by_id) {
-  auto& home = r_->home();
-  session_ = home.sessions.create({by_id, is_replica(), ++home.last_fetch_id}, home.random, home.now.steady);
+  auto& shard = r_->home();
+  session_ = shard.sessions.create({by_id, is_replica(), ++shard.last_fetch_id}, shard.random, shard.now.steady);
   if (session_ && !update_session(*session_)) session_.reset();
   if (!session_) return;
   session_->fetch = id_;
-  auto* c = home.find_connection(r_->connection());
+  auto* c = shard.find_connection(r_->connection());
   if (c == nullptr) return;
-  std::erase_if(c->sessions, [&home](auto number) { return home.sessions.find_numbered(number) == nullptr; });
+  std::erase_if(c->sessions, [&shard](auto number) { return shard.sessions.find_numbered(number) == nullptr; });
   c->sessions.push_back(session_->number());
 }
 
@@ -74,18 +74,18 @@ fetch_target target_of(const metadata::image& image, const protocol::fetch_reque
 }
 
 // Tells the partition's owner that the session doesn't want the partition's news.
-void post_forgotten(shard_state& home, fetch_key session, const partition_key& key) {
-  const auto owner = home.owner_of(key.topic_id, key.partition);
-  if (owner == home.id()) return home.partitions.unwatch(session, key);
-  home.env.post(owner, [session, key](shard& s) { s.state().partitions.unwatch(session, key); });
+void post_forgotten(shard_state& shard, fetch_key session, const partition_key& key) {
+  const auto owner = shard.owner_of(key.topic_id, key.partition);
+  if (owner == shard.id()) return shard.partitions.unwatch(session, key);
+  shard.env.post(owner, [session, key](broker::shard& s) { s.state().partitions.unwatch(session, key); });
 }
 
 }  // namespace
 
 // False when there is no memory for all partitions of the session.
 bool fetch_operation::update_session(fetch_session& session) {
-  auto& home = r_->home();
-  const auto& image = *home.image;
+  auto& shard = r_->home();
+  const auto& image = *shard.image;
   for (const auto& topic : asked_.topics) {
     for (const auto& p : topic.partitions) session.put(target_of(image, topic, p));
   }
@@ -93,10 +93,10 @@ bool fetch_operation::update_session(fetch_session& session) {
     const auto* now = image.find_topic(topic.topic);  // a topic that is fetched by name may have been created anew
     for (const auto p : topic.partitions) {
       if (const auto was = session.forget(topic.topic_id, std::string(topic.topic), p))
-        post_forgotten(home, {home.id(), session.number()}, {now != nullptr ? now->id() : was->topic_id, p});
+        post_forgotten(shard, {shard.id(), session.number()}, {now != nullptr ? now->id() : was->topic_id, p});
     }
   }
-  return home.sessions.keep(session, home.now.steady);
+  return shard.sessions.keep(session, shard.now.steady);
 }
 
 // A follower may send the next fetch of its session before the last one is answered. The last one then stops waiting,

@@ -93,8 +93,8 @@ class fetch_operation {
 };
 
 // Sends a read to the shard that owns its partitions; it comes back to the fetch, if that still waits for it.
-void post_read(shard_state& home, shard_id owner, read_job_ptr job, const quota_payer& payer);
+void post_read(shard_state& shard, shard_id owner, read_job_ptr job, const quota_payer& payer);
 // Ends the watches of this fetch or session at `owner`.
-void post_unwatch(shard_state& home, shard_id owner, fetch_key key);
+void post_unwatch(shard_state& shard, shard_id owner, fetch_key key);
 
 }  // namespace jackdaw::broker

@@ -59,8 +59,8 @@ void handle_init_producer_id(request_ptr r) {
   if (asked.transactional_id && !controller::serves_transactions(*r->home().image))
     return answer_ids(*r, {error_code::coordinator_not_available});
   if (r->is_refused()) return answer_ids(*r, {error_code::not_coordinator});
-  auto& home = r->home();
-  take_producer_id(home, [r = std::move(r), asked](std::optional<producer_id> id) mutable {
+  auto& shard = r->home();
+  take_producer_id(shard, [r = std::move(r), asked](std::optional<producer_id> id) mutable {
     if (!id) {
       // Another node became the active controller meanwhile.
       if (r->can_go_back() && !r->home().controller.is_here) return request::go_back(std::move(r));

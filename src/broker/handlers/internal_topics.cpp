@@ -20,10 +20,10 @@ namespace jackdaw::broker {
 
 using coordinator::state_topic;
 
-internal_topics::internal_topics(shard_state& home) : views(home, home.partitions, *this), home_(home) {}
+internal_topics::internal_topics(shard_state& shard) : views(shard, shard.partitions, *this), shard_(shard) {}
 
 void internal_topics::ask(unique_function<void(state_report)> done) {
-  home_.env.post(shard_zero, [done = std::move(done), to = home_.id()](shard& s) mutable {
+  shard_.env.post(shard_zero, [done = std::move(done), to = shard_.id()](broker::shard& s) mutable {
     auto& zero = s.state();
     JD_ASSERT(zero.metadata != nullptr, to.value());
     auto& state = zero.metadata->state();
@@ -34,13 +34,13 @@ void internal_topics::ask(unique_function<void(state_report)> done) {
       report.state = std::make_shared<const coordinator::group_table>(state.groups().share());
     if (report.changed.are_all || !report.changed.schemas.empty())
       report.schemas = std::make_shared<const registry::registry_table>(state.schemas().share());
-    zero.env.post(to,
-                  [done = std::move(done), report = std::move(report)](shard&) mutable { done(std::move(report)); });
+    zero.env.post(
+        to, [done = std::move(done), report = std::move(report)](broker::shard&) mutable { done(std::move(report)); });
   });
 }
 
 void internal_topics::leave() {
-  home_.env.post(shard_zero, [who = home_.id()](shard& s) {
+  shard_.env.post(shard_zero, [who = shard_.id()](broker::shard& s) {
     if (s.state().metadata) s.state().metadata->state().leave(who);
   });
 }
@@ -77,14 +77,14 @@ state_topic_settings settings_of(std::string_view name) {
   return {"offsets.topic.", {{"cleanup.policy", "compact"}, {"compression.type", "producer"}}, false};
 }
 
-std::int64_t number_of_broker(const shard_state& home, const std::string& key) {
+std::int64_t number_of_broker(const shard_state& shard, const std::string& key) {
   const auto* row = find_key(config_scope::broker, key);
   JD_ASSERT(row != nullptr, key);
-  return effective_parsed(config_scope::broker, *row, layers_for_broker(*home.image, home.config())).integer();
+  return effective_parsed(config_scope::broker, *row, layers_for_broker(*shard.image, shard.config())).integer();
 }
 
 // Creates one topic after the other: for very many new logs the whole file system is synced, which may take long.
-void make_topics(shard_state& home, std::vector<std::string_view> topics, unique_function<void()> done) {
+void make_topics(shard_state& shard, std::vector<std::string_view> topics, unique_function<void()> done) {
   if (topics.empty()) return done();
   const auto settings = settings_of(topics.back());
   protocol::create_topics_request asked;
@@ -93,10 +93,10 @@ void make_topics(shard_state& home, std::vector<std::string_view> topics, unique
   t.name = topics.back();
   const bool is_of_schemas = settings.prefix.empty();
   const auto number = [&](const char* key, std::int64_t of_schemas) {
-    return is_of_schemas ? of_schemas : number_of_broker(home, settings.prefix + key);
+    return is_of_schemas ? of_schemas : number_of_broker(shard, settings.prefix + key);
   };
   t.num_partitions = static_cast<std::int32_t>(number("num.partitions", 1));
-  const auto brokers = std::max<std::int64_t>(1, static_cast<std::int64_t>(home.image->brokers().size()));
+  const auto brokers = std::max<std::int64_t>(1, static_cast<std::int64_t>(shard.image->brokers().size()));
   const auto replicas = std::min(brokers, number("replication.factor", 3));
   t.replication_factor = static_cast<std::int16_t>(replicas);
   for (const auto& [key, value] : settings.configs) t.configs.push_back({key, value, {}});
@@ -104,39 +104,39 @@ void make_topics(shard_state& home, std::vector<std::string_view> topics, unique
   t.configs.push_back({"segment.bytes", segment_bytes, {}});
   std::string min_isr;  // the request has a view of it
   if (settings.has_min_isr) {
-    min_isr = std::to_string(std::min(replicas, number_of_broker(home, settings.prefix + "min.isr")));
+    min_isr = std::to_string(std::min(replicas, number_of_broker(shard, settings.prefix + "min.isr")));
     t.configs.push_back({"min.insync.replicas", min_isr, {}});
   }
   topics.pop_back();
-  ask_here(home, {}, create_internal_version, protocol::message_ref::of(asked),
-           [&home, topics = std::move(topics), done = std::move(done)](bytes_view) mutable {
-             make_topics(home, std::move(topics), std::move(done));
+  ask_here(shard, {}, create_internal_version, protocol::message_ref::of(asked),
+           [&shard, topics = std::move(topics), done = std::move(done)](bytes_view) mutable {
+             make_topics(shard, std::move(topics), std::move(done));
            });
 }
 
 void make_for(request_ptr r, const std::vector<std::string_view>& topics, void (*next)(request_ptr)) {
-  auto& home = r->home();
-  if (topics.empty() || home.controller.id == broker_id{}) return next(std::move(r));
+  auto& shard = r->home();
+  if (topics.empty() || shard.controller.id == broker_id{}) return next(std::move(r));
   hold_until_done(
-      std::move(r), home.timers, home.now.steady + made_within,
-      [&home, &topics](const request&, auto done) { make_topics(home, topics, std::move(done)); }, next);
+      std::move(r), shard.timers, shard.now.steady + made_within,
+      [&shard, &topics](const request&, auto done) { make_topics(shard, topics, std::move(done)); }, next);
 }
 
 }  // namespace
 
 void with_internal_topics(request_ptr r, const std::optional<std::vector<std::string_view>>& names, bool always,
                           void (*next)(request_ptr)) {
-  auto& home = r->home();
+  auto& shard = r->home();
   std::vector<std::string_view> missing;
   const auto look_for = [&](std::string_view name) {
     const bool is_asked_for = !names || std::find(names->begin(), names->end(), name) != names->end();
-    if (is_asked_for && home.image->find_topic(name) == nullptr) missing.push_back(name);
+    if (is_asked_for && shard.image->find_topic(name) == nullptr) missing.push_back(name);
   };
   for (const auto topic : coordinator::state_topics) look_for(coordinator::name_of(topic));
   if (!always) look_for(registry::schemas_topic);
   if (missing.empty()) return next(std::move(r));
   if (always) return make_for(std::move(r), missing, next);
-  home.env.post(shard_zero, [r = std::move(r), missing, next, to = home.id()](shard& s) mutable {
+  shard.env.post(shard_zero, [r = std::move(r), missing, next, to = shard.id()](broker::shard& s) mutable {
     auto& zero = s.state();
     std::erase_if(missing, [&zero](std::string_view name) {
       if (!zero.metadata) return true;
@@ -144,7 +144,7 @@ void with_internal_topics(request_ptr r, const std::optional<std::vector<std::st
       const auto topic = coordinator::find_state_topic(name);
       return topic ? !coordinator::has_records(*topic, state.groups()) : !registry::has_records(state.schemas());
     });
-    zero.env.post(to, [r = std::move(r), missing = std::move(missing), next](shard&) mutable {
+    zero.env.post(to, [r = std::move(r), missing = std::move(missing), next](broker::shard&) mutable {
       make_for(std::move(r), missing, next);
     });
   });

@@ -13,7 +13,7 @@ namespace jackdaw::broker {
 
 class internal_topics final : private state_reporter {
  public:
-  explicit internal_topics(shard_state& home);
+  explicit internal_topics(shard_state& shard);
 
   state_views views;
 
@@ -21,7 +21,7 @@ class internal_topics final : private state_reporter {
   void ask(unique_function<void(state_report)> done) override;
   void leave() override;
 
-  shard_state& home_;
+  shard_state& shard_;
 };
 
 // Hands `r` to `next` once the internal topics exist that it asks for: those among `names`, or all. A missing topic is

@@ -175,15 +175,15 @@ std::vector<offset_question> list_offsets_operation::questions() {
 std::map<broker_id, asked_elsewhere> list_offsets_operation::elsewhere() {
   std::map<broker_id, asked_elsewhere> out;
   if (asked.replica_id != a_consumer) return out;
-  const auto& home = r->home();
+  const auto& shard = r->home();
   for (const auto& t : named.topics()) {
     for (const auto number : t.questions) {
       auto& q = filled[number];
       if (q.error != error_code::not_leader_or_follower) continue;
-      const auto* now = home.image->find_partition(q.topic_id, q.partition);
+      const auto* now = shard.image->find_partition(q.topic_id, q.partition);
       // Only if the leader epoch is newer than the client's, so that brokers with different images can't send a
       // question in a circle.
-      if (now == nullptr || now->leader.value() < 0 || now->leader == home.node_id()) continue;
+      if (now == nullptr || now->leader.value() < 0 || now->leader == shard.node_id()) continue;
       if (now->leader_epoch <= q.current_leader_epoch) continue;
       auto& to = out[now->leader];
       to.request.replica_id = asked.replica_id;
@@ -221,7 +221,7 @@ void take_offsets(const asked_elsewhere& of, const buffer& frame, std::int16_t v
 // Clients ask the last leader that they know, and some don't ask again when the leader has changed (librdkafka's admin
 // client gives up at once). So this broker asks the new leaders; partitions without an answer stay refused.
 void ask_leaders(const std::shared_ptr<list_offsets_operation>& op) {
-  auto& home = op->r->home();
+  auto& shard = op->r->home();
   auto shares = op->elsewhere();
   op->left = shares.size();
   if (shares.empty()) return op->answer();
@@ -230,15 +230,16 @@ void ask_leaders(const std::shared_ptr<list_offsets_operation>& op) {
     protocol::request_header header;
     header.api_version = version;
     auto frame = protocol::encode_request_frame(std::move(header), share.request);
-    const auto to = home.address_of_broker(leader);
+    const auto to = shard.address_of_broker(leader);
     auto ended = [op, share = std::move(share), version](const result<std::shared_ptr<buffer>>& came) {
       if (came) take_offsets(share, **came, version);
       if (--op->left == 0) op->answer();
     };
     if (frame && to) {
-      home.env.call_peer(*to, peer_lane::relay, std::move(*frame), std::move(ended));
+      shard.env.call_peer(*to, peer_lane::relay, std::move(*frame), std::move(ended));
     } else {
-      home.env.post(home.id(), [ended = std::move(ended)](shard&) { ended(fail(errc::unreachable, "it is gone")); });
+      shard.env.post(shard.id(),
+                     [ended = std::move(ended)](broker::shard&) { ended(fail(errc::unreachable, "it is gone")); });
     }
   }
 }
@@ -269,9 +270,9 @@ void handle_list_offsets(request_ptr r) {
   auto op = std::make_shared<list_offsets_operation>();
   op->r = std::move(r);
   if (!op->r->decode(op->asked)) return;
-  auto& home = op->r->home();
+  auto& shard = op->r->home();
   auto items = op->questions();
-  scatter<offset_question>::run(home, std::move(items), work, [op](std::vector<offset_question> filled) {
+  scatter<offset_question>::run(shard, std::move(items), work, [op](std::vector<offset_question> filled) {
     op->filled = std::move(filled);
     ask_leaders(op);
   });

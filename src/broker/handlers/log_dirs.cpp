@@ -93,21 +93,21 @@ void ask_topic(std::vector<size_question>& items, const metadata::image& image, 
   q.topic = topic.name();
 }
 
-std::vector<size_question> questions(const shard_state& home, const describe_log_dirs_request& asked) {
+std::vector<size_question> questions(const shard_state& shard, const describe_log_dirs_request& asked) {
   std::vector<size_question> items;
-  const auto& image = *home.image;
+  const auto& image = *shard.image;
   if (!asked.topics) {
     for (const auto& [name, id] : image.names()) {
       const auto& topic = *image.find_topic(id);
       for (std::int32_t p = 0; p < topic.partition_count(); ++p)
-        ask_topic(items, image, topic, partition_id{p}, home.node_id());
+        ask_topic(items, image, topic, partition_id{p}, shard.node_id());
     }
     return items;
   }
   for (const auto& t : *asked.topics) {
     const auto* topic = image.find_topic(t.topic);
     if (topic == nullptr) continue;
-    for (const auto p : t.partitions) ask_topic(items, image, *topic, p, home.node_id());
+    for (const auto p : t.partitions) ask_topic(items, image, *topic, p, shard.node_id());
   }
   return items;
 }
@@ -168,12 +168,12 @@ void answer(request& r, const std::vector<size_question>& filled, const std::vec
 void handle_describe_log_dirs(request_ptr r) {
   describe_log_dirs_request asked;
   if (!r->decode(asked)) return;
-  auto& home = r->home();
-  auto items = questions(home, asked);
+  auto& shard = r->home();
+  auto items = questions(shard, asked);
   const bool wants_outlook = asked.topics && asks_for_addition(asked) && may_see_addition(*r);
   for (auto& q : items) q.wants_outlook = wants_outlook;
   scatter<size_question>::run(
-      home, std::move(items), measure, [r = std::move(r)](std::vector<size_question> filled) mutable {
+      shard, std::move(items), measure, [r = std::move(r)](std::vector<size_question> filled) mutable {
         // statfs of a sick disk may hang, so a worker asks.
         auto space = std::make_shared<std::vector<directory_space>>();
         auto& self = r->home();
@@ -205,17 +205,17 @@ void begin_move(shard_state& owner, move_question& q, unique_function<void()> fi
 }
 
 // A partition that is named for several directories goes to the last.
-std::vector<move_question> questions(const shard_state& home, const alter_replica_log_dirs_request& asked) {
+std::vector<move_question> questions(const shard_state& shard, const alter_replica_log_dirs_request& asked) {
   std::map<std::pair<std::string_view, partition_id>, move_question> items;
   for (const auto& d : asked.dirs) {
-    const auto directory = home.options.server->storage->find_directory(d.path);
+    const auto directory = shard.options.server->storage->find_directory(d.path);
     for (const auto& t : d.topics) {
       for (const auto p : t.partitions) {
-        auto q = ask_partition<move_question>(*home.image, t.name, p);
+        auto q = ask_partition<move_question>(*shard.image, t.name, p);
         q.topic = t.name;
         q.directory = directory.value_or(0);
         if (!directory) q.error = error_code::log_dir_not_found;
-        if (directory && home.storage().is_failed(*directory)) q.error = error_code::kafka_storage_error;
+        if (directory && shard.storage().is_failed(*directory)) q.error = error_code::kafka_storage_error;
         items.insert_or_assign({t.name, p}, std::move(q));
       }
     }
@@ -240,19 +240,19 @@ void answer_moves(request& r, const std::vector<move_question>& filled) {
 
 // A partition that doesn't exist yet has no owner: all shards are told which directory it gets, and then `done` runs
 // here.
-void tell_all(shard_state& home, std::vector<move_question> strangers, unique_function<void()> done) {
+void tell_all(shard_state& shard, std::vector<move_question> strangers, unique_function<void()> done) {
   if (strangers.empty()) return done();
   struct telling {
     std::vector<move_question> strangers;
     std::uint32_t left;
     unique_function<void()> done;
   };
-  auto t = std::make_shared<telling>(telling{std::move(strangers), home.shard_count(), std::move(done)});
-  for (std::uint32_t i = 0; i < home.shard_count(); ++i) {
-    home.env.post(shard_id{i}, [t, to = home.id()](shard& s) {
+  auto t = std::make_shared<telling>(telling{std::move(strangers), shard.shard_count(), std::move(done)});
+  for (std::uint32_t i = 0; i < shard.shard_count(); ++i) {
+    shard.env.post(shard_id{i}, [t, to = shard.id()](broker::shard& s) {
       auto& here = s.state();
       for (const auto& q : t->strangers) here.partitions.prefer_directory({q.topic, q.partition}, q.directory);
-      here.env.post(to, [t](shard&) {
+      here.env.post(to, [t](broker::shard&) {
         JD_ASSERT(t->left > 0, t->strangers.size());
         if (--t->left == 0) t->done();
       });
@@ -265,13 +265,13 @@ void tell_all(shard_state& home, std::vector<move_question> strangers, unique_fu
 void handle_alter_replica_log_dirs(request_ptr r) {
   alter_replica_log_dirs_request asked;
   if (!r->decode(asked)) return;
-  auto& home = r->home();
-  auto items = questions(home, asked);
+  auto& shard = r->home();
+  auto items = questions(shard, asked);
   std::vector<move_question> strangers;
   for (const auto& q : items) {
     if (q.error == error_code::unknown_topic_or_partition && q.partition.value() >= 0) strangers.push_back(q);
   }
-  tell_all(home, std::move(strangers), [r = std::move(r), items = std::move(items)]() mutable {
+  tell_all(shard, std::move(strangers), [r = std::move(r), items = std::move(items)]() mutable {
     auto& self = r->home();
     scatter<move_question>::run(self, std::move(items), begin_move,
                                 [r = std::move(r)](std::vector<move_question> filled) { answer_moves(*r, filled); });

@@ -37,11 +37,11 @@ class metadata_answer {
  public:
   metadata_answer(const request& r, const metadata_request& asked, std::string_view listener)
       : r_(r), image_(r.home().image), asked_(asked), listener_(listener), version_(r.version()) {
-    const auto& home = r.home();
-    add_brokers(home);
-    message_.cluster_id = home.options.server->cluster_id;
+    const auto& shard = r.home();
+    add_brokers(shard);
+    message_.cluster_id = shard.options.server->cluster_id;
     // Every broker forwards requests for the controller, so clients may send them to this one.
-    message_.controller_id = home.node_id();
+    message_.controller_id = shard.node_id();
     if (asked.include_cluster_authorized_operations)
       message_.cluster_authorized_operations = operations_on(r, resource_type::cluster, metadata::cluster_resource);
   }
@@ -87,9 +87,9 @@ class metadata_answer {
     row.is_internal = is_internal_topic(name);
   }
 
-  void add_brokers(const shard_state& home) {
+  void add_brokers(const shard_state& shard) {
     for (const auto& [id, b] : image_->brokers()) {
-      const auto* endpoint = home.is_named(*b) ? endpoint_of(*b, listener_) : nullptr;
+      const auto* endpoint = shard.is_named(*b) ? endpoint_of(*b, listener_) : nullptr;
       if (endpoint == nullptr) continue;
       auto& row = message_.brokers.emplace_back();
       row.node_id = id;
@@ -190,18 +190,18 @@ std::vector<std::string> missing_topics(const request& r, const metadata_request
   return missing;
 }
 
-bool has_lost_leader(const shard_state& home, const metadata::topic& topic) {
+bool has_lost_leader(const shard_state& shard, const metadata::topic& topic) {
   for (partition_id p{0}; p.value() < topic.partition_count(); p = partition_id{p.value() + 1}) {
-    if (home.forwarding->leaders().is_lost(topic.partition(p).leader)) return true;
+    if (shard.forwarding->leaders().is_lost(topic.partition(p).leader)) return true;
   }
   return false;
 }
 
 // Whether a partition of the requested topics has lost its leader, so that another broker is about to lead it.
-bool will_have_other_leaders(const shard_state& home, const metadata_request& asked) {
-  if (!home.forwarding->leaders().are_any()) return false;
-  const auto& image = *home.image;
-  const auto is_it = [&](const metadata::topic* topic) { return topic != nullptr && has_lost_leader(home, *topic); };
+bool will_have_other_leaders(const shard_state& shard, const metadata_request& asked) {
+  if (!shard.forwarding->leaders().are_any()) return false;
+  const auto& image = *shard.image;
+  const auto is_it = [&](const metadata::topic* topic) { return topic != nullptr && has_lost_leader(shard, *topic); };
   if (!asked.topics) {
     return std::any_of(image.names().begin(), image.names().end(),
                        [&](const auto& named) { return is_it(image.find_topic(named.value)); });
@@ -235,9 +235,9 @@ void answer_with_created(request_ptr r) {
 // The answer waits for the new topics. A producer would else pause before it asks again, librdkafka for a tenth of a
 // second, and some clients ask only once (kafka-go's groups).
 void create_and_answer(request_ptr r, std::vector<std::string> missing) {
-  auto& home = r->home();
+  auto& shard = r->home();
   hold_until_done(
-      std::move(r), home.timers, home.now.steady + created_within,
+      std::move(r), shard.timers, shard.now.steady + created_within,
       [&missing](const request& it, auto done) { auto_create_topics(it, missing, std::move(done)); },
       answer_with_created);
 }
@@ -251,8 +251,8 @@ void read_again(request_ptr r) {
 }
 
 void answer_when_led(request_ptr r, const metadata_request& asked) {
-  auto& home = r->home();
-  if (will_have_other_leaders(home, asked)) return home.forwarding->leaders().wait(std::move(r), read_again);
+  auto& shard = r->home();
+  if (will_have_other_leaders(shard, asked)) return shard.forwarding->leaders().wait(std::move(r), read_again);
   std::vector<std::string> missing;
   if (wants_creation(*r, asked)) missing = missing_topics(*r, asked);
   missing.empty() ? answer(*r, asked) : create_and_answer(std::move(r), std::move(missing));
@@ -261,10 +261,10 @@ void answer_when_led(request_ptr r, const metadata_request& asked) {
 void answer_when_made(request_ptr r) {
   metadata_request asked;
   if (!r->decode(asked)) return;
-  auto& home = r->home();
-  if (home.image->brokers().size() <= 1) return answer_when_led(std::move(r), asked);
-  const auto leaders = leaders_of(*home.image, asked);
-  home.forwarding->leaders().make_sure(std::move(r), leaders, read_again);
+  auto& shard = r->home();
+  if (shard.image->brokers().size() <= 1) return answer_when_led(std::move(r), asked);
+  const auto leaders = leaders_of(*shard.image, asked);
+  shard.forwarding->leaders().make_sure(std::move(r), leaders, read_again);
 }
 
 }  // namespace

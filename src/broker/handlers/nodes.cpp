@@ -11,15 +11,16 @@ namespace {
 
 // `reply` runs at home.
 void ask_member(request_ptr r, broker_request asked, void (*reply)(request&, const broker_answer&)) {
-  auto& home = r->home();
-  home.env.post(shard_zero, [r = std::move(r), asked = std::move(asked), reply, to = home.id()](shard& s) mutable {
-    auto& zero = s.state();
-    auto* member = zero.metadata.get();
-    JD_ASSERT(member != nullptr, to.value());
-    member->on_request(asked, [&zero, r = std::move(r), reply, to](const broker_answer& answer) mutable {
-      zero.env.post(to, [r = std::move(r), reply, answer](shard&) { reply(*r, answer); });
-    });
-  });
+  auto& shard = r->home();
+  shard.env.post(shard_zero,
+                 [r = std::move(r), asked = std::move(asked), reply, to = shard.id()](broker::shard& s) mutable {
+                   auto& zero = s.state();
+                   auto* member = zero.metadata.get();
+                   JD_ASSERT(member != nullptr, to.value());
+                   member->on_request(asked, [&zero, r = std::move(r), reply, to](const broker_answer& answer) mutable {
+                     zero.env.post(to, [r = std::move(r), reply, answer](broker::shard&) { reply(*r, answer); });
+                   });
+                 });
 }
 
 }  // namespace
@@ -52,8 +53,8 @@ void handle_broker_heartbeat(request_ptr r) {
 void handle_alter_partition(request_ptr r) {
   auto d = std::make_shared<isr_decision>();
   if (!r->decode(d->asked)) return;
-  auto& home = r->home();
-  decide_isr(home, d, [d, r = std::move(r)] { r->respond(d->reply); });
+  auto& shard = r->home();
+  decide_isr(shard, d, [d, r = std::move(r)] { r->respond(d->reply); });
 }
 
 namespace {

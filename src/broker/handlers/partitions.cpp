@@ -143,17 +143,17 @@ void handle_offset_for_leader_epoch(request_ptr r) {
   auto op = std::make_unique<operation<protocol::offset_for_leader_epoch_request>>();
   op->r = std::move(r);
   if (!op->r->decode(op->asked)) return;
-  auto& home = op->r->home();
+  auto& shard = op->r->home();
   std::vector<epoch_question> items;
   for (const auto& t : op->asked.topics) {
     for (const auto& p : t.partitions) {
-      auto& q = items.emplace_back(ask_partition<epoch_question>(*home.image, t.topic, p.partition));
+      auto& q = items.emplace_back(ask_partition<epoch_question>(*shard.image, t.topic, p.partition));
       q.current_leader_epoch = p.current_leader_epoch;
       q.asked = p.leader_epoch;
     }
   }
   scatter<epoch_question>::run(
-      home, std::move(items), find_epoch_end,
+      shard, std::move(items), find_epoch_end,
       [op = std::move(op)](std::vector<epoch_question> filled) { answer_epochs(*op->r, op->asked, filled); });
 }
 
@@ -161,12 +161,12 @@ void handle_delete_records(request_ptr r) {
   auto op = std::make_unique<delete_operation>();
   op->r = std::move(r);
   if (!op->r->decode(op->asked)) return;
-  auto& home = op->r->home();
+  auto& shard = op->r->home();
   std::vector<delete_question> items;
   for (const auto& t : op->asked.topics) {
     for (const auto& p : t.partitions) {
       const auto [number, is_new] = op->named.number_of(t.name, p.partition_index);
-      if (is_new) items.push_back(ask_partition<delete_question>(*home.image, t.name, p.partition_index));
+      if (is_new) items.push_back(ask_partition<delete_question>(*shard.image, t.name, p.partition_index));
       JD_ASSERT(number < items.size(), number, items.size());
       items[number].before = p.offset;  // if a partition is named twice, the last offset counts
       items[number].at_most = duration_of_ms(op->asked.timeout_ms);
@@ -174,7 +174,7 @@ void handle_delete_records(request_ptr r) {
     }
   }
   scatter<delete_question>::run(
-      home, std::move(items), delete_before,
+      shard, std::move(items), delete_before,
       [op = std::move(op)](std::vector<delete_question> filled) { answer_deletes(*op, filled); });
 }
 
@@ -182,17 +182,17 @@ void handle_describe_producers(request_ptr r) {
   auto op = std::make_unique<operation<protocol::describe_producers_request>>();
   op->r = std::move(r);
   if (!op->r->decode(op->asked)) return;
-  auto& home = op->r->home();
+  auto& shard = op->r->home();
   std::vector<producers_question> items;
   for (const auto& t : op->asked.topics) {
     for (const auto partition : t.partition_indexes) {
-      auto& q = items.emplace_back(ask_partition<producers_question>(*home.image, t.name, partition));
+      auto& q = items.emplace_back(ask_partition<producers_question>(*shard.image, t.name, partition));
       if (q.error != error_code::none) q.error_message = "there is no such topic and partition";
       if (!is_legal_topic_name(t.name)) q.error = error_code::invalid_topic_exception;
     }
   }
   scatter<producers_question>::run(
-      home, std::move(items), list_producers,
+      shard, std::move(items), list_producers,
       [op = std::move(op)](std::vector<producers_question> filled) { answer_producers(*op->r, op->asked, filled); });
 }
 

@@ -187,31 +187,33 @@ class produce_operation {
 
   // The jobs in flight own `op`, and take it home with them, so that it is never destroyed on another thread.
   static void send_jobs(const ptr& op) {
-    auto& home = op->r_->home();
+    auto& shard = op->r_->home();
     op->jobs_left_ = op->jobs_.size();
     for (auto& [owner, job] : std::exchange(op->jobs_, {})) {
-      if (owner == home.id()) {
+      if (owner == shard.id()) {
         job->done = [op](append_job_ptr filled) { take(op, std::move(filled)); };
-        home.partitions.append(std::move(job));
+        shard.partitions.append(std::move(job));
       } else {
-        post_job(home, owner, std::move(job), op);
+        post_job(shard, owner, std::move(job), op);
       }
     }
   }
 
-  static void post_job(shard_state& home, shard_id owner, append_job_ptr job, const ptr& op) {
-    home.env.post(owner, [job = std::move(job), op = op, to = home.id(), payer = op->r_->payer()](shard& s) mutable {
-      auto& there = s.state();
-      for (const auto& item : job->items) {
-        JD_ASSERT(there.owner_of(item.topic_id, item.partition) == there.id(), item.partition.value());
-      }
-      const paid_time paid(there.quotas, std::move(payer));
-      job->done = [op = std::move(op), to, &there](append_job_ptr filled) mutable {
-        there.env.post(
-            to, [op = std::move(op), filled = std::move(filled)](shard&) mutable { take(op, std::move(filled)); });
-      };
-      there.partitions.append(std::move(job));
-    });
+  static void post_job(shard_state& shard, shard_id owner, append_job_ptr job, const ptr& op) {
+    shard.env.post(owner,
+                   [job = std::move(job), op = op, to = shard.id(), payer = op->r_->payer()](broker::shard& s) mutable {
+                     auto& there = s.state();
+                     for (const auto& item : job->items) {
+                       JD_ASSERT(there.owner_of(item.topic_id, item.partition) == there.id(), item.partition.value());
+                     }
+                     const paid_time paid(there.quotas, std::move(payer));
+                     job->done = [op = std::move(op), to, &there](append_job_ptr filled) mutable {
+                       there.env.post(to, [op = std::move(op), filled = std::move(filled)](broker::shard&) mutable {
+                         take(op, std::move(filled));
+                       });
+                     };
+                     there.partitions.append(std::move(job));
+                   });
   }
 
   static void take(const ptr& op, append_job_ptr filled) {
@@ -245,8 +247,8 @@ class produce_operation {
   }
 
   static void conclude(const ptr& op) {
-    auto& home = op->r_->home();
-    if (op->asked_.acks == 0 || !is_leaving(*home.image, home.node_id())) return op->finish();
+    auto& shard = op->r_->home();
+    if (op->asked_.acks == 0 || !is_leaving(*shard.image, shard.node_id())) return op->finish();
     auto* from = op->connection();
     if (from == nullptr || from->produces.is_first(op->turn_)) return pass_on(op);
     const auto turn = op->turn_;
@@ -254,17 +256,17 @@ class produce_operation {
   }
 
   static void pass_on(const ptr& op) {
-    auto& home = op->r_->home();
+    auto& shard = op->r_->home();
     const auto from = op->r_->connection();
     const auto turn = op->turn_;
-    relay_refused(home, op->asked_, op->r_->version(), op->answer_, op->relayed_, [op] { op->finish(); });
-    end_turn(home, from, turn);
+    relay_refused(shard, op->asked_, op->r_->version(), op->answer_, op->relayed_, [op] { op->finish(); });
+    end_turn(shard, from, turn);
   }
 
   broker::connection* connection() const { return r_->home().find_connection(r_->connection()); }
 
-  static void end_turn(shard_state& home, connection_id id, produce_turns::number turn) {
-    auto* from = home.find_connection(id);
+  static void end_turn(shard_state& shard, connection_id id, produce_turns::number turn) {
+    auto* from = shard.find_connection(id);
     if (from == nullptr) return;
     if (auto next = from->produces.end(turn)) next();
   }

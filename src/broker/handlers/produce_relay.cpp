@@ -54,7 +54,7 @@ void add(share& to, const produce_request::topic_produce_data& topic,
   to.rows.push_back(&row);
 }
 
-std::map<broker_id, share> shares_of(const shard_state& home, const produce_request& asked, produce_response& answer) {
+std::map<broker_id, share> shares_of(const shard_state& shard, const produce_request& asked, produce_response& answer) {
   std::map<broker_id, share> shares;
   // The client's request without its records.
   share empty;
@@ -63,13 +63,13 @@ std::map<broker_id, share> shares_of(const shard_state& home, const produce_requ
   empty.request.timeout_ms = asked.timeout_ms;
   for (std::size_t i = 0; i < asked.topic_data.size(); ++i) {
     const auto& topic = asked.topic_data[i];
-    const auto* known = topic_of(*home.image, topic.topic_id, topic.name);
+    const auto* known = topic_of(*shard.image, topic.topic_id, topic.name);
     for (std::size_t j = 0; j < topic.partition_data.size(); ++j) {
       const auto& part = topic.partition_data[j];
       auto& row = answer.responses[i].partition_responses[j];
       if (known == nullptr || !known->has(part.index) || !may_be_sent_on(row, part)) continue;
       const broker_id leader = known->partition(part.index).leader;
-      if (leader.value() >= 0 && leader != home.node_id())
+      if (leader.value() >= 0 && leader != shard.node_id())
         add(shares.try_emplace(leader, empty).first->second, topic, part, row);
     }
   }
@@ -91,11 +91,11 @@ void take_answer(relay& r, const share& of, const std::shared_ptr<buffer>& frame
 
 }  // namespace
 
-void relay_refused(shard_state& home, const produce_request& asked, std::int16_t version, produce_response& answer,
+void relay_refused(shard_state& shard, const produce_request& asked, std::int16_t version, produce_response& answer,
                    std::vector<std::shared_ptr<buffer>>& kept, unique_function<void()> done) {
   JD_ASSERT(answer.responses.size() == asked.topic_data.size(), answer.responses.size(), asked.topic_data.size());
   auto r = std::make_shared<relay>();
-  r->shares = shares_of(home, asked, answer);
+  r->shares = shares_of(shard, asked, answer);
   r->left = r->shares.size();
   r->kept = &kept;
   if (r->left == 0) return done();
@@ -108,11 +108,12 @@ void relay_refused(shard_state& home, const produce_request& asked, std::int16_t
     protocol::request_header header;
     header.api_version = version;
     auto frame = protocol::encode_request_frame(std::move(header), of.request);
-    const auto to = home.address_of_broker(leader);
+    const auto to = shard.address_of_broker(leader);
     if (frame && to) {
-      home.env.call_peer(*to, peer_lane::relay, std::move(*frame), ended);
+      shard.env.call_peer(*to, peer_lane::relay, std::move(*frame), ended);
     } else {
-      home.env.post(home.id(), [ended](shard&) { ended(fail(errc::unreachable, "nobody knows where it is")); });
+      shard.env.post(shard.id(),
+                     [ended](broker::shard&) { ended(fail(errc::unreachable, "nobody knows where it is")); });
     }
   }
 }

@@ -23,8 +23,8 @@ producer_id take_next(producer_id_block& block) {
 }
 
 // Answers all callers that waited for the block, which came or failed to come.
-void block_arrived(shard_state& home, const result<void>& outcome, const producer_id_block& got) {
-  auto& block = home.producer_ids;
+void block_arrived(shard_state& shard, const result<void>& outcome, const producer_id_block& got) {
+  auto& block = shard.producer_ids;
   // The last block is used up: no id is given twice, and none is dropped.
   JD_ASSERT(block.requested && block.next >= block.end, block.next.value(), block.end.value());
   block.requested = false;
@@ -35,7 +35,7 @@ void block_arrived(shard_state& home, const result<void>& outcome, const produce
   }
   for (auto& then : std::exchange(block.waiting, {})) {
     if (outcome) {
-      take_producer_id(home, std::move(then));
+      take_producer_id(shard, std::move(then));
     } else {
       then(std::nullopt);
     }
@@ -50,36 +50,36 @@ producer_id_block block_of(const controller::producer_ids& given) {
 }
 
 // The active controller coordinates transactions, and needs ids for new producers, whether it is a broker or not.
-void take_block_here(shard_state& home) {
+void take_block_here(shard_state& shard) {
   auto given = std::make_shared<controller::producer_ids>();
   submit_metadata(
-      home,
+      shard,
       [given](const metadata::image& image, random_source&) {
         auto decided = controller::allocate_producer_ids(image);
         *given = std::move(decided.reply);
         return std::move(decided.records);
       },
-      [&home, given](const result<void>& outcome) {
-        if (!outcome) return block_arrived(home, outcome, {});
-        if (!given->outcome.ok()) return block_arrived(home, fail(errc::busy, *given->outcome.message), {});
-        block_arrived(home, {}, block_of(*given));
+      [&shard, given](const result<void>& outcome) {
+        if (!outcome) return block_arrived(shard, outcome, {});
+        if (!given->outcome.ok()) return block_arrived(shard, fail(errc::busy, *given->outcome.message), {});
+        block_arrived(shard, {}, block_of(*given));
       });
 }
 
-void request_block(shard_state& home) {
-  if (home.controller.is_here) return take_block_here(home);
-  const auto* self = home.image->find_broker(home.node_id());
+void request_block(shard_state& shard) {
+  if (shard.controller.is_here) return take_block_here(shard);
+  const auto* self = shard.image->find_broker(shard.node_id());
   protocol::allocate_producer_ids_request asked;
-  asked.broker_id = home.node_id();
+  asked.broker_id = shard.node_id();
   asked.broker_epoch = self != nullptr ? self->epoch : broker_epoch{};
-  ask_here(home, {}, allocate_version, protocol::message_ref::of(asked), [&home](bytes_view frame) {
+  ask_here(shard, {}, allocate_version, protocol::message_ref::of(asked), [&shard](bytes_view frame) {
     const auto answer = protocol::decode_response<protocol::allocate_producer_ids_response>(frame, allocate_version);
-    if (!answer) return block_arrived(home, answer.error(), {});
+    if (!answer) return block_arrived(shard, answer.error(), {});
     const auto& body = answer->body;
     if (body.error_code != error_code::none) {
-      return block_arrived(home, fail(errc::busy, std::string(protocol::name_of(body.error_code))), {});
+      return block_arrived(shard, fail(errc::busy, std::string(protocol::name_of(body.error_code))), {});
     }
-    block_arrived(home, {}, block_of({{}, body.producer_id_start, body.producer_id_len}));
+    block_arrived(shard, {}, block_of({{}, body.producer_id_start, body.producer_id_len}));
   });
 }
 
@@ -109,11 +109,11 @@ void handle_allocate_producer_ids(request_ptr r) {
       answer_allocation);
 }
 
-void take_producer_id(shard_state& home, unique_function<void(std::optional<producer_id>)> then) {
-  auto& block = home.producer_ids;
+void take_producer_id(shard_state& shard, unique_function<void(std::optional<producer_id>)> then) {
+  auto& block = shard.producer_ids;
   if (block.next < block.end) return then(take_next(block));
   block.waiting.push_back(std::move(then));
-  if (!std::exchange(block.requested, true)) request_block(home);
+  if (!std::exchange(block.requested, true)) request_block(shard);
 }
 
 }  // namespace jackdaw::broker

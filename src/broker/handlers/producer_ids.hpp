@@ -12,6 +12,6 @@ namespace jackdaw::broker {
 class shard_state;
 
 // `then` runs once on this thread, at once or later. Nothing: no controller gave ids; the producer may ask again.
-void take_producer_id(shard_state& home, unique_function<void(std::optional<producer_id>)> then);
+void take_producer_id(shard_state& shard, unique_function<void(std::optional<producer_id>)> then);
 
 }  // namespace jackdaw::broker

@@ -90,9 +90,9 @@ void handle_elect_leaders(request_ptr r) {
   auto c = std::make_unique<election_change>();
   c->r = std::move(r);
   if (!c->r->decode(c->asked)) return;
-  auto& home = c->r->home();
-  auto unknown = c->r->is_refused() ? std::vector<controller::partition_number>{} : leaderless(*home.image, c->asked);
-  measure_logs(home, std::move(unknown), [c = std::move(c)](controller::log_extents extents) mutable {
+  auto& shard = c->r->home();
+  auto unknown = c->r->is_refused() ? std::vector<controller::partition_number>{} : leaderless(*shard.image, c->asked);
+  measure_logs(shard, std::move(unknown), [c = std::move(c)](controller::log_extents extents) mutable {
     c->extents = std::move(extents);
     run_change(
         std::move(c),

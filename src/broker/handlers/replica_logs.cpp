@@ -62,8 +62,8 @@ void handle_get_replica_log_info(request_ptr r) {
       }
     }
   }
-  auto& home = r->home();
-  scatter<log_question>::run(home, std::move(items), measure_log,
+  auto& shard = r->home();
+  scatter<log_question>::run(shard, std::move(items), measure_log,
                              [r = std::move(r), has_more](const std::vector<log_question>& found) {
                                get_replica_log_info_response message;
                                message.broker_epoch = epoch_of_this_process(r->home());
@@ -121,10 +121,10 @@ class measurement {
 
 }  // namespace
 
-void measure_logs(shard_state& home, std::vector<controller::partition_number> which,
+void measure_logs(shard_state& shard, std::vector<controller::partition_number> which,
                   unique_function<void(controller::log_extents)> done) {
   std::map<broker_id, get_replica_log_info_request> asked;
-  const auto& image = *home.image;
+  const auto& image = *shard.image;
   if (which.size() > measured_max) which.resize(measured_max);
   for (const auto& [topic, p] : which) {
     const auto* state = image.find_partition(topic, p);
@@ -140,9 +140,9 @@ void measure_logs(shard_state& home, std::vector<controller::partition_number> w
   }
   if (asked.empty()) return done({});
   const auto m = std::make_shared<measurement>(asked.size(), which, std::move(done));
-  home.timers.schedule(home.now.steady + patience, [m] { m->end(); });
+  shard.timers.schedule(shard.now.steady + patience, [m] { m->end(); });
   for (const auto& [id, request] : asked) {
-    call_broker(home, id, log_info_version, protocol::message_ref::of(request),
+    call_broker(shard, id, log_info_version, protocol::message_ref::of(request),
                 [m, who = id](bytes_view frame) { m->answered(who, frame); });
   }
 }

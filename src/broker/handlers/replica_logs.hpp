@@ -12,7 +12,7 @@ namespace jackdaw::broker {
 
 // Asks the brokers that serve for their logs of these partitions. `done` runs once on this thread, at once or within a
 // second, with what was answered till then; with nothing while a broker of an older release is registered.
-void measure_logs(shard_state& home, std::vector<controller::partition_number> which,
+void measure_logs(shard_state& shard, std::vector<controller::partition_number> which,
                   unique_function<void(controller::log_extents)> done);
 
 // On shard 0 of the active controller, again and again: looks for partitions that wait for their longest log, and has

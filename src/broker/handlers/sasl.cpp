@@ -22,38 +22,38 @@ constexpr std::int16_t handshake_version_requests = 1;  // before: bare tokens f
 
 // The cluster's state says what is known of a user. Before there is an active controller it may be old, or not there at
 // all, and controllers have to log in to each other all the same.
-std::optional<metadata::scram_credential> credential_of_user(const shard_state& home,
+std::optional<metadata::scram_credential> credential_of_user(const shard_state& shard,
                                                              const security::login_policy& policy,
                                                              const metadata::scram_user& who) {
-  const auto* known = home.image->find_credential(who);
+  const auto* known = shard.image->find_credential(who);
   const auto own = policy.controllers.find(who);
-  const bool is_state_known = home.controller.id != broker_id{};
+  const bool is_state_known = shard.controller.id != broker_id{};
   if (own != policy.controllers.end() && (known == nullptr || !is_state_known)) return own->second;
   return known == nullptr ? std::optional<metadata::scram_credential>() : *known;
 }
 
-std::unique_ptr<security::sasl_exchange> exchange_of(shard_state& home, const security::login_policy& policy,
+std::unique_ptr<security::sasl_exchange> exchange_of(shard_state& shard, const security::login_policy& policy,
                                                      std::string_view mechanism) {
   if (mechanism == security::node_mechanism)
-    return security::make_node_exchange(security::password_for_nodes(home.server().login_secret));
-  if (mechanism == security::oauth_mechanism) return security::make_oauth_exchange(policy.tokens, home.now.wall);
+    return security::make_node_exchange(security::password_for_nodes(shard.server().login_secret));
+  if (mechanism == security::oauth_mechanism) return security::make_oauth_exchange(policy.tokens, shard.now.wall);
   const auto scram = security::scram_mechanism_named(mechanism);
   if (!scram && policy.stored_for_plain.empty()) return security::make_plain_exchange(policy.users);
   if (!scram) {
     return security::make_plain_exchange(policy.users,
-                                         [&home, &policy](const std::string& user, std::string_view password) {
-                                           return home.secrets.is_password_of(policy, user, password);
+                                         [&shard, &policy](const std::string& user, std::string_view password) {
+                                           return shard.secrets.is_password_of(policy, user, password);
                                          });
   }
-  const auto& secret = home.server().login_secret;
+  const auto& secret = shard.server().login_secret;
   return security::make_scram_exchange(
       *scram,
-      [&home, &policy, scram](const std::string& user) {
-        return credential_of_user(home, policy, {user, *scram});
+      [&shard, &policy, scram](const std::string& user) {
+        return credential_of_user(shard, policy, {user, *scram});
       },
-      security::nonce_of(secret, to_string(random_uuid(home.random))), secret,
-      [&home, scram](const std::string& id) {
-        return home.secrets.credential_of_token({id, *scram});
+      security::nonce_of(secret, to_string(random_uuid(shard.random))), secret,
+      [&shard, scram](const std::string& id) {
+        return shard.secrets.credential_of_token({id, *scram});
       });
 }
 
@@ -64,13 +64,13 @@ std::string told_reason(std::string_view mechanism) {
          std::string(mechanism);
 }
 
-duration delay_of_refusal(const shard_state& home) {
-  return duration_of_ms(home.config().failed_authentication_delay_ms);
+duration delay_of_refusal(const shard_state& shard) {
+  return duration_of_ms(shard.config().failed_authentication_delay_ms);
 }
 
-void log_refusal(shard_state& home, const connection& c, const sasl_outcome& login) {
-  ++home.activity.connections[c.info.listener].refused_logins;
-  home.refused_logins.tell({c.info.listener, c.login->mechanism(), c.info.peer_address, login.user, login.reason});
+void log_refusal(shard_state& shard, const connection& c, const sasl_outcome& login) {
+  ++shard.activity.connections[c.info.listener].refused_logins;
+  shard.refused_logins.tell({c.info.listener, c.login->mechanism(), c.info.peer_address, login.user, login.reason});
 }
 
 // The user that a client logged in as, and what ends the login.
@@ -81,38 +81,38 @@ struct proven_login {
 };
 
 // Nothing if the client's delegation token has ended during the login.
-std::optional<proven_login> proven_by(const shard_state& home, const connection& c, const sasl_outcome& login) {
+std::optional<proven_login> proven_by(const shard_state& shard, const connection& c, const sasl_outcome& login) {
   if (c.login->mechanism() == security::node_mechanism)
     return proven_login{{std::string(node_principal_type), login.user}, c.login->mechanism(), std::nullopt};
   if (!login.has_token) {
     const auto lasts_ms = login.lasts_ms != 0 ? std::optional(login.lasts_ms) : std::nullopt;
     return proven_login{{"User", login.user}, c.login->mechanism(), lasts_ms};
   }
-  const auto* token = home.image->tokens().find(login.user);
+  const auto* token = shard.image->tokens().find(login.user);
   if (token == nullptr) return std::nullopt;
   const std::string& owner = (*token)->owner;
   const auto colon = owner.find(':');
   return proven_login{{owner.substr(0, colon), owner.substr(colon + 1)},
                       std::string(token_proof),
-                      (*token)->expires.value - home.now.wall.value};
+                      (*token)->expires.value - shard.now.wall.value};
 }
 
-void let_in(const shard_state& home, connection& c, proven_login login) {
-  c.from = home.caller_on(c.info, std::move(login.who), std::move(login.proof));
-  if (login.lasts_ms) c.login->end_within(*login.lasts_ms, home.now.steady);
+void let_in(const shard_state& shard, connection& c, proven_login login) {
+  c.from = shard.caller_on(c.info, std::move(login.who), std::move(login.proof));
+  if (login.lasts_ms) c.login->end_within(*login.lasts_ms, shard.now.steady);
   c.quotas.reset();  // quotas and rights belong to the user
   c.rights.reset();
 }
 
 // With the outcome `done` the connection belongs to the user. A client that logs in again on its connection must stay
 // the same user, by whichever mechanism (KIP-368).
-sasl_outcome step(const shard_state& home, connection& c, bytes_view token) {
+sasl_outcome step(const shard_state& shard, connection& c, bytes_view token) {
   const bool was_in = c.login->is_in();
-  auto outcome = c.login->step(as_text(token), home.now.steady);
+  auto outcome = c.login->step(as_text(token), shard.now.steady);
   if (outcome.what != sasl_outcome::state::done) return outcome;
-  auto login = proven_by(home, c, outcome);
+  auto login = proven_by(shard, c, outcome);
   if (login && (!was_in || login->who == c.from->who)) {
-    let_in(home, c, *std::move(login));
+    let_in(shard, c, *std::move(login));
     return outcome;
   }
   c.login->refuse();
@@ -123,29 +123,29 @@ sasl_outcome step(const shard_state& home, connection& c, bytes_view token) {
 
 // `then` gets the connection once step() can take the token without delay; null if the connection or its login has
 // ended meanwhile.
-void when_derived(shard_state& home, connection& c, bytes_view token, unique_function<void(connection*)> then) {
+void when_derived(shard_state& shard, connection& c, bytes_view token, unique_function<void(connection*)> then) {
   const auto question = c.login->question_in(as_text(token));
   if (!question) return then(&c);
   c.login->set_waiting(true);
-  home.secrets.derive(c.login->policy(), c.login->mechanism(), *question,
-                      [&home, id = c.info.id, then = std::move(then)]() mutable {
-                        auto* now = home.find_connection(id);
-                        if (now != nullptr) now->login->set_waiting(false);
-                        then(now != nullptr && now->login->is_exchanging() ? now : nullptr);
-                      });
+  shard.secrets.derive(c.login->policy(), c.login->mechanism(), *question,
+                       [&shard, id = c.info.id, then = std::move(then)]() mutable {
+                         auto* now = shard.find_connection(id);
+                         if (now != nullptr) now->login->set_waiting(false);
+                         then(now != nullptr && now->login->is_exchanging() ? now : nullptr);
+                       });
 }
 
 void answer_token(request_ptr r, connection& c, bytes_view token) {
-  auto& home = r->home();
+  auto& shard = r->home();
   protocol::sasl_authenticate_response message;
   message.error_message.reset();
-  const auto outcome = step(home, c, token);
+  const auto outcome = step(shard, c, token);
   if (outcome.what == sasl_outcome::state::failed) {
-    log_refusal(home, c, outcome);
+    log_refusal(shard, c, outcome);
     message.error_code = error_code::sasl_authentication_failed;
     message.error_message = r->keep(told_reason(c.login->mechanism()));
-    home.timers.schedule(home.now.steady + delay_of_refusal(home),
-                         [r = std::move(r), message] { r->respond(message); });
+    shard.timers.schedule(shard.now.steady + delay_of_refusal(shard),
+                          [r = std::move(r), message] { r->respond(message); });
     return;
   }
   if (outcome.what == sasl_outcome::state::done) {
@@ -156,11 +156,11 @@ void answer_token(request_ptr r, connection& c, bytes_view token) {
   r->respond(message);
 }
 
-void answer_bare_token(shard_state& home, connection& from, bytes_view token, reply_sink sink) {
-  const auto outcome = step(home, from, token);
+void answer_bare_token(shard_state& shard, connection& from, bytes_view token, reply_sink sink) {
+  const auto outcome = step(shard, from, token);
   if (outcome.what == sasl_outcome::state::failed) {
-    log_refusal(home, from, outcome);
-    home.timers.schedule(home.now.steady + delay_of_refusal(home), [sink = std::move(sink)]() mutable {
+    log_refusal(shard, from, outcome);
+    shard.timers.schedule(shard.now.steady + delay_of_refusal(shard), [sink = std::move(sink)]() mutable {
       sink(reply::close_connection("its login was refused"));
     });
     return;
@@ -223,19 +223,19 @@ void handle_sasl_authenticate(request_ptr r) {
     message.error_message = "SaslAuthenticate request received without a SaslHandshake before it";
     return r->respond(message);
   }
-  auto& home = r->home();
-  when_derived(home, *c, asked.auth_bytes, [r = std::move(r), token = asked.auth_bytes](connection* now) mutable {
+  auto& shard = r->home();
+  when_derived(shard, *c, asked.auth_bytes, [r = std::move(r), token = asked.auth_bytes](connection* now) mutable {
     now != nullptr ? answer_token(std::move(r), *now, token) : r->close_connection(std::string(login_given_up));
   });
 }
 
-void take_sasl_token(shard_state& home, connection& from, std::shared_ptr<buffer> token, reply_sink sink) {
+void take_sasl_token(shard_state& shard, connection& from, std::shared_ptr<buffer> token, reply_sink sink) {
   if (from.login->is_waiting()) return sink(reply::close_connection(std::string(login_given_up)));
   const auto bytes = token->view();
-  when_derived(home, from, bytes,
-               [&home, id = from.info.id, token = std::move(token), sink = std::move(sink)](connection* now) mutable {
-                 if (now != nullptr) return answer_bare_token(home, *now, token->view(), std::move(sink));
-                 if (home.find_connection(id) != nullptr) sink(reply::close_connection(std::string(login_given_up)));
+  when_derived(shard, from, bytes,
+               [&shard, id = from.info.id, token = std::move(token), sink = std::move(sink)](connection* now) mutable {
+                 if (now != nullptr) return answer_bare_token(shard, *now, token->view(), std::move(sink));
+                 if (shard.find_connection(id) != nullptr) sink(reply::close_connection(std::string(login_given_up)));
                });
 }
 

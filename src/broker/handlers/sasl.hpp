@@ -8,7 +8,7 @@
 namespace jackdaw::broker {
 
 // For a connection whose login exchanges bare tokens.
-void take_sasl_token(shard_state& home, connection& from, std::shared_ptr<buffer> token, reply_sink sink);
+void take_sasl_token(shard_state& shard, connection& from, std::shared_ptr<buffer> token, reply_sink sink);
 
 // Whether the request may be about the password of a SCRAM user who logs in by PLAIN. A node that isn't ready doesn't
 // know such users yet, and clients take a refusal for final. `body` is what follows `header`.

@@ -20,9 +20,9 @@ class scatter {
   using work_function = void (*)(shard_state& owner, Item& item, unique_function<void()> finished);
   using done_function = unique_function<void(std::vector<Item>)>;
 
-  static void run(shard_state& home, std::vector<Item> items, work_function work, done_function done) {
+  static void run(shard_state& shard, std::vector<Item> items, work_function work, done_function done) {
     if (items.empty()) return done(std::move(items));
-    const std::shared_ptr<scatter> gather(new scatter(home, std::move(items), work, std::move(done)));
+    const std::shared_ptr<scatter> gather(new scatter(shard, std::move(items), work, std::move(done)));
     send(gather);
   }
 
@@ -35,22 +35,22 @@ class scatter {
     std::size_t left = 0;
   };
 
-  scatter(shard_state& home, std::vector<Item> items, work_function work, done_function done)
-      : home_(home), items_(std::move(items)), work_(work), done_(std::move(done)) {}
+  scatter(shard_state& shard, std::vector<Item> items, work_function work, done_function done)
+      : shard_(shard), items_(std::move(items)), work_(work), done_(std::move(done)) {}
 
   static void send(const std::shared_ptr<scatter>& gather) {
-    auto& home = gather->home_;
+    auto& shard = gather->shard_;
     auto& items = gather->items_;
     std::map<shard_id, std::shared_ptr<group>> groups;
     for (std::size_t i = 0; i < items.size(); ++i) {
-      auto& g = groups[home.owner_of(items[i].topic_id, items[i].partition)];
+      auto& g = groups[shard.owner_of(items[i].topic_id, items[i].partition)];
       if (!g) g = std::make_shared<group>();
       g->items.push_back(std::move(items[i]));
       g->places.push_back(i);
     }
     gather->groups_left_ = groups.size();
     for (auto& [owner, g] : groups) {
-      home.env.post(owner, [gather, g = std::move(g), to = home.id(), work = gather->work_](shard& s) {
+      shard.env.post(owner, [gather, g = std::move(g), to = shard.id(), work = gather->work_](broker::shard& s) {
         work_on(s.state(), gather, g, to, work);
       });
     }
@@ -66,14 +66,14 @@ class scatter {
     const work_turn turn(owner.env);
     for (std::size_t i = begin; i < count; ++i) {  // the last item may have sent the group home before the loop is over
       if (i != begin && i % between_clocks == 0 && turn.is_over()) {
-        return owner.env.post(owner.id(),
-                              [gather, g, to, work, i](shard& s) { work_on(s.state(), gather, g, to, work, i); });
+        return owner.env.post(
+            owner.id(), [gather, g, to, work, i](broker::shard& s) { work_on(s.state(), gather, g, to, work, i); });
       }
       JD_ASSERT(owner.owner_of(g->items[i].topic_id, g->items[i].partition) == owner.id(), owner.id().value());
       work(owner, g->items[i], [gather, g, &owner, to] {
         JD_ASSERT(g->left != 0, g->items.size());
         if (--g->left != 0) return;
-        owner.env.post(to, [gather, g](shard&) { gather->take(*g); });
+        owner.env.post(to, [gather, g](broker::shard&) { gather->take(*g); });
       });
     }
   }
@@ -91,7 +91,7 @@ class scatter {
     done(std::move(items_));
   }
 
-  shard_state& home_;
+  shard_state& shard_;
   std::vector<Item> items_;
   work_function work_;
   done_function done_;

@@ -30,12 +30,12 @@ constexpr int letter_tries_max = 6;
 using table_function = unique_function<void(schema_sources::table_ptr)>;
 
 // The newest committed index of the metadata log; nothing without an active controller.
-void ask_committed(shard_state& home, unique_function<void(std::optional<raft_index>)> done) {
+void ask_committed(shard_state& shard, unique_function<void(std::optional<raft_index>)> done) {
   describe_quorum_request asked;
   auto& topic = asked.topics.emplace_back();
   topic.topic_name = "__cluster_metadata";
   topic.partitions.emplace_back().partition_index = partition_id{0};
-  ask_here(home, {}, quorum_version, protocol::message_ref::of(asked),
+  ask_here(shard, {}, quorum_version, protocol::message_ref::of(asked),
            [done = std::move(done)](bytes_view frame) mutable {
              const auto answer = protocol::decode_response<describe_quorum_response>(frame, quorum_version);
              const bool is_there =
@@ -71,11 +71,11 @@ using letters_ptr = std::shared_ptr<letters_on_way>;
 
 class schema_lookups final : public schema_sources {
  public:
-  explicit schema_lookups(shard_state& home) : home_(home) {}
+  explicit schema_lookups(shard_state& shard) : shard_(shard) {}
 
   void fetch_registry(bool all_committed, table_function done) override {
     if (!all_committed) return fetch_from(raft_index{0}, std::move(done));
-    ask_committed(home_, [this, done = std::move(done)](std::optional<raft_index> committed) mutable {
+    ask_committed(shard_, [this, done = std::move(done)](std::optional<raft_index> committed) mutable {
       committed ? fetch_from(*committed, std::move(done)) : done(nullptr);
     });
   }
@@ -87,18 +87,18 @@ class schema_lookups final : public schema_sources {
     l->from = from;
     l->batches = std::move(letters);
     l->done = std::move(done);
-    l->deadline = home_.timers.schedule(home_.now.steady + letters_take_max,
-                                        [this, l] { end(l, fail(errc::busy, "it took too long")); });
+    l->deadline = shard_.timers.schedule(shard_.now.steady + letters_take_max,
+                                         [this, l] { end(l, fail(errc::busy, "it took too long")); });
     write(l);
   }
 
  private:
   void fetch_from(raft_index at_least, table_function done) {
-    home_.env.post(shard_zero, [at_least, to = home_.id(), done = std::move(done)](shard& s) mutable {
+    shard_.env.post(shard_zero, [at_least, to = shard_.id(), done = std::move(done)](broker::shard& s) mutable {
       auto& zero = s.state();
       share_registry(zero, at_least, zero.now.steady + catching_up_max, first_look_again,
                      [&zero, to, done = std::move(done)](table_ptr table) mutable {
-                       zero.env.post(to, [done = std::move(done), table = std::move(table)](shard&) mutable {
+                       zero.env.post(to, [done = std::move(done), table = std::move(table)](broker::shard&) mutable {
                          done(std::move(table));
                        });
                      });
@@ -108,17 +108,17 @@ class schema_lookups final : public schema_sources {
   void write(const letters_ptr& l) {
     if (!l->done) return;
     if (l->next == l->batches.size()) return end(l, {});
-    const auto* queue = home_.image->find_topic(l->queue);
+    const auto* queue = shard_.image->find_topic(l->queue);
     if (queue == nullptr) return create(l);
-    const auto layers = layers_for_topic(*home_.image, home_.config(), l->queue);
+    const auto layers = layers_for_topic(*shard_.image, shard_.config(), l->queue);
     if (effective_record_validation(layers).is_on())
       return end(l, fail(errc::invalid_argument, "it validates schemas itself"));
     // Without ACLs the producer may write there anyway.
-    if ((home_.access.is_enforced || home_.has_authorizer()) && !takes_dead_letters(home_, l->queue))
+    if ((shard_.access.is_enforced || shard_.has_authorizer()) && !takes_dead_letters(shard_, l->queue))
       return end(
           l, fail(errc::invalid_argument, "its owner has to allow that by errors.deadletterqueue.group.enable=true"));
     const partition_id to{l->from.partition.value() % queue->partition_count()};
-    write_to_queue(home_, *queue, to, l->batches[l->next], [this, l](error_code code) {
+    write_to_queue(shard_, *queue, to, l->batches[l->next], [this, l](error_code code) {
       if (code != error_code::none) return failed(l, code);
       ++l->next;
       l->tries = 0;
@@ -127,13 +127,13 @@ class schema_lookups final : public schema_sources {
   }
 
   void create(const letters_ptr& l) {
-    if (!may_create_queues(home_)) {
+    if (!may_create_queues(shard_)) {
       return end(l, fail(errc::invalid_argument,
                          "there is no such topic, and errors.deadletterqueue.auto.create.topics.enable is false"));
     }
-    create_queue(home_, l->queue, [this, l](error_code code) {
+    create_queue(shard_, l->queue, [this, l](error_code code) {
       const bool is_there = code == error_code::none || code == error_code::topic_already_exists;
-      is_there&& home_.image->find_topic(l->queue) != nullptr ? write(l) : failed(l, code);
+      is_there&& shard_.image->find_topic(l->queue) != nullptr ? write(l) : failed(l, code);
     });
   }
 
@@ -146,23 +146,23 @@ class schema_lookups final : public schema_sources {
                           code == error_code::invalid_timestamp || code == error_code::policy_violation;
     if (is_final) return end(l, fail(errc::invalid_argument, why));
     if (++l->tries == letter_tries_max) return end(l, fail(errc::busy, why));
-    home_.timers.schedule(home_.now.steady + first_letter_pause * (1 << l->tries), [this, l] { write(l); });
+    shard_.timers.schedule(shard_.now.steady + first_letter_pause * (1 << l->tries), [this, l] { write(l); });
   }
 
   void end(const letters_ptr& l, const result<void>& outcome) {
     if (!l->done) return;
-    home_.timers.cancel(l->deadline);
+    shard_.timers.cancel(l->deadline);
     auto done = std::exchange(l->done, {});
     done(outcome);
   }
 
-  shard_state& home_;
+  shard_state& shard_;
 };
 
 }  // namespace
 
-std::unique_ptr<schema_sources> make_schema_sources(shard_state& home) {
-  return std::make_unique<schema_lookups>(home);
+std::unique_ptr<schema_sources> make_schema_sources(shard_state& shard) {
+  return std::make_unique<schema_lookups>(shard);
 }
 
 }  // namespace jackdaw::broker

@@ -9,7 +9,7 @@ namespace jackdaw::broker {
 
 class shard_state;
 
-// `home` outlives the result.
-std::unique_ptr<schema_sources> make_schema_sources(shard_state& home);
+// `broker::shard` outlives the result.
+std::unique_ptr<schema_sources> make_schema_sources(shard_state& shard);
 
 }  // namespace jackdaw::broker

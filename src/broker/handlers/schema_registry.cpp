@@ -47,9 +47,9 @@ struct refused_right {
 // The check runs on a worker thread, so it owns all that it needs.
 registry::right_check check_for(const request& r, const std::shared_ptr<refused_right>& refused) {
   if (r.from().may_do_everything) return {};
-  const auto& home = r.home();
-  return [image = home.image, policy = home.access, who = r.shared_from(), refused](needed_right right,
-                                                                                    std::string_view topic) {
+  const auto& shard = r.home();
+  return [image = shard.image, policy = shard.access, who = r.shared_from(), refused](needed_right right,
+                                                                                      std::string_view topic) {
     const auto on = topic.empty() ? resource_type::cluster : resource_type::topic;
     const auto what = operation_on(on, right);
     const auto name = topic.empty() ? std::string_view(metadata::cluster_resource) : topic;
@@ -86,18 +86,18 @@ void handle_schema_registry(request_ptr r) {
     return respond(*r, {error_code::not_controller, "no active controller answered; try again"}, false);
   const auto refused = std::make_shared<refused_right>();
   auto may = check_for(*r, refused);
-  auto& home = r->home();
+  auto& shard = r->home();
   auto call = call_of(asked);
   // An active controller answers other calls like any broker, by the state that it knows: another controller may have
   // followed it.
   const bool is_newest = asked.is_for_newest || registry::may_change(call);
-  home.env.post(shard_zero, [r = std::move(r), call = std::move(call), is_for_newest = asked.is_for_newest, is_newest,
-                             refused, may = std::move(may), to = home.id()](shard& s) mutable {
+  shard.env.post(shard_zero, [r = std::move(r), call = std::move(call), is_for_newest = asked.is_for_newest, is_newest,
+                              refused, may = std::move(may), to = shard.id()](broker::shard& s) mutable {
     auto& zero = s.state();
     zero.metadata->call_registry(
         std::move(call), is_for_newest, std::move(may),
         [&zero, to, is_newest, refused, r = std::move(r)](registry_answer given) mutable {
-          zero.env.post(to, [r = std::move(r), given = std::move(given), refused, is_newest](shard&) mutable {
+          zero.env.post(to, [r = std::move(r), given = std::move(given), refused, is_newest](broker::shard&) mutable {
             const bool has_gone = given.error == error_code::not_controller && !given.may_be_done && r->can_go_back();
             if (has_gone) return request::go_back(std::move(r));
             constexpr int forbidden = 403;

@@ -25,11 +25,11 @@ using protocol::share_acknowledge_request;
 using protocol::share_acknowledge_response;
 
 // Continues the share session with this request, or ends it; an error if neither is possible.
-error_code use_session(shard_state& home, const share_acknowledge_request& asked) {
-  if (!has_share_groups(*home.image)) return error_code::unsupported_version;
+error_code use_session(shard_state& shard, const share_acknowledge_request& asked) {
+  if (!has_share_groups(*shard.image)) return error_code::unsupported_version;
   if (asked.group_id.value_or("").empty() || asked.member_id.value_or("").empty()) return error_code::invalid_request;
   if (asked.share_session_epoch == share_session::epoch_initial) return error_code::invalid_share_session_epoch;
-  auto* session = home.shares->sessions.find(std::string(*asked.group_id), std::string(*asked.member_id));
+  auto* session = shard.shares->sessions.find(std::string(*asked.group_id), std::string(*asked.member_id));
   if (session == nullptr) return error_code::share_session_not_found;
   if (asked.share_session_epoch == share_session::epoch_final) return error_code::none;
   if (asked.share_session_epoch != session->next_epoch()) return error_code::invalid_share_session_epoch;
@@ -39,8 +39,8 @@ error_code use_session(shard_state& home, const share_acknowledge_request& asked
 
 void answer_acks(request& r, const std::string& group, std::vector<share_acks> filled) {
   share_acknowledge_response message;
-  auto& home = r.home();
-  message.acquisition_lock_timeout_ms = home.shares->partitions.config_of(group).record_lock_duration_ms;
+  auto& shard = r.home();
+  message.acquisition_lock_timeout_ms = shard.shares->partitions.config_of(group).record_lock_duration_ms;
   const auto* from = r.client();
   for (auto& a : filled) {
     if (message.responses.empty() || message.responses.back().topic_id != a.topic_id)
@@ -50,7 +50,7 @@ void answer_acks(request& r, const std::string& group, std::vector<share_acks> f
     row.error_code = a.error;
     if (!a.error_message.empty()) row.error_message = r.keep(std::move(a.error_message));
     if (is_about_leader(a.error) && from != nullptr)
-      name_leader(message, row, *home.image, a.topic_id, a.partition, from->info.listener);
+      name_leader(message, row, *shard.image, a.topic_id, a.partition, from->info.listener);
   }
   r.respond(message);
 }
@@ -60,23 +60,23 @@ void answer_acks(request& r, const std::string& group, std::vector<share_acks> f
 void handle_share_acknowledge(request_ptr r) {
   share_acknowledge_request asked;
   if (!r->decode(asked)) return;
-  auto& home = r->home();
-  if (const auto wrong = use_session(home, asked); wrong != error_code::none) {
+  auto& shard = r->home();
+  if (const auto wrong = use_session(shard, asked); wrong != error_code::none) {
     share_acknowledge_response message;
     message.error_code = wrong;
     return r->respond(message);
   }
   std::string group(*asked.group_id);
   const std::string member(*asked.member_id);
-  auto acks = acks_of(*home.image, group, member, asked.topics, asked.is_renew_ack);
+  auto acks = acks_of(*shard.image, group, member, asked.topics, asked.is_renew_ack);
   scatter<share_acks>::run(
-      home, std::move(acks), acknowledge_there,
+      shard, std::move(acks), acknowledge_there,
       [r = std::move(r), group](std::vector<share_acks> filled) { answer_acks(*r, group, std::move(filled)); });
   if (asked.share_session_epoch != share_session::epoch_final) return;
   // The owners of partitions end the session after they got the acknowledgements.
-  const auto number = home.shares->sessions.find(group, member)->number();
-  home.shares->sessions.remove(group, member);
-  home.shares->end_session(number);
+  const auto number = shard.shares->sessions.find(group, member)->number();
+  shard.shares->sessions.remove(group, member);
+  shard.shares->end_session(number);
 }
 
 }  // namespace jackdaw::broker

@@ -14,10 +14,10 @@ using protocol::error_code;
 void handle_share_fetch(request_ptr r) { share_fetch::start(std::move(r)); }
 
 void share_fetch::start(request_ptr r) {
-  auto& home = r->home();
-  const auto id = ++home.last_fetch_id;
-  auto& op = *home.shares->fetches.emplace(id, std::make_unique<share_fetch>(id, std::move(r))).first->second;
-  if (!op.begin()) home.shares->fetches.erase(id);
+  auto& shard = r->home();
+  const auto id = ++shard.last_fetch_id;
+  auto& op = *shard.shares->fetches.emplace(id, std::make_unique<share_fetch>(id, std::move(r))).first->second;
+  if (!op.begin()) shard.shares->fetches.erase(id);
 }
 
 // False: the request is answered.
@@ -30,11 +30,11 @@ bool share_fetch::begin() {
     r_->respond(answer_);
     return false;
   }
-  auto& home = r_->home();
-  answer_.acquisition_lock_timeout_ms = home.shares->partitions.config_of(group_).record_lock_duration_ms;
+  auto& shard = r_->home();
+  answer_.acquisition_lock_timeout_ms = shard.shares->partitions.config_of(group_).record_lock_duration_ms;
   records_left_ = asked_.max_records;
-  bytes_left_ = std::min(asked_.max_bytes, home.config().fetch_max_bytes);
-  give_up_ = home.now.steady + std::chrono::milliseconds(std::max(asked_.max_wait_ms, 0));
+  bytes_left_ = std::min(asked_.max_bytes, shard.config().fetch_max_bytes);
+  give_up_ = shard.now.steady + std::chrono::milliseconds(std::max(asked_.max_wait_ms, 0));
   has_asked_ = !wants_records();
   // Callbacks run after this function, so the object lives until its end.
   hand_in_acks();
@@ -67,23 +67,23 @@ error_code share_fetch::check() const {
 }
 
 error_code share_fetch::open_session() {
-  auto& home = r_->home();
-  auto& sessions = home.shares->sessions;
+  auto& shard = r_->home();
+  auto& sessions = shard.shares->sessions;
   group_ = *asked_.group_id;
   const std::string member(*asked_.member_id);
   auto* session = sessions.find(group_, member);
   if (asked_.share_session_epoch == share_session::epoch_initial) {
     if (session != nullptr && session->connection() != r_->connection()) {
-      home.shares->end_session(session->number());
+      shard.shares->end_session(session->number());
       sessions.remove(group_, member);
     }
-    session = sessions.begin(group_, member, ++home.last_fetch_id, r_->connection());
+    session = sessions.begin(group_, member, ++shard.last_fetch_id, r_->connection());
     if (session == nullptr) return error_code::share_session_limit_reached;
   } else if (session == nullptr) {
     return error_code::share_session_not_found;
   } else if (asked_.share_session_epoch == share_session::epoch_final) {
     const auto number = session->number();
-    who_ = std::make_shared<const share_holder>(share_holder{member, {home.id(), number}});
+    who_ = std::make_shared<const share_holder>(share_holder{member, {shard.id(), number}});
     sessions.remove(group_, member);
     return error_code::none;
   } else if (asked_.share_session_epoch != session->next_epoch()) {
@@ -97,7 +97,7 @@ error_code share_fetch::open_session() {
   for (const auto& t : asked_.forgotten_topics_data) {
     for (const auto p : t.partitions) session->forget({t.topic_id, p});
   }
-  who_ = std::make_shared<const share_holder>(share_holder{member, {home.id(), session->number()}});
+  who_ = std::make_shared<const share_holder>(share_holder{member, {shard.id(), session->number()}});
   if (wants_records()) partitions_ = session->take_turns();
   return error_code::none;
 }
@@ -110,19 +110,19 @@ bool share_fetch::has_session() const {
 }
 
 void share_fetch::hand_in_acks() {
-  auto& home = r_->home();
-  auto acks = acks_of(*home.image, group_, who_->member_id, asked_.topics, asked_.is_renew_ack);
+  auto& shard = r_->home();
+  auto acks = acks_of(*shard.image, group_, who_->member_id, asked_.topics, asked_.is_renew_ack);
   for (auto& a : acks) {
-    const auto* topic = home.image->find_topic(a.topic_id);
+    const auto* topic = shard.image->find_topic(a.topic_id);
     if (topic != nullptr && !is_allowed_or_told(*r_, acl_operation::read, resource_type::topic, topic->name()))
       a.error = error_code::topic_authorization_failed;
   }
   are_acks_in_ = acks.empty();
   if (!acks.empty()) {
-    scatter<share_acks>::run(home, std::move(acks), acknowledge_there,
-                             [&home, id = id_](std::vector<share_acks> filled) {
-                               const auto found = home.shares->fetches.find(id);
-                               if (found == home.shares->fetches.end()) return;
+    scatter<share_acks>::run(shard, std::move(acks), acknowledge_there,
+                             [&shard, id = id_](std::vector<share_acks> filled) {
+                               const auto found = shard.shares->fetches.find(id);
+                               if (found == shard.shares->fetches.end()) return;
                                auto& op = *found->second;
                                for (auto& a : filled) {
                                  auto& to = op.rows_[{a.topic_id, a.partition}];
@@ -135,10 +135,10 @@ void share_fetch::hand_in_acks() {
                              });
   }
   // The owners of partitions end the session after they got the acknowledgements.
-  if (asked_.share_session_epoch == share_session::epoch_final) home.shares->end_session(who_->session.fetch_id);
+  if (asked_.share_session_epoch == share_session::epoch_final) shard.shares->end_session(who_->session.fetch_id);
   if (are_acks_in_ && has_asked_) {
-    home.env.post(home.id(), [&home, id = id_](shard&) {
-      if (const auto found = home.shares->fetches.find(id); found != home.shares->fetches.end())
+    shard.env.post(shard.id(), [&shard, id = id_](broker::shard&) {
+      if (const auto found = shard.shares->fetches.find(id); found != shard.shares->fetches.end())
         found->second->answer_if_done();
     });
   }
@@ -148,11 +148,11 @@ void share_fetch::hand_in_acks() {
 
 // Which shards to ask: each owner once for all its partitions, first the owner of the partition whose turn is first.
 void share_fetch::plan() {
-  const auto& home = r_->home();
+  const auto& shard = r_->home();
   stops_.clear();
   next_stop_ = 0;
   for (const auto& key : partitions_) {
-    const auto* topic = home.image->find_topic(key.topic_id);
+    const auto* topic = shard.image->find_topic(key.topic_id);
     if (topic == nullptr || !topic->has(key.partition)) {
       rows_[key].error = topic == nullptr ? error_code::unknown_topic_id : error_code::unknown_topic_or_partition;
       continue;
@@ -161,7 +161,7 @@ void share_fetch::plan() {
       rows_[key].error = error_code::topic_authorization_failed;
       continue;
     }
-    const auto owner = home.owner_of(key.topic_id, key.partition);
+    const auto owner = shard.owner_of(key.topic_id, key.partition);
     auto at = std::find_if(stops_.begin(), stops_.end(), [owner](const stop& s) { return s.owner == owner; });
     if (at == stops_.end()) at = stops_.insert(at, stop{owner, {}});
     at->items.push_back({key});
@@ -175,7 +175,7 @@ void share_fetch::ask() {
 }
 
 void share_fetch::ask_next() {
-  auto& home = r_->home();
+  auto& shard = r_->home();
   if (next_stop_ == stops_.size() || records_left_ <= 0 || bytes_left_ <= 0 || !has_session()) return asked_all();
   auto& s = stops_[next_stop_++];
   auto job = std::make_unique<share_fetch_job>();
@@ -186,10 +186,10 @@ void share_fetch::ask_next() {
   job->max_bytes = bytes_left_;
   job->min_bytes = std::max(std::min<std::int64_t>(asked_.min_bytes, bytes_left_), std::int64_t{1});
   job->is_strict = asked_.share_acquire_mode == 1;
-  job->may_wait = !is_last_round_ && home.now.steady < give_up_ && records_left_ == asked_.max_records;
-  job->watcher = {home.id(), id_};
+  job->may_wait = !is_last_round_ && shard.now.steady < give_up_ && records_left_ == asked_.max_records;
+  job->watcher = {shard.id(), id_};
   if (job->may_wait) watching_.push_back(s.owner);
-  post_share_fetch(home, s.owner, std::move(job));
+  post_share_fetch(shard, s.owner, std::move(job));
 }
 
 namespace {
@@ -222,25 +222,25 @@ void share_fetch::take(share_fetch_job_ptr filled) {
 }
 
 void share_fetch::asked_all() {
-  auto& home = r_->home();
+  auto& shard = r_->home();
   const bool has_news =
       records_left_ != asked_.max_records || std::any_of(rows_.begin(), rows_.end(), [](const auto& r) {
         return r.second.error != error_code::none || r.second.ack_error != error_code::none;
       });
-  if (!has_news && !is_last_round_ && home.now.steady < give_up_ && has_session()) return wait();
+  if (!has_news && !is_last_round_ && shard.now.steady < give_up_ && has_session()) return wait();
   has_asked_ = true;
   answer_if_done();
 }
 
 void share_fetch::wait() {
-  auto& home = r_->home();
+  auto& shard = r_->home();
   if (look_again_) {
     plan();
     return ask();
   }
   is_waiting_ = true;
-  waits_since_ = home.now.steady;
-  timer_ = home.timers.schedule(give_up_, [this] {
+  waits_since_ = shard.now.steady;
+  timer_ = shard.timers.schedule(give_up_, [this] {
     timer_ = {};
     is_last_round_ = true;  // it takes what there is
     look_again();
@@ -252,18 +252,18 @@ void share_fetch::look_again() {
     look_again_ = true;
     return;
   }
-  auto& home = r_->home();
+  auto& shard = r_->home();
   is_waiting_ = false;
-  home.timers.cancel(std::exchange(timer_, {}));
-  r_->did_wait(std::min(home.now.steady, give_up_) - waits_since_);
+  shard.timers.cancel(std::exchange(timer_, {}));
+  r_->did_wait(std::min(shard.now.steady, give_up_) - waits_since_);
   plan();
   ask();
 }
 
 void share_fetch::stop_waiting() {
-  auto& home = r_->home();
-  home.timers.cancel(std::exchange(timer_, {}));
-  for (const auto owner : std::exchange(watching_, {})) post_unwatch_shares(home, owner, id_);
+  auto& shard = r_->home();
+  shard.timers.cancel(std::exchange(timer_, {}));
+  for (const auto owner : std::exchange(watching_, {})) post_unwatch_shares(shard, owner, id_);
 }
 
 // ---- the answer
@@ -309,20 +309,20 @@ void share_fetch::finish() {
 
 // ---- between shards
 
-void share_fetch::take_back(shard_state& home, share_fetch_job_ptr filled) {
-  const auto found = home.shares->fetches.find(filled->watcher.fetch_id);
-  const bool is_there = found != home.shares->fetches.end();
+void share_fetch::take_back(shard_state& shard, share_fetch_job_ptr filled) {
+  const auto found = shard.shares->fetches.find(filled->watcher.fetch_id);
+  const bool is_there = found != shard.shares->fetches.end();
   if (!is_there || !found->second->has_session()) {
     // The session has ended meanwhile, so no member has these records.
-    home.shares->end_session(filled->who->session.fetch_id);
+    shard.shares->end_session(filled->who->session.fetch_id);
     for (auto& item : filled->items) item.acquired.clear();
   }
   if (is_there) found->second->take(std::move(filled));
 }
 
-void post_share_fetch(shard_state& home, shard_id owner, share_fetch_job_ptr job) {
-  const auto to = home.id();
-  home.env.post(owner, [job = std::move(job), to](shard& s) mutable {
+void post_share_fetch(shard_state& shard, shard_id owner, share_fetch_job_ptr job) {
+  const auto to = shard.id();
+  shard.env.post(owner, [job = std::move(job), to](broker::shard& s) mutable {
     auto& there = s.state();
     job->done = [&there, to](share_fetch_job_ptr filled) {
       there.env.post(to, [filled = std::move(filled)](shard& back) mutable {
@@ -333,9 +333,9 @@ void post_share_fetch(shard_state& home, shard_id owner, share_fetch_job_ptr job
   });
 }
 
-void post_unwatch_shares(shard_state& home, shard_id owner, std::uint64_t id) {
-  const fetch_key key{home.id(), id};
-  home.env.post(owner, [key](shard& s) { s.state().shares->partitions.unwatch(key); });
+void post_unwatch_shares(shard_state& shard, shard_id owner, std::uint64_t id) {
+  const fetch_key key{shard.id(), id};
+  shard.env.post(owner, [key](broker::shard& s) { s.state().shares->partitions.unwatch(key); });
 }
 
 }  // namespace jackdaw::broker

@@ -25,7 +25,7 @@ class share_fetch {
 
   static void start(request_ptr r);
   // Takes an owner's answer to the fetch that asked, if that still exists.
-  static void take_back(shard_state& home, share_fetch_job_ptr filled);
+  static void take_back(shard_state& shard, share_fetch_job_ptr filled);
   connection_id connection() const noexcept { return r_->connection(); }
   // The number of the share session by which it acquires records; 0 before it is known.
   std::uint64_t session() const noexcept { return who_ ? who_->session.fetch_id : 0; }
@@ -92,8 +92,8 @@ class share_fetch {
 };
 
 // Sends the job to the owner of its partitions; it comes back by share_fetch::take_back.
-void post_share_fetch(shard_state& home, shard_id owner, share_fetch_job_ptr job);
+void post_share_fetch(shard_state& shard, shard_id owner, share_fetch_job_ptr job);
 // Ends the watch of this fetch at `owner`.
-void post_unwatch_shares(shard_state& home, shard_id owner, std::uint64_t id);
+void post_unwatch_shares(shard_state& shard, shard_id owner, std::uint64_t id);
 
 }  // namespace jackdaw::broker

@@ -25,13 +25,13 @@ std::int16_t share_level(const metadata::image& image) noexcept {
   return found == image.features().end() ? std::int16_t{0} : found->second;
 }
 
-std::size_t sessions_max(const shard_state& home) {
+std::size_t sessions_max(const shard_state& shard) {
   config_layers layers;
-  layers.static_broker = &home.config().settings;
+  layers.static_broker = &shard.config().settings;
   const auto* key = find_key(config_scope::broker, "group.share.max.share.sessions");
   JD_ASSERT(key != nullptr);
   const auto all = effective_parsed(config_scope::broker, *key, layers).integer();
-  return std::max<std::size_t>(1, static_cast<std::size_t>(all) / home.shard_count());
+  return std::max<std::size_t>(1, static_cast<std::size_t>(all) / shard.shard_count());
 }
 
 }  // namespace
@@ -41,22 +41,22 @@ bool has_dead_letter_queues(const metadata::image& image) noexcept {
   return share_level(image) >= controller::dead_letters_level;
 }
 
-share_groups::share_groups(shard_state& home)
-    : partitions(home, home.partitions, *this), sessions(sessions_max(home)), home_(home), dead_letters_(home) {}
+share_groups::share_groups(shard_state& shard)
+    : partitions(shard, shard.partitions, *this), sessions(sessions_max(shard)), shard_(shard), dead_letters_(shard) {}
 
 share_groups::~share_groups() = default;
 
 // ---- members that are connected here
 
 void share_groups::end_session(std::uint64_t number) {
-  const fetch_key key{home_.id(), number};
-  for (std::uint32_t i = 0; i < home_.shard_count(); ++i) {
-    home_.env.post(shard_id{i}, [key](shard& s) { s.state().shares->partitions.end_session(key); });
+  const fetch_key key{shard_.id(), number};
+  for (std::uint32_t i = 0; i < shard_.shard_count(); ++i) {
+    shard_.env.post(shard_id{i}, [key](broker::shard& s) { s.state().shares->partitions.end_session(key); });
   }
   // A fetch that waits for records by this session is answered now: the answers to the member's later requests come
   // behind it.
   for (const auto& [id, fetch] : fetches) {
-    if (fetch->session() == number) records_available({home_.id(), id});
+    if (fetch->session() == number) records_available({shard_.id(), id});
   }
 }
 
@@ -77,7 +77,7 @@ void share_groups::look_again(std::uint64_t fetch) {
 }
 
 void share_groups::records_available(fetch_key waiting) {
-  home_.env.post(waiting.home, [id = waiting.fetch_id](shard& s) { s.state().shares->look_again(id); });
+  shard_.env.post(waiting.home, [id = waiting.fetch_id](broker::shard& s) { s.state().shares->look_again(id); });
 }
 
 // ---- the groups' progress, at the coordinator
@@ -91,7 +91,7 @@ void share_groups::read_progress(const share_key& key, leader_epoch epoch, uniqu
   p.partition = key.partition.partition;
   p.leader_epoch = epoch;
   ask_here(
-      home_, {}, read_version, protocol::message_ref::of(asked), [done = std::move(done)](bytes_view frame) mutable {
+      shard_, {}, read_version, protocol::message_ref::of(asked), [done = std::move(done)](bytes_view frame) mutable {
         progress found;
         const auto answer = protocol::decode_response<protocol::read_share_group_state_response>(frame, read_version);
         if (!answer || answer->body.results.size() != 1 || answer->body.results[0].partitions.size() != 1) {
@@ -128,7 +128,7 @@ void share_groups::write_progress(const std::string& group, std::vector<share_pa
     for (const auto& b : c.batches)
       p.state_batches.push_back({b.first, b.last, static_cast<std::int8_t>(b.state), b.delivery_count, {}});
   }
-  ask_here(home_, {}, write_version, protocol::message_ref::of(asked),
+  ask_here(shard_, {}, write_version, protocol::message_ref::of(asked),
            [keys = std::move(keys), done = std::move(done)](bytes_view frame) mutable {
              std::map<partition_key, error_code> told;
              const auto answer =

@@ -20,7 +20,7 @@ class share_fetch;
 
 class share_groups final : private share_outside {
  public:
-  explicit share_groups(shard_state& home);
+  explicit share_groups(shard_state& shard);
   ~share_groups();
 
   // Releases the records that the connection's sessions had acquired.
@@ -44,7 +44,7 @@ class share_groups final : private share_outside {
     dead_letters_.write(key, dead, config, std::move(done));
   }
 
-  shard_state& home_;
+  shard_state& shard_;
   dead_letters dead_letters_;
 };
 

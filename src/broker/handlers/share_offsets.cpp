@@ -69,8 +69,8 @@ struct offsets_description {
   std::size_t left = 1;
 };
 
-bool reads_committed(const shard_state& home, const std::string& group) {
-  return home.shares->partitions.config_of(group).read_committed;
+bool reads_committed(const shard_state& shard, const std::string& group) {
+  return shard.shares->partitions.config_of(group).read_committed;
 }
 
 void fill_partition(
@@ -156,12 +156,12 @@ void take_log_ends(const metadata::image& image, bytes_view frame, log_end_map& 
 
 // Asks the partitions' leaders, whichever brokers they are.
 void find_log_ends(const std::shared_ptr<offsets_description>& d) {
-  auto& home = d->r->home();
+  auto& shard = d->r->home();
   std::map<std::string_view, std::vector<partition_id>> wanted[2];
   for (const auto& g : d->found.groups) {
-    auto& of_level = wanted[reads_committed(home, g.group) ? 1 : 0];
+    auto& of_level = wanted[reads_committed(shard, g.group) ? 1 : 0];
     for (const auto& p : g.partitions) {
-      const auto* topic = home.image->find_topic(p.topic);
+      const auto* topic = shard.image->find_topic(p.topic);
       if (topic != nullptr && p.start.value() >= 0) of_level[topic->name()].push_back(p.partition);
     }
   }
@@ -183,8 +183,8 @@ void find_log_ends(const std::shared_ptr<offsets_description>& d) {
     }
     ++d->left;
     // Any broker asks the leaders; the one that clients take for the coordinator serves.
-    const auto broker = coordinator_of(*home.image, coordinator::state_topic::offsets, d->found.groups.front().group);
-    call_broker(home, broker.value_or(broker_id{}), list_version, protocol::message_ref::of(asked),
+    const auto broker = coordinator_of(*shard.image, coordinator::state_topic::offsets, d->found.groups.front().group);
+    call_broker(shard, broker.value_or(broker_id{}), list_version, protocol::message_ref::of(asked),
                 [d, level](bytes_view frame) {
                   take_log_ends(*d->r->home().image, frame, d->ends[level]);
                   if (--d->left == 0) answer_described(*d);

@@ -72,8 +72,8 @@ void answer_get(const get_operation& op) {
 }
 
 void send_home(shard_state& from, std::unique_ptr<push_operation> op) {
-  const auto home = op->r->home().id();
-  from.env.post(home, [op = std::move(op)](shard&) {
+  const auto shard = op->r->home().id();
+  from.env.post(shard, [op = std::move(op)](broker::shard&) {
     protocol::push_telemetry_response message;
     message.error_code = op->error;
     op->r->respond(message);
@@ -110,17 +110,17 @@ void handle_get_telemetry_subscriptions(request_ptr r) {
   auto op = std::make_unique<get_operation>();
   op->r = std::move(r);
   if (!op->r->decode(op->asked)) return;
-  auto& home = op->r->home();
+  auto& shard = op->r->home();
   op->instance = op->asked.client_instance_id;
-  if (is_reserved_instance(op->instance)) op->instance = random_uuid(home.random);
+  if (is_reserved_instance(op->instance)) op->instance = random_uuid(shard.random);
   op->client = facts_of(*op->r, op->instance);
-  const auto to = home.telemetry_owner_of(op->instance);
-  home.env.post(to, [op = std::move(op)](shard& s) mutable {
+  const auto to = shard.telemetry_owner_of(op->instance);
+  shard.env.post(to, [op = std::move(op)](broker::shard& s) mutable {
     auto& owner = s.state();
     JD_ASSERT(owner.telemetry_owner_of(op->instance) == owner.id(), owner.id().value());
     op->found = owner.telemetry.get(op->instance, op->client, owner.now);
     const auto back = op->r->home().id();
-    owner.env.post(back, [op = std::move(op)](shard&) { answer_get(*op); });
+    owner.env.post(back, [op = std::move(op)](broker::shard&) { answer_get(*op); });
   });
 }
 
@@ -128,10 +128,10 @@ void handle_push_telemetry(request_ptr r) {
   auto op = std::make_unique<push_operation>();
   op->r = std::move(r);
   if (!op->r->decode(op->asked)) return;
-  auto& home = op->r->home();
+  auto& shard = op->r->home();
   op->client = facts_of(*op->r, op->asked.client_instance_id);
-  const auto owner = home.telemetry_owner_of(op->asked.client_instance_id);
-  home.env.post(owner, [op = std::move(op)](shard& s) mutable { take_push(s.state(), std::move(op)); });
+  const auto owner = shard.telemetry_owner_of(op->asked.client_instance_id);
+  shard.env.post(owner, [op = std::move(op)](broker::shard& s) mutable { take_push(s.state(), std::move(op)); });
 }
 
 }  // namespace jackdaw::broker

@@ -81,11 +81,11 @@ void answer_grown(grow_change& c) {
 }
 
 // The file of a controller apart from brokers may say nothing of new topics: then the brokers' files count.
-void take_sizes_of_brokers(const shard_state& home, protocol::create_topics_request& asked) {
-  if (home.config().is_broker) return;
-  const auto take = [&home](auto& number, const std::string& key) {
-    if (number != -1 || home.config().settings.contains(key)) return;
-    const auto told = parse(*find_key(config_scope::broker, key), coordinator::setting_of_brokers(*home.image, key));
+void take_sizes_of_brokers(const shard_state& shard, protocol::create_topics_request& asked) {
+  if (shard.config().is_broker) return;
+  const auto take = [&shard](auto& number, const std::string& key) {
+    if (number != -1 || shard.config().settings.contains(key)) return;
+    const auto told = parse(*find_key(config_scope::broker, key), coordinator::setting_of_brokers(*shard.image, key));
     if (told) number = static_cast<std::decay_t<decltype(number)>>(told->integer());
   };
   for (auto& t : asked.topics) {
@@ -141,9 +141,9 @@ constexpr std::int16_t create_version = 7;
 // Limit of topics that are being created at a time; clients whose topics are left out ask again.
 constexpr std::size_t auto_created_max = 1000;
 
-void end_creation(shard_state& home, const std::vector<std::string>& names) {
+void end_creation(shard_state& shard, const std::vector<std::string>& names) {
   for (const auto& name : names) {
-    const auto ended = home.topics_in_creation.extract(name);
+    const auto ended = shard.topics_in_creation.extract(name);
     if (!ended) continue;
     for (auto& then : ended.mapped()) then();
   }
@@ -157,60 +157,60 @@ struct creations {
 }  // namespace
 
 void auto_create_topics(const request& r, const std::vector<std::string>& names, unique_function<void()> done) {
-  auto& home = r.home();
+  auto& shard = r.home();
   const auto all = std::make_shared<creations>();
   protocol::create_topics_request asked;
   std::vector<std::string> created;
   for (const auto& name : names) {
-    const bool is_begun = home.topics_in_creation.contains(name);
-    if (!is_begun && home.topics_in_creation.size() >= auto_created_max) continue;
+    const bool is_begun = shard.topics_in_creation.contains(name);
+    if (!is_begun && shard.topics_in_creation.size() >= auto_created_max) continue;
     ++all->left;
-    home.topics_in_creation[name].emplace_back([all] {
+    shard.topics_in_creation[name].emplace_back([all] {
       if (--all->left == 0) all->done();
     });
     if (is_begun) continue;
     auto& t = asked.topics.emplace_back();
     t.name = name;
-    t.num_partitions = home.config().num_partitions;
-    t.replication_factor = home.config().default_replication_factor;
+    t.num_partitions = shard.config().num_partitions;
+    t.replication_factor = shard.config().default_replication_factor;
     created.push_back(name);
   }
   if (all->left == 0) return done();
   all->done = std::move(done);
   if (created.empty()) return;
-  ask_here(home, asker_of(r), create_version, protocol::message_ref::of(asked),
-           [&home, created = std::move(created)](bytes_view) { end_creation(home, created); });
+  ask_here(shard, asker_of(r), create_version, protocol::message_ref::of(asked),
+           [&shard, created = std::move(created)](bytes_view) { end_creation(shard, created); });
 }
 
 namespace {
 
 using wanted_topics = std::vector<metadata::streams_topic>;
 
-void note_refusals(shard_state& home, const std::vector<std::string>& names, bytes_view frame) {
-  for (const auto& name : names) home.refused_topics.erase(name);
-  end_creation(home, names);
+void note_refusals(shard_state& shard, const std::vector<std::string>& names, bytes_view frame) {
+  for (const auto& name : names) shard.refused_topics.erase(name);
+  end_creation(shard, names);
   const auto answer = protocol::decode_response<protocol::create_topics_response>(frame, create_version);
   if (!answer) return;
   for (const auto& t : answer->body.topics) {
     using protocol::error_code;
     if (t.error_code == error_code::none || t.error_code == error_code::topic_already_exists) continue;
-    if (t.error_code == error_code::not_controller || home.refused_topics.size() >= auto_created_max) continue;
+    if (t.error_code == error_code::not_controller || shard.refused_topics.size() >= auto_created_max) continue;
     const std::string name(t.name);
     const std::string why(t.error_message.value_or(protocol::name_of(t.error_code)));
-    home.log(log_level::warning, "internal topic " + name + " of a streams application can't be created: " + why);
-    home.refused_topics.emplace(name, why);
+    shard.log(log_level::warning, "internal topic " + name + " of a streams application can't be created: " + why);
+    shard.refused_topics.emplace(name, why);
   }
 }
 
 }  // namespace
 
 void create_internal_topics(const request& r, const wanted_topics& topics) {
-  auto& home = r.home();
+  auto& shard = r.home();
   protocol::create_topics_request asked;
   std::vector<std::string> created;
   for (const auto& wanted : topics) {
-    if (home.topics_in_creation.size() >= auto_created_max) break;
-    if (home.image->find_topic(wanted.name) != nullptr || !home.topics_in_creation.try_emplace(wanted.name).second) {
+    if (shard.topics_in_creation.size() >= auto_created_max) break;
+    if (shard.image->find_topic(wanted.name) != nullptr || !shard.topics_in_creation.try_emplace(wanted.name).second) {
       continue;
     }
     auto& t = asked.topics.emplace_back();
@@ -221,15 +221,15 @@ void create_internal_topics(const request& r, const wanted_topics& topics) {
     created.push_back(wanted.name);
   }
   if (created.empty()) return;
-  ask_here(home, asker_of(r), create_version, protocol::message_ref::of(asked),
-           [&home, created = std::move(created)](bytes_view frame) { note_refusals(home, created, frame); });
+  ask_here(shard, asker_of(r), create_version, protocol::message_ref::of(asked),
+           [&shard, created = std::move(created)](bytes_view frame) { note_refusals(shard, created, frame); });
 }
 
-std::string why_not_created(const shard_state& home, const wanted_topics& topics) {
+std::string why_not_created(const shard_state& shard, const wanted_topics& topics) {
   std::string all;
   for (const auto& t : topics) {
-    const auto found = home.refused_topics.find(t.name);
-    if (found != home.refused_topics.end()) all += (all.empty() ? "" : " ") + t.name + ": " + found->second;
+    const auto found = shard.refused_topics.find(t.name);
+    if (found != shard.refused_topics.end()) all += (all.empty() ? "" : " ") + t.name + ": " + found->second;
   }
   return all;
 }

@@ -236,23 +236,23 @@ void answer_markers(request& r, const write_txn_markers_request& asked, const st
 void handle_write_txn_markers(request_ptr r) {
   write_txn_markers_request asked;
   if (!r->decode(asked)) return;
-  auto& home = r->home();
+  auto& shard = r->home();
   std::vector<marker_question> items;
   for (const auto& m : asked.markers) {
     const auto part = m.transaction_version >= coordinator::epoch_per_transaction ? transaction_part::last_marker
                                                                                   : transaction_part::marker;
     for (const auto& t : m.topics) {
       for (const auto partition : t.partition_indexes) {
-        auto& q = items.emplace_back(ask_partition<marker_question>(*home.image, t.name, partition));
+        auto& q = items.emplace_back(ask_partition<marker_question>(*shard.image, t.name, partition));
         const bool is_possible = m.producer_id >= producer_id{0} && m.producer_epoch >= producer_epoch{0};
         if (!is_possible && q.error == error_code::none) q.error = error_code::invalid_request;
         if (q.error != error_code::none) continue;
-        q.frame = batch_of(m, home.now.wall);
+        q.frame = batch_of(m, shard.now.wall);
         q.part = part;
       }
     }
   }
-  scatter<marker_question>::run(home, std::move(items), append_marker,
+  scatter<marker_question>::run(shard, std::move(items), append_marker,
                                 [r = std::move(r), asked = std::move(asked)](std::vector<marker_question> filled) {
                                   answer_markers(*r, asked, filled);
                                 });

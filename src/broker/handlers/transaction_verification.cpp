@@ -51,10 +51,10 @@ std::map<partition_name, error_code> read_rows(bytes_view frame) {
 
 }  // namespace
 
-void verify_transaction(shard_state& home, std::string_view transactional_id, std::int16_t produce_version,
+void verify_transaction(shard_state& shard, std::string_view transactional_id, std::int16_t produce_version,
                         const std::vector<append_item>& items,
                         unique_function<void(const std::vector<error_code>&)> done) {
-  const auto image = home.image;
+  const auto image = shard.image;
   add_partitions_to_txn_request asked;
   auto& t = asked.transactions.emplace_back();
   t.transactional_id = transactional_id;
@@ -71,7 +71,7 @@ void verify_transaction(shard_state& home, std::string_view transactional_id, st
     t.topics.back().partitions.push_back(item.partition);
   }
   ask_here(
-      home, {}, ask_version, protocol::message_ref::of(asked),
+      shard, {}, ask_version, protocol::message_ref::of(asked),
       [names = std::move(names), produce_version, done = std::move(done)](bytes_view frame) mutable {
         const auto rows = read_rows(frame);
         std::vector<error_code> told;

@@ -15,7 +15,7 @@ namespace jackdaw::broker {
 
 // `done` gets a code for each item, in their order, on this thread, now or later: none, or what the producer is
 // answered. `items` are batches of one transactional id, and stay where they are until then.
-void verify_transaction(shard_state& home, std::string_view transactional_id, std::int16_t produce_version,
+void verify_transaction(shard_state& shard, std::string_view transactional_id, std::int16_t produce_version,
                         const std::vector<append_item>& items,
                         unique_function<void(const std::vector<protocol::error_code>&)> done);
 

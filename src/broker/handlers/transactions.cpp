@@ -331,8 +331,8 @@ void handle_end_txn(request_ptr r) {
   if (r->version() < end_version_new_epoch || !coordinator::has_last_epoch(asked.producer_epoch))
     return end_transaction(std::move(r), asked, producer_id{});
   if (r->is_refused()) return answer_end(*r, {error_code::not_coordinator});
-  auto& home = r->home();
-  take_producer_id(home, [r = std::move(r), asked](std::optional<producer_id> id) mutable {
+  auto& shard = r->home();
+  take_producer_id(shard, [r = std::move(r), asked](std::optional<producer_id> id) mutable {
     if (!id) return answer_end(*r, {error_code::coordinator_load_in_progress});
     end_transaction(std::move(r), asked, *id);
   });

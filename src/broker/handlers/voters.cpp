@@ -47,19 +47,20 @@ outcome_of_change to_outcome(const voter_change& change, const error& why) {
 template <class Reply>
 void change_voters(request_ptr r, voter_change change, Reply reply) {
   if (r->is_refused()) return reply(*r, no_controller);
-  auto& home = r->home();
-  home.env.post(shard_zero, [r = std::move(r), change = std::move(change), reply, to = home.id()](shard& s) mutable {
+  auto& shard = r->home();
+  shard.env.post(shard_zero, [r = std::move(r), change = std::move(change), reply,
+                              to = shard.id()](broker::shard& s) mutable {
     auto& zero = s.state();
     JD_ASSERT(zero.metadata != nullptr, to.value());
-    zero.metadata->change_voters(
-        change, [&zero, r = std::move(r), reply, to, change](const result<void>& came) mutable {
-          auto outcome = came ? outcome_of_change{} : to_outcome(change, came.error());
-          const bool is_undecided = !came && came.error().code == errc::not_leader;
-          zero.env.post(to, [r = std::move(r), reply, outcome = std::move(outcome), is_undecided](shard&) mutable {
-            if (is_undecided && r->can_go_back()) return request::go_back(std::move(r));
-            reply(*r, outcome);
-          });
-        });
+    zero.metadata->change_voters(change, [&zero, r = std::move(r), reply, to,
+                                          change](const result<void>& came) mutable {
+      auto outcome = came ? outcome_of_change{} : to_outcome(change, came.error());
+      const bool is_undecided = !came && came.error().code == errc::not_leader;
+      zero.env.post(to, [r = std::move(r), reply, outcome = std::move(outcome), is_undecided](broker::shard&) mutable {
+        if (is_undecided && r->can_go_back()) return request::go_back(std::move(r));
+        reply(*r, outcome);
+      });
+    });
   });
 }
 
@@ -158,10 +159,10 @@ void handle_unregister_controller(request_ptr r) {
   protocol::unregister_controller_request asked;
   if (!r->decode(asked)) return;
   if (r->is_refused()) return answer<response>(*r, {error_code::not_controller, "No active controller answered."});
-  auto& home = r->home();
-  home.env.post(shard_zero, [r = std::move(r), id = asked.controller_id, to = home.id()](shard& s) mutable {
+  auto& shard = r->home();
+  shard.env.post(shard_zero, [r = std::move(r), id = asked.controller_id, to = shard.id()](broker::shard& s) mutable {
     auto& zero = s.state();
-    zero.env.post(to, [r = std::move(r), outcome = verdict_on_controller(zero, id)](shard&) mutable {
+    zero.env.post(to, [r = std::move(r), outcome = verdict_on_controller(zero, id)](broker::shard&) mutable {
       if (outcome.error == error_code::not_controller && r->can_go_back()) return request::go_back(std::move(r));
       answer<response>(*r, outcome);
     });

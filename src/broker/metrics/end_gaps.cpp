@@ -29,42 +29,42 @@ log::end_gap end_gaps::of(const hosted_partition& p) {
   return known.gap;
 }
 
-void end_gaps::look_up_changed(shard_state& home, std::size_t led) {
+void end_gaps::look_up_changed(shard_state& shard, std::size_t led) {
   constexpr auto quiet_time = std::chrono::seconds(1);
   if (known_.size() > 2 * led) {
-    std::erase_if(known_, [&home](const auto& known) {
-      const auto* p = home.partitions.find_open(known.first);
+    std::erase_if(known_, [&shard](const auto& known) {
+      const auto* p = shard.partitions.find_open(known.first);
       return p == nullptr || p->as_leading() == nullptr;
     });
   }
   if (due_.empty() || std::exchange(is_looking_, true)) return;
-  home.timers.schedule(home.now.steady + quiet_time, [this, &home] { look_up_some(home); });
+  shard.timers.schedule(shard.now.steady + quiet_time, [this, &shard] { look_up_some(shard); });
 }
 
 // One small job at a time, so that consumers' reads get their turn among the workers.
-void end_gaps::look_up_some(shard_state& home) {
+void end_gaps::look_up_some(shard_state& shard) {
   constexpr std::size_t logs_at_a_time = 16;
   const auto some = std::make_shared<std::vector<lookup>>();
   for (; !due_.empty() && some->size() < logs_at_a_time; due_.pop_back()) {
     const auto known = known_.find(due_.back());
     if (known == known_.end()) continue;
     known->second.is_due = false;
-    const auto* p = home.partitions.find_open(known->first);
+    const auto* p = shard.partitions.find_open(known->first);
     if (p != nullptr && version_of(*p) == known->second.seen)
       some->push_back({known->first, known->second.seen, {*p->log, p->high_watermark()}});
   }
   is_looking_ = !some->empty();
   if (!is_looking_) return;
-  home.env.run_on_worker(
+  shard.env.run_on_worker(
       work_class::read,
-      [some, &disk = home.disk()] {
+      [some, &disk = shard.disk()] {
         for (auto& one : *some) {
           if (const auto gap = one.job.run(disk)) one.found = *gap;
         }
       },
-      [this, some, &home] {
+      [this, some, &shard] {
         for (const auto& one : *some) take(one);
-        look_up_some(home);
+        look_up_some(shard);
       });
 }
 

@@ -23,7 +23,7 @@ class end_gaps {
   // The gap that was found last; later records may lie behind it.
   log::end_gap of(const hosted_partition& p);
   // Called at the end of a scrape that asked for the gaps of `led` partitions.
-  void look_up_changed(shard_state& home, std::size_t led);
+  void look_up_changed(shard_state& shard, std::size_t led);
 
  private:
   // What changes with each write, and with compaction.
@@ -42,7 +42,7 @@ class end_gaps {
   struct lookup;
 
   static log_version version_of(const hosted_partition& p);
-  void look_up_some(shard_state& home);
+  void look_up_some(shard_state& shard);
   void take(const lookup& done);
 
   std::unordered_map<partition_key, entry, partition_key_hash> known_;

@@ -26,15 +26,15 @@ class metrics_walk {
   using done_function = unique_function<void(shard_metrics)>;
 
   // Called on the shard's thread, where `done` runs, too, at once or later.
-  static void begin(shard_state& home, end_gaps& gaps, chosen_metrics chosen, done_function done);
+  static void begin(shard_state& shard, end_gaps& gaps, chosen_metrics chosen, done_function done);
 
  private:
-  metrics_walk(shard_state& home, end_gaps& gaps, chosen_metrics chosen, done_function done);
+  metrics_walk(shard_state& shard, end_gaps& gaps, chosen_metrics chosen, done_function done);
   static void go_on(const std::shared_ptr<metrics_walk>& walk);
   bool step();
   void look_at_some(const metadata::topic& topic);
 
-  shard_state& home_;
+  shard_state& shard_;
   chosen_samples out_;
   partition_metrics partitions_;
   connection_counts connections_;

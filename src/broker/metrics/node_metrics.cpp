@@ -62,10 +62,10 @@ void gather_node_metrics(shard_state& zero, std::span<end_gaps> gaps, chosen_met
   const std::shared_ptr<metrics_round> round(
       new metrics_round{zero.shard_count(), {chosen, {}, progress_of_groups(zero)}, std::move(done)});
   for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [round, chosen, &own_gaps = gaps[i]](shard& s) {
+    zero.env.post(shard_id{i}, [round, chosen, &own_gaps = gaps[i]](broker::shard& s) {
       auto& there = s.state();
       metrics_walk::begin(there, own_gaps, chosen, [round, &there](shard_metrics told) {
-        there.env.post(shard_zero, [round, told = std::move(told)](shard&) mutable {
+        there.env.post(shard_zero, [round, told = std::move(told)](broker::shard&) mutable {
           JD_ASSERT(round->left > 0);
           round->all.shards.push_back(std::move(told));
           if (--round->left != 0) return;

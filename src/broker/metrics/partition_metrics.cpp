@@ -4,8 +4,8 @@
 
 namespace jackdaw::broker {
 
-partition_metrics::partition_metrics(shard_state& home, end_gaps& gaps, chosen_samples& out)
-    : home_(home),
+partition_metrics::partition_metrics(shard_state& shard, end_gaps& gaps, chosen_samples& out)
+    : shard_(shard),
       gaps_(gaps),
       out_(out),
       wants_each_(out.wants_any({metric::log_end_offset, metric::log_start_offset, metric::log_size, metric::replicas,
@@ -17,10 +17,10 @@ partition_metrics::partition_metrics(shard_state& home, end_gaps& gaps, chosen_s
 
 void partition_metrics::add(const metadata::topic& topic) {
   const auto name = out_.keep({topic.name()});
-  if (const auto* traffic = home_.partitions.activity().topics.find(topic.id()))
+  if (const auto* traffic = shard_.partitions.activity().topics.find(topic.id()))
     traffic->for_each([&](metric m, std::uint64_t count) { out_.add(m, count, name); });
-  const bool is_mine = home_.owner_of(topic.id(), partition_id{0}) == home_.id();
-  if (is_mine && home_.controller.is_here) out_.add(metric::topic_partitions, topic.partition_count(), name);
+  const bool is_mine = shard_.owner_of(topic.id(), partition_id{0}) == shard_.id();
+  if (is_mine && shard_.controller.is_here) out_.add(metric::topic_partitions, topic.partition_count(), name);
 }
 
 void partition_metrics::add(const metadata::topic& topic, partition_id id) {
@@ -29,15 +29,15 @@ void partition_metrics::add(const metadata::topic& topic, partition_id id) {
   sums_.offline += !has_leader;
   sums_.not_preferred += has_leader && state.leader != state.replicas[0];
   // Before the state lets this process serve, it is about an earlier process of this node.
-  const bool is_held = home_.is_in_service && state.replicas.contains(home_.node_id());
-  const bool is_led = is_held && state.leader == home_.node_id();
-  const bool is_mine_to_tell = is_led || (!has_leader && home_.controller.is_here);
+  const bool is_held = shard_.is_in_service && state.replicas.contains(shard_.node_id());
+  const bool is_led = is_held && state.leader == shard_.node_id();
+  const bool is_mine_to_tell = is_led || (!has_leader && shard_.controller.is_here);
   if (!is_held && !is_mine_to_tell) return;
   const auto place = wants_each_ ? out_.keep({topic.name(), label_value(id.value())}) : label_set{};
   sums_.held += is_held;
   sums_.led += is_led;
   if (is_mine_to_tell) add_state(topic, state, place);
-  auto* open = is_held ? home_.partitions.find_open({topic.id(), id}) : nullptr;
+  auto* open = is_held ? shard_.partitions.find_open({topic.id(), id}) : nullptr;
   if (open != nullptr) add_log(*open, place);
 }
 
@@ -45,7 +45,7 @@ void partition_metrics::add_state(const metadata::topic& topic, const metadata::
                                   label_set place) {
   const bool has_leader = state.leader.value() >= 0;
   const auto in_sync = state.isr.size();
-  const auto wanted = std::min(static_cast<std::size_t>(std::max(home_.partitions.min_insync_replicas(topic), 1)),
+  const auto wanted = std::min(static_cast<std::size_t>(std::max(shard_.partitions.min_insync_replicas(topic), 1)),
                                state.replicas.size());
   sums_.under_replicated += has_leader && in_sync < state.replicas.size();
   sums_.under_min_isr += has_leader && in_sync < wanted;
@@ -76,21 +76,21 @@ void partition_metrics::add_log(hosted_partition& p, label_set place) {
 }
 
 void partition_metrics::add_sums() {
-  const auto& activity = home_.partitions.activity();
+  const auto& activity = shard_.partitions.activity();
   const auto add = [this](metric m, std::uint64_t count) { out_.add(m, count); };
   activity.topics.sum().for_each(add);
   activity.changes.for_each(add);
-  out_.add_times(metric::log_flush_time, activity.flushes.read(home_.now.steady));
+  out_.add_times(metric::log_flush_time, activity.flushes.read(shard_.now.steady));
   out_.add(metric::offline_partitions, sums_.offline);
   out_.add(metric::not_preferred_leaders, sums_.not_preferred);
   out_.add(metric::held_replicas, sums_.held);
   out_.add(metric::led_partitions, sums_.led);
   out_.add(metric::under_replicated_partitions, sums_.under_replicated);
   out_.add(metric::under_min_isr_partitions, sums_.under_min_isr);
-  out_.add(metric::uncompactable_logs, home_.partitions.cleaner().uncleanable_count());
+  out_.add(metric::uncompactable_logs, shard_.partitions.cleaner().uncleanable_count());
   out_.add(metric::replica_max_lag, sums_.replica_lag, out_.keep({"Replica"}));
   out_.add(metric::delayed_operations, sums_.waiting_appends, out_.keep({"Produce"}));
-  if (wants_lag_) gaps_.look_up_changed(home_, ends_.size());
+  if (wants_lag_) gaps_.look_up_changed(shard_, ends_.size());
 }
 
 }  // namespace jackdaw::broker

@@ -13,8 +13,8 @@ namespace jackdaw::broker {
 
 class partition_metrics {
  public:
-  // `home`, `gaps` and `out` outlive it.
-  partition_metrics(shard_state& home, end_gaps& gaps, chosen_samples& out);
+  // `broker::shard`, `gaps` and `out` outlive it.
+  partition_metrics(shard_state& shard, end_gaps& gaps, chosen_samples& out);
 
   void add(const metadata::topic& topic);
   // A partition that this shard owns, wherever its replicas are.
@@ -38,7 +38,7 @@ class partition_metrics {
   void add_state(const metadata::topic& topic, const metadata::partition_state& state, label_set place);
   void add_log(hosted_partition& p, label_set place);
 
-  shard_state& home_;
+  shard_state& shard_;
   end_gaps& gaps_;
   chosen_samples& out_;
   bool wants_each_ = false;

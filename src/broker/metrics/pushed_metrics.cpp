@@ -20,14 +20,14 @@ std::string text_of(const std::map<std::string, std::string>& labels) {
 
 }  // namespace
 
-bool pushed_metrics::add_some(const shard_state& home, chosen_samples& out) {
+bool pushed_metrics::add_some(const shard_state& shard, chosen_samples& out) {
   if (!out.wants(metric::client_metric)) return false;
   if (!clients_) {
     clients_.emplace();
-    home.telemetry.for_each([this](const uuid& id, const client_metrics&) { clients_->push_back(id); });
+    shard.telemetry.for_each([this](const uuid& id, const client_metrics&) { clients_->push_back(id); });
   }
   if (clients_->empty() || told_ >= series_max) return false;
-  const auto* client = home.telemetry.find(clients_->back());
+  const auto* client = shard.telemetry.find(clients_->back());
   auto at = client == nullptr ? decltype(client->metrics.begin()){}
             : last_           ? client->metrics.upper_bound(*last_)
                               : client->metrics.begin();

@@ -14,7 +14,7 @@ namespace jackdaw::broker {
 class pushed_metrics {
  public:
   // False: that was all.
-  bool add_some(const shard_state& home, chosen_samples& out);
+  bool add_some(const shard_state& shard, chosen_samples& out);
 
  private:
   std::optional<std::vector<uuid>> clients_;  // those left to look at; nothing: not begun yet

@@ -68,11 +68,11 @@ struct told_api {
   }
 };
 
-void add_requests(const shard_state& home, chosen_samples& out) {
+void add_requests(const shard_state& shard, chosen_samples& out) {
   constexpr std::size_t produce = 0;
   constexpr std::size_t fetch = 1;
-  const auto& times = home.activity.times;
-  const auto now = home.now.steady;
+  const auto& times = shard.activity.times;
+  const auto now = shard.now.steady;
   for (std::size_t row = 0; row < request_times::api_keys; ++row) {
     const auto* api = times.find(row);
     const auto* known = api != nullptr ? protocol::find_api(static_cast<std::int16_t>(row)) : nullptr;
@@ -97,9 +97,9 @@ void add_requests(const shard_state& home, chosen_samples& out) {
 
 // ---- connections
 
-void connection_counts::count_some(const shard_state& home) {
+void connection_counts::count_some(const shard_state& shard) {
   constexpr std::size_t buckets_at_a_time = 64;
-  const auto& all = home.connections;
+  const auto& all = shard.connections;
   if (std::exchange(buckets_, all.bucket_count()) != all.bucket_count()) {  // connections are in other buckets then
     next_ = 0;
     by_listener_.clear();
@@ -114,23 +114,24 @@ void connection_counts::count_some(const shard_state& home) {
   }
 }
 
-void connection_counts::add_to(const shard_state& home, chosen_samples& out) const {
-  const label_value shard(home.id().value());
-  for (const auto& [listener, count] : by_listener_) out.add(metric::connections, count, out.keep({listener, shard}));
+void connection_counts::add_to(const shard_state& shard, chosen_samples& out) const {
+  const label_value shard_label(shard.id().value());
+  for (const auto& [listener, count] : by_listener_)
+    out.add(metric::connections, count, out.keep({listener, shard_label}));
   for (const auto& [client, count] : by_software_) {
     const auto& [software, version, listener] = client;
-    out.add(metric::client_connections, count, out.keep({software, version, listener, shard}));
+    out.add(metric::client_connections, count, out.keep({software, version, listener, shard_label}));
   }
 }
 
 namespace {
 
-void add_listeners(shard_state& home, chosen_samples& out) {
-  const label_value shard(home.id().value());
-  for (auto& [listener, changes] : home.activity.connections) {
-    const auto labels = out.keep({listener, shard});
-    out.add(metric::connection_creation_rate, changes.opened.per_second(home.now.steady), labels);
-    out.add(metric::connection_close_rate, changes.closed.per_second(home.now.steady), labels);
+void add_listeners(shard_state& shard, chosen_samples& out) {
+  const label_value shard_label(shard.id().value());
+  for (auto& [listener, changes] : shard.activity.connections) {
+    const auto labels = out.keep({listener, shard_label});
+    out.add(metric::connection_creation_rate, changes.opened.per_second(shard.now.steady), labels);
+    out.add(metric::connection_close_rate, changes.closed.per_second(shard.now.steady), labels);
     out.add(metric::login_failures, changes.refused_logins, out.keep({listener}));
   }
 }
@@ -143,7 +144,7 @@ void add_network(const network_use& use, shard_id id, chosen_samples& out) {
 }
 
 // Every shard knows what clients use on all of them.
-void add_quotas(shard_state& home, chosen_samples& out) {
+void add_quotas(shard_state& shard, chosen_samples& out) {
   using kind = security::quota_kind;
   constexpr std::size_t told_max = 1000;  // clients choose their ids
   struct names {
@@ -157,7 +158,7 @@ void add_quotas(shard_state& home, chosen_samples& out) {
     return std::nullopt;
   };
   std::size_t told = 0;
-  home.quotas.for_each_use([&](const quota_meter& meter, double rate) {
+  shard.quotas.for_each_use([&](const quota_meter& meter, double rate) {
     const auto named = names_of(meter.kind);
     if (!named || ++told > told_max) return;
     const auto part = [&meter](const char* type) {
@@ -166,14 +167,14 @@ void add_quotas(shard_state& home, chosen_samples& out) {
     };
     const auto labels = out.keep({part("user"), part("client-id")});
     out.add(named->rate, rate, labels);
-    out.add(named->wait, meter.wait_ms(home.now.steady), labels);
+    out.add(named->wait, meter.wait_ms(shard.now.steady), labels);
   });
 }
 
 // Each shard gives its part of the mean.
-void add_idle_time(shard_state& home, chosen_samples& out) {
-  const auto busy = std::clamp(home.activity.busy.per_second(home.now.steady), 0.0, 1.0);
-  const auto idle = (1 - busy) / home.shard_count();
+void add_idle_time(shard_state& shard, chosen_samples& out) {
+  const auto busy = std::clamp(shard.activity.busy.per_second(shard.now.steady), 0.0, 1.0);
+  const auto idle = (1 - busy) / shard.shard_count();
   out.add(metric::handlers_idle, idle);
   out.add(metric::network_idle, idle);
 }
@@ -187,21 +188,21 @@ void add_memory(chosen_samples& out, std::string_view kind, const memory_use& us
 
 }  // namespace
 
-void add_shard_metrics(shard_state& home, chosen_samples& out) {
-  add_requests(home, out);
-  add_listeners(home, out);
-  add_idle_time(home, out);
-  add_quotas(home, out);
-  const auto network = home.env.network();
-  add_network(network, home.id(), out);
+void add_shard_metrics(shard_state& shard, chosen_samples& out) {
+  add_requests(shard, out);
+  add_listeners(shard, out);
+  add_idle_time(shard, out);
+  add_quotas(shard, out);
+  const auto network = shard.env.network();
+  add_network(network, shard.id(), out);
   add_memory(out, "connections", network.memory);
-  for (const auto& [type, count] : home.denials.counts())
+  for (const auto& [type, count] : shard.denials.counts())
     out.add(metric::denials, count, out.keep({security::word_of(type)}));
-  add_memory(out, "fetch_sessions", home.sessions.use());
-  if (const auto* c = home.groups()) add_memory(out, "groups", c->groups().use());
-  out.add(metric::fetch_sessions, home.sessions.size());
-  out.add(metric::fetch_session_evictions, home.sessions.evicted());
-  out.add(metric::delayed_operations, home.fetches.size(), out.keep({"Fetch"}));
+  add_memory(out, "fetch_sessions", shard.sessions.use());
+  if (const auto* c = shard.groups()) add_memory(out, "groups", c->groups().use());
+  out.add(metric::fetch_sessions, shard.sessions.size());
+  out.add(metric::fetch_session_evictions, shard.sessions.evicted());
+  out.add(metric::delayed_operations, shard.fetches.size(), out.keep({"Fetch"}));
   // Always 0: this broker's shards begin a request as soon as they see it, and convert no records.
   out.add(metric::request_queue_size, 0);
   out.add(metric::produce_conversions, 0);

@@ -12,7 +12,7 @@
 
 namespace jackdaw::broker {
 
-void add_shard_metrics(shard_state& home, chosen_samples& out);
+void add_shard_metrics(shard_state& shard, chosen_samples& out);
 
 // Called on shard 0 only.
 void add_cluster_metrics(const shard_state& zero, chosen_samples& out);
@@ -21,9 +21,9 @@ void add_cluster_metrics(const shard_state& zero, chosen_samples& out);
 // at by and by, in the order of their table; those that come and go meanwhile may be missed.
 class connection_counts {
  public:
-  bool has_more(const shard_state& home) const noexcept { return next_ < home.connections.bucket_count(); }
-  void count_some(const shard_state& home);
-  void add_to(const shard_state& home, chosen_samples& out) const;
+  bool has_more(const shard_state& shard) const noexcept { return next_ < shard.connections.bucket_count(); }
+  void count_some(const shard_state& shard);
+  void add_to(const shard_state& shard, chosen_samples& out) const;
 
  private:
   std::size_t next_ = 0;  // bucket

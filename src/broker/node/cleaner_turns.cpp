@@ -19,7 +19,7 @@ void take(shard_state& here, cleaner_turn turn);
 
 void pass_on(shard_state& here, cleaner_turn turn) {
   const shard_id next{(here.id().value() + 1) % here.shard_count()};
-  here.env.post(next, [turn](shard& s) { take(s.state(), turn); });
+  here.env.post(next, [turn](broker::shard& s) { take(s.state(), turn); });
 }
 
 void take(shard_state& here, cleaner_turn turn) {

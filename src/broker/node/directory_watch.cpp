@@ -12,7 +12,7 @@ constexpr duration patience = std::chrono::seconds(10);
 }  // namespace
 
 void directory_watch::suspect(std::size_t directory) {
-  if (!home_.storage().is_failed(directory) && suspects_.insert(directory).second) look();
+  if (!shard_.storage().is_failed(directory) && suspects_.insert(directory).second) look();
 }
 
 void directory_watch::look() {
@@ -23,9 +23,9 @@ void directory_watch::look() {
   };
   auto found = std::make_shared<finding>();
   found->suspects.assign(suspects_.begin(), suspects_.end());
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::bulk,
-      [found, storage = home_.options.server->storage] {
+      [found, storage = shard_.options.server->storage] {
         found->failures = storage->check_directories(found->suspects);
       },
       [this, found] {
@@ -49,26 +49,26 @@ void directory_watch::looked(const std::vector<std::size_t>& suspects,
   }
   for (const auto& f : failures) {
     if (is_needed(f.directory)) {
-      if (!may_recover(f)) home_.env.fail(f.why);
+      if (!may_recover(f)) shard_.env.fail(f.why);
       continue;
     }
     suspects_.erase(f.directory);
-    home_.storage().set_failed(f.directory);
-    home_.log(log_level::error, "the data directory " + home_.storage().directory_path(f.directory) +
-                                    " has failed, its replicas are offline until the next start: " + to_string(f.why));
+    shard_.storage().set_failed(f.directory);
+    shard_.log(log_level::error, "the data directory " + shard_.storage().directory_path(f.directory) +
+                                     " has failed, its replicas are offline until the next start: " + to_string(f.why));
     failed_(f.directory);
   }
 }
 
 bool directory_watch::is_needed(std::size_t directory) const {
-  const auto& s = home_.storage();
+  const auto& s = shard_.storage();
   return directory == s.directory_count() || s.has_metadata(directory) || s.failed_count() + 1 == s.directory_count();
 }
 
 bool directory_watch::may_recover(const storage::directory_failure& f) {
   if (f.is_gone) return false;
-  const auto since = unwritable_since_.try_emplace(f.directory, home_.now.steady).first->second;
-  return home_.now.steady - since < patience;
+  const auto since = unwritable_since_.try_emplace(f.directory, shard_.now.steady).first->second;
+  return shard_.now.steady - since < patience;
 }
 
 }  // namespace jackdaw::broker

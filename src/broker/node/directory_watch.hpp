@@ -22,7 +22,7 @@ class directory_watch {
  public:
   // `failed` tells every shard.
   directory_watch(shard_context& zero, unique_function<void(std::size_t directory)> failed)
-      : home_(zero), failed_(std::move(failed)) {}
+      : shard_(zero), failed_(std::move(failed)) {}
 
   // Looks at all directories; called every few seconds.
   void look();
@@ -34,7 +34,7 @@ class directory_watch {
   bool is_needed(std::size_t directory) const;
   bool may_recover(const storage::directory_failure& f);
 
-  shard_context& home_;
+  shard_context& shard_;
   unique_function<void(std::size_t)> failed_;
   std::set<std::size_t> suspects_;
   std::map<std::size_t, time_point> unwritable_since_;

@@ -7,16 +7,17 @@
 
 namespace jackdaw::broker {
 
-security::stored_passwords passwords_of(shard& home, const std::string& user) {
+security::stored_passwords passwords_of(broker::shard& shard, const std::string& user) {
   security::stored_passwords all;
   for (const auto mechanism : {metadata::scram_mechanism::sha_256, metadata::scram_mechanism::sha_512}) {
-    if (const auto* known = home.state().image->find_credential({user, mechanism})) all.emplace_back(mechanism, *known);
+    if (const auto* known = shard.state().image->find_credential({user, mechanism}))
+      all.emplace_back(mechanism, *known);
   }
   return all;
 }
 
-std::optional<outside_caller> holder_of_token(shard& home, const std::string& id, std::string_view password) {
-  const auto& state = home.state();
+std::optional<outside_caller> holder_of_token(broker::shard& shard, const std::string& id, std::string_view password) {
+  const auto& state = shard.state();
   const auto* token = state.image->tokens().find(id);
   const auto secret = token_secret_of(state);
   if (token == nullptr || (*token)->expires < state.now.wall || secret.empty()) return std::nullopt;
@@ -26,11 +27,11 @@ std::optional<outside_caller> holder_of_token(shard& home, const std::string& id
   return outside_caller{owner.substr(0, colon), owner.substr(colon + 1), std::string(token_proof), {}, {}};
 }
 
-void tell_refused_login(shard& home, const refused_login& login) { home.state().refused_logins.tell(login); }
+void tell_refused_login(broker::shard& shard, const refused_login& login) { shard.state().refused_logins.tell(login); }
 
-bool may(shard& home, const outside_caller& who, metadata::acl_operation what, metadata::resource_type type,
+bool may(broker::shard& shard, const outside_caller& who, metadata::acl_operation what, metadata::resource_type type,
          std::string_view name) {
-  auto& state = home.state();
+  auto& state = shard.state();
   connection_info from;
   from.peer_address = who.address;
   const auto caller = state.caller_on(from, {who.type, who.name}, who.proof);

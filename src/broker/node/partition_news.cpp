@@ -25,7 +25,7 @@ void tell_here(shard_state& here, std::uint64_t watcher, std::int64_t bytes, con
 
 void shard_state::data_arrived(fetch_key watcher, std::int64_t bytes, std::vector<std::uint32_t> slots) {
   if (watcher.home == id()) return tell_here(*this, watcher.fetch_id, bytes, slots);
-  env.post(watcher.home, [watcher, bytes, slots = std::move(slots)](shard& s) {
+  env.post(watcher.home, [watcher, bytes, slots = std::move(slots)](broker::shard& s) {
     tell_here(s.state(), watcher.fetch_id, bytes, slots);
   });
 }
@@ -33,12 +33,12 @@ void shard_state::data_arrived(fetch_key watcher, std::int64_t bytes, std::vecto
 void shard_state::throttled_bytes(replication_side side, std::int64_t bytes) {
   for (std::uint32_t i = 0; i < shard_count(); ++i) {
     if (shard_id{i} == id()) continue;
-    env.post(shard_id{i}, [side, bytes](shard& s) { s.state().partitions.learn_throttled(side, bytes); });
+    env.post(shard_id{i}, [side, bytes](broker::shard& s) { s.state().partitions.learn_throttled(side, bytes); });
   }
 }
 
 void shard_state::checkpoints_moved(std::vector<checkpoint_row> rows) {
-  env.post(shard_zero, [storage = options.server->storage, rows = std::move(rows)](shard& s) {
+  env.post(shard_zero, [storage = options.server->storage, rows = std::move(rows)](broker::shard& s) {
     bool has_start_moved = false;
     for (const auto& r : rows) {
       // A late row of a topic that was deleted: another topic may have its name.
@@ -60,7 +60,7 @@ void shard_state::checkpoints_moved(std::vector<checkpoint_row> rows) {
 
 void shard_state::checkpoints_forgotten(std::size_t directory, const log::topic_partition& name, const uuid& topic) {
   storage().partition_went(directory);
-  env.post(shard_zero, [storage = options.server->storage, directory, name, topic](shard&) {
+  env.post(shard_zero, [storage = options.server->storage, directory, name, topic](broker::shard&) {
     auto& d = storage->directory(directory);
     d.recovery_points().remove(name, topic);
     d.log_starts().remove(name, topic);
@@ -72,22 +72,22 @@ void shard_state::checkpoints_forgotten(std::size_t directory, const log::topic_
 void shard_state::topics_left(std::vector<uuid> topics) {
   const auto all = std::make_shared<const std::vector<uuid>>(std::move(topics));
   for (std::uint32_t i = 0; i < shard_count(); ++i)
-    env.post(shard_id{i}, [all](shard& s) { s.state().partitions.topics_left(*all); });
+    env.post(shard_id{i}, [all](broker::shard& s) { s.state().partitions.topics_left(*all); });
 }
 
 void shard_state::disk_erred(std::size_t directory) {
-  env.post(shard_zero, [directory](shard& s) { s.state().directories->suspect(directory); });
+  env.post(shard_zero, [directory](broker::shard& s) { s.state().directories->suspect(directory); });
 }
 
 void shard_state::recovery_begins(std::size_t logs) {
-  env.post(shard_zero, [logs](shard& s) {
+  env.post(shard_zero, [logs](broker::shard& s) {
     auto& zero = s.state();
     if (auto news = zero.recovery.begins(logs, zero.shard_count(), zero.now.steady)) zero.log(log_level::info, *news);
   });
 }
 
 void shard_state::log_recovered(std::uint64_t bytes_checked) {
-  env.post(shard_zero, [bytes_checked](shard& s) {
+  env.post(shard_zero, [bytes_checked](broker::shard& s) {
     auto& zero = s.state();
     if (auto news = zero.recovery.recovered(bytes_checked, zero.now.steady)) zero.log(log_level::info, *news);
   });

@@ -40,11 +40,11 @@ void hold_requests_after_pause(shard_state& s, now_t before) {
 
 void hold_requests(shard_state& zero) {
   for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [](shard& s) { hold_until_up_to_date(s.state()); });
+    zero.env.post(shard_id{i}, [](broker::shard& s) { hold_until_up_to_date(s.state()); });
   }
 }
 
-void serve_held(shard& s) {
+void serve_held(broker::shard& s) {
   const now_t now = s.state().now;
   for (auto& r : s.state().held.end()) s.handle(r.connection, std::move(r.frame), std::move(r.sink), now);
 }

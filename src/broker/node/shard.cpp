@@ -183,9 +183,9 @@ void publish(shard_state& zero, std::shared_ptr<const metadata::delta> change, u
   };
   auto b = std::make_shared<barrier>(barrier{zero.shard_count(), std::move(applied)});  // only shard 0 looks into it
   for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [b, change](shard& s) {
+    zero.env.post(shard_id{i}, [b, change](broker::shard& s) {
       s.state().apply(change);
-      s.state().env.post(shard_zero, [b](shard&) {
+      s.state().env.post(shard_zero, [b](broker::shard&) {
         JD_ASSERT(b->left > 0);
         if (--b->left == 0) b->applied();
       });
@@ -195,7 +195,7 @@ void publish(shard_state& zero, std::shared_ptr<const metadata::delta> change, u
 
 void controller_moved(shard_state& zero, const controller_location& at) {
   for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [at](shard& s) {
+    zero.env.post(shard_id{i}, [at](broker::shard& s) {
       s.state().controller = at;
       s.state().forwarding->controller_moved();
     });
@@ -205,7 +205,7 @@ void controller_moved(shard_state& zero, const controller_location& at) {
 // Tells every shard, since clients ask each of them.
 void tell_shards(shard_state& zero, broker_id id, bool is_up) {
   for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [id, is_up](shard& s) {
+    zero.env.post(shard_id{i}, [id, is_up](broker::shard& s) {
       auto& leaders = s.state().forwarding->leaders();
       is_up ? leaders.is_back(id) : leaders.died(id);
     });
@@ -216,7 +216,7 @@ void tell_shards(shard_state& zero, broker_id id, bool is_up) {
 void note_peer(shard_state& zero, broker_id id, bool is_there) {
   tell_shards(zero, id, is_there);
   for (std::uint32_t i = 0; i < zero.shard_count() && !is_there; ++i) {
-    zero.env.post(shard_id{i}, [id](shard& s) {
+    zero.env.post(shard_id{i}, [id](broker::shard& s) {
       for (std::size_t lane = 0; lane < peer_lanes; ++lane)
         s.state().env.renew_connection(id, static_cast<peer_lane>(lane));
     });
@@ -233,7 +233,7 @@ void serve_clients(shard_state& zero) {
 // Called when every shard has the cluster's state, and so knows which of the logs on the disk are its own.
 void begin_recovery(shard_state& zero) {
   for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [](shard& s) {
+    zero.env.post(shard_id{i}, [](broker::shard& s) {
       s.state().partitions.recover_found();
       s.state().partitions.resume_moves();
     });
@@ -300,9 +300,9 @@ void part_with_transactions(shard_state& zero, unique_function<void()> done) {
   };
   auto all = std::make_shared<parting>(parting{zero.shard_count(), std::move(done)});  // only shard 0 looks into it
   for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [all](shard& s) {
+    zero.env.post(shard_id{i}, [all](broker::shard& s) {
       s.state().forwarding->part_with_transactions([all, &env = s.state().env] {
-        env.post(shard_zero, [all](shard&) {
+        env.post(shard_zero, [all](broker::shard&) {
           if (--all->left == 0) all->done();
         });
       });
@@ -327,7 +327,7 @@ void shard::stop(unique_function<void()> done) {
   if (s.metadata) s.metadata->end_coordinating();
   // Posted behind the last checkpoints that the partitions send to shard 0, which have to be there before the end.
   s.partitions.close([&s, done = std::move(done)]() mutable {
-    s.env.post(shard_zero, [&s, done = std::move(done)](shard&) mutable {
+    s.env.post(shard_zero, [&s, done = std::move(done)](broker::shard&) mutable {
       if (!s.metadata) return done();
       s.metadata->close([&s, done = std::move(done)](bool clean) mutable {
         s.closed_cleanly = s.closed_cleanly && clean;

@@ -56,7 +56,7 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
       reports(*this),
       quotas(*this,
              [this](shard_id to, const quota_uses& used) {
-               env.post(to, [used](shard& s) { s.state().quotas.learn(*used); });
+               env.post(to, [used](broker::shard& s) { s.state().quotas.learn(*used); });
              }),
       telemetry(telemetry_limits(shard_count())),
       forwarding(std::make_unique<broker::forwarding>(*this)) {
@@ -69,7 +69,7 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
   markers = std::make_unique<transaction_markers>(*this);
   directories = std::make_unique<directory_watch>(*this, [this](std::size_t failed) {
     for (std::uint32_t i = 0; i < shard_count(); ++i) {
-      env.post(shard_id{i}, [failed](shard& s) {
+      env.post(shard_id{i}, [failed](broker::shard& s) {
         s.state().partitions.directory_failed(failed);
         s.state().reports.limit();
       });

@@ -26,48 +26,48 @@ struct renaming {
 
 }  // namespace
 
-std::string discarded_path(shard_context& home, std::size_t directory, const log::topic_partition& tp) {
-  return home.storage().directory_path(directory) + '/' + discarded_name(tp, random_uuid(home.random));
+std::string discarded_path(shard_context& shard, std::size_t directory, const log::topic_partition& tp) {
+  return shard.storage().directory_path(directory) + '/' + discarded_name(tp, random_uuid(shard.random));
 }
 
 // Each is a job of its own, so that what others want removed isn't behind all of a large topic.
-void remove_unused(shard_context& home, std::vector<std::string> paths) {
+void remove_unused(shard_context& shard, std::vector<std::string> paths) {
   if (paths.empty()) return;
   auto path = std::move(paths.back());
   paths.pop_back();
-  home.env.run_on_worker(
+  shard.env.run_on_worker(
       work_class::removal,
-      [storage = home.options.server->storage, path = std::move(path)] {
+      [storage = shard.options.server->storage, path = std::move(path)] {
         static_cast<void>(storage->disk().remove_all(path));
       },
-      [&home, left = std::move(paths)]() mutable { remove_unused(home, std::move(left)); });
+      [&shard, left = std::move(paths)]() mutable { remove_unused(shard, std::move(left)); });
 }
 
-void discard(shard_context& home, const std::vector<unwanted_directory>& unwanted, unique_function<void()> renamed) {
+void discard(shard_context& shard, const std::vector<unwanted_directory>& unwanted, unique_function<void()> renamed) {
   auto all = std::make_shared<std::vector<renaming>>();
   for (const auto& u : unwanted) {
-    const auto from = home.storage().directory_path(u.directory) + '/' + log::directory_name(u.name);
-    all->push_back({from, discarded_path(home, u.directory, u.name), u.topic});
+    const auto from = shard.storage().directory_path(u.directory) + '/' + log::directory_name(u.name);
+    all->push_back({from, discarded_path(shard, u.directory, u.name), u.topic});
   }
-  home.env.run_on_worker(
+  shard.env.run_on_worker(
       work_class::bulk,
-      [all, storage = home.options.server->storage] {
+      [all, storage = shard.options.server->storage] {
         auto& disk = storage->disk();
         for (auto& r : *all) {
           r.was_there = disk.exists(r.from) && log::topic_id_of(disk, r.from).value_or(r.topic) == r.topic;
           if (r.was_there) r.outcome = disk.rename(r.from, r.to);
         }
       },
-      [&home, all, renamed = std::move(renamed)]() mutable {
+      [&shard, all, renamed = std::move(renamed)]() mutable {
         std::vector<std::string> to_remove;
         for (auto& r : *all) {
           if (!r.outcome) {
-            home.log(log_level::error, fmt::format("cannot delete {}: {}", r.from, to_string(r.outcome.error())));
+            shard.log(log_level::error, fmt::format("cannot delete {}: {}", r.from, to_string(r.outcome.error())));
           } else if (r.was_there) {
             to_remove.push_back(std::move(r.to));
           }
         }
-        remove_unused(home, std::move(to_remove));
+        remove_unused(shard, std::move(to_remove));
         renamed();
       });
 }

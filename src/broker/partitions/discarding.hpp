@@ -13,10 +13,10 @@
 namespace jackdaw::broker {
 
 // The path that a partition's directory gets before it is removed: unique, in the same data directory.
-std::string discarded_path(shard_context& home, std::size_t directory, const log::topic_partition& tp);
+std::string discarded_path(shard_context& shard, std::size_t directory, const log::topic_partition& tp);
 // Removes files and directories that nothing uses and no new one is named like, one after the other. If the process
 // ends before, the next start does it.
-void remove_unused(shard_context& home, std::vector<std::string> paths);
+void remove_unused(shard_context& shard, std::vector<std::string> paths);
 
 struct unwanted_directory {
   std::size_t directory = 0;  // index into the storage's data directories
@@ -24,6 +24,6 @@ struct unwanted_directory {
   uuid topic;  // a directory of that name that belongs to another topic stays
 };
 // Discards those of the directories that exist. `renamed` is called when their names are free.
-void discard(shard_context& home, const std::vector<unwanted_directory>& unwanted, unique_function<void()> renamed);
+void discard(shard_context& shard, const std::vector<unwanted_directory>& unwanted, unique_function<void()> renamed);
 
 }  // namespace jackdaw::broker

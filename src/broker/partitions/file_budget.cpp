@@ -5,8 +5,8 @@
 namespace jackdaw::broker {
 
 // A log in use has a segment and its two indexes open. The rest of the process needs files, too: connections above all.
-file_budget::file_budget(const shard_context& home, partition_table& table)
-    : table_(table), max_(std::max<std::size_t>(2, home.server().open_files_max / 4 / home.shard_count())) {}
+file_budget::file_budget(const shard_context& shard, partition_table& table)
+    : table_(table), max_(std::max<std::size_t>(2, shard.server().open_files_max / 4 / shard.shard_count())) {}
 
 void file_budget::use(hosted_partition& p) {
   p.was_used = true;

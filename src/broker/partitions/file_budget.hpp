@@ -13,7 +13,7 @@ namespace jackdaw::broker {
 
 class file_budget {
  public:
-  file_budget(const shard_context& home, partition_table& table);
+  file_budget(const shard_context& shard, partition_table& table);
 
   // Before a partition's log is used.
   void use(hosted_partition& p);

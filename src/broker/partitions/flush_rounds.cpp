@@ -12,16 +12,16 @@ namespace jackdaw::broker {
 
 using protocol::error_code;
 
-flush_rounds::flush_rounds(shard_context& home, partition_table& table, file_budget& files, partition_roles& roles,
+flush_rounds::flush_rounds(shard_context& shard, partition_table& table, file_budget& files, partition_roles& roles,
                            partition_progress& progress, unique_function<void()> ended)
-    : home_(home),
+    : shard_(shard),
       table_(table),
       files_(files),
       roles_(roles),
       progress_(progress),
       ended_(std::move(ended)),
-      running_max_(std::max<std::size_t>(1, syncs_of_a_disk(home.config()) / home.shard_count())),
-      disks_(home.storage().directory_count()) {}
+      running_max_(std::max<std::size_t>(1, syncs_of_a_disk(shard.config()) / shard.shard_count())),
+      disks_(shard.storage().directory_count()) {}
 
 // A log that needs a repair is synced by the repair, and queued again afterwards if it has to be. A log that is being
 // synced is queued when that sync has ended.
@@ -34,8 +34,8 @@ void flush_rounds::want_later(hosted_partition& p) {
   if (p.flush_timer != timer_queue::handle{}) return;
   const auto due = log::flush_due(p.log->config(), p.unflushed).value;
   if (due == INT64_MAX) return;
-  const auto wait = duration_of_ms(std::max<std::int64_t>(0, due - home_.now.wall.value));
-  p.flush_timer = home_.timers.schedule(home_.now.steady + wait, [this, key = p.key()] {
+  const auto wait = duration_of_ms(std::max<std::int64_t>(0, due - shard_.now.wall.value));
+  p.flush_timer = shard_.timers.schedule(shard_.now.steady + wait, [this, key = p.key()] {
     auto* still = table_.find(key);
     if (still == nullptr) return;
     still->flush_timer = {};
@@ -58,10 +58,10 @@ void flush_rounds::begin(std::size_t directory) {
     auto r = take_some(directory);
     if (r->flushes.empty()) continue;
     disk.running.push_back(r);
-    r->began = home_.env.read_clock();
-    home_.env.run_on_worker(
+    r->began = shard_.env.read_clock();
+    shard_.env.run_on_worker(
         work_class::sync,
-        [r, &d = home_.disk()] {
+        [r, &d = shard_.disk()] {
           for (auto& f : r->flushes) f.outcome = f.job.run(d);
         },
         [this, r] { finished(r); });
@@ -97,7 +97,7 @@ std::shared_ptr<flush_rounds::round> flush_rounds::take_some(std::size_t directo
 void flush_rounds::finished(const std::shared_ptr<round>& r) {
   const auto ended = std::erase(disks_[r->directory].running, r);
   JD_ASSERT(ended == 1, r->directory, ended);
-  const auto now = home_.env.read_clock();
+  const auto now = shard_.env.read_clock();
   for (const auto& f : r->flushes) {
     table_.activity().flushes.add((now - r->began) / r->flushes.size(), now);
     take_up(f);
@@ -133,7 +133,7 @@ void flush_rounds::flushed(hosted_partition& p, const flush& f) {
   // Another operation on these files has failed meanwhile: that this sync succeeded says nothing about them.
   if (p.log->needs_repair()) return repair(f.key);
   p.unflushed.unflushed_messages = std::max<std::int64_t>(0, p.log->log_end_offset() - p.log->recovery_point());
-  p.unflushed.last_flush = home_.now.wall;
+  p.unflushed.last_flush = shard_.now.wall;
   progress_.recovery_point_moved(p);
   if (f.job.end < p.must_sync_to) return progress_.holds(p, f.job.end);
   p.must_sync_to = offset{0};
@@ -144,11 +144,11 @@ void flush_rounds::flushed(hosted_partition& p, const flush& f) {
 void flush_rounds::failed(hosted_partition& p, const flush& f) {
   const auto& why = f.outcome.error();
   table_.activity().changes.add<metrics::metric::log_flush_failures>();
-  home_.log(log_level::error, fmt::format("flush failed: {}", to_string(why)));
+  shard_.log(log_level::error, fmt::format("flush failed: {}", to_string(why)));
   p.log->flush_failed(f.job, why);
   progress_.note_disk_error(p, why.code);
-  home_.env.run_on_worker(
-      work_class::bulk, [storage = home_.server().storage] { storage->note_loss(); }, [] {});
+  shard_.env.run_on_worker(
+      work_class::bulk, [storage = shard_.server().storage] { storage->note_loss(); }, [] {});
   const auto key = f.key;
   repair(key);
   if (auto* l = p.as_leading()) {
@@ -163,7 +163,7 @@ void flush_rounds::repair(const partition_key& key) {
   auto* p = table_.find(key);
   if (p == nullptr || p->is_syncing || !p->log->needs_repair() || std::exchange(p->is_repairing, true)) return;
   const auto again = [this, key] {
-    home_.timers.schedule(home_.now.steady + std::chrono::seconds(1), [this, key] { repair(key); });
+    shard_.timers.schedule(shard_.now.steady + std::chrono::seconds(1), [this, key] { repair(key); });
   };
   auto job = p->log->prepare_repair();
   if (!job) {
@@ -176,8 +176,8 @@ void flush_rounds::repair(const partition_key& key) {
     result<log::repair_job::outcome> outcome = log::repair_job::outcome{};
   };
   auto a = std::make_shared<attempt>(attempt{p->log.get(), std::move(*job)});
-  home_.env.run_on_worker(
-      work_class::sync, [a, &disk = home_.disk()] { a->outcome = a->job.run(disk); },
+  shard_.env.run_on_worker(
+      work_class::sync, [a, &disk = shard_.disk()] { a->outcome = a->job.run(disk); },
       [this, a, key, again]() {
         auto* still = table_.find(key);
         if (still == nullptr || still->log.get() != a->log) return;
@@ -192,19 +192,19 @@ void flush_rounds::repair(const partition_key& key) {
 }
 
 void flush_rounds::repaired(hosted_partition& p) {
-  home_.log(log_level::info, fmt::format("{} accepts writes again", log::directory_name(p.name)));
+  shard_.log(log_level::info, fmt::format("{} accepts writes again", log::directory_name(p.name)));
   p.must_sync_to = offset{0};
   p.is_unwritable = false;
-  p.unflushed = {0, home_.now.wall};
+  p.unflushed = {0, shard_.now.wall};
   progress_.recovery_point_moved(p);
   // Not at once: where the disk has no room for what a sync writes beside the log, that fails again.
   if (p.log->wants_flush()) {
-    home_.timers.schedule(home_.now.steady + std::chrono::seconds(1), [this, key = p.key()] {
+    shard_.timers.schedule(shard_.now.steady + std::chrono::seconds(1), [this, key = p.key()] {
       if (auto* still = table_.find(key)) want(*still);
     });
   }
   progress_.holds(p, p.log->log_end_offset());
-  if (const auto* topic = home_.image->find_topic(p.topic_id)) roles_.follow(p, *topic);  // it may have lost its role
+  if (const auto* topic = shard_.image->find_topic(p.topic_id)) roles_.follow(p, *topic);  // it may have lost its role
 }
 
 }  // namespace jackdaw::broker

@@ -22,7 +22,7 @@ namespace jackdaw::broker {
 class flush_rounds {
  public:
   // `ended` is called after each round.
-  flush_rounds(shard_context& home, partition_table& table, file_budget& files, partition_roles& roles,
+  flush_rounds(shard_context& shard, partition_table& table, file_budget& files, partition_roles& roles,
                partition_progress& progress, unique_function<void()> ended);
 
   // Syncs the log as soon as its disk has a free worker.
@@ -65,7 +65,7 @@ class flush_rounds {
   void failed(hosted_partition& p, const flush& f);
   void repaired(hosted_partition& p);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_table& table_;
   file_budget& files_;
   partition_roles& roles_;

@@ -34,7 +34,7 @@ void follower_steps::want_cut(hosted_partition& p, following& f, const replica::
     auto* role = still == nullptr ? nullptr : still->as_following();
     if (role == nullptr || role->number != number || is_closed_) return;
     if (must_wait(*still, *role)) {
-      role->core.failed(home_.now.steady);
+      role->core.failed(shard_.now.steady);
       return go_on(*still);
     }
     begin_cut(*still, *role, step);
@@ -43,14 +43,14 @@ void follower_steps::want_cut(hosted_partition& p, following& f, const replica::
 
 void follower_steps::begin_cut(hosted_partition& p, following& f, const replica::follower_step& step) {
   const auto to = std::max(step.at, p.log->log_start_offset());
-  home_.log(log_level::info,
-            p.damaged_at ? fmt::format("{} is cut to offset {}, since it is damaged, and copied again from broker {}",
-                                       log::directory_name(p.name), to.value(), f.leader.value())
-            : step.what == kind::restart
-                ? fmt::format("{} begins anew at offset {}, as its leader's log does", log::directory_name(p.name),
-                              step.at.value())
-                : fmt::format("{} ends at {} and parts from its leader's log: it is cut to offset {}",
-                              log::directory_name(p.name), p.log->log_end_offset().value(), to.value()));
+  shard_.log(log_level::info,
+             p.damaged_at ? fmt::format("{} is cut to offset {}, since it is damaged, and copied again from broker {}",
+                                        log::directory_name(p.name), to.value(), f.leader.value())
+             : step.what == kind::restart
+                 ? fmt::format("{} begins anew at offset {}, as its leader's log does", log::directory_name(p.name),
+                               step.at.value())
+                 : fmt::format("{} ends at {} and parts from its leader's log: it is cut to offset {}",
+                               log::directory_name(p.name), p.log->log_end_offset().value(), to.value()));
   files_.use(p);
   auto c = std::make_shared<cut>(
       cut{p.key(), f.number, p.log.get(),
@@ -58,7 +58,7 @@ void follower_steps::begin_cut(hosted_partition& p, following& f, const replica:
           p.damaged_at && p.damaged_at == p.odd_from});
   const bool added = cuts_.try_emplace(c->key).second;
   JD_ASSERT(added, p.name.topic, p.name.partition.value());
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::sync, [c] { c->run(); }, [this, c]() { cut_ended(c); });
 }
 
@@ -80,17 +80,17 @@ void follower_steps::cut_ended(const std::shared_ptr<cut>& c) {
 
 void follower_steps::tell_what_is_kept(const hosted_partition& p, const cut& c) {
   const auto name = log::directory_name(p.name);
-  home_.log(log_level::error, c.kept
-                                  ? fmt::format("what was cut of {} is kept in {}", name, *c.kept)
-                                  : fmt::format("what was cut of {} isn't kept: {}", name, to_string(c.kept.error())));
+  shard_.log(log_level::error, c.kept
+                                   ? fmt::format("what was cut of {} is kept in {}", name, *c.kept)
+                                   : fmt::format("what was cut of {} isn't kept: {}", name, to_string(c.kept.error())));
 }
 
 void follower_steps::take_up(hosted_partition& p, cut& c) {
   if (c.is_kept) tell_what_is_kept(p, c);
   const auto outcome = p.log->truncation_done(std::move(c.job), c.outcome);
   if (!outcome) {
-    home_.log(log_level::error,
-              fmt::format("cutting {} failed: {}", log::directory_name(p.name), to_string(outcome.error())));
+    shard_.log(log_level::error,
+               fmt::format("cutting {} failed: {}", log::directory_name(p.name), to_string(outcome.error())));
     if (outcome.error().code != errc::corrupt) progress_.write_failed(c.key, p.directory, outcome.error().code);
   }
   p.committed_before = std::min(p.committed_before, p.log->log_end_offset());
@@ -108,7 +108,7 @@ void follower_steps::take_up(hosted_partition& p, cut& c) {
   if (outcome) {
     f->core.done(log_of(p));
   } else if (!is_all_damaged && f->core.log_end() == p.log->log_end_offset()) {
-    f->core.failed(home_.now.steady);
+    f->core.failed(shard_.now.steady);
   } else {
     const auto leader = f->leader;  // the log was cut elsewhere: what the role knows of it is wrong
     end(p);

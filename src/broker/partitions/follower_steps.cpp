@@ -13,15 +13,15 @@ using protocol::error_code;
 using answered = replica::fetch_result::outcome;
 using kind = replica::follower_step::kind;
 
-follower_steps::follower_steps(shard_context& home, partition_table& table, file_budget& files,
+follower_steps::follower_steps(shard_context& shard, partition_table& table, file_budget& files,
                                partition_progress& progress, replication_throttle& throttle, follower_needs needs)
-    : home_(home),
+    : shard_(shard),
       table_(table),
       files_(files),
       progress_(progress),
       throttle_(throttle),
       needs_(std::move(needs)),
-      fetcher_(home, [this](const partition_key& key, const row& answer) { take(key, answer); }) {}
+      fetcher_(shard, [this](const partition_key& key, const row& answer) { take(key, answer); }) {}
 
 replica::follower_log follower_steps::log_of(const hosted_partition& p) const {
   const auto start = p.log->log_start_offset();
@@ -35,7 +35,7 @@ void follower_steps::begin(hosted_partition& p, broker_id leader) {
   JD_ASSERT(p.as_following() == nullptr && !p.log->is_truncating(), p.name.topic, p.name.partition.value());
   // If this broker led before and appended nothing, the log forgets that leader epoch.
   static_cast<void>(p.log->truncate_to(p.log->log_end_offset()));
-  const auto pause_longest = duration_of_ms(home_.config().replica_fetch_backoff_ms);
+  const auto pause_longest = duration_of_ms(shard_.config().replica_fetch_backoff_ms);
   p.role.emplace<following>(following{
       leader, replica::partition_follower(p.epoch, log_of(p), p.committed_before, pause_longest), ++last_role_});
   if (p.damaged_at && (*p.damaged_at < p.log->log_start_offset() || *p.damaged_at >= p.log->log_end_offset()))
@@ -47,7 +47,7 @@ void follower_steps::begin(hosted_partition& p, broker_id leader) {
 void follower_steps::end(hosted_partition& p) {
   auto* f = p.as_following();
   if (f == nullptr) return;
-  home_.timers.cancel(f->pause);
+  shard_.timers.cancel(f->pause);
   fetcher_.leave(f->leader, p.key());
   p.role = offline{};
 }
@@ -84,8 +84,8 @@ void follower_steps::go_on(hosted_partition& p) {
 // How long the replication quota delays a fetch. Never that of a replica in sync: acknowledgements wait for it.
 duration follower_steps::throttled_for(const hosted_partition& p) {
   if (!throttle_.concerns(replication_side::follower, p)) return {};
-  const auto* state = home_.image->find_partition(p.topic_id, p.name.partition);
-  if (state == nullptr || state->isr.contains(home_.node_id())) return {};
+  const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
+  if (state == nullptr || state->isr.contains(shard_.node_id())) return {};
   // The limit may be raised meanwhile.
   return std::min<duration>(throttle_.wait(replication_side::follower), std::chrono::seconds(1));
 }
@@ -93,14 +93,14 @@ duration follower_steps::throttled_for(const hosted_partition& p) {
 void follower_steps::step(hosted_partition& p, following& f) {
   f.core.log_start_moved(p.log->log_start_offset());
   // While the core waits for a fetch, the fetcher is told of it again: it may have had to leave the partition.
-  const auto next = f.core.next(home_.now.steady);
+  const auto next = f.core.next(shard_.now.steady);
   if (next.what != kind::wait) f.out = next;
   switch (next.what) {
     case kind::wait:
       if (f.out.what != kind::fetch) return;
       [[fallthrough]];
     case kind::fetch:
-      if (const auto wait = throttled_for(p); wait > duration::zero()) return pause(p, f, home_.now.steady + wait);
+      if (const auto wait = throttled_for(p); wait > duration::zero()) return pause(p, f, shard_.now.steady + wait);
       return fetcher_.fetch(f.leader, p.key(), {p.epoch, f.out.at, f.out.epoch, p.log->log_start_offset()});
     case kind::cut:
     case kind::restart: return want_cut(p, f, next);
@@ -112,8 +112,8 @@ void follower_steps::step(hosted_partition& p, following& f) {
 
 void follower_steps::pause(hosted_partition& p, following& f, time_point until) {
   fetcher_.leave(f.leader, p.key());
-  home_.timers.cancel(f.pause);
-  f.pause = home_.timers.schedule(until, [this, key = p.key()] {
+  shard_.timers.cancel(f.pause);
+  f.pause = shard_.timers.schedule(until, [this, key = p.key()] {
     auto* still = table_.find(key);
     auto* role = still == nullptr ? nullptr : still->as_following();
     if (role == nullptr) return;
@@ -185,13 +185,13 @@ void follower_steps::take(const partition_key& key, const row& answer) {
   f->core.log_start_moved(p->log->log_start_offset());
   const auto result = to_result(*p, answer);
   if (result.what == answered::failed && answer.error_code == error_code::none) {
-    home_.log(log_level::error,
-              fmt::format("what broker {} sent of {} can't be records that follow offset {}", f->leader.value(),
-                          log::directory_name(p->name), p->log->log_end_offset().value()));
+    shard_.log(log_level::error,
+               fmt::format("what broker {} sent of {} can't be records that follow offset {}", f->leader.value(),
+                           log::directory_name(p->name), p->log->log_end_offset().value()));
   }
-  f->core.fetched(result, home_.now.steady);
+  f->core.fetched(result, shard_.now.steady);
   if (f->core.wants_append()) {
-    static_cast<void>(f->core.next(home_.now.steady));
+    static_cast<void>(f->core.next(shard_.now.steady));
     const auto records = records_of(answer);
     append(*p, *f, {const_cast<std::byte*>(records.data()), records.size()});
   }
@@ -205,16 +205,16 @@ void follower_steps::append(hosted_partition& p, following& f, mutable_bytes rec
   files_.use(p);
   log::append_options how;
   how.epoch = p.epoch;
-  how.now = home_.now.wall;
+  how.now = shard_.now.wall;
   how.origin = log::append_origin::replication;
   const auto appended_to = p.log->append(records, how, scratch_);
-  if (appended_to.storage == errc::busy) return f.core.failed(home_.now.steady);  // old files are being removed
+  if (appended_to.storage == errc::busy) return f.core.failed(shard_.now.steady);  // old files are being removed
   if (!appended_to.ok()) {
-    home_.log(p.is_unwritable ? log_level::debug : log_level::error,  // once, not with every try
-              fmt::format("cannot append what broker {} sent of {}: {}", f.leader.value(), log::directory_name(p.name),
-                          appended_to.message));
+    shard_.log(p.is_unwritable ? log_level::debug : log_level::error,  // once, not with every try
+               fmt::format("cannot append what broker {} sent of {}: {}", f.leader.value(), log::directory_name(p.name),
+                           appended_to.message));
     progress_.write_failed(p.key(), p.directory, appended_to.storage);
-    return f.core.failed(home_.now.steady);
+    return f.core.failed(shard_.now.steady);
   }
   appended(p, appended_to);
   progress_.follower_appended(p, static_cast<std::int64_t>(records.size()));
@@ -224,7 +224,7 @@ void follower_steps::append(hosted_partition& p, following& f, mutable_bytes rec
 void follower_steps::appended(hosted_partition& p, const log::append_outcome& outcome) {
   if (p.log->wants_flush()) needs_.flush(p);  // a segment is full: recovery needn't begin before its end
   p.unflushed.unflushed_messages += outcome.records;
-  switch (log::decide_flush(p.log->config(), p.unflushed, home_.now.wall)) {
+  switch (log::decide_flush(p.log->config(), p.unflushed, shard_.now.wall)) {
     case log::flush_decision::now:
       p.must_sync_to = p.log->log_end_offset();
       needs_.flush(p);
@@ -246,8 +246,8 @@ void follower_steps::note_progress(hosted_partition& p, following& f) {
   const auto start = f.core.wanted_log_start();
   if (!start || *start <= p.log->log_start_offset() || *start > known) return;
   if (auto moved = p.log->move_log_start(*start); !moved) {
-    home_.log(log_level::error, fmt::format("cannot move the start of {} to {}: {}", log::directory_name(p.name),
-                                            start->value(), to_string(moved.error())));
+    shard_.log(log_level::error, fmt::format("cannot move the start of {} to {}: {}", log::directory_name(p.name),
+                                             start->value(), to_string(moved.error())));
     return;
   }
   progress_.note_checkpoints(p);

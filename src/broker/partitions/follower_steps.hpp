@@ -39,7 +39,7 @@ struct follower_needs {
 
 class follower_steps {
  public:
-  follower_steps(shard_context& home, partition_table& table, file_budget& files, partition_progress& progress,
+  follower_steps(shard_context& shard, partition_table& table, file_budget& files, partition_progress& progress,
                  replication_throttle& throttle, follower_needs needs);
 
   // The partition begins to follow `leader`. Its log isn't being cut.
@@ -77,7 +77,7 @@ class follower_steps {
   void take_up(hosted_partition& p, cut& c);
   void note_progress(hosted_partition& p, following& f);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_table& table_;
   file_budget& files_;
   partition_progress& progress_;

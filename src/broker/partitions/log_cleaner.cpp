@@ -64,7 +64,7 @@ struct log_cleaner::survey {
 
 void log_cleaner::run_on_worker(unique_function<void()> work, unique_function<void()> done) {
   ++running_;
-  home_.env.run_on_worker(work_class::upkeep, std::move(work), [this, done = std::move(done)]() mutable {
+  shard_.env.run_on_worker(work_class::upkeep, std::move(work), [this, done = std::move(done)]() mutable {
     JD_ASSERT(running_ != 0);
     --running_;
     done();
@@ -87,12 +87,12 @@ std::string log_cleaner::why_not(const hosted_partition& p) const {
   if (found == uncleanable_.end()) return {};
   const auto& o = found->second;
   const bool holds =
-      o.truncations == p.log->truncations() && o.buffer_bytes == home_.dynamic.cleaner.dedupe_buffer_bytes;
+      o.truncations == p.log->truncations() && o.buffer_bytes == shard_.dynamic.cleaner.dedupe_buffer_bytes;
   return holds ? o.why : std::string();
 }
 
 void log_cleaner::consider(const hosted_partition& p, const log::cleanable_range& range, choice& best) const {
-  if (!range.is_due(p.log->config(), home_.now.wall)) return;
+  if (!range.is_due(p.log->config(), shard_.now.wall)) return;
   if (best.is_any && best.range.dirty_ratio() >= range.dirty_ratio()) return;
   best = {p.key(), range, true};
 }
@@ -101,15 +101,15 @@ void log_cleaner::clean_one(done_function done) {
   if (is_closed_) return;
   auto s = std::make_shared<survey>();
   s->done = std::move(done);
-  for_each_compacted(table_, *home_.image, [&](hosted_partition& p) {
+  for_each_compacted(table_, *shard_.image, [&](hosted_partition& p) {
     if (!may_clean(p)) return;
-    log::log_survey look(*p.log, p.high_watermark(), home_.now.wall);
+    log::log_survey look(*p.log, p.high_watermark(), shard_.now.wall);
     if (!look.needs_disk()) return consider(p, look.range(), s->best);
     s->all.push_back({p.key(), p.log.get(), std::move(look)});
   });
   if (s->all.empty()) return begin(s->best, std::move(s->done));
   run_on_worker(
-      [s, &disk = home_.disk()] {
+      [s, &disk = shard_.disk()] {
         for (auto& one : s->all) one.outcome = one.look.run(disk);
       },
       [this, s] { looked(s); });
@@ -132,15 +132,15 @@ void log_cleaner::begin(const choice& chosen, done_function done) {
   if (is_closed_) return;
   if (!chosen.is_any) return done(false);
   auto& p = *table_.find(chosen.key);
-  const auto& settings = home_.dynamic.cleaner;
+  const auto& settings = shard_.dynamic.cleaner;
   log::compaction_limits limits;
   limits.map_bytes = static_cast<std::uint64_t>(std::max<std::int64_t>(settings.dedupe_buffer_bytes, 0)) /
                      static_cast<std::uint64_t>(std::max(cleaner_threads(settings), 1));
   limits.load_factor = settings.io_buffer_load_factor;
-  for (auto& word : limits.secret) word = home_.random.next();
+  for (auto& word : limits.secret) word = shard_.random.next();
   auto c = std::make_shared<cleaning>(
       cleaning{p.key(), p.log.get(), p.log->truncations(),
-               log::compaction_job::prepare(*p.log, chosen.range, limits, home_.now.wall), std::move(done)});
+               log::compaction_job::prepare(*p.log, chosen.range, limits, shard_.now.wall), std::move(done)});
   const bool added = cleanings_.try_emplace(c->key, c).second;
   JD_ASSERT(added, p.name.topic, p.name.partition.value());
   go_on(c);
@@ -154,7 +154,7 @@ hosted_partition* log_cleaner::still_here(const cleaning& c) const {
 void log_cleaner::go_on(const cleaning_ptr& c) {
   if (still_here(*c) == nullptr) return give_up(c);
   c->has_worker = true;
-  run_on_worker([c, &disk = home_.disk()] { c->next = c->job.run(disk, piece_bytes); }, [this, c] { stepped(c); });
+  run_on_worker([c, &disk = shard_.disk()] { c->next = c->job.run(disk, piece_bytes); }, [this, c] { stepped(c); });
 }
 
 void log_cleaner::stepped(const cleaning_ptr& c) {
@@ -177,7 +177,7 @@ void log_cleaner::stepped(const cleaning_ptr& c) {
 }
 
 duration log_cleaner::pause_after(cleaning& c) const {
-  const auto& settings = home_.dynamic.cleaner;
+  const auto& settings = shard_.dynamic.cleaner;
   const auto& totals = c.job.so_far();
   const auto bytes = static_cast<double>(totals.read_bytes + totals.written_bytes - c.paid_bytes);
   c.paid_bytes = totals.read_bytes + totals.written_bytes;
@@ -188,7 +188,7 @@ duration log_cleaner::pause_after(cleaning& c) const {
 
 void log_cleaner::go_on_after(const cleaning_ptr& c, duration pause) {
   if (pause < std::chrono::milliseconds(1)) return go_on(c);
-  c->timer = home_.timers.schedule(home_.now.steady + pause, [this, c] { go_on(c); });
+  c->timer = shard_.timers.schedule(shard_.now.steady + pause, [this, c] { go_on(c); });
 }
 
 // Readers get the new segment at once. The next segment waits until the directory has this one, too.
@@ -209,9 +209,9 @@ void log_cleaner::finish(const cleaning_ptr& c, hosted_partition& p) {
   counted.add<metrics::metric::compactions>();
   counted.add<metrics::metric::compaction_read_bytes>(totals.read_bytes);
   counted.add<metrics::metric::compaction_freed_bytes>(totals.size_before_bytes - totals.size_after_bytes);
-  home_.log(log_level::info,
-            fmt::format("{} is compacted up to offset {}: {} bytes of it became {}", log::directory_name(p.name),
-                        c->job.end().value(), totals.size_before_bytes, totals.size_after_bytes));
+  shard_.log(log_level::info,
+             fmt::format("{} is compacted up to offset {}: {} bytes of it became {}", log::directory_name(p.name),
+                         c->job.end().value(), totals.size_before_bytes, totals.size_after_bytes));
   end(c, true);
 }
 
@@ -219,11 +219,11 @@ void log_cleaner::failed(hosted_partition& p, const error& why) {
   if (why.code == errc::not_found) return;  // the log's files have changed meanwhile
   const auto name = log::directory_name(p.name);
   if (why.code == errc::io || why.code == errc::no_space) {
-    home_.log(log_level::error, fmt::format("cannot compact {} now: {}", name, to_string(why)));
+    shard_.log(log_level::error, fmt::format("cannot compact {} now: {}", name, to_string(why)));
     return progress_.note_disk_error(p, why.code);
   }
-  home_.log(log_level::error, fmt::format("{} can't be compacted any more: {}", name, to_string(why)));
-  uncleanable_[p.key()] = {why.detail, p.log->truncations(), home_.dynamic.cleaner.dedupe_buffer_bytes};
+  shard_.log(log_level::error, fmt::format("{} can't be compacted any more: {}", name, to_string(why)));
+  uncleanable_[p.key()] = {why.detail, p.log->truncations(), shard_.dynamic.cleaner.dedupe_buffer_bytes};
 }
 
 // ---- the end
@@ -232,7 +232,7 @@ void log_cleaner::failed(hosted_partition& p, const error& why) {
 void log_cleaner::give_up(const cleaning_ptr& c) {
   if (is_closed_ || !c->dropped.empty()) return end(c, false);  // a start removes them, or the directory is deleted
   c->has_worker = true;
-  run_on_worker([c, &disk = home_.disk()] { c->job.clear(disk); }, [this, c] { end(c, false); });
+  run_on_worker([c, &disk = shard_.disk()] { c->job.clear(disk); }, [this, c] { end(c, false); });
 }
 
 void log_cleaner::end(const cleaning_ptr& c, bool cleaned) {
@@ -252,7 +252,7 @@ bool log_cleaner::drop(const partition_key& key, unique_function<void()> dropped
 
 void log_cleaner::close() {
   is_closed_ = true;
-  for (const auto& [key, c] : cleanings_) home_.timers.cancel(c->timer);
+  for (const auto& [key, c] : cleanings_) shard_.timers.cancel(c->timer);
 }
 
 }  // namespace jackdaw::broker

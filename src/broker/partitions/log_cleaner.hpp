@@ -29,9 +29,9 @@ inline std::int32_t cleaner_threads(const cleaner_config& config) noexcept { ret
 class log_cleaner {
  public:
   // `ended` is called after each job of a worker.
-  log_cleaner(shard_context& home, partition_table& table, partition_progress& progress, log_housekeeping& housekeeping,
-              const log_mover& mover, unique_function<void()> ended)
-      : home_(home),
+  log_cleaner(shard_context& shard, partition_table& table, partition_progress& progress,
+              log_housekeeping& housekeeping, const log_mover& mover, unique_function<void()> ended)
+      : shard_(shard),
         table_(table),
         progress_(progress),
         housekeeping_(housekeeping),
@@ -88,7 +88,7 @@ class log_cleaner {
   void end(const cleaning_ptr& c, bool cleaned);
   void run_on_worker(unique_function<void()> work, unique_function<void()> done);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_table& table_;
   partition_progress& progress_;
   log_housekeeping& housekeeping_;

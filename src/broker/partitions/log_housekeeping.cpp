@@ -16,16 +16,16 @@ void log_housekeeping::run(const log_mover& mover) {
     // A log that moves to another directory is looked at after the move.
     if (mover.find(p) || p.log->is_truncating()) return;
     in_round_.push_back(p.key());
-    static_cast<void>(p.log->roll_if_old(home_.now.wall));
-    auto job = p.log->prepare_retention(p.high_watermark(), home_.now.wall);
+    static_cast<void>(p.log->roll_if_old(shard_.now.wall));
+    auto job = p.log->prepare_retention(p.high_watermark(), shard_.now.wall);
     if (!job.needs_disk()) return apply(p, job);
     to_read->push_back({p.key(), p.log.get(), std::move(job)});
   });
   is_busy_ = true;
   if (to_read->empty()) return drop_files();
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::bulk,
-      [to_read, &disk = home_.disk()] {
+      [to_read, &disk = shard_.disk()] {
         for (auto& r : *to_read) r.outcome = r.job.run(disk);
       },
       [this, to_read]() { retained(to_read); });
@@ -36,8 +36,8 @@ void log_housekeeping::retained(const many<log::retention_job>& read) {
     auto* p = table_.find(r.key);
     if (p == nullptr || p->log.get() != r.log) continue;
     if (!r.outcome) {
-      home_.log(log_level::error,
-                fmt::format("retention of {} failed: {}", log::directory_name(p->name), to_string(r.outcome.error())));
+      shard_.log(log_level::error,
+                 fmt::format("retention of {} failed: {}", log::directory_name(p->name), to_string(r.outcome.error())));
     }
     apply(*p, r.job);
   }
@@ -47,8 +47,8 @@ void log_housekeeping::retained(const many<log::retention_job>& read) {
 void log_housekeeping::apply(hosted_partition& p, const log::retention_job& job) {
   const auto start = p.log->log_start_offset();
   if (auto went = p.log->retention_done(job); !went) {
-    home_.log(log_level::error,
-              fmt::format("retention of {} failed: {}", log::directory_name(p.name), to_string(went.error())));
+    shard_.log(log_level::error,
+               fmt::format("retention of {} failed: {}", log::directory_name(p.name), to_string(went.error())));
   }
   if (p.log->wants_flush()) flushes_.want(p);
   if (p.log->log_start_offset() != start) progress_.note_checkpoints(p);
@@ -70,9 +70,9 @@ void log_housekeeping::drop_files() {
     }
   }
   if (to_rename->empty()) return finished(*round);
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::bulk,
-      [to_rename, &disk = home_.disk()] {
+      [to_rename, &disk = shard_.disk()] {
         for (auto& r : *to_rename) r.outcome = r.job.run(disk);
       },
       [this, to_rename, round]() {
@@ -91,9 +91,9 @@ void log_housekeeping::finished(const std::vector<partition_key>& round) {
   for (const auto& key : round) {
     auto* p = table_.find(key);
     if (p == nullptr || p->log->is_truncating()) continue;
-    for (auto& path : p->log->take_removable_files(home_.now.wall)) dropped.push_back(std::move(path));
+    for (auto& path : p->log->take_removable_files(shard_.now.wall)) dropped.push_back(std::move(path));
   }
-  remove_unused(home_, std::move(dropped));
+  remove_unused(shard_, std::move(dropped));
   is_busy_ = false;
   // A callback may begin a new job: the others wait for its end, too.
   while (!is_busy_ && !when_idle_.empty()) {

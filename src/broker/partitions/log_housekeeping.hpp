@@ -20,9 +20,9 @@ class log_mover;
 class log_housekeeping {
  public:
   // `ended` is called after each job of a worker.
-  log_housekeeping(shard_context& home, partition_table& table, partition_progress& progress, flush_rounds& flushes,
+  log_housekeeping(shard_context& shard, partition_table& table, partition_progress& progress, flush_rounds& flushes,
                    unique_function<void()> ended)
-      : home_(home), table_(table), progress_(progress), flushes_(flushes), ended_(std::move(ended)) {}
+      : shard_(shard), table_(table), progress_(progress), flushes_(flushes), ended_(std::move(ended)) {}
 
   // One round over the open logs, but for those that move to another directory. Does nothing while a round is under
   // way.
@@ -51,7 +51,7 @@ class log_housekeeping {
   void drop_files();
   void finished(const std::vector<partition_key>& round);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_table& table_;
   partition_progress& progress_;
   flush_rounds& flushes_;

@@ -23,7 +23,7 @@ constexpr auto retry_pause = std::chrono::seconds(1);
 
 // num.replica.alter.log.dirs.threads is for the whole process; its shards share it.
 std::size_t log_mover::active_max() const {
-  const auto& server = *home_.options.server;
+  const auto& server = *shard_.options.server;
   const auto threads = server.config.num_replica_alter_log_dirs_threads.value_or(
       static_cast<std::int32_t>(server.storage->directory_count()));
   return std::max<std::size_t>(1, static_cast<std::size_t>(threads) / server.shard_count);
@@ -45,19 +45,19 @@ void log_mover::move(hosted_partition& p, std::size_t directory, std::string res
 }
 
 void log_mover::begin(const move_ptr& m, hosted_partition& p, std::string resumed) {
-  const auto& path = home_.options.server->storage->directory_path(m->to);
-  const auto* topic = home_.image->find_topic(m->key.topic_id);
+  const auto& path = shard_.options.server->storage->directory_path(m->to);
+  const auto* topic = shard_.image->find_topic(m->key.topic_id);
   log::open_options how;
-  how.directory = resumed.empty() ? path + '/' + log::future_directory_name(m->name, random_uuid(home_.random))
+  how.directory = resumed.empty() ? path + '/' + log::future_directory_name(m->name, random_uuid(shard_.random))
                                   : std::move(resumed);
   how.topic_id = m->key.topic_id;
   how.partition = m->key.partition;
   how.config = configs_.of_logs(*topic);
-  how.now = home_.now.wall;
+  how.now = shard_.now.wall;
   how.log_start_offset = m->next = p.log->log_start_offset();
   m->truncations = p.log->truncations();
   m->copy = std::make_unique<log_copy>(std::move(how), path + '/' + log::directory_name(m->name));
-  home_.log(log_level::info, fmt::format("{} moves to {}", log::directory_name(m->name), path));
+  shard_.log(log_level::info, fmt::format("{} moves to {}", log::directory_name(m->name), path));
   moves_[m->key] = m;
   waiting_.push_back(m);
   start_next();
@@ -76,10 +76,10 @@ void log_mover::start_next() {
 void log_mover::cancel(const move_ptr& m) {
   moves_.erase(m->key);
   std::erase(waiting_, m);
-  home_.timers.cancel(m->timer);
+  shard_.timers.cancel(m->timer);
   m->is_cancelled = true;
   if (auto* p = table_.find(m->key); p != nullptr && std::exchange(p->is_moving, false))
-    events_.replica_in(p->key(), home_.storage().directory_id(p->directory));
+    events_.replica_in(p->key(), shard_.storage().directory_id(p->directory));
   if (!m->is_running) undo(m);
 }
 
@@ -87,23 +87,23 @@ void log_mover::cancel(const move_ptr& m) {
 void log_mover::undo(const move_ptr& m) {
   m->is_running = true;
   ++running_;
-  const auto trash = discarded_path(home_, m->to, m->name);
+  const auto trash = discarded_path(shard_, m->to, m->name);
   auto outcome = std::make_shared<result<void>>();
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::bulk,
-      [m, outcome, trash, storage = home_.options.server->storage] {
+      [m, outcome, trash, storage = shard_.options.server->storage] {
         *outcome = m->copy->undo(storage->disk(), trash);
       },
       [this, m, outcome, trash]() {
         m->is_running = false;
         --running_;
         if (!*outcome && m->copy->is_finished() && !closed_) {
-          home_.log(log_level::error,
-                    fmt::format("cannot put {} away: {}", m->copy->directory(), to_string(outcome->error())));
-          home_.timers.schedule(home_.now.steady + retry_pause, [this, m] { undo(m); });
+          shard_.log(log_level::error,
+                     fmt::format("cannot put {} away: {}", m->copy->directory(), to_string(outcome->error())));
+          shard_.timers.schedule(shard_.now.steady + retry_pause, [this, m] { undo(m); });
           return;
         }
-        remove_unused(home_, {trash});
+        remove_unused(shard_, {trash});
         ended(m);
       });
 }
@@ -135,7 +135,7 @@ void log_mover::close() {
   closed_ = true;
   waiting_.clear();
   std::erase_if(moves_, [this](const auto& entry) {
-    home_.timers.cancel(entry.second->timer);
+    shard_.timers.cancel(entry.second->timer);
     return !entry.second->is_running;
   });
 }
@@ -160,23 +160,23 @@ bool log_mover::is_stale(const log_move& m, const hosted_partition& p) const {
 }
 
 duration log_mover::pause_after(std::uint64_t bytes) const {
-  const auto limit = home_.dynamic.alter_log_dirs_max_bytes_per_second;
+  const auto limit = shard_.dynamic.alter_log_dirs_max_bytes_per_second;
   if (limit == INT64_MAX || bytes == 0) return duration::zero();
   const double seconds =
-      static_cast<double>(bytes) * home_.shard_count() / static_cast<double>(std::max<std::int64_t>(1, limit));
+      static_cast<double>(bytes) * shard_.shard_count() / static_cast<double>(std::max<std::int64_t>(1, limit));
   return std::chrono::milliseconds(static_cast<std::int64_t>(std::min(seconds, 3600.0) * 1000));
 }
 
 void log_mover::step_after(const move_ptr& m, duration pause) {
   if (pause == duration::zero()) return step(m);
-  m->timer = home_.timers.schedule(home_.now.steady + pause, [this, m] { step(m); });
+  m->timer = shard_.timers.schedule(shard_.now.steady + pause, [this, m] { step(m); });
 }
 
 // Before the log takes records in another directory, the cluster's state has to say that it may be in either. A start
 // without one of them then knows that it may lack the log.
 bool log_mover::is_announced(hosted_partition& p) {
-  const auto* state = home_.image->find_partition(p.topic_id, p.name.partition);
-  if (state == nullptr || !metadata::has_to_name(*home_.image, *state, home_.node_id(), metadata::moving_directory))
+  const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
+  if (state == nullptr || !metadata::has_to_name(*shard_.image, *state, shard_.node_id(), metadata::moving_directory))
     return true;
   p.is_moving = true;
   events_.replica_in(p.key(), metadata::moving_directory);
@@ -187,7 +187,7 @@ void log_mover::state_changed(const hosted_partition& p) {
   const auto found = p.is_moving ? moves_.find(p.key()) : moves_.end();
   if (found == moves_.end() || found->second->is_running) return;
   const move_ptr m = found->second;
-  home_.timers.cancel(m->timer);
+  shard_.timers.cancel(m->timer);
   step(m);
 }
 
@@ -220,9 +220,9 @@ void log_mover::step(const move_ptr& m) {
   };
   auto w = std::make_shared<worker_state>(worker_state{std::move(piece)});
   if (m->is_switching) w->handover.emplace(*p->log, p->high_watermark());
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::bulk,
-      [m, w, source = p->log->directory(), storage = home_.options.server->storage] {
+      [m, w, source = p->log->directory(), storage = shard_.options.server->storage] {
         auto& d = storage->disk();
         w->outcome = w->piece ? storage->check_place(m->to) : result<void>(w->piece.error());
         if (w->outcome) w->outcome = m->copy->add(d, std::move(*w->piece));
@@ -240,9 +240,9 @@ void log_mover::stepped(const move_ptr& m, const result<void>& outcome, std::uin
   auto* p = table_.find(m->key);
   if (m->is_cancelled || p == nullptr) return undo(m);
   if (!outcome) {
-    home_.log(log_level::error,
-              fmt::format("{} can't move to {}: {}", log::directory_name(m->name),
-                          home_.options.server->storage->directory_path(m->to), to_string(outcome.error())));
+    shard_.log(log_level::error,
+               fmt::format("{} can't move to {}: {}", log::directory_name(m->name),
+                           shard_.options.server->storage->directory_path(m->to), to_string(outcome.error())));
     return cancel(m);
   }
   if (m->copy->is_finished()) {
@@ -266,17 +266,17 @@ void log_mover::stepped(const move_ptr& m, const result<void>& outcome, std::uin
 void log_mover::switch_over(const move_ptr& m, hosted_partition& p) {
   const auto old = std::exchange(p.log, m->copy->take());
   const auto from = std::exchange(p.directory, m->to);
-  if (std::exchange(p.is_moving, false)) events_.replica_in(p.key(), home_.storage().directory_id(p.directory));
-  p.log->set_config(configs_.of_logs(*home_.image->find_topic(m->key.topic_id)));
+  if (std::exchange(p.is_moving, false)) events_.replica_in(p.key(), shard_.storage().directory_id(p.directory));
+  p.log->set_config(configs_.of_logs(*shard_.image->find_topic(m->key.topic_id)));
   log::inherit(*p.log, *old);
-  p.unflushed = {0, home_.now.wall};
+  p.unflushed = {0, shard_.now.wall};
   p.must_sync_to = offset{0};  // the whole copy is on the disk
   // A sync that is under way is of the old log, and so is the flush that waits for its end.
   if (std::exchange(p.is_syncing, false)) p.is_flush_wanted = false;
   progress_.note_checkpoints(p);
-  home_.log(log_level::info, fmt::format("{} has moved to {}", log::directory_name(m->name),
-                                         home_.options.server->storage->directory_path(m->to)));
-  home_.storage().partition_came(m->to);
+  shard_.log(log_level::info, fmt::format("{} has moved to {}", log::directory_name(m->name),
+                                          shard_.options.server->storage->directory_path(m->to)));
+  shard_.storage().partition_came(m->to);
   events_.checkpoints_forgotten(from, m->name, m->key.topic_id);
   put_away(from, *m, p.log->directory() + log::moved_here_marker);
   moves_.erase(m->key);
@@ -287,21 +287,21 @@ void log_mover::switch_over(const move_ptr& m, hosted_partition& p) {
 // Removes the directory that the partition left. The marker in its new directory says which of the two counts, so it
 // may go only when the old one is gone for sure.
 void log_mover::put_away(std::size_t directory, const log_move& m, std::string marker) {
-  const auto& path = home_.options.server->storage->directory_path(directory);
+  const auto& path = shard_.options.server->storage->directory_path(directory);
   ++running_;
   leaving_[m.key];
-  const auto trash = discarded_path(home_, directory, m.name);
-  home_.env.run_on_worker(
+  const auto trash = discarded_path(shard_, directory, m.name);
+  shard_.env.run_on_worker(
       work_class::bulk,
       [path, old = path + '/' + log::directory_name(m.name), trash, marker = std::move(marker),
-       storage = home_.options.server->storage] {
+       storage = shard_.options.server->storage] {
         auto& d = storage->disk();
         if (!d.rename(old, trash) || !d.sync_directory(path)) return;
         // Synced, since after the next move there would be a second marker.
         if (d.remove(marker)) static_cast<void>(d.sync_directory(log::parent_directory(marker)));
       },
       [this, trash, key = m.key]() {
-        remove_unused(home_, {trash});
+        remove_unused(shard_, {trash});
         --running_;
         auto left = leaving_.extract(key);
         for (auto& then : left.mapped()) then();

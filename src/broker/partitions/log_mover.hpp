@@ -31,10 +31,10 @@ class log_housekeeping;
 class log_mover {
  public:
   // `ended` is called after each step by a worker.
-  log_mover(shard_context& home, partition_events& events, partition_table& table, topic_configs& configs,
+  log_mover(shard_context& shard, partition_events& events, partition_table& table, topic_configs& configs,
             file_budget& files, partition_progress& tell, const log_housekeeping& housekeeping,
             unique_function<void()> ended)
-      : home_(home),
+      : shard_(shard),
         events_(events),
         table_(table),
         configs_(configs),
@@ -98,7 +98,7 @@ class log_mover {
   void ended(const move_ptr& m);
   void release_held(const partition_key& key);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_events& events_;
   partition_table& table_;
   topic_configs& configs_;

@@ -21,7 +21,7 @@ namespace jackdaw::broker {
 
 class lost_replicas {
  public:
-  lost_replicas(shard_context& home, partition_events& events) : home_(home), events_(events) {}
+  lost_replicas(shard_context& shard, partition_events& events) : shard_(shard), events_(events) {}
 
   // ---- failed directories
   void add(const partition_key& key) {
@@ -50,7 +50,7 @@ class lost_replicas {
   // The same of a log that is sound, or couldn't be opened or made: until another broker leads nothing changes.
   void cannot_write(const partition_key& key);
   void can_write_again(const hosted_partition& p) {
-    if (!p.is_damaged) events_.replica_in(p.key(), home_.storage().directory_id(p.directory));
+    if (!p.is_damaged) events_.replica_in(p.key(), shard_.storage().directory_id(p.directory));
   }
   // The log has just been opened, and lacks records that it had at the end of the last run, although this broker
   // registered as one that lost nothing.
@@ -64,7 +64,7 @@ class lost_replicas {
   uuid named_by(const metadata::partition_state& state) const;
   bool has_its_directory(const partition_key& key, const metadata::partition_state& state) const;
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_events& events_;
   std::unordered_set<partition_key, partition_key_hash> gone_;
   bool told_of_older_ = false;

@@ -145,13 +145,13 @@ void partition_appends::check_apart(append_job_ptr piece) {
     for (auto& go_on : behind) go_on();
   };
   if (schemas) return schemas_.finish(std::move(schemas), std::move(done));
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::checks, [check] { check->run(); }, std::move(done));
 }
 
 std::optional<partition_appends::verified_batch> partition_appends::as_verified(const append_item& item) {
   if (!item.verdict || item.must_be_verified || item.check) return std::nullopt;
-  if (item.error != error_code::none) verifications_.refused(item, home_.now.steady);
+  if (item.error != error_code::none) verifications_.refused(item, shard_.now.steady);
   const protocol::batch_view batch(item.records);
   return verified_batch{verification_queue::key_of(item), batch.producer_epoch(), batch.base_sequence(), item.error};
 }
@@ -239,7 +239,7 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
     how.marker_epoch_rises = item.transaction == transaction_part::last_marker;
   }
   how.epoch = p.epoch;
-  how.now = home_.now.wall;
+  how.now = shard_.now.wall;
   how.zstd_allowed = job.zstd_allowed;
   const auto size = static_cast<std::int64_t>(item.records.size());
   const auto check = std::exchange(item.check, nullptr);
@@ -264,10 +264,10 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
 // Only now and then, since clients try again and again.
 void partition_appends::tell_failed_write(hosted_partition& p, const std::string& why) {
   constexpr auto told_again_after = std::chrono::minutes(1);
-  const auto now = home_.now.steady;
+  const auto now = shard_.now.steady;
   if (p.refusal_told && now - *p.refusal_told < told_again_after) return;
   p.refusal_told = now;
-  home_.log(log_level::error, fmt::format("append to {} failed: {}", log::directory_name(p.name), why));
+  shard_.log(log_level::error, fmt::format("append to {} failed: {}", log::directory_name(p.name), why));
 }
 
 // Holds the partition until a worker has checked the batch. A batch that unpacks to much is only validated first: its
@@ -305,7 +305,7 @@ void partition_appends::take(hosted_partition& p, append_item& item, const appen
     JD_ASSERT(outcome.last_offset + 1 == p.log->log_end_offset(), outcome.last_offset.value());
     if (p.log->wants_flush()) flushes_.want(p);  // a segment is full: recovery needn't begin before its end
     p.unflushed.unflushed_messages += outcome.records;
-    switch (log::decide_flush(p.log->config(), p.unflushed, home_.now.wall)) {
+    switch (log::decide_flush(p.log->config(), p.unflushed, shard_.now.wall)) {
       case log::flush_decision::now:  // readers see the records once they are on the disk
         p.must_sync_to = p.log->log_end_offset();
         flushes_.want(p);

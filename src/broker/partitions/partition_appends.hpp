@@ -20,17 +20,17 @@ namespace jackdaw::broker {
 
 class partition_appends {
  public:
-  partition_appends(shard_context& home, partition_table& table, topic_configs& configs, file_budget& files,
+  partition_appends(shard_context& shard, partition_table& table, topic_configs& configs, file_budget& files,
                     partition_roles& roles, flush_rounds& flushes, partition_progress& progress,
                     partition_opener& opener)
-      : home_(home),
+      : shard_(shard),
         table_(table),
         files_(files),
         roles_(roles),
         flushes_(flushes),
         progress_(progress),
         opener_(opener),
-        schemas_(home, configs) {}
+        schemas_(shard, configs) {}
 
   // Appends each item, those of one partition in the order of the calls. `job->done` is called once each item is
   // refused, or as durable as the topic's flush settings ask and, for acks=all, replicated.
@@ -62,7 +62,7 @@ class partition_appends {
   void with_writable(const partition_key& key, opened_function then);
   void finish(append_job_ptr job);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_table& table_;
   file_budget& files_;
   partition_roles& roles_;

@@ -20,7 +20,7 @@ bool is_registered_anew(const metadata::delta& change, broker_id self) {
 }  // namespace
 
 void partition_changes::apply(const metadata::delta& change) {
-  JD_ASSERT(change.after == home_.image, "a change that the shard's image doesn't have");
+  JD_ASSERT(change.after == shard_.image, "a change that the shard's image doesn't have");
   for (const auto& t : change.deleted_topics) {
     const auto* topic = change.before->find_topic(t.id);
     if (topic == nullptr) continue;
@@ -29,7 +29,7 @@ void partition_changes::apply(const metadata::delta& change) {
     for (std::int32_t i = 0; i < topic->partition_count(); ++i) {
       const partition_key key{t.id, partition_id{i}};
       const log::topic_partition name{topic->name(), key.partition};
-      if (home_.owner_of(key.topic_id, key.partition) == home_.id())
+      if (shard_.owner_of(key.topic_id, key.partition) == shard_.id())
         remove(key, name, {error_code::unknown_topic_or_partition, "the topic was deleted"});
       // This shard may own the partition of a new topic of that name, whichever shard owned the old one.
       opener_.forget_directory(name);
@@ -38,12 +38,12 @@ void partition_changes::apply(const metadata::delta& change) {
   }
   apply_settings(change);
   for (const auto& [topic_id, partition] : change.partitions) {
-    if (home_.owner_of(topic_id, partition) != home_.id()) continue;
+    if (shard_.owner_of(topic_id, partition) != shard_.id()) continue;
     count_election({topic_id, partition}, change);
     follow({topic_id, partition}, change);
   }
   if (!change.brokers.empty()) roles_.brokers_changed();
-  if (is_registered_anew(change, home_.node_id())) opener_.open_followed();
+  if (is_registered_anew(change, shard_.node_id())) opener_.open_followed();
   opener_.begin_making();
   discard_all(std::exchange(unwanted_, {}));
   std::vector<uuid> gone;
@@ -59,7 +59,7 @@ void partition_changes::count_election(const partition_key& key, const metadata:
   const auto* before = change.before->find_partition(key.topic_id, key.partition);
   const bool is_unclean = after != nullptr && after->leader_recovering &&
                           (before == nullptr || before->leader_epoch != after->leader_epoch);
-  if (!home_.controller.is_here) return;
+  if (!shard_.controller.is_here) return;
   auto& counted = table_.activity().changes;
   if (is_unclean) counted.add<metrics::metric::unclean_elections>();
   if (after == nullptr || before == nullptr || after->leader == before->leader || after->leader.value() < 0) return;
@@ -91,7 +91,7 @@ void partition_changes::follow(const partition_key& key, const metadata::delta& 
   const auto* topic = change.after->find_topic(key.topic_id);
   if (topic == nullptr || !topic->has(key.partition)) return;
   const log::topic_partition name{topic->name(), key.partition};
-  if (topic->partition(key.partition).replicas.contains(home_.node_id())) {
+  if (topic->partition(key.partition).replicas.contains(shard_.node_id())) {
     if (auto* p = table_.find(key)) {
       roles_.follow(*p, *topic);
       return mover_.state_changed(*p);
@@ -101,7 +101,7 @@ void partition_changes::follow(const partition_key& key, const metadata::delta& 
     return opener_.open_if_followed(key, *topic);
   }
   const auto* before = change.before->find_partition(key.topic_id, key.partition);
-  const bool was_here = before != nullptr && before->replicas.contains(home_.node_id());
+  const bool was_here = before != nullptr && before->replicas.contains(shard_.node_id());
   if (was_here || table_.find(key) != nullptr)
     remove(key, name, {error_code::not_leader_or_follower, "this broker has no replica of this partition any more"});
 }
@@ -144,7 +144,7 @@ void partition_changes::remove(const partition_key& key, const log::topic_partit
 std::unique_ptr<hosted_partition> partition_changes::close(const partition_key& key, const partition_problem& why) {
   auto p = table_.remove(key);
   if (p == nullptr) return nullptr;
-  home_.timers.cancel(p->flush_timer);
+  shard_.timers.cancel(p->flush_timer);
   roles_.resign(*p, why.code, why.detail);
   p->log.reset();
   for (auto& refused : p->let_go()) refused();
@@ -180,7 +180,7 @@ void partition_changes::discard_all(std::vector<unwanted_directory> unwanted) {
   std::vector<log::topic_partition> names;
   for (const auto& u : unwanted) names.push_back(u.name);
   housekeeping_.when_idle([this, unwanted = std::move(unwanted), names = std::move(names)]() mutable {
-    discard(home_, unwanted, [this, names = std::move(names)] { left(names); });
+    discard(shard_, unwanted, [this, names = std::move(names)] { left(names); });
   });
 }
 
@@ -188,7 +188,7 @@ void partition_changes::end_closing(unique_function<void()> done) {
   const auto left = std::exchange(held_, {});
   if (left.empty()) return done();
   for (const auto& u : left) events_.checkpoints_forgotten(u.directory, u.name, u.topic);
-  discard(home_, left, std::move(done));
+  discard(shard_, left, std::move(done));
 }
 
 // ---- names that get free
@@ -207,7 +207,7 @@ void partition_changes::left(const std::vector<log::topic_partition>& names) {
 void partition_changes::topics_left(const std::vector<uuid>& topics) {
   for (const auto& id : topics) {
     const auto name = taken_.topic_left(id);
-    const auto* topic = name ? home_.image->find_topic(*name) : nullptr;
+    const auto* topic = name ? shard_.image->find_topic(*name) : nullptr;
     for (std::int32_t i = 0; topic != nullptr && i < topic->partition_count(); ++i) come_in({*name, partition_id{i}});
   }
   opener_.begin_making();
@@ -215,7 +215,7 @@ void partition_changes::topics_left(const std::vector<uuid>& topics) {
 
 // If a partition waited for this name, its log is made.
 void partition_changes::come_in(const log::topic_partition& name) {
-  const auto* topic = home_.image->find_topic(name.topic);
+  const auto* topic = shard_.image->find_topic(name.topic);
   if (topic == nullptr || taken_.contains(name)) return;
   const partition_key key{topic->id(), name.partition};
   auto waiting = opener_.let_in(key);

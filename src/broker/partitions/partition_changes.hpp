@@ -24,10 +24,10 @@ namespace jackdaw::broker {
 
 class partition_changes {
  public:
-  partition_changes(shard_context& home, partition_events& events, partition_table& table, topic_configs& configs,
+  partition_changes(shard_context& shard, partition_events& events, partition_table& table, topic_configs& configs,
                     partition_roles& roles, follower_steps& steps, lost_replicas& lost, partition_opener& opener,
                     flush_rounds& flushes, log_housekeeping& housekeeping, log_mover& mover, log_cleaner& cleaner)
-      : home_(home),
+      : shard_(shard),
         events_(events),
         table_(table),
         configs_(configs),
@@ -39,7 +39,7 @@ class partition_changes {
         housekeeping_(housekeeping),
         mover_(mover),
         cleaner_(cleaner),
-        taken_(home.shard_count()) {}
+        taken_(shard.shard_count()) {}
 
   // Directories of deleted partitions go later. Only new partitions of the same names wait for that.
   void apply(const metadata::delta& change);
@@ -63,7 +63,7 @@ class partition_changes {
   void left(const std::vector<log::topic_partition>& names);
   void come_in(const log::topic_partition& name);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_events& events_;
   partition_table& table_;
   topic_configs& configs_;

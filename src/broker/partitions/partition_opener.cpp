@@ -13,11 +13,11 @@ namespace jackdaw::broker {
 
 using protocol::error_code;
 
-partition_opener::partition_opener(shard_context& home, partition_events& events, partition_table& table,
+partition_opener::partition_opener(shard_context& shard, partition_events& events, partition_table& table,
                                    topic_configs& configs, partition_roles& roles, partition_progress& progress,
                                    flush_rounds& flushes, lost_replicas& lost, unique_function<void()> ended,
                                    unique_function<void(std::size_t, const log::topic_partition&, const uuid&)> let_go)
-    : home_(home),
+    : shard_(shard),
       events_(events),
       table_(table),
       configs_(configs),
@@ -28,14 +28,14 @@ partition_opener::partition_opener(shard_context& home, partition_events& events
       ended_(std::move(ended)),
       let_go_(std::move(let_go)),
       openings_(openings_at_a_time()) {
-  const auto& found = home_.storage().found();
+  const auto& found = shard_.storage().found();
   all_trusted_ = std::all_of(found.begin(), found.end(), [](const auto& f) { return f.second.clean; });
 }
 
 // num.recovery.threads.per.data.dir is for the whole process; its shards share it.
 std::size_t partition_opener::openings_at_a_time() const {
-  const auto threads = static_cast<std::size_t>(std::max(home_.dynamic.num_recovery_threads_per_data_dir, 1));
-  return std::max<std::size_t>(1, threads * home_.storage().directory_count() / home_.shard_count());
+  const auto threads = static_cast<std::size_t>(std::max(shard_.dynamic.num_recovery_threads_per_data_dir, 1));
+  return std::max<std::size_t>(1, threads * shard_.storage().directory_count() / shard_.shard_count());
 }
 
 void partition_opener::settings_changed() {
@@ -46,12 +46,12 @@ void partition_opener::settings_changed() {
 // ---- which logs may be opened
 
 partition_opener::topic_or_problem partition_opener::held_here(const partition_key& key) const {
-  if (!home_.is_in_service)
+  if (!shard_.is_in_service)
     return partition_problem{error_code::not_leader_or_follower, "this broker has yet to be let into the cluster"};
-  const auto* topic = home_.image->find_topic(key.topic_id);
+  const auto* topic = shard_.image->find_topic(key.topic_id);
   if (topic == nullptr || !topic->has(key.partition))
     return partition_problem{error_code::unknown_topic_or_partition, "no such partition"};
-  if (!topic->partition(key.partition).replicas.contains(home_.node_id()))
+  if (!topic->partition(key.partition).replicas.contains(shard_.node_id()))
     return partition_problem{error_code::not_leader_or_follower, "this broker has no replica of this partition"};
   if (is_closed_) return partition_problem{error_code::not_leader_or_follower, "the broker is shutting down"};
   if (is_lost(key, *topic))
@@ -69,7 +69,7 @@ void partition_opener::with_led(const partition_key& key, opened_function then) 
   const partition_problem elsewhere{error_code::not_leader_or_follower, "another broker leads this partition"};
   if (table_.find(key) == nullptr) {
     const auto topic = held_here(key);
-    if (topic && (*topic)->partition(key.partition).leader != home_.node_id()) return then(elsewhere);
+    if (topic && (*topic)->partition(key.partition).leader != shard_.node_id()) return then(elsewhere);
   }
   with_held(key, [then = std::move(then), elsewhere](open_outcome found) mutable {
     if (found && (*found)->as_leading() == nullptr) found = elsewhere;
@@ -125,9 +125,9 @@ void partition_opener::begin_making() {
 void partition_opener::make_now(std::vector<made_log> logs) {
   ++making_jobs_;
   auto made = std::make_shared<std::vector<made_log>>(std::move(logs));
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::bulk,
-      [made, storage = home_.options.server->storage] {
+      [made, storage = shard_.options.server->storage] {
         std::vector<log::open_options> wanted;
         std::vector<log_opening*> created;
         for (auto& m : *made) {
@@ -154,13 +154,13 @@ void partition_opener::make_now(std::vector<made_log> logs) {
 // ---- where it is
 
 std::optional<std::size_t> partition_opener::found_in(const log::topic_partition& name) const {
-  const auto* found = home_.storage().find(name);
+  const auto* found = shard_.storage().find(name);
   if (found == nullptr || gone_.contains(name)) return std::nullopt;
   return found->directory;
 }
 
 void partition_opener::forget_directory(const log::topic_partition& name) {
-  if (home_.storage().had(name)) gone_.insert(name);
+  if (shard_.storage().had(name)) gone_.insert(name);
   placed_.erase(name);
 }
 
@@ -187,8 +187,8 @@ std::size_t partition_opener::place(const log::topic_partition& name, const meta
   const auto wish = preferred_.extract(name);
   const auto [at, is_new] = placed_.try_emplace(name);
   if (!is_new) return at->second;
-  const auto& storage = home_.storage();
-  const auto named = storage.find_directory(state.directories.of(home_.node_id()));
+  const auto& storage = shard_.storage();
+  const auto named = storage.find_directory(state.directories.of(shard_.node_id()));
   at->second = wish ? wish.mapped() : named ? *named : storage.place_partition();
   if (wish || named) storage.partition_came(at->second);
   return at->second;
@@ -197,7 +197,7 @@ std::size_t partition_opener::place(const log::topic_partition& name, const meta
 // ---- opening
 
 log_opening partition_opener::prepare(const partition_key& key, const metadata::topic& topic) {
-  auto& storage = home_.storage();
+  auto& storage = shard_.storage();
   log_opening o;
   o.name = {topic.name(), key.partition};
   const auto directory = found_in(o.name);
@@ -206,7 +206,7 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
   o.how.topic_id = key.topic_id;
   o.how.partition = key.partition;
   o.how.config = configs_.of_logs(topic);
-  o.how.now = home_.now.wall;
+  o.how.now = shard_.now.wall;
   if (directory) {
     const auto& found = *storage.find(o.name);
     o.how.must_exist = true;  // a log that vanished isn't made again
@@ -219,7 +219,7 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
       o.uncertain_log_start = std::exchange(o.how.log_start_offset, offset{0});
   } else {
     // Where the state names a directory, the controller compares it with those of the registration.
-    const bool is_named = !topic.partition(key.partition).directories.of(home_.node_id()).is_zero();
+    const bool is_named = !topic.partition(key.partition).directories.of(shard_.node_id()).is_zero();
     const bool was_here =
         storage.has_vanished(o.name, key.topic_id) || (!is_named && storage.may_be_away(key.topic_id, key.partition));
     o.has_vanished = was_here && !gone_.contains(o.name);
@@ -232,9 +232,9 @@ void partition_opener::start() {
     const auto topic = held_here(*key);
     auto o = std::make_shared<log_opening>();
     if (topic) *o = prepare(*key, **topic);
-    home_.env.run_on_worker(
+    shard_.env.run_on_worker(
         work_class::bulk,
-        [o, wanted = topic.has_value(), storage = home_.options.server->storage] {
+        [o, wanted = topic.has_value(), storage = shard_.options.server->storage] {
           if (wanted) o->run(*storage);
         },
         [this, o, key = *key]() {
@@ -263,33 +263,33 @@ void partition_opener::finished(const partition_key& key, log_opening& o) {
 
 open_outcome partition_opener::take_up(const partition_key& key, log_opening& o) {
   if (!o.orphan.empty()) {
-    home_.log(log_level::warning, sentence_of_orphan(o.how.directory, o.orphan, o.orphan_bytes));
+    shard_.log(log_level::warning, sentence_of_orphan(o.how.directory, o.orphan, o.orphan_bytes));
     o.high_watermark = offset{0};
     o.has_vanished = false;
   }
-  if (home_.storage().is_failed(o.directory)) {
+  if (shard_.storage().is_failed(o.directory)) {
     lost_.add(key);
     return partition_problem{error_code::kafka_storage_error, "the data directory of this replica has failed"};
   }
   if (!o.log) {
     progress_.write_failed(key, o.directory, o.log.error().code);
-    home_.log(log_level::error,
-              fmt::format("cannot open the log of {}: {}", log::directory_name(o.name), to_string(o.log.error())));
+    shard_.log(log_level::error,
+               fmt::format("cannot open the log of {}: {}", log::directory_name(o.name), to_string(o.log.error())));
     return partition_problem{error_code::kafka_storage_error, o.log.error().detail};
   }
   if (o.report.notable()) {
-    home_.log(log_level::warning, fmt::format("recovered {}: {}", log::directory_name(o.name), o.report.detail));
+    shard_.log(log_level::warning, fmt::format("recovered {}: {}", log::directory_name(o.name), o.report.detail));
   }
   placed_.erase(o.name);
-  const auto& topic = *home_.image->find_topic(key.topic_id);
+  const auto& topic = *shard_.image->find_topic(key.topic_id);
   auto& p = table_.add(std::make_unique<hosted_partition>(o.name, key.topic_id, o.directory, std::move(*o.log)));
   p.log->set_config(configs_.of_logs(topic));  // the settings may have changed while a worker opened the log
-  p.unflushed.last_flush = home_.now.wall;
+  p.unflushed.last_flush = shard_.now.wall;
   // Only committed records are deleted, so the log start is a lower bound, whichever of the two checkpoints is older.
   p.committed_before = std::max(std::min(o.high_watermark, p.log->log_end_offset()), p.log->log_start_offset());
   progress_.recovery_point_moved(p);
   // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
-  if (o.has_vanished && !home_.storage().kept_epoch_of_present()) lost_.lost_records(p);
+  if (o.has_vanished && !shard_.storage().kept_epoch_of_present()) lost_.lost_records(p);
   if (o.has_vanished || o.report.damaged_below_recovery_point || o.high_watermark > p.log->log_end_offset())
     lost_.lost_while_closed(p);
   roles_.follow(p, topic);

@@ -30,7 +30,7 @@ class partition_opener {
  public:
   // `ended` is called after each job of a worker. `let_go` takes the directory of a log that was opened in vain, since
   // its partition was removed meanwhile.
-  partition_opener(shard_context& home, partition_events& events, partition_table& table, topic_configs& configs,
+  partition_opener(shard_context& shard, partition_events& events, partition_table& table, topic_configs& configs,
                    partition_roles& roles, partition_progress& progress, flush_rounds& flushes, lost_replicas& lost,
                    unique_function<void()> ended,
                    unique_function<void(std::size_t directory, const log::topic_partition&, const uuid& topic)> let_go);
@@ -100,7 +100,7 @@ class partition_opener {
   void open_in_background(const std::vector<partition_key>& logs, bool unclean_only);
   void background_ended(bool succeeded, std::uint64_t bytes_checked);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_events& events_;
   partition_table& table_;
   topic_configs& configs_;

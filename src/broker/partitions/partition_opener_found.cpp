@@ -10,23 +10,23 @@ namespace jackdaw::broker {
 // A replica that is lost in the cluster's state is opened to report that it can be used again.
 void partition_opener::open_if_followed(const partition_key& key, const metadata::topic& topic) {
   const auto& state = topic.partition(key.partition);
-  const bool has_other_leader = state.leader != home_.node_id() && state.leader.value() >= 0;
-  if (is_closed_ || (!has_other_leader && !state.lost_replicas.contains(home_.node_id()))) return;
+  const bool has_other_leader = state.leader != shard_.node_id() && state.leader.value() >= 0;
+  if (is_closed_ || (!has_other_leader && !state.lost_replicas.contains(shard_.node_id()))) return;
   if (table_.find(key) != nullptr || lost_.contains(key) || !found_in({topic.name(), key.partition})) return;
   openings_.ask_quietly(key);
   start();
 }
 
 void partition_opener::open_followed() {
-  visit_partitions(*home_.image, [this](const metadata::topic& topic, partition_id i, const auto& state) {
+  visit_partitions(*shard_.image, [this](const metadata::topic& topic, partition_id i, const auto& state) {
     const partition_key key{topic.id(), i};
-    if (home_.owner_of(topic.id(), i) != home_.id()) return;
+    if (shard_.owner_of(topic.id(), i) != shard_.id()) return;
     const auto found = found_in({topic.name(), i});
-    if (!found && state.replicas.contains(home_.node_id()) && lost_.is_away(key, state)) lost_.report_away(key, state);
+    if (!found && state.replicas.contains(shard_.node_id()) && lost_.is_away(key, state)) lost_.report_away(key, state);
     if (!held_here(key)) return;
     if (const auto* p = table_.find(key)) {
       if (!p->is_moving && !p->is_damaged) lost_.is_in(key, state, p->directory);
-    } else if (found && !state.lost_replicas.contains(home_.node_id())) {
+    } else if (found && !state.lost_replicas.contains(shard_.node_id())) {
       // A lost replica is reported back when its log is open, and has shown what it has.
       lost_.is_in(key, state, *found);
     }
@@ -38,26 +38,26 @@ void partition_opener::open_followed() {
 
 std::vector<partition_key> partition_opener::unopened_in(std::size_t directory) const {
   std::vector<partition_key> there;
-  for (const auto& [name, found] : home_.storage().found()) {
+  for (const auto& [name, found] : shard_.storage().found()) {
     if (found.directory != directory || gone_.contains(name)) continue;
-    const auto* topic = home_.image->find_topic(name.topic);
+    const auto* topic = shard_.image->find_topic(name.topic);
     if (topic == nullptr || !topic->has(name.partition)) continue;
     const partition_key key{topic->id(), name.partition};
-    if (home_.owner_of(key.topic_id, key.partition) != home_.id() || table_.find(key) != nullptr) continue;
-    if (topic->partition(key.partition).replicas.contains(home_.node_id())) there.push_back(key);
+    if (shard_.owner_of(key.topic_id, key.partition) != shard_.id() || table_.find(key) != nullptr) continue;
+    if (topic->partition(key.partition).replicas.contains(shard_.node_id())) there.push_back(key);
   }
   return there;
 }
 
 std::vector<log_search::candidate> partition_opener::found_here(bool unclean_only) const {
   std::vector<log_search::candidate> here;
-  const auto& storage = home_.storage();
+  const auto& storage = shard_.storage();
   for (const auto& [name, found] : storage.found()) {
     if ((unclean_only && found.clean) || gone_.contains(name)) continue;
-    const auto* topic = home_.image->find_topic(name.topic);
+    const auto* topic = shard_.image->find_topic(name.topic);
     if (topic == nullptr || !topic->has(name.partition)) continue;
     const partition_key key{topic->id(), name.partition};
-    if (home_.owner_of(key.topic_id, key.partition) != home_.id()) continue;
+    if (shard_.owner_of(key.topic_id, key.partition) != shard_.id()) continue;
     if (table_.find(key) != nullptr || !held_here(key)) continue;
     here.emplace_back(key, storage.directory_path(found.directory) + '/' + log::directory_name(name));
   }
@@ -69,8 +69,8 @@ void partition_opener::open_found(bool unclean_only) {
 }
 
 void partition_opener::go_on_searching(std::shared_ptr<log_search> s, bool unclean_only) {
-  home_.env.run_on_worker(
-      work_class::bulk, [s, storage = home_.options.server->storage] { s->look_at_some(storage->disk()); },
+  shard_.env.run_on_worker(
+      work_class::bulk, [s, storage = shard_.options.server->storage] { s->look_at_some(storage->disk()); },
       [this, s, unclean_only] {
         if (!s->is_over() && !is_closed_) return go_on_searching(s, unclean_only);
         open_in_background(s->found(), unclean_only);

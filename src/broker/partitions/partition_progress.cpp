@@ -22,7 +22,7 @@ void partition_progress::appended(hosted_partition& p, std::int64_t bytes, bool 
   auto& l = *p.as_leading();
   const auto end = p.log->log_end_offset();
   JD_ASSERT(end >= l.core.log_end(), end.value(), l.core.log_end().value());
-  const bool moved_up = is_held && l.core.appended(end, home_.now.steady);
+  const bool moved_up = is_held && l.core.appended(end, shard_.now.steady);
   if (moved_up && l.core.high_watermark() == end && p.unseen.empty()) {
     // The usual case: one replica, and no earlier records that clients don't see yet.
     p.log->high_watermark_moved(end);
@@ -40,7 +40,7 @@ void partition_progress::holds(hosted_partition& p, offset end) {
   auto* l = p.as_leading();
   if (l == nullptr || p.log->needs_repair()) return;
   const bool moved_up =
-      l->core.appended(std::max(l->core.log_end(), std::min(end, p.log->log_end_offset())), home_.now.steady);
+      l->core.appended(std::max(l->core.log_end(), std::min(end, p.log->log_end_offset())), shard_.now.steady);
   if (moved_up) return moved(p);
   release(p, *l);
 }
@@ -112,7 +112,7 @@ void partition_progress::wait(append_job_ptr job) {
   }
   if (for_all && w->left > ready.size()) {
     const auto longest = std::chrono::milliseconds(std::max(w->job->timeout_ms, 0));
-    w->timer = home_.timers.schedule(home_.now.steady + longest, [this, w] { timed_out(w); });
+    w->timer = shard_.timers.schedule(shard_.now.steady + longest, [this, w] { timed_out(w); });
   }
   answer(std::move(ready));
 }
@@ -167,7 +167,7 @@ void partition_progress::answer(std::vector<ack_queue::waiter> ready) {
   for (auto& w : ready) {
     JD_ASSERT(w.append->job && w.append->left > 0, w.item);
     if (--w.append->left != 0) continue;
-    home_.timers.cancel(std::exchange(w.append->timer, {}));
+    shard_.timers.cancel(std::exchange(w.append->timer, {}));
     auto job = std::move(w.append->job);
     auto done = std::move(job->done);
     done(std::move(job));
@@ -257,7 +257,7 @@ bool partition_progress::tell(partition_watcher& w, const news& n, all_told& to)
   }
   if (!is_data && !w.is_replica && n.end_moved) return false;  // clients don't see these records yet
   // Where clients read from followers, the followers need the new high watermark at once.
-  const bool is_urgent = w.is_replica && n.high_watermark_moved && home_.config().replicas_serve_clients;
+  const bool is_urgent = w.is_replica && n.high_watermark_moved && shard_.config().replicas_serve_clients;
   const auto bytes = is_urgent ? INT32_MAX : is_data ? n.bytes : 0;
   auto& t = to[w.fetch];
   t.bytes += bytes;
@@ -285,7 +285,7 @@ void partition_progress::tell_watchers() {
 // ---- checkpoints
 
 void partition_progress::note_high_watermark(hosted_partition& p) {
-  p.trail_of_high_watermark().moved(p.high_watermark(), home_.now.wall);
+  p.trail_of_high_watermark().moved(p.high_watermark(), shard_.now.wall);
   if (!std::exchange(p.high_watermark_due, true)) high_watermarks_due_.push_back(p.key());
 }
 

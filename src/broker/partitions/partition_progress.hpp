@@ -19,8 +19,8 @@ namespace jackdaw::broker {
 
 class partition_progress {
  public:
-  partition_progress(shard_context& home, partition_events& events, partition_table& table)
-      : home_(home), events_(events), table_(table) {}
+  partition_progress(shard_context& shard, partition_events& events, partition_table& table)
+      : shard_(shard), events_(events), table_(table) {}
 
   // ---- a leading partition's log
   // Records were appended, up to the log's end. `is_held`: they count as this broker's copy already.
@@ -103,7 +103,7 @@ class partition_progress {
   void timed_out(const std::shared_ptr<waiting_append>& append);
   void answer(std::vector<ack_queue::waiter> ready);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_events& events_;
   partition_table& table_;
   std::map<fetch_key, std::vector<partition_key>> watched_;

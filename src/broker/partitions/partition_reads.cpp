@@ -46,7 +46,7 @@ void partition_reads::read(read_job_ptr job) {
     std::vector<slow_item> slow;
   };
   auto w = std::make_shared<worker_state>(worker_state{std::move(job), std::move(slow)});
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::read,
       [w] {
         for (auto& s : w->slow) s.run();
@@ -244,8 +244,8 @@ void partition_reads::refuse(hosted_partition& p, read_item& item, const error& 
   item.error = why.code == errc::out_of_range ? error_code::offset_out_of_range : error_code::kafka_storage_error;
   if (why.code == errc::out_of_range || why.code == errc::busy) return;
   p.traffic->add<metrics::metric::failed_fetch_requests>();
-  home_.log(log_level::error, fmt::format("read of {} at offset {} failed: {}", log::directory_name(p.name),
-                                          item.target.fetch_offset.value(), to_string(why)));
+  shard_.log(log_level::error, fmt::format("read of {} at offset {} failed: {}", log::directory_name(p.name),
+                                           item.target.fetch_offset.value(), to_string(why)));
 }
 
 // Records before the damaged batch are given. A client that asks for the batch itself is to look for another leader, if

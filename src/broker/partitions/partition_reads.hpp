@@ -19,10 +19,10 @@ namespace jackdaw::broker {
 
 class partition_reads {
  public:
-  partition_reads(shard_context& home, partition_table& table, file_budget& files, partition_roles& roles,
+  partition_reads(shard_context& shard, partition_table& table, file_budget& files, partition_roles& roles,
                   partition_progress& progress, record_deletions& deletions, replication_throttle& throttle,
                   partition_opener& opener)
-      : home_(home),
+      : shard_(shard),
         table_(table),
         files_(files),
         roles_(roles),
@@ -64,7 +64,7 @@ class partition_reads {
   void found_damage(hosted_partition& p, read_item& item, offset at);
   void finish_read(read_job_ptr job);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_table& table_;
   file_budget& files_;
   partition_roles& roles_;

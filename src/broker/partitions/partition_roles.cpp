@@ -21,9 +21,9 @@ bool is_outdated(const hosted_partition& p, const metadata::partition_state& sta
 // An earlier process has written in this epoch, and some of its records may be lost. Controllers begin a new epoch
 // before they let such a broker in; a controller of the first release does when it hears that the replica lacks
 // records.
-bool is_outlived(const shard_context& home, const hosted_partition& p, const metadata::partition_state& state) {
+bool is_outlived(const shard_context& shard, const hosted_partition& p, const metadata::partition_state& state) {
   const bool is_first_role = p.epoch == leader_epoch{};
-  return is_first_role && !home.storage().kept_epoch_of_present() && p.log->epochs().latest() == state.leader_epoch;
+  return is_first_role && !shard.storage().kept_epoch_of_present() && p.log->epochs().latest() == state.leader_epoch;
 }
 
 }  // namespace
@@ -33,12 +33,12 @@ void partition_roles::follow(hosted_partition& p, const metadata::topic& topic) 
   const auto& state = topic.partition(p.name.partition);
   JD_ASSERT(state.leader_epoch >= p.epoch, state.leader_epoch.value(), p.epoch.value(), p.name.topic);
   lost_.follow(p, state);
-  if (state.leader == home_.node_id()) return lead_on(p, topic, state);
+  if (state.leader == shard_.node_id()) return lead_on(p, topic, state);
   const auto* f = p.as_following();
   if (f != nullptr && f->leader == state.leader && p.epoch == state.leader_epoch) return;
   if (p.as_leading() != nullptr) {
-    home_.log(log_level::debug, log::directory_name(p.name) + " isn't led here any more, since leader epoch " +
-                                    std::to_string(state.leader_epoch.value()));
+    shard_.log(log_level::debug, log::directory_name(p.name) + " isn't led here any more, since leader epoch " +
+                                     std::to_string(state.leader_epoch.value()));
   }
   resign(p, error_code::not_leader_or_follower, "another broker leads this partition now");
   p.epoch = state.leader_epoch;
@@ -50,7 +50,7 @@ void partition_roles::follow(hosted_partition& p, const metadata::topic& topic) 
 void partition_roles::lead_on(hosted_partition& p, const metadata::topic& topic,
                               const metadata::partition_state& state) {
   if (p.is_damaged) return;
-  if (is_outlived(home_, p, state) && lost_.lost_records(p)) return;
+  if (is_outlived(shard_, p, state) && lost_.lost_records(p)) return;
   auto* l = p.as_leading();
   if (l == nullptr && is_outdated(p, state)) {
     steps_.end(p);
@@ -67,7 +67,7 @@ void partition_roles::lead_on(hosted_partition& p, const metadata::topic& topic,
   if (l->core.partition_epoch() == state.partition_epoch.value()) return;
   count_isr_change(l->core, state);
   const bool moved =
-      l->core.isr_decided(state.replicas.all(), state.isr.all(), state.partition_epoch.value(), home_.now.steady);
+      l->core.isr_decided(state.replicas.all(), state.isr.all(), state.partition_epoch.value(), shard_.now.steady);
   l->is_recovering = state.leader_recovering;
   if (moved) progress_.moved(p);
   note_sync(p);
@@ -82,7 +82,7 @@ void partition_roles::count_isr_change(const replica::partition_leader& before,
                                        const metadata::partition_state& after) {
   const auto was = before.isr();
   const bool fell_behind = std::any_of(was.begin(), was.end(), [&](broker_id id) {
-    const auto* b = home_.image->find_broker(id);
+    const auto* b = shard_.image->find_broker(id);
     return !after.isr.contains(id) && b != nullptr && !b->fenced && !b->shutting_down;
   });
   const bool came_back = std::any_of(after.isr.begin(), after.isr.end(),
@@ -112,7 +112,7 @@ void partition_roles::brokers_changed() {
 // waiting.
 void partition_roles::lead(hosted_partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
   replica::partition_leader::start start;
-  start.self = home_.node_id();
+  start.self = shard_.node_id();
   start.leader_epoch = state.leader_epoch;
   start.partition_epoch = state.partition_epoch.value();
   start.replicas = state.replicas.all();
@@ -123,7 +123,7 @@ void partition_roles::lead(hosted_partition& p, const metadata::topic& topic, co
     const auto* before = p.as_leading();
     start.held_end = std::max(known, before != nullptr ? before->core.log_end() : p.log->recovery_point());
   }
-  replica::partition_leader core(start, configs_.of_leaders(topic), home_.now.steady);
+  replica::partition_leader core(start, configs_.of_leaders(topic), shard_.now.steady);
   if (auto* l = p.as_leading()) {
     l->core = std::move(core);
   } else {
@@ -143,7 +143,7 @@ void partition_roles::resign(hosted_partition& p, error_code code, const std::st
   steps_.end(p);
   auto* l = p.as_leading();
   if (l == nullptr) return progress_.wake_watchers(p);
-  home_.timers.cancel(std::exchange(l->isr_timer, {}));
+  shard_.timers.cancel(std::exchange(l->isr_timer, {}));
   p.committed_before = l->core.high_watermark();
   leading before = std::move(*l);
   p.role = offline{};
@@ -164,9 +164,9 @@ void partition_roles::log_was_repaired(hosted_partition& p, offset end_before) {
   p.committed_before = std::min(p.committed_before, end);
   p.unseen.clear();
   if (end < end_before) {
-    home_.log(log_level::error, log::directory_name(p.name) + " lost its records from offset " +
-                                    std::to_string(end.value()) + " to " + std::to_string(end_before.value() - 1) +
-                                    ": the disk didn't keep them");
+    shard_.log(log_level::error, log::directory_name(p.name) + " lost its records from offset " +
+                                     std::to_string(end.value()) + " to " + std::to_string(end_before.value() - 1) +
+                                     ": the disk didn't keep them");
     if (lost_.lost_records(p) && p.as_leading() != nullptr) {
       resign(p, error_code::not_leader_or_follower, "this replica has lost records that others may have");
       p.committed_before = std::min(p.committed_before, end);
@@ -178,7 +178,7 @@ void partition_roles::log_was_repaired(hosted_partition& p, offset end_before) {
     steps_.end(p);
     return steps_.begin(p, leader);
   }
-  const auto* topic = home_.image->find_topic(p.topic_id);
+  const auto* topic = shard_.image->find_topic(p.topic_id);
   auto* l = p.as_leading();
   if (l == nullptr || topic == nullptr || l->core.log_end() <= p.log->log_end_offset()) return;
   lead(p, *topic, topic->partition(p.name.partition));
@@ -204,17 +204,17 @@ void partition_roles::writable_again(hosted_partition& p) {
 void partition_roles::found_damage(hosted_partition& p, offset at) {
   if (p.damaged_at && *p.damaged_at <= at) return;
   p.damaged_at = at;
-  home_.log(log_level::error, log::directory_name(p.name) + " is damaged at offset " + std::to_string(at.value()) +
-                                  ": what " + p.log->directory() + " has there isn't what was written");
+  shard_.log(log_level::error, log::directory_name(p.name) + " is damaged at offset " + std::to_string(at.value()) +
+                                   ": what " + p.log->directory() + " has there isn't what was written");
   replace_damaged(p);
 }
 
 // While no other replica is in sync, this one stays as it is: all but the damaged batch can still be read.
 void partition_roles::replace_damaged(hosted_partition& p) {
   if (!p.damaged_at || p.is_damaged) return;
-  const auto* state = home_.image->find_partition(p.topic_id, p.name.partition);
+  const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
   const auto* f = p.as_following();
-  if (f != nullptr && state != nullptr && !state->isr.contains(home_.node_id())) {
+  if (f != nullptr && state != nullptr && !state->isr.contains(shard_.node_id())) {
     const auto leader = f->leader;
     steps_.end(p);
     return steps_.begin(p, leader);
@@ -227,14 +227,14 @@ void partition_roles::replace_damaged(hosted_partition& p) {
 error_code partition_roles::check_replica(const hosted_partition& p, const reader_identity& who,
                                           const fetch_target& target) const {
   JD_ASSERT(p.as_leading() != nullptr && who.is_replica(), who.replica.value());
-  const auto* state = home_.image->find_partition(p.topic_id, p.name.partition);
+  const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
   if (state == nullptr || !state->replicas.contains(who.replica)) {
     // The replica may know of a newer state than this broker: then it asks again.
     return target.current_leader_epoch.value() >= 0 ? error_code::unknown_leader_epoch
                                                     : error_code::not_leader_or_follower;
   }
   // A request that an earlier process of that broker sent doesn't count.
-  const auto* registered = home_.image->find_broker(who.replica);
+  const auto* registered = shard_.image->find_broker(who.replica);
   const bool is_stale = registered != nullptr && who.epoch.value() >= 0 && who.epoch < registered->epoch;
   return is_stale ? error_code::not_leader_or_follower : error_code::none;
 }
@@ -244,11 +244,11 @@ error_code partition_roles::check_replica(const hosted_partition& p, const reade
 broker_id partition_roles::nearest_replica(const hosted_partition& p, const std::string& rack, offset from) const {
   broker_id nearest{-1};
   const auto* l = p.as_leading();
-  const auto* state = home_.image->find_partition(p.topic_id, p.name.partition);
-  if (l == nullptr || state == nullptr || home_.config().rack == rack) return nearest;
+  const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
+  if (l == nullptr || state == nullptr || shard_.config().rack == rack) return nearest;
   offset most = from - 1;
   for (const auto id : state->replicas) {
-    const auto* b = home_.image->find_broker(id);
+    const auto* b = shard_.image->find_broker(id);
     const auto end = l->core.follower_end(id);
     if (b == nullptr || b->fenced || b->rack != rack || !end || *end <= most || !l->core.is_in_sync(id)) continue;
     nearest = id;
@@ -260,8 +260,8 @@ broker_id partition_roles::nearest_replica(const hosted_partition& p, const std:
 bool partition_roles::fetched(hosted_partition& p, const reader_identity& who, offset from) {
   auto* l = p.as_leading();
   JD_ASSERT(l != nullptr && from <= p.log->log_end_offset(), from.value(), p.log->log_end_offset().value());
-  const bool again = l->core.asks_again(who.replica, from, home_.now.steady);
-  if (l->core.fetched(who.replica, from, home_.now.steady, who.epoch)) progress_.moved(p);
+  const bool again = l->core.asks_again(who.replica, from, shard_.now.steady);
+  if (l->core.fetched(who.replica, from, shard_.now.steady, who.epoch)) progress_.moved(p);
   propose_isr(p);
   return again;
 }
@@ -271,15 +271,15 @@ bool partition_roles::fetched(hosted_partition& p, const reader_identity& who, o
 void partition_roles::isr_refused(hosted_partition& p, leader_epoch epoch, std::uint64_t number) {
   auto* l = p.as_leading();
   if (l == nullptr || p.epoch != epoch) return;
-  if (l->core.isr_refused(number, home_.now.steady)) progress_.moved(p);
+  if (l->core.isr_refused(number, shard_.now.steady)) progress_.moved(p);
   wait_for_lag(p);
 }
 
 void partition_roles::note_eligible(hosted_partition& p, leading& l) const {
-  const auto* state = home_.image->find_partition(p.topic_id, p.name.partition);
+  const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
   if (state == nullptr) return;
   for (const auto id : state->replicas) {
-    const auto* b = home_.image->find_broker(id);
+    const auto* b = shard_.image->find_broker(id);
     const auto said = l.core.follower_epoch(id);
     const bool serves = b != nullptr && !b->fenced && !b->shutting_down && !state->lost_replicas.contains(id);
     l.core.eligible(id, serves && (said == broker_epoch{} || said == b->epoch));
@@ -290,7 +290,8 @@ void partition_roles::propose_isr(hosted_partition& p) {
   auto* l = p.as_leading();
   if (!proposer_ || l == nullptr) return;
   if (!l->core.has_all_in_sync()) note_eligible(p, *l);
-  if (const auto wanted = l->core.propose_isr(home_.now.steady, l->is_recovering)) proposer_(p.key(), p.epoch, *wanted);
+  if (const auto wanted = l->core.propose_isr(shard_.now.steady, l->is_recovering))
+    proposer_(p.key(), p.epoch, *wanted);
   wait_for_lag(p);
 }
 
@@ -301,7 +302,7 @@ void partition_roles::wait_for_lag(hosted_partition& p) {
   const auto due = l->core.wake_at();
   if (!due) return;
   l->isr_timer =
-      home_.timers.schedule(std::max(*due, home_.now.steady + std::chrono::milliseconds(1)), [this, key = p.key()] {
+      shard_.timers.schedule(std::max(*due, shard_.now.steady + std::chrono::milliseconds(1)), [this, key = p.key()] {
         auto* still = table_.find(key);
         if (still == nullptr || still->as_leading() == nullptr) return;
         still->as_leading()->isr_timer = {};

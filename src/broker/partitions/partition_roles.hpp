@@ -31,9 +31,9 @@ using isr_proposer = unique_function<void(const partition_key&, leader_epoch, co
 
 class partition_roles {
  public:
-  partition_roles(shard_context& home, partition_table& table, topic_configs& configs, partition_progress& progress,
+  partition_roles(shard_context& shard, partition_table& table, topic_configs& configs, partition_progress& progress,
                   follower_steps& steps, lost_replicas& lost)
-      : home_(home), table_(table), configs_(configs), progress_(progress), steps_(steps), lost_(lost) {}
+      : shard_(shard), table_(table), configs_(configs), progress_(progress), steps_(steps), lost_(lost) {}
 
   // Leaders propose ISRs once this is set. Before that an ISR changes only when the controller changes it by itself.
   void set_isr_proposer(isr_proposer proposer) { proposer_ = std::move(proposer); }
@@ -82,7 +82,7 @@ class partition_roles {
   void propose_isr(hosted_partition& p);
   void wait_for_lag(hosted_partition& p);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_table& table_;
   topic_configs& configs_;
   partition_progress& progress_;

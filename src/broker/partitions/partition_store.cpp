@@ -9,35 +9,35 @@ namespace jackdaw::broker {
 
 using protocol::error_code;
 
-partition_store::partition_store(shard_context& home, partition_events& events)
-    : home_(home),
+partition_store::partition_store(shard_context& shard, partition_events& events)
+    : shard_(shard),
       events_(events),
-      files_(home, table_),
-      configs_(home),
-      throttle_(home, events, configs_),
-      progress_(home, events, table_),
-      steps_(home, table_, files_, progress_, throttle_, needs_of_followers()),
-      lost_(home, events),
-      roles_(home, table_, configs_, progress_, steps_, lost_),
-      unwritable_(home, table_,
+      files_(shard, table_),
+      configs_(shard),
+      throttle_(shard, events, configs_),
+      progress_(shard, events, table_),
+      steps_(shard, table_, files_, progress_, throttle_, needs_of_followers()),
+      lost_(shard, events),
+      roles_(shard, table_, configs_, progress_, steps_, lost_),
+      unwritable_(shard, table_,
                   {[this](hosted_partition& p) { roles_.mark_unwritable(p); },
                    [this](const partition_key& key) { lost_.cannot_write(key); },
                    [this](hosted_partition& p) { roles_.writable_again(p); }, [this] { opener_.open_followed(); }}),
-      flushes_(home, table_, files_, roles_, progress_, [this] { work_ended(); }),
+      flushes_(shard, table_, files_, roles_, progress_, [this] { work_ended(); }),
       opener_(
-          home, events, table_, configs_, roles_, progress_, flushes_, lost_, [this] { go_on_closing(); },
+          shard, events, table_, configs_, roles_, progress_, flushes_, lost_, [this] { go_on_closing(); },
           [this](std::size_t directory, const log::topic_partition& name, const uuid& topic) {
             changes_.let_go(directory, name, topic);
           }),
-      housekeeping_(home, table_, progress_, flushes_, [this] { work_ended(); }),
-      mover_(home, events, table_, configs_, files_, progress_, housekeeping_, [this] { go_on_closing(); }),
-      cleaner_(home, table_, progress_, housekeeping_, mover_, [this] { work_ended(); }),
-      changes_(home, events, table_, configs_, roles_, steps_, lost_, opener_, flushes_, housekeeping_, mover_,
+      housekeeping_(shard, table_, progress_, flushes_, [this] { work_ended(); }),
+      mover_(shard, events, table_, configs_, files_, progress_, housekeeping_, [this] { go_on_closing(); }),
+      cleaner_(shard, table_, progress_, housekeeping_, mover_, [this] { work_ended(); }),
+      changes_(shard, events, table_, configs_, roles_, steps_, lost_, opener_, flushes_, housekeeping_, mover_,
                cleaner_),
-      appends_(home, table_, configs_, files_, roles_, flushes_, progress_, opener_),
-      deletions_(home, table_, progress_),
-      reads_(home, table_, files_, roles_, progress_, deletions_, throttle_, opener_),
-      comparisons_(home, table_, files_, roles_) {
+      appends_(shard, table_, configs_, files_, roles_, flushes_, progress_, opener_),
+      deletions_(shard, table_, progress_),
+      reads_(shard, table_, files_, roles_, progress_, deletions_, throttle_, opener_),
+      comparisons_(shard, table_, files_, roles_) {
   progress_.when_follower_holds([this](hosted_partition& p) { steps_.go_on(p); });
   progress_.when_write_fails(
       [this](const partition_key& key, std::size_t directory) { unwritable_.write_failed(key, directory); });
@@ -48,7 +48,7 @@ follower_needs partition_store::needs_of_followers() {
           [this](hosted_partition& p) { flushes_.want_later(p); },
           [this](const partition_key& key) { flushes_.repair(key); },
           [this](hosted_partition& p) {
-            if (const auto* topic = home_.image->find_topic(p.topic_id)) roles_.follow(p, *topic);
+            if (const auto* topic = shard_.image->find_topic(p.topic_id)) roles_.follow(p, *topic);
           },
           [this](unique_function<void()> then) { housekeeping_.when_idle(std::move(then)); },
           [this] { work_ended(); }};
@@ -56,7 +56,7 @@ follower_needs partition_store::needs_of_followers() {
 
 // Another shard may own the partition that was read. Nothing is kept of a topic that was deleted meanwhile.
 void partition_store::count_sent(const uuid& topic, std::uint64_t bytes) {
-  if (bytes == 0 || home_.image->find_topic(topic) == nullptr) return;
+  if (bytes == 0 || shard_.image->find_topic(topic) == nullptr) return;
   table_.activity().topics.of(topic)->add<metrics::metric::bytes_out>(bytes);
 }
 
@@ -87,25 +87,25 @@ void partition_store::housekeeping() {
 }
 
 void partition_store::expire_producers() {
-  table_.for_each([this](hosted_partition& p) { p.log->expire_producers(home_.now.wall); });
+  table_.for_each([this](hosted_partition& p) { p.log->expire_producers(shard_.now.wall); });
 }
 
 protocol::error_code partition_store::move(hosted_partition& p, std::size_t directory, std::string resumed) {
-  const auto* state = home_.image->find_partition(p.topic_id, p.name.partition);
+  const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
   if (state != nullptr && lost_.is_older_copy(*state)) return protocol::error_code::kafka_storage_error;
   mover_.move(p, directory, std::move(resumed));
   return protocol::error_code::none;
 }
 
 void partition_store::resume_moves() {
-  for (const auto& found : home_.storage().futures()) {
-    const auto* topic = found.tp ? home_.image->find_topic(found.tp->topic) : nullptr;
+  for (const auto& found : shard_.storage().futures()) {
+    const auto* topic = found.tp ? shard_.image->find_topic(found.tp->topic) : nullptr;
     const bool is_known = topic != nullptr && topic->has(found.tp->partition);
     // A copy of an unknown partition stays where it is: nothing says that it may be removed.
-    if (!is_known || home_.owner_of(topic->id(), found.tp->partition) != home_.id()) continue;
+    if (!is_known || shard_.owner_of(topic->id(), found.tp->partition) != shard_.id()) continue;
     opener_.with_held({topic->id(), found.tp->partition}, [this, &found](open_outcome opened) {
       if (!opened) return;
-      if ((*opened)->directory == found.directory) return remove_unused(home_, {found.path});
+      if ((*opened)->directory == found.directory) return remove_unused(shard_, {found.path});
       static_cast<void>(move(**opened, found.directory, found.path));
     });
   }
@@ -144,7 +144,7 @@ void partition_store::finish_close() {
   auto all = std::make_shared<closing>();
   std::vector<unique_function<void()>> refused;
   table_.for_each([&](hosted_partition& p) {
-    home_.timers.cancel(p.flush_timer);
+    shard_.timers.cancel(p.flush_timer);
     if (p.is_damaged) events_.closed_uncleanly();  // the controller doesn't know yet
     roles_.resign(p, error_code::not_leader_or_follower, "the broker is shutting down");
     all->rows.push_back({p.directory, p.name, p.topic_id, {}, {}, p.high_watermark()});
@@ -154,8 +154,8 @@ void partition_store::finish_close() {
   table_.clear();
   for (auto& waits : refused) waits();
   changes_.begin_closing();
-  home_.env.run_on_worker(
-      work_class::sync, [all, &disk = home_.disk()] { all->closed = log::close_logs(disk, std::move(all->logs)); },
+  shard_.env.run_on_worker(
+      work_class::sync, [all, &disk = shard_.disk()] { all->closed = log::close_logs(disk, std::move(all->logs)); },
       [this, all, done = std::exchange(closed_, nullptr)]() mutable {
         JD_ASSERT(all->closed.size() == all->rows.size(), all->closed.size(), all->rows.size());
         for (std::size_t i = 0; i < all->rows.size(); ++i) {
@@ -171,7 +171,7 @@ void partition_store::finish_close() {
 }
 
 void partition_store::closing_failed(const std::string& what, const error& why) {
-  home_.log(log_level::error, fmt::format("closing {} failed: {}", what, to_string(why)));
+  shard_.log(log_level::error, fmt::format("closing {} failed: {}", what, to_string(why)));
   events_.closed_uncleanly();
 }
 

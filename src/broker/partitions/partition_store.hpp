@@ -53,7 +53,7 @@ namespace jackdaw::broker {
 // One shard's thread only.
 class partition_store {
  public:
-  partition_store(shard_context& home, partition_events& events);
+  partition_store(shard_context& shard, partition_events& events);
 
   // ---- requests
   void append(append_job_ptr job) { appends_.append(std::move(job)); }
@@ -146,7 +146,7 @@ class partition_store {
   void finish_close();
   void closing_failed(const std::string& what, const error& why);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_events& events_;
   partition_table table_;
   file_budget files_;

@@ -28,8 +28,8 @@ void record_deletions::begin(hosted_partition& p, offset before, duration at_mos
   }
   if (const auto reached = low_watermark(p); reached >= start) return done(reached);
   const auto number = ++last_;
-  const auto limit = home_.timers.schedule(home_.now.steady + std::max(at_most, duration::zero()),
-                                           [this, key = p.key(), number] { too_late(key, number); });
+  const auto limit = shard_.timers.schedule(shard_.now.steady + std::max(at_most, duration::zero()),
+                                            [this, key = p.key(), number] { too_late(key, number); });
   waiting_[p.key()].push_back({number, start, limit, std::move(done)});
   progress_.wake_watchers(p);  // replicas learn of the new start at once, not when their fetch ends
 }
@@ -72,7 +72,7 @@ void record_deletions::answer(const partition_key& key, const deletion_outcome& 
   all.erase(ready, all.end());
   if (all.empty()) waiting_.erase(found);
   for (auto& w : over) {
-    home_.timers.cancel(w.limit);
+    shard_.timers.cancel(w.limit);
     w.done(outcome);
   }
 }

@@ -22,8 +22,8 @@ using deletion_function = unique_function<void(deletion_outcome)>;
 
 class record_deletions {
  public:
-  record_deletions(shard_context& home, partition_table& table, partition_progress& progress)
-      : home_(home), table_(table), progress_(progress) {}
+  record_deletions(shard_context& shard, partition_table& table, partition_progress& progress)
+      : shard_(shard), table_(table), progress_(progress) {}
 
   // Deletes the records before `before` of a partition that this broker leads; -1 is the high watermark.
   void begin(hosted_partition& p, offset before, duration at_most, deletion_function done);
@@ -48,7 +48,7 @@ class record_deletions {
   void too_late(const partition_key& key, std::uint64_t number);
   void answer(const partition_key& key, const deletion_outcome& outcome, still_waits waits);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_table& table_;
   partition_progress& progress_;
   std::uint64_t last_ = 0;

@@ -85,14 +85,14 @@ const metadata::partition_state* replica_comparisons::state_of(const hosted_part
   const bool has_role = p.is_following() || p.as_leading() != nullptr;
   if (!has_role || p.log->is_truncating() || p.log->needs_repair() || p.damaged_at) return nullptr;
   if (p.high_watermark() <= p.log->log_start_offset() || controller::is_internal_topic(p.name.topic)) return nullptr;
-  const auto* state = home_.image->find_partition(p.topic_id, p.name.partition);
+  const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
   const bool is_current = state != nullptr && state->leader_epoch == p.epoch && state->isr.contains(state->leader);
-  return is_current && state->isr.size() > 1 && state->isr.contains(home_.node_id()) ? state : nullptr;
+  return is_current && state->isr.size() > 1 && state->isr.contains(shard_.node_id()) ? state : nullptr;
 }
 
 hosted_partition* replica_comparisons::choose() {
-  if (turn_.empty() && home_.now.steady >= next_turn_) {
-    next_turn_ = home_.now.steady + turns_every;
+  if (turn_.empty() && shard_.now.steady >= next_turn_) {
+    next_turn_ = shard_.now.steady + turns_every;
     table_.for_each([this](const hosted_partition& p) {
       const auto* l = p.as_leading();
       if (p.is_following() || (l != nullptr && l->core.isr().size() > 1)) turn_.push_back(p.key());
@@ -107,7 +107,7 @@ hosted_partition* replica_comparisons::choose() {
 }
 
 void replica_comparisons::next() {
-  if (home_.now.steady < busy_until_ || is_closed_) return;
+  if (shard_.now.steady < busy_until_ || is_closed_) return;
   auto* p = choose();
   if (p == nullptr) return;
   const auto& state = *state_of(*p);
@@ -118,18 +118,18 @@ void replica_comparisons::next() {
   mine->committed = p->high_watermark();
   mine->in_sync.assign(state.isr.begin(), state.isr.end());
   mine->compared = {std::vector<std::vector<replica::batch_mark>>(state.isr.size()),
-                    place_of(home_.node_id(), mine->in_sync), place_of(state.leader, mine->in_sync),
+                    place_of(shard_.node_id(), mine->in_sync), place_of(state.leader, mine->in_sync),
                     replicas_of(state)};
   // The pieces of a log are compared one after the other, and then again from its start on.
   const auto start = p->log->log_start_offset();
   if (p->compared_to < start || p->compared_to >= mine->committed) p->compared_to = start;
-  mine->at = *replica::place_to_compare(p->compared_to, mine->committed, home_.random.next());
+  mine->at = *replica::place_to_compare(p->compared_to, mine->committed, shard_.random.next());
   files_.use(*p);
   auto found = p->log->read_checked(mine->at, compared_bytes, mine->committed, true);
   if (!found) return;
   mine->found = std::move(*found);
   busy_until_ = time_point::max();
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::upkeep, [mine] { mine->read(); }, [this, mine] { ask_others(mine); });
 }
 
@@ -162,7 +162,7 @@ void replica_comparisons::ask_others(const piece_ptr& mine) {
   row.fetch_offset = mine->at;
   row.partition_max_bytes = compared_bytes;
   mine->awaited = mine->in_sync.size() - 1;
-  busy_until_ = home_.now.steady + patience;
+  busy_until_ = shard_.now.steady + patience;
   for (std::size_t i = 0; i < mine->in_sync.size(); ++i) {
     if (i == compared.self) continue;
     const auto take_answer = [this, mine, i](const result<std::shared_ptr<buffer>>& answer) {
@@ -173,12 +173,12 @@ void replica_comparisons::ask_others(const piece_ptr& mine) {
     };
     protocol::request_header header;
     header.api_version = compared_version;
-    const auto to = home_.address_of_broker(mine->in_sync[i]);
+    const auto to = shard_.address_of_broker(mine->in_sync[i]);
     auto frame = protocol::encode_request_frame(std::move(header), request);
     if (!to || !frame) {
       take_answer(fail(errc::unreachable, "no address"));
     } else {
-      home_.env.call_peer(*to, peer_lane::relay, std::move(*frame), take_answer);
+      shard_.env.call_peer(*to, peer_lane::relay, std::move(*frame), take_answer);
     }
   }
 }
@@ -203,10 +203,10 @@ void replica_comparisons::settle(const piece& mine) {
   if (!found) return;
   if (found->what == replica::remedy::ask_operator) return say_unclear(*p, mine, found->from);
   const auto from = std::max(found->from, p->log->log_start_offset());
-  home_.log(log_level::error,
-            fmt::format("{} has other records from offset {} on than most of its replicas: {}they are copied again",
-                        log::directory_name(p->name), from.value(),
-                        p->as_leading() != nullptr ? "another broker leads, and " : ""));
+  shard_.log(log_level::error,
+             fmt::format("{} has other records from offset {} on than most of its replicas: {}they are copied again",
+                         log::directory_name(p->name), from.value(),
+                         p->as_leading() != nullptr ? "another broker leads, and " : ""));
   p->odd_from = from;
   roles_.found_damage(*p, from);
 }
@@ -216,11 +216,11 @@ void replica_comparisons::say_unclear(hosted_partition& p, const piece& mine, of
   if (p.as_leading() == nullptr || std::exchange(p.unclear_in, p.epoch) == p.epoch) return;
   std::string brokers;
   for (const auto id : mine.in_sync) brokers += (brokers.empty() ? "" : ", ") + std::to_string(id.value());
-  home_.log(log_level::error,
-            fmt::format("{} has different records from offset {} on at brokers {}, and no majority tells which are "
-                        "right: nothing is changed. Look at its files with 'jackdaw log dump', and reassign it to a "
-                        "broker that has the right ones, then to the others again",
-                        log::directory_name(p.name), at.value(), brokers));
+  shard_.log(log_level::error,
+             fmt::format("{} has different records from offset {} on at brokers {}, and no majority tells which are "
+                         "right: nothing is changed. Look at its files with 'jackdaw log dump', and reassign it to a "
+                         "broker that has the right ones, then to the others again",
+                         log::directory_name(p.name), at.value(), brokers));
 }
 
 }  // namespace jackdaw::broker

@@ -24,8 +24,8 @@ namespace jackdaw::broker {
 
 class replica_comparisons {
  public:
-  replica_comparisons(shard_context& home, partition_table& table, file_budget& files, partition_roles& roles)
-      : home_(home), table_(table), files_(files), roles_(roles) {}
+  replica_comparisons(shard_context& shard, partition_table& table, file_budget& files, partition_roles& roles)
+      : shard_(shard), table_(table), files_(files), roles_(roles) {}
 
   // Begins a comparison, unless the last is under way; called every few seconds.
   void next();
@@ -45,7 +45,7 @@ class replica_comparisons {
   void settle(const piece& mine);
   void say_unclear(hosted_partition& p, const piece& mine, offset at);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_table& table_;
   file_budget& files_;
   partition_roles& roles_;

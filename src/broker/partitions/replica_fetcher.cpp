@@ -19,9 +19,9 @@ constexpr std::size_t named_max = 20'000;
 
 // The epoch of this process's registration; nothing before the image has it. With the epoch of an earlier process a
 // leader would take this process's log for the earlier one's.
-std::optional<broker_epoch> own_epoch(const shard_context& home) {
-  const auto* self = home.image->find_broker(home.node_id());
-  if (self == nullptr || self->incarnation != home.server().incarnation) return std::nullopt;
+std::optional<broker_epoch> own_epoch(const shard_context& shard) {
+  const auto* self = shard.image->find_broker(shard.node_id());
+  if (self == nullptr || self->incarnation != shard.server().incarnation) return std::nullopt;
   return self->epoch;
 }
 
@@ -45,8 +45,8 @@ void replica_fetcher::leave(broker_id leader, const partition_key& key) {
 void replica_fetcher::close() {
   is_closed_ = true;
   for (auto& [id, l] : links_) {
-    home_.timers.cancel(l->pause);
-    home_.timers.cancel(l->patience);
+    shard_.timers.cancel(l->pause);
+    shard_.timers.cancel(l->patience);
   }
   links_.clear();
 }
@@ -78,15 +78,15 @@ void replica_fetcher::end_of_batch() {
 }
 
 void replica_fetcher::send(link& l) {
-  const auto epoch = own_epoch(home_);
+  const auto epoch = own_epoch(shard_);
   if (!epoch) return;  // an image with the registration will come
-  const auto address = home_.address_of_broker(l.leader);
+  const auto address = shard_.address_of_broker(l.leader);
   if (!address) return failed(l);
   // The broker epoch in a request holds for the partitions that it names: with a new one, all have to be named again.
   if (std::exchange(l.epoch, *epoch) != *epoch && l.session.is_established()) begin_anew(l);
-  const auto& config = home_.config();
+  const auto& config = shard_.config();
   protocol::fetch_request request;
-  request.replica_state.replica_id = home_.node_id();
+  request.replica_state.replica_id = shard_.node_id();
   request.replica_state.replica_epoch = *epoch;
   request.max_wait_ms = config.replica_fetch_wait_max_ms;
   request.min_bytes = config.replica_fetch_min_bytes;
@@ -98,12 +98,12 @@ void replica_fetcher::send(link& l) {
   auto frame = protocol::encode_request_frame(std::move(header), request);
   JD_ASSERT(frame, to_string(frame.error()));
   ++l.unanswered;
-  l.requests.add(1, home_.now.steady);
+  l.requests.add(1, shard_.now.steady);
   be_patient(l);
-  home_.env.call_peer(*address, peer_lane::replication, std::move(*frame),
-                      [this, leader = l.leader, life = l.life, number](result<std::shared_ptr<buffer>> answer) {
-                        answered(leader, life, number, answer);
-                      });
+  shard_.env.call_peer(*address, peer_lane::replication, std::move(*frame),
+                       [this, leader = l.leader, life = l.life, number](result<std::shared_ptr<buffer>> answer) {
+                         answered(leader, life, number, answer);
+                       });
 }
 
 // ---- answers
@@ -115,7 +115,7 @@ void replica_fetcher::answered(broker_id leader, std::uint64_t life, follower_se
   auto& l = *found->second;
   JD_ASSERT(l.unanswered > 0, leader.value());
   --l.unanswered;
-  home_.timers.cancel(std::exchange(l.patience, {}));
+  shard_.timers.cancel(std::exchange(l.patience, {}));
   if (l.unanswered > 0) be_patient(l);
   if (!answer) return failed(l);
   take(l, number, **answer);
@@ -124,9 +124,9 @@ void replica_fetcher::answered(broker_id leader, std::uint64_t life, follower_se
 void replica_fetcher::take(link& l, follower_session::request_number number, buffer& frame) {
   const auto response = protocol::decode_response<protocol::fetch_response>(frame.view(), fetch_version);
   if (!response) {
-    home_.log(log_level::error,
-              fmt::format("broker {} answered a fetch of this broker's with bytes that can't be read: {}",
-                          l.leader.value(), to_string(response.error())));
+    shard_.log(log_level::error,
+               fmt::format("broker {} answered a fetch of this broker's with bytes that can't be read: {}",
+                           l.leader.value(), to_string(response.error())));
     return failed(l);
   }
   const auto& answer = response->body;
@@ -152,32 +152,32 @@ void replica_fetcher::begin_anew(link& l) {
   l.session.lost();
   l.life = ++last_life_;
   l.unanswered = 0;
-  home_.timers.cancel(std::exchange(l.patience, {}));
+  shard_.timers.cancel(std::exchange(l.patience, {}));
 }
 
 // A leader that is silent, e.g. because its host has vanished, is asked again; by another connection, since this one
 // may be dead in one direction alone.
 void replica_fetcher::be_patient(link& l) {
   if (l.patience != timer_queue::handle{}) return;
-  const auto longest = duration_of_ms(home_.config().replica_socket_timeout_ms);
-  l.patience = home_.timers.schedule(home_.now.steady + longest, [this, leader = l.leader] {
+  const auto longest = duration_of_ms(shard_.config().replica_socket_timeout_ms);
+  l.patience = shard_.timers.schedule(shard_.now.steady + longest, [this, leader = l.leader] {
     const auto found = links_.find(leader);
     if (found == links_.end()) return;
     found->second->patience = {};
-    home_.log(log_level::warning,
-              fmt::format("broker {} hasn't answered a fetch of this broker's within replica.socket.timeout.ms ({}): "
-                          "it is asked anew",
-                          leader.value(), home_.config().replica_socket_timeout_ms));
+    shard_.log(log_level::warning,
+               fmt::format("broker {} hasn't answered a fetch of this broker's within replica.socket.timeout.ms ({}): "
+                           "it is asked anew",
+                           leader.value(), shard_.config().replica_socket_timeout_ms));
     failed(*found->second);
-    home_.env.renew_connection(leader, peer_lane::replication);
+    shard_.env.renew_connection(leader, peer_lane::replication);
   });
 }
 
 void replica_fetcher::failed(link& l) {
   begin_anew(l);
-  const auto pause = pause_after_failures(duration_of_ms(home_.config().replica_fetch_backoff_ms), ++l.failures);
-  home_.timers.cancel(l.pause);
-  l.pause = home_.timers.schedule(home_.now.steady + pause, [this, leader = l.leader] {
+  const auto pause = pause_after_failures(duration_of_ms(shard_.config().replica_fetch_backoff_ms), ++l.failures);
+  shard_.timers.cancel(l.pause);
+  l.pause = shard_.timers.schedule(shard_.now.steady + pause, [this, leader = l.leader] {
     if (const auto found = links_.find(leader); found != links_.end()) found->second->pause = {};
   });
 }

@@ -32,7 +32,7 @@ class replica_fetcher {
   // be changed; it is gone afterwards.
   using take_row = unique_function<void(const partition_key&, const row&)>;
 
-  replica_fetcher(shard_context& home, take_row take) : home_(home), take_(std::move(take)) {}
+  replica_fetcher(shard_context& shard, take_row take) : shard_(shard), take_(std::move(take)) {}
 
   void fetch(broker_id leader, const partition_key& key, const fetch_position& at);
   // Answers for the partition that are still on their way don't count.
@@ -67,7 +67,7 @@ class replica_fetcher {
   void failed(link& l);
   void be_patient(link& l);
 
-  shard_context& home_;
+  shard_context& shard_;
   take_row take_;
   std::map<broker_id, std::unique_ptr<link>> links_;
   std::uint64_t last_life_ = 0;

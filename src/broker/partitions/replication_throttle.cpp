@@ -12,37 +12,37 @@ security::rate_window window_of_replication(const broker_config& config) {
 
 }  // namespace
 
-replication_throttle::replication_throttle(shard_context& home, partition_events& events, topic_configs& configs)
-    : home_(home),
+replication_throttle::replication_throttle(shard_context& shard, partition_events& events, topic_configs& configs)
+    : shard_(shard),
       events_(events),
       configs_(configs),
-      rates_{security::replication_rate(window_of_replication(home.config())),
-             security::replication_rate(window_of_replication(home.config()))} {
+      rates_{security::replication_rate(window_of_replication(shard.config())),
+             security::replication_rate(window_of_replication(shard.config()))} {
   settings_changed();
 }
 
 void replication_throttle::settings_changed() {
-  rate(side::leader).set_limit(home_.dynamic.leader_replication_throttled_rate, home_.now.steady);
-  rate(side::follower).set_limit(home_.dynamic.follower_replication_throttled_rate, home_.now.steady);
+  rate(side::leader).set_limit(shard_.dynamic.leader_replication_throttled_rate, shard_.now.steady);
+  rate(side::follower).set_limit(shard_.dynamic.follower_replication_throttled_rate, shard_.now.steady);
 }
 
 bool replication_throttle::concerns(side s, const hosted_partition& p) {
   if (!rate(s).has_limit()) return false;
-  const auto* topic = home_.image->find_topic(p.topic_id);
+  const auto* topic = shard_.image->find_topic(p.topic_id);
   return topic != nullptr && configs_.throttled(*topic, s).contains(p.name.partition);
 }
 
 void replication_throttle::used(side s, std::int64_t bytes) {
-  rate(s).used(bytes, home_.now.steady);
+  rate(s).used(bytes, shard_.now.steady);
   untold_[static_cast<std::size_t>(s)] += bytes;
 }
 
-void replication_throttle::learn(side s, std::int64_t bytes) { rate(s).used(bytes, home_.now.steady); }
+void replication_throttle::learn(side s, std::int64_t bytes) { rate(s).used(bytes, shard_.now.steady); }
 
 void replication_throttle::end_of_batch() {
   for (const auto s : {side::leader, side::follower}) {
     const auto bytes = std::exchange(untold_[static_cast<std::size_t>(s)], 0);
-    if (bytes != 0 && home_.shard_count() > 1) events_.throttled_bytes(s, bytes);
+    if (bytes != 0 && shard_.shard_count() > 1) events_.throttled_bytes(s, bytes);
   }
 }
 

@@ -18,7 +18,7 @@ class replication_throttle {
  public:
   using side = replication_side;
 
-  replication_throttle(shard_context& home, partition_events& events, topic_configs& configs);
+  replication_throttle(shard_context& shard, partition_events& events, topic_configs& configs);
 
   // The limits may have changed.
   void settings_changed();
@@ -26,7 +26,7 @@ class replication_throttle {
   // limit.
   bool concerns(side s, const hosted_partition& p);
   // How long until more may be copied; zero: at once.
-  duration wait(side s) const { return rate(s).wait(home_.now.steady); }
+  duration wait(side s) const { return rate(s).wait(shard_.now.steady); }
   std::int64_t portion(side s) const noexcept { return rate(s).portion(); }
   // Bytes that this shard copied, those of replicas in sync included.
   void used(side s, std::int64_t bytes);
@@ -39,7 +39,7 @@ class replication_throttle {
   const security::replication_rate& rate(side s) const noexcept { return rates_[static_cast<std::size_t>(s)]; }
   security::replication_rate& rate(side s) noexcept { return rates_[static_cast<std::size_t>(s)]; }
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_events& events_;
   topic_configs& configs_;
   std::array<security::replication_rate, 2> rates_;

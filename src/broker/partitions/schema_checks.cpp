@@ -23,7 +23,7 @@ constexpr std::size_t read_bytes_max = 64 << 20;
 log::batch_guard* schema_checks::guard_of(const hosted_partition& p) {
   holds_back_ = false;
   if (!p.log->config().validates_schemas || sources_ == nullptr) return nullptr;
-  const auto* topic = home_.image->find_topic(p.topic_id);
+  const auto* topic = shard_.image->find_topic(p.topic_id);
   if (topic == nullptr) return nullptr;
   rules_ = configs_.validation_of(*topic);
   if (rules_ == nullptr) return nullptr;
@@ -32,7 +32,7 @@ log::batch_guard* schema_checks::guard_of(const hosted_partition& p) {
 }
 
 bool schema_checks::is_current() const noexcept {
-  return known_.table != nullptr && home_.now.steady - fetched_at_ < counts_for;
+  return known_.table != nullptr && shard_.now.steady - fetched_at_ < counts_for;
 }
 
 bool schema_checks::lets_pass(const protocol::batch_view& batch, const std::optional<bytes_view>& plain,
@@ -72,7 +72,7 @@ void schema_checks::finish(check_ptr check, unique_function<void()> done) {
 }
 
 void schema_checks::run(const check_ptr& check, bool is_newest, unique_function<void()> done) {
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::checks, [check, known = known_, is_newest] { check->run(known, is_newest); },
       [this, check, is_newest, done = std::move(done)]() mutable { has_run(check, is_newest, std::move(done)); });
 }
@@ -128,7 +128,7 @@ void schema_checks::fetch_next() {
     const bool is_there = table != nullptr;
     if (is_there) {
       known_.table = std::move(table);
-      fetched_at_ = home_.now.steady;
+      fetched_at_ = shard_.now.steady;
     }
     for (auto& a : asking) a.then(is_there);
     if (!is_fetching_ && !waiting_.empty()) fetch_next();

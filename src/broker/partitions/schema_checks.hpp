@@ -37,7 +37,7 @@ class schema_sources {
 // Of one shard's partitions, on its thread.
 class schema_checks final : public log::batch_guard {
  public:
-  schema_checks(shard_context& home, topic_configs& configs) : home_(home), configs_(configs) {}
+  schema_checks(shard_context& shard, topic_configs& configs) : shard_(shard), configs_(configs) {}
 
   void set_sources(std::unique_ptr<schema_sources> sources) { sources_ = std::move(sources); }
 
@@ -69,7 +69,7 @@ class schema_checks final : public log::batch_guard {
   void bury(const check_ptr& check, unique_function<void()> done);
   void remember(read_schemas newly);
 
-  shard_context& home_;
+  shard_context& shard_;
   topic_configs& configs_;
   std::unique_ptr<schema_sources> sources_;
   known_schemas known_;

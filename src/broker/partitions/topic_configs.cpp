@@ -11,21 +11,21 @@ namespace jackdaw::broker {
 const topic_configs::made& topic_configs::of(const metadata::topic& topic) {
   auto& m = made_[topic.id()];
   if (m.log) return m;
-  const auto layers = layers_for_topic(*home_.image, home_.config(), topic.name());
+  const auto layers = layers_for_topic(*shard_.image, shard_.config(), topic.name());
   const auto settings = effective_topic_config(layers);
   auto validation = effective_record_validation(layers);
   if (validation.is_on() && !controller::is_internal_topic(topic.name()))
     m.validation = std::make_shared<const record_validation_config>(std::move(validation));
-  auto of_log = to_log_config(settings, home_.dynamic);
+  auto of_log = to_log_config(settings, shard_.dynamic);
   of_log.validates_schemas = m.validation != nullptr;
   m.log = std::make_shared<const log::log_config>(of_log);
   m.leader.min_insync_replicas = settings.min_insync_replicas;
-  m.leader.replica_lag_max = duration_of_ms(std::max<std::int64_t>(home_.config().replica_lag_time_max_ms, 0));
-  const auto& own = home_.image->configs(metadata::config_resource::topic, topic.name());
+  m.leader.replica_lag_max = duration_of_ms(std::max<std::int64_t>(shard_.config().replica_lag_time_max_ms, 0));
+  const auto& own = shard_.image->configs(metadata::config_resource::topic, topic.name());
   const auto throttled = [&](std::string_view key) {
     const auto found = own.find(key);
     return found == own.end() ? security::throttled_partitions()
-                              : security::throttled_partitions(found->second, home_.node_id());
+                              : security::throttled_partitions(found->second, shard_.node_id());
   };
   m.throttled = {throttled("leader.replication.throttled.replicas"),
                  throttled("follower.replication.throttled.replicas")};

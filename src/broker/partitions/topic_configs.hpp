@@ -17,7 +17,7 @@ namespace jackdaw::broker {
 
 class topic_configs {
  public:
-  explicit topic_configs(const shard_context& home) : home_(home) {}
+  explicit topic_configs(const shard_context& shard) : shard_(shard) {}
 
   const std::shared_ptr<const log::log_config>& of_logs(const metadata::topic& topic) { return of(topic).log; }
   // Null: the topic's records are taken as they are.
@@ -41,7 +41,7 @@ class topic_configs {
   };
   const made& of(const metadata::topic& topic);
 
-  const shard_context& home_;
+  const shard_context& shard_;
   std::unordered_map<uuid, made> made_;
 };
 

@@ -6,7 +6,7 @@ namespace jackdaw::broker {
 
 // An only replica has no other to give way to.
 bool unwritable_logs::is_replicated(const partition_key& key) const {
-  const auto* state = home_.image->find_partition(key.topic_id, key.partition);
+  const auto* state = shard_.image->find_partition(key.topic_id, key.partition);
   return state != nullptr && state->replicas.size() > 1;
 }
 
@@ -20,17 +20,17 @@ void unwritable_logs::mark(const partition_key& key, std::size_t directory) {
   auto* p = table_.find(key);
   if (p != nullptr && p->log->needs_repair()) return;  // it gives way when the repair fails (flush_rounds)
   auto& disk = disks_.at(directory);
-  disk.next = {home_.storage().directory_path(directory), {}, 0, home_.id()};
+  disk.next = {shard_.storage().directory_path(directory), {}, 0, shard_.id()};
   if (p != nullptr) {
     disk.next.log = p->log->directory();
     disk.next.segment_bytes = static_cast<std::uint64_t>(p->log->config().segment_bytes);
   }
   if (disk.is == disk_verdict::takes_writes) {
     disk.is = disk_verdict::refuses_some;
-    disk.pauses.refused(home_.now.steady);
-    home_.log(log_level::error,
-              "the data directory " + disk.next.directory +
-                  " refuses writes: other replicas take over what they can until it takes them again");
+    disk.pauses.refused(shard_.now.steady);
+    shard_.log(log_level::error,
+               "the data directory " + disk.next.directory +
+                   " refuses writes: other replicas take over what they can until it takes them again");
     begin(directory);
   }
   p != nullptr ? change_.give_way(*p) : change_.give_way_unopened(key);
@@ -39,8 +39,8 @@ void unwritable_logs::mark(const partition_key& key, std::size_t directory) {
 void unwritable_logs::begin(std::size_t directory) {
   if (is_closed_) return;
   auto verdict = std::make_shared<disk_verdict>();
-  home_.env.run_on_worker(
-      work_class::bulk, [verdict, trial = disks_[directory].next, &d = home_.disk()] { *verdict = trial.run(d); },
+  shard_.env.run_on_worker(
+      work_class::bulk, [verdict, trial = disks_[directory].next, &d = shard_.disk()] { *verdict = trial.run(d); },
       [this, directory, verdict] { ended(directory, *verdict); });
 }
 
@@ -57,11 +57,11 @@ void unwritable_logs::for_each_in(std::size_t directory, F&& f) {
 
 void unwritable_logs::ended(std::size_t directory, disk_verdict verdict) {
   auto& disk = disks_[directory];
-  if (is_closed_ || home_.storage().is_failed(directory)) return;
+  if (is_closed_ || shard_.storage().is_failed(directory)) return;
   const auto before = std::exchange(disk.is, verdict);
   if (verdict == disk_verdict::takes_writes) {
-    disk.pauses.took(home_.now.steady);
-    home_.log(log_level::info, "the data directory " + disk.next.directory + " takes writes again");
+    disk.pauses.took(shard_.now.steady);
+    shard_.log(log_level::info, "the data directory " + disk.next.directory + " takes writes again");
     for_each_in(directory, [this](hosted_partition& p) {
       if (p.is_unwritable && !p.log->needs_repair()) change_.come_back(p);
     });
@@ -72,7 +72,7 @@ void unwritable_logs::ended(std::size_t directory, disk_verdict verdict) {
       if (!p.is_unwritable && is_replicated(p.key())) change_.give_way(p);
     });
   }
-  home_.timers.schedule(home_.now.steady + disk.pauses.pause(), [this, directory] { begin(directory); });
+  shard_.timers.schedule(shard_.now.steady + disk.pauses.pause(), [this, directory] { begin(directory); });
 }
 
 }  // namespace jackdaw::broker

@@ -30,8 +30,8 @@ class unwritable_logs {
     unique_function<void(hosted_partition&)> come_back;
     unique_function<void()> open_again;
   };
-  unwritable_logs(shard_context& home, partition_table& table, changes change)
-      : home_(home), table_(table), change_(std::move(change)), disks_(home.storage().directory_count()) {}
+  unwritable_logs(shard_context& shard, partition_table& table, changes change)
+      : shard_(shard), table_(table), change_(std::move(change)), disks_(shard.storage().directory_count()) {}
 
   // Takes effect at the end of the batch: the caller whose write was refused may not be done with the partition.
   void write_failed(const partition_key& key, std::size_t directory) { failed_.emplace_back(key, directory); }
@@ -52,7 +52,7 @@ class unwritable_logs {
   template <class F>
   void for_each_in(std::size_t directory, F&& f);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_table& table_;
   changes change_;
   std::vector<std::pair<partition_key, std::size_t>> failed_;

@@ -13,7 +13,7 @@ void active_controller::submit(decide_function decide, unique_function<void(resu
   // Without `newest_` no entry is in flight: the committed state has all decisions.
   JD_ASSERT(newest_ || state_.committed()->position().index >= last_proposed_, last_proposed_.value());
   if (!newest_) newest_ = std::make_unique<metadata::image_builder>(state_.committed());
-  const auto records = decide(newest_->current(), home_.random);
+  const auto records = decide(newest_->current(), shard_.random);
   if (records.empty()) {
     drop_newest_if_idle();
     if (in_flight_.empty()) return done({});

@@ -23,7 +23,7 @@ namespace jackdaw::broker {
 class active_controller {
  public:
   active_controller(shard_context& zero, quorum& q, const cluster_state& state)
-      : home_(zero), quorum_(q), state_(state) {}
+      : shard_(zero), quorum_(q), state_(state) {}
 
   // `done` runs once, at once or later: with errc::not_leader, errc::closed, errc::io or errc::no_space if the decision
   // failed.
@@ -49,7 +49,7 @@ class active_controller {
  private:
   void drop_newest_if_idle();
 
-  shard_context& home_;
+  shard_context& shard_;
   quorum& quorum_;
   const cluster_state& state_;
   // The newest state, entries in flight included; null while there are none.

@@ -27,8 +27,8 @@ bool is_alone(const metadata::image& image, broker_id self) {
 }  // namespace
 
 broker_lifecycle::~broker_lifecycle() {
-  home_.timers.cancel(again_);
-  home_.timers.cancel(shutdown_limit_);
+  shard_.timers.cancel(again_);
+  shard_.timers.cancel(shutdown_limit_);
 }
 
 void broker_lifecycle::start(unique_function<void(result<void>)> ready) {
@@ -59,7 +59,7 @@ void broker_lifecycle::complete_registration() {
 
 broker_request broker_lifecycle::next_request() const {
   if (epoch_) {
-    heartbeat_request r{home_.node_id(), *epoch_, home_.image->position().index};
+    heartbeat_request r{shard_.node_id(), *epoch_, shard_.image->position().index};
     r.wants_shutdown = state_ == state::shutting_down;
     return r;
   }
@@ -68,35 +68,35 @@ broker_request broker_lifecycle::next_request() const {
 
 registration_request broker_lifecycle::registration() const {
   registration_request r;
-  r.cluster_id = home_.server().cluster_id;
-  r.who.id = home_.node_id();
-  r.who.incarnation = home_.server().incarnation;
-  r.who.previous_epoch = home_.storage().kept_epoch().value_or(broker_epoch{});
-  r.who.kept_epoch = home_.storage().kept_epoch_of_present().value_or(broker_epoch{});
-  r.who.noted_epoch = home_.storage().noted_epoch();
-  r.who.directories = home_.storage().usable_directories();
-  for (const auto& l : home_.server().advertised_listeners) {
+  r.cluster_id = shard_.server().cluster_id;
+  r.who.id = shard_.node_id();
+  r.who.incarnation = shard_.server().incarnation;
+  r.who.previous_epoch = shard_.storage().kept_epoch().value_or(broker_epoch{});
+  r.who.kept_epoch = shard_.storage().kept_epoch_of_present().value_or(broker_epoch{});
+  r.who.noted_epoch = shard_.storage().noted_epoch();
+  r.who.directories = shard_.storage().usable_directories();
+  for (const auto& l : shard_.server().advertised_listeners) {
     r.who.endpoints.push_back({l.name, l.host, l.port, static_cast<std::int16_t>(l.security)});
   }
-  if (!home_.config().rack.empty()) r.who.rack = home_.config().rack;
+  if (!shard_.config().rack.empty()) r.who.rack = shard_.config().rack;
   r.who.features = controller::features_of_registration();
-  r.who.node_listener = home_.config().inter_broker_listener;
-  r.who.coordinator_settings = coordinator::settings_to_register(home_.config().settings);
+  r.who.node_listener = shard_.config().inter_broker_listener;
+  r.who.coordinator_settings = coordinator::settings_to_register(shard_.config().settings);
   return r;
 }
 
 void broker_lifecycle::ask() {
-  if (!wants_something() || controller_ == broker_id{} || !home_.config().is_broker) return;
-  home_.timers.cancel(again_);
-  again_ = home_.timers.schedule(home_.now.steady + ask_again_after, [this] { ask(); });
+  if (!wants_something() || controller_ == broker_id{} || !shard_.config().is_broker) return;
+  shard_.timers.cancel(again_);
+  again_ = shard_.timers.schedule(shard_.now.steady + ask_again_after, [this] { ask(); });
   send_(controller_, next_request());
 }
 
 void broker_lifecycle::image_published(const metadata::image& image) {
   if (state_ != state::joining && state_ != state::serving) return;
-  const auto* self = image.find_broker(home_.node_id());
+  const auto* self = image.find_broker(shard_.node_id());
   // The registration of an earlier run of this node doesn't count, a later one of another process does.
-  const bool is_this_run = self != nullptr && self->incarnation == home_.server().incarnation;
+  const bool is_this_run = self != nullptr && self->incarnation == shard_.server().incarnation;
   if (!is_this_run) {
     if (epoch_ && self != nullptr && self->epoch > *epoch_) end_as_replaced();
     if (epoch_ && self == nullptr) register_again();
@@ -108,7 +108,7 @@ void broker_lifecycle::image_published(const metadata::image& image) {
   if (is_new) note_registered();
   if (self->fenced) {
     if (std::exchange(state_, state::joining) == state::serving) {
-      home_.log(log_level::warning, "this broker was fenced, and asks to serve again");
+      shard_.log(log_level::warning, "this broker was fenced, and asks to serve again");
       ask();
     } else if (is_new) {
       ask();
@@ -117,7 +117,7 @@ void broker_lifecycle::image_published(const metadata::image& image) {
   }
   state_ = state::serving;
   is_left_out_ = self->shutting_down;
-  home_.timers.cancel(again_);
+  shard_.timers.cancel(again_);
   ask();
   if (ready_) {
     std::exchange(ready_, nullptr)({});
@@ -129,14 +129,14 @@ void broker_lifecycle::image_published(const metadata::image& image) {
 void broker_lifecycle::end_as_replaced() {
   if (state_ != state::joining && state_ != state::serving) return;
   state_ = state::ended;
-  home_.env.fail(fail(errc::fenced, fmt::format("another process has registered as broker {}: give each node a "
-                                                "node.id of its own",
-                                                home_.node_id().value())));
+  shard_.env.fail(fail(errc::fenced, fmt::format("another process has registered as broker {}: give each node a "
+                                                 "node.id of its own",
+                                                 shard_.node_id().value())));
 }
 
 // An operator took this broker for dead, and it was only cut off.
 void broker_lifecycle::register_again() {
-  home_.log(log_level::warning, "this broker was unregistered, and registers again");
+  shard_.log(log_level::warning, "this broker was unregistered, and registers again");
   epoch_.reset();
   state_ = state::joining;
   ask();
@@ -145,9 +145,9 @@ void broker_lifecycle::register_again() {
 // Said once, at the start of the broker that differs: groups and transactions don't go by its file there.
 void broker_lifecycle::compare_settings(const metadata::image& image) const {
   for (const auto& d : coordinator::differing_settings(image)) {
-    const auto here = d.by_broker.find(home_.node_id());
+    const auto here = d.by_broker.find(shard_.node_id());
     if (here == d.by_broker.end() || here->second == d.used) continue;
-    home_.log(
+    shard_.log(
         log_level::warning,
         fmt::format("{} is {} here, but groups and transactions go by {}, as another broker's file has it: `jackdaw "
                     "cluster explain` shows which brokers differ",
@@ -157,9 +157,9 @@ void broker_lifecycle::compare_settings(const metadata::image& image) const {
 
 void broker_lifecycle::note_registered() {
   const auto is_noted = std::make_shared<bool>(false);
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::bulk,
-      [storage = home_.server().storage, epoch = *epoch_, is_noted] { *is_noted = storage->note_registered(epoch); },
+      [storage = shard_.server().storage, epoch = *epoch_, is_noted] { *is_noted = storage->note_registered(epoch); },
       [this, epoch = *epoch_, is_noted, alive = std::weak_ptr(alive_)] {
         if (alive.expired() || !*is_noted) return;
         noted_ = epoch;
@@ -173,36 +173,36 @@ void broker_lifecycle::answered(const broker_answer& answer) {
   if (state_ == state::shutting_down && answer.error == error_code::none && answer.may_shut_down) end_shutdown();
   if (answer.error == error_code::none || answer.error == error_code::not_controller || !wants_something()) return;
   if (std::exchange(told_why_, answer.why) != answer.why) {
-    home_.log(log_level::warning, "the active controller refuses this broker, which asks again: " + answer.why);
+    shard_.log(log_level::warning, "the active controller refuses this broker, which asks again: " + answer.why);
   }
   // The active controller is this node, and its disk refuses: no other node can help.
-  if (answer.error != error_code::kafka_storage_error || controller_ != home_.node_id()) return;
-  home_.timers.cancel(again_);
+  if (answer.error != error_code::kafka_storage_error || controller_ != shard_.node_id()) return;
+  shard_.timers.cancel(again_);
   if (ready_) std::exchange(ready_, nullptr)(fail(errc::io, answer.why));
 }
 
 void broker_lifecycle::begin_shutdown(unique_function<void()> done) {
   JD_ASSERT(!may_end_, static_cast<int>(state_));
   may_end_ = std::move(done);
-  if (state_ != state::serving || is_alone(*home_.image, home_.node_id())) return end_shutdown();
+  if (state_ != state::serving || is_alone(*shard_.image, shard_.node_id())) return end_shutdown();
   state_ = state::shutting_down;
   limit_shutdown();
   ask();
 }
 
 void broker_lifecycle::limit_shutdown() {
-  home_.timers.cancel(shutdown_limit_);
+  shard_.timers.cancel(shutdown_limit_);
   const auto most = controller_ == broker_id{} ? without_controller_at_most : shutdown_at_most;
-  shutdown_limit_ = home_.timers.schedule(home_.now.steady + most, [this] {
-    home_.log(log_level::warning, "the broker ends although it may still lead partitions: nobody has moved them");
+  shutdown_limit_ = shard_.timers.schedule(shard_.now.steady + most, [this] {
+    shard_.log(log_level::warning, "the broker ends although it may still lead partitions: nobody has moved them");
     end_shutdown();
   });
 }
 
 void broker_lifecycle::end_shutdown() {
   state_ = state::ended;
-  home_.timers.cancel(again_);
-  home_.timers.cancel(shutdown_limit_);
+  shard_.timers.cancel(again_);
+  shard_.timers.cancel(shutdown_limit_);
   if (may_end_) std::exchange(may_end_, nullptr)();
 }
 

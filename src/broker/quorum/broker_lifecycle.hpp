@@ -23,7 +23,7 @@ class broker_lifecycle {
  public:
   using send_function = unique_function<void(broker_id controller, const broker_request& request)>;
 
-  broker_lifecycle(shard_context& zero, send_function send) : home_(zero), send_(std::move(send)) {}
+  broker_lifecycle(shard_context& zero, send_function send) : shard_(zero), send_(std::move(send)) {}
   ~broker_lifecycle();
 
   // `ready` runs once: when every shard has an image in which this broker serves, or with the error that prevents that.
@@ -67,7 +67,7 @@ class broker_lifecycle {
   void register_again();
   void compare_settings(const metadata::image& image) const;
 
-  shard_context& home_;
+  shard_context& shard_;
   send_function send_;
   unique_function<void(result<void>)> ready_;
   unique_function<void()> may_end_;

@@ -39,7 +39,7 @@ bool has_other_disks(const metadata::broker_registered& known, const controller:
 
 broker_watch::broker_watch(shard_context& zero, const quorum& q, cluster_state& state, active_controller& decides,
                            const std::set<broker_id>& down)
-    : home_(zero), quorum_(q), state_(state), decides_(decides), down_(down), looked_at_(zero.now.steady) {
+    : shard_(zero), quorum_(q), state_(state), decides_(decides), down_(down), looked_at_(zero.now.steady) {
   note_brokers();
   walk();
   for (const broker_id id : down_) peer_down(id);
@@ -48,7 +48,7 @@ broker_watch::broker_watch(shard_context& zero, const quorum& q, cluster_state& 
 }
 
 broker_watch::~broker_watch() {
-  for (const auto& timer : {next_look_, next_step_, next_balance_}) home_.timers.cancel(timer);
+  for (const auto& timer : {next_look_, next_step_, next_balance_}) shard_.timers.cancel(timer);
   for (auto& done : std::exchange(when_in_line_, {})) done();
 }
 
@@ -65,12 +65,12 @@ void broker_watch::applied() {
 void broker_watch::note_brokers() {
   const auto& image = *state_.committed();
   std::erase_if(known_since_, [&](const auto& known) { return image.find_broker(known.first) == nullptr; });
-  for (const auto& [id, b] : image.brokers()) known_since_.try_emplace(id, home_.now.steady);
+  for (const auto& [id, b] : image.brokers()) known_since_.try_emplace(id, shard_.now.steady);
 }
 
 time_point broker_watch::heard(broker_id id) const {
   const auto since = known_since_.find(id);
-  const time_point known = since == known_since_.end() ? home_.now.steady : since->second;
+  const time_point known = since == known_since_.end() ? shard_.now.steady : since->second;
   const auto& followers = quorum_.raft()->followers();
   const auto follower = followers.find(id);
   return follower == followers.end() ? known : std::max(known, follower->second.heard);
@@ -79,17 +79,17 @@ time_point broker_watch::heard(broker_id id) const {
 bool broker_watch::has_double(const metadata::image& image, const registration_request& request) const {
   const auto* known = image.find_broker(request.who.id);
   if (known == nullptr || known->fenced) return false;
-  if (request.who.id == home_.node_id()) return request.who.incarnation != home_.server().incarnation;
+  if (request.who.id == shard_.node_id()) return request.who.incarnation != shard_.server().incarnation;
   // A controller that has just begun, or stood still, may not have heard the registered broker yet.
   const auto since = known_since_.find(request.who.id);
-  const auto session = duration_of_ms(home_.config().broker_session_timeout_ms);
+  const auto session = duration_of_ms(shard_.config().broker_session_timeout_ms);
   const auto patience = has_other_disks(*known, request.who) ? session : std::min(session, brokers_follow_within);
-  const bool is_early = (since != known_since_.end() && home_.now.steady < since->second + patience) ||
-                        home_.now.steady < listens_since_ + answers_within;
+  const bool is_early = (since != known_since_.end() && shard_.now.steady < since->second + patience) ||
+                        shard_.now.steady < listens_since_ + answers_within;
   if (is_early && !known->shutting_down && is_elsewhere(*known, request.who)) return true;
   const auto& followers = quorum_.raft()->followers();
   const auto follower = followers.find(request.who.id);
-  if (follower == followers.end() || home_.now.steady >= follower->second.heard + answers_within) return false;
+  if (follower == followers.end() || shard_.now.steady >= follower->second.heard + answers_within) return false;
   if (quorum_.has_double(request.who.id) && is_elsewhere(*known, request.who)) return true;
   // A broker that was restarted follows with the disk by which it asks.
   return !request.voter_directory.is_zero() && !follower->second.directory.is_zero() &&
@@ -97,21 +97,21 @@ bool broker_watch::has_double(const metadata::image& image, const registration_r
 }
 
 void broker_watch::look_later() {
-  const auto session = duration_of_ms(home_.config().broker_session_timeout_ms);
-  next_look_ = home_.timers.schedule(home_.now.steady + std::max<duration>(session / 4, std::chrono::milliseconds(1)),
-                                     [this] { look(); });
+  const auto session = duration_of_ms(shard_.config().broker_session_timeout_ms);
+  next_look_ = shard_.timers.schedule(shard_.now.steady + std::max<duration>(session / 4, std::chrono::milliseconds(1)),
+                                      [this] { look(); });
 }
 
 void broker_watch::look() {
-  const auto session = duration_of_ms(home_.config().broker_session_timeout_ms);
-  const auto since = home_.now.steady - std::exchange(looked_at_, home_.now.steady);
+  const auto session = duration_of_ms(shard_.config().broker_session_timeout_ms);
+  const auto since = shard_.now.steady - std::exchange(looked_at_, shard_.now.steady);
   // If this process itself stood still for so long, the silence of the brokers says nothing about them.
   if (since > session / 2) {
-    for (auto& [id, known] : known_since_) known = home_.now.steady;
+    for (auto& [id, known] : known_since_) known = shard_.now.steady;
   }
   std::vector<broker_id> silent;
   for (const auto& [id, b] : state_.committed()->brokers()) {
-    if (id != home_.node_id() && !b->fenced && home_.now.steady - heard(id) > session) silent.push_back(id);
+    if (id != shard_.node_id() && !b->fenced && shard_.now.steady - heard(id) > session) silent.push_back(id);
   }
   for (const broker_id id : silent) fence_if_served(id, "nothing was heard of it for broker.session.timeout.ms");
   look_later();
@@ -119,8 +119,8 @@ void broker_watch::look() {
 
 void broker_watch::fence_if_served(broker_id id, const char* why) {
   const auto* broker = state_.committed()->find_broker(id);
-  if (broker == nullptr || broker->fenced || id == home_.node_id()) return;
-  home_.log(log_level::warning, fmt::format("broker {} is fenced: {}", id.value(), why));
+  if (broker == nullptr || broker->fenced || id == shard_.node_id()) return;
+  shard_.log(log_level::warning, fmt::format("broker {} is fenced: {}", id.value(), why));
   const bool was_left_out = left_out_.erase(id) != 0;
   decides_.submit(
       [id, epoch = broker->epoch, was_left_out](const metadata::image& image, random_source&) {
@@ -139,9 +139,9 @@ void broker_watch::fence_if_served(broker_id id, const char* why) {
 
 void broker_watch::leave_out(broker_id id) {
   const auto* broker = state_.committed()->find_broker(id);
-  if (broker == nullptr || broker->fenced || broker->shutting_down || id == home_.node_id()) return;
-  home_.log(log_level::warning,
-            fmt::format("broker {} is out of reach: others lead its partitions until it is back", id.value()));
+  if (broker == nullptr || broker->fenced || broker->shutting_down || id == shard_.node_id()) return;
+  shard_.log(log_level::warning,
+             fmt::format("broker {} is out of reach: others lead its partitions until it is back", id.value()));
   left_out_.insert(id);
   decides_.submit(
       [id](const metadata::image& image, random_source&) { return controller::leave_out_broker(image, id); },
@@ -175,18 +175,18 @@ void broker_watch::walk() {
 }
 
 void broker_watch::walk_later(duration wait) {
-  home_.timers.cancel(next_step_);
-  next_step_ = home_.timers.schedule(home_.now.steady + wait, [this] { step(); });
+  shard_.timers.cancel(next_step_);
+  next_step_ = shard_.timers.schedule(shard_.now.steady + wait, [this] { step(); });
 }
 
 // Looks at some partitions at a time, so that other work comes in between.
 void broker_watch::step() {
-  JD_ASSERT(walking_, home_.node_id().value());
+  JD_ASSERT(walking_, shard_.node_id().value());
   const auto from = *walking_;
   const auto is_refused = std::make_shared<bool>(false);  // outlives this step: later answers go there, too
   decides_.submit(
       [&, this](const metadata::image& image, random_source&) {
-        auto decided = controller::bring_in_line(image, home_.config(), from);
+        auto decided = controller::bring_in_line(image, shard_.config(), from);
         walking_ = decided.reply.next;
         return std::move(decided.records);
       },
@@ -205,29 +205,29 @@ void broker_watch::step() {
 std::vector<controller::partition_number> broker_watch::partitions_to_measure(std::size_t most) {
   const auto& image = state_.committed();
   if (measured_ == image) return {};
-  auto found = controller::partitions_to_measure(*image, home_.config(), most);
+  auto found = controller::partitions_to_measure(*image, shard_.config(), most);
   if (found.empty()) measured_ = image;
   return found;
 }
 
 void broker_watch::balance() {
   constexpr std::int64_t longest_seconds = 1'000'000'000;
-  const auto seconds = std::min(home_.config().leader_imbalance_check_interval_seconds, longest_seconds);
+  const auto seconds = std::min(shard_.config().leader_imbalance_check_interval_seconds, longest_seconds);
   next_balance_ =
-      home_.timers.schedule(home_.now.steady + duration_of_ms(seconds * 1000), [this] { balance_step({}); });
+      shard_.timers.schedule(shard_.now.steady + duration_of_ms(seconds * 1000), [this] { balance_step({}); });
 }
 
 void broker_watch::balance_step(controller::partition_cursor from) {
   std::optional<controller::partition_cursor> next;
   decides_.submit(
       [&, this](const metadata::image& image, random_source&) {
-        auto decided = controller::balance_leaders(image, home_.config(), from);
+        auto decided = controller::balance_leaders(image, shard_.config(), from);
         next = decided.reply.next;
         return std::move(decided.records);
       },
       [](const result<void>&) {});
   if (!next) return balance();
-  next_balance_ = home_.timers.schedule(home_.now.steady, [this, at = *next] { balance_step(at); });
+  next_balance_ = shard_.timers.schedule(shard_.now.steady, [this, at = *next] { balance_step(at); });
 }
 
 }  // namespace jackdaw::broker

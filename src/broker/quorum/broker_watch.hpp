@@ -43,7 +43,7 @@ class broker_watch {
   // More entries are applied: brokers may have come, gone or changed, or settings that decide on leaders.
   void applied();
   // This process stood still until now, and what registered brokers sent meanwhile may not be read yet.
-  void listens_again() { listens_since_ = home_.now.steady; }
+  void listens_again() { listens_since_ = shard_.now.steady; }
   // Whether the registered broker with this id is alive, and the request comes from another node with the same id.
   bool has_double(const metadata::image& image, const registration_request& request) const;
   // `done` runs when partitions are in line with everything that was submitted before, or at the watch's end.
@@ -65,7 +65,7 @@ class broker_watch {
   void balance();
   void balance_step(controller::partition_cursor from);
 
-  shard_context& home_;
+  shard_context& shard_;
   const quorum& quorum_;
   cluster_state& state_;
   active_controller& decides_;

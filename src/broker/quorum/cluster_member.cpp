@@ -12,7 +12,7 @@ namespace jackdaw::broker {
 
 cluster_member::cluster_member(shard_context& zero, cluster_state::publish_function publish, moved_function moved,
                                active_coordinator::marker_function markers, neighbour_functions neighbours)
-    : home_(zero),
+    : shard_(zero),
       publication_(zero, std::move(publish)),
       state_([this](auto change, auto applied) { publication_.publish(state_, std::move(change), std::move(applied)); },
              [this](const metadata::image_ptr& image) { published(image); }),
@@ -36,11 +36,11 @@ void cluster_member::start(unique_function<void(result<void>)> ready) {
   auto restored = quorum_.open();
   if (!restored) return ready(restored.error());
   snapshots_.found(restored->size_bytes);
-  clock_.begin(quorum_.newest_entry_time(), home_.now);
-  auto users = records_of_first_users(home_);
+  clock_.begin(quorum_.newest_entry_time(), shard_.now);
+  auto users = records_of_first_users(shard_);
   if (!users) return ready(users.error());
   first_users_ = std::move(*users);
-  const bool is_broker = home_.config().is_broker;
+  const bool is_broker = shard_.config().is_broker;
   if (is_broker) lifecycle_.start(std::exchange(ready, nullptr));
   state_.restore(std::move(restored->image), std::move(restored->parts));
   tell_of_broken();
@@ -87,11 +87,11 @@ void cluster_member::end_coordinating() {
 void cluster_member::take_up_roles() {
   JD_ASSERT(!roles_ && quorum_.raft()->is_leader());
   compare_clocks();
-  roles_ = std::make_unique<roles>(home_, quorum_, state_, clock_, quorum_.raft()->term(), down_, markers_);
+  roles_ = std::make_unique<roles>(shard_, quorum_, state_, clock_, quorum_.raft()->term(), down_, markers_);
   // The last coordinator may have ended before it removed the offsets of deleted topics.
   roles_->coordinator->cluster_changed(state_.committed(), topics_effect::deleted);
   for (const broker_id id : silence_.just_silent()) roles_->watch.leave_out(id);
-  lifecycle_.controller_is(home_.node_id());
+  lifecycle_.controller_is(shard_.node_id());
   tell_where_controller_is();
   own_vote_.leader_changed();
 }
@@ -116,7 +116,7 @@ void cluster_member::tell_where_controller_is() {
   controller_location at;
   if (raft != nullptr) at.id = raft->leader();
   at.is_here = roles_ != nullptr;
-  if (at.id != broker_id{} && at.id != home_.node_id()) at.elsewhere = quorum_.address_of(at.id);
+  if (at.id != broker_id{} && at.id != shard_.node_id()) at.elsewhere = quorum_.address_of(at.id);
   if (at == told_) return;
   told_ = at;
   moved_(told_);
@@ -185,11 +185,12 @@ void cluster_member::on_installed(loaded_snapshot snapshot) {
 
 void cluster_member::tell_of_broken() {
   for (const auto& b : state_.groups().take_broken()) {
-    home_.log(log_level::error,
-              fmt::format("a record of group or transactional id {} at or before entry {} of the metadata log makes no "
-                          "sense, and is left out: {}. Its members come again, its offsets stay. Please report it with "
-                          "this line",
-                          b.name, state_.committed()->position().index.value(), b.why));
+    shard_.log(
+        log_level::error,
+        fmt::format("a record of group or transactional id {} at or before entry {} of the metadata log makes no "
+                    "sense, and is left out: {}. Its members come again, its offsets stay. Please report it with "
+                    "this line",
+                    b.name, state_.committed()->position().index.value(), b.why));
   }
   tell_of_misfits();
 }
@@ -222,14 +223,14 @@ void cluster_member::when_published(raft_index index, unique_function<void()> do
 void cluster_member::ask_controller(broker_id controller, broker_request request) {
   if (auto* r = std::get_if<registration_request>(&request)) r->voter_directory = quorum_.directory_id();
   const auto answered = [this](const broker_answer& answer) { lifecycle_.answered(answer); };
-  if (controller == home_.node_id()) return on_request(request, answered);
+  if (controller == shard_.node_id()) return on_request(request, answered);
   const auto to = quorum_.address_of(controller);
   if (!to) return;
-  home_.env.call_peer(*to, peer_lane::forward, encode(request),
-                      [request, answered, alive = std::weak_ptr(alive_)](const result<std::shared_ptr<buffer>>& came) {
-                        if (!came || alive.expired()) return;
-                        if (const auto answer = decode_answer(request, (*came)->view())) answered(*answer);
-                      });
+  shard_.env.call_peer(*to, peer_lane::forward, encode(request),
+                       [request, answered, alive = std::weak_ptr(alive_)](const result<std::shared_ptr<buffer>>& came) {
+                         if (!came || alive.expired()) return;
+                         if (const auto answer = decode_answer(request, (*came)->view())) answered(*answer);
+                       });
 }
 
 void cluster_member::on_request(const broker_request& request, answer_function done) {
@@ -265,7 +266,7 @@ void cluster_member::on(const registration_request& request, answer_function don
   }
   auto decided = std::make_shared<controller::registered>();
   submit(
-      [request, decided, epoch = roles_->controller.next_broker_epoch(), &config = home_.config(),
+      [request, decided, epoch = roles_->controller.next_broker_epoch(), &config = shard_.config(),
        &users = first_users_, &watch = roles_->watch](const metadata::image& image, random_source&) {
         std::vector<metadata::record> records;
         if (!image.cluster_id().empty() && image.cluster_id() != request.cluster_id) {
@@ -304,7 +305,7 @@ void cluster_member::on(const heartbeat_request& request, answer_function done) 
   if (request.wants_shutdown) return shut_down(request, std::move(done));
   auto verdict = std::make_shared<controller::verdict>();
   submit(
-      [request, verdict, &config = home_.config()](const metadata::image& image, random_source&) {
+      [request, verdict, &config = shard_.config()](const metadata::image& image, random_source&) {
         auto back = controller::take_back_broker(image, request.id, request.epoch);
         if (!back.records.empty()) return std::move(back.records);
         auto decided = controller::unfence_broker(image, config, request.id, request.epoch);

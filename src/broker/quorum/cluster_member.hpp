@@ -192,7 +192,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void shut_down(const heartbeat_request& request, answer_function done);
   void heard_of(broker_id id) { down_.erase(id); }
 
-  shard_context& home_;
+  shard_context& shard_;
   state_publication publication_;
   cluster_state state_;
   quorum quorum_;

@@ -4,7 +4,7 @@
 namespace jackdaw::broker {
 
 void cluster_member::heard_clock(broker_id from, timestamp_ms theirs) {
-  const bool is_news = clock_.heard(from, theirs, home_.now);
+  const bool is_news = clock_.heard(from, theirs, shard_.now);
   // Every message says the time: once it is known, comparing every few seconds is enough.
   if (is_news && !clock_.is_agreed() && quorum_.is_open()) compare_clocks();
 }
@@ -15,12 +15,12 @@ void cluster_member::compare_clocks() {
   for (const auto& v : controllers()) others.insert(v.id);
   for (const auto& [id, b] : state_.committed()->brokers()) {
     if (!b->fenced) others.insert(id);
-    is_one_away = is_one_away || (b->fenced && id != home_.node_id());
+    is_one_away = is_one_away || (b->fenced && id != shard_.node_id());
   }
-  others.erase(home_.node_id());
-  clock_.compare(others, is_one_away, home_.now);
+  others.erase(shard_.node_id());
+  clock_.compare(others, is_one_away, shard_.now);
   if (roles_ && roles_->coordinator) roles_->coordinator->clocks_compared();
-  if (const auto text = clock_.complaint(home_.now); !text.empty()) home_.log(log_level::warning, text);
+  if (const auto text = clock_.complaint(shard_.now); !text.empty()) shard_.log(log_level::warning, text);
 }
 
 }  // namespace jackdaw::broker

@@ -41,7 +41,7 @@ void cluster_member::stood_still(duration pause) {
 // Both ends of the cut count: a node that has served again without a controller, because it waited in vain, must learn
 // at the end what was decided without it.
 void cluster_member::cut_off(bool is_cut_off) {
-  const bool may_be_replaced = home_.is_in_service && home_.image->brokers().size() > 1;
+  const bool may_be_replaced = shard_.is_in_service && shard_.image->brokers().size() > 1;
   if (!may_be_replaced || (!is_cut_off && !pause_.was_in_vain())) return;
   pause_.begin("this node didn't reach most of the controllers");
   neighbours_.hold_requests();
@@ -50,7 +50,7 @@ void cluster_member::cut_off(bool is_cut_off) {
 // An entry that is committed now shows that no other node leads: a leader that stood still may have been replaced.
 void cluster_member::confirm_lead(unique_function<void(result<void>)> done) {
   submit(
-      [id = home_.node_id()](const metadata::image& image, random_source&) {
+      [id = shard_.node_id()](const metadata::image& image, random_source&) {
         std::vector<metadata::record> same;
         const auto* self = image.find_broker(id);
         if (self != nullptr)

@@ -30,7 +30,7 @@ bool cluster_member::reads_schemas(const controller::registration& who) {
 
 void cluster_member::tell_of_misfits() {
   for (const auto& m : state_.schemas().take_misfits()) {
-    home_.log(
+    shard_.log(
         log_level::error,
         fmt::format("a record of the schema registry at or before entry {} of the metadata log makes no sense, and "
                     "{} is set aside: {}. What it has can be read; delete it permanently to use its name again. "

@@ -14,10 +14,10 @@ namespace jackdaw::broker {
 class controlled_shutdown {
  public:
   controlled_shutdown(shard_context& zero, quorum& q, broker_lifecycle& lifecycle)
-      : home_(zero), quorum_(q), lifecycle_(lifecycle) {}
+      : shard_(zero), quorum_(q), lifecycle_(lifecycle) {}
   controlled_shutdown(const controlled_shutdown&) = delete;
   controlled_shutdown& operator=(const controlled_shutdown&) = delete;
-  ~controlled_shutdown() { home_.timers.cancel(limit_); }
+  ~controlled_shutdown() { shard_.timers.cancel(limit_); }
 
   // Called once. `done` runs when other nodes lead, or when that has taken too long.
   void begin(unique_function<void()> done);
@@ -28,7 +28,7 @@ class controlled_shutdown {
   void hand_over_quorum(unique_function<void()> done);
   void end();
 
-  shard_context& home_;
+  shard_context& shard_;
   quorum& quorum_;
   broker_lifecycle& lifecycle_;
   unique_function<void()> done_;  // while the quorum is handed over

@@ -25,29 +25,29 @@ std::vector<raft::voter> own_vote::everybody() const {
   if (quorum_.raft() == nullptr) return {};
   auto voters = quorum_.raft()->voters().voters;
   for (auto& v : voters) {
-    if (v.id != home_.node_id() || !v.host.empty()) continue;
+    if (v.id != shard_.node_id() || !v.host.empty()) continue;
     // A node that votes alone has no address in the set: no other voter needs it.
-    v.host = home_.server().quorum_endpoint.host;
-    v.port = home_.server().quorum_endpoint.port;
+    v.host = shard_.server().quorum_endpoint.host;
+    v.port = shard_.server().quorum_endpoint.port;
   }
   return voters;
 }
 
 std::optional<voter_change> own_vote::wish() const {
   const auto* raft = quorum_.raft();
-  const auto& here = home_.server().quorum_endpoint;
+  const auto& here = shard_.server().quorum_endpoint;
   if (raft == nullptr || here.host.empty()) return std::nullopt;
-  const raft::voter self{home_.node_id(), quorum_.directory_id(), here.host, here.port};
+  const raft::voter self{shard_.node_id(), quorum_.directory_id(), here.host, here.port};
   const auto* known = raft->voters().find(self.id);
   if (known != nullptr)
     return *known == self ? std::nullopt : std::optional(voter_change{voter_change::kind::update, self});
-  const bool joins = raft->voters().is_vacant(self.id) || joins_by_itself(home_.config());
+  const bool joins = raft->voters().is_vacant(self.id) || joins_by_itself(shard_.config());
   return joins ? std::optional(voter_change{voter_change::kind::add, self}) : std::nullopt;
 }
 
 // Asks again by a timer, since a request may be in vain.
 void own_vote::look() {
-  home_.timers.cancel(again_);
+  shard_.timers.cancel(again_);
   compare_with_settings();
   if (settled_ && is_settled()) std::exchange(settled_, nullptr)();
   if (settled_) tell_of_waiting();
@@ -59,36 +59,36 @@ void own_vote::look() {
 
 void own_vote::when_settled(unique_function<void()> done) {
   settled_ = std::move(done);
-  waits_since_ = home_.now.steady;
+  waits_since_ = shard_.now.steady;
   look();
 }
 
 bool own_vote::is_settled() const {
   const auto* raft = quorum_.raft();
-  if (!home_.config().is_controller) return true;
+  if (!shard_.config().is_controller) return true;
   if (raft == nullptr) return false;
   if (raft->role() != raft::node_role::observer) {
     // Brokers learn a voter's new address from the log. If all voters move before it is there, they find none.
-    const auto* known = raft->voters().find(home_.node_id());
-    const auto& here = home_.server().quorum_endpoint;
+    const auto* known = raft->voters().find(shard_.node_id());
+    const auto& here = shard_.server().quorum_endpoint;
     const bool has_moved = known != nullptr && raft->voters().size() > 1 && raft->last_index() > raft_index{0} &&
                            !here.host.empty() && (known->host != here.host || known->port != here.port);
-    return !has_moved || home_.now.steady >= waits_since_ + settles_within;
+    return !has_moved || shard_.now.steady >= waits_since_ + settles_within;
   }
   if (raft->leader() != broker_id{}) return raft->has_caught_up() && !wish();
   // The first nodes of a new cluster may be started one after the other, each when the one before is ready.
   const auto& words = raft->words();
   const bool is_log_known = std::any_of(words.begin(), words.end(), [](const auto& w) { return !w.second.is_new; });
   return !is_log_known &&
-         home_.now.steady >= waits_since_ + (words.empty() ? nobody_answers_for : voters_answer_within);
+         shard_.now.steady >= waits_since_ + (words.empty() ? nobody_answers_for : voters_answer_within);
 }
 
 // Where nobody leads, missing_votes tells why.
 void own_vote::tell_of_waiting() {
-  const bool is_late = waits_since_ != time_point{} && home_.now.steady >= waits_since_ + settles_within;
+  const bool is_late = waits_since_ != time_point{} && shard_.now.steady >= waits_since_ + settles_within;
   if (!is_late || quorum_.raft() == nullptr || quorum_.raft()->leader() == broker_id{}) return;
   waits_since_ = {};
-  home_.log(
+  shard_.log(
       log_level::warning,
       fmt::format("this node isn't ready yet: it follows node {}, which leads the metadata log, and waits until it "
                   "has the whole log and votes itself. Don't stop another voter before",
@@ -113,42 +113,43 @@ bool names_one_of(const broker_config& config, const std::vector<raft::voter>& v
 void own_vote::compare_with_settings() {
   const auto* raft = quorum_.raft();
   if (raft == nullptr || raft->leader() == broker_id{}) return;
-  const auto& config = home_.config();
+  const auto& config = shard_.config();
   const auto& voters = raft->voters();
-  const auto* self = voters.find(home_.node_id());
+  const auto* self = voters.find(shard_.node_id());
   const bool votes = self != nullptr && self->directory == quorum_.directory_id();
   if (votes && !config.is_controller && !std::exchange(told_of_role_, true)) {
-    home_.log(log_level::warning,
-              fmt::format("this node goes on voting on cluster state, though process.roles has no controller. Let a "
-                          "controller vote instead: jackdaw quorum add-voter, then jackdaw quorum remove-voter {}",
-                          self->id.value()));
+    shard_.log(log_level::warning,
+               fmt::format("this node goes on voting on cluster state, though process.roles has no controller. Let a "
+                           "controller vote instead: jackdaw quorum add-voter, then jackdaw quorum remove-voter {}",
+                           self->id.value()));
   }
   const auto& named = config.controller_quorum_voters;
   const bool is_named =
-      std::any_of(named.begin(), named.end(), [this](const auto& n) { return n.id == home_.node_id(); });
+      std::any_of(named.begin(), named.end(), [this](const auto& n) { return n.id == shard_.node_id(); });
   if (self == nullptr && config.is_controller && is_named && !wish() && !std::exchange(told_of_role_, true)) {
-    home_.log(log_level::warning,
-              fmt::format("controller.quorum.voters names this node, but it doesn't vote: the voters of a cluster that "
-                          "exists change by a command only, jackdaw quorum add-voter {}",
-                          home_.node_id().value()));
+    shard_.log(
+        log_level::warning,
+        fmt::format("controller.quorum.voters names this node, but it doesn't vote: the voters of a cluster that "
+                    "exists change by a command only, jackdaw quorum add-voter {}",
+                    shard_.node_id().value()));
   }
   // Only a change is told: the settings may use other names for the same addresses.
   const bool did_name = std::exchange(names_voters_, names_one_of(config, voters.voters));
   if (!did_name || names_voters_) return;
   std::string all;
   for (const auto& v : voters.voters) all += fmt::format("{}{}:{}", all.empty() ? "" : ",", v.host, v.port);
-  home_.log(log_level::warning,
-            fmt::format("{} names nodes only that don't vote any more. For the next start of this node set "
-                        "controller.quorum.bootstrap.servers={}",
-                        config.controller_quorum_voters.empty() ? "controller.quorum.bootstrap.servers"
-                                                                : "controller.quorum.voters",
-                        all));
+  shard_.log(log_level::warning,
+             fmt::format("{} names nodes only that don't vote any more. For the next start of this node set "
+                         "controller.quorum.bootstrap.servers={}",
+                         config.controller_quorum_voters.empty() ? "controller.quorum.bootstrap.servers"
+                                                                 : "controller.quorum.voters",
+                         all));
 }
 
 void own_vote::look_later() {
-  home_.timers.cancel(again_);
-  again_ =
-      home_.timers.schedule(home_.now.steady + (settled_ ? settles_again_after : vote_again_after), [this] { look(); });
+  shard_.timers.cancel(again_);
+  again_ = shard_.timers.schedule(shard_.now.steady + (settled_ ? settles_again_after : vote_again_after),
+                                  [this] { look(); });
 }
 
 void own_vote::ask(const voter_change& change) {
@@ -157,9 +158,10 @@ void own_vote::ask(const voter_change& change) {
   const auto to = quorum_.address_of(raft.leader());
   if (!to) return;
   const bool adds = change.what == voter_change::kind::add;
-  home_.env.call_peer(*to, peer_lane::forward,
-                      adds ? to_add_request(home_.server(), change.who) : to_update_request(home_.server(), change.who),
-                      [](const auto&) {});
+  shard_.env.call_peer(
+      *to, peer_lane::forward,
+      adds ? to_add_request(shard_.server(), change.who) : to_update_request(shard_.server(), change.who),
+      [](const auto&) {});
 }
 
 }  // namespace jackdaw::broker

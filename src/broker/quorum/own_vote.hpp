@@ -19,10 +19,10 @@ namespace jackdaw::broker {
 // Shard 0's thread only.
 class own_vote {
  public:
-  own_vote(shard_context& zero, quorum& q) : home_(zero), quorum_(q) {}
+  own_vote(shard_context& zero, quorum& q) : shard_(zero), quorum_(q) {}
   own_vote(const own_vote&) = delete;
   own_vote& operator=(const own_vote&) = delete;
-  ~own_vote() { home_.timers.cancel(again_); }
+  ~own_vote() { shard_.timers.cancel(again_); }
 
   // The quorum has another leader, perhaps this node.
   void leader_changed() { look(); }
@@ -44,7 +44,7 @@ class own_vote {
   void ask(const voter_change& change);
   void compare_with_settings();
 
-  shard_context& home_;
+  shard_context& shard_;
   quorum& quorum_;
   timer_queue::handle again_{};
   bool names_voters_ = false;  // the settings, when they were last compared

@@ -46,7 +46,7 @@ std::optional<raft_index> committed_by(bytes_view answer) {
 void pause_recovery::begin(std::string why) {
   ++number_;
   is_over_ = was_in_vain_ = false;
-  began_ = home_.now.steady;
+  began_ = shard_.now.steady;
   why_ = std::move(why);
   ask();
 }
@@ -57,14 +57,15 @@ void pause_recovery::when_over(unique_function<void()> done) {
 }
 
 void pause_recovery::ask() {
-  home_.timers.cancel(again_);
+  shard_.timers.cancel(again_);
   const auto* raft = quorum_.raft();
-  was_in_vain_ = raft == nullptr || home_.now.steady >= began_ + pause_recovery_at_most;
+  was_in_vain_ = raft == nullptr || shard_.now.steady >= began_ + pause_recovery_at_most;
   if (was_in_vain_) return end();
   // A leader that was replaced meanwhile hears of that, or hears from no majority, within an election timeout.
-  const bool is_confirmed = raft->voters().voters.size() == 1 || home_.now.steady > began_ + quorum_.election_timeout();
+  const bool is_confirmed =
+      raft->voters().voters.size() == 1 || shard_.now.steady > began_ + quorum_.election_timeout();
   if (raft->is_leader() && is_confirmed) return committed_up_to(raft->commit_index());
-  again_ = home_.timers.schedule(home_.now.steady + next_question_after, [this] { ask(); });
+  again_ = shard_.timers.schedule(shard_.now.steady + next_question_after, [this] { ask(); });
   if (raft->is_leader()) {
     return confirm_([this, asked = number_](const result<void>& outcome) {
       if (outcome && !is_over_ && asked == number_) end();
@@ -74,7 +75,7 @@ void pause_recovery::ask() {
 }
 
 void pause_recovery::ask(const peer_address& leader) {
-  home_.env.call_peer(
+  shard_.env.call_peer(
       leader, peer_lane::forward, question(),
       [this, asked = number_, alive = std::weak_ptr(alive_)](const result<std::shared_ptr<buffer>>& came) {
         if (!came || alive.expired() || is_over_ || asked != number_) return;
@@ -89,13 +90,13 @@ void pause_recovery::committed_up_to(raft_index index) {
 }
 
 void pause_recovery::end() {
-  home_.timers.cancel(again_);
+  shard_.timers.cancel(again_);
   is_over_ = true;
   const auto ms = [](duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d).count(); };
-  home_.log(log_level::warning,
-            fmt::format("{}; its clients waited {} ms, {}", why_, ms(home_.now.steady - began_),
-                        was_in_vain_ ? "and are served by what it knew before, since no controller answers"
-                                     : "until it knew what the cluster had decided meanwhile"));
+  shard_.log(log_level::warning,
+             fmt::format("{}; its clients waited {} ms, {}", why_, ms(shard_.now.steady - began_),
+                         was_in_vain_ ? "and are served by what it knew before, since no controller answers"
+                                      : "until it knew what the cluster had decided meanwhile"));
   for (auto& done : std::exchange(waiting_, {})) done();
 }
 

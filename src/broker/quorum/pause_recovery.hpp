@@ -29,10 +29,10 @@ class pause_recovery {
 
   // `when_published` as cluster_member's. All outlive this.
   pause_recovery(shard_context& zero, const quorum& q, when_published_function when_published, confirm_function confirm)
-      : home_(zero), quorum_(q), when_published_(std::move(when_published)), confirm_(std::move(confirm)) {}
+      : shard_(zero), quorum_(q), when_published_(std::move(when_published)), confirm_(std::move(confirm)) {}
   pause_recovery(const pause_recovery&) = delete;
   pause_recovery& operator=(const pause_recovery&) = delete;
-  ~pause_recovery() { home_.timers.cancel(again_); }
+  ~pause_recovery() { shard_.timers.cancel(again_); }
 
   // `why`: what has happened to this node.
   void begin(std::string why);
@@ -47,7 +47,7 @@ class pause_recovery {
   void committed_up_to(raft_index index);
   void end();
 
-  shard_context& home_;
+  shard_context& shard_;
   const quorum& quorum_;
   when_published_function when_published_;
   confirm_function confirm_;

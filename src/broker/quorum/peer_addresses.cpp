@@ -39,7 +39,7 @@ peer_address without_password(peer_address at) {
 }  // namespace
 
 peer_addresses::peer_addresses(const shard_context& zero)
-    : home_(zero), own_(own_address(zero.server())), own_without_password_(without_password(own_)) {}
+    : shard_(zero), own_(own_address(zero.server())), own_without_password_(without_password(own_)) {}
 
 protocol::peer_message message_from(const std::string& cluster_id, const peer_address& from) {
   protocol::peer_message m;
@@ -80,7 +80,7 @@ std::optional<peer_address> peer_addresses::find(broker_id id, const raft::voter
     by_log.password = at.password;
     return by_log;
   }
-  const auto* broker = home_.image->find_broker(id);
+  const auto* broker = shard_.image->find_broker(id);
   auto registered = broker == nullptr ? std::nullopt : address_by(*broker);
   if (said == learned_.end()) return registered;
   // An older program says neither the protocol nor a password. By its registration the address is proven.
@@ -114,7 +114,7 @@ std::optional<peer_address> peer_addresses::find_broker(const metadata::broker_r
 }
 
 std::optional<peer_address> peer_addresses::address_by(const metadata::broker_registered& b) const {
-  auto at = home_.node_address_of(b);
+  auto at = shard_.node_address_of(b);
   if (!at) return at;
   at->listener = peer_listener::brokers;
   for (const auto& e : b.endpoints) {

@@ -49,7 +49,7 @@ class peer_addresses {
     bool speaks_for_voter = false;
   };
 
-  const shard_context& home_;
+  const shard_context& shard_;
   const peer_address own_;
   const peer_address own_without_password_;
   std::map<broker_id, learned> learned_;

@@ -33,20 +33,20 @@ std::set<broker_id> peer_silence::expected() const {
     return out;
   }
   for (const auto& v : raft->voters().voters) out.insert(v.id);
-  for (const auto& [id, b] : home_.image->brokers()) {
+  for (const auto& [id, b] : shard_.image->brokers()) {
     if (!b->fenced) out.insert(id);
   }
-  out.erase(home_.node_id());
+  out.erase(shard_.node_id());
   return out;
 }
 
 void peer_silence::look_later(time_point when) {
   due_ = when;
-  next_look_ = home_.timers.schedule(when, [this] { look(); });
+  next_look_ = shard_.timers.schedule(when, [this] { look(); });
 }
 
 void peer_silence::look() {
-  const auto now = home_.now.steady;
+  const auto now = shard_.now.steady;
   const bool stood_still = now - due_ > late_look;
   const auto before = std::exchange(expected_, expected());
   for (const broker_id id : expected_) {
@@ -71,7 +71,7 @@ void peer_silence::heard(broker_id id) {
 
 void peer_silence::host_answers(broker_id id) {
   auto& p = peers_[id];
-  p.heard = home_.now.steady;
+  p.heard = shard_.now.steady;
   if (!p.suspected && !p.silent) return;
   p.suspected.reset();
   p.silent.reset();
@@ -82,7 +82,7 @@ void peer_silence::host_answers(broker_id id) {
 std::vector<broker_id> peer_silence::just_silent() const {
   std::vector<broker_id> out;
   for (const auto& [id, p] : peers_) {
-    if (p.silent && home_.now.steady - *p.silent < just_now) out.push_back(id);
+    if (p.silent && shard_.now.steady - *p.silent < just_now) out.push_back(id);
   }
   return out;
 }
@@ -92,20 +92,20 @@ void peer_silence::suspect(broker_id id) {
   const auto* raft = quorum_.raft();
   const auto at = quorum_.address_of(id);
   if (p.suspected || raft == nullptr || !at) return;
-  p.suspected = home_.now.steady;
+  p.suspected = shard_.now.steady;
   p.lacks_own_knock = true;
   p.lacks_witness = raft->is_leader() && !p.silent && ask_witnesses(id);
-  if (p.lacks_witness) wait_for_witness(id, home_.now.steady, 1);
-  home_.env.knock(*at, [this, id, asked = home_.now.steady, alive = std::weak_ptr(alive_)](bool is_there) {
+  if (p.lacks_witness) wait_for_witness(id, shard_.now.steady, 1);
+  shard_.env.knock(*at, [this, id, asked = shard_.now.steady, alive = std::weak_ptr(alive_)](bool is_there) {
     if (!alive.expired()) knocked(id, asked, is_there);
   });
-  home_.timers.schedule(home_.now.steady + cut_off_after, [this, alive = std::weak_ptr(alive_)] {
+  shard_.timers.schedule(shard_.now.steady + cut_off_after, [this, alive = std::weak_ptr(alive_)] {
     if (!alive.expired()) judge_own_place();
   });
   // Who doesn't hear the active controller any more may be the one who is cut off.
   if (id != raft->leader()) return;
   for (const auto& v : raft->voters().voters) {
-    if (v.id != home_.node_id()) suspect(v.id);
+    if (v.id != shard_.node_id()) suspect(v.id);
   }
 }
 
@@ -120,8 +120,8 @@ void peer_silence::knocked(broker_id id, time_point asked, bool is_there) {
 
 void peer_silence::falls_silent(peer& p) {
   p.suspected.reset();
-  p.heard = home_.now.steady;
-  if (!p.silent) p.silent = home_.now.steady;
+  p.heard = shard_.now.steady;
+  if (!p.silent) p.silent = shard_.now.steady;
   judge_own_place();
 }
 
@@ -142,7 +142,7 @@ bool peer_silence::ask_witnesses(broker_id about) {
 }
 
 void peer_silence::wait_for_witness(broker_id about, time_point suspected, int tries_left) {
-  home_.timers.schedule(home_.now.steady + witnesses_answer_within, [=, this, alive = std::weak_ptr(alive_)] {
+  shard_.timers.schedule(shard_.now.steady + witnesses_answer_within, [=, this, alive = std::weak_ptr(alive_)] {
     if (alive.expired() || peers_[about].suspected != suspected) return;
     tries_left > 0 && ask_witnesses(about) ? wait_for_witness(about, suspected, tries_left - 1) : witness_misses(about);
   });
@@ -161,8 +161,8 @@ void peer_silence::witness_misses(broker_id about) {
 
 void peer_silence::asked(broker_id by, broker_id about) {
   const auto at = quorum_.address_of(about);
-  if (!at || about == home_.node_id()) return;
-  home_.env.knock(*at, [this, by, about, asked = home_.now.steady, alive = std::weak_ptr(alive_)](bool is_there) {
+  if (!at || about == shard_.node_id()) return;
+  shard_.env.knock(*at, [this, by, about, asked = shard_.now.steady, alive = std::weak_ptr(alive_)](bool is_there) {
     if (alive.expired()) return;
     tell(by, is_there ? &protocol::peer_message::i_reach : &protocol::peer_message::i_miss, about);
     // Whoever waits here for its answers needn't any longer.
@@ -173,10 +173,10 @@ void peer_silence::asked(broker_id by, broker_id about) {
 void peer_silence::tell(broker_id to, broker_id protocol::peer_message::*what, broker_id about) {
   const auto at = quorum_.address_of(to);
   if (!at) return;
-  auto m = message_from(home_.server().cluster_id, quorum_.own_address_for(to));
+  auto m = message_from(shard_.server().cluster_id, quorum_.own_address_for(to));
   m.to_id = to;
   m.*what = about;
-  home_.env.send_to_peer(*at, peer_lane::quorum, protocol::encode_sized(m, peer_message_version));
+  shard_.env.send_to_peer(*at, peer_lane::quorum, protocol::encode_sized(m, peer_message_version));
 }
 
 // ---- this node
@@ -187,9 +187,9 @@ bool peer_silence::may_be_cut_off() const {
   std::size_t out_of_reach = 0;
   for (const auto& v : raft->voters().voters) {
     const auto found = peers_.find(v.id);
-    if (v.id == home_.node_id() || found == peers_.end()) continue;
+    if (v.id == shard_.node_id() || found == peers_.end()) continue;
     const auto& p = found->second;
-    if (p.silent || (p.suspected && home_.now.steady >= *p.suspected + cut_off_after)) ++out_of_reach;
+    if (p.silent || (p.suspected && shard_.now.steady >= *p.suspected + cut_off_after)) ++out_of_reach;
   }
   return out_of_reach >= raft->voters().majority();
 }

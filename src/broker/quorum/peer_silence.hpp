@@ -44,13 +44,13 @@ class peer_silence {
   };
 
   // All outlive this.
-  peer_silence(shard_context& zero, const quorum& q, listener& out) : home_(zero), quorum_(q), out_(out) {}
+  peer_silence(shard_context& zero, const quorum& q, listener& out) : shard_(zero), quorum_(q), out_(out) {}
   peer_silence(const peer_silence&) = delete;
   peer_silence& operator=(const peer_silence&) = delete;
-  ~peer_silence() { home_.timers.cancel(next_look_); }
+  ~peer_silence() { shard_.timers.cancel(next_look_); }
 
   // Once the quorum is open.
-  void begin() { look_later(home_.now.steady); }
+  void begin() { look_later(shard_.now.steady); }
   // A message of this node came, or a connection to it was made.
   void heard(broker_id id);
   // The transport has lost the connection, and the host doesn't answer.
@@ -88,7 +88,7 @@ class peer_silence {
   void judge_own_place();
   bool may_be_cut_off() const;
 
-  shard_context& home_;
+  shard_context& shard_;
   const quorum& quorum_;
   listener& out_;
   std::map<broker_id, peer> peers_;

@@ -27,9 +27,9 @@ constexpr std::int64_t entry_bytes_usual = 2'000;
 
 raft::raft_config quorum::settings() const {
   raft::raft_config c;
-  c.self = home_.node_id();
+  c.self = shard_.node_id();
   c.directory = log_->directory_id();
-  const auto& config = home_.config();
+  const auto& config = shard_.config();
   const auto at_least = [](std::int32_t ms, std::int32_t least_ms) { return duration_of_ms(std::max(ms, least_ms)); };
   if (config.controller_quorum_fetch_timeout_ms) {
     c.election_timeout = at_least(*config.controller_quorum_fetch_timeout_ms, election_timeout_ms_min);
@@ -46,13 +46,13 @@ raft::raft_config quorum::settings() const {
 }
 
 raft_log::open_options quorum::log_options(raft::voter_set first) const {
-  auto& storage = home_.storage();
+  auto& storage = shard_.storage();
   const auto* found = storage.find({"__cluster_metadata", partition_id{0}});
   raft_log::open_options how;
   how.directory = storage.metadata_directory() + '/' + metadata_partition;
   how.clean = found != nullptr && found->clean;
-  how.segment_bytes = home_.config().metadata_log_segment_bytes;
-  how.now = home_.now.wall;
+  how.segment_bytes = shard_.config().metadata_log_segment_bytes;
+  how.now = shard_.now.wall;
   how.first_voters = std::move(first);
   how.directory_id = storage.metadata_directory_id();
   return how;
@@ -60,13 +60,13 @@ raft_log::open_options quorum::log_options(raft::voter_set first) const {
 
 result<loaded_snapshot> quorum::open() {
   JD_ASSERT(!raft_ && !log_);
-  auto first = first_voters(home_);
+  auto first = first_voters(shard_);
   if (!first) return first.error();
   raft_log::restored restored;
-  auto opened = raft_log::open(home_.disk(), log_options(std::move(*first)), restored);
+  auto opened = raft_log::open(shard_.disk(), log_options(std::move(*first)), restored);
   if (!opened) return opened.error();
   log_ = std::move(*opened);
-  if (!restored.repaired.empty()) home_.log(log_level::warning, "the metadata log: " + restored.repaired);
+  if (!restored.repaired.empty()) shard_.log(log_level::warning, "the metadata log: " + restored.repaired);
   if (restored.lost) {
     if (auto goes_on = go_on_after_loss(restored); !goes_on) return goes_on.error();
   }
@@ -76,12 +76,12 @@ result<loaded_snapshot> quorum::open() {
                         restored.snapshot_bytes};
   activity_.voted_for = restored.state.hard_state.voted_for;
   raft_ = std::make_unique<raft::raft_node>(settings(), std::move(restored.state), *log_,
-                                            random_source(home_.random.next()), home_.now.steady);
+                                            random_source(shard_.random.next()), shard_.now.steady);
   if (const auto& voters = raft_->voters().voters;
-      voters.size() > 1 || !(voters.empty() || raft_->voters().contains(home_.node_id()))) {
+      voters.size() > 1 || !(voters.empty() || raft_->voters().contains(shard_.node_id()))) {
     std::vector<initial_controller> named;
     for (const auto& v : voters) named.push_back({v.id, {v.host, v.port}, v.directory});
-    home_.log(log_level::info, "the voters of the metadata log are " + to_string(named));
+    shard_.log(log_level::info, "the voters of the metadata log are " + to_string(named));
   }
   if (restored.unsynced) on_disk_trouble(*restored.unsynced);
   return state;
@@ -97,7 +97,7 @@ void quorum::close(unique_function<void(bool)> done) {
   bool clean = !has_failed_;
   if (log_) {
     if (auto closed = log_->close(); !closed) {
-      home_.log(log_level::error, fmt::format("closing the metadata log failed: {}", to_string(closed.error())));
+      shard_.log(log_level::error, fmt::format("closing the metadata log failed: {}", to_string(closed.error())));
       clean = false;
     }
     raft_.reset();
@@ -112,14 +112,14 @@ void quorum::go_on_closing() {
 
 void quorum::fail(const error& why) {
   if (std::exchange(has_failed_, true)) return;
-  home_.env.fail(jackdaw::fail(why.code, "the metadata log failed: " + why.detail));
+  shard_.env.fail(jackdaw::fail(why.code, "the metadata log failed: " + why.detail));
 }
 
 // ---- what raft wants
 
 result<raft::log_position> quorum::propose(raft::payload_ptr payload) {
   if (!is_open()) return jackdaw::fail(errc::closed, "the broker is shutting down");
-  return raft_->propose({std::move(payload)}, home_.now.steady);
+  return raft_->propose({std::move(payload)}, shard_.now.steady);
 }
 
 void quorum::on_message(const peer_address& from, bool is_authenticated, bytes_view message) {
@@ -131,22 +131,22 @@ void quorum::on_message(const peer_address& from, bool is_authenticated, bytes_v
     // Such a message comes again and again: the log says it once.
     auto what = fmt::format("a message of the metadata quorum from node {} can't be read: {}", from.id.value(),
                             to_string(m.error()));
-    if (std::exchange(unreadable_, what) != what) home_.log(log_level::warning, what);
+    if (std::exchange(unreadable_, what) != what) shard_.log(log_level::warning, what);
     return;
   }
   const auto sender = judge_sender(from, is_authenticated, raft::disk_of(*m));
   const bool asks_for_log = std::holds_alternative<raft::observe_request>(m->body);
   const bool is_doubtful = sender == node_claims::verdict::is_double || sender == node_claims::verdict::left_to_leader;
   if (is_doubtful && (!asks_for_log || raft_->is_leader())) return;
-  if (asks_for_log && m->to == broker_id{}) m->to = home_.node_id();
+  if (asks_for_log && m->to == broker_id{}) m->to = shard_.node_id();
   if (asks_for_log && !raft_->is_leader()) return pass_on(from, is_authenticated, std::move(*m));
-  raft_->step(*m, home_.now.steady);
+  raft_->step(*m, shard_.now.steady);
 }
 
 void quorum::tell_of_stranger(broker_id leader) {
   if (std::exchange(stranger_, leader) == leader) return;
   const auto at = address_of(leader).value_or(peer_address{});
-  home_.log(
+  shard_.log(
       log_level::error,
       fmt::format("node {} at {}:{} leads a metadata log that lacks entries which this cluster has committed, and "
                   "isn't followed: it has begun a cluster of its own with this one's id, or lost its disk. Stop "
@@ -160,16 +160,16 @@ void quorum::tell_of_stranger(broker_id leader) {
 void quorum::pass_on(const peer_address& from, bool is_authenticated, raft::message m) {
   const auto leader = raft_->leader();
   const auto to = leader == broker_id{} || leader == from.id ? std::nullopt : address_of(leader);
-  if (!to) return raft_->step(m, home_.now.steady);
+  if (!to) return raft_->step(m, shard_.now.steady);
   m.to = leader;
-  home_.env.send_to_peer(*to, peer_lane::quorum, to_frame(m, from, !is_authenticated));
+  shard_.env.send_to_peer(*to, peer_lane::quorum, to_frame(m, from, !is_authenticated));
 }
 
 // ---- other voters, another leader
 
 result<raft::log_position> quorum::change_voters(const voter_change& change) {
   if (!is_open()) return jackdaw::fail(errc::closed, "the broker is shutting down");
-  const auto now = home_.now.steady;
+  const auto now = shard_.now.steady;
   const auto* known = raft_->voters().find(change.who.id);
   const bool is_other = known != nullptr && !known->directory.is_zero() && known->directory != change.who.directory;
   if (change.what == voter_change::kind::remove && is_other && !change.who.directory.is_zero())
@@ -185,12 +185,12 @@ result<raft::log_position> quorum::change_voters(const voter_change& change) {
 bool quorum::hand_over() {
   if (!raft_ || !raft_->is_leader()) return false;
   if (takes_proposals()) out_.before_handover();
-  return raft_->transfer_leadership(broker_id{}, home_.now.steady) && raft_->is_leader();
+  return raft_->transfer_leadership(broker_id{}, shard_.now.steady) && raft_->is_leader();
 }
 
 void quorum::on_wake() {
-  if (!raft_ || home_.now.steady < raft_->wake_at()) return;
-  raft_->tick(home_.now.steady);
+  if (!raft_ || shard_.now.steady < raft_->wake_at()) return;
+  raft_->tick(shard_.now.steady);
 }
 
 // A callback may end here again, by closing for example; the outermost call does the work.
@@ -205,7 +205,7 @@ void quorum::pump() {
 void quorum::perform(raft::ready r) {
   if (r.stranger && !r.failure) tell_of_stranger(*r.stranger);
   if (r.failure) return fail(*r.failure);
-  activity_.note(r, raft_->is_leader(), home_.now.steady);
+  activity_.note(r, raft_->is_leader(), shard_.now.steady);
   if (r.persist_id != 0) {
     JD_ASSERT(r.persist_id == persist_taken_ + 1, r.persist_id, persist_taken_);
     persist_taken_ = r.persist_id;
@@ -224,12 +224,12 @@ void quorum::perform(raft::ready r) {
 
 std::vector<std::byte> quorum::to_frame(const raft::message& m, const peer_address& reply_to, bool is_stranger) const {
   const auto payload = raft::encode(m);
-  auto message = message_from(home_.server().cluster_id, reply_to);
+  auto message = message_from(shard_.server().cluster_id, reply_to);
   message.from_id = m.from;
   message.to_id = m.to;
   message.payload = payload;
   message.is_stranger = is_stranger;
-  if (m.from == home_.node_id()) message.wall_clock_ms = home_.now.wall.value;
+  if (m.from == shard_.node_id()) message.wall_clock_ms = shard_.now.wall.value;
   return protocol::encode_sized(message, peer_message_version);
 }
 
@@ -238,12 +238,12 @@ std::vector<std::byte> quorum::to_frame(const raft::message& m, const peer_addre
 void quorum::ask_everybody(raft::message m) {
   std::set<broker_id> others;
   for (const auto& v : raft_->voters().voters) others.insert(v.id);
-  for (const auto& [id, b] : home_.image->brokers()) others.insert(id);
-  others.erase(home_.node_id());
+  for (const auto& [id, b] : shard_.image->brokers()) others.insert(id);
+  others.erase(shard_.node_id());
   m.to = broker_id{};
   for (const auto id : others) {
     if (const auto at = address_of(id))
-      home_.env.send_to_peer(*at, peer_lane::quorum, to_frame(m, own_address_for(id)));
+      shard_.env.send_to_peer(*at, peer_lane::quorum, to_frame(m, own_address_for(id)));
   }
 }
 
@@ -253,7 +253,7 @@ void quorum::send(const raft::message& m) {
   if (!to) return;
   auto frame = to_frame(m, own_address_for(m.to));
   activity_.sent(frame.size());
-  home_.env.send_to_peer(*to, peer_lane::quorum, std::move(frame));
+  shard_.env.send_to_peer(*to, peer_lane::quorum, std::move(frame));
 }
 
 void quorum::hand_out(const raft::ready& r) {
@@ -264,12 +264,12 @@ void quorum::hand_out(const raft::ready& r) {
 
 // The files of dropped entries are removed at once, since no reader needs them.
 void quorum::drop_before(raft_index first) {
-  log_->drop_before(first, home_.now.wall);
-  auto files = log_->take_removable(home_.now.wall);
+  log_->drop_before(first, shard_.now.wall);
+  auto files = log_->take_removable(shard_.now.wall);
   if (files.empty()) return;
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::removal,
-      [files = std::move(files), &disk = home_.disk()] {
+      [files = std::move(files), &disk = shard_.disk()] {
         for (const auto& path : files) static_cast<void>(disk.remove(path));
       },
       [] {});
@@ -277,7 +277,7 @@ void quorum::drop_before(raft_index first) {
 
 void quorum::snapshot_taken(raft_index last) {
   if (!raft_) return;
-  raft_->snapshot_taken(last, home_.now.steady);
+  raft_->snapshot_taken(last, shard_.now.steady);
   transfer_.remove_old();
   pump();
 }
@@ -286,7 +286,7 @@ void quorum::installed(loaded_snapshot snapshot) {
   const auto info = snapshot.info;
   JD_ASSERT(info.position.index > raft_->commit_index(), info.position.index.value(), raft_->commit_index().value());
   JD_ASSERT(snapshot.image->position().index == info.position.index, info.position.index.value());
-  raft_->snapshot_installed(info, home_.now.steady);
+  raft_->snapshot_installed(info, shard_.now.steady);
   out_.on_installed(std::move(snapshot));
   pump();
 }

@@ -57,7 +57,7 @@ class quorum {
   };
 
   // Both outlive this.
-  quorum(shard_context& zero, listener& out) : home_(zero), out_(out), peers_(zero), transfer_(zero, *this) {}
+  quorum(shard_context& zero, listener& out) : shard_(zero), out_(out), peers_(zero), transfer_(zero, *this) {}
 
   // Restores what the disk holds, which is the state that the first committed entries come on top of. No callback comes
   // before begin().
@@ -79,13 +79,13 @@ class quorum {
   void on_message(const peer_address& from, bool is_authenticated, bytes_view message);
   void peer_changed(broker_id id, bool is_up) {
     if (!is_up) claims_.forget(id);
-    if (raft_) raft_->peer_changed(id, is_up, home_.now.steady);
+    if (raft_) raft_->peer_changed(id, is_up, shard_.now.steady);
   }
   // The leader says that the node at this address has this node's id. False: that is known, or is over.
   bool id_is_taken(const std::string& by);
   void did_not_listen(duration time) { claims_.did_not_listen(time); }
   // Whether a second process with this id is being turned away.
-  bool has_double(broker_id id) const { return claims_.has_double(id, home_.now.steady); }
+  bool has_double(broker_id id) const { return claims_.has_double(id, shard_.now.steady); }
 
   // Performs what raft wants: writes, syncs on a worker, sends, hands out what is committed.
   void pump();
@@ -159,7 +159,7 @@ class quorum {
   // The node ends: it doesn't know what is durable, or can't apply committed entries.
   void fail(const error& why);
 
-  shard_context& home_;
+  shard_context& shard_;
   listener& out_;
   peer_addresses peers_;
   snapshot_transfer transfer_;

@@ -15,7 +15,7 @@ namespace jackdaw::broker {
 result<void> quorum::go_on_after_loss(const raft_log::restored& found) {
   const auto& in_log = found.state.log.voters();
   const auto& voters = (in_log.empty() ? found.state.snapshot.voters : in_log.back().second).voters;
-  const auto is_self = [this](const raft::voter& v) { return v.id == home_.node_id(); };
+  const auto is_self = [this](const raft::voter& v) { return v.id == shard_.node_id(); };
   const auto own = std::count_if(voters.begin(), voters.end(), is_self);
   const auto what = fmt::format("the disk has lost the entries {} to {} of the metadata log in {}",
                                 found.lost->first.value(), found.lost->last.value(), directory());
@@ -27,22 +27,22 @@ result<void> quorum::go_on_after_loss(const raft_log::restored& found) {
                     what, log_->synced().path()));
   }
   if (own == 0) {
-    home_.log(log_level::warning, what + "; the voters have them");
+    shard_.log(log_level::warning, what + "; the voters have them");
     return log_->begin_anew(uuid{}, found.state.hard_state);
   }
-  home_.log(
+  shard_.log(
       log_level::error,
       fmt::format("{}. This node votes no more until the other voters have taken it in again, which happens by "
                   "itself where they are a majority: start all of them first. Only if every voter has lost entries, "
                   "remove the line directory.id from {}/quorum-state on each, and start them again: the cluster "
                   "then goes on with what is left",
                   what, directory()));
-  return log_->begin_anew(random_uuid(home_.random), found.state.hard_state);
+  return log_->begin_anew(random_uuid(shard_.random), found.state.hard_state);
 }
 
 // Writes a ready's part for the disk, or with null the rest of earlier ones.
 void quorum::write(const raft::ready* r) {
-  auto written = r != nullptr ? log_->write(*r, home_.now.wall) : log_->write_rest(home_.now.wall);
+  auto written = r != nullptr ? log_->write(*r, shard_.now.wall) : log_->write_rest(shard_.now.wall);
   if (!written) return on_disk_trouble(written.error());
   persist_wanted_ = persist_taken_;
   JD_ASSERT(persist_done_ <= persist_wanted_, persist_done_, persist_wanted_);
@@ -51,15 +51,15 @@ void quorum::write(const raft::ready* r) {
 void quorum::begin_sync() {
   if (syncing_ || disk_trouble_ || persist_wanted_ == persist_done_) return;
   syncing_ = true;
-  sync_began_ = home_.now.steady;
+  sync_began_ = shard_.now.steady;
   struct attempt {
     std::uint64_t id;
     raft_log::sync_job job;
     result<void> outcome{};
   };
   auto a = std::make_shared<attempt>(attempt{persist_wanted_, log_->prepare_sync()});
-  home_.env.run_on_worker(
-      work_class::quorum, [a, &disk = home_.disk()] { a->outcome = a->job.run(disk); },
+  shard_.env.run_on_worker(
+      work_class::quorum, [a, &disk = shard_.disk()] { a->outcome = a->job.run(disk); },
       [this, a] { sync_ended(a->id, a->job, a->outcome); });
 }
 
@@ -69,9 +69,9 @@ void quorum::sync_ended(std::uint64_t id, const raft_log::sync_job& job, const r
   if (outcome) {
     log_->sync_done(job);
     persist_done_ = id;
-    raft_->persisted(id, home_.now.steady);
-    activity_.syncs.add(home_.now.steady - sync_began_, home_.now.steady);
-    out_.on_synced(home_.now.steady - sync_began_);
+    raft_->persisted(id, shard_.now.steady);
+    activity_.syncs.add(shard_.now.steady - sync_began_, shard_.now.steady);
+    out_.on_synced(shard_.now.steady - sync_began_);
     pump();
   } else {
     log_->sync_failed(job, outcome.error());
@@ -83,14 +83,14 @@ void quorum::sync_ended(std::uint64_t id, const raft_log::sync_job& job, const r
 void quorum::on_disk_trouble(const error& why) {
   if (why.code != errc::no_space && why.code != errc::io) return fail(why);
   if (!disk_trouble_) {
-    home_.log(log_level::error,
-              "changes of topics and configurations are refused until the disk takes them again: " + to_string(why));
+    shard_.log(log_level::error,
+               "changes of topics and configurations are refused until the disk takes them again: " + to_string(why));
   }
   disk_trouble_ = why;
   // The other voters go on without this disk.
   if (!closing_ && raft_->can_be_spared() && !raft_->is_transferring() && hand_over()) pump();
   if (std::exchange(retry_due_, true)) return;
-  home_.timers.schedule(home_.now.steady + std::chrono::seconds(1), [this] { retry(); });
+  shard_.timers.schedule(shard_.now.steady + std::chrono::seconds(1), [this] { retry(); });
 }
 
 void quorum::retry() {
@@ -102,7 +102,7 @@ void quorum::retry() {
   write(nullptr);
   if (persist_wanted_ != persist_taken_) return;
   disk_trouble_.reset();
-  home_.log(log_level::info, "the metadata log is written again");
+  shard_.log(log_level::info, "the metadata log is written again");
   pump();
 }
 
@@ -116,8 +116,8 @@ void quorum::repair() {
     result<log::repair_job::outcome> outcome = log::repair_job::outcome{};
   };
   auto a = std::make_shared<attempt>(attempt{std::move(*job)});
-  home_.env.run_on_worker(
-      work_class::quorum, [a, &disk = home_.disk()] { a->outcome = a->job.run(disk); },
+  shard_.env.run_on_worker(
+      work_class::quorum, [a, &disk = shard_.disk()] { a->outcome = a->job.run(disk); },
       [this, a] { repair_ended(a->job, a->outcome); });
 }
 

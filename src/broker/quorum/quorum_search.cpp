@@ -29,20 +29,20 @@ std::vector<raft::voter> known_controllers(const broker_config& config) {
 void quorum::look_for_voters() {
   if (!raft_) return;
   const auto& voters = raft_->voters().voters;
-  const bool votes_alone = voters.size() == 1 && voters.front().id == home_.node_id();
+  const bool votes_alone = voters.size() == 1 && voters.front().id == shard_.node_id();
   if (votes_alone &&
-      (home_.config().controller_quorum_bootstrap_servers.empty() || next_server_ >= tries_before_warning))
+      (shard_.config().controller_quorum_bootstrap_servers.empty() || next_server_ >= tries_before_warning))
     return;
-  home_.timers.schedule(home_.now.steady + look_again_after, [this] { look_for_voters(); });
+  shard_.timers.schedule(shard_.now.steady + look_again_after, [this] { look_for_voters(); });
   const bool has_leader = raft_->leader() != broker_id{};
   if (has_leader) {
     missing_.found_leader();
     knows_id_is_taken_ = false;
-  } else if (const auto why = missing_.look(home_.node_id(), *raft_, home_.now.steady); why && !knows_id_is_taken_) {
-    home_.log(log_level::warning, *why);
+  } else if (const auto why = missing_.look(shard_.node_id(), *raft_, shard_.now.steady); why && !knows_id_is_taken_) {
+    shard_.log(log_level::warning, *why);
   }
   if (!voters.empty() && !votes_alone && has_leader) return;
-  const auto servers = known_controllers(home_.config());
+  const auto servers = known_controllers(shard_.config());
   if (servers.empty()) return;
   const auto& at = servers[next_server_++ % servers.size()];
   // The voters themselves are asked where the log has them, unless they have exchanged their addresses.
@@ -52,18 +52,19 @@ void quorum::look_for_voters() {
   };
   if (!may_be_another && std::any_of(voters.begin(), voters.end(), is_there)) return;
   if (next_server_ == tries_before_warning && voters.empty()) {
-    home_.log(log_level::warning,
-              fmt::format("no voter of the metadata quorum has answered yet, {}:{} and whoever else "
-                          "controller.quorum.bootstrap.servers names are asked again and again. If this is to be a new "
-                          "cluster, format its first controller: jackdaw storage format --standalone",
-                          at.host, at.port));
+    shard_.log(
+        log_level::warning,
+        fmt::format("no voter of the metadata quorum has answered yet, {}:{} and whoever else "
+                    "controller.quorum.bootstrap.servers names are asked again and again. If this is to be a new "
+                    "cluster, format its first controller: jackdaw storage format --standalone",
+                    at.host, at.port));
   }
   const auto disk = directory_id();
-  raft::message m{home_.node_id(), broker_id{}, raft_->term(), raft::observe_request{{raft_->last_index(), {}}, disk},
+  raft::message m{shard_.node_id(), broker_id{}, raft_->term(), raft::observe_request{{raft_->last_index(), {}}, disk},
                   disk};
-  const auto& here = home_.server().quorum_endpoint;
+  const auto& here = shard_.server().quorum_endpoint;
   const bool is_here = at.host == here.host && at.port == here.port;
-  if (!is_here) home_.env.send_to_peer({broker_id{}, at.host, at.port}, peer_lane::quorum, to_frame(m, peers_.own()));
+  if (!is_here) shard_.env.send_to_peer({broker_id{}, at.host, at.port}, peer_lane::quorum, to_frame(m, peers_.own()));
 }
 
 }  // namespace jackdaw::broker

@@ -13,7 +13,7 @@ node_claims::verdict quorum::judge_sender(const peer_address& from, bool is_auth
   if (from.host.empty()) return verdict::believed;
   const auto leader = raft_->leader();
   const bool follows_another = leader != broker_id{} && leader != from.id && !raft_->is_leader();
-  const auto judged = claims_.judge(from, disk, {raft_->voters(), *home_.image, follows_another}, home_.now.steady);
+  const auto judged = claims_.judge(from, disk, {raft_->voters(), *shard_.image, follows_another}, shard_.now.steady);
   if (judged == verdict::is_double && raft_->is_leader()) tell_double(from);
   if (judged == verdict::is_double || judged == verdict::left_to_leader) return judged;
   peers_.learn(from, is_authenticated);
@@ -23,28 +23,29 @@ node_claims::verdict quorum::judge_sender(const peer_address& from, bool is_auth
 
 // A double hears no leader, and would wait without a word.
 void quorum::tell_double(const peer_address& from) {
-  const int notices = claims_.take_notice(from, home_.now.steady);
+  const int notices = claims_.take_notice(from, shard_.now.steady);
   if (notices == 0) return;
   const auto at = fmt::format("{}:{}", from.host, from.port);
   const auto other = claims_.address_of(from.id);
   if (notices == 1) {
-    home_.log(log_level::warning, fmt::format("the node at {} isn't let in: it has node.id {}, like the one at {}", at,
-                                              from.id.value(), other));
+    shard_.log(log_level::warning, fmt::format("the node at {} isn't let in: it has node.id {}, like the one at {}", at,
+                                               from.id.value(), other));
   }
-  auto m = message_from(home_.server().cluster_id, {home_.node_id(), peers_.own().host, peers_.own().port});
+  auto m = message_from(shard_.server().cluster_id, {shard_.node_id(), peers_.own().host, peers_.own().port});
   m.to_id = from.id;
   m.id_taken_by = other;
   auto to = from;
   to.id = broker_id{};  // the connection of this id leads to the other node
-  home_.env.send_to_peer(to, peer_lane::quorum, protocol::encode_sized(m, peer_message_version));
+  shard_.env.send_to_peer(to, peer_lane::quorum, protocol::encode_sized(m, peer_message_version));
 }
 
 bool quorum::id_is_taken(const std::string& by) {
   if (!raft_ || raft_->leader() != broker_id{} || std::exchange(knows_id_is_taken_, true)) return false;
-  home_.log(log_level::warning,
-            fmt::format("this node isn't let in: the node at {} runs with node.id {}, too. Give each node a node.id of "
-                        "its own, and a new one an empty data directory",
-                        by, home_.node_id().value()));
+  shard_.log(
+      log_level::warning,
+      fmt::format("this node isn't let in: the node at {} runs with node.id {}, too. Give each node a node.id of "
+                  "its own, and a new one an empty data directory",
+                  by, shard_.node_id().value()));
   return true;
 }
 

@@ -17,7 +17,7 @@ namespace jackdaw::broker {
 // Shard 0's thread only. Made and destroyed with the leadership.
 class record_appends final : public proposer {
  public:
-  record_appends(shard_context& zero, quorum& q) : home_(zero), quorum_(q) {}
+  record_appends(shard_context& zero, quorum& q) : shard_(zero), quorum_(q) {}
   ~record_appends();
 
   // `done` runs once, at once or later: when the records are replayed, or with why they can't be: errc::not_leader
@@ -56,7 +56,7 @@ class record_appends final : public proposer {
   std::size_t waiting() const noexcept;
   bool must_wait();
 
-  shard_context& home_;
+  shard_context& shard_;
   quorum& quorum_;
   std::deque<entry> waiting_;    // the next entries
   std::deque<entry> in_flight_;  // positions ascend

@@ -89,9 +89,9 @@ void registry_requests::begin() {
     registry::registry_table table;
   };
   auto w = std::make_shared<work>(work{std::move(running_->calls), state_.schemas().share()});
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       bytes == 0 ? work_class::read : work_class::schemas,
-      [w, r = running_, by = interface_, now = home_.now.wall] {
+      [w, r = running_, by = interface_, now = shard_.now.wall] {
         decide(*by, std::move(w->table), now, w->calls, r->answers, r->changes);
       },
       [this, w, r = running_, alive = std::weak_ptr(alive_)] {

@@ -29,7 +29,8 @@ class registry_requests {
   using answer_function = unique_function<void(registry_answer)>;
 
   // All three outlive this. `log`: null if only requests are answered that change nothing.
-  registry_requests(shard_context& zero, cluster_state& state, proposer* log) : home_(zero), state_(state), log_(log) {}
+  registry_requests(shard_context& zero, cluster_state& state, proposer* log)
+      : shard_(zero), state_(state), log_(log) {}
   registry_requests(const registry_requests&) = delete;
   registry_requests& operator=(const registry_requests&) = delete;
   // Callers that wait get not_controller.
@@ -54,7 +55,7 @@ class registry_requests {
   void decided(const std::shared_ptr<round>& r);
   void end(const std::shared_ptr<round>& r, const result<void>& outcome);
 
-  shard_context& home_;
+  shard_context& shard_;
   cluster_state& state_;
   proposer* log_;
   std::shared_ptr<registry::rest_interface> interface_;  // from the first call on; one round at a time uses it

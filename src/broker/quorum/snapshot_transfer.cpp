@@ -24,9 +24,9 @@ void snapshot_transfer::send(const raft::ready::snapshot_send& piece) {
   };
   auto a = std::make_shared<attempt>(attempt{piece});
   ++on_workers_;
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::quorum,
-      [a, directory = quorum_.directory(), &disk = home_.disk()] {
+      [a, directory = quorum_.directory(), &disk = shard_.disk()] {
         a->outcome = read_snapshot_bytes(disk, directory, a->piece.snapshot.position, a->piece.at_byte, piece_bytes);
       },
       [this, a] {
@@ -34,7 +34,7 @@ void snapshot_transfer::send(const raft::ready::snapshot_send& piece) {
         if (is_wanted && a->outcome) {
           quorum_.send(quorum_.raft()->snapshot_piece(a->piece, std::move(a->outcome->bytes), a->outcome->is_last));
         } else if (is_wanted) {
-          quorum_.raft_->snapshot_refused(a->piece.snapshot.position, home_.now.steady);
+          quorum_.raft_->snapshot_refused(a->piece.snapshot.position, shard_.now.steady);
         }
         ended();
       });
@@ -46,10 +46,10 @@ void snapshot_transfer::remove_old() {
   for (const auto& [id, p] : quorum_.raft()->followers()) {
     if (p.state == raft::progress::mode::snapshot) sent.push_back(p.snapshot.position);
   }
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::removal,
       [sent = std::move(sent), newest = quorum_.raft()->snapshot().position, directory = quorum_.directory(),
-       &disk = home_.disk()] { static_cast<void>(remove_old_snapshots(disk, directory, newest, sent)); },
+       &disk = shard_.disk()] { static_cast<void>(remove_old_snapshots(disk, directory, newest, sent)); },
       [] {});
 }
 
@@ -60,9 +60,9 @@ void snapshot_transfer::take(raft::snapshot_request piece) {
   };
   auto a = std::make_shared<attempt>(attempt{std::move(piece)});
   ++on_workers_;
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::quorum,
-      [a, directory = quorum_.directory(), &disk = home_.disk()] {
+      [a, directory = quorum_.directory(), &disk = shard_.disk()] {
         a->outcome = keep_snapshot_bytes(disk, directory, a->piece.snapshot.position, a->piece.at_byte, a->piece.bytes);
       },
       [this, a] {
@@ -74,13 +74,13 @@ void snapshot_transfer::take(raft::snapshot_request piece) {
 void snapshot_transfer::taken(const raft::snapshot_request& piece, const result<void>& outcome) {
   if (!quorum_.is_open()) return;
   if (!outcome) {
-    home_.log(log_level::error, "a snapshot of the metadata can't be received: " + to_string(outcome.error()));
-    quorum_.raft_->snapshot_refused(piece.snapshot.position, home_.now.steady);
+    shard_.log(log_level::error, "a snapshot of the metadata can't be received: " + to_string(outcome.error()));
+    quorum_.raft_->snapshot_refused(piece.snapshot.position, shard_.now.steady);
   } else if (piece.last) {
     return install(piece.snapshot);
   } else {
     quorum_.raft_->snapshot_piece_written(piece.snapshot.position, piece.at_byte + piece.bytes.size(),
-                                          home_.now.steady);
+                                          shard_.now.steady);
   }
   quorum_.pump();
 }
@@ -93,9 +93,9 @@ void snapshot_transfer::install(const raft::snapshot_info& info) {
   };
   auto a = std::make_shared<attempt>(attempt{info});
   ++on_workers_;
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::quorum,
-      [a, directory = quorum_.directory(), &disk = home_.disk()] {
+      [a, directory = quorum_.directory(), &disk = shard_.disk()] {
         a->outcome = finish_snapshot(disk, directory, a->info.position);
       },
       [this, a] {
@@ -104,8 +104,8 @@ void snapshot_transfer::install(const raft::snapshot_info& info) {
           quorum_.installed(std::move(*a->outcome));
           remove_old();
         } else {
-          home_.log(log_level::error, "a snapshot of the metadata can't be used: " + to_string(a->outcome.error()));
-          quorum_.raft_->snapshot_refused(a->info.position, home_.now.steady);
+          shard_.log(log_level::error, "a snapshot of the metadata can't be used: " + to_string(a->outcome.error()));
+          quorum_.raft_->snapshot_refused(a->info.position, shard_.now.steady);
           quorum_.pump();
         }
         ended();

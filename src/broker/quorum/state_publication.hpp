@@ -16,7 +16,7 @@ namespace jackdaw::broker {
 class state_publication {
  public:
   state_publication(shard_context& zero, cluster_state::publish_function to_shards)
-      : home_(zero), to_shards_(std::move(to_shards)) {}
+      : shard_(zero), to_shards_(std::move(to_shards)) {}
 
   // The change, and those behind it, wait while the logs are compared. `applied` is called when every shard has it.
   void publish(cluster_state& state, cluster_state::delta_ptr change, unique_function<void()> applied);
@@ -24,7 +24,7 @@ class state_publication {
  private:
   void tell(const storage::reconciliation& outcome) const;
 
-  shard_context& home_;
+  shard_context& shard_;
   cluster_state::publish_function to_shards_;
   bool are_logs_compared_ = false;  // or a worker does it
   bool is_comparing_ = false;

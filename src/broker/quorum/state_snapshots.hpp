@@ -14,8 +14,8 @@ namespace jackdaw::broker {
 // Shard 0's thread only.
 class state_snapshots {
  public:
-  state_snapshots(shard_context& zero, quorum& q, cluster_state& state) : home_(zero), quorum_(q), state_(state) {}
-  ~state_snapshots() { home_.timers.cancel(timer_); }
+  state_snapshots(shard_context& zero, quorum& q, cluster_state& state) : shard_(zero), quorum_(q), state_(state) {}
+  ~state_snapshots() { shard_.timers.cancel(timer_); }
 
   // More entries are committed and applied: by their bytes a snapshot is due at once, by time when they have waited for
   // so long.
@@ -27,7 +27,7 @@ class state_snapshots {
   void take();
   void ended(raft_index last, const result<std::uint64_t>& outcome);
 
-  shard_context& home_;
+  shard_context& shard_;
   quorum& quorum_;
   cluster_state& state_;
   std::uint64_t last_bytes_ = 0;

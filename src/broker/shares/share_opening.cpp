@@ -43,8 +43,8 @@ void share_partitions::find_start(const share_key& key, leader_epoch epoch, shar
     result<std::optional<log::timestamp_and_offset>> outcome = std::optional<log::timestamp_and_offset>{};
   };
   auto s =
-      std::make_shared<search>(search{p->log->find_timestamp(subtract_ms(home_.now.wall, config.start.age_ms), end)});
-  home_.env.run_on_worker(
+      std::make_shared<search>(search{p->log->find_timestamp(subtract_ms(shard_.now.wall, config.start.age_ms), end)});
+  shard_.env.run_on_worker(
       work_class::read, [s] { s->outcome = s->lookup.run(); },
       [this, s, key, epoch, state = std::move(state)]() mutable {
         if (!s->outcome) return opened(key, {error_code::kafka_storage_error, s->outcome.error().detail});

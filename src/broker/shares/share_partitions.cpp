@@ -32,8 +32,8 @@ bool ends_it(error_code code) {
 
 share_config share_partitions::config_of(const std::string& group) {
   if (const auto known = configs_.find(group); known != configs_.end()) return known->second;
-  auto layers = layers_for_broker(*home_.image, home_.config());
-  layers.resource = &home_.image->configs(metadata::config_resource::group, group);
+  auto layers = layers_for_broker(*shard_.image, shard_.config());
+  layers.resource = &shard_.image->configs(metadata::config_resource::group, group);
   if (configs_.size() == configs_max) configs_.clear();  // clients may name any group
   return configs_.emplace(group, effective_share_config(layers)).first->second;
 }
@@ -61,8 +61,8 @@ share_partitions::led_share* share_partitions::find(const share_key& key) {
 void share_partitions::drop(share_map::iterator at, const partition_problem& why) {
   const auto gone = std::move(at->second);
   open_.erase(at);
-  home_.timers.cancel(gone->locks);
-  home_.timers.cancel(gone->again);
+  shard_.timers.cancel(gone->locks);
+  shard_.timers.cancel(gone->again);
   to_wake_.insert(gone->watchers.begin(), gone->watchers.end());
   for (auto* waiting : {&gone->sent, &gone->unsent}) {
     for (auto& done : *waiting) to_answer_.emplace_back(std::move(done), why);
@@ -99,9 +99,9 @@ void share_partitions::acknowledge(const share_key& key, std::string_view member
                  "The group doesn't let its members renew locks (share.renew.acknowledge.enable)."});
   }
   const auto limits = limits_of(config);
-  s->core.on_time(home_.now.steady, limits);
+  s->core.on_time(shard_.now.steady, limits);
   const bool is_theirs = s->core.has_acquired(member_id, all);
-  if (is_theirs) s->core.acknowledge(all, limits, home_.now.steady);
+  if (is_theirs) s->core.acknowledge(all, limits, shard_.now.steady);
   if (is_theirs && s->core.has_changes()) {
     s->unsent.push_back(std::move(done));
     changed(key, *s);
@@ -125,7 +125,7 @@ void share_partitions::locks_over(const share_key& key) {
   auto* s = find(key);
   if (s == nullptr) return;
   s->locks = {};
-  s->core.on_time(home_.now.steady, limits_of(config_of(key.group)));
+  s->core.on_time(shard_.now.steady, limits_of(config_of(key.group)));
   changed(key, *s);
 }
 
@@ -138,8 +138,8 @@ void share_partitions::changed(const share_key& key, led_share& s) {
   }
   const auto next = s.core.next_deadline();
   if (next != time_point::max() && (s.locks == timer_queue::handle{} || next < s.locks.when)) {
-    home_.timers.cancel(s.locks);
-    s.locks = home_.timers.schedule(next, [this, key] { locks_over(key); });
+    shard_.timers.cancel(s.locks);
+    s.locks = shard_.timers.schedule(next, [this, key] { locks_over(key); });
   }
   for (const auto& d : s.core.take_dead()) {
     ++s.burials;
@@ -232,7 +232,7 @@ void share_partitions::written(const std::vector<std::pair<share_key, std::uint6
       s.core.changes_lost();
       s.unsent.insert(s.unsent.begin(), std::make_move_iterator(s.sent.begin()), std::make_move_iterator(s.sent.end()));
       s.sent.clear();
-      s.again = home_.timers.schedule(home_.now.steady + try_to_write_after, [this, key = key] {
+      s.again = shard_.timers.schedule(shard_.now.steady + try_to_write_after, [this, key = key] {
         const auto there = open_.find(key);
         if (there == open_.end()) return;
         there->second->again = {};

@@ -50,8 +50,8 @@ using share_fetch_job_ptr = std::unique_ptr<share_fetch_job>;
 // Used on one shard's thread only.
 class share_partitions {
  public:
-  share_partitions(shard_context& home, partition_store& store, share_outside& outside)
-      : home_(home), store_(store), outside_(outside) {}
+  share_partitions(shard_context& shard, partition_store& store, share_outside& outside)
+      : shard_(shard), store_(store), outside_(outside) {}
 
   void fetch(share_fetch_job_ptr job);
   void unwatch(fetch_key watcher);
@@ -112,7 +112,7 @@ class share_partitions {
   void acquire(reading& r);
   void finish(share_fetch_job_ptr job);
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_store& store_;
   share_outside& outside_;
   share_map open_;

@@ -64,7 +64,7 @@ void share_partitions::read(share_fetch_job_ptr job) {
     s->readers.insert(job->who->session);
     item.share_number = s->number;
     const auto& log = *store_.find_open(item.partition)->log;
-    s->core.on_time(home_.now.steady, limits);
+    s->core.on_time(shard_.now.steady, limits);
     s->core.log_starts_at(log.log_start_offset());
     changed(key, *s);
     const auto at = s->core.next_offset(limits);
@@ -92,7 +92,7 @@ void share_partitions::read(share_fetch_job_ptr job) {
 
 void share_partitions::list(std::shared_ptr<reading> r) {
   if (r->list(false)) return acquire(*r);
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::read, [r] { r->list(true); }, [this, r] { acquire(*r); });
 }
 
@@ -143,7 +143,7 @@ void share_partitions::acquire(reading& r) {
     std::vector<log_batch> batches;
     for (const auto& b : **r.batches[i]) batches.push_back(b.batch);
     const share_take take{job.who, from.target.fetch_offset, left, job.is_strict};
-    item.acquired = s->core.acquire(batches, take, limits, home_.now.steady);
+    item.acquired = s->core.acquire(batches, take, limits, shard_.now.steady);
     changed(key, *s);
     for (const auto& a : item.acquired) left -= a.last - a.first + 1;
     if (!item.acquired.empty()) item.records = slice_of(from.records, **r.batches[i], item.acquired);
@@ -151,7 +151,7 @@ void share_partitions::acquire(reading& r) {
   }
   if (left < job.max_records || has_failed || !is_moving) return finish(std::move(r.job));
   // Posted, not called: there may be very many such batches.
-  home_.env.post(home_.id(), [this, job = std::move(r.job)](shard&) mutable { read(std::move(job)); });
+  shard_.env.post(shard_.id(), [this, job = std::move(r.job)](broker::shard&) mutable { read(std::move(job)); });
 }
 
 // A fetch that found no records is told when some are released.

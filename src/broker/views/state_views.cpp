@@ -63,9 +63,9 @@ void state_views::look(const partition_key& key, bool all_until_now, unique_func
   auto v = found != views_.end() ? found->second : begin(key);
   if (v != nullptr && !v->is_busy && !is_current(*v)) v = begin_anew(v);
   if (v == nullptr) return then();
-  v->looked_at = home_.now.steady;
+  v->looked_at = shard_.now.steady;
   if (!all_until_now && v->told > 0 && is_current(*v)) return then();
-  v->waiting.push_back({asked_ + 1, home_.now.steady + waits_at_most, std::move(then)});
+  v->waiting.push_back({asked_ + 1, shard_.now.steady + waits_at_most, std::move(then)});
   ask();
 }
 
@@ -91,7 +91,7 @@ void state_views::read(read_job_ptr job) {
 
 // A view is also in use while a client waits for new records.
 bool state_views::is_in_use(const view& v) const {
-  if (!v.waiting.empty() || home_.now.steady < v.looked_at + follows_for) return true;
+  if (!v.waiting.empty() || shard_.now.steady < v.looked_at + follows_for) return true;
   const auto* p = partitions_.find_open(v.key);
   return p != nullptr &&
          std::any_of(p->watchers.begin(), p->watchers.end(), [](const auto& w) { return !w.is_replica; });
@@ -112,7 +112,7 @@ void state_views::release(view& v, std::uint64_t up_to, time_point now) {
 
 void state_views::stop() {
   is_stopped_ = true;
-  for (auto& [key, v] : std::exchange(views_, {})) release(*v, whatever_comes, home_.now.steady);
+  for (auto& [key, v] : std::exchange(views_, {})) release(*v, whatever_comes, shard_.now.steady);
   newest_ = {};
 }
 
@@ -120,13 +120,13 @@ void state_views::stop() {
 
 state_views::view_ptr state_views::begin(const partition_key& key) {
   const auto topic = topics_.find(key.topic_id);
-  const auto* known = home_.image->find_topic(key.topic_id);
+  const auto* known = shard_.image->find_topic(key.topic_id);
   if (is_stopped_ || topic == topics_.end() || known == nullptr || !known->has(key.partition)) return nullptr;
   auto v = std::make_shared<view>(key, topic->second, known->partition_count());
   views_.emplace(key, v);
   // Posted, because the caller has yet to add its reader to `waiting`.
-  home_.env.post(home_.id(), [this, v](shard&) { open(v); });
-  if (!std::exchange(is_ticking_, true)) home_.timers.schedule(home_.now.steady + looks_every, [this] { tick(); });
+  shard_.env.post(shard_.id(), [this, v](broker::shard&) { open(v); });
+  if (!std::exchange(is_ticking_, true)) shard_.timers.schedule(shard_.now.steady + looks_every, [this] { tick(); });
   return v;
 }
 
@@ -158,12 +158,12 @@ void state_views::read_log(const view_ptr& v, offset from) {
     }
     auto piece = std::make_shared<file_slice>(read.records);
     auto found = std::make_shared<read_batches>();
-    home_.env.run_on_worker(
+    shard_.env.run_on_worker(
         work_class::read, [v, piece, found, from] { *found = read_into(*v->content, *piece, from); },
         [this, v, found, from] {
           if (!found->outcome) {
-            home_.log(log_level::error, fmt::format("partition {} of {} can't be read: {}", v->key.partition.value(),
-                                                    v->content->topic(), to_string(found->outcome.error())));
+            shard_.log(log_level::error, fmt::format("partition {} of {} can't be read: {}", v->key.partition.value(),
+                                                     v->content->topic(), to_string(found->outcome.error())));
           }
           if (!found->outcome || found->next <= from) return give_up(v);
           v->position = std::max(v->position, found->position);
@@ -177,7 +177,7 @@ void state_views::read_log(const view_ptr& v, offset from) {
 void state_views::give_up(const view_ptr& v) {
   const auto found = views_.find(v->key);
   if (found != views_.end() && found->second == v) views_.erase(found);
-  release(*v, whatever_comes, home_.now.steady);
+  release(*v, whatever_comes, shard_.now.steady);
 }
 
 // In another epoch another broker may have written to the partition, and may lead it. Readers that wait for the old
@@ -191,7 +191,7 @@ state_views::view_ptr state_views::begin_anew(const view_ptr& v) {
     next->looked_at = v->looked_at;
     next->waiting = std::move(v->waiting);
   } else {
-    release(*v, whatever_comes, home_.now.steady);
+    release(*v, whatever_comes, shard_.now.steady);
   }
   return next;
 }
@@ -232,7 +232,7 @@ void state_views::learn(state_report report) {
 }
 
 void state_views::go_on(const view_ptr& v) {
-  const auto* topic = home_.image->find_topic(v->key.topic_id);
+  const auto* topic = shard_.image->find_topic(v->key.topic_id);
   if (v->is_busy || is_stopped_) return;
   if (!is_current(*v) || topic == nullptr) {
     begin_anew(v);
@@ -244,24 +244,24 @@ void state_views::go_on(const view_ptr& v) {
   if (v->content->is_concerned(v->changed, topic->partition_count())) return compare(v);
   v->changed = {};
   v->told = v->seen;
-  release(*v, v->told, home_.now.steady);
+  release(*v, v->told, shard_.now.steady);
 }
 
 // A few changed groups are compared here. All groups may be very many, and schemas large, so a worker thread compares
 // them.
 void state_views::compare(const view_ptr& v) {
-  const auto partitions = home_.image->find_topic(v->key.topic_id)->partition_count();
+  const auto partitions = shard_.image->find_topic(v->key.topic_id)->partition_count();
   auto changed = std::exchange(v->changed, {});
   v->position = newest_.image->position().index;
-  if (auto little = v->content->missing_little(newest_, changed, partitions, home_.now.wall)) {
+  if (auto little = v->content->missing_little(newest_, changed, partitions, shard_.now.wall)) {
     std::move(little->begin(), little->end(), std::back_inserter(v->to_write));
     return go_on(v);
   }
   v->is_busy = true;
   auto missing = std::make_shared<std::vector<state_change>>();
-  home_.env.run_on_worker(
+  shard_.env.run_on_worker(
       work_class::read,
-      [v, newest = newest_, changed = std::move(changed), missing, partitions, now = home_.now.wall] {
+      [v, newest = newest_, changed = std::move(changed), missing, partitions, now = shard_.now.wall] {
         *missing = v->content->missing(newest, changed, partitions, now);
       },
       [this, v, missing] {
@@ -273,7 +273,7 @@ void state_views::compare(const view_ptr& v) {
 
 void state_views::write(const view_ptr& v) {
   v->is_busy = true;
-  auto batch = make_batch(v->to_write, v->records_max, v->position, home_.now.wall);
+  auto batch = make_batch(v->to_write, v->records_max, v->position, shard_.now.wall);
   auto job = std::make_unique<append_job>();
   job->frame = std::move(batch.bytes);
   job->wait_for_all = true;
@@ -302,8 +302,9 @@ void state_views::written(const view_ptr& v, std::size_t count, error_code outco
     // The keys of `_schemas` are JSON that names subject and version; those of the other topics are binary.
     const std::string key =
         topic == registry::schemas_topic ? fmt::format(" {}", as_text(v->to_write.front().key)) : "";
-    home_.log(log_level::warning,
-              fmt::format("the record{} of {} is larger than the topic's max.message.bytes, and left out", key, topic));
+    shard_.log(
+        log_level::warning,
+        fmt::format("the record{} of {} is larger than the topic's max.message.bytes, and left out", key, topic));
   }
   // The batch is in the log, but some replica hasn't got it yet.
   const bool is_late = outcome == error_code::request_timed_out;
@@ -322,7 +323,7 @@ void state_views::written(const view_ptr& v, std::size_t count, error_code outco
 
 // There may be very many batches, so the shard's other messages have their turn between them.
 void state_views::go_on_later(const view_ptr& v) {
-  home_.env.post(home_.id(), [this, v](shard&) { go_on(v); });
+  shard_.env.post(shard_.id(), [this, v](broker::shard&) { go_on(v); });
 }
 
 // ---- time
@@ -331,7 +332,7 @@ void state_views::tick() {
   is_ticking_ = false;
   const auto all = views_;
   for (const auto& [key, v] : all) {
-    release(*v, 0, home_.now.steady);
+    release(*v, 0, shard_.now.steady);
     if (!v->is_busy && !is_in_use(*v)) give_up(v);
   }
   if (is_stopped_) return;
@@ -340,7 +341,7 @@ void state_views::tick() {
     return reporter_.leave();
   }
   is_ticking_ = true;
-  home_.timers.schedule(home_.now.steady + looks_every, [this] { tick(); });
+  shard_.timers.schedule(shard_.now.steady + looks_every, [this] { tick(); });
   ask();
 }
 

@@ -47,8 +47,8 @@ class state_views {
   // Above the time after which clients that read from followers ask the leader again.
   static constexpr duration follows_for = std::chrono::minutes(10);
 
-  state_views(shard_context& home, partition_store& partitions, state_reporter& reporter)
-      : home_(home), partitions_(partitions), reporter_(reporter) {}
+  state_views(shard_context& shard, partition_store& partitions, state_reporter& reporter)
+      : shard_(shard), partitions_(partitions), reporter_(reporter) {}
 
   // A new image: finds the internal topics in it.
   void apply(const metadata::image& image);
@@ -87,7 +87,7 @@ class state_views {
   bool is_in_use(const view& v) const;
   void tick();
 
-  shard_context& home_;
+  shard_context& shard_;
   partition_store& partitions_;
   state_reporter& reporter_;
   std::map<uuid, std::string_view> topics_;  // by their names
