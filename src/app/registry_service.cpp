@@ -18,7 +18,7 @@ namespace {
 
 using protocol::call_schema_registry_response;
 
-constexpr shard_id shard_zero{0};
+constexpr shard_id control_shard_id{0};
 
 http::response refusal(int status, int code, std::string_view why) {
   auto r = http::error_response(code, why);
@@ -60,10 +60,10 @@ http::handler registry_service::answers() {
 void registry_service::ask(const call_ptr& c) {
   auto* node = node_.load();
   if (node == nullptr) return c->respond(refusal(503, 50303, "This node doesn't serve clients now: /readyz says why"));
-  host_.run_at(shard_zero, [this, node, c] {
+  host_.run_at(control_shard_id, [this, node, c] {
     const auto message = c->inquiry.message_of(c->asked);
     auto take = [this, c](const broker::reply& came) { answered(c, came); };
-    node->at(shard_zero).ask(c->who, 0, protocol::message_ref::of(message), std::move(take), net::system_now());
+    node->at(control_shard_id).ask(c->who, 0, protocol::message_ref::of(message), std::move(take), net::system_now());
   });
 }
 

@@ -18,7 +18,7 @@
 
 namespace jackdaw::broker {
 
-inline constexpr shard_id shard_zero{0};
+inline constexpr shard_id control_shard_id{0};
 
 // Where the active controller is, as far as this node knows.
 struct controller_location {

@@ -18,9 +18,9 @@ void denials::tell(const caller& who, metadata::acl_operation what, metadata::re
   name = shown_name(name);
   const auto key = fmt::format("{} {} {} {}", who.name, operation, type, name);
   const bool is_new = told_.add(who.name, key);
-  if (is_new && shard_.id() != shard_zero) {
+  if (is_new && shard_.id() != control_shard_id) {
     // Shard 0 writes and counts it, so that a caller with connections on several shards gets one line.
-    return shard_.env.post(shard_zero, [who, what, on, name = std::string(name)](broker::shard& s) {
+    return shard_.env.post(control_shard_id, [who, what, on, name = std::string(name)](broker::shard& s) {
       s.state().denials.tell(who, what, on, name);
     });
   }

@@ -194,15 +194,15 @@ void forwarding::settle(number n, passed p, raft_index changed) {
   }
   away_.emplace(n, std::move(p));
   if (!waits) return finish(n);
-  shard_.env.post(shard_zero,
-                  [this, n, changed, alive = std::weak_ptr(alive_), to = shard_.id()](broker::shard& s) mutable {
-                    auto& zero = s.state();
-                    zero.metadata->when_published(changed, [this, n, alive = std::move(alive), to, &zero]() mutable {
-                      zero.env.post(to, [this, n, alive = std::move(alive)](broker::shard&) {
-                        if (!alive.expired()) finish(n);
-                      });
-                    });
-                  });
+  shard_.env.post(control_shard_id, [this, n, changed, alive = std::weak_ptr(alive_),
+                                     to = shard_.id()](broker::shard& s) mutable {
+    auto& control_shard = s.state();
+    control_shard.metadata->when_published(changed, [this, n, alive = std::move(alive), to, &control_shard]() mutable {
+      control_shard.env.post(to, [this, n, alive = std::move(alive)](broker::shard&) {
+        if (!alive.expired()) finish(n);
+      });
+    });
+  });
 }
 
 void forwarding::finish(number n) {

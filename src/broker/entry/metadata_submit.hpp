@@ -13,7 +13,7 @@ class shard_state;
 // them (at once when there are none), or with an error when they can't be: errc::not_leader, errc::closed, errc::io.
 void submit_metadata(shard_state& shard, decide_function decide, unique_function<void(result<void>)> done);
 // The same; `prepare` runs on shard 0's thread before anything is decided.
-void submit_metadata(shard_state& shard, unique_function<void(shard_state& zero)> prepare, decide_function decide,
-                     unique_function<void(result<void>)> done);
+void submit_metadata(shard_state& shard, unique_function<void(shard_state& control_shard)> prepare,
+                     decide_function decide, unique_function<void(result<void>)> done);
 
 }  // namespace jackdaw::broker

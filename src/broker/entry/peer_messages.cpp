@@ -56,34 +56,35 @@ void take_peer_message(shard_state& shard, const caller& by, const buffer& frame
   auto from = address_in(*m);
   std::vector<std::byte> payload(m->payload.begin(), m->payload.end());
   const bool is_authenticated = !by.proof.empty() && !m->is_stranger;
-  shard.env.post(shard_zero, [from = std::move(from), is_authenticated, clock = timestamp_ms{m->wall_clock_ms},
-                              asked = m->do_you_reach, reached = m->i_reach, missed = m->i_miss,
-                              taken_by = std::string(m->id_taken_by), payload = std::move(payload)](broker::shard& s) {
-    auto* member = s.state().metadata.get();
-    if (member == nullptr) return;
-    if (!taken_by.empty()) return member->id_is_taken(taken_by);
-    // An older program sends no time. A node that is elected by this message knows the time then.
-    if (clock.value != 0) member->heard_clock(from.id, clock);
-    member->on_peer_message(from, is_authenticated, payload);
-    if (asked != broker_id{}) member->silence().asked(from.id, asked);
-    if (reached != broker_id{}) member->silence().witness_reaches(reached);
-    if (missed != broker_id{}) member->silence().witness_misses(missed);
-  });
+  shard.env.post(control_shard_id,
+                 [from = std::move(from), is_authenticated, clock = timestamp_ms{m->wall_clock_ms},
+                  asked = m->do_you_reach, reached = m->i_reach, missed = m->i_miss,
+                  taken_by = std::string(m->id_taken_by), payload = std::move(payload)](broker::shard& s) {
+                   auto* member = s.state().metadata.get();
+                   if (member == nullptr) return;
+                   if (!taken_by.empty()) return member->id_is_taken(taken_by);
+                   // An older program sends no time. A node that is elected by this message knows the time then.
+                   if (clock.value != 0) member->heard_clock(from.id, clock);
+                   member->on_peer_message(from, is_authenticated, payload);
+                   if (asked != broker_id{}) member->silence().asked(from.id, asked);
+                   if (reached != broker_id{}) member->silence().witness_reaches(reached);
+                   if (missed != broker_id{}) member->silence().witness_misses(missed);
+                 });
 }
 
-void greet_others(shard_state& zero) {
-  const auto& member = *zero.metadata;
+void greet_others(shard_state& control_shard) {
+  const auto& member = *control_shard.metadata;
   std::set<broker_id> others;
   for (const auto& v : member.controllers()) others.insert(v.id);
-  for (const auto& [id, b] : zero.image->brokers()) others.insert(id);
-  others.erase(zero.node_id());
+  for (const auto& [id, b] : control_shard.image->brokers()) others.insert(id);
+  others.erase(control_shard.node_id());
   for (const auto id : others) {
     const auto at = member.address_of(id);
     if (!at || at->host.empty()) continue;
-    auto greeting = message_from(zero.server().cluster_id, member.own_address_for(id));
-    greeting.wall_clock_ms = zero.now.wall.value;
+    auto greeting = message_from(control_shard.server().cluster_id, member.own_address_for(id));
+    greeting.wall_clock_ms = control_shard.now.wall.value;
     greeting.to_id = id;
-    zero.env.send_to_peer(*at, peer_lane::quorum, protocol::encode_sized(greeting, peer_message_version));
+    control_shard.env.send_to_peer(*at, peer_lane::quorum, protocol::encode_sized(greeting, peer_message_version));
   }
 }
 

@@ -14,6 +14,6 @@ void take_peer_message(shard_state& shard, const caller& by, const buffer& frame
 
 // Sends a greeting to every other node; on shard 0. So there is a connection between any two nodes, whose end tells
 // each at once of the other's death, whichever node leads the quorum.
-void greet_others(shard_state& zero);
+void greet_others(shard_state& control_shard);
 
 }  // namespace jackdaw::broker

@@ -14,9 +14,9 @@ constexpr std::chrono::seconds counted_every{10};
 }  // namespace
 
 void refused_logins::tell(const refused_login& login) {
-  if (shard_.id() != shard_zero) {
+  if (shard_.id() != control_shard_id) {
     // Shard 0 writes it, so that a client whose next connection is on another shard gets one line.
-    return shard_.env.post(shard_zero,
+    return shard_.env.post(control_shard_id,
                            [listener = std::string(login.listener), mechanism = std::string(login.mechanism),
                             peer = std::string(login.peer), whom = std::string(shown_name(login.whom)),
                             reason = std::string(login.reason)](broker::shard& s) {

@@ -57,7 +57,7 @@ void ask_coordinator(request_ptr r, Ask ask, Reply reply) {
     give_reply(std::move(it), answer_it, answer);
   };
   if (r->is_refused()) return nobody(std::move(r), reply);
-  if (shard.id() == shard_zero) {
+  if (shard.id() == control_shard_id) {
     auto* groups = shard.groups();
     if (groups == nullptr || !groups->takes_requests()) return nobody(std::move(r), reply);
     auto& asked = *r;
@@ -65,19 +65,19 @@ void ask_coordinator(request_ptr r, Ask ask, Reply reply) {
       answer_by(std::move(r), reply, answer);
     });
   }
-  shard.env.post(shard_zero, [r = std::move(r), ask = std::move(ask), reply = std::move(reply),
-                              to = shard.id()](broker::shard& s) mutable {
-    auto& zero = s.state();
-    auto* groups = zero.groups();
+  shard.env.post(control_shard_id, [r = std::move(r), ask = std::move(ask), reply = std::move(reply),
+                                    to = shard.id()](broker::shard& s) mutable {
+    auto& control_shard = s.state();
+    auto* groups = control_shard.groups();
     if (groups == nullptr || !groups->takes_requests()) {
-      return zero.env.post(
+      return control_shard.env.post(
           to, [r = std::move(r), reply = std::move(reply)](broker::shard&) mutable { nobody(std::move(r), reply); });
     }
     auto& asked = *r;
-    zero.work.begins(asked.api().name, zero.env.read_clock());
-    ask(*groups, asked, [&zero, to, r = std::move(r), reply = std::move(reply)](Answer answer) mutable {
-      zero.env.post(to, [r = std::move(r), reply = std::move(reply), answer = std::move(answer)](
-                            broker::shard&) mutable { answer_by(std::move(r), reply, answer); });
+    control_shard.work.begins(asked.api().name, control_shard.env.read_clock());
+    ask(*groups, asked, [&control_shard, to, r = std::move(r), reply = std::move(reply)](Answer answer) mutable {
+      control_shard.env.post(to, [r = std::move(r), reply = std::move(reply), answer = std::move(answer)](
+                                     broker::shard&) mutable { answer_by(std::move(r), reply, answer); });
     });
   });
 }

@@ -71,21 +71,22 @@ void answer_controllers(request_ptr r, protocol::describe_cluster_response answe
                           });
     return;
   }
-  shard.env.post(shard_zero, [r = std::move(r), answer = std::move(answer), to = shard.id()](broker::shard& s) mutable {
-    auto& zero = s.state();
-    auto voters = zero.metadata->controllers();
-    zero.env.post(to,
-                  [r = std::move(r), answer = std::move(answer), voters = std::move(voters)](broker::shard&) mutable {
-                    answer.controller_id = r->home().controller.id;
-                    for (const auto& v : voters) {
-                      auto& row = answer.brokers.emplace_back();
-                      row.broker_id = v.id;
-                      row.host = v.host;
-                      row.port = v.port;
-                    }
-                    r->respond(answer);
-                  });
-  });
+  shard.env.post(
+      control_shard_id, [r = std::move(r), answer = std::move(answer), to = shard.id()](broker::shard& s) mutable {
+        auto& control_shard = s.state();
+        auto voters = control_shard.metadata->controllers();
+        control_shard.env.post(
+            to, [r = std::move(r), answer = std::move(answer), voters = std::move(voters)](broker::shard&) mutable {
+              answer.controller_id = r->home().controller.id;
+              for (const auto& v : voters) {
+                auto& row = answer.brokers.emplace_back();
+                row.broker_id = v.id;
+                row.host = v.host;
+                row.port = v.port;
+              }
+              r->respond(answer);
+            });
+      });
 }
 
 }  // namespace

@@ -33,8 +33,8 @@ template <class Request, class Reply, std::int16_t strict_since>
 struct mutating_change : change<Request, Reply> {
   std::optional<mutation_budget> budget;
 
-  void prepare(shard_state& zero) {
-    budget = zero.quotas.mutations_of(user, this->r->client_id(), this->r->version() >= strict_since);
+  void prepare(shard_state& control_shard) {
+    budget = control_shard.quotas.mutations_of(user, this->r->client_id(), this->r->version() >= strict_since);
   }
   controller::mutation_quota* quota() noexcept { return budget ? &*budget : nullptr; }
   // Runs at home, after the decision.
@@ -97,7 +97,7 @@ void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
   if (raw->r->is_refused()) return finish(fail(errc::not_leader, "no active controller answered; try again"));
   if constexpr (with_quota<Change>) raw->user = raw->r->from().who.name;
   submit_metadata(
-      shard, [raw](shard_state& zero) { raw->prepare(zero); },
+      shard, [raw](shard_state& control_shard) { raw->prepare(control_shard); },
       [raw, decide](const metadata::image& image, random_source& random) {
         auto decided = decide(*raw, image, random);
         raw->reply = std::move(decided.reply);

@@ -197,13 +197,14 @@ void handle_describe_delegation_token(request_ptr r) {
   r->respond(message);
 }
 
-void remove_expired_tokens(shard_state& zero) {
-  if (!zero.controller.is_here || zero.image->tokens().empty() || !zero.metadata->clock().may_expire(zero.now)) return;
+void remove_expired_tokens(shard_state& control_shard) {
+  if (!control_shard.controller.is_here || control_shard.image->tokens().empty() ||
+      !control_shard.metadata->clock().may_expire(control_shard.now))
+    return;
   submit_metadata(
-      zero,
-      [now = zero.metadata->clock().read(zero.now).wall](const metadata::image& image, random_source&) {
-        return controller::records_of_expired_tokens(image, now);
-      },
+      control_shard,
+      [now = control_shard.metadata->clock().read(control_shard.now).wall](
+          const metadata::image& image, random_source&) { return controller::records_of_expired_tokens(image, now); },
       [](const result<void>&) {});  // the next round removes the tokens that this one couldn't
 }
 

@@ -6,6 +6,6 @@
 namespace jackdaw::broker {
 
 // Runs on shard 0 of the active controller: removes expired tokens.
-void remove_expired_tokens(shard_state& zero);
+void remove_expired_tokens(shard_state& control_shard);
 
 }  // namespace jackdaw::broker

@@ -47,19 +47,19 @@ quorum_state::member describe(const raft::voter& who, const raft::progress& p, t
   return {who, p.match.value(), p.voter, age(p.heard, now), age(p.caught_up, now)};
 }
 
-quorum_state read_quorum(const shard_state& zero) {
+quorum_state read_quorum(const shard_state& control_shard) {
   quorum_state q;
-  const auto* raft = zero.metadata ? zero.metadata->raft() : nullptr;
+  const auto* raft = control_shard.metadata ? control_shard.metadata->raft() : nullptr;
   if (raft == nullptr) return q;
   q.is_leader = raft->is_leader();
   q.leader = raft->leader();
   q.term = raft->term().value();
   // Kafka counts from offset 0, raft's index from 1: "the end" is the same number.
   q.high_watermark = raft->commit_index().value();
-  const auto now = zero.now.steady;
-  for (const auto& voter : zero.metadata->controllers()) {
+  const auto now = control_shard.now.steady;
+  for (const auto& voter : control_shard.metadata->controllers()) {
     const auto follower = raft->followers().find(voter.id);
-    if (voter.id == zero.node_id()) {
+    if (voter.id == control_shard.node_id()) {
       q.members.push_back({voter, raft->last_index().value(), true, duration{}, duration{}});
     } else if (follower != raft->followers().end() && follower->second.voter) {
       q.members.push_back(describe(voter, follower->second, now));
@@ -148,9 +148,9 @@ void handle_describe_quorum(request_ptr r) {
   if (!r->decode(asked)) return;
   if (!is_about_metadata(asked)) return refuse(*r, asked);
   auto& shard = r->home();
-  shard.env.post(shard_id{0}, [r = std::move(r), to = shard.id()](shard& zero) mutable {
-    auto q = read_quorum(zero.state());
-    zero.state().env.post(to, [r = std::move(r), q = std::move(q)](broker::shard&) mutable {
+  shard.env.post(shard_id{0}, [r = std::move(r), to = shard.id()](shard& control_shard) mutable {
+    auto q = read_quorum(control_shard.state());
+    control_shard.state().env.post(to, [r = std::move(r), q = std::move(q)](broker::shard&) mutable {
       if (!q.is_leader && r->can_go_back()) return request::go_back(std::move(r));
       answer(*r, q);
     });

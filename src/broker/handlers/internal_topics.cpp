@@ -23,10 +23,10 @@ using coordinator::state_topic;
 internal_topics::internal_topics(shard_state& shard) : views(shard, shard.partitions, *this), shard_(shard) {}
 
 void internal_topics::ask(unique_function<void(state_report)> done) {
-  shard_.env.post(shard_zero, [done = std::move(done), to = shard_.id()](broker::shard& s) mutable {
-    auto& zero = s.state();
-    JD_ASSERT(zero.metadata != nullptr, to.value());
-    auto& state = zero.metadata->state();
+  shard_.env.post(control_shard_id, [done = std::move(done), to = shard_.id()](broker::shard& s) mutable {
+    auto& control_shard = s.state();
+    JD_ASSERT(control_shard.metadata != nullptr, to.value());
+    auto& state = control_shard.metadata->state();
     state_report report;
     report.changed = state.take_changed(to);
     report.image = state.committed();
@@ -34,13 +34,13 @@ void internal_topics::ask(unique_function<void(state_report)> done) {
       report.state = std::make_shared<const coordinator::group_table>(state.groups().share());
     if (report.changed.are_all || !report.changed.schemas.empty())
       report.schemas = std::make_shared<const registry::registry_table>(state.schemas().share());
-    zero.env.post(
+    control_shard.env.post(
         to, [done = std::move(done), report = std::move(report)](broker::shard&) mutable { done(std::move(report)); });
   });
 }
 
 void internal_topics::leave() {
-  shard_.env.post(shard_zero, [who = shard_.id()](broker::shard& s) {
+  shard_.env.post(control_shard_id, [who = shard_.id()](broker::shard& s) {
     if (s.state().metadata) s.state().metadata->state().leave(who);
   });
 }
@@ -136,15 +136,15 @@ void with_internal_topics(request_ptr r, const std::optional<std::vector<std::st
   if (!always) look_for(registry::schemas_topic);
   if (missing.empty()) return next(std::move(r));
   if (always) return make_for(std::move(r), missing, next);
-  shard.env.post(shard_zero, [r = std::move(r), missing, next, to = shard.id()](broker::shard& s) mutable {
-    auto& zero = s.state();
-    std::erase_if(missing, [&zero](std::string_view name) {
-      if (!zero.metadata) return true;
-      auto& state = zero.metadata->state();
+  shard.env.post(control_shard_id, [r = std::move(r), missing, next, to = shard.id()](broker::shard& s) mutable {
+    auto& control_shard = s.state();
+    std::erase_if(missing, [&control_shard](std::string_view name) {
+      if (!control_shard.metadata) return true;
+      auto& state = control_shard.metadata->state();
       const auto topic = coordinator::find_state_topic(name);
       return topic ? !coordinator::has_records(*topic, state.groups()) : !registry::has_records(state.schemas());
     });
-    zero.env.post(to, [r = std::move(r), missing = std::move(missing), next](broker::shard&) mutable {
+    control_shard.env.post(to, [r = std::move(r), missing = std::move(missing), next](broker::shard&) mutable {
       make_for(std::move(r), missing, next);
     });
   });

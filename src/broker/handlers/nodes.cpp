@@ -12,15 +12,15 @@ namespace {
 // `reply` runs at home.
 void ask_member(request_ptr r, broker_request asked, void (*reply)(request&, const broker_answer&)) {
   auto& shard = r->home();
-  shard.env.post(shard_zero,
-                 [r = std::move(r), asked = std::move(asked), reply, to = shard.id()](broker::shard& s) mutable {
-                   auto& zero = s.state();
-                   auto* member = zero.metadata.get();
-                   JD_ASSERT(member != nullptr, to.value());
-                   member->on_request(asked, [&zero, r = std::move(r), reply, to](const broker_answer& answer) mutable {
-                     zero.env.post(to, [r = std::move(r), reply, answer](broker::shard&) { reply(*r, answer); });
-                   });
-                 });
+  shard.env.post(
+      control_shard_id, [r = std::move(r), asked = std::move(asked), reply, to = shard.id()](broker::shard& s) mutable {
+        auto& control_shard = s.state();
+        auto* member = control_shard.metadata.get();
+        JD_ASSERT(member != nullptr, to.value());
+        member->on_request(asked, [&control_shard, r = std::move(r), reply, to](const broker_answer& answer) mutable {
+          control_shard.env.post(to, [r = std::move(r), reply, answer](broker::shard&) { reply(*r, answer); });
+        });
+      });
 }
 
 }  // namespace

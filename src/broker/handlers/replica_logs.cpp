@@ -147,16 +147,16 @@ void measure_logs(shard_state& shard, std::vector<controller::partition_number> 
   }
 }
 
-void elect_longest_logs(shard_state& zero) {
-  auto* watch = zero.metadata->watch();
+void elect_longest_logs(shard_state& control_shard) {
+  auto* watch = control_shard.metadata->watch();
   if (watch == nullptr) return;
   auto which = watch->partitions_to_measure(measured_max);
   if (which.empty()) return;
-  measure_logs(zero, std::move(which), [&zero](controller::log_extents found) {
+  measure_logs(control_shard, std::move(which), [&control_shard](controller::log_extents found) {
     if (found.empty()) return;
     const auto shared = std::make_shared<const controller::log_extents>(std::move(found));
-    zero.metadata->submit(
-        [shared, &config = zero.config()](const metadata::image& image, random_source&) {
+    control_shard.metadata->submit(
+        [shared, &config = control_shard.config()](const metadata::image& image, random_source&) {
           return controller::elect_longest(image, config, *shared).records;
         },
         [](const result<void>&) {});

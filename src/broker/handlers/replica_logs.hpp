@@ -17,6 +17,6 @@ void measure_logs(shard_state& shard, std::vector<controller::partition_number> 
 
 // On shard 0 of the active controller, again and again: looks for partitions that wait for their longest log, and has
 // it lead.
-void elect_longest_logs(shard_state& zero);
+void elect_longest_logs(shard_state& control_shard);
 
 }  // namespace jackdaw::broker

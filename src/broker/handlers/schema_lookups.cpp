@@ -47,14 +47,16 @@ void ask_committed(shard_state& shard, unique_function<void(std::optional<raft_i
 }
 
 // Runs on shard 0: hands over the registry once its state has reached `at_least`.
-void share_registry(shard_state& zero, raft_index at_least, time_point until, duration pause, table_function done) {
-  const auto* self = zero.metadata.get();
+void share_registry(shard_state& control_shard, raft_index at_least, time_point until, duration pause,
+                    table_function done) {
+  const auto* self = control_shard.metadata.get();
   if (self != nullptr && self->committed()->position().index >= at_least)
-    return done(std::make_shared<const registry::registry_table>(zero.metadata->state().schemas().share()));
-  if (self == nullptr || zero.now.steady >= until) return done(nullptr);
-  zero.timers.schedule(zero.now.steady + pause, [&zero, at_least, until, pause, done = std::move(done)]() mutable {
-    share_registry(zero, at_least, until, 2 * pause, std::move(done));
-  });
+    return done(std::make_shared<const registry::registry_table>(control_shard.metadata->state().schemas().share()));
+  if (self == nullptr || control_shard.now.steady >= until) return done(nullptr);
+  control_shard.timers.schedule(control_shard.now.steady + pause,
+                                [&control_shard, at_least, until, pause, done = std::move(done)]() mutable {
+                                  share_registry(control_shard, at_least, until, 2 * pause, std::move(done));
+                                });
 }
 
 // The letters of one batch, on their way.
@@ -94,13 +96,12 @@ class schema_lookups final : public schema_sources {
 
  private:
   void fetch_from(raft_index at_least, table_function done) {
-    shard_.env.post(shard_zero, [at_least, to = shard_.id(), done = std::move(done)](broker::shard& s) mutable {
-      auto& zero = s.state();
-      share_registry(zero, at_least, zero.now.steady + catching_up_max, first_look_again,
-                     [&zero, to, done = std::move(done)](table_ptr table) mutable {
-                       zero.env.post(to, [done = std::move(done), table = std::move(table)](broker::shard&) mutable {
-                         done(std::move(table));
-                       });
+    shard_.env.post(control_shard_id, [at_least, to = shard_.id(), done = std::move(done)](broker::shard& s) mutable {
+      auto& control_shard = s.state();
+      share_registry(control_shard, at_least, control_shard.now.steady + catching_up_max, first_look_again,
+                     [&control_shard, to, done = std::move(done)](table_ptr table) mutable {
+                       control_shard.env.post(to, [done = std::move(done), table = std::move(table)](
+                                                      broker::shard&) mutable { done(std::move(table)); });
                      });
     });
   }

@@ -91,13 +91,15 @@ void handle_schema_registry(request_ptr r) {
   // An active controller answers other calls like any broker, by the state that it knows: another controller may have
   // followed it.
   const bool is_newest = asked.is_for_newest || registry::may_change(call);
-  shard.env.post(shard_zero, [r = std::move(r), call = std::move(call), is_for_newest = asked.is_for_newest, is_newest,
-                              refused, may = std::move(may), to = shard.id()](broker::shard& s) mutable {
-    auto& zero = s.state();
-    zero.metadata->call_registry(
+  shard.env.post(control_shard_id, [r = std::move(r), call = std::move(call), is_for_newest = asked.is_for_newest,
+                                    is_newest, refused, may = std::move(may),
+                                    to = shard.id()](broker::shard& s) mutable {
+    auto& control_shard = s.state();
+    control_shard.metadata->call_registry(
         std::move(call), is_for_newest, std::move(may),
-        [&zero, to, is_newest, refused, r = std::move(r)](registry_answer given) mutable {
-          zero.env.post(to, [r = std::move(r), given = std::move(given), refused, is_newest](broker::shard&) mutable {
+        [&control_shard, to, is_newest, refused, r = std::move(r)](registry_answer given) mutable {
+          control_shard.env.post(to, [r = std::move(r), given = std::move(given), refused,
+                                      is_newest](broker::shard&) mutable {
             const bool has_gone = given.error == error_code::not_controller && !given.may_be_done && r->can_go_back();
             if (has_gone) return request::go_back(std::move(r));
             constexpr int forbidden = 403;

@@ -22,7 +22,7 @@ class shard_state;
 // markers again, and a marker that comes twice does no harm.
 class transaction_markers {
  public:
-  explicit transaction_markers(shard_state& zero) : zero_(zero) {}
+  explicit transaction_markers(shard_state& control_shard) : zero_(control_shard) {}
 
   // The active coordinator is told when all partitions have the marker, or are deleted.
   void write(coordinator::marker_order order);

@@ -48,20 +48,21 @@ template <class Reply>
 void change_voters(request_ptr r, voter_change change, Reply reply) {
   if (r->is_refused()) return reply(*r, no_controller);
   auto& shard = r->home();
-  shard.env.post(shard_zero, [r = std::move(r), change = std::move(change), reply,
-                              to = shard.id()](broker::shard& s) mutable {
-    auto& zero = s.state();
-    JD_ASSERT(zero.metadata != nullptr, to.value());
-    zero.metadata->change_voters(change, [&zero, r = std::move(r), reply, to,
-                                          change](const result<void>& came) mutable {
-      auto outcome = came ? outcome_of_change{} : to_outcome(change, came.error());
-      const bool is_undecided = !came && came.error().code == errc::not_leader;
-      zero.env.post(to, [r = std::move(r), reply, outcome = std::move(outcome), is_undecided](broker::shard&) mutable {
-        if (is_undecided && r->can_go_back()) return request::go_back(std::move(r));
-        reply(*r, outcome);
-      });
-    });
-  });
+  shard.env.post(control_shard_id,
+                 [r = std::move(r), change = std::move(change), reply, to = shard.id()](broker::shard& s) mutable {
+                   auto& control_shard = s.state();
+                   JD_ASSERT(control_shard.metadata != nullptr, to.value());
+                   control_shard.metadata->change_voters(
+                       change, [&control_shard, r = std::move(r), reply, to, change](const result<void>& came) mutable {
+                         auto outcome = came ? outcome_of_change{} : to_outcome(change, came.error());
+                         const bool is_undecided = !came && came.error().code == errc::not_leader;
+                         control_shard.env.post(to, [r = std::move(r), reply, outcome = std::move(outcome),
+                                                     is_undecided](broker::shard&) mutable {
+                           if (is_undecided && r->can_go_back()) return request::go_back(std::move(r));
+                           reply(*r, outcome);
+                         });
+                       });
+                 });
 }
 
 // A request that names no cluster is for this one.
@@ -140,13 +141,13 @@ namespace {
 
 // Kafka's controllers register, and an administrator who removes one for good has to unregister it. Here only the vote
 // of a controller is kept, so there is nothing to forget; the answers are Kafka's.
-outcome_of_change verdict_on_controller(const shard_state& zero, broker_id id) {
-  const auto* raft = zero.metadata != nullptr ? zero.metadata->raft() : nullptr;
+outcome_of_change verdict_on_controller(const shard_state& control_shard, broker_id id) {
+  const auto* raft = control_shard.metadata != nullptr ? control_shard.metadata->raft() : nullptr;
   if (raft == nullptr || !raft->is_leader()) return {error_code::not_controller, "This node is not the controller."};
-  if (id == zero.node_id()) {
+  if (id == control_shard.node_id()) {
     return {error_code::invalid_request, "Controller cannot unregister itself while it is active."};
   }
-  const auto known = zero.metadata->controllers();
+  const auto known = control_shard.metadata->controllers();
   if (std::any_of(known.begin(), known.end(), [id](const auto& voter) { return voter.id == id; })) return {};
   return {error_code::controller_id_not_registered,
           fmt::format("Controller ID {} is not currently registered.", id.value())};
@@ -160,13 +161,16 @@ void handle_unregister_controller(request_ptr r) {
   if (!r->decode(asked)) return;
   if (r->is_refused()) return answer<response>(*r, {error_code::not_controller, "No active controller answered."});
   auto& shard = r->home();
-  shard.env.post(shard_zero, [r = std::move(r), id = asked.controller_id, to = shard.id()](broker::shard& s) mutable {
-    auto& zero = s.state();
-    zero.env.post(to, [r = std::move(r), outcome = verdict_on_controller(zero, id)](broker::shard&) mutable {
-      if (outcome.error == error_code::not_controller && r->can_go_back()) return request::go_back(std::move(r));
-      answer<response>(*r, outcome);
-    });
-  });
+  shard.env.post(
+      control_shard_id, [r = std::move(r), id = asked.controller_id, to = shard.id()](broker::shard& s) mutable {
+        auto& control_shard = s.state();
+        control_shard.env.post(
+            to, [r = std::move(r), outcome = verdict_on_controller(control_shard, id)](broker::shard&) mutable {
+              if (outcome.error == error_code::not_controller && r->can_go_back())
+                return request::go_back(std::move(r));
+              answer<response>(*r, outcome);
+            });
+      });
 }
 
 }  // namespace jackdaw::broker

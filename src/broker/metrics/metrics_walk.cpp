@@ -23,7 +23,7 @@ metrics_walk::metrics_walk(shard_state& shard, end_gaps& gaps, chosen_metrics ch
 void metrics_walk::begin(shard_state& shard, end_gaps& gaps, chosen_metrics chosen, done_function done) {
   const std::shared_ptr<metrics_walk> walk(new metrics_walk(shard, gaps, std::move(chosen), std::move(done)));
   add_shard_metrics(shard, walk->out_);
-  if (shard.id() == shard_zero) add_cluster_metrics(shard, walk->out_);
+  if (shard.id() == control_shard_id) add_cluster_metrics(shard, walk->out_);
   go_on(walk);
 }
 

@@ -42,30 +42,30 @@ struct metrics_round {
   unique_function<void(finish_metrics)> done;
 };
 
-group_progress progress_of_groups(shard_state& zero) {
+group_progress progress_of_groups(shard_state& control_shard) {
   group_progress p;
-  p.image = zero.image;
-  p.self = zero.node_id();
-  p.now = zero.now;
-  p.told_max = static_cast<std::size_t>(zero.config().metrics_group_partitions_max);
-  if (!zero.metadata) return p;
-  p.groups = zero.metadata->state().groups().share();
-  p.is_controller = zero.metadata->is_active_controller();
+  p.image = control_shard.image;
+  p.self = control_shard.node_id();
+  p.now = control_shard.now;
+  p.told_max = static_cast<std::size_t>(control_shard.config().metrics_group_partitions_max);
+  if (!control_shard.metadata) return p;
+  p.groups = control_shard.metadata->state().groups().share();
+  p.is_controller = control_shard.metadata->is_active_controller();
   return p;
 }
 
 }  // namespace
 
-void gather_node_metrics(shard_state& zero, std::span<end_gaps> gaps, chosen_metrics chosen,
+void gather_node_metrics(shard_state& control_shard, std::span<end_gaps> gaps, chosen_metrics chosen,
                          unique_function<void(finish_metrics)> done) {
   // Only shard 0 looks into `round`.
   const std::shared_ptr<metrics_round> round(
-      new metrics_round{zero.shard_count(), {chosen, {}, progress_of_groups(zero)}, std::move(done)});
-  for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [round, chosen, &own_gaps = gaps[i]](broker::shard& s) {
+      new metrics_round{control_shard.shard_count(), {chosen, {}, progress_of_groups(control_shard)}, std::move(done)});
+  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
+    control_shard.env.post(shard_id{i}, [round, chosen, &own_gaps = gaps[i]](broker::shard& s) {
       auto& there = s.state();
       metrics_walk::begin(there, own_gaps, chosen, [round, &there](shard_metrics told) {
-        there.env.post(shard_zero, [round, told = std::move(told)](broker::shard&) mutable {
+        there.env.post(control_shard_id, [round, told = std::move(told)](broker::shard&) mutable {
           JD_ASSERT(round->left > 0);
           round->all.shards.push_back(std::move(told));
           if (--round->left != 0) return;

@@ -14,7 +14,7 @@ namespace jackdaw::broker {
 using finish_metrics = unique_function<metrics::samples(metrics::group_paces&)>;
 
 // As node::gather_metrics says; on shard 0's thread. `gaps` has an element for each shard.
-void gather_node_metrics(shard_state& zero, std::span<end_gaps> gaps, chosen_metrics chosen,
+void gather_node_metrics(shard_state& control_shard, std::span<end_gaps> gaps, chosen_metrics chosen,
                          unique_function<void(finish_metrics)> done);
 
 }  // namespace jackdaw::broker

@@ -247,19 +247,20 @@ void add_brokers(const metadata::image& image, std::string_view listener, chosen
 
 }  // namespace
 
-void add_cluster_metrics(const shard_state& zero, chosen_samples& out) {
-  const auto& image = *zero.image;
-  const bool is_active = zero.metadata && zero.metadata->is_active_controller();
+void add_cluster_metrics(const shard_state& control_shard, chosen_samples& out) {
+  const auto& image = *control_shard.image;
+  const bool is_active = control_shard.metadata && control_shard.metadata->is_active_controller();
   out.add(metric::active_controllers, is_active);
   out.add(metric::cluster_topics, image.topic_count());
   out.add(metric::cluster_partitions, image.partition_count());
-  if (is_active) add_brokers(image, zero.config().inter_broker_listener, out);
-  if (zero.metadata && zero.metadata->raft() != nullptr) add_quorum(*zero.metadata->raft(), out);
-  if (zero.metadata) add_quorum_activity(zero.metadata->activity(), zero.now.steady, out);
-  out.add(metric::offline_log_directories, zero.storage().failed_count());
-  out.add(metric::broker_state, zero.is_in_service ? 3 : 1);
-  out.add(metric::build, 1, out.keep({zero.server().version}));
-  if (const auto& certificates = zero.server().certificates) {
+  if (is_active) add_brokers(image, control_shard.config().inter_broker_listener, out);
+  if (control_shard.metadata && control_shard.metadata->raft() != nullptr)
+    add_quorum(*control_shard.metadata->raft(), out);
+  if (control_shard.metadata) add_quorum_activity(control_shard.metadata->activity(), control_shard.now.steady, out);
+  out.add(metric::offline_log_directories, control_shard.storage().failed_count());
+  out.add(metric::broker_state, control_shard.is_in_service ? 3 : 1);
+  out.add(metric::build, 1, out.keep({control_shard.server().version}));
+  if (const auto& certificates = control_shard.server().certificates) {
     for (const auto& c : certificates())
       out.add(metric::certificate_expiry, c.until.value / 1000, out.keep({c.listener}));
   }

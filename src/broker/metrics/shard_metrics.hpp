@@ -15,7 +15,7 @@ namespace jackdaw::broker {
 void add_shard_metrics(shard_state& shard, chosen_samples& out);
 
 // Called on shard 0 only.
-void add_cluster_metrics(const shard_state& zero, chosen_samples& out);
+void add_cluster_metrics(const shard_state& control_shard, chosen_samples& out);
 
 // How many connections there are, by listener and by the client's software. There may be very many, so they are looked
 // at by and by, in the order of their table; those that come and go meanwhile may be missed.

@@ -23,7 +23,7 @@ void pass_on(shard_state& here, cleaner_turn turn) {
 }
 
 void take(shard_state& here, cleaner_turn turn) {
-  if (here.id() == shard_zero && turn.number >= cleaner_threads(here.dynamic.cleaner)) {
+  if (here.id() == control_shard_id && turn.number >= cleaner_threads(here.dynamic.cleaner)) {
     here.cleaner_turns.erase(turn.number);
     return;
   }
@@ -37,9 +37,9 @@ void take(shard_state& here, cleaner_turn turn) {
 
 }  // namespace
 
-void begin_cleaner_turns(shard_state& zero) {
-  for (std::int32_t number = 0; number < cleaner_threads(zero.dynamic.cleaner); ++number) {
-    if (zero.cleaner_turns.insert(number).second) take(zero, {number, 0});
+void begin_cleaner_turns(shard_state& control_shard) {
+  for (std::int32_t number = 0; number < cleaner_threads(control_shard.dynamic.cleaner); ++number) {
+    if (control_shard.cleaner_turns.insert(number).second) take(control_shard, {number, 0});
   }
 }
 

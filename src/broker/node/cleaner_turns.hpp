@@ -7,6 +7,6 @@ namespace jackdaw::broker {
 class shard_state;
 
 // Every few seconds, on shard 0: begins turns that are missing, since the setting may change.
-void begin_cleaner_turns(shard_state& zero);
+void begin_cleaner_turns(shard_state& control_shard);
 
 }  // namespace jackdaw::broker

@@ -21,8 +21,8 @@ namespace jackdaw::broker {
 class directory_watch {
  public:
   // `failed` tells every shard.
-  directory_watch(shard_context& zero, unique_function<void(std::size_t directory)> failed)
-      : shard_(zero), failed_(std::move(failed)) {}
+  directory_watch(shard_context& control_shard, unique_function<void(std::size_t directory)> failed)
+      : shard_(control_shard), failed_(std::move(failed)) {}
 
   // Looks at all directories; called every few seconds.
   void look();

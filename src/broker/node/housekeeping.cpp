@@ -21,41 +21,45 @@ namespace {
 using checkpoint_of = log::offset_checkpoint& (log::log_directory::*)();
 
 // `then` follows each write that succeeded.
-void write_checkpoints(shard_state& zero, checkpoint_of which, void (*then)(shard_state&) = nullptr) {
-  const auto& storage = zero.options.server->storage;
+void write_checkpoints(shard_state& control_shard, checkpoint_of which, void (*then)(shard_state&) = nullptr) {
+  const auto& storage = control_shard.options.server->storage;
   for (std::size_t i = 0; i < storage->directory_count(); ++i) {
     if (storage->is_failed(i)) continue;
     auto job = (storage->directory(i).*which)().prepare_write();
     if (!job) continue;
     auto shared = std::make_shared<log::offset_checkpoint::write_job>(std::move(*job));
     auto is_written = std::make_shared<bool>(false);
-    zero.env.run_on_worker(
+    control_shard.env.run_on_worker(
         work_class::bulk, [shared, storage, is_written] { *is_written = shared->run(storage->disk()).has_value(); },
-        [&zero, shared, storage, i, which, is_written, then] {
+        [&control_shard, shared, storage, i, which, is_written, then] {
           (storage->directory(i).*which)().write_done(std::move(*shared));
-          if (*is_written && then != nullptr) then(zero);
+          if (*is_written && then != nullptr) then(control_shard);
         });
   }
 }
 
-void write_recovery_points(shard_state& zero) { write_checkpoints(zero, &log::log_directory::recovery_points); }
+void write_recovery_points(shard_state& control_shard) {
+  write_checkpoints(control_shard, &log::log_directory::recovery_points);
+}
 
-void write_cleaned(shard_state& zero) { write_checkpoints(zero, &log::log_directory::cleaned); }
+void write_cleaned(shard_state& control_shard) { write_checkpoints(control_shard, &log::log_directory::cleaned); }
 
-void write_high_watermarks(shard_state& zero) { write_checkpoints(zero, &log::log_directory::high_watermarks); }
+void write_high_watermarks(shard_state& control_shard) {
+  write_checkpoints(control_shard, &log::log_directory::high_watermarks);
+}
 
-void remove_old_orphans(shard_state& zero) {
-  const auto kept_ms = zero.config().orphans_retention_ms;
+void remove_old_orphans(shard_state& control_shard) {
+  const auto kept_ms = control_shard.config().orphans_retention_ms;
   if (kept_ms < 0) return;
   auto removed = std::make_shared<std::vector<std::string>>();
-  zero.env.run_on_worker(
+  control_shard.env.run_on_worker(
       work_class::removal,
-      [removed, storage = zero.options.server->storage, now = zero.now.wall, kept_ms] {
+      [removed, storage = control_shard.options.server->storage, now = control_shard.now.wall, kept_ms] {
         *removed = storage->remove_orphans_before(timestamp_ms{now.value - kept_ms}, now);
       },
-      [&zero, removed] {
+      [&control_shard, removed] {
         for (const auto& path : *removed)
-          zero.log(log_level::info, path + " was an orphan for jackdaw.orphans.retention.ms and is removed");
+          control_shard.log(log_level::info, path + " was an orphan for jackdaw.orphans.retention.ms and is removed");
       });
 }
 
@@ -79,7 +83,9 @@ void repeat(shard_state& s, duration first, duration period, void (*task)(shard_
 
 }  // namespace
 
-void write_log_starts(shard_state& zero) { write_checkpoints(zero, &log::log_directory::log_starts, write_log_starts); }
+void write_log_starts(shard_state& control_shard) {
+  write_checkpoints(control_shard, &log::log_directory::log_starts, write_log_starts);
+}
 
 void start_housekeeping(shard_state& s) {
   const auto every = [&s](std::int64_t ms, auto task) {
@@ -102,9 +108,10 @@ void start_housekeeping(shard_state& s) {
   if (s.id() != shard_id{0}) return;
   // A data directory that was removed or replaced under the broker is a failed disk: records that are acknowledged from
   // then on would be gone after a restart. This look notices it even if no file is opened there.
-  repeat(s, directories_watched_every, directories_watched_every, [](shard_state& zero) { zero.directories->look(); });
+  repeat(s, directories_watched_every, directories_watched_every,
+         [](shard_state& control_shard) { control_shard.directories->look(); });
   repeat(s, greeted_every, greeted_every, greet_others);
-  repeat(s, greeted_every, greeted_every, [](shard_state& zero) { zero.metadata->compare_clocks(); });
+  repeat(s, greeted_every, greeted_every, [](shard_state& control_shard) { control_shard.metadata->compare_clocks(); });
   repeat(s, orphans_looked_for_every, orphans_looked_for_every, remove_old_orphans);
   repeat(s, leaders_looked_for_every, leaders_looked_for_every, elect_longest_logs);
   every(c.log_flush_offset_checkpoint_interval_ms, write_recovery_points);

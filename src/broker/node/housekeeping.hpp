@@ -11,6 +11,6 @@ void start_housekeeping(shard_state& s);
 
 // On shard 0: writes where the logs of each data directory begin, if that has changed. One write of a directory runs at
 // a time, and the changes of meanwhile follow it at once.
-void write_log_starts(shard_state& zero);
+void write_log_starts(shard_state& control_shard);
 
 }  // namespace jackdaw::broker

@@ -38,7 +38,7 @@ void shard_state::throttled_bytes(replication_side side, std::int64_t bytes) {
 }
 
 void shard_state::checkpoints_moved(std::vector<checkpoint_row> rows) {
-  env.post(shard_zero, [storage = options.server->storage, rows = std::move(rows)](broker::shard& s) {
+  env.post(control_shard_id, [storage = options.server->storage, rows = std::move(rows)](broker::shard& s) {
     bool has_start_moved = false;
     for (const auto& r : rows) {
       // A late row of a topic that was deleted: another topic may have its name.
@@ -60,7 +60,7 @@ void shard_state::checkpoints_moved(std::vector<checkpoint_row> rows) {
 
 void shard_state::checkpoints_forgotten(std::size_t directory, const log::topic_partition& name, const uuid& topic) {
   storage().partition_went(directory);
-  env.post(shard_zero, [storage = options.server->storage, directory, name, topic](broker::shard&) {
+  env.post(control_shard_id, [storage = options.server->storage, directory, name, topic](broker::shard&) {
     auto& d = storage->directory(directory);
     d.recovery_points().remove(name, topic);
     d.log_starts().remove(name, topic);
@@ -76,20 +76,22 @@ void shard_state::topics_left(std::vector<uuid> topics) {
 }
 
 void shard_state::disk_erred(std::size_t directory) {
-  env.post(shard_zero, [directory](broker::shard& s) { s.state().directories->suspect(directory); });
+  env.post(control_shard_id, [directory](broker::shard& s) { s.state().directories->suspect(directory); });
 }
 
 void shard_state::recovery_begins(std::size_t logs) {
-  env.post(shard_zero, [logs](broker::shard& s) {
-    auto& zero = s.state();
-    if (auto news = zero.recovery.begins(logs, zero.shard_count(), zero.now.steady)) zero.log(log_level::info, *news);
+  env.post(control_shard_id, [logs](broker::shard& s) {
+    auto& control_shard = s.state();
+    if (auto news = control_shard.recovery.begins(logs, control_shard.shard_count(), control_shard.now.steady))
+      control_shard.log(log_level::info, *news);
   });
 }
 
 void shard_state::log_recovered(std::uint64_t bytes_checked) {
-  env.post(shard_zero, [bytes_checked](broker::shard& s) {
-    auto& zero = s.state();
-    if (auto news = zero.recovery.recovered(bytes_checked, zero.now.steady)) zero.log(log_level::info, *news);
+  env.post(control_shard_id, [bytes_checked](broker::shard& s) {
+    auto& control_shard = s.state();
+    if (auto news = control_shard.recovery.recovered(bytes_checked, control_shard.now.steady))
+      control_shard.log(log_level::info, *news);
   });
 }
 

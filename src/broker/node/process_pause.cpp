@@ -21,8 +21,9 @@ constexpr duration harmless_pause = std::chrono::milliseconds(450);
 void hold_until_up_to_date(shard_state& s) {
   if (s.held.is_holding()) return;
   s.held.begin_again();
-  s.env.post(shard_zero, [to = s.id()](shard& zero) {
-    zero.state().metadata->when_up_to_date([&env = zero.state().env, to] { env.post(to, serve_held); });
+  s.env.post(control_shard_id, [to = s.id()](shard& control_shard) {
+    control_shard.state().metadata->when_up_to_date(
+        [&env = control_shard.state().env, to] { env.post(to, serve_held); });
   });
 }
 
@@ -38,9 +39,9 @@ void hold_requests_after_pause(shard_state& s, now_t before) {
   hold_until_up_to_date(s);
 }
 
-void hold_requests(shard_state& zero) {
-  for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [](broker::shard& s) { hold_until_up_to_date(s.state()); });
+void hold_requests(shard_state& control_shard) {
+  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
+    control_shard.env.post(shard_id{i}, [](broker::shard& s) { hold_until_up_to_date(s.state()); });
   }
 }
 

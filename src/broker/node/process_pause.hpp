@@ -11,7 +11,7 @@ namespace jackdaw::broker {
 void hold_requests_after_pause(shard_state& s, now_t before);
 
 // The same on every shard, while others may lead this node's partitions without its knowledge.
-void hold_requests(shard_state& zero);
+void hold_requests(shard_state& control_shard);
 
 // Answers the requests that the shard held, and holds no further ones.
 void serve_held(shard& s);

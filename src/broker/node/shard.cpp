@@ -176,16 +176,18 @@ void shard::end_of_batch(now_t now) {
 namespace {
 
 // Hands a committed change to every shard of the process, and says on shard 0 when all have applied it.
-void publish(shard_state& zero, std::shared_ptr<const metadata::delta> change, unique_function<void()> applied) {
+void publish(shard_state& control_shard, std::shared_ptr<const metadata::delta> change,
+             unique_function<void()> applied) {
   struct barrier {
     std::uint32_t left;
     unique_function<void()> applied;
   };
-  auto b = std::make_shared<barrier>(barrier{zero.shard_count(), std::move(applied)});  // only shard 0 looks into it
-  for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [b, change](broker::shard& s) {
+  auto b = std::make_shared<barrier>(
+      barrier{control_shard.shard_count(), std::move(applied)});  // only shard 0 looks into it
+  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
+    control_shard.env.post(shard_id{i}, [b, change](broker::shard& s) {
       s.state().apply(change);
-      s.state().env.post(shard_zero, [b](broker::shard&) {
+      s.state().env.post(control_shard_id, [b](broker::shard&) {
         JD_ASSERT(b->left > 0);
         if (--b->left == 0) b->applied();
       });
@@ -193,9 +195,9 @@ void publish(shard_state& zero, std::shared_ptr<const metadata::delta> change, u
   }
 }
 
-void controller_moved(shard_state& zero, const controller_location& at) {
-  for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [at](broker::shard& s) {
+void controller_moved(shard_state& control_shard, const controller_location& at) {
+  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
+    control_shard.env.post(shard_id{i}, [at](broker::shard& s) {
       s.state().controller = at;
       s.state().forwarding->controller_moved();
     });
@@ -203,9 +205,9 @@ void controller_moved(shard_state& zero, const controller_location& at) {
 }
 
 // Tells every shard, since clients ask each of them.
-void tell_shards(shard_state& zero, broker_id id, bool is_up) {
-  for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [id, is_up](broker::shard& s) {
+void tell_shards(shard_state& control_shard, broker_id id, bool is_up) {
+  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
+    control_shard.env.post(shard_id{i}, [id, is_up](broker::shard& s) {
       auto& leaders = s.state().forwarding->leaders();
       is_up ? leaders.is_back(id) : leaders.died(id);
     });
@@ -213,10 +215,10 @@ void tell_shards(shard_state& zero, broker_id id, bool is_up) {
 }
 
 // The connections to a node that has vanished would last for many seconds, and who waits for an answer with them.
-void note_peer(shard_state& zero, broker_id id, bool is_there) {
-  tell_shards(zero, id, is_there);
-  for (std::uint32_t i = 0; i < zero.shard_count() && !is_there; ++i) {
-    zero.env.post(shard_id{i}, [id](broker::shard& s) {
+void note_peer(shard_state& control_shard, broker_id id, bool is_there) {
+  tell_shards(control_shard, id, is_there);
+  for (std::uint32_t i = 0; i < control_shard.shard_count() && !is_there; ++i) {
+    control_shard.env.post(shard_id{i}, [id](broker::shard& s) {
       for (std::size_t lane = 0; lane < peer_lanes; ++lane)
         s.state().env.renew_connection(id, static_cast<peer_lane>(lane));
     });
@@ -224,22 +226,22 @@ void note_peer(shard_state& zero, broker_id id, bool is_there) {
 }
 
 // Answers the requests that clients sent before this node was ready.
-void serve_clients(shard_state& zero) {
-  for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, serve_held);
+void serve_clients(shard_state& control_shard) {
+  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
+    control_shard.env.post(shard_id{i}, serve_held);
   }
 }
 
 // Called when every shard has the cluster's state, and so knows which of the logs on the disk are its own.
-void begin_recovery(shard_state& zero) {
-  for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [](broker::shard& s) {
+void begin_recovery(shard_state& control_shard) {
+  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
+    control_shard.env.post(shard_id{i}, [](broker::shard& s) {
       s.state().partitions.recover_found();
       s.state().partitions.resume_moves();
     });
   }
-  auto storage = zero.options.server->storage;
-  zero.env.run_on_worker(
+  auto storage = control_shard.options.server->storage;
+  control_shard.env.run_on_worker(
       work_class::removal, [storage] { storage->finish_deletions(); }, []() {});
 }
 
@@ -293,16 +295,17 @@ broker_epoch shard::epoch() const noexcept {
 
 namespace {
 
-void part_with_transactions(shard_state& zero, unique_function<void()> done) {
+void part_with_transactions(shard_state& control_shard, unique_function<void()> done) {
   struct parting {
     std::uint32_t left;
     unique_function<void()> done;
   };
-  auto all = std::make_shared<parting>(parting{zero.shard_count(), std::move(done)});  // only shard 0 looks into it
-  for (std::uint32_t i = 0; i < zero.shard_count(); ++i) {
-    zero.env.post(shard_id{i}, [all](broker::shard& s) {
+  auto all =
+      std::make_shared<parting>(parting{control_shard.shard_count(), std::move(done)});  // only shard 0 looks into it
+  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
+    control_shard.env.post(shard_id{i}, [all](broker::shard& s) {
       s.state().forwarding->part_with_transactions([all, &env = s.state().env] {
-        env.post(shard_zero, [all](broker::shard&) {
+        env.post(control_shard_id, [all](broker::shard&) {
           if (--all->left == 0) all->done();
         });
       });
@@ -327,7 +330,7 @@ void shard::stop(unique_function<void()> done) {
   if (s.metadata) s.metadata->end_coordinating();
   // Posted behind the last checkpoints that the partitions send to shard 0, which have to be there before the end.
   s.partitions.close([&s, done = std::move(done)]() mutable {
-    s.env.post(shard_zero, [&s, done = std::move(done)](broker::shard&) mutable {
+    s.env.post(control_shard_id, [&s, done = std::move(done)](broker::shard&) mutable {
       if (!s.metadata) return done();
       s.metadata->close([&s, done = std::move(done)](bool clean) mutable {
         s.closed_cleanly = s.closed_cleanly && clean;

@@ -65,7 +65,7 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
   partitions.set_schema_sources(make_schema_sources(*this));
   shares = std::make_unique<share_groups>(*this);
   internal = std::make_unique<internal_topics>(*this);
-  if (id() != shard_zero) return;
+  if (id() != control_shard_id) return;
   markers = std::make_unique<transaction_markers>(*this);
   directories = std::make_unique<directory_watch>(*this, [this](std::size_t failed) {
     for (std::uint32_t i = 0; i < shard_count(); ++i) {

@@ -22,8 +22,8 @@ namespace jackdaw::broker {
 // Shard 0's thread only.
 class active_controller {
  public:
-  active_controller(shard_context& zero, quorum& q, const cluster_state& state)
-      : shard_(zero), quorum_(q), state_(state) {}
+  active_controller(shard_context& control_shard, quorum& q, const cluster_state& state)
+      : shard_(control_shard), quorum_(q), state_(state) {}
 
   // `done` runs once, at once or later: with errc::not_leader, errc::closed, errc::io or errc::no_space if the decision
   // failed.

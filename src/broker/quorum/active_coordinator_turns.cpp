@@ -26,7 +26,7 @@ void active_coordinator::take_turn(const std::shared_ptr<turns>& t) {
     if (!t->step()) return t->done(true);
     if (turn.is_over()) break;
   }
-  host_.env().post(shard_zero, [this, t, alive = std::weak_ptr<char>(alive_)](broker::shard&) {
+  host_.env().post(control_shard_id, [this, t, alive = std::weak_ptr<char>(alive_)](broker::shard&) {
     if (alive.expired()) return t->done(false);
     take_turn(t);
   });

@@ -23,7 +23,7 @@ class broker_lifecycle {
  public:
   using send_function = unique_function<void(broker_id controller, const broker_request& request)>;
 
-  broker_lifecycle(shard_context& zero, send_function send) : shard_(zero), send_(std::move(send)) {}
+  broker_lifecycle(shard_context& control_shard, send_function send) : shard_(control_shard), send_(std::move(send)) {}
   ~broker_lifecycle();
 
   // `ready` runs once: when every shard has an image in which this broker serves, or with the error that prevents that.

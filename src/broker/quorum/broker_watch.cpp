@@ -37,9 +37,14 @@ bool has_other_disks(const metadata::broker_registered& known, const controller:
 
 }  // namespace
 
-broker_watch::broker_watch(shard_context& zero, const quorum& q, cluster_state& state, active_controller& decides,
-                           const std::set<broker_id>& down)
-    : shard_(zero), quorum_(q), state_(state), decides_(decides), down_(down), looked_at_(zero.now.steady) {
+broker_watch::broker_watch(shard_context& control_shard, const quorum& q, cluster_state& state,
+                           active_controller& decides, const std::set<broker_id>& down)
+    : shard_(control_shard),
+      quorum_(q),
+      state_(state),
+      decides_(decides),
+      down_(down),
+      looked_at_(control_shard.now.steady) {
   note_brokers();
   walk();
   for (const broker_id id : down_) peer_down(id);

@@ -10,24 +10,25 @@
 
 namespace jackdaw::broker {
 
-cluster_member::cluster_member(shard_context& zero, cluster_state::publish_function publish, moved_function moved,
-                               active_coordinator::marker_function markers, neighbour_functions neighbours)
-    : shard_(zero),
-      publication_(zero, std::move(publish)),
+cluster_member::cluster_member(shard_context& control_shard, cluster_state::publish_function publish,
+                               moved_function moved, active_coordinator::marker_function markers,
+                               neighbour_functions neighbours)
+    : shard_(control_shard),
+      publication_(control_shard, std::move(publish)),
       state_([this](auto change, auto applied) { publication_.publish(state_, std::move(change), std::move(applied)); },
              [this](const metadata::image_ptr& image) { published(image); }),
-      quorum_(zero, *this),
-      silence_(zero, quorum_, *this),
-      snapshots_(zero, quorum_, state_),
-      lifecycle_(zero, [this](broker_id to, const broker_request& request) { ask_controller(to, request); }),
-      own_vote_(zero, quorum_),
-      controlled_shutdown_(zero, quorum_, lifecycle_),
+      quorum_(control_shard, *this),
+      silence_(control_shard, quorum_, *this),
+      snapshots_(control_shard, quorum_, state_),
+      lifecycle_(control_shard, [this](broker_id to, const broker_request& request) { ask_controller(to, request); }),
+      own_vote_(control_shard, quorum_),
+      controlled_shutdown_(control_shard, quorum_, lifecycle_),
       pause_(
-          zero, quorum_,
+          control_shard, quorum_,
           [this](raft_index index, unique_function<void()> done) { when_published(index, std::move(done)); },
           [this](auto done) { confirm_lead(std::move(done)); }),
-      schema_reader_(zero, state_, nullptr),
-      schema_checker_(zero, state_, nullptr),
+      schema_reader_(control_shard, state_, nullptr),
+      schema_checker_(control_shard, state_, nullptr),
       moved_(std::move(moved)),
       markers_(std::move(markers)),
       neighbours_(std::move(neighbours)) {}

@@ -47,7 +47,7 @@ namespace jackdaw::broker {
 // Shard 0's thread only.
 class cluster_member final : quorum::listener, peer_silence::listener {
  public:
-  // `zero` outlives this.
+  // `control_shard` outlives this.
   using moved_function = unique_function<void(const controller_location&)>;
   // `moved` is told where the active controller is, whenever that changes; `markers` as active_coordinator says.
   struct neighbour_functions {
@@ -56,7 +56,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
     // Requests of clients wait, on every shard, until when_up_to_date() says so.
     unique_function<void()> hold_requests;
   };
-  cluster_member(shard_context& zero, cluster_state::publish_function publish, moved_function moved,
+  cluster_member(shard_context& control_shard, cluster_state::publish_function publish, moved_function moved,
                  active_coordinator::marker_function markers, neighbour_functions neighbours);
 
   // Restores the state from the disk, takes part in the quorum, registers this broker. `ready` runs once every shard
@@ -146,16 +146,16 @@ class cluster_member final : quorum::listener, peer_silence::listener {
  private:
   // The parts that exist only while this node leads and has applied all entries that were committed before.
   struct roles {
-    roles(shard_context& zero, quorum& q, cluster_state& state, const cluster_clock& clock, raft_term in_term,
+    roles(shard_context& control_shard, quorum& q, cluster_state& state, const cluster_clock& clock, raft_term in_term,
           const std::set<broker_id>& down, active_coordinator::marker_function& markers)
         : term(in_term),
-          controller(zero, q, state),
-          watch(zero, q, state, controller, down),
-          appends(zero, q),
-          schemas(zero, state, &appends),
+          controller(control_shard, q, state),
+          watch(control_shard, q, state, controller, down),
+          appends(control_shard, q),
+          schemas(control_shard, state, &appends),
           coordinator(std::make_unique<active_coordinator>(
-              coordinator_host(zero, clock, coordinator::limits_of_node(zero.config())), state.committed(),
-              state.groups(), appends, markers)) {}
+              coordinator_host(control_shard, clock, coordinator::limits_of_node(control_shard.config())),
+              state.committed(), state.groups(), appends, markers)) {}
     // A request that hears of the coordinator's end may ask it again at once, and must not find half of it.
     ~roles() { coordinator.reset(); }
     raft_term term;

@@ -13,8 +13,8 @@ namespace jackdaw::broker {
 // Shard 0's thread only.
 class controlled_shutdown {
  public:
-  controlled_shutdown(shard_context& zero, quorum& q, broker_lifecycle& lifecycle)
-      : shard_(zero), quorum_(q), lifecycle_(lifecycle) {}
+  controlled_shutdown(shard_context& control_shard, quorum& q, broker_lifecycle& lifecycle)
+      : shard_(control_shard), quorum_(q), lifecycle_(lifecycle) {}
   controlled_shutdown(const controlled_shutdown&) = delete;
   controlled_shutdown& operator=(const controlled_shutdown&) = delete;
   ~controlled_shutdown() { shard_.timers.cancel(limit_); }

@@ -16,9 +16,10 @@ namespace jackdaw::broker {
 // Shard 0's thread.
 class coordinator_host {
  public:
-  // `zero` and `clock` outlive it. `limits`: what this node adds to the brokers' settings.
-  coordinator_host(shard_context& zero, const cluster_clock& clock, const coordinator::node_limits& limits) noexcept
-      : zero_(zero), clock_(clock), limits_(limits) {}
+  // `control_shard` and `clock` outlive it. `limits`: what this node adds to the brokers' settings.
+  coordinator_host(shard_context& control_shard, const cluster_clock& clock,
+                   const coordinator::node_limits& limits) noexcept
+      : zero_(control_shard), clock_(clock), limits_(limits) {}
 
   // When the event came that is being worked on, by the cluster's time.
   now_t now() const noexcept { return clock_.read(zero_.now); }

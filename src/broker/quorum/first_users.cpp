@@ -4,10 +4,10 @@
 
 namespace jackdaw::broker {
 
-result<std::vector<metadata::record>> records_of_first_users(const shard_context& zero) {
+result<std::vector<metadata::record>> records_of_first_users(const shard_context& control_shard) {
   std::vector<metadata::record> records;
-  const std::string path = zero.storage().metadata_directory() + std::string(security::first_users_file);
-  const auto bytes = log::read_whole(zero.disk(), path, 1 << 20);
+  const std::string path = control_shard.storage().metadata_directory() + std::string(security::first_users_file);
+  const auto bytes = log::read_whole(control_shard.disk(), path, 1 << 20);
   if (!bytes && bytes.error().code == errc::not_found) return records;
   if (!bytes) return bytes.error();
   auto users = security::decode_first_users(*bytes);

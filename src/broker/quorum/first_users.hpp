@@ -10,6 +10,6 @@ namespace jackdaw::broker {
 
 // As the metadata directory was formatted (`jackdaw storage format --add-scram`); mostly none. An error: the file can't
 // be read.
-result<std::vector<metadata::record>> records_of_first_users(const shard_context& zero);
+result<std::vector<metadata::record>> records_of_first_users(const shard_context& control_shard);
 
 }  // namespace jackdaw::broker

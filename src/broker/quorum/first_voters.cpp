@@ -14,10 +14,10 @@ raft::voter_set in_order(raft::voter_set set) {
 
 }  // namespace
 
-result<raft::voter_set> first_voters(const shard_context& zero) {
+result<raft::voter_set> first_voters(const shard_context& control_shard) {
   raft::voter_set set;
-  const std::string path = zero.storage().metadata_directory() + std::string(initial_controllers_file);
-  const auto bytes = log::read_whole(zero.disk(), path, 1 << 20);
+  const std::string path = control_shard.storage().metadata_directory() + std::string(initial_controllers_file);
+  const auto bytes = log::read_whole(control_shard.disk(), path, 1 << 20);
   if (!bytes && bytes.error().code != errc::not_found) return bytes.error();
   if (bytes) {
     auto formatted = decode_initial_controllers(as_text(*bytes));
@@ -25,10 +25,10 @@ result<raft::voter_set> first_voters(const shard_context& zero) {
     for (auto& c : *formatted) set.voters.push_back({c.id, c.directory, std::move(c.at.host), c.at.port});
     return in_order(std::move(set));
   }
-  const auto& config = zero.config();
+  const auto& config = control_shard.config();
   if (begins_alone(config)) {
-    const auto& here = zero.server().quorum_endpoint;
-    set.voters.push_back({config.node_id, zero.storage().metadata_directory_id(), here.host, here.port});
+    const auto& here = control_shard.server().quorum_endpoint;
+    set.voters.push_back({config.node_id, control_shard.storage().metadata_directory_id(), here.host, here.port});
     return set;
   }
   // Voters that the settings name don't know each other's directories, and all must begin with equal sets.

@@ -19,7 +19,7 @@ namespace jackdaw::broker {
 // Shard 0's thread only.
 class own_vote {
  public:
-  own_vote(shard_context& zero, quorum& q) : shard_(zero), quorum_(q) {}
+  own_vote(shard_context& control_shard, quorum& q) : shard_(control_shard), quorum_(q) {}
   own_vote(const own_vote&) = delete;
   own_vote& operator=(const own_vote&) = delete;
   ~own_vote() { shard_.timers.cancel(again_); }

@@ -28,8 +28,9 @@ class pause_recovery {
   using confirm_function = unique_function<void(unique_function<void(result<void>)> done)>;
 
   // `when_published` as cluster_member's. All outlive this.
-  pause_recovery(shard_context& zero, const quorum& q, when_published_function when_published, confirm_function confirm)
-      : shard_(zero), quorum_(q), when_published_(std::move(when_published)), confirm_(std::move(confirm)) {}
+  pause_recovery(shard_context& control_shard, const quorum& q, when_published_function when_published,
+                 confirm_function confirm)
+      : shard_(control_shard), quorum_(q), when_published_(std::move(when_published)), confirm_(std::move(confirm)) {}
   pause_recovery(const pause_recovery&) = delete;
   pause_recovery& operator=(const pause_recovery&) = delete;
   ~pause_recovery() { shard_.timers.cancel(again_); }

@@ -38,8 +38,8 @@ peer_address without_password(peer_address at) {
 
 }  // namespace
 
-peer_addresses::peer_addresses(const shard_context& zero)
-    : shard_(zero), own_(own_address(zero.server())), own_without_password_(without_password(own_)) {}
+peer_addresses::peer_addresses(const shard_context& control_shard)
+    : shard_(control_shard), own_(own_address(control_shard.server())), own_without_password_(without_password(own_)) {}
 
 protocol::peer_message message_from(const std::string& cluster_id, const peer_address& from) {
   protocol::peer_message m;

@@ -23,7 +23,7 @@ peer_address address_in(const protocol::peer_message& m);
 // Shard 0's thread only.
 class peer_addresses {
  public:
-  explicit peer_addresses(const shard_context& zero);
+  explicit peer_addresses(const shard_context& control_shard);
 
   // A node asked to be answered at this address. `is_authenticated`: by a connection on which it logged in or showed a
   // certificate.

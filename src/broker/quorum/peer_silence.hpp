@@ -44,7 +44,8 @@ class peer_silence {
   };
 
   // All outlive this.
-  peer_silence(shard_context& zero, const quorum& q, listener& out) : shard_(zero), quorum_(q), out_(out) {}
+  peer_silence(shard_context& control_shard, const quorum& q, listener& out)
+      : shard_(control_shard), quorum_(q), out_(out) {}
   peer_silence(const peer_silence&) = delete;
   peer_silence& operator=(const peer_silence&) = delete;
   ~peer_silence() { shard_.timers.cancel(next_look_); }

@@ -57,7 +57,8 @@ class quorum {
   };
 
   // Both outlive this.
-  quorum(shard_context& zero, listener& out) : shard_(zero), out_(out), peers_(zero), transfer_(zero, *this) {}
+  quorum(shard_context& control_shard, listener& out)
+      : shard_(control_shard), out_(out), peers_(control_shard), transfer_(control_shard, *this) {}
 
   // Restores what the disk holds, which is the state that the first committed entries come on top of. No callback comes
   // before begin().

@@ -17,7 +17,7 @@ namespace jackdaw::broker {
 // Shard 0's thread only. Made and destroyed with the leadership.
 class record_appends final : public proposer {
  public:
-  record_appends(shard_context& zero, quorum& q) : shard_(zero), quorum_(q) {}
+  record_appends(shard_context& control_shard, quorum& q) : shard_(control_shard), quorum_(q) {}
   ~record_appends();
 
   // `done` runs once, at once or later: when the records are replayed, or with why they can't be: errc::not_leader

@@ -29,8 +29,8 @@ class registry_requests {
   using answer_function = unique_function<void(registry_answer)>;
 
   // All three outlive this. `log`: null if only requests are answered that change nothing.
-  registry_requests(shard_context& zero, cluster_state& state, proposer* log)
-      : shard_(zero), state_(state), log_(log) {}
+  registry_requests(shard_context& control_shard, cluster_state& state, proposer* log)
+      : shard_(control_shard), state_(state), log_(log) {}
   registry_requests(const registry_requests&) = delete;
   registry_requests& operator=(const registry_requests&) = delete;
   // Callers that wait get not_controller.

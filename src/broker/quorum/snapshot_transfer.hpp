@@ -14,7 +14,7 @@ class quorum;
 // Shard 0's thread only.
 class snapshot_transfer {
  public:
-  snapshot_transfer(shard_context& zero, quorum& of) : shard_(zero), quorum_(of) {}
+  snapshot_transfer(shard_context& control_shard, quorum& of) : shard_(control_shard), quorum_(of) {}
 
   // Sends the piece at `piece.at_byte`. If it can't be read, raft asks again, or for the newest snapshot.
   void send(const raft::ready::snapshot_send& piece);

@@ -15,8 +15,8 @@ namespace jackdaw::broker {
 // Shard 0's thread only.
 class state_publication {
  public:
-  state_publication(shard_context& zero, cluster_state::publish_function to_shards)
-      : shard_(zero), to_shards_(std::move(to_shards)) {}
+  state_publication(shard_context& control_shard, cluster_state::publish_function to_shards)
+      : shard_(control_shard), to_shards_(std::move(to_shards)) {}
 
   // The change, and those behind it, wait while the logs are compared. `applied` is called when every shard has it.
   void publish(cluster_state& state, cluster_state::delta_ptr change, unique_function<void()> applied);

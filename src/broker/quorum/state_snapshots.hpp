@@ -14,7 +14,8 @@ namespace jackdaw::broker {
 // Shard 0's thread only.
 class state_snapshots {
  public:
-  state_snapshots(shard_context& zero, quorum& q, cluster_state& state) : shard_(zero), quorum_(q), state_(state) {}
+  state_snapshots(shard_context& control_shard, quorum& q, cluster_state& state)
+      : shard_(control_shard), quorum_(q), state_(state) {}
   ~state_snapshots() { shard_.timers.cancel(timer_); }
 
   // More entries are committed and applied: by their bytes a snapshot is due at once, by time when they have waited for
