@@ -75,7 +75,7 @@ inline void stream_wait::operator()(const boost::system::error_code& outcome) {
 }
 
 // What came of one call: bytes that moved, or why none did.
-struct moved {
+struct io_result {
   enum class state : std::uint8_t {
     some,         // `bytes`, maybe fewer than asked
     full,         // nothing now: wait until it is readable or writable
@@ -107,24 +107,24 @@ class byte_stream {
   virtual bool has_handshake() const noexcept { return false; }
   // What comes before the peer's bytes, such as a TLS handshake. `some`: it is over, as where there is none; `full`:
   // call again when the stream is readable.
-  virtual moved greet() { return {}; }
+  virtual io_result greet() { return {}; }
   // After that: the name in the certificate by which the peer has proved who it is, written as RFC 2253 has it. Empty:
   // it showed none.
   virtual std::string peer_subject() const { return {}; }
 
   // Fewer bytes than asked for: there are no more now.
-  virtual moved read(mutable_bytes into) = 0;
+  virtual io_result read(mutable_bytes into) = 0;
   // `more_follows`: what comes next is worth waiting for, so that both leave in one packet. What a full stream didn't
   // take comes again, first, at the next call.
-  virtual moved write(std::span<const iovec> parts, bool more_follows) = 0;
+  virtual io_result write(std::span<const iovec> parts, bool more_follows) = 0;
   // Whether it can send a file's bytes without their passing through memory. What was tried may have told it no.
   virtual bool sends_files() const noexcept = 0;
   // Only if it can. `some` with 0 bytes: the file ends before `position`. After `unsupported` sends_files() says so.
-  virtual moved write_file(int file, std::uint64_t position, std::size_t bytes) = 0;
+  virtual io_result write_file(int file, std::uint64_t position, std::size_t bytes) = 0;
   // At most one wait for each kind at a time. The watcher outlives the wait.
   virtual void wait(readiness what, stream_watcher& watcher) = 0;
   // Why the last call failed, for people.
-  virtual std::string trouble(const moved& outcome) const;
+  virtual std::string trouble(const io_result& outcome) const;
   // Memory for bytes that were taken and aren't sent.
   virtual std::size_t held_bytes() const noexcept { return 0; }
 };

@@ -98,7 +98,7 @@ void connection::read() {
     const auto space = reader_.space(table_.scratch());
     const std::size_t asked = std::min(space.size(), most - turn);
     const auto got = stream_->read(space.first(asked));
-    if (got.what == moved::state::some) {
+    if (got.what == io_result::state::some) {
       turn += got.bytes;
       reader_.received(got.bytes);
       charge(reader_bytes_, reader_.held_bytes());
@@ -108,8 +108,8 @@ void connection::read() {
       continue;
     }
     is_readable_ = false;
-    if (got.what == moved::state::end) end_after_flush("the peer closed it", false);
-    if (got.what == moved::state::failed) end_after_flush(stream_->trouble(got), false);
+    if (got.what == io_result::state::end) end_after_flush("the peer closed it", false);
+    if (got.what == io_result::state::failed) end_after_flush(stream_->trouble(got), false);
   }
   table_.received_bytes_ += turn;
   table_.batch_received_bytes_ += turn;

@@ -87,8 +87,8 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   void wait_for_name();
   // The TLS handshake, if there is one. True once it is over.
   bool greet();
-  bool take_greeting(const moved& outcome);
-  void end_soon(const moved& outcome);
+  bool take_greeting(const io_result& outcome);
+  void end_soon(const io_result& outcome);
   // No stranger any more.
   void admit();
   // Whether its client has to wait for a quota.

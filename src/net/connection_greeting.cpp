@@ -26,7 +26,7 @@ bool connection::greet() {
   using place = handshake_queue::place;
   const auto first = socket_.use == listener_use::brokers ? place::of_broker : place::last;
   table_.handshakes_.add(stream_, std::exchange(has_begun_handshake_, true) ? place::begun : first,
-                         [this](const moved& outcome) {
+                         [this](const io_result& outcome) {
                            is_in_handshake_queue_ = false;
                            if (!is_closed_) {
                              if (!is_ending_ && take_greeting(outcome)) table_.take_turn_later(*this);
@@ -37,16 +37,16 @@ bool connection::greet() {
   return false;
 }
 
-bool connection::take_greeting(const moved& outcome) {
-  if (outcome.what == moved::state::full) {
+bool connection::take_greeting(const io_result& outcome) {
+  if (outcome.what == io_result::state::full) {
     is_readable_ = false;
     if (stream_->has_refused()) end_soon(outcome);
     wait_until_readable();
     return false;
   }
-  if (outcome.what != moved::state::some) {
+  if (outcome.what != io_result::state::some) {
     is_readable_ = false;
-    const bool is_end = outcome.what == moved::state::end;
+    const bool is_end = outcome.what == io_result::state::end;
     end_after_flush(is_end ? "the peer closed it" : stream_->trouble(outcome), !is_end);
     return false;
   }
@@ -56,7 +56,7 @@ bool connection::take_greeting(const moved& outcome) {
 }
 
 // Some clients never close what was refused.
-void connection::end_soon(const moved& outcome) {
+void connection::end_soon(const io_result& outcome) {
   constexpr duration time_to_read = std::chrono::seconds(1);
   if (!is_stranger_ || std::exchange(is_refused_, true)) return;
   table_.timers_.cancel(stranger_end_);

@@ -8,7 +8,7 @@ namespace {
 // Enough to keep a worker busy. The other steps wait here, where those of closed connections cost nothing, and where
 // logins don't wait behind them.
 constexpr std::size_t running_max = 2;
-constexpr moved given_up{moved::state::failed, ECONNABORTED};
+constexpr io_result given_up{io_result::state::failed, ECONNABORTED};
 
 }  // namespace
 
@@ -35,7 +35,7 @@ void handshake_queue::begin_next() {
       continue;
     }
     ++running_;
-    auto outcome = std::make_unique<moved>();
+    auto outcome = std::make_unique<io_result>();
     // Only the function that runs on the shard owns the stream: its socket belongs to the shard's loop.
     auto work = [stream = stream.get(), outcome = outcome.get()] { *outcome = stream->greet(); };
     run_on_worker_(

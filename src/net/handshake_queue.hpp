@@ -16,7 +16,7 @@ namespace jackdaw::net {
 class handshake_queue {
  public:
   using run_function = unique_function<void(unique_function<void()> work, unique_function<void()> done)>;
-  using done_function = unique_function<void(const moved&)>;
+  using done_function = unique_function<void(const io_result&)>;
 
   // A handshake that has begun goes first, since its client has waited once already; then those of brokers.
   enum class place : std::uint8_t { begun, of_broker, last };

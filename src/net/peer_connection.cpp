@@ -124,9 +124,10 @@ void peer_connection::finish_connecting() {
 void peer_connection::greet() {
   const auto outcome = stream_->greet();
   is_readable_ = false;  // the other side speaks when it is asked
-  if (outcome.what == moved::state::some) return security_->mechanism.empty() ? become_up() : log_in();
-  if (outcome.what == moved::state::full && !stream_->has_refused()) return wait(readiness::readable, waits_readable_);
-  if (outcome.what == moved::state::end || outcome.error == ECONNRESET)
+  if (outcome.what == io_result::state::some) return security_->mechanism.empty() ? become_up() : log_in();
+  if (outcome.what == io_result::state::full && !stream_->has_refused())
+    return wait(readiness::readable, waits_readable_);
+  if (outcome.what == io_result::state::end || outcome.error == ECONNRESET)
     return end(0, "it closed the connection during the TLS handshake; if it listens without TLS, " +
                       std::string(same_protocol));
   const auto refused = stream_->certificate_refusal();
@@ -158,7 +159,7 @@ void peer_connection::write_login() {
   if (unsent_login_.empty()) return;
   iovec part{unsent_login_.data(), unsent_login_.size()};
   const auto outcome = stream_->write({&part, 1}, false);
-  if (outcome.what == moved::state::failed) return end(outcome.error, "the login can't be sent");
+  if (outcome.what == io_result::state::failed) return end(outcome.error, "the login can't be sent");
   unsent_login_.erase(unsent_login_.begin(), unsent_login_.begin() + static_cast<std::ptrdiff_t>(outcome.bytes));
   if (!unsent_login_.empty()) wait(readiness::writable, waits_writable_);
   if (!is_readable_) wait(readiness::readable, waits_readable_);
@@ -194,10 +195,10 @@ void peer_connection::read() {
     const auto space = reader_.space(reading_.scratch);
     const std::size_t asked = std::min(space.size(), peer_turn_bytes - read_bytes);
     const auto got = stream_->read(space.first(asked));
-    is_readable_ = got.what == moved::state::some && got.bytes == asked;
-    if (got.what == moved::state::end) return end(0, "the other node closed the connection");
-    if (got.what == moved::state::failed) return end(got.error, stream_->trouble(got));
-    if (got.what == moved::state::full) break;
+    is_readable_ = got.what == io_result::state::some && got.bytes == asked;
+    if (got.what == io_result::state::end) return end(0, "the other node closed the connection");
+    if (got.what == io_result::state::failed) return end(got.error, stream_->trouble(got));
+    if (got.what == io_result::state::full) break;
     read_bytes += got.bytes;
     reader_.received(got.bytes);
     if (!hand_over_answers()) return;
@@ -227,9 +228,9 @@ bool peer_connection::hand_over_answers() {
   return false;
 }
 
-moved peer_connection::write(std::span<const iovec> parts) {
+io_result peer_connection::write(std::span<const iovec> parts) {
   const auto outcome = stream_->write(parts, false);
-  if (outcome.what == moved::state::full) wait(readiness::writable, waits_writable_);
+  if (outcome.what == io_result::state::full) wait(readiness::writable, waits_writable_);
   return outcome;
 }
 

@@ -60,7 +60,7 @@ class peer_connection final : public stream_watcher {
   // Goes on where the last turn ended.
   void read();
   // As byte_stream::write; when it is full, on_writable follows.
-  moved write(std::span<const iovec> parts);
+  io_result write(std::span<const iovec> parts);
   // How long a login lasts here; zero: as long as the connection.
   duration login_lasts() const noexcept { return login_lasts_; }
   // Logs in anew, between two frames. Nothing may be written until on_writable; answers go on coming.

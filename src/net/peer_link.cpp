@@ -97,9 +97,9 @@ void peer_link::write() {
       parts[count++] = {it->frame.data() + skip, it->frame.size() - skip};
     }
     const auto outcome = connection_->write({parts.data(), count});
-    if (outcome.what == moved::state::some) written(outcome.bytes);
-    is_blocked_ = outcome.what == moved::state::full;
-    if (outcome.what != moved::state::failed) continue;
+    if (outcome.what == io_result::state::some) written(outcome.bytes);
+    is_blocked_ = outcome.what == io_result::state::full;
+    if (outcome.what != io_result::state::failed) continue;
     failed_write_ = outcome.error;
     table_.take_turn_later(*this);
   }

@@ -9,8 +9,8 @@
 namespace jackdaw::net {
 
 // As byte_stream has them.
-moved read_plain(int fd, mutable_bytes into);
-moved write_plain(int fd, std::span<const iovec> parts, bool more_follows);
-moved write_file_plain(int fd, int file, std::uint64_t position, std::size_t bytes);
+io_result read_plain(int fd, mutable_bytes into);
+io_result write_plain(int fd, std::span<const iovec> parts, bool more_follows);
+io_result write_file_plain(int fd, int file, std::uint64_t position, std::size_t bytes);
 
 }  // namespace jackdaw::net

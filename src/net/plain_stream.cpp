@@ -11,13 +11,13 @@ namespace jackdaw::net {
 
 namespace {
 
-moved outcome_of(ssize_t n) noexcept {
-  if (n >= 0) return {moved::state::some, 0, static_cast<std::size_t>(n)};
-  if (errno == EAGAIN || errno == EWOULDBLOCK) return {moved::state::full};
-  return {moved::state::failed, errno};
+io_result outcome_of(ssize_t n) noexcept {
+  if (n >= 0) return {io_result::state::some, 0, static_cast<std::size_t>(n)};
+  if (errno == EAGAIN || errno == EWOULDBLOCK) return {io_result::state::full};
+  return {io_result::state::failed, errno};
 }
 
-moved write_one(int fd, const iovec& part, int flags) {
+io_result write_one(int fd, const iovec& part, int flags) {
   for (;;) {
     const auto n = ::send(fd, part.iov_base, part.iov_len, flags);
     if (n >= 0 || errno != EINTR) return outcome_of(n);
@@ -32,15 +32,15 @@ bool is_unsupported(int error) noexcept {
 
 }  // namespace
 
-moved read_plain(int fd, mutable_bytes into) {
+io_result read_plain(int fd, mutable_bytes into) {
   for (;;) {
     const auto n = ::recv(fd, into.data(), into.size(), 0);
-    if (n == 0) return {moved::state::end};
+    if (n == 0) return {io_result::state::end};
     if (n > 0 || errno != EINTR) return outcome_of(n);
   }
 }
 
-moved write_plain(int fd, std::span<const iovec> parts, bool more_follows) {
+io_result write_plain(int fd, std::span<const iovec> parts, bool more_follows) {
   // The most frequent case, and cheaper: the kernel has less to look at.
   const int flags = MSG_NOSIGNAL | (more_follows ? MSG_MORE : 0);
   if (parts.size() == 1) return write_one(fd, parts.front(), flags);
@@ -53,13 +53,13 @@ moved write_plain(int fd, std::span<const iovec> parts, bool more_follows) {
   }
 }
 
-moved write_file_plain(int fd, int file, std::uint64_t position, std::size_t bytes) {
+io_result write_file_plain(int fd, int file, std::uint64_t position, std::size_t bytes) {
   for (;;) {
     auto at = static_cast<off_t>(position);
     const auto n = ::sendfile(fd, file, &at, bytes);
     if (n < 0 && errno == EINTR) continue;
     if (n >= 0 || !is_unsupported(errno)) return outcome_of(n);
-    return {moved::state::unsupported};
+    return {io_result::state::unsupported};
   }
 }
 
@@ -71,16 +71,16 @@ class plain_stream final : public byte_stream {
 
   void take(unique_fd& fd, boost::system::error_code& error) { socket_.take(fd, error); }
 
-  moved read(mutable_bytes into) override { return read_plain(socket_.fd(), into); }
-  moved write(std::span<const iovec> parts, bool more_follows) override {
+  io_result read(mutable_bytes into) override { return read_plain(socket_.fd(), into); }
+  io_result write(std::span<const iovec> parts, bool more_follows) override {
     return write_plain(socket_.fd(), parts, more_follows);
   }
 
   bool sends_files() const noexcept override { return sends_files_; }
 
-  moved write_file(int file, std::uint64_t position, std::size_t bytes) override {
+  io_result write_file(int file, std::uint64_t position, std::size_t bytes) override {
     const auto sent = write_file_plain(socket_.fd(), file, position, bytes);
-    sends_files_ = sent.what != moved::state::unsupported;
+    sends_files_ = sent.what != io_result::state::unsupported;
     return sent;
   }
 
@@ -93,7 +93,7 @@ class plain_stream final : public byte_stream {
 
 }  // namespace
 
-std::string byte_stream::trouble(const moved& outcome) const { return std::strerror(outcome.error); }
+std::string byte_stream::trouble(const io_result& outcome) const { return std::strerror(outcome.error); }
 
 std::unique_ptr<byte_stream> make_plain_stream(asio_context& context, unique_fd socket,
                                                boost::system::error_code& error) {

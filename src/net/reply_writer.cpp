@@ -89,7 +89,7 @@ reply_writer::status reply_writer::send_memory(byte_stream& stream, reply_queue&
   }
   // What precedes a slice leaves in one packet with its start.
   const auto sent = stream.write(std::span(parts).first(count), slice_follows);
-  if (sent.what != moved::state::some) return after(sent);
+  if (sent.what != io_result::state::some) return after(sent);
   sent_bytes += sent.bytes;
   advance(queue, sent.bytes, freed_cost);
   // A stream that takes less than it is given is full, and says when it isn't.
@@ -149,13 +149,13 @@ reply_writer::status reply_writer::send_staged(byte_stream& stream, const broker
     is_fault_ = true;
     return give_up(file_too_short);
   }
-  moved done;
+  io_result done;
   const iovec part{scratch.data(), staged};
   if (staged != 0) done = stream.write({&part, 1}, is_at_file_slice(answer));
   const std::size_t sent = done.bytes;
-  const auto outcome = done.what != moved::state::some ? after(done)
-                       : sent < staged                 ? status::blocked
-                                                       : status::drained;
+  const auto outcome = done.what != io_result::state::some ? after(done)
+                       : sent < staged                     ? status::blocked
+                                                           : status::drained;
   sent_bytes += sent;
   if (sent < staged) {
     kept_ = buffer(staged - sent);
@@ -170,7 +170,7 @@ reply_writer::status reply_writer::send_kept(byte_stream& stream, const broker::
   const std::size_t rest = kept_.size() - kept_sent_;
   const iovec part{kept_.data() + kept_sent_, rest};
   const auto sent = stream.write({&part, 1}, is_at_file_slice(answer));
-  if (sent.what != moved::state::some) return after(sent);
+  if (sent.what != io_result::state::some) return after(sent);
   sent_bytes += sent.bytes;
   kept_sent_ += sent.bytes;
   if (kept_sent_ < kept_.size()) return status::blocked;
@@ -183,11 +183,11 @@ reply_writer::status reply_writer::send_slice(byte_stream& stream, const broker:
   const auto& slice = answer.slices[slices_sent_].slice;
   const std::size_t rest = std::min<std::size_t>(slice.size - slice_sent_, write_turn_bytes);
   const auto sent = stream.write_file(slice.file->native_handle(), slice.position + slice_sent_, rest);
-  if (sent.what == moved::state::unsupported) {
+  if (sent.what == io_result::state::unsupported) {
     sends_files_ = false;
     return status::drained;  // what is left of it passes through memory
   }
-  if (sent.what != moved::state::some) return after(sent);
+  if (sent.what != io_result::state::some) return after(sent);
   if (sent.bytes == 0) {
     is_fault_ = true;
     return give_up(file_too_short);
@@ -201,8 +201,8 @@ reply_writer::status reply_writer::send_slice(byte_stream& stream, const broker:
   return status::drained;
 }
 
-reply_writer::status reply_writer::after(const moved& nothing) {
-  if (nothing.what == moved::state::full) return status::blocked;
+reply_writer::status reply_writer::after(const io_result& nothing) {
+  if (nothing.what == io_result::state::full) return status::blocked;
   // EIO and the like come from the file of a slice, not from the peer.
   is_fault_ = nothing.error != EPIPE && nothing.error != ECONNRESET && nothing.error != ETIMEDOUT;
   return give_up(std::string("sending failed: ") + std::strerror(nothing.error));

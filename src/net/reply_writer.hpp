@@ -46,7 +46,7 @@ class reply_writer {
   void pop(reply_queue& queue, std::size_t& freed_cost);
   bool goes_by_file(const broker::file_slice& slice) const noexcept;
   // What a call that sent nothing means.
-  status after(const moved& nothing);
+  status after(const io_result& nothing);
   status give_up(std::string why);
 
   // How far the front answer is sent (or kept): memory bytes, whole slices, and bytes of the slice after those.

@@ -40,10 +40,10 @@ result<unique_fd> socket_to(const std::string& host, const std::string& port, du
   return fail(errc::unreachable, host + ':' + port + ": " + why);
 }
 
-moved outcome_of_call(ssize_t done) noexcept {
-  if (done >= 0) return {moved::state::some, 0, static_cast<std::size_t>(done)};
-  if (errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR) return {moved::state::full};
-  return {moved::state::failed, errno};
+io_result outcome_of_call(ssize_t done) noexcept {
+  if (done >= 0) return {io_result::state::some, 0, static_cast<std::size_t>(done)};
+  if (errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR) return {io_result::state::full};
+  return {io_result::state::failed, errno};
 }
 
 }  // namespace
@@ -52,11 +52,11 @@ template <class Call>
 std::size_t web_stream::finish(const Call& call, short readiness, boost::system::error_code& wrong) {
   wrong = {};
   while (true) {
-    const moved outcome = call();
+    const io_result outcome = call();
     switch (outcome.what) {
-      case moved::state::some: return outcome.bytes;
-      case moved::state::full: break;
-      case moved::state::end: wrong = boost::asio::error::eof; return 0;
+      case io_result::state::some: return outcome.bytes;
+      case io_result::state::full: break;
+      case io_result::state::end: wrong = boost::asio::error::eof; return 0;
       default:
         if (tls_) reason_ = tls_->reason();
         wrong.assign(outcome.error, boost::system::system_category());
@@ -89,7 +89,7 @@ std::size_t web_stream::read(mutable_bytes into, boost::system::error_code& wron
   if (tls_) return finish([&] { return tls_->read(into); }, POLLIN, wrong);
   const auto receive = [&] {
     const auto got = ::recv(fd_.get(), into.data(), into.size(), 0);
-    return got == 0 ? moved{moved::state::end} : outcome_of_call(got);
+    return got == 0 ? io_result{io_result::state::end} : outcome_of_call(got);
   };
   return finish(receive, POLLIN, wrong);
 }

@@ -180,11 +180,11 @@ void client_connection::flush() {
     pieces[0].iov_base = out_[0].data() + out_offset_;
     pieces[0].iov_len -= out_offset_;
     const auto sent = write_some({pieces.data(), count});
-    if (sent.what == moved::state::full) {
+    if (sent.what == io_result::state::full) {
       if (!std::exchange(waits_writable_, true)) wait(asio_socket::wait_write, &client_connection::on_writable);
       return;
     }
-    if (sent.what != moved::state::some) return fail_with(broken(sent));
+    if (sent.what != io_result::state::some) return fail_with(broken(sent));
     auto left = sent.bytes;
     while (left != 0) {
       const std::size_t rest = out_.front().size() - out_offset_;
@@ -221,8 +221,8 @@ void client_connection::read_some() {
       room = in_.span().subspan(in_end_);
     }
     const auto got = read_into(room);
-    if (got.what == moved::state::full) return;
-    if (got.what != moved::state::some) return fail_with(broken(got));
+    if (got.what == io_result::state::full) return;
+    if (got.what != io_result::state::some) return fail_with(broken(got));
     const std::size_t size = got.bytes;
     if (!large_.empty()) {
       large_filled_ += size;

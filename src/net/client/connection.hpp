@@ -73,11 +73,11 @@ class client_connection : public std::enable_shared_from_this<client_connection>
   void on_writable();
   void greet();
   void begin_talk();
-  moved write_some(std::span<const iovec> pieces);
-  moved read_into(mutable_bytes room);
-  std::string trouble(const moved& outcome) const;
+  io_result write_some(std::span<const iovec> pieces);
+  io_result read_into(mutable_bytes room);
+  std::string trouble(const io_result& outcome) const;
   // errc::unreachable where it is for a certificate, which no later try mends; else errc::closed.
-  error broken(const moved& outcome) const;
+  error broken(const io_result& outcome) const;
   void negotiate(std::int16_t version);
   void on_versions(result<raw_reply> reply);
   void log_in();

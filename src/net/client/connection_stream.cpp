@@ -32,39 +32,39 @@ std::string advice_on_certificates(const tls_session& tls, const std::string& ho
 
 void client_connection::greet() {
   const auto outcome = tls_->greet();
-  if (outcome.what == moved::state::some) return begin_talk();
-  if (outcome.what != moved::state::full) return fail_with(broken(outcome));
+  if (outcome.what == io_result::state::some) return begin_talk();
+  if (outcome.what != io_result::state::full) return fail_with(broken(outcome));
   wait(tls_->has_to_write() ? asio_socket::wait_write : asio_socket::wait_read, &client_connection::greet);
 }
 
-moved client_connection::write_some(std::span<const iovec> pieces) {
+io_result client_connection::write_some(std::span<const iovec> pieces) {
   if (tls_) return tls_->write(pieces, false);
   msghdr message{};
   message.msg_iov = const_cast<iovec*>(pieces.data());
   message.msg_iovlen = pieces.size();
   for (;;) {
     const ssize_t n = ::sendmsg(socket_.native_handle(), &message, MSG_NOSIGNAL);
-    if (n >= 0) return {moved::state::some, 0, static_cast<std::size_t>(n)};
-    if (errno != EINTR) return {errno == EAGAIN ? moved::state::full : moved::state::failed, errno};
+    if (n >= 0) return {io_result::state::some, 0, static_cast<std::size_t>(n)};
+    if (errno != EINTR) return {errno == EAGAIN ? io_result::state::full : io_result::state::failed, errno};
   }
 }
 
-moved client_connection::read_into(mutable_bytes room) {
+io_result client_connection::read_into(mutable_bytes room) {
   if (tls_) return tls_->read(room);
   const ssize_t n = ::recv(socket_.native_handle(), room.data(), room.size(), 0);
-  if (n > 0) return {moved::state::some, 0, static_cast<std::size_t>(n)};
-  if (n == 0) return {moved::state::end};
-  return {errno == EAGAIN || errno == EINTR ? moved::state::full : moved::state::failed, errno};
+  if (n > 0) return {io_result::state::some, 0, static_cast<std::size_t>(n)};
+  if (n == 0) return {io_result::state::end};
+  return {errno == EAGAIN || errno == EINTR ? io_result::state::full : io_result::state::failed, errno};
 }
 
-error client_connection::broken(const moved& outcome) const {
+error client_connection::broken(const io_result& outcome) const {
   const auto advice = tls_ ? advice_on_certificates(*tls_, at_.host) : std::string();
   if (advice.empty()) return unreachable(trouble(outcome));
   return fail(errc::unreachable, to_string(at_) + ": " + trouble(outcome) + "; " + advice);
 }
 
-std::string client_connection::trouble(const moved& outcome) const {
-  if (outcome.what == moved::state::end) return "the broker closed the connection";
+std::string client_connection::trouble(const io_result& outcome) const {
+  if (outcome.what == io_result::state::end) return "the broker closed the connection";
   if (tls_ && !tls_->reason().empty()) return tls_->reason();
   return std::string("the connection broke, ") + std::strerror(outcome.error);
 }

@@ -33,9 +33,9 @@ int write_socket(BIO* bio, const char* data, int size) {
   if (!end.gathering.empty()) return gather(bio, end, data, size);
   const iovec part{const_cast<char*>(data), static_cast<std::size_t>(size)};
   auto sent = send_rest(end);
-  if (sent.what == moved::state::some) sent = write_plain(end.fd, {&part, 1}, false);
-  if (sent.what == moved::state::some) return static_cast<int>(sent.bytes);
-  if (sent.what == moved::state::full) BIO_set_retry_write(bio);
+  if (sent.what == io_result::state::some) sent = write_plain(end.fd, {&part, 1}, false);
+  if (sent.what == io_result::state::some) return static_cast<int>(sent.bytes);
+  if (sent.what == io_result::state::full) BIO_set_retry_write(bio);
   errno = sent.error;
   return -1;
 }
@@ -94,29 +94,29 @@ BIO* make_socket_bio(socket_end& end) {
   return bio;
 }
 
-moved send_rest(socket_end& end) {
+io_result send_rest(socket_end& end) {
   if (end.rest.empty()) return {};
   const iovec part{end.rest.data() + end.rest_at, end.rest.size() - end.rest_at};
   const auto sent = write_plain(end.fd, {&part, 1}, false);
-  if (sent.what != moved::state::some) return sent;
+  if (sent.what != io_result::state::some) return sent;
   end.rest_at += sent.bytes;
-  if (end.rest_at < end.rest.size()) return {moved::state::full};
+  if (end.rest_at < end.rest.size()) return {io_result::state::full};
   end.rest = buffer();
   return {};
 }
 
-moved send_gathered(socket_end& end) {
+io_result send_gathered(socket_end& end) {
   const std::size_t size = std::exchange(end.gathered, 0);
   if (size == 0) return {};
   JD_ASSERT(end.rest.empty(), end.rest.size());
   const iovec part{end.gathering.data(), size};
   const auto sent = write_plain(end.fd, {&part, 1}, false);
-  if (sent.what == moved::state::failed || sent.bytes == size) return sent;
+  if (sent.what == io_result::state::failed || sent.bytes == size) return sent;
   // Who takes less than he is given is full.
   end.rest = buffer(size - sent.bytes);
   end.rest_at = 0;
   std::memcpy(end.rest.data(), end.gathering.data() + sent.bytes, end.rest.size());
-  return {moved::state::full};
+  return {io_result::state::full};
 }
 
 }  // namespace jackdaw::net

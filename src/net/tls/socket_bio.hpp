@@ -33,9 +33,9 @@ struct socket_end {
 BIO* make_socket_bio(socket_end& end);
 
 // `some`: nothing is left of `rest`.
-moved send_rest(socket_end& end);
+io_result send_rest(socket_end& end);
 // What was gathered; what the socket doesn't take is in `rest` then, and the answer `full`. Nothing may be there
 // before.
-moved send_gathered(socket_end& end);
+io_result send_gathered(socket_end& end);
 
 }  // namespace jackdaw::net

@@ -131,7 +131,7 @@ tls_session::~tls_session() {
   ERR_clear_error();
 }
 
-moved tls_session::greet() {
+io_result tls_session::greet() {
   if (is_broken_) return wait_for_end();
   ERR_clear_error();
   const int done = SSL_do_handshake(ssl_.get());
@@ -172,17 +172,17 @@ void tls_session::on_message(int is_written, int, int type, const void* content,
 
 // The peer was told what is wrong. If the socket closed while more of the peer's bytes are on their way, the system
 // would reset the connection, and the peer lose what it was told.
-moved tls_session::wait_for_end() {
+io_result tls_session::wait_for_end() {
   constexpr int calls_at_most = 64;
   ::shutdown(socket_.fd, SHUT_WR);
   std::array<char, 4096> ignored;
   for (int i = 0; i < calls_at_most; ++i) {
     const auto n = ::recv(socket_.fd, ignored.data(), ignored.size(), MSG_DONTWAIT);
     if (n > 0 || (n < 0 && errno == EINTR)) continue;
-    if (n < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) return {moved::state::full};
-    return {moved::state::failed, EPROTO};
+    if (n < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) return {io_result::state::full};
+    return {io_result::state::failed, EPROTO};
   }
-  return {moved::state::full};
+  return {io_result::state::full};
 }
 
 std::string tls_session::peer_subject() const {
@@ -190,7 +190,7 @@ std::string tls_session::peer_subject() const {
   return certificate == nullptr ? std::string() : subject_of(*certificate);
 }
 
-moved tls_session::read(mutable_bytes into) {
+io_result tls_session::read(mutable_bytes into) {
   std::size_t total = 0;
   while (total < into.size()) {
     std::size_t n = 0;
@@ -199,54 +199,54 @@ moved tls_session::read(mutable_bytes into) {
     if (needs_new_keys_) {
       is_broken_ = true;
       reason_ = "the peer wants new keys, which the kernel doesn't take; it may connect again";
-      return {moved::state::failed, EPROTO};
+      return {io_result::state::failed, EPROTO};
     }
     if (done != 1) {
       const auto outcome = after(done);
       // An end or an error is told at the next call: it stays.
-      has_untold_end_ = total != 0 && outcome.what != moved::state::full;
-      return total != 0 ? moved{moved::state::some, 0, total} : outcome;
+      has_untold_end_ = total != 0 && outcome.what != io_result::state::full;
+      return total != 0 ? io_result{io_result::state::some, 0, total} : outcome;
     }
     total += n;
   }
-  return {moved::state::some, 0, total};
+  return {io_result::state::some, 0, total};
 }
 
-moved tls_session::write(std::span<const iovec> parts, bool more_follows) {
+io_result tls_session::write(std::span<const iovec> parts, bool more_follows) {
   if (kernel_encrypts_) return write_plain(socket_.fd, parts, more_follows);
   thread_local record_area area;  // nobody needs it between two calls
   parts_reader rest(parts);
   std::size_t total = 0;
   auto state = send_rest(socket_);
-  if (state.what == moved::state::some && !rest.is_done() && std::exchange(owes_a_byte_, false))
+  if (state.what == io_result::state::some && !rest.is_done() && std::exchange(owes_a_byte_, false))
     rest.written(total = 1);
-  while (state.what == moved::state::some && !rest.is_done()) {
+  while (state.what == io_result::state::some && !rest.is_done()) {
     socket_.gathering = area;
     const auto encrypted = encrypt(rest);
     state = send_gathered(socket_);
     socket_.gathering = {};
     total += encrypted.bytes;
-    if (state.what == moved::state::some) {
+    if (state.what == io_result::state::some) {
       state = encrypted;
-    } else if (state.what == moved::state::full && encrypted.bytes != 0) {
+    } else if (state.what == io_result::state::full && encrypted.bytes != 0) {
       owes_a_byte_ = true;
       --total;
     }
   }
-  if (state.what == moved::state::failed) is_broken_ = true;
+  if (state.what == io_result::state::failed) is_broken_ = true;
   // An error is told at the next call: it stays.
-  return total != 0 || state.what == moved::state::some ? moved{moved::state::some, 0, total} : state;
+  return total != 0 || state.what == io_result::state::some ? io_result{io_result::state::some, 0, total} : state;
 }
 
-moved tls_session::write_file(int file, std::uint64_t position, std::size_t bytes) {
-  if (!sends_files_) return {moved::state::unsupported};
+io_result tls_session::write_file(int file, std::uint64_t position, std::size_t bytes) {
+  if (!sends_files_) return {io_result::state::unsupported};
   const auto sent = write_file_plain(socket_.fd, file, position, bytes);
-  sends_files_ = sent.what != moved::state::unsupported;
+  sends_files_ = sent.what != io_result::state::unsupported;
   return sent;
 }
 
 // As much as is sent together.
-moved tls_session::encrypt(parts_reader& from) {
+io_result tls_session::encrypt(parts_reader& from) {
   std::array<std::byte, record_bytes> gathered;
   std::size_t total = 0;
   for (std::size_t i = 0; i < records_together && !from.is_done(); ++i) {
@@ -256,29 +256,29 @@ moved tls_session::encrypt(parts_reader& from) {
     const int done = SSL_write_ex(ssl_.get(), next.data(), next.size(), &n);
     if (done != 1) {
       const auto outcome = after(done);
-      return total != 0 ? moved{moved::state::some, 0, total} : outcome;
+      return total != 0 ? io_result{io_result::state::some, 0, total} : outcome;
     }
     from.written(n);
     total += n;
   }
-  return {moved::state::some, 0, total};
+  return {io_result::state::some, 0, total};
 }
 
-moved tls_session::after(int done) {
+io_result tls_session::after(int done) {
   const int system_error = errno;
   const int why = SSL_get_error(ssl_.get(), done);
   has_to_write_ = why == SSL_ERROR_WANT_WRITE;
-  if (has_to_write_ || why == SSL_ERROR_WANT_READ) return {moved::state::full};
-  if (why == SSL_ERROR_ZERO_RETURN) return {moved::state::end};
+  if (has_to_write_ || why == SSL_ERROR_WANT_READ) return {io_result::state::full};
+  if (why == SSL_ERROR_ZERO_RETURN) return {io_result::state::end};
   is_broken_ = true;
   if (why == SSL_ERROR_SYSCALL) {
     ERR_clear_error();
-    return system_error == 0 ? moved{moved::state::end} : moved{moved::state::failed, system_error};
+    return system_error == 0 ? io_result{io_result::state::end} : io_result{io_result::state::failed, system_error};
   }
   is_own_certificate_refused_ = is_alert_on_certificate(ERR_peek_error());
   is_certificate_missing_ = ERR_GET_REASON(ERR_peek_error()) == SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE;
   reason_ = words_of_failure();
-  return {moved::state::failed, EPROTO};
+  return {io_result::state::failed, EPROTO};
 }
 
 // OpenSSL keeps no certificate that was refused, but the log has to name it.

@@ -27,11 +27,11 @@ class tls_session {
   tls_session& operator=(const tls_session&) = delete;
 
   // As byte_stream has them.
-  moved greet();
-  moved read(mutable_bytes into);
-  moved write(std::span<const iovec> parts, bool more_follows);
+  io_result greet();
+  io_result read(mutable_bytes into);
+  io_result write(std::span<const iovec> parts, bool more_follows);
   bool sends_files() const noexcept { return sends_files_; }
-  moved write_file(int file, std::uint64_t position, std::size_t bytes);
+  io_result write_file(int file, std::uint64_t position, std::size_t bytes);
   std::string peer_subject() const;
   // Encrypted and not sent yet.
   std::size_t held_bytes() const noexcept { return socket_.rest.capacity(); }
@@ -56,9 +56,9 @@ class tls_session {
   static std::unique_ptr<tls_session> begin(std::shared_ptr<const tls_context> context, int fd);
 
   class parts_reader;
-  moved encrypt(parts_reader& from);
-  moved after(int done);
-  moved wait_for_end();
+  io_result encrypt(parts_reader& from);
+  io_result after(int done);
+  io_result wait_for_end();
   void see_who_encrypts();
   static void on_message(int is_written, int version, int type, const void* content, std::size_t size, SSL* ssl,
                          void* session);

@@ -42,13 +42,15 @@ class tls_stream final : public byte_stream {
   }
 
   bool has_handshake() const noexcept override { return true; }
-  moved greet() override {
-    if (takes_plain_text_ && !look_at_first_byte()) return {moved::state::full};
-    return is_plain_ ? moved{} : session_->greet();
+  io_result greet() override {
+    if (takes_plain_text_ && !look_at_first_byte()) return {io_result::state::full};
+    return is_plain_ ? io_result{} : session_->greet();
   }
   std::string peer_subject() const override { return session_->peer_subject(); }
-  moved read(mutable_bytes into) override { return is_plain_ ? read_plain(socket_.fd(), into) : session_->read(into); }
-  moved write(std::span<const iovec> parts, bool more_follows) override {
+  io_result read(mutable_bytes into) override {
+    return is_plain_ ? read_plain(socket_.fd(), into) : session_->read(into);
+  }
+  io_result write(std::span<const iovec> parts, bool more_follows) override {
     return is_plain_ ? write_plain(socket_.fd(), parts, more_follows) : session_->write(parts, more_follows);
   }
   std::size_t held_bytes() const noexcept override { return session_->held_bytes(); }
@@ -62,7 +64,7 @@ class tls_stream final : public byte_stream {
                                std::string(X509_verify_cert_error_string(fault)) + "; " + way_out_of(fault)};
   }
   bool sends_files() const noexcept override { return session_->sends_files(); }
-  moved write_file(int file, std::uint64_t position, std::size_t bytes) override {
+  io_result write_file(int file, std::uint64_t position, std::size_t bytes) override {
     return session_->write_file(file, position, bytes);
   }
 
@@ -73,7 +75,7 @@ class tls_stream final : public byte_stream {
     socket_.wait(what, watcher);
   }
 
-  std::string trouble(const moved& outcome) const override {
+  std::string trouble(const io_result& outcome) const override {
     if (session_->reason().empty()) return byte_stream::trouble(outcome);
     return session_->is_own_certificate_refused()
                ? session_->reason() + "; the other side refuses this node's certificate, and its log says why"

@@ -212,7 +212,7 @@ TEST(batch_loop, no_event_is_lost_between_the_threads_that_do_its_batches) {
   user.then = [&] {
     EXPECT_FALSE(std::exchange(is_inside, true));
     std::byte room[16];
-    for (moved m; (m = c.stream->read(room)).what == moved::state::some;) read += static_cast<int>(m.bytes);
+    for (io_result m; (m = c.stream->read(room)).what == io_result::state::some;) read += static_cast<int>(m.bytes);
     if (!heard.is_waited_for()) c.stream->wait(readiness::readable, heard);
     seen = read;
     if (read == rounds) loop.stop();
@@ -245,16 +245,16 @@ TEST(plain_stream, tells_bytes_nothing_the_end_and_a_break_apart) {
   asio_context context;
   connected c(context);
   std::byte room[16];
-  EXPECT_EQ(c.stream->read(room).what, moved::state::full);
+  EXPECT_EQ(c.stream->read(room).what, io_result::state::full);
   c.say("hello");
   const auto got = c.stream->read(room);
-  EXPECT_EQ(got.what, moved::state::some);
+  EXPECT_EQ(got.what, io_result::state::some);
   EXPECT_EQ(got.bytes, 5u);
   c.peer.reset();
-  EXPECT_EQ(c.stream->read(room).what, moved::state::end);
+  EXPECT_EQ(c.stream->read(room).what, io_result::state::end);
   const iovec part{room, sizeof room};
   const auto broken = c.stream->write({&part, 1}, false);
-  EXPECT_EQ(broken.what, moved::state::failed);
+  EXPECT_EQ(broken.what, io_result::state::failed);
   EXPECT_EQ(broken.error, EPIPE);
 }
 
@@ -265,7 +265,7 @@ TEST(plain_stream, a_full_one_is_writable_once_the_peer_has_read) {
   std::string block(64 * 1024, 'x');
   const iovec part{block.data(), block.size()};
   std::size_t sent = 0;
-  for (moved m; (m = c.stream->write({&part, 1}, false)).what == moved::state::some;) sent += m.bytes;
+  for (io_result m; (m = c.stream->write({&part, 1}, false)).what == io_result::state::some;) sent += m.bytes;
   c.stream->wait(readiness::writable, heard);
   context.poll();
   EXPECT_EQ(heard.heard, "");

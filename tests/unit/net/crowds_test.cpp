@@ -31,7 +31,8 @@ TEST(crowds, handshakes_of_clients_wait_for_workers_and_those_of_controllers_do_
   });
   const auto greets = [&](std::size_t listener) {
     const client c(server.port(listener));
-    return tls_session::connect(*tls_context::for_client(tls), c.fd(), "127.0.0.1")->greet().what == moved::state::some;
+    return tls_session::connect(*tls_context::for_client(tls), c.fd(), "127.0.0.1")->greet().what ==
+           io_result::state::some;
   };
   auto of_client = std::async(std::launch::async, greets, 0U);
   EXPECT_TRUE(greets(1));

@@ -14,14 +14,14 @@ namespace {
 class noting_stream final : public byte_stream {
  public:
   noting_stream(std::string& greeted, char letter) : greeted_(greeted), letter_(letter) {}
-  moved greet() override {
+  io_result greet() override {
     greeted_ += letter_;
     return {};
   }
-  moved read(mutable_bytes) override { return {}; }
-  moved write(std::span<const iovec>, bool) override { return {}; }
+  io_result read(mutable_bytes) override { return {}; }
+  io_result write(std::span<const iovec>, bool) override { return {}; }
   bool sends_files() const noexcept override { return false; }
-  moved write_file(int, std::uint64_t, std::size_t) override { return {}; }
+  io_result write_file(int, std::uint64_t, std::size_t) override { return {}; }
   void wait(readiness, stream_watcher&) override {}
 
  private:
@@ -36,8 +36,8 @@ class handshake_order : public ::testing::Test {
   void add(std::string_view letters, place where) {
     for (const char letter : letters) {
       streams[letter] = std::make_shared<noting_stream>(greeted, letter);
-      queue.add(streams[letter], where, [this, letter](const moved& outcome) {
-        if (outcome.what == moved::state::failed) given_up += letter;
+      queue.add(streams[letter], where, [this, letter](const io_result& outcome) {
+        if (outcome.what == io_result::state::failed) given_up += letter;
       });
     }
   }

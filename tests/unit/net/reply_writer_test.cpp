@@ -15,10 +15,10 @@ namespace {
 // It has room for so much until it is full, and can't take files, as an encrypted one; or finds that out late.
 class memory_stream final : public byte_stream {
  public:
-  moved read(mutable_bytes) override { return {moved::state::full}; }
-  moved write(std::span<const iovec> parts, bool) override {
-    if (room == 0) return {moved::state::full};
-    moved done;
+  io_result read(mutable_bytes) override { return {io_result::state::full}; }
+  io_result write(std::span<const iovec> parts, bool) override {
+    if (room == 0) return {io_result::state::full};
+    io_result done;
     for (const iovec& part : parts) {
       const std::size_t n = std::min(part.iov_len, room);
       taken.append(static_cast<const char*>(part.iov_base), n);
@@ -28,16 +28,16 @@ class memory_stream final : public byte_stream {
     return done;
   }
   bool sends_files() const noexcept override { return content_of_file != nullptr; }
-  moved write_file(int, std::uint64_t position, std::size_t bytes) override {
+  io_result write_file(int, std::uint64_t position, std::size_t bytes) override {
     EXPECT_TRUE(sends_files()) << "it said that it can't";
     if (calls_that_work-- == 0 || !sends_files()) {
       content_of_file = nullptr;
-      return {moved::state::unsupported};
+      return {io_result::state::unsupported};
     }
     const std::size_t n = std::min(bytes, room);
     taken += content_of_file->substr(position, n);
     room -= n;
-    return {n == 0 ? moved::state::full : moved::state::some, 0, n};
+    return {n == 0 ? io_result::state::full : io_result::state::some, 0, n};
   }
   void wait(readiness, stream_watcher&) override { ADD_FAILURE() << "not the writer's business"; }
 

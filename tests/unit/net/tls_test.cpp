@@ -54,7 +54,7 @@ class tls_client {
     auto context = tls_context::for_client(o);
     EXPECT_TRUE(context) << context.error().detail;
     session_ = tls_session::connect(*context, socket_.fd(), host);
-    is_greeted_ = session_->greet().what == moved::state::some;
+    is_greeted_ = session_->greet().what == io_result::state::some;
   }
   bool is_greeted() const { return is_greeted_; }
   const std::string& reason() const { return session_->reason(); }
@@ -137,8 +137,8 @@ struct tls_pair {
     o.trust.bytes = authority().certificate_pem();
     writer = tls_session::accept(*tls_context::for_server(server_side()), ends[0]);
     reader = tls_session::connect(*tls_context::for_client(o), ends[1], "127.0.0.1");
-    while (reader->greet().what == moved::state::full) writer->greet();
-    EXPECT_EQ(writer->greet().what, moved::state::some);
+    while (reader->greet().what == io_result::state::full) writer->greet();
+    EXPECT_EQ(writer->greet().what, io_result::state::some);
   }
 
   unique_fd writing_end;
@@ -160,12 +160,12 @@ TEST(tls, what_a_full_socket_leaves_behind_goes_before_all_others) {
     const std::size_t cut = size / 3;
     const std::array<iovec, 2> parts{iovec{sent.data() + written, cut}, iovec{sent.data() + written + cut, size - cut}};
     const auto taken = ends.writer->write(parts, false);
-    ASSERT_NE(taken.what, moved::state::failed);
+    ASSERT_NE(taken.what, io_result::state::failed);
     ASSERT_LE(taken.bytes, size);
     written += taken.bytes;
     held_at_most = std::max(held_at_most, ends.writer->held_bytes());
     const auto got = ends.reader->read({reinterpret_cast<std::byte*>(room.data()), 1 + random.below(room.size())});
-    ASSERT_NE(got.what, moved::state::failed);
+    ASSERT_NE(got.what, io_result::state::failed);
     read.append(room, 0, got.bytes);
     ASSERT_LE(read.size(), written + 1) << "of what was encrypted, at most one byte isn't told";
   }
@@ -202,11 +202,11 @@ TEST(tls, where_the_kernel_encrypts_files_dont_pass_through_memory) {
   for (std::size_t written = 0; read.size() < head.size() + content.size();) {
     if (written < content.size()) {
       const auto sent = ends.writer->write_file(file.get(), written, content.size() - written);
-      ASSERT_TRUE(sent.what == moved::state::some || sent.what == moved::state::full);
+      ASSERT_TRUE(sent.what == io_result::state::some || sent.what == io_result::state::full);
       written += sent.bytes;
     }
     const auto got = ends.reader->read({reinterpret_cast<std::byte*>(room.data()), room.size()});
-    ASSERT_NE(got.what, moved::state::failed) << ends.reader->reason();
+    ASSERT_NE(got.what, io_result::state::failed) << ends.reader->reason();
     read.append(room, 0, got.bytes);
   }
   EXPECT_TRUE(read == head + content);
