@@ -94,7 +94,7 @@ void consumer_group::tell_epoch(const group_edit& e, now_t now) {
 }
 
 // Called after anything that may have changed members or topics.
-void consumer_group::rethink(group_edit& e, const surroundings& s, now_t now) {
+void consumer_group::update_assignment(group_edit& e, const surroundings& s, now_t now) {
   const bool is_assigned = e.head().group_epoch == e.head().assignment_epoch;
   const bool are_topics_new = s.topics_version != seen_topics_ || are_rights_new_;
   if (e.size() == 0 || (is_assigned && !are_topics_new)) {

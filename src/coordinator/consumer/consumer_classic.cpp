@@ -103,7 +103,7 @@ void consumer_group::join(const join_request& r, waiter w, const std::string& ne
   m.classic_session_timeout_ms = r.session_timeout_ms;
   m.classic_protocols = protocols_of(r);
   if (reads_others) begin_epoch(e, {cause_kind::protocols_changed, id, r.reason}, now);
-  rethink(e, s, now);
+  update_assignment(e, s, now);
   step(e, id, &*h.owned, now);
   session_begins(*e.find(id), now);
   // The member has so long to fetch its assignment by SyncGroup.
@@ -186,7 +186,7 @@ error_code consumer_group::leave(const std::string& member_id, const std::option
   }
   if (e.find(id) == nullptr) return error_code::unknown_member_id;
   remove(e, id, {cause_kind::left, id, reason}, now);
-  rethink(e, s, now);
+  update_assignment(e, s, now);
   finish(e, s, out);
   return error_code::none;
 }

@@ -160,7 +160,7 @@ void consumer_group::on_time(const surroundings& s, now_t now, group_effects& ou
     }
   }
   for (const auto& [id, kind] : over) remove(e, id, {kind, id, ""}, now);
-  rethink(e, s, now);
+  update_assignment(e, s, now);
   finish(e, s, out);
   find_deadline();
 }

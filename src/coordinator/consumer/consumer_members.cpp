@@ -64,7 +64,7 @@ void consumer_group::heartbeat(const consumer_heartbeat& r, waiter w, const surr
     const bool has_other_rights = look_up_rights(*e.find(r.member_id), r.sight, s, now);
     if (has_changed || has_other_rights)
       begin_epoch(e, {has_changed ? cause_kind::protocols_changed : cause_kind::rights_changed, r.member_id, ""}, now);
-    rethink(e, s, now);
+    update_assignment(e, s, now);
     const auto* owned = is_late(r) || !r.owned ? nullptr : &*r.owned;
     const bool has_news = step(e, r.member_id, owned, now);
     const member& m = *e.find(r.member_id);
@@ -226,7 +226,7 @@ bool consumer_group::update(group_edit& e, const consumer_heartbeat& r) {
 consumer_answer consumer_group::leave(group_edit& e, const consumer_heartbeat& r, const surroundings& s, now_t now) {
   if (r.epoch == leaving_epoch) {
     remove(e, r.member_id, {cause_kind::left, r.member_id, ""}, now);
-    rethink(e, s, now);
+    update_assignment(e, s, now);
   } else {
     // A static member that is away keeps its partitions. Those that it was asked to give up are free at once.
     member& m = e.change(r.member_id);

@@ -3,7 +3,7 @@
 #include <map>
 #include <utility>
 
-#include "thoughts.hpp"
+#include "assignment_context.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -55,7 +55,7 @@ endpoint_share share_of(const streams_member& m, const streams_topology& topolog
 
 }  // namespace
 
-streams_answer streams_group::answer(const thoughts& t, const streams_heartbeat& r,
+streams_answer streams_group::answer(const assignment_context& t, const streams_heartbeat& r,
                                      const streams_member* before) const {
   const auto& head = t.draft.head;
   const auto& m = *t.draft.find(r.member_id);
@@ -85,12 +85,12 @@ streams_answer streams_group::answer(const thoughts& t, const streams_heartbeat&
   return a;
 }
 
-bool streams_group::wants_description(const thoughts& t) const noexcept {
+bool streams_group::wants_description(const assignment_context& t) const noexcept {
   const auto& known = stored().description();
   return !known || known->topology_epoch != t.draft.topology->epoch;
 }
 
-std::vector<told_status> streams_group::status_of(const thoughts& t, const streams_member& m) const {
+std::vector<told_status> streams_group::status_of(const assignment_context& t, const streams_member& m) const {
   std::vector<told_status> all;
   const auto& head = t.draft.head;
   const auto epoch = t.draft.topology->epoch;

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "ascending_tasks.hpp"
+#include "assignment_context.hpp"
 #include "task_assignor.hpp"
-#include "thoughts.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -32,7 +32,7 @@ std::vector<streams_task> caught_up(const streams_group::copies& told, std::int6
 
 }  // namespace
 
-const resolved_topology& streams_group::resolve_topics(const thoughts& t) {
+const resolved_topology& streams_group::resolve_topics(const assignment_context& t) {
   if (!resolved_ || resolved_of_ != t.draft.topology || resolved_at_ != t.around.topics_version) {
     resolved_ = std::make_shared<const resolved_topology>(t.draft.topology ? resolve(*t.draft.topology, *t.around.image)
                                                                            : resolved_topology{});
@@ -42,7 +42,7 @@ const resolved_topology& streams_group::resolve_topics(const thoughts& t) {
   return *resolved_;
 }
 
-void streams_group::think_over(thoughts& t) {
+void streams_group::update_assignment(assignment_context& t) {
   auto& head = t.draft.head;
   if (t.draft.size() != 0) notice_changes(t);
   bool begins = head.group_epoch == head.assignment_epoch;
@@ -60,7 +60,7 @@ void streams_group::think_over(thoughts& t) {
 }
 
 // If a member joined at the same time, its join is the cause.
-void streams_group::notice_changes(thoughts& t) {
+void streams_group::notice_changes(assignment_context& t) {
   auto& head = t.draft.head;
   const auto notice = [&t](cause_kind why) {
     if (t.causes.empty()) t.causes.push_back({why, "", ""});
@@ -77,7 +77,7 @@ void streams_group::notice_changes(thoughts& t) {
 }
 
 // A task may move to a member whose copy has warmed up.
-void streams_group::notice_copies(thoughts& t, const std::string& member_id) {
+void streams_group::notice_copies(assignment_context& t, const std::string& member_id) {
   const auto* m = t.draft.find(member_id);
   const auto& own = sessions_.at(member_id);
   const bool warms_up = std::any_of(m->assigned.begin(), m->assigned.end(),
@@ -91,12 +91,12 @@ void streams_group::notice_copies(thoughts& t, const std::string& member_id) {
   }
 }
 
-duration streams_group::assignment_pause(const thoughts& t) const {
+duration streams_group::assignment_pause(const assignment_context& t) const {
   if (t.settings.assignment_interval_ms) return duration_of_ms(*t.settings.assignment_interval_ms);
   return std::chrono::milliseconds(assigned_count_ / tasks_per_ms * 10);
 }
 
-bool streams_group::must_wait(const thoughts& t) {
+bool streams_group::must_wait(const assignment_context& t) {
   if (!delayed_until_ && assigned_at_ != time_point::min()) {
     const auto next = assigned_at_ + assignment_pause(t);
     if (next > t.now.steady) delayed_until_ = next;
@@ -108,7 +108,7 @@ bool streams_group::must_wait(const thoughts& t) {
   return false;
 }
 
-void streams_group::assign(thoughts& t) {
+void streams_group::assign(assignment_context& t) {
   auto& head = t.draft.head;
   const auto members = t.draft.members();
   task_assignor_input in{*t.draft.topology,          head.sizes,          {}, head.standby_replicas,

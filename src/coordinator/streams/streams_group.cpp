@@ -6,8 +6,8 @@
 #include <iterator>
 #include <utility>
 
+#include "assignment_context.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "thoughts.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -43,7 +43,7 @@ const streams_settings& streams_group::settings(const surroundings& s) {
 // ---- heartbeats
 
 // Each task once, in their order, and only tasks that the group has: members may name any.
-task_offsets streams_group::of_group(const thoughts& t, task_offsets told) {
+task_offsets streams_group::of_group(const assignment_context& t, task_offsets told) {
   const auto is_less = [](const task_offset& a, const task_offset& b) { return a.task < b.task; };
   if (!std::is_sorted(told.begin(), told.end(), is_less)) std::stable_sort(told.begin(), told.end(), is_less);
   const auto& sizes = t.draft.head.sizes;
@@ -64,7 +64,7 @@ task_offsets streams_group::of_group(const thoughts& t, task_offsets told) {
 
 streams_answer streams_group::heartbeat(const streams_heartbeat& r, const surroundings& s, now_t now,
                                         group_effects& out) {
-  thoughts t{s, settings(s), now, group_draft(stored())};
+  assignment_context t{s, settings(s), now, group_draft(stored())};
   if (r.member_epoch < joining_epoch) return leave(t, r, out);
   if (auto refused = admit(t, r)) return std::move(*refused);
   auto& own = renew(r.member_id, now);
@@ -73,7 +73,7 @@ streams_answer streams_group::heartbeat(const streams_heartbeat& r, const surrou
   if (r.end_offsets) own.told.end_offsets = of_group(t, *r.end_offsets);
   if (r.offsets || r.end_offsets) notice_copies(t, r.member_id);
   if (r.asks_shutdown && t.draft.head.shutdown_by.empty()) t.draft.head.shutdown_by = r.member_id;
-  think_over(t);
+  update_assignment(t);
   // A heartbeat may be held up between nodes until the member has said more by another connection: what it says of the
   // tasks doesn't count then.
   const bool is_late = r.member_epoch != joining_epoch && r.member_epoch < own.newest_epoch;
@@ -89,7 +89,7 @@ streams_answer streams_group::heartbeat(const streams_heartbeat& r, const surrou
   return answer(t, r, before);
 }
 
-void streams_group::conclude(thoughts& t, group_effects& out) const {
+void streams_group::conclude(assignment_context& t, group_effects& out) const {
   if (t.draft.moves_endpoints()) ++t.draft.head.endpoint_epoch;
   if (auto record = t.draft.record_for(id_)) out.records.push_back(std::move(*record));
 }
@@ -142,7 +142,7 @@ void streams_group::note_revocation(const streams_member* before, const streams_
   }
 }
 
-void streams_group::note_settled(const thoughts& t, const streams_member* before, const streams_member& m) {
+void streams_group::note_settled(const assignment_context& t, const streams_member* before, const streams_member& m) {
   const auto& head = t.draft.head;
   if (!is_settled(m, head) || (before != nullptr && is_settled(*before, head))) return;
   const auto all = t.draft.members();
@@ -168,7 +168,7 @@ void streams_group::find_deadline() {
 
 void streams_group::on_time(const surroundings& s, now_t now, group_effects& out) {
   if (now.steady < next_deadline_) return;
-  thoughts t{s, settings(s), now, group_draft(stored())};
+  assignment_context t{s, settings(s), now, group_draft(stored())};
   for (auto at = sessions_.begin(); at != sessions_.end();) {
     const bool is_silent = at->second.ends <= now.steady;
     if (!is_silent && at->second.revokes_until > now.steady) {
@@ -180,7 +180,7 @@ void streams_group::on_time(const surroundings& s, now_t now, group_effects& out
   }
   const bool is_due = delayed_until_ && *delayed_until_ <= now.steady;
   if (is_due) delayed_until_.reset();
-  if (is_due || !t.causes.empty()) think_over(t);
+  if (is_due || !t.causes.empty()) update_assignment(t);
   conclude(t, out);
   find_deadline();
 }

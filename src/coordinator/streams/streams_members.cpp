@@ -2,8 +2,8 @@
 #include <tuple>
 #include <utility>
 
+#include "assignment_context.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "thoughts.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -57,7 +57,7 @@ std::string member_named(const std::string& id) { return "Member " + id; }
 
 }  // namespace
 
-std::optional<streams_answer> streams_group::admit(thoughts& t, const streams_heartbeat& r) {
+std::optional<streams_answer> streams_group::admit(assignment_context& t, const streams_heartbeat& r) {
   if (r.member_epoch == joining_epoch) return join(t, r);
   const auto* m = t.draft.find(r.member_id);
   if (r.instance_id && (m == nullptr || m->instance_id != r.instance_id)) {
@@ -85,7 +85,7 @@ bool streams_group::knows(const std::string& member_id, const std::optional<std:
   return stored().find(member_id) || (instance_id && group_draft(stored()).find_instance(*instance_id));
 }
 
-std::optional<streams_answer> streams_group::join(thoughts& t, const streams_heartbeat& r) {
+std::optional<streams_answer> streams_group::join(assignment_context& t, const streams_heartbeat& r) {
   JD_ASSERT(r.topology != nullptr, id_, r.member_id);
   if (auto refused = take_topology(t, r)) return refused;
   const auto* known = t.draft.find(r.member_id);
@@ -126,7 +126,7 @@ std::optional<streams_answer> streams_group::join(thoughts& t, const streams_hea
   return std::nullopt;
 }
 
-std::optional<streams_answer> streams_group::take_topology(thoughts& t, const streams_heartbeat& r) {
+std::optional<streams_answer> streams_group::take_topology(assignment_context& t, const streams_heartbeat& r) {
   const auto* now = t.draft.topology.get();
   const auto& next = *r.topology;
   const bool is_same = now != nullptr && now->epoch == next.epoch && is_same_work(*now, next);
@@ -145,7 +145,7 @@ std::optional<streams_answer> streams_group::take_topology(thoughts& t, const st
   return std::nullopt;
 }
 
-streams_answer streams_group::leave(thoughts& t, const streams_heartbeat& r, group_effects& out) {
+streams_answer streams_group::leave(assignment_context& t, const streams_heartbeat& r, group_effects& out) {
   const auto* m = t.draft.find(r.member_id);
   const auto* holder = r.instance_id ? t.draft.find_instance(*r.instance_id) : m;
   if (holder == nullptr)
@@ -165,7 +165,7 @@ streams_answer streams_group::leave(thoughts& t, const streams_heartbeat& r, gro
   } else {
     remove(t, r.member_id, cause_kind::left);
     sessions_.erase(r.member_id);
-    think_over(t);
+    update_assignment(t);
   }
   conclude(t, out);
   streams_answer a;
@@ -174,7 +174,7 @@ streams_answer streams_group::leave(thoughts& t, const streams_heartbeat& r, gro
   return a;
 }
 
-void streams_group::remove(thoughts& t, const std::string& member_id, cause_kind why) {
+void streams_group::remove(assignment_context& t, const std::string& member_id, cause_kind why) {
   const auto* m = t.draft.find(member_id);
   if (m == nullptr) return;
   t.because(why, *m);

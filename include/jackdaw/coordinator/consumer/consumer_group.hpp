@@ -119,7 +119,7 @@ class consumer_group {
   // Epochs and targets (consumer_assignment.cpp).
   void begin_epoch(group_edit& e, rebalance_cause cause, now_t now);
   void tell_epoch(const group_edit& e, now_t now);
-  void rethink(group_edit& e, const surroundings& s, now_t now);
+  void update_assignment(group_edit& e, const surroundings& s, now_t now);
   assignment_question topics_of(const group_edit& e, const surroundings& s);
   bool look_up_rights(const member& m, const std::shared_ptr<const topic_sight>& sight, const surroundings& s,
                       now_t now);

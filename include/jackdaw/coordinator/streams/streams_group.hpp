@@ -78,36 +78,38 @@ class streams_group {
         considered{};  // ascending; copies that had caught up when the newest assignment was made
   };
   // The inputs of a decision, and its draft.
-  struct thoughts;
+  struct assignment_context;
 
   // Members (streams_members.cpp).
-  std::optional<streams_answer> admit(thoughts& t, const streams_heartbeat& r);
-  std::optional<streams_answer> join(thoughts& t, const streams_heartbeat& r);
-  std::optional<streams_answer> take_topology(thoughts& t, const streams_heartbeat& r);
-  streams_answer leave(thoughts& t, const streams_heartbeat& r, group_effects& out);
-  void remove(thoughts& t, const std::string& member_id, cause_kind why);
+  std::optional<streams_answer> admit(assignment_context& t, const streams_heartbeat& r);
+  std::optional<streams_answer> join(assignment_context& t, const streams_heartbeat& r);
+  std::optional<streams_answer> take_topology(assignment_context& t, const streams_heartbeat& r);
+  streams_answer leave(assignment_context& t, const streams_heartbeat& r, group_effects& out);
+  void remove(assignment_context& t, const std::string& member_id, cause_kind why);
 
   // Assignments (streams_assignment.cpp).
-  const resolved_topology& resolve_topics(const thoughts& t);
-  void think_over(thoughts& t);
-  void notice_changes(thoughts& t);
-  void notice_copies(thoughts& t, const std::string& member_id);
-  bool must_wait(const thoughts& t);
-  duration assignment_pause(const thoughts& t) const;
-  void assign(thoughts& t);
+  const resolved_topology& resolve_topics(const assignment_context& t);
+  void update_assignment(assignment_context& t);
+  void notice_changes(assignment_context& t);
+  void notice_copies(assignment_context& t, const std::string& member_id);
+  bool must_wait(const assignment_context& t);
+  duration assignment_pause(const assignment_context& t) const;
+  void assign(assignment_context& t);
 
   // Answers (streams_answers.cpp).
-  streams_answer answer(const thoughts& t, const streams_heartbeat& r, const metadata::streams_member* before) const;
-  std::vector<told_status> status_of(const thoughts& t, const metadata::streams_member& m) const;
-  bool wants_description(const thoughts& t) const noexcept;
+  streams_answer answer(const assignment_context& t, const streams_heartbeat& r,
+                        const metadata::streams_member* before) const;
+  std::vector<told_status> status_of(const assignment_context& t, const metadata::streams_member& m) const;
+  bool wants_description(const assignment_context& t) const noexcept;
 
-  void conclude(thoughts& t, group_effects& out) const;
-  static task_offsets of_group(const thoughts& t, task_offsets told);
+  void conclude(assignment_context& t, group_effects& out) const;
+  static task_offsets of_group(const assignment_context& t, task_offsets told);
   const streams_settings& settings(const surroundings& s);
   session& renew(const std::string& member_id, now_t now);
   static const std::optional<metadata::task_list>& owned_by(const streams_heartbeat& r, const session& own, now_t now);
   void note_revocation(const metadata::streams_member* before, const metadata::streams_member& m, now_t now);
-  void note_settled(const thoughts& t, const metadata::streams_member* before, const metadata::streams_member& m);
+  void note_settled(const assignment_context& t, const metadata::streams_member* before,
+                    const metadata::streams_member& m);
   void adopt_members(now_t now);
   void find_deadline();
 

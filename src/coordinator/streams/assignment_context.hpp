@@ -10,7 +10,7 @@
 
 namespace jackdaw::coordinator {
 
-struct streams_group::thoughts {
+struct streams_group::assignment_context {
   const surroundings& around;
   const streams_settings& settings;
   now_t now;
