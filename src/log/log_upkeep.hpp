@@ -25,7 +25,7 @@ struct log_upkeep {
     log.size_bytes_ = log.size_bytes_ - before + after;
   }
   // Removes the file soon.
-  static void let_go(partition_log& log, std::string path) { log.doom_later(std::move(path), {INT64_MIN}); }
+  static void delete_later(partition_log& log, std::string path) { log.doom_later(std::move(path), {INT64_MIN}); }
 
   // Cutting (log_truncate.cpp).
   static result<void> drop_newest(partition_log& log, std::size_t keep);

@@ -200,7 +200,7 @@ void connection::finish(reply_queue::ticket ticket, broker::reply answer) {
   if (answer.mute_for > duration::zero()) mute(answer.mute_for);
   if (answer.admits) admit();
   const std::size_t cost = cost_of(answer);
-  let_go(slot.cost);
+  release_memory(slot.cost);
   hold(cost);
   unsent_bytes_ += cost;
   slot.cost = cost;
@@ -255,7 +255,7 @@ void connection::flush() {
     count_left(first);
     table_.sent_bytes_ += sent;
     unsent_bytes_ -= freed;
-    let_go(freed);
+    release_memory(freed);
     charge(writer_bytes_, writer_.held_bytes() + stream_->held_bytes());
   }
   if (outcome == reply_writer::status::closed) return table_.close(*this, writer_.reason(), writer_.is_fault());
@@ -289,7 +289,7 @@ void connection::charge(std::size_t& charged, std::size_t bytes) noexcept {
   if (bytes > charged) {
     hold(bytes - charged);
   } else {
-    let_go(charged - bytes);
+    release_memory(charged - bytes);
   }
   charged = bytes;
 }
@@ -306,7 +306,7 @@ void connection::hold(std::size_t bytes) noexcept {
   budget_->take(bytes);
 }
 
-void connection::let_go(std::size_t bytes) noexcept {
+void connection::release_memory(std::size_t bytes) noexcept {
   held_bytes_ -= bytes;
   budget_->give_back(bytes);
 }

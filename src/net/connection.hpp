@@ -115,7 +115,7 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   void charge(std::size_t& charged, std::size_t bytes) noexcept;
   void end_after_flush(std::string why, bool is_protocol_error);
   void hold(std::size_t bytes) noexcept;
-  void let_go(std::size_t bytes) noexcept;
+  void release_memory(std::size_t bytes) noexcept;
 
   connection_table& table_;
   broker::connection_id id_;

@@ -142,7 +142,7 @@ void connection_table::close(connection& c, const std::string& why, bool is_prot
   idle_.remove(c);
   if (c.is_greeted_) handler_.close_connection(c.id(), now_);
   waiting_answers_ -= std::exchange(c.ready_, 0);
-  c.let_go(c.held_bytes());
+  c.release_memory(c.held_bytes());
   c.stream_.reset();
   on_closed_(c.socket());
   // The last one takes the place of the one that goes.

@@ -119,7 +119,7 @@ struct hosted_partition {
     check = std::move(first);
   }
   // Gives the appends that waited, which the caller runs in their order.
-  std::vector<unique_function<void()>> let_go() {
+  std::vector<unique_function<void()>> resume_appends() {
     is_held = false;
     check.reset();
     return std::exchange(held, {});

@@ -143,7 +143,7 @@ void log_mover::close() {
 void log_mover::release_held(const partition_key& key) {
   auto* p = table_.find(key);
   if (p == nullptr) return;
-  for (auto& go_on : p->let_go()) go_on();
+  for (auto& go_on : p->resume_appends()) go_on();
 }
 
 std::optional<log_mover::progress> log_mover::find(const hosted_partition& p) const {

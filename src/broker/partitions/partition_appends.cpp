@@ -140,7 +140,7 @@ void partition_appends::check_apart(append_job_ptr piece) {
     auto* p = table_.find({piece->items[0].topic_id, piece->items[0].partition});
     // If the partition was closed meanwhile, and opened anew, it isn't held for this batch.
     const bool is_mine = p != nullptr && p->check == check;
-    auto behind = is_mine ? p->let_go() : std::vector<unique_function<void()>>{};
+    auto behind = is_mine ? p->resume_appends() : std::vector<unique_function<void()>>{};
     append_piece(std::move(piece));
     for (auto& go_on : behind) go_on();
   };

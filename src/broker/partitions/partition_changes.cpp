@@ -118,7 +118,8 @@ void partition_changes::remove(const partition_key& key, const log::topic_partit
   }
   if (taken_.has_log(name)) return;  // it leaves already, and was to come back: no other log was made
   auto directory = opener_.directory_of(name);
-  if (opener_.drop(key, why)) return taken_.log_leaves(name);  // a worker is opening the log; let_go() does the rest
+  if (opener_.drop(key, why))
+    return taken_.log_leaves(name);  // a worker is opening the log; discard_directory() does the rest
   const auto p = close(key, why);
   if (p != nullptr) directory = p->directory;
   if (!directory) return opener_.forget_directory(name);  // the log was never made
@@ -128,7 +129,7 @@ void partition_changes::remove(const partition_key& key, const log::topic_partit
     if (mover_.drop(key, [this, name] { left({name}); })) taken_.log_leaves(name);
     // Jobs that write to the directory have to end first: else they would write to that of a new topic of the same
     // name.
-    const auto synced = [this, it] { let_go(it.directory, it.name, it.topic); };
+    const auto synced = [this, it] { discard_directory(it.directory, it.name, it.topic); };
     const auto cut = [this, key, synced] {
       if (!flushes_.drop(key, synced)) synced();
     };
@@ -147,7 +148,7 @@ std::unique_ptr<hosted_partition> partition_changes::close(const partition_key& 
   shard_.timers.cancel(p->flush_timer);
   roles_.resign(*p, why.code, why.detail);
   p->log.reset();
-  for (auto& refused : p->let_go()) refused();
+  for (auto& refused : p->resume_appends()) refused();
   return p;
 }
 
@@ -163,7 +164,7 @@ void partition_changes::directory_failed(std::size_t directory) {
   }
 }
 
-void partition_changes::let_go(std::size_t directory, const log::topic_partition& name, const uuid& topic) {
+void partition_changes::discard_directory(std::size_t directory, const log::topic_partition& name, const uuid& topic) {
   discard_all({{directory, name, topic}});
 }
 

@@ -46,7 +46,7 @@ class partition_changes {
   // A shard of this broker has no logs of these deleted topics left. Each shard says so once.
   void topics_left(const std::vector<uuid>& topics);
   // A worker has opened, or ceased to write to, the log of a partition that was deleted meanwhile.
-  void let_go(std::size_t directory, const log::topic_partition& name, const uuid& topic);
+  void discard_directory(std::size_t directory, const log::topic_partition& name, const uuid& topic);
   // A worker closes all logs: directories of partitions that are deleted meanwhile stay until the logs are closed.
   void begin_closing() { is_closing_ = true; }
   void end_closing(unique_function<void()> done);

@@ -13,10 +13,11 @@ namespace jackdaw::broker {
 
 using protocol::error_code;
 
-partition_opener::partition_opener(shard_context& shard, partition_events& events, partition_table& table,
-                                   topic_configs& configs, partition_roles& roles, partition_progress& progress,
-                                   flush_rounds& flushes, lost_replicas& lost, unique_function<void()> ended,
-                                   unique_function<void(std::size_t, const log::topic_partition&, const uuid&)> let_go)
+partition_opener::partition_opener(
+    shard_context& shard, partition_events& events, partition_table& table, topic_configs& configs,
+    partition_roles& roles, partition_progress& progress, flush_rounds& flushes, lost_replicas& lost,
+    unique_function<void()> ended,
+    unique_function<void(std::size_t, const log::topic_partition&, const uuid&)> discard_directory)
     : shard_(shard),
       events_(events),
       table_(table),
@@ -26,7 +27,7 @@ partition_opener::partition_opener(shard_context& shard, partition_events& event
       flushes_(flushes),
       lost_(lost),
       ended_(std::move(ended)),
-      let_go_(std::move(let_go)),
+      discard_directory_(std::move(discard_directory)),
       openings_(openings_at_a_time()) {
   const auto& found = shard_.storage().found();
   all_trusted_ = std::all_of(found.begin(), found.end(), [](const auto& f) { return f.second.clean; });
@@ -251,7 +252,7 @@ void partition_opener::finished(const partition_key& key, log_opening& o) {
   open_outcome outcome = partition_problem{error_code::unknown_topic_or_partition, "the topic was deleted"};
   if (ended.is_dropped) {
     o.log = fail(errc::closed, "nobody wants it");
-    let_go_(o.directory, o.name, key.topic_id);
+    discard_directory_(o.directory, o.name, key.topic_id);
   } else if (!topic) {
     outcome = topic.error();  // the log stays as it was found: the broker is closing, or has no replica any more
   } else {

@@ -28,12 +28,13 @@ namespace jackdaw::broker {
 
 class partition_opener {
  public:
-  // `ended` is called after each job of a worker. `let_go` takes the directory of a log that was opened in vain, since
-  // its partition was removed meanwhile.
-  partition_opener(shard_context& shard, partition_events& events, partition_table& table, topic_configs& configs,
-                   partition_roles& roles, partition_progress& progress, flush_rounds& flushes, lost_replicas& lost,
-                   unique_function<void()> ended,
-                   unique_function<void(std::size_t directory, const log::topic_partition&, const uuid& topic)> let_go);
+  // `ended` is called after each job of a worker. `resume_appends` takes the directory of a log that was opened in
+  // vain, since its partition was removed meanwhile.
+  partition_opener(
+      shard_context& shard, partition_events& events, partition_table& table, topic_configs& configs,
+      partition_roles& roles, partition_progress& progress, flush_rounds& flushes, lost_replicas& lost,
+      unique_function<void()> ended,
+      unique_function<void(std::size_t directory, const log::topic_partition&, const uuid& topic)> discard_directory);
 
   // Gives `then` the open log of a partition that this broker leads and this shard owns, or what is wrong: at once,
   // unless the log must be opened by a worker. Callbacks that wait for one partition are called in the order they came.
@@ -63,8 +64,8 @@ class partition_opener {
   // The partition's directory has gone.
   void forget_directory(const log::topic_partition& name);
 
-  // The partition was removed: callbacks that wait for its log get `why`. True if a worker is opening the log: let_go()
-  // follows then.
+  // The partition was removed: callbacks that wait for its log get `why`. True if a worker is opening the log:
+  // discard_directory() follows then.
   bool drop(const partition_key& key, const partition_problem& why);
   // After a start: checks, in the background, the logs that were not closed cleanly.
   void recover_found();
@@ -109,7 +110,7 @@ class partition_opener {
   flush_rounds& flushes_;
   lost_replicas& lost_;
   unique_function<void()> ended_;
-  unique_function<void(std::size_t, const log::topic_partition&, const uuid&)> let_go_;
+  unique_function<void(std::size_t, const log::topic_partition&, const uuid&)> discard_directory_;
   opening_queue openings_;
   std::deque<made_log> to_make_;
   std::size_t making_jobs_ = 0;

@@ -27,7 +27,7 @@ partition_store::partition_store(shard_context& shard, partition_events& events)
       opener_(
           shard, events, table_, configs_, roles_, progress_, flushes_, lost_, [this] { go_on_closing(); },
           [this](std::size_t directory, const log::topic_partition& name, const uuid& topic) {
-            changes_.let_go(directory, name, topic);
+            changes_.discard_directory(directory, name, topic);
           }),
       housekeeping_(shard, table_, progress_, flushes_, [this] { work_ended(); }),
       mover_(shard, events, table_, configs_, files_, progress_, housekeeping_, [this] { go_on_closing(); }),
@@ -149,7 +149,7 @@ void partition_store::finish_close() {
     roles_.resign(p, error_code::not_leader_or_follower, "the broker is shutting down");
     all->rows.push_back({p.directory, p.name, p.topic_id, {}, {}, p.high_watermark()});
     all->logs.push_back(std::move(p.log));
-    for (auto& waits : p.let_go()) refused.push_back(std::move(waits));
+    for (auto& waits : p.resume_appends()) refused.push_back(std::move(waits));
   });
   table_.clear();
   for (auto& waits : refused) waits();

@@ -77,7 +77,7 @@ bool compaction_job::put_into(partition_log& log) {
   log_upkeep::replace_size(log, before, made.size_bytes());
   std::erase_if(s->snapshots, [&](offset at) {
     const bool is_inside = made.base() < at && at < made.end();
-    if (is_inside) log_upkeep::let_go(log, segment_path(r.directory, at, ".snapshot"));
+    if (is_inside) log_upkeep::delete_later(log, segment_path(r.directory, at, ".snapshot"));
     return is_inside;
   });
   if (s->old_in_use < all.size()) all[s->old_in_use].release_files();
