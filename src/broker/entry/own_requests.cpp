@@ -49,7 +49,7 @@ void ask_for_all(shard_state& shard, const asker& in_name_of, std::int16_t versi
   auto r = std::make_unique<request>(shard, connection_id{}, in_name_of.from, *protocol::find_api(message.api_key),
                                      std::move(*decoded), std::move(frame), body_at, std::move(done));
   r->speak_for(std::move(client));
-  r->be_exempt();
+  r->skip_quotas();
   r->be_untold();
   dispatch(std::move(r), *entry);
 }

@@ -126,7 +126,7 @@ class request {
   bool came_directly() const noexcept { return spoken_for_ == nullptr; }
   // The request uses no quotas but those that handlers ask for by name: nodes have none, and other brokers charge what
   // they forward.
-  void be_exempt() noexcept { is_exempt_ = true; }
+  void skip_quotas() noexcept { is_exempt_ = true; }
   // `activity` doesn't count the request.
   void be_untold() noexcept { is_untold_ = true; }
   // A follower fetches by this request, not a client.

@@ -108,7 +108,7 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   if (is_timed) state_->quotas.begin_request(*c, header->client_id.value_or(std::string_view{}));
   auto r = std::make_unique<request>(*state_, id, c->from, *api, std::move(*header), std::move(frame), body_at,
                                      std::move(sink));
-  if (entry->who == audience::nodes) r->be_exempt();
+  if (entry->who == audience::nodes) r->skip_quotas();
   if (is_refused) {
     c->login->refuse();
     r->refuse_with(protocol::error_code::illegal_sasl_state);
