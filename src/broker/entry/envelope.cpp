@@ -189,7 +189,7 @@ void handle_envelope(request_ptr r) {
   if (!r->decode(asked)) return;
   const auto* from = r->client();
   if (from == nullptr) return;
-  r->be_untold();
+  r->skip_activity();
   // Some requests wait for minutes for other members of their group, whose requests come by the same connection.
   r->let_others_pass();
   if (!r->home().controller.is_here) return refuse_envelope(*r, error_code::not_controller);

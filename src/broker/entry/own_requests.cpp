@@ -50,7 +50,7 @@ void ask_for_all(shard_state& shard, const asker& in_name_of, std::int16_t versi
                                      std::move(*decoded), std::move(frame), body_at, std::move(done));
   r->speak_for(std::move(client));
   r->skip_quotas();
-  r->be_untold();
+  r->skip_activity();
   dispatch(std::move(r), *entry);
 }
 

@@ -128,7 +128,7 @@ class request {
   // they forward.
   void skip_quotas() noexcept { is_exempt_ = true; }
   // `activity` doesn't count the request.
-  void be_untold() noexcept { is_untold_ = true; }
+  void skip_activity() noexcept { is_untold_ = true; }
   // A follower fetches by this request, not a client.
   void be_of_follower() noexcept { is_of_follower_ = true; }
 
