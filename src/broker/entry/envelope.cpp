@@ -176,7 +176,7 @@ void execute(const outer_ptr& outer, const protocol::envelope_request& asked, co
   const auto body_at = in.position();
   auto inner = std::make_unique<request>(shard, from.info.id, client->from, *api, std::move(*header), std::move(frame),
                                          body_at, [outer, entry](reply r) { answer_with(**outer, *entry, r); });
-  inner->speak_for(std::move(client));
+  inner->on_behalf_of(std::move(client));
   inner->skip_quotas();
   inner->set_way_back([outer](const request_ptr&) { refuse_envelope(**outer, error_code::not_controller); });
   entry->handle(std::move(inner));

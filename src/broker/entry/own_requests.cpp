@@ -48,7 +48,7 @@ void ask_for_all(shard_state& shard, const asker& in_name_of, std::int16_t versi
   client->from = in_name_of.from;
   auto r = std::make_unique<request>(shard, connection_id{}, in_name_of.from, *protocol::find_api(message.api_key),
                                      std::move(*decoded), std::move(frame), body_at, std::move(done));
-  r->speak_for(std::move(client));
+  r->on_behalf_of(std::move(client));
   r->skip_quotas();
   r->skip_activity();
   dispatch(std::move(r), *entry);

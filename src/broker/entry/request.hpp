@@ -121,7 +121,7 @@ class request {
 
   // ---- for a client that isn't connected to this broker
   // `client` is all that is known of that client.
-  void speak_for(std::unique_ptr<broker::connection> client) { spoken_for_ = std::move(client); }
+  void on_behalf_of(std::unique_ptr<broker::connection> client) { spoken_for_ = std::move(client); }
   // Its client is connected to this broker, and chose it.
   bool came_directly() const noexcept { return spoken_for_ == nullptr; }
   // The request uses no quotas but those that handlers ask for by name: nodes have none, and other brokers charge what
