@@ -178,7 +178,7 @@ void execute(const outer_ptr& outer, const protocol::envelope_request& asked, co
                                          body_at, [outer, entry](reply r) { answer_with(**outer, *entry, r); });
   inner->on_behalf_of(std::move(client));
   inner->skip_quotas();
-  inner->set_way_back([outer](const request_ptr&) { refuse_envelope(**outer, error_code::not_controller); });
+  inner->on_no_controller([outer](const request_ptr&) { refuse_envelope(**outer, error_code::not_controller); });
   entry->handle(std::move(inner));
 }
 

@@ -133,7 +133,7 @@ void forwarding::handle_here(number n, passed p) {
   forget(n, *p.r);
   const auto* entry = p.entry;
   const auto give_up = p.give_up;
-  p.r->set_way_back([this, n, entry, give_up](request_ptr r) {
+  p.r->on_no_controller([this, n, entry, give_up](request_ptr r) {
     passed back{std::move(r), entry, give_up};
     if (auto* c = back.r->client()) c->forwarded.push_back(n);
     undone(n, std::move(back));

@@ -137,17 +137,17 @@ class request {
 
   // ---- without an active controller (forwarding.hpp)
   // `way` takes the request back if nothing was done for it; without one the client gets an error.
-  void set_way_back(unique_function<void(std::unique_ptr<request>)> way) { way_back_ = std::move(way); }
-  bool can_go_back() const noexcept { return static_cast<bool>(way_back_); }
-  static void go_back(std::unique_ptr<request> r) {
-    auto way = std::exchange(r->way_back_, nullptr);
+  void on_no_controller(unique_function<void(std::unique_ptr<request>)> way) { requeue_ = std::move(way); }
+  bool can_requeue() const noexcept { return static_cast<bool>(requeue_); }
+  static void requeue(std::unique_ptr<request> r) {
+    auto way = std::exchange(r->requeue_, nullptr);
     way(std::move(r));
   }
   // From here on the handler does nothing for the request, and answers with the error that says that there is no
   // controller.
   void refuse() noexcept {
     is_refused_ = true;
-    way_back_ = nullptr;
+    requeue_ = nullptr;
   }
   bool is_refused() const noexcept { return is_refused_; }
 
@@ -241,7 +241,7 @@ class request {
   time_point begun_;  // later than `arrived_` by the time that other requests of the same batch took
   duration waited_{};
   std::unique_ptr<broker::connection> spoken_for_;
-  unique_function<void(std::unique_ptr<request>)> way_back_;
+  unique_function<void(std::unique_ptr<request>)> requeue_;
   bool is_exempt_ = false;
   bool is_untold_ = false;
   bool is_of_follower_ = false;

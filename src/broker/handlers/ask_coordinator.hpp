@@ -41,12 +41,12 @@ void give_reply(request_ptr r, Reply& reply, Answer& answer) {
 // `ask(active_coordinator&, request&, done)` runs on shard 0 and calls `done(Answer)` there once; `reply(request&,
 // Answer&)` then runs at home. A `reply` that takes a request_ptr instead may answer later. What `ask` captured may
 // hold views into the request's frame. If this node has no coordinator, or won't have it for long, the request goes
-// back to be forwarded (request::go_back), or `reply` gets no_coordinator().
+// back to be forwarded (request::requeue), or `reply` gets no_coordinator().
 template <class Answer, class Ask, class Reply>
 void ask_coordinator(request_ptr r, Ask ask, Reply reply) {
   auto& shard = r->home();
   static constexpr auto nobody = [](request_ptr it, Reply& answer_it) {
-    if (it->can_go_back()) return request::go_back(std::move(it));
+    if (it->can_requeue()) return request::requeue(std::move(it));
     auto none = no_coordinator<Answer>();
     give_reply(std::move(it), answer_it, none);
   };

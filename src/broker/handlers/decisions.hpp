@@ -81,14 +81,14 @@ void refuse_change(Change& c, Decide& decide, const error& why) {
 
 // `decide(change&, image, random)` yields a controller::decision<Reply>; it runs on shard 0. `answer(change&)` runs at
 // home, with every good verdict turned bad if the records could not be committed. A request that no controller decided
-// on goes back to be forwarded, if it can (request::go_back).
+// on goes back to be forwarded, if it can (request::requeue).
 template <class Change, class Decide, class Answer>
 void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
   auto& shard = c->r->home();
   auto* raw = c.get();
   auto finish = [c = std::move(c), decide, answer](const result<void>& outcome) mutable {
     const bool is_undecided = !outcome && !c->is_decided;
-    if (is_undecided && c->r->can_go_back()) return request::go_back(std::move(c->r));
+    if (is_undecided && c->r->can_requeue()) return request::requeue(std::move(c->r));
     if (!outcome) refuse_change(*c, decide, outcome.error());
     JD_ASSERT(c->is_decided || !outcome, c->r->api().name);
     if constexpr (with_quota<Change>) c->throttle();

@@ -63,7 +63,7 @@ void handle_init_producer_id(request_ptr r) {
   take_producer_id(shard, [r = std::move(r), asked](std::optional<producer_id> id) mutable {
     if (!id) {
       // Another node became the active controller meanwhile.
-      if (r->can_go_back() && !r->home().controller.is_here) return request::go_back(std::move(r));
+      if (r->can_requeue() && !r->home().controller.is_here) return request::requeue(std::move(r));
       return answer_ids(*r, {error_code::coordinator_load_in_progress});
     }
     if (!asked.transactional_id) return answer_ids(*r, {error_code::none, *id, producer_epoch{0}});

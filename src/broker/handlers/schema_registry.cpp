@@ -100,8 +100,8 @@ void handle_schema_registry(request_ptr r) {
         [&control_shard, to, is_newest, refused, r = std::move(r)](registry_answer given) mutable {
           control_shard.env.post(to, [r = std::move(r), given = std::move(given), refused,
                                       is_newest](broker::shard&) mutable {
-            const bool has_gone = given.error == error_code::not_controller && !given.may_be_done && r->can_go_back();
-            if (has_gone) return request::go_back(std::move(r));
+            const bool has_gone = given.error == error_code::not_controller && !given.may_be_done && r->can_requeue();
+            if (has_gone) return request::requeue(std::move(r));
             constexpr int forbidden = 403;
             if (given.answer.status == forbidden && refused->what != acl_operation::any)
               r->home().denials.tell(r->from(), refused->what, refused->on, refused->name);

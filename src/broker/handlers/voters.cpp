@@ -58,7 +58,7 @@ void change_voters(request_ptr r, voter_change change, Reply reply) {
                          const bool is_undecided = !came && came.error().code == errc::not_leader;
                          control_shard.env.post(to, [r = std::move(r), reply, outcome = std::move(outcome),
                                                      is_undecided](broker::shard&) mutable {
-                           if (is_undecided && r->can_go_back()) return request::go_back(std::move(r));
+                           if (is_undecided && r->can_requeue()) return request::requeue(std::move(r));
                            reply(*r, outcome);
                          });
                        });
@@ -166,8 +166,8 @@ void handle_unregister_controller(request_ptr r) {
         auto& control_shard = s.state();
         control_shard.env.post(
             to, [r = std::move(r), outcome = verdict_on_controller(control_shard, id)](broker::shard&) mutable {
-              if (outcome.error == error_code::not_controller && r->can_go_back())
-                return request::go_back(std::move(r));
+              if (outcome.error == error_code::not_controller && r->can_requeue())
+                return request::requeue(std::move(r));
               answer<response>(*r, outcome);
             });
       });
