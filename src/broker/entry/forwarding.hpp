@@ -39,7 +39,7 @@ class forwarding {
   void closed(const connection& c);
   // This broker has handed over its partitions. `done` runs when each producer in the middle of a transaction has been
   // told to look for another coordinator, or after a moment.
-  void part_with_transactions(unique_function<void()> done);
+  void notify_transactional_clients(unique_function<void()> done);
   // Requests that wait for the next leader of a partition.
   lost_leaders& leaders() noexcept { return leaders_; }
   // From here on no request waits for a controller, or for a controller's answer.

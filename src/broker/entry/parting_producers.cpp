@@ -37,7 +37,7 @@ void forwarding::heard(connection_id id) {
   if (transactional_.empty() && parted_) std::exchange(parted_, [] {})();
 }
 
-void forwarding::part_with_transactions(unique_function<void()> done) {
+void forwarding::notify_transactional_clients(unique_function<void()> done) {
   JD_ASSERT(!parted_, transactional_.size());
   std::erase_if(transactional_,
                 [this](const auto& asked) { return asked.second + transactions_within < shard_.now.steady; });

@@ -295,7 +295,7 @@ broker_epoch shard::epoch() const noexcept {
 
 namespace {
 
-void part_with_transactions(shard_state& control_shard, unique_function<void()> done) {
+void notify_transactional_clients(shard_state& control_shard, unique_function<void()> done) {
   struct parting {
     std::uint32_t left;
     unique_function<void()> done;
@@ -304,7 +304,7 @@ void part_with_transactions(shard_state& control_shard, unique_function<void()> 
       std::make_shared<parting>(parting{control_shard.shard_count(), std::move(done)});  // only shard 0 looks into it
   for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
     control_shard.env.post(shard_id{i}, [all](broker::shard& s) {
-      s.state().forwarding->part_with_transactions([all, &env = s.state().env] {
+      s.state().forwarding->notify_transactional_clients([all, &env = s.state().env] {
         env.post(control_shard_id, [all](broker::shard&) {
           if (--all->left == 0) all->done();
         });
@@ -318,7 +318,7 @@ void part_with_transactions(shard_state& control_shard, unique_function<void()> 
 void shard::hand_over(unique_function<void()> done) {
   if (!state_->metadata) return done();
   state_->metadata->hand_over(
-      [&s = *state_, done = std::move(done)]() mutable { part_with_transactions(s, std::move(done)); });
+      [&s = *state_, done = std::move(done)]() mutable { notify_transactional_clients(s, std::move(done)); });
 }
 
 void shard::stop(unique_function<void()> done) {
