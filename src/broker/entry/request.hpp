@@ -60,7 +60,7 @@ class request {
   // The handler that decodes the request answers it with this error, whatever the request asks for.
   void refuse_with(protocol::error_code why) noexcept { refusal_ = why; }
   // Whether rows were taken out of what was decoded.
-  bool has_struck_names() const noexcept { return struck_ != nullptr; }
+  bool has_denied_rows() const noexcept { return struck_ != nullptr; }
 
   // Decodes the body for a first look; the handler will find out what is wrong with it.
   template <class T>

@@ -210,7 +210,7 @@ void answer_page(request_ptr r) {
   const auto image = r->home().image;
   const auto limit = std::min(r->home().config().max_request_partition_size_limit, asked.response_partition_limit);
   topic_partitions_page page(*r, asked, std::max(limit, 1));
-  if (asked.topics.empty() && !r->has_struck_names()) {
+  if (asked.topics.empty() && !r->has_denied_rows()) {
     for (auto at = image->names().lower_bound(asked.cursor ? std::string(asked.cursor->topic_name) : std::string());
          at != image->names().end(); ++at) {
       if (is_allowed(*r, acl_operation::describe, resource_type::topic, at.key()) && !page.add(at.key())) break;

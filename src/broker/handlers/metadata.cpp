@@ -146,7 +146,7 @@ class metadata_answer {
 
 // Version 0 has no null: its empty list means all topics. In later versions an empty list means none.
 bool is_about_all(const request& r, const metadata_request& asked) {
-  return !asked.topics || (r.version() == 0 && asked.topics->empty() && !r.has_struck_names());
+  return !asked.topics || (r.version() == 0 && asked.topics->empty() && !r.has_denied_rows());
 }
 
 void answer(request& r, const metadata_request& asked) {
