@@ -21,7 +21,7 @@ cluster_member::cluster_member(shard_context& control_shard, cluster_state::publ
       silence_(control_shard, quorum_, *this),
       snapshots_(control_shard, quorum_, state_),
       lifecycle_(control_shard, [this](broker_id to, const broker_request& request) { ask_controller(to, request); }),
-      own_vote_(control_shard, quorum_),
+      voter_registration_(control_shard, quorum_),
       controlled_shutdown_(control_shard, quorum_, lifecycle_),
       pause_(
           control_shard, quorum_,
@@ -94,7 +94,7 @@ void cluster_member::take_up_roles() {
   for (const broker_id id : silence_.just_silent()) roles_->watch.leave_out(id);
   lifecycle_.controller_is(shard_.node_id());
   tell_where_controller_is();
-  own_vote_.leader_changed();
+  voter_registration_.leader_changed();
 }
 
 // A caller that hears of the end may ask again at once, and must find no roles then.
@@ -140,7 +140,7 @@ void cluster_member::on_leadership(const raft::leadership& now) {
     give_up_roles(fail(errc::not_leader, "another node became the active controller"));
   if (!leads) {
     lifecycle_.controller_is(now.leader);
-    own_vote_.leader_changed();
+    voter_registration_.leader_changed();
     controlled_shutdown_.leads_no_longer();
   }
   tell_where_controller_is();
@@ -157,7 +157,7 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
     if (roles_) c.records = roles_->appends.find(e.position());
     if (c.records == nullptr && e.kind == raft::entry_kind::data) c.bytes = e.bytes();
     committed.push_back(c);
-    if (e.kind == raft::entry_kind::voters) own_vote_.voters_changed();
+    if (e.kind == raft::entry_kind::voters) voter_registration_.voters_changed();
   }
   const auto topics = state_.apply(committed);
   if (!topics) return topics.error();

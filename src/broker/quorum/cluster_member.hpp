@@ -5,7 +5,7 @@
 //   peer_addresses       where other nodes listen
 //   cluster_state        image and groups, as committed
 //   state_snapshots      when the state goes to the disk whole
-//   own_vote             this node among the voters
+//   voter_registration             this node among the voters
 //   broker_lifecycle     how this broker comes to serve
 //   controlled_shutdown  what this node hands over before it ends
 //   peer_silence         which nodes have vanished, and whether this one may have
@@ -33,7 +33,6 @@
 #include "cluster_clock.hpp"
 #include "cluster_state.hpp"
 #include "controlled_shutdown.hpp"
-#include "own_vote.hpp"
 #include "pause_recovery.hpp"
 #include "peer_silence.hpp"
 #include "quorum.hpp"
@@ -41,6 +40,7 @@
 #include "registry_requests.hpp"
 #include "state_publication.hpp"
 #include "state_snapshots.hpp"
+#include "voter_registration.hpp"
 
 namespace jackdaw::broker {
 
@@ -63,8 +63,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   // has an image in which this broker serves, or with the error that prevents that.
   void start(unique_function<void(result<void>)> ready);
 
-  // As own_vote::when_settled.
-  void when_vote_is_settled(unique_function<void()> done) { own_vote_.when_settled(std::move(done)); }
+  // As voter_registration::when_settled.
+  void when_vote_is_settled(unique_function<void()> done) { voter_registration_.when_settled(std::move(done)); }
 
   // errc::not_leader unless this node is the active controller; else as active_controller::submit.
   void submit(decide_function decide, unique_function<void(result<void>)> done);
@@ -131,7 +131,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   }
   const peer_address& own_address_for(broker_id id) const { return quorum_.own_address_for(id); }
   // The voters, and where they listen for messages of the quorum; an empty host: unknown.
-  std::vector<raft::voter> controllers() const { return own_vote_.everybody(); }
+  std::vector<raft::voter> controllers() const { return voter_registration_.everybody(); }
   // For DescribeQuorum; null before start.
   const raft::raft_node* raft() const noexcept { return quorum_.raft(); }
   quorum_activity& activity() noexcept { return quorum_.activity(); }
@@ -200,7 +200,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   cluster_clock clock_;
   state_snapshots snapshots_;
   broker_lifecycle lifecycle_;
-  own_vote own_vote_;
+  voter_registration voter_registration_;
   controlled_shutdown controlled_shutdown_;
   pause_recovery pause_;
   registry_requests schema_reader_;

@@ -17,12 +17,12 @@
 namespace jackdaw::broker {
 
 // Shard 0's thread only.
-class own_vote {
+class voter_registration {
  public:
-  own_vote(shard_context& control_shard, quorum& q) : shard_(control_shard), quorum_(q) {}
-  own_vote(const own_vote&) = delete;
-  own_vote& operator=(const own_vote&) = delete;
-  ~own_vote() { shard_.timers.cancel(again_); }
+  voter_registration(shard_context& control_shard, quorum& q) : shard_(control_shard), quorum_(q) {}
+  voter_registration(const voter_registration&) = delete;
+  voter_registration& operator=(const voter_registration&) = delete;
+  ~voter_registration() { shard_.timers.cancel(again_); }
 
   // The quorum has another leader, perhaps this node.
   void leader_changed() { look(); }

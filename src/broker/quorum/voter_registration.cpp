@@ -1,4 +1,4 @@
-#include "own_vote.hpp"
+#include "voter_registration.hpp"
 
 #include <fmt/format.h>
 
@@ -21,7 +21,7 @@ constexpr duration nobody_answers_for = std::chrono::seconds(10);
 
 }  // namespace
 
-std::vector<raft::voter> own_vote::everybody() const {
+std::vector<raft::voter> voter_registration::everybody() const {
   if (quorum_.raft() == nullptr) return {};
   auto voters = quorum_.raft()->voters().voters;
   for (auto& v : voters) {
@@ -33,7 +33,7 @@ std::vector<raft::voter> own_vote::everybody() const {
   return voters;
 }
 
-std::optional<voter_change> own_vote::wish() const {
+std::optional<voter_change> voter_registration::wish() const {
   const auto* raft = quorum_.raft();
   const auto& here = shard_.server().quorum_endpoint;
   if (raft == nullptr || here.host.empty()) return std::nullopt;
@@ -46,7 +46,7 @@ std::optional<voter_change> own_vote::wish() const {
 }
 
 // Asks again by a timer, since a request may be in vain.
-void own_vote::look() {
+void voter_registration::look() {
   shard_.timers.cancel(again_);
   compare_with_settings();
   if (settled_ && is_settled()) std::exchange(settled_, nullptr)();
@@ -57,13 +57,13 @@ void own_vote::look() {
   if (wanted) ask(*wanted);
 }
 
-void own_vote::when_settled(unique_function<void()> done) {
+void voter_registration::when_settled(unique_function<void()> done) {
   settled_ = std::move(done);
   waits_since_ = shard_.now.steady;
   look();
 }
 
-bool own_vote::is_settled() const {
+bool voter_registration::is_settled() const {
   const auto* raft = quorum_.raft();
   if (!shard_.config().is_controller) return true;
   if (raft == nullptr) return false;
@@ -84,7 +84,7 @@ bool own_vote::is_settled() const {
 }
 
 // Where nobody leads, missing_votes tells why.
-void own_vote::tell_of_waiting() {
+void voter_registration::tell_of_waiting() {
   const bool is_late = waits_since_ != time_point{} && shard_.now.steady >= waits_since_ + settles_within;
   if (!is_late || quorum_.raft() == nullptr || quorum_.raft()->leader() == broker_id{}) return;
   waits_since_ = {};
@@ -110,7 +110,7 @@ bool names_one_of(const broker_config& config, const std::vector<raft::voter>& v
 
 }  // namespace
 
-void own_vote::compare_with_settings() {
+void voter_registration::compare_with_settings() {
   const auto* raft = quorum_.raft();
   if (raft == nullptr || raft->leader() == broker_id{}) return;
   const auto& config = shard_.config();
@@ -146,13 +146,13 @@ void own_vote::compare_with_settings() {
                          all));
 }
 
-void own_vote::look_later() {
+void voter_registration::look_later() {
   shard_.timers.cancel(again_);
   again_ = shard_.timers.schedule(shard_.now.steady + (settled_ ? settles_again_after : vote_again_after),
                                   [this] { look(); });
 }
 
-void own_vote::ask(const voter_change& change) {
+void voter_registration::ask(const voter_change& change) {
   const auto& raft = *quorum_.raft();
   if (raft.is_leader()) return static_cast<void>(quorum_.change_voters(change));
   const auto to = quorum_.address_of(raft.leader());
