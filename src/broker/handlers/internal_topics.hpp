@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "entry/request.hpp"
-#include "views/state_views.hpp"
+#include "views/internal_topic_writer.hpp"
 
 namespace jackdaw::broker {
 
@@ -15,7 +15,7 @@ class internal_topics final : private state_reporter {
  public:
   explicit internal_topics(shard_state& shard);
 
-  state_views views;
+  internal_topic_writer views;
 
  private:
   void ask(unique_function<void(state_report)> done) override;

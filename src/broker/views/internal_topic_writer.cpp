@@ -1,4 +1,4 @@
-#include "state_views.hpp"
+#include "internal_topic_writer.hpp"
 
 #include <fmt/format.h>
 
@@ -25,7 +25,7 @@ constexpr std::uint64_t whatever_comes = std::numeric_limits<std::uint64_t>::max
 
 // A partition that is followed. While it is busy (its log is read, a worker compares, a batch is being written) only
 // that work touches `content`.
-struct state_views::view {
+struct internal_topic_writer::view {
   struct waiter {
     std::uint64_t report = 0;  // the first that has all that the reader wants
     time_point until;
@@ -51,14 +51,14 @@ struct state_views::view {
   std::vector<waiter> waiting;
 };
 
-void state_views::apply(const metadata::image& image) {
+void internal_topic_writer::apply(const metadata::image& image) {
   topics_.clear();
   for (const auto& [id, name] : views_of(image)) topics_.emplace(id, name);
 }
 
 // ---- readers
 
-void state_views::look(const partition_key& key, bool all_until_now, unique_function<void()> then) {
+void internal_topic_writer::look(const partition_key& key, bool all_until_now, unique_function<void()> then) {
   const auto found = views_.find(key);
   auto v = found != views_.end() ? found->second : begin(key);
   if (v != nullptr && !v->is_busy && !is_current(*v)) v = begin_anew(v);
@@ -69,7 +69,7 @@ void state_views::look(const partition_key& key, bool all_until_now, unique_func
   ask();
 }
 
-void state_views::read(read_job_ptr job) {
+void internal_topic_writer::read(read_job_ptr job) {
   std::vector<partition_key> keys;
   if (!topics_.empty() && !job->reader.is_replica()) {
     for (const auto& item : job->items) {
@@ -90,14 +90,14 @@ void state_views::read(read_job_ptr job) {
 }
 
 // A view is also in use while a client waits for new records.
-bool state_views::is_in_use(const view& v) const {
+bool internal_topic_writer::is_in_use(const view& v) const {
   if (!v.waiting.empty() || shard_.now.steady < v.looked_at + follows_for) return true;
   const auto* p = partitions_.find_open(v.key);
   return p != nullptr &&
          std::any_of(p->watchers.begin(), p->watchers.end(), [](const auto& w) { return !w.is_replica; });
 }
 
-void state_views::release(view& v, std::uint64_t up_to, time_point now) {
+void internal_topic_writer::release(view& v, std::uint64_t up_to, time_point now) {
   std::vector<view::waiter> ready;
   for (auto at = v.waiting.begin(); at != v.waiting.end();) {
     if (at->report <= up_to || at->until <= now) {
@@ -110,7 +110,7 @@ void state_views::release(view& v, std::uint64_t up_to, time_point now) {
   for (auto& w : ready) w.then();
 }
 
-void state_views::stop() {
+void internal_topic_writer::stop() {
   is_stopped_ = true;
   for (auto& [key, v] : std::exchange(views_, {})) release(*v, whatever_comes, shard_.now.steady);
   newest_ = {};
@@ -118,7 +118,7 @@ void state_views::stop() {
 
 // ---- its log
 
-state_views::view_ptr state_views::begin(const partition_key& key) {
+internal_topic_writer::view_ptr internal_topic_writer::begin(const partition_key& key) {
   const auto topic = topics_.find(key.topic_id);
   const auto* known = shard_.image->find_topic(key.topic_id);
   if (is_stopped_ || topic == topics_.end() || known == nullptr || !known->has(key.partition)) return nullptr;
@@ -130,7 +130,7 @@ state_views::view_ptr state_views::begin(const partition_key& key) {
   return v;
 }
 
-void state_views::open(const view_ptr& v) {
+void internal_topic_writer::open(const view_ptr& v) {
   partitions_.with_open(v->key, [this, v](open_outcome found) {
     if (!found) return give_up(v);
     v->epoch = (*found)->epoch;
@@ -138,7 +138,7 @@ void state_views::open(const view_ptr& v) {
   });
 }
 
-void state_views::read_log(const view_ptr& v, offset from) {
+void internal_topic_writer::read_log(const view_ptr& v, offset from) {
   auto job = std::make_unique<read_job>();
   auto& item = job->items.emplace_back();
   item.target.topic_id = v->key.topic_id;
@@ -174,7 +174,7 @@ void state_views::read_log(const view_ptr& v, offset from) {
 }
 
 // Waiting readers get what the log has, or learn which broker leads the partition.
-void state_views::give_up(const view_ptr& v) {
+void internal_topic_writer::give_up(const view_ptr& v) {
   const auto found = views_.find(v->key);
   if (found != views_.end() && found->second == v) views_.erase(found);
   release(*v, whatever_comes, shard_.now.steady);
@@ -182,7 +182,7 @@ void state_views::give_up(const view_ptr& v) {
 
 // In another epoch another broker may have written to the partition, and may lead it. Readers that wait for the old
 // view wait for the new one.
-state_views::view_ptr state_views::begin_anew(const view_ptr& v) {
+internal_topic_writer::view_ptr internal_topic_writer::begin_anew(const view_ptr& v) {
   const auto found = views_.find(v->key);
   if (found == views_.end() || found->second != v) return nullptr;
   views_.erase(found);
@@ -196,21 +196,21 @@ state_views::view_ptr state_views::begin_anew(const view_ptr& v) {
   return next;
 }
 
-bool state_views::is_current(const view& v) const {
+bool internal_topic_writer::is_current(const view& v) const {
   const auto* p = partitions_.find_open(v.key);
   return p != nullptr && p->as_leading() != nullptr && p->epoch == v.epoch;
 }
 
 // ---- the state
 
-void state_views::ask() {
+void internal_topic_writer::ask() {
   if (is_asking_ || is_stopped_) return;
   is_asking_ = true;
   ++asked_;
   reporter_.ask([this](state_report report) { learn(std::move(report)); });
 }
 
-void state_views::learn(state_report report) {
+void internal_topic_writer::learn(state_report report) {
   is_asking_ = false;
   if (is_stopped_) return;
   for (auto& [key, v] : views_) {
@@ -231,7 +231,7 @@ void state_views::learn(state_report report) {
   if (is_more_wanted) ask();
 }
 
-void state_views::go_on(const view_ptr& v) {
+void internal_topic_writer::go_on(const view_ptr& v) {
   const auto* topic = shard_.image->find_topic(v->key.topic_id);
   if (v->is_busy || is_stopped_) return;
   if (!is_current(*v) || topic == nullptr) {
@@ -249,7 +249,7 @@ void state_views::go_on(const view_ptr& v) {
 
 // A few changed groups are compared here. All groups may be very many, and schemas large, so a worker thread compares
 // them.
-void state_views::compare(const view_ptr& v) {
+void internal_topic_writer::compare(const view_ptr& v) {
   const auto partitions = shard_.image->find_topic(v->key.topic_id)->partition_count();
   auto changed = std::exchange(v->changed, {});
   v->position = newest_.image->position().index;
@@ -271,7 +271,7 @@ void state_views::compare(const view_ptr& v) {
       });
 }
 
-void state_views::write(const view_ptr& v) {
+void internal_topic_writer::write(const view_ptr& v) {
   v->is_busy = true;
   auto batch = make_batch(v->to_write, v->records_max, v->position, shard_.now.wall);
   auto job = std::make_unique<append_job>();
@@ -290,7 +290,7 @@ void state_views::write(const view_ptr& v) {
 }
 
 // What couldn't be written is tried again with the next report.
-void state_views::written(const view_ptr& v, std::size_t count, error_code outcome) {
+void internal_topic_writer::written(const view_ptr& v, std::size_t count, error_code outcome) {
   v->is_busy = false;
   const bool is_too_large = outcome == error_code::message_too_large || outcome == error_code::record_list_too_large;
   if (is_too_large && count > 1) {
@@ -322,13 +322,13 @@ void state_views::written(const view_ptr& v, std::size_t count, error_code outco
 }
 
 // There may be very many batches, so the shard's other messages have their turn between them.
-void state_views::go_on_later(const view_ptr& v) {
+void internal_topic_writer::go_on_later(const view_ptr& v) {
   shard_.env.post(shard_.id(), [this, v](broker::shard&) { go_on(v); });
 }
 
 // ---- time
 
-void state_views::tick() {
+void internal_topic_writer::tick() {
   is_ticking_ = false;
   const auto all = views_;
   for (const auto& [key, v] : all) {

@@ -38,7 +38,7 @@ class state_reporter {
 };
 
 // This shard's thread only.
-class state_views {
+class internal_topic_writer {
  public:
   // A change shows after so long, at most.
   static constexpr duration looks_every = std::chrono::milliseconds(100);
@@ -47,7 +47,7 @@ class state_views {
   // Above the time after which clients that read from followers ask the leader again.
   static constexpr duration follows_for = std::chrono::minutes(10);
 
-  state_views(shard_context& shard, partition_store& partitions, state_reporter& reporter)
+  internal_topic_writer(shard_context& shard, partition_store& partitions, state_reporter& reporter)
       : shard_(shard), partitions_(partitions), reporter_(reporter) {}
 
   // A new image: finds the internal topics in it.
