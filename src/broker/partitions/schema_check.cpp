@@ -97,7 +97,7 @@ void schema_check::run(const known_schemas& known, bool is_newest) {
   const protocol::batch_view batch(batch_.valid()->bytes);
   judging_limits limits;
   if (!queue().empty()) limits.refused_max = letters_max;
-  record_judge judge(*rules_, where_.topic, known, limits);
+  schema_validator judge(*rules_, where_.topic, known, limits);
   protocol::record_reader reader;
   const auto judged = judge_batch(judge, batch, reader);
   newly_read_ = std::move(judge.newly_read());

@@ -11,7 +11,7 @@
 
 #include "jackdaw/log/batch_check.hpp"
 #include "jackdaw/protocol/error_codes.hpp"
-#include "record_judge.hpp"
+#include "schema_validator.hpp"
 
 namespace jackdaw::broker {
 

@@ -39,7 +39,7 @@ bool schema_checks::lets_pass(const protocol::batch_view& batch, const std::opti
                               log::append_outcome& out) {
   holds_back_ = !plain || !is_current();
   if (holds_back_) return false;
-  record_judge judge(*rules_, topic_, known_, limits_on_shard());
+  schema_validator judge(*rules_, topic_, known_, limits_on_shard());
   judge_plain(judge, batch, *plain);
   const auto& refused = judge.refused();
   if (refused.empty() && !judge.needs_worker()) return true;

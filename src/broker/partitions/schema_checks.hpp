@@ -13,8 +13,8 @@
 #include "context/shard_context.hpp"
 #include "hosted_partition.hpp"
 #include "jackdaw/base/unique_function.hpp"
-#include "record_judge.hpp"
 #include "schema_check.hpp"
+#include "schema_validator.hpp"
 #include "topic_configs.hpp"
 
 namespace jackdaw::broker {

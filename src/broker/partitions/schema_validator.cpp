@@ -1,4 +1,4 @@
-#include "record_judge.hpp"
+#include "schema_validator.hpp"
 
 #include <fmt/format.h>
 
@@ -54,8 +54,8 @@ class plain_fields {
 
 judging_limits limits_on_shard() noexcept { return {false, 1 << 20, 1000}; }
 
-void record_judge::look_at_part(std::int32_t index, part which, bytes_view bytes,
-                                const protocol::record_headers& headers) {
+void schema_validator::look_at_part(std::int32_t index, part which, bytes_view bytes,
+                                    const protocol::record_headers& headers) {
   if (is_over()) return;
   const auto use = protocol::find_schema(which, bytes, headers);
   if (!use) {
@@ -81,7 +81,7 @@ void record_judge::look_at_part(std::int32_t index, part which, bytes_view bytes
   }
 }
 
-void record_judge::refuse(std::int32_t index, std::string why) {
+void schema_validator::refuse(std::int32_t index, std::string why) {
   if (!refused_.empty() && refused_.back().batch_index == index) {
     refused_.back().message += "; " + why;
     return;
@@ -90,7 +90,7 @@ void record_judge::refuse(std::int32_t index, std::string why) {
 }
 
 // Null: a schema has to be parsed, which only a worker may do.
-const record_judge::meaning* record_judge::meaning_of(part which, const protocol::schema_id& schema) {
+const schema_validator::meaning* schema_validator::meaning_of(part which, const protocol::schema_id& schema) {
   auto& known = meanings_[static_cast<std::size_t>(which)];
   if (const auto found = known.find(schema); found != known.end()) return &found->second;
   auto m = schema.guid.is_zero() ? find_meaning(which, schema.number) : find_meaning(which, schema.guid);
@@ -99,7 +99,7 @@ const record_judge::meaning* record_judge::meaning_of(part which, const protocol
 }
 
 // Where an import gave the schema several ids, one that is allowed here is enough.
-record_judge::meaning record_judge::find_meaning(part which, const uuid& guid) {
+schema_validator::meaning schema_validator::find_meaning(part which, const uuid& guid) {
   meaning m;
   for (const auto id : registry::ids_of(*known_.table, guid)) {
     m = find_meaning(which, id);
@@ -111,7 +111,7 @@ record_judge::meaning record_judge::find_meaning(part which, const uuid& guid) {
   return m;
 }
 
-record_judge::meaning record_judge::find_meaning(part which, std::int32_t id) {
+schema_validator::meaning schema_validator::find_meaning(part which, std::int32_t id) {
   const std::string_view name = name_of(which);
   const auto& rule = which == part::key ? rules_.keys : rules_.values;
   const auto* stored = registry::find_by_id(*known_.table, id);
@@ -143,7 +143,7 @@ record_judge::meaning record_judge::find_meaning(part which, std::int32_t id) {
 }
 
 // Null: a schema has to be parsed, which only a worker may do.
-const read_schema* record_judge::read(std::int32_t id, const metadata::registered_schema& stored) {
+const read_schema* schema_validator::read(std::int32_t id, const metadata::registered_schema& stored) {
   if (const auto found = newly_read_.find(id); found != newly_read_.end()) return found->second.get();
   if (known_.read) {
     const auto found = known_.read->find(id);
@@ -165,7 +165,7 @@ const read_schema* record_judge::read(std::int32_t id, const metadata::registere
 }
 
 // Empty: the subject depends on a schema that isn't known.
-std::string record_judge::subject_of(part which, const schema::parsed_schema* schema) const {
+std::string schema_validator::subject_of(part which, const schema::parsed_schema* schema) const {
   const auto& rule = which == part::key ? rules_.keys : rules_.values;
   if (rule.strategy == subject_strategy::topic_name)
     return std::string(topic_) + (which == part::key ? "-key" : "-value");
@@ -173,7 +173,7 @@ std::string record_judge::subject_of(part which, const schema::parsed_schema* sc
   return rule.strategy == subject_strategy::record_name ? schema->name() : std::string(topic_) + "-" + schema->name();
 }
 
-void judge_plain(record_judge& judge, const protocol::batch_view& batch, bytes_view plain) {
+void judge_plain(schema_validator& judge, const protocol::batch_view& batch, bytes_view plain) {
   plain_fields all(plain);
   for (std::int32_t i = 0; i < batch.record_count() && !judge.is_over(); ++i) {
     plain_fields record(all.take(all.number()));
@@ -186,7 +186,7 @@ void judge_plain(record_judge& judge, const protocol::batch_view& batch, bytes_v
   }
 }
 
-result<void> judge_batch(record_judge& judge, const protocol::batch_view& batch, protocol::record_reader& reader) {
+result<void> judge_batch(schema_validator& judge, const protocol::batch_view& batch, protocol::record_reader& reader) {
   if (auto opened = reader.open(batch); !opened) return opened;
   protocol::record_view record;
   for (std::int32_t i = 0; !judge.is_over(); ++i) {

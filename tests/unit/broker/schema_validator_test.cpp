@@ -1,5 +1,5 @@
 // What is decided about single records, given what is known of the registry.
-#include "partitions/record_judge.hpp"
+#include "partitions/schema_validator.hpp"
 
 #include <gmock/gmock.h>
 
@@ -11,7 +11,7 @@
 namespace jackdaw::testing {
 namespace {
 
-using broker::record_judge;
+using broker::schema_validator;
 using ::testing::HasSubstr;
 
 class judging : public ::testing::Test {
@@ -23,7 +23,7 @@ class judging : public ::testing::Test {
     for (const auto& change : decided.changes) table_.replay(change);
     known_.table = std::make_shared<const registry::registry_table>(table_.share());
   }
-  record_judge judge(const broker::judging_limits& limits = {}) { return {rules_, "orders", known_, limits}; }
+  schema_validator judge(const broker::judging_limits& limits = {}) { return {rules_, "orders", known_, limits}; }
   // Empty: it fits.
   std::string why_refused(const std::optional<std::string>& key, const std::optional<std::string>& value) {
     auto j = judge();

@@ -41,11 +41,11 @@ struct judging_limits {
 };
 judging_limits limits_on_shard() noexcept;
 
-class record_judge {
+class schema_validator {
  public:
   // `rules`, `topic` and `known` outlive it.
-  record_judge(const record_validation_config& rules, std::string_view topic, const known_schemas& known,
-               const judging_limits& limits)
+  schema_validator(const record_validation_config& rules, std::string_view topic, const known_schemas& known,
+                   const judging_limits& limits)
       : rules_(rules), topic_(topic), known_(known), limits_(limits), left_(limits.payload_bytes_max) {}
 
   // `index`: the record's place in the batch, rising.
@@ -105,8 +105,8 @@ class record_judge {
 };
 
 // All records of a batch that was found valid. `plain`: its records uncompressed. errc as record_reader.
-void judge_plain(record_judge& judge, const protocol::batch_view& batch, bytes_view plain);
-result<void> judge_batch(record_judge& judge, const protocol::batch_view& batch, protocol::record_reader& reader);
+void judge_plain(schema_validator& judge, const protocol::batch_view& batch, bytes_view plain);
+result<void> judge_batch(schema_validator& judge, const protocol::batch_view& batch, protocol::record_reader& reader);
 
 // "2 records refused: record 0: ...; record 7: ...", of the first few.
 std::string describe_refused(const std::vector<log::record_error>& refused);
