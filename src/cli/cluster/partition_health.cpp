@@ -14,7 +14,7 @@ namespace {
 using finding_kind = partition_finding::kind;
 
 template <class Wanted>
-broker_ids those(const broker_ids& all, const Wanted& is_wanted) {
+broker_ids select(const broker_ids& all, const Wanted& is_wanted) {
   broker_ids out;
   std::copy_if(all.begin(), all.end(), std::back_inserter(out), is_wanted);
   std::sort(out.begin(), out.end());
@@ -31,7 +31,7 @@ std::string named(const broker_ids& all) {
   return text;
 }
 
-const char* are(const broker_ids& all) { return all.size() == 1 ? " is " : " are "; }
+const char* verb_for(const broker_ids& all) { return all.size() == 1 ? " is " : " are "; }
 
 class findings {
  public:
@@ -62,7 +62,7 @@ constexpr std::string_view if_gone_for_good =
 
 void explain_offline(const partition_state& p, const std::set<broker_id>& up, findings& out) {
   const auto is_down = [&](broker_id b) { return !up.contains(b) || contains(p.offline, b); };
-  const broker_ids down = those(p.replicas, is_down);
+  const broker_ids down = select(p.replicas, is_down);
   broker_ids last = p.in_sync;
   std::copy(p.eligible.begin(), p.eligible.end(), std::back_inserter(last));
   if (last.empty()) last = p.last_known_eligible;
@@ -70,18 +70,18 @@ void explain_offline(const partition_state& p, const std::set<broker_id>& up, fi
     return out.add(finding_kind::offline, p, "the broker that had everything has come back without its disk",
                    "bring that disk back" + std::string(if_gone_for_good));
   }
-  last = those(last, is_down);
+  last = select(last, is_down);
   if (down.empty()) {
     return out.add(finding_kind::offline, p, "its replicas are up, and no leader is elected yet",
                    "try again in a moment; if it stays so: jackdaw quorum describe");
   }
-  const broker_ids without_disk = those(last, [&](broker_id b) { return up.contains(b); });
+  const broker_ids without_disk = select(last, [&](broker_id b) { return up.contains(b); });
   if (!last.empty() && without_disk == last) {
     return out.add(finding_kind::offline, p,
                    "everything that was acknowledged is on a disk that " + named(last) + " can't use",
                    "bring that disk back and restart the broker" + std::string(if_gone_for_good));
   }
-  std::string reason = named(down) + are(down) + "down";
+  std::string reason = named(down) + verb_for(down) + "down";
   if (!last.empty() && last != down) reason += ", and only " + named(last) + " had everything that was acknowledged";
   const broker_ids& missed = last.empty() ? down : last;
   std::string way_out = std::string("start ") + (missed.size() == 1 ? "" : "one of ") + named(missed);
@@ -96,7 +96,7 @@ struct cause {
 
 // Why some replicas aren't in sync.
 cause why_missing(const partition_state& p, const std::set<broker_id>& up, const broker_ids& missing) {
-  const broker_ids down = those(missing, [&](broker_id b) { return !up.contains(b); });
+  const broker_ids down = select(missing, [&](broker_id b) { return !up.contains(b); });
   if (!down.empty()) {
     std::string ids;
     for (const broker_id b : down) ids += (ids.empty() ? "" : ",") + std::to_string(b.value());
@@ -105,21 +105,22 @@ cause why_missing(const partition_state& p, const std::set<broker_id>& up, const
     const char* const others = up.size() >= wanted       ? "let others"
                                : up.size() + 1 == wanted ? "add a broker, and let it"
                                                          : "add brokers, and let them";
-    return {named(down) + are(down) + "down", "start " + std::string(down.size() == 1 ? "it" : "them") + "; or " +
-                                                  others + " have the replicas: jackdaw reassign run --remove " + ids};
+    return {named(down) + verb_for(down) + "down", "start " + std::string(down.size() == 1 ? "it" : "them") + "; or " +
+                                                       others + " have the replicas: jackdaw reassign run --remove " +
+                                                       ids};
   }
-  const broker_ids failed = those(missing, [&](broker_id b) { return contains(p.offline, b); });
+  const broker_ids failed = select(missing, [&](broker_id b) { return contains(p.offline, b); });
   if (!failed.empty()) {
     return {named(failed) + (failed.size() == 1 ? " has" : " have") + " lost the directory with this replica",
             "mend the disk and start the broker anew; see: jackdaw cluster log-dirs"};
   }
-  const broker_ids copied = those(missing, [&](broker_id b) { return contains(p.adding, b); });
+  const broker_ids copied = select(missing, [&](broker_id b) { return contains(p.adding, b); });
   if (copied == missing) {
     return {"a reassignment copies it to " + named(copied),
             "nothing to do; see how far it is: jackdaw reassign status"};
   }
-  const broker_ids behind = those(missing, [&](broker_id b) { return !contains(p.adding, b); });
-  return {named(behind) + are(behind) + "up, but " + (behind.size() == 1 ? "hasn't" : "haven't") +
+  const broker_ids behind = select(missing, [&](broker_id b) { return !contains(p.adding, b); });
+  return {named(behind) + verb_for(behind) + "up, but " + (behind.size() == 1 ? "hasn't" : "haven't") +
               " caught up with the leader",
           "it goes on by itself; if it doesn't get there, look at the broker's log, its disk and jackdaw top"};
 }
@@ -147,7 +148,7 @@ std::string wants(const partition_state& p) {
 }
 
 void explain_in_sync(const partition_state& p, const std::set<broker_id>& up, findings& out) {
-  const broker_ids missing = those(p.replicas, [&](broker_id b) { return !contains(p.in_sync, b); });
+  const broker_ids missing = select(p.replicas, [&](broker_id b) { return !contains(p.in_sync, b); });
   const auto in_sync = static_cast<std::int32_t>(p.in_sync.size());
   if (missing.empty()) {
     if (in_sync > demanded(p) || in_sync < 2) return;

@@ -39,7 +39,7 @@ constexpr wording wordings[] = {
     {"rights_changed", "may read other topics than before", "may read other topics than before"}};
 
 // What a newer broker may tell is told as it is.
-std::string did(std::string_view kind, bool is_many) {
+std::string cause_text(std::string_view kind, bool is_many) {
   for (const auto& w : wordings)
     if (w.kind == kind) return is_many ? w.many : w.one;
   return std::string(kind);
@@ -47,7 +47,7 @@ std::string did(std::string_view kind, bool is_many) {
 
 std::string without_slash(std::string_view host) { return std::string(host.substr(host.starts_with('/') ? 1 : 0)); }
 
-std::string who(const rebalance_cause& c) {
+std::string member_text(const rebalance_cause& c) {
   if (c.member_id.empty() && c.client_id.empty()) return {};
   if (c.client_id.empty()) return "member " + std::string(c.member_id);
   std::string text = "client " + std::string(c.client_id);
@@ -61,15 +61,15 @@ std::string tell_causes(const rebalance& r) {
   for (std::size_t i = 0; i < told; ++i) {
     const rebalance_cause& c = r.causes[i];
     out += i == 0 ? "  because " : "  and     ";
-    const std::string by = who(c);
-    out += by + (by.empty() ? "" : " ") + did(c.kind, false);
+    const std::string by = member_text(c);
+    out += by + (by.empty() ? "" : " ") + cause_text(c.kind, false);
     if (!c.reason.empty()) out += ": " + std::string(c.reason);
     out += '\n';
   }
   std::map<std::string_view, std::size_t> others;
   for (std::size_t i = told; i < r.causes.size(); ++i) ++others[r.causes[i].kind];
   for (const auto& [kind, count] : others) {
-    out += "  and     " + std::to_string(count) + " more " + did(kind, count != 1) + '\n';
+    out += "  and     " + std::to_string(count) + " more " + cause_text(kind, count != 1) + '\n';
   }
   return out;
 }
