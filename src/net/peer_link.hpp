@@ -80,7 +80,7 @@ class peer_link final : peer_connection::user {
   void attempt_is_late(time_point due, duration patience);
   void retry_after(duration pause);
   void tell_up();
-  void tell_absence(const std::string& why, bool is_refused);
+  void report_peer_down(const std::string& why, bool is_refused);
   // sending
   void write();
   bool renews_login();

@@ -92,7 +92,7 @@ void peer_link::attempt_failed(const std::string& why, bool is_refused) {
   drop_connection();
   failed_at_ = table_.now();
   ++failures_;
-  if (is_known_dead_) tell_absence(why, is_refused);
+  if (is_known_dead_) report_peer_down(why, is_refused);
   if (is_quorum() && failures_ == failures_until_missed && connected_at_ == time_point{}) status_log_.add_absence(why);
   drop_all(why);
   if (is_quorum()) retry_after(pause_after(failures_));
@@ -108,7 +108,7 @@ void peer_link::attempt_is_late(time_point due, duration patience) {
   // An address that never worked may be the wrong one of several.
   const bool is_telling = presence_ == presence::up || addresses_.size() == 1;
   if (patience != answer_patience) return connect_failed(ETIMEDOUT, std::strerror(ETIMEDOUT));
-  if (is_telling && is_known_dead_) tell_absence("it doesn't answer", false);
+  if (is_telling && is_known_dead_) report_peer_down("it doesn't answer", false);
   watch_attempt(connect_patience - answer_patience);
 }
 
@@ -168,7 +168,7 @@ void peer_link::tell_up() {
   table_.tell_presence_later(to_.id, &request_handler::on_peer_up);
 }
 
-void peer_link::tell_absence(const std::string& why, bool is_refused) {
+void peer_link::report_peer_down(const std::string& why, bool is_refused) {
   const auto found = is_refused ? presence::down : presence::silent;
   if (!is_quorum() || presence_ == found || presence_ == presence::down) return;
   if (presence_ != presence::silent) status_log_.add_loss(why, presence_ == presence::up);

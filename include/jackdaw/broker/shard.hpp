@@ -101,7 +101,7 @@ class shard {
   shard_state& state() noexcept { return *state_; }
 
  private:
-  void tell_absence();
+  void report_long_batch();
 
   std::unique_ptr<shard_state> state_;
 };

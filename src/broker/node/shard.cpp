@@ -141,7 +141,7 @@ void shard::set_now(now_t now) {
   hold_requests_after_pause(*state_, before);
 }
 
-void shard::tell_absence() {
+void shard::report_long_batch() {
   const auto ended = state_->env.read_clock();
   state_->activity.times.batch_ended(ended);
   state_->activity.busy.add(std::chrono::duration<double>(ended - state_->now.steady).count(), ended);
@@ -170,7 +170,7 @@ void shard::end_of_batch(now_t now) {
   if (state_->markers) state_->markers->end_of_batch();
   if (state_->metadata) state_->metadata->end_of_batch();
   state_->update_wake();
-  tell_absence();
+  report_long_batch();
 }
 
 namespace {
