@@ -279,7 +279,7 @@ broker::network_use shard_thread::network() const {
   use.memory.used_bytes += peers_->held_bytes();
   if (acceptor_ == nullptr) return use;
   for (const auto& [listener, waited] : acceptor_->waits())
-    use.closed_doors.emplace_back(connections_->name_of_listener(listener), waited);
+    use.accept_blocked.emplace_back(connections_->name_of_listener(listener), waited);
   return use;
 }
 

@@ -27,7 +27,7 @@ struct network_use {
   memory_use memory;                  // requests and answers
   std::uint64_t waiting_answers = 0;  // ready, and not sent whole
   // On shard 0, by listener: how long new connections have waited there because no more were taken.
-  std::vector<std::pair<std::string, duration>> closed_doors{};
+  std::vector<std::pair<std::string, duration>> accept_blocked{};
 };
 
 // Which threads do what may block. Each class has threads of its own, so that work of one never waits for another's: no

@@ -139,7 +139,7 @@ void add_listeners(shard_state& shard, chosen_samples& out) {
 void add_network(const network_use& use, shard_id id, chosen_samples& out) {
   out.add(metric::response_queue_size, use.waiting_answers);
   out.add(metric::response_queue_size, use.waiting_answers, out.keep({label_value(id.value())}));
-  for (const auto& [listener, waited] : use.closed_doors)
+  for (const auto& [listener, waited] : use.accept_blocked)
     out.add(metric::acceptor_blocked, std::chrono::nanoseconds(waited).count(), out.keep({listener}));
 }
 

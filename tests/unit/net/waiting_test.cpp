@@ -79,7 +79,7 @@ TEST(waiting, new_connections_that_a_limit_keeps_out_are_told_by_their_listener)
   running_server server({&handler}, options, waiting_now);
   duration waited{};
   const auto look = [&] {
-    const auto doors = server->environment(shard_id{0}).network().closed_doors;
+    const auto doors = server->environment(shard_id{0}).network().accept_blocked;
     ASSERT_EQ(doors.size(), 1u);
     EXPECT_EQ(doors[0].first, "PLAINTEXT");
     waited = doors[0].second;
