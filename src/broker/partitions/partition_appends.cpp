@@ -246,7 +246,7 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   const auto schemas = std::exchange(item.schemas, nullptr);  // `check` is a part of it
   how.guard = schemas || is_marker ? nullptr : schemas_.guard_of(p);
   auto outcome = check ? p.log->append(*check, how, scratch_) : p.log->append(item.records, how, scratch_);
-  if (outcome.unpacks_to_much || (how.guard != nullptr && schemas_.holds_back())) return hold(p, item, how);
+  if (outcome.unpacks_to_much || (how.guard != nullptr && schemas_.must_wait())) return hold(p, item, how);
   item.error = to_error_code(outcome.error);
   if (outcome.ok()) {
     if (item.transaction != transaction_part::none) verifications_.forget_refused(item);
@@ -273,7 +273,7 @@ void partition_appends::tell_failed_write(hosted_partition& p, const std::string
 // Holds the partition until a worker has checked the batch. A batch that unpacks to much is only validated first: its
 // schemas count if the log would take it, and doesn't have it already.
 void partition_appends::hold(hosted_partition& p, append_item& item, log::append_options how) {
-  const bool is_for_schemas = std::exchange(how.guard, nullptr) != nullptr && schemas_.holds_back();
+  const bool is_for_schemas = std::exchange(how.guard, nullptr) != nullptr && schemas_.must_wait();
   if (is_for_schemas) {
     item.schemas = schemas_.begin(p, item.records, how);
     item.check = std::shared_ptr<log::batch_check>(item.schemas, &item.schemas->batch());

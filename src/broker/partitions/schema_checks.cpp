@@ -21,7 +21,7 @@ constexpr std::size_t read_bytes_max = 64 << 20;
 }  // namespace
 
 log::batch_guard* schema_checks::guard_of(const hosted_partition& p) {
-  holds_back_ = false;
+  must_wait_ = false;
   if (!p.log->config().validates_schemas || sources_ == nullptr) return nullptr;
   const auto* topic = shard_.image->find_topic(p.topic_id);
   if (topic == nullptr) return nullptr;
@@ -37,14 +37,14 @@ bool schema_checks::is_current() const noexcept {
 
 bool schema_checks::lets_pass(const protocol::batch_view& batch, const std::optional<bytes_view>& plain,
                               log::append_outcome& out) {
-  holds_back_ = !plain || !is_current();
-  if (holds_back_) return false;
+  must_wait_ = !plain || !is_current();
+  if (must_wait_) return false;
   schema_validator judge(*rules_, topic_, known_, limits_on_shard());
   judge_plain(judge, batch, *plain);
   const auto& refused = judge.refused();
   if (refused.empty() && !judge.needs_worker()) return true;
-  holds_back_ = judge.needs_worker() || judge.is_unsure() || !rules_->dead_letter_topic.empty();
-  if (holds_back_) return false;
+  must_wait_ = judge.needs_worker() || judge.is_unsure() || !rules_->dead_letter_topic.empty();
+  if (must_wait_) return false;
   out.error = log::append_error::invalid_record;
   out.message = describe_refused(refused);
   out.record_errors = refused;

@@ -46,7 +46,7 @@ class schema_checks final : public log::batch_guard {
   bool lets_pass(const protocol::batch_view& batch, const std::optional<bytes_view>& plain,
                  log::append_outcome& out) override;
   // lets_pass() neither let the last batch pass nor refused it.
-  bool holds_back() const noexcept { return holds_back_; }
+  bool must_wait() const noexcept { return must_wait_; }
 
   // Begins the check of the batch that was held back.
   std::shared_ptr<schema_check> begin(const hosted_partition& p, mutable_bytes records,
@@ -80,7 +80,7 @@ class schema_checks final : public log::batch_guard {
   // Of the append that is under way.
   std::shared_ptr<const record_validation_config> rules_;
   std::string topic_;
-  bool holds_back_ = false;
+  bool must_wait_ = false;
 };
 
 }  // namespace jackdaw::broker
