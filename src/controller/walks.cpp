@@ -56,8 +56,8 @@ class line_walk {
 
 }  // namespace
 
-decision<walked<walk_cursor>> bring_in_line(const metadata::image& image, const broker_config& config,
-                                            const walk_cursor& from, const walk_limits& limits) {
+decision<walked<walk_cursor>> reconcile_partitions(const metadata::image& image, const broker_config& config,
+                                                   const walk_cursor& from, const walk_limits& limits) {
   return line_walk(image, config, limits).step(from);
 }
 

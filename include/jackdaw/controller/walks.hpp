@@ -55,8 +55,8 @@ struct walked {
 // unclean.leader.election.enable. A walk that is under way then starts over.
 //
 // While no broker at all is active there is nothing to do.
-decision<walked<walk_cursor>> bring_in_line(const metadata::image& image, const broker_config& config,
-                                            const walk_cursor& from, const walk_limits& limits = {});
+decision<walked<walk_cursor>> reconcile_partitions(const metadata::image& image, const broker_config& config,
+                                                   const walk_cursor& from, const walk_limits& limits = {});
 
 // Whether a broker that shuts down may go: it leads no partition that another broker in the ISR could lead. Looks at
 // all partitions; to be called when the walk after begin_shutdown is over.

@@ -98,7 +98,7 @@ class random_cluster : public walking_cluster {
       walk_some();
     } while (at_ != walk_cursor{});
     check_in_line();
-    EXPECT_TRUE(bring_in_line(image(), config_, {}).records.empty()) << "a second walk has nothing to do";
+    EXPECT_TRUE(reconcile_partitions(image(), config_, {}).records.empty()) << "a second walk has nothing to do";
   }
 
  private:
@@ -244,7 +244,7 @@ class random_cluster : public walking_cluster {
 
   // One step of a walk that is under way; other things happen between its steps.
   void walk_some() {
-    const auto decided = bring_in_line(image(), config_, at_, {.changes = 2, .partitions = 4});
+    const auto decided = reconcile_partitions(image(), config_, at_, {.changes = 2, .partitions = 4});
     at_ = decided.reply.next.value_or(walk_cursor{});
     take(decided.records);
   }

@@ -15,7 +15,7 @@ class walking_cluster : public cluster {
     std::vector<std::size_t> yielded;
     walk_cursor at;
     for (int step = 0;; ++step) {
-      const auto decided = bring_in_line(image(), config_, at, limits);
+      const auto decided = reconcile_partitions(image(), config_, at, limits);
       EXPECT_LE(decided.records.size(), limits.changes);
       if (!decided.records.empty()) yielded.push_back(decided.records.size());
       apply(decided.records);

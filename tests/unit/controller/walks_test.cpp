@@ -44,7 +44,7 @@ TEST_F(walks, only_the_process_that_registered_last_is_fenced) {
 TEST_F(walks, new_leaders_come_before_smaller_isrs) {
   c_.topic("a", 3, replicas({2, 1, 3})).topic("b", 3, replicas({1, 2, 3}));
   c_.apply(fence_broker(c_.image(), broker_id(1), c_.epoch_of(1)).records);
-  const auto first = bring_in_line(c_.image(), c_.config_, {}, {.changes = 2});
+  const auto first = reconcile_partitions(c_.image(), c_.config_, {}, {.changes = 2});
   ASSERT_EQ(first.records.size(), 2U);
   for (const auto& r : records_of<metadata::partition_changed>(first.records)) EXPECT_EQ(r.topic, c_.id_of("b"));
   ASSERT_TRUE(first.reply.next);
@@ -67,16 +67,16 @@ TEST_F(walks, steps_end_after_so_many_partitions_too) {
 TEST_F(walks, a_controller_that_begins_anew_finishes_what_another_began) {
   c_.topic("t", 7, replicas({1, 2, 3}));
   c_.apply(fence_broker(c_.image(), broker_id(1), c_.epoch_of(1)).records);
-  c_.apply(bring_in_line(c_.image(), c_.config_, {}, {.changes = 3}).records);
+  c_.apply(reconcile_partitions(c_.image(), c_.config_, {}, {.changes = 3}).records);
   EXPECT_EQ(c_.walk(), (std::vector<std::size_t>{4}));
 }
 
 TEST_F(walks, topics_that_go_while_it_walks_are_no_trouble) {
   c_.topic("a", 3, replicas({1, 2})).topic("b", 3, replicas({1, 2}));
   c_.apply(fence_broker(c_.image(), broker_id(1), c_.epoch_of(1)).records);
-  const auto first = bring_in_line(c_.image(), c_.config_, {}, {.changes = 2});
+  const auto first = reconcile_partitions(c_.image(), c_.config_, {}, {.changes = 2});
   c_.apply(first.records).apply({metadata::topic_deleted{c_.id_of("a")}});
-  EXPECT_EQ(bring_in_line(c_.image(), c_.config_, *first.reply.next, {}).records.size(), 3U);
+  EXPECT_EQ(reconcile_partitions(c_.image(), c_.config_, *first.reply.next, {}).records.size(), 3U);
 }
 
 TEST_F(walks, the_last_one_stays_in_sync_and_leads_again) {
@@ -104,7 +104,7 @@ TEST_F(walks, unclean_election_is_allowed_for_the_cluster_or_by_the_server) {
   c_.fence(2).fence(1).unfence(2);
   auto other = c_.config_;
   other.settings["unclean.leader.election.enable"] = "true";
-  EXPECT_EQ(bring_in_line(c_.image(), other, {}).records.size(), 1U);
+  EXPECT_EQ(reconcile_partitions(c_.image(), other, {}).records.size(), 1U);
   c_.config(metadata::config_resource::broker, "", "unclean.leader.election.enable", "true");
   c_.walk();
   EXPECT_EQ(now(), "leader 2 isr 2 recovering");
