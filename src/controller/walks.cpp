@@ -12,9 +12,9 @@ namespace {
 
 using metadata::partition_state;
 
-class line_walk {
+class reconciling_walk {
  public:
-  line_walk(const metadata::image& image, const broker_config& config, const walk_limits& limits)
+  reconciling_walk(const metadata::image& image, const broker_config& config, const walk_limits& limits)
       : image_(image), limits_(limits), rules_(image, config) {
     JD_ASSERT(limits.changes > 0 && limits.partitions > 0, limits.changes, limits.partitions);
   }
@@ -58,7 +58,7 @@ class line_walk {
 
 decision<walked<walk_cursor>> reconcile_partitions(const metadata::image& image, const broker_config& config,
                                                    const walk_cursor& from, const walk_limits& limits) {
-  return line_walk(image, config, limits).step(from);
+  return reconciling_walk(image, config, limits).step(from);
 }
 
 bool may_shut_down(const metadata::image& image, broker_id id) {
