@@ -72,7 +72,7 @@ void shard_thread::join() {
 }
 
 void shard_thread::run() {
-  // Some waits are for tens of microseconds (broker::gathering); by default Linux may add 50 to each.
+  // Some waits are for tens of microseconds (broker::group_commit_delay); by default Linux may add 50 to each.
   ::prctl(PR_SET_TIMERSLACK, timer_slack_ns);
   loop_.run();
 }

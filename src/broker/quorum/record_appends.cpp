@@ -54,9 +54,9 @@ bool record_appends::must_wait() {
   // This node was removed from the voters, and leads only until the log has what is decided.
   if (quorum_.raft() != nullptr && quorum_.raft()->is_leaving()) return false;
   if (quorum_.is_syncing()) return true;
-  if (!gathering_.is_on(quorum_.is_open() ? waiting() : SIZE_MAX, shard_.now.steady)) return false;
+  if (!group_commit_delay_.is_on(quorum_.is_open() ? waiting() : SIZE_MAX, shard_.now.steady)) return false;
   if (!std::exchange(is_gathering_, true)) {
-    gathering_end_ = shard_.timers.schedule(gathering_.until(), [this] {
+    gathering_end_ = shard_.timers.schedule(group_commit_delay_.until(), [this] {
       is_gathering_ = false;
       quorum_.pump();
     });
@@ -84,7 +84,7 @@ void record_appends::propose_waiting() {
 
 void record_appends::synced(duration took) {
   const std::size_t answered = in_flight_.empty() ? 0 : in_flight_.front().done.size();
-  gathering_.sync_ended(answered, waiting(), took, shard_.now.steady);
+  group_commit_delay_.sync_ended(answered, waiting(), took, shard_.now.steady);
 }
 
 const std::vector<metadata::record_batch>* record_appends::find(const raft::log_position& position) const {

@@ -1,13 +1,13 @@
 // Records of groups on their way into the log while this node leads. They are decided already and touch no cluster
 // state, so many of them share one entry, one write and one sync: those that come while the disk works on earlier ones,
-// and for a moment after a sync that answered many (gathering.hpp).
+// and for a moment after a sync that answered many (group_commit_delay.hpp).
 #pragma once
 
 #include <deque>
 #include <vector>
 
 #include "context/shard_context.hpp"
-#include "gathering.hpp"
+#include "group_commit_delay.hpp"
 #include "jackdaw/metadata/records.hpp"
 #include "proposer.hpp"
 #include "quorum.hpp"
@@ -34,7 +34,7 @@ class record_appends final : public proposer {
   void propose_waiting();
   void synced(duration took);
   // A decision must not wait for more commits.
-  void end_gathering() noexcept { gathering_.end(); }
+  void end_gathering() noexcept { group_commit_delay_.end(); }
 
   // The records of this entry, if they were proposed here: so they needn't be decoded again. Valid until committed().
   const std::vector<metadata::record_batch>* find(const raft::log_position& position) const;
@@ -60,7 +60,7 @@ class record_appends final : public proposer {
   quorum& quorum_;
   std::deque<entry> waiting_;    // the next entries
   std::deque<entry> in_flight_;  // positions ascend
-  gathering gathering_;
+  group_commit_delay group_commit_delay_;
   bool is_gathering_ = false;  // until gathering_end_
   timer_queue::handle gathering_end_{};
   bool is_abandoned_ = false;

@@ -14,7 +14,7 @@ namespace jackdaw::broker {
 // for the first, both share one. So after a sync that answered many, the next begins once as many have come as there
 // were altogether, and at the latest after about the time that a sync takes. When they don't come, waiting is left off
 // for a while, each time for longer. Pure; times are the shard's.
-class gathering {
+class group_commit_delay {
  public:
   // A sync has ended that took so long and answered so many commits; `waiting` is how many came meanwhile.
   void sync_ended(std::size_t answered, std::size_t waiting, duration took, time_point now) noexcept {
