@@ -41,7 +41,7 @@ result<void> compaction_job::round::read_aborted(disk& d) {
 void compaction_job::round::begin_rewriting() {
   done.keys = keys.map().size();
   filter = std::make_unique<batch_filter>(keys.map(), keys.secret(), now, config->delete_retention_ms);
-  judge = std::make_unique<batch_judge>(*filter, transactions, last_of_producers, keys.end());
+  judge = std::make_unique<retention_filter>(*filter, transactions, last_of_producers, keys.end());
   while (!sources.empty() && sources.back().base() >= keys.end()) sources.pop_back();
 }
 

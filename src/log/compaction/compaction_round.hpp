@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "batch_judge.hpp"
 #include "newest_keys.hpp"
+#include "retention_filter.hpp"
 #include "segment_rewrite.hpp"
 
 namespace jackdaw::log {
@@ -33,7 +33,7 @@ struct compaction_job::round {
   bool has_aborted = false;
   cleaned_transactions transactions;
   std::unique_ptr<batch_filter> filter;  // once the keys are known
-  std::unique_ptr<batch_judge> judge;
+  std::unique_ptr<retention_filter> judge;
   std::size_t next = 0;  // the first source that no rewrite has had
   std::unique_ptr<segment_rewrite> rewrite;
   std::optional<segment> ready;      // the new segment, to be put into the log

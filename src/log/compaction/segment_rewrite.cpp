@@ -20,7 +20,7 @@ result<void> segment_rewrite::begin_writing(disk& d) {
   return writer_->create(d);
 }
 
-result<bool> segment_rewrite::go_on(disk& d, batch_judge& judge, std::uint64_t bytes_max,
+result<bool> segment_rewrite::go_on(disk& d, retention_filter& judge, std::uint64_t bytes_max,
                                     compaction_job::totals& totals) {
   if (sources_.size() > 1 && !writer_) {
     if (auto begun = begin_writing(d); !begun) return begun.error();
@@ -80,7 +80,7 @@ result<void> segment_rewrite::copy_what_stayed(disk& d, std::uint64_t& read_byte
   return writer_->add(d, batch_view(changed));
 }
 
-result<void> segment_rewrite::finish(disk& d, batch_judge& judge, compaction_job::totals& totals) {
+result<void> segment_rewrite::finish(disk& d, retention_filter& judge, compaction_job::totals& totals) {
   auto aborted = judge.take_aborted();
   for (segment& s : sources_) s.release_files();
   if (!writer_) return {};

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "batch_judge.hpp"
 #include "jackdaw/log/compaction.hpp"
+#include "retention_filter.hpp"
 #include "segment_reader.hpp"
 #include "segment_writer.hpp"
 
@@ -21,7 +21,7 @@ class segment_rewrite {
 
   std::span<segment> sources() const noexcept { return sources_; }
   // True at the end.
-  result<bool> go_on(disk& d, batch_judge& judge, std::uint64_t bytes_max, compaction_job::totals& totals);
+  result<bool> go_on(disk& d, retention_filter& judge, std::uint64_t bytes_max, compaction_job::totals& totals);
   // After the end: whether there is a new segment.
   bool has_changed() const noexcept { return writer_ != nullptr; }
   segment take() { return writer_->take(); }
@@ -32,7 +32,7 @@ class segment_rewrite {
   result<void> begin_writing(disk& d);
   result<void> take_batch(disk& d, const batch_view& batch, batch_fate fate, bytes_view changed);
   result<void> copy_what_stayed(disk& d, std::uint64_t& read_bytes);
-  result<void> finish(disk& d, batch_judge& judge, compaction_job::totals& totals);
+  result<void> finish(disk& d, retention_filter& judge, compaction_job::totals& totals);
 
   std::string directory_;
   std::span<segment> sources_;

@@ -11,13 +11,13 @@
 
 namespace jackdaw::log {
 
-class batch_judge {
+class retention_filter {
  public:
   using batch_view = protocol::batch_view;
   using producers = std::unordered_map<producer_id, producer_last>;
 
   // Batches at or beyond `end` stay as they are. The referenced objects must outlive the judge.
-  batch_judge(batch_filter& filter, cleaned_transactions& transactions, const producers& last, offset end) noexcept
+  retention_filter(batch_filter& filter, cleaned_transactions& transactions, const producers& last, offset end) noexcept
       : filter_(filter), transactions_(transactions), last_(last), end_(end) {}
 
   // `ends_segment`: nothing follows in the new segment, whose last offset must be known.

@@ -1,10 +1,10 @@
-#include "batch_judge.hpp"
+#include "retention_filter.hpp"
 
 namespace jackdaw::log {
 
 // The last batch of a producer stays: without it a restart that has no snapshot wouldn't know the producer's last
 // sequence and epoch.
-bool batch_judge::is_last_of_producer(const batch_view& batch) const noexcept {
+bool retention_filter::is_last_of_producer(const batch_view& batch) const noexcept {
   if (!batch.has_producer_id()) return false;
   const auto found = last_.find(batch.producer_id());
   if (found == last_.end()) return false;
@@ -13,7 +13,7 @@ bool batch_judge::is_last_of_producer(const batch_view& batch) const noexcept {
   return batch.is_control() && batch.producer_epoch() == last.epoch;
 }
 
-result<batch_fate> batch_judge::judge(const batch_view& batch, bool ends_segment) {
+result<batch_fate> retention_filter::judge(const batch_view& batch, bool ends_segment) {
   const bool must_stay = ends_segment || is_last_of_producer(batch);
   if (batch.is_control()) return judge_marker(batch, must_stay);
   transactions_.saw_data(batch);
@@ -22,7 +22,7 @@ result<batch_fate> batch_judge::judge(const batch_view& batch, bool ends_segment
   return filter_.clean(batch, must_stay);
 }
 
-result<batch_fate> batch_judge::judge_marker(const batch_view& marker, bool must_stay) {
+result<batch_fate> retention_filter::judge_marker(const batch_view& marker, bool must_stay) {
   if (!marker.is_transactional()) return batch_fate::stays;  // a leader change, for example
   if (transactions_.saw_marker(marker) || marker.base_offset() >= end_) {
     if (const auto aborted = transactions_.ended_by(marker)) aborted_.push_back(*aborted);
