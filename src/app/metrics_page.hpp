@@ -9,7 +9,7 @@
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/broker/node.hpp"
 #include "jackdaw/http/message.hpp"
-#include "jackdaw/metrics/group_paces.hpp"
+#include "jackdaw/metrics/consumer_rates.hpp"
 #include "jackdaw/metrics/packed_exposition.hpp"
 
 namespace jackdaw::app {
@@ -58,7 +58,7 @@ class metrics_page {
   bool is_walking_ = false;
   bool is_stopped_ = false;
   std::mutex mutex_;  // guards the state kept from earlier scrapes
-  metrics::group_paces paces_;
+  metrics::consumer_rates paces_;
   metrics::packed_exposition packed_;
 };
 

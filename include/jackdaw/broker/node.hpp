@@ -13,8 +13,8 @@
 #include "jackdaw/broker/environment.hpp"
 #include "jackdaw/broker/shard.hpp"
 #include "jackdaw/broker/shard_options.hpp"
+#include "jackdaw/metrics/consumer_rates.hpp"
 #include "jackdaw/metrics/exposition.hpp"
-#include "jackdaw/metrics/group_paces.hpp"
 #include "jackdaw/metrics/samples.hpp"
 
 namespace jackdaw::broker {
@@ -73,7 +73,7 @@ class node {
   // For Prometheus: copies what the shards know, each in steps of half a millisecond. `done` runs on shard 0's thread,
   // and gets what is left to do: put together the samples of all, once, on a thread that may take some milliseconds for
   // it, with what it remembers of the last time. Any thread, between ready and stop; a stop may leave `done` uncalled.
-  using finish_metrics = unique_function<metrics::samples(metrics::group_paces&)>;
+  using finish_metrics = unique_function<metrics::samples(metrics::consumer_rates&)>;
   void gather_metrics(metrics::name_choice chosen, unique_function<void(finish_metrics)> done);
   // When the threads have ended: writes the checkpoints and the mark of a clean shutdown, if everything was closed
   // well. False: the next start checks the logs.

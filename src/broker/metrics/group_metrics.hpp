@@ -11,7 +11,7 @@
 #include "jackdaw/coordinator/group_table.hpp"
 #include "jackdaw/log/end_gap.hpp"
 #include "jackdaw/metadata/image.hpp"
-#include "jackdaw/metrics/group_paces.hpp"
+#include "jackdaw/metrics/consumer_rates.hpp"
 #include "partitions/offset_trail.hpp"
 #include "quorum/active_coordinator.hpp"
 
@@ -53,7 +53,7 @@ struct group_progress {
   std::size_t told_max = 0;  // offsets with series of their own
 
   // Without a high watermark, as of a log that wasn't opened yet, there is no lag.
-  void add_to(chosen_samples& out, const partition_ends& ends, metrics::group_paces& paces) const;
+  void add_to(chosen_samples& out, const partition_ends& ends, metrics::consumer_rates& paces) const;
 };
 
 }  // namespace jackdaw::broker

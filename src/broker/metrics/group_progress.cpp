@@ -18,7 +18,7 @@ struct progress {
 // Goes through the offsets of one group after the other; those of a topic come together.
 class progress_writer {
  public:
-  progress_writer(const group_progress& all, const end_map& ends, metrics::group_paces& paces, chosen_samples& out)
+  progress_writer(const group_progress& all, const end_map& ends, metrics::consumer_rates& paces, chosen_samples& out)
       : all_(all), ends_(ends), paces_(paces), out_(out) {}
 
   void begin(std::string_view group) { group_ = group; }
@@ -74,7 +74,7 @@ class progress_writer {
  private:
   const group_progress& all_;
   const end_map& ends_;
-  metrics::group_paces& paces_;
+  metrics::consumer_rates& paces_;
   chosen_samples& out_;
   std::string_view group_;
   const metadata::topic* topic_ = nullptr;
@@ -89,7 +89,7 @@ class progress_writer {
 
 }  // namespace
 
-void group_progress::add_to(chosen_samples& out, const partition_ends& ends, metrics::group_paces& paces) const {
+void group_progress::add_to(chosen_samples& out, const partition_ends& ends, metrics::consumer_rates& paces) const {
   if (!out.wants_any({metric::committed_offset, metric::lag, metric::committed_offset_sum, metric::lag_sum,
                       metric::lag_time, metric::catch_up_time, metric::consumed, metric::untold_offsets}))
     return;

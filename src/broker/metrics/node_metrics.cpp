@@ -20,7 +20,7 @@ struct gathered_node {
   std::vector<shard_metrics> shards;
   group_progress groups;
 
-  metrics::samples put_together(metrics::group_paces& paces) {
+  metrics::samples put_together(metrics::consumer_rates& paces) {
     chosen_samples of_groups(chosen);
     partition_ends ends;
     std::optional<double> least;

@@ -7,11 +7,11 @@
 #include "end_gaps.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/base/unique_function.hpp"
-#include "jackdaw/metrics/group_paces.hpp"
+#include "jackdaw/metrics/consumer_rates.hpp"
 
 namespace jackdaw::broker {
 
-using finish_metrics = unique_function<metrics::samples(metrics::group_paces&)>;
+using finish_metrics = unique_function<metrics::samples(metrics::consumer_rates&)>;
 
 // As node::gather_metrics says; on shard 0's thread. `gaps` has an element for each shard.
 void gather_node_metrics(shard_state& control_shard, std::span<end_gaps> gaps, chosen_metrics chosen,

@@ -11,7 +11,7 @@ class cluster_metrics : public replication_test {
  protected:
   metrics::samples gather(broker_id id) {
     broker::finish_metrics finish;
-    metrics::group_paces paces;
+    metrics::consumer_rates paces;
     cluster.running_node(id).gather_metrics({}, [&finish](auto left) { finish = std::move(left); });
     EXPECT_TRUE(cluster.run_until([&] { return bool(finish); }));
     return finish ? finish(paces) : metrics::samples{};

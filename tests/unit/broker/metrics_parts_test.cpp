@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "clients/request_times.hpp"
-#include "jackdaw/metrics/group_paces.hpp"
+#include "jackdaw/metrics/consumer_rates.hpp"
 #include "partitions/offset_trail.hpp"
 
 namespace jackdaw::testing {
@@ -12,7 +12,7 @@ namespace {
 
 using broker::offset_trail;
 using broker::request_times;
-using metrics::group_paces;
+using metrics::consumer_rates;
 using std::chrono::microseconds;
 using std::chrono::seconds;
 
@@ -110,8 +110,8 @@ TEST(offset_trail, goes_on_from_what_a_log_knows) {
   EXPECT_NEAR(static_cast<double>(trail.look().time_of(offset{250}).value), 100'000, 5000);
 }
 
-TEST(group_paces, say_how_long_a_group_needs) {
-  group_paces paces;
+TEST(consumer_rates, say_how_long_a_group_needs) {
+  consumer_rates paces;
   const auto note = [&paces](std::int64_t offsets, std::int64_t ends, int second, std::uint64_t partitions = 1) {
     return paces.note("g", "t", {offsets, ends, partitions}, first_moment + seconds(second));
   };
@@ -128,8 +128,8 @@ TEST(group_paces, say_how_long_a_group_needs) {
   EXPECT_TRUE(std::isinf(*note(900'000, 2'000'000, 200, 2).seconds_to_end)) << "it stands still";
 }
 
-TEST(group_paces, one_that_keeps_up_is_not_behind_between_two_commits) {
-  group_paces paces;
+TEST(consumer_rates, one_that_keeps_up_is_not_behind_between_two_commits) {
+  consumer_rates paces;
   for (int i = 0; i < 10; ++i) {
     const auto pace = paces.note("g", "t", {i * 10'000, i * 10'000 + 5000, 1}, first_moment + seconds(i * 10));
     if (i > 1) {

@@ -17,7 +17,7 @@ using metric_lines = std::vector<std::string>;
 
 inline metrics::samples gather_metrics(test_broker& b, const metrics::name_choice& chosen = {}) {
   broker::finish_metrics finish;
-  metrics::group_paces paces;
+  metrics::consumer_rates paces;
   b.running_node().gather_metrics(chosen, [&finish](auto left) { finish = std::move(left); });
   b.run();
   EXPECT_TRUE(finish);

@@ -26,7 +26,7 @@ struct group_pace {
   std::optional<double> seconds_to_end;
 };
 
-class group_paces {
+class consumer_rates {
  public:
   group_pace note(std::string_view group, std::string_view topic, const group_position& at, time_point now) {
     auto& known = known_[{std::string(group), std::string(topic)}];
