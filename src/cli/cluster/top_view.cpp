@@ -17,9 +17,9 @@ void add(rate& sum, const rate& more) {
   if (more) sum = sum.value_or(0) + *more;
 }
 
-class looker {
+class top_view_builder {
  public:
-  looker(const top_sample* before, const top_sample& now)
+  top_view_builder(const top_sample* before, const top_sample& now)
       : before_(before != nullptr && now.at_ms > before->at_ms ? before : nullptr), now_(now) {}
 
   top_view look() {
@@ -169,6 +169,6 @@ std::string api_name(std::int16_t key) {
   return api != nullptr ? std::string(api->name) : std::to_string(key);
 }
 
-top_view look(const top_sample* before, const top_sample& now) { return looker(before, now).look(); }
+top_view look(const top_sample* before, const top_sample& now) { return top_view_builder(before, now).look(); }
 
 }  // namespace jackdaw::cli
