@@ -5,7 +5,7 @@
 #include "jackdaw/disk/posix_disk.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/log/log_directory.hpp"
-#include "kit/by_chance.hpp"
+#include "kit/seeded_random.hpp"
 #include "storage.hpp"
 #include "storage_format.hpp"
 
@@ -24,7 +24,7 @@ struct random_uuid_options {};
 
 void format(context& ctx, const storage_format_options& o) {
   const auto config = settings_of_node(o.config);
-  auto random = random_by_chance();
+  auto random = seeded_random();
   storage_wish wish = static_cast<const storage_wish&>(o);
   if (wish.cluster_id.empty()) wish.cluster_id = config.cluster_id;
   const bool is_new = wish.cluster_id.empty();
@@ -59,7 +59,7 @@ void info(context& ctx, const storage_info_options& o) {
 }
 
 void print_random_uuid(context&, const random_uuid_options&) {
-  auto random = random_by_chance();
+  auto random = seeded_random();
   context::print(to_string(random_uuid(random)) + '\n');
 }
 

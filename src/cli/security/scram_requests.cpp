@@ -3,7 +3,7 @@
 #include <deque>
 
 #include "jackdaw/protocol/messages/alter_user_scram_credentials.hpp"
-#include "kit/by_chance.hpp"
+#include "kit/seeded_random.hpp"
 
 namespace jackdaw::cli {
 

@@ -11,8 +11,8 @@
 #include "client_snippets.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/disk/whole_file.hpp"
-#include "kit/by_chance.hpp"
 #include "kit/client_properties.hpp"
+#include "kit/seeded_random.hpp"
 #include "kit/verbs.hpp"
 #include "secured_settings.hpp"
 
@@ -82,7 +82,7 @@ void tell_what_next(const context& ctx, const secured_cluster& cluster, const st
 
 void init(context& ctx, const init_options& o) {
   secured_cluster cluster;
-  auto random = random_by_chance();
+  auto random = seeded_random();
   cluster.id = to_string(random_uuid(random));
   cluster.hosts = o.hosts;
   if (cluster.hosts.empty()) cluster.hosts.assign(static_cast<std::size_t>(o.nodes), "localhost");

@@ -1,6 +1,6 @@
 // jackdaw user list|add|remove: who logs in by SCRAM.
 #include "jackdaw/security/sasl.hpp"
-#include "kit/by_chance.hpp"
+#include "kit/seeded_random.hpp"
 #include "kit/verbs.hpp"
 #include "login_place.hpp"
 #include "scram_requests.hpp"

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "given_flags.hpp"
-#include "kit/by_chance.hpp"
 #include "kit/configs.hpp"
+#include "kit/seeded_random.hpp"
 
 namespace jackdaw::cli::kafka_client_metrics {
 namespace {
@@ -43,7 +43,7 @@ void alter(context& ctx, const given_flags& given) {
   add("--interval", "interval.ms");
   add("--match", "match");
   add("--metrics", "metrics");
-  auto random = random_by_chance();
+  auto random = seeded_random();
   const auto name = given.has("--generate-name") ? to_string(random_uuid(random)) : given.value("--name");
   change_configs(ctx, {subscription, name}, changes, false);
   context::print(fmt::format("Altered client metrics config for {}.\n", name));

@@ -9,7 +9,7 @@
 #include "cluster/storage.hpp"
 #include "cluster/storage_format.hpp"
 #include "jackdaw/disk/posix_disk.hpp"
-#include "kit/by_chance.hpp"
+#include "kit/seeded_random.hpp"
 #include "node_flags.hpp"
 
 namespace jackdaw::cli::kafka_storage {
@@ -50,7 +50,7 @@ void format(context&, const given_flags& given) {
                  "'");
   const auto config = settings_of_node(given.value("--config"));
   check_levels(given, config);
-  auto random = random_by_chance();
+  auto random = seeded_random();
   disk::posix_disk disk;
   for (const auto& line : format_storage(disk, config, wish, random)) context::print(line + '\n');
 }
@@ -93,7 +93,7 @@ void info(context&, const given_flags& given) {
 }
 
 void print_uuid(context&, const given_flags&) {
-  auto random = random_by_chance();
+  auto random = seeded_random();
   context::print(to_string(random_uuid(random)) + '\n');
 }
 

@@ -1,11 +1,11 @@
-#include "by_chance.hpp"
+#include "seeded_random.hpp"
 
 #include <random>
 #include <string_view>
 
 namespace jackdaw::cli {
 
-random_source random_by_chance() {
+random_source seeded_random() {
   std::random_device device;
   return random_source((static_cast<std::uint64_t>(device()) << 32) | device());
 }

@@ -7,7 +7,7 @@
 
 namespace jackdaw::cli {
 
-random_source random_by_chance();
+random_source seeded_random();
 // Letters and digits that nobody can guess, none of which looks like another.
 std::string new_password();
 
