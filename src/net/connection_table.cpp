@@ -39,7 +39,7 @@ connection_table::~connection_table() {
     c->stream_.reset();
   }
   handshakes_.clear();
-  bury();
+  destroy_ended();
 }
 
 void connection_table::tell(line kind, const std::string& sentence, std::size_t what) {
@@ -104,7 +104,7 @@ bool connection_table::flush() {
   return closed_some_;
 }
 
-void connection_table::bury() noexcept {
+void connection_table::destroy_ended() noexcept {
   if (closed_.empty()) return;
   std::erase_if(turns_, [](const connection* c) { return c->is_closed_; });
   std::erase_if(flushes_, [](const connection* c) { return c->is_closed_; });

@@ -46,7 +46,7 @@ class connection_table {
   // Sends what became ready. True if that closed connections: the handler has heard of it and may want more done.
   bool flush();
   // At the very end of a batch, when no event names a closed connection any more.
-  void bury() noexcept;
+  void destroy_ended() noexcept;
 
   // Clients leave as soon as they have no question open; other nodes stay.
   void part_with_clients();

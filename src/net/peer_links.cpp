@@ -16,7 +16,7 @@ peer_links::peer_links(const peer_options& options, batch_loop& loop, timer_queu
 peer_links::~peer_links() {
   knocks_.clear();
   for (const auto& [key, link] : links_) link->drop_connection();
-  bury();
+  destroy_ended();
 }
 
 peer_link& peer_links::link_to(const broker::peer_address& to, broker::peer_lane lane) {
@@ -94,7 +94,7 @@ void peer_links::flush() {
   flushes_.clear();
 }
 
-void peer_links::bury() noexcept {
+void peer_links::destroy_ended() noexcept {
   for (auto& c : closed_) bury_peer_connection(std::move(c));
   closed_.clear();
 }

@@ -46,7 +46,7 @@ class peer_links {
   // Puts what was queued on the sockets.
   void flush();
   // At the very end of a batch, when no event names a closed connection any more.
-  void bury() noexcept;
+  void destroy_ended() noexcept;
   // At the end: whoever waits is told, now; whoever calls after that is dropped.
   void close();
   // What waits to be sent, and answers that are half there.

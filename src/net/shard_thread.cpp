@@ -143,8 +143,8 @@ void shard_thread::finish_batch() {
     handler_->end_of_batch(now_);
     send_letters();
   }
-  connections_->bury();
-  peers_->bury();
+  connections_->destroy_ended();
+  peers_->destroy_ended();
   if (parted_ && !connections_->has_clients()) end_parting();
   if (!is_memory_watched_ && connections_->budgets().is_busy() && connections_->options().on_calm != nullptr) {
     watch_memory();

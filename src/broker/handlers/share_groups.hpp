@@ -39,8 +39,8 @@ class share_groups final : private share_outside {
   void write_progress(const std::string& group, std::vector<metadata::share_partition_change> changes,
                       unique_function<void(std::vector<protocol::error_code>)> done) override;
   void records_available(fetch_key waiting) override;
-  void bury(const share_key& key, const dead_records& dead, const share_config& config,
-            unique_function<void()> done) override {
+  void write_dead_letters(const share_key& key, const dead_records& dead, const share_config& config,
+                          unique_function<void()> done) override {
     dead_letters_.write(key, dead, config, std::move(done));
   }
 

@@ -91,11 +91,11 @@ void schema_checks::has_run(const check_ptr& check, bool is_newest, unique_funct
   } else if (check->letters().empty()) {
     done();
   } else {
-    bury(check, std::move(done));
+    write_dead_letters(check, std::move(done));
   }
 }
 
-void schema_checks::bury(const check_ptr& check, unique_function<void()> done) {
+void schema_checks::write_dead_letters(const check_ptr& check, unique_function<void()> done) {
   sources_->write_letters(
       check->queue(), check->where(), std::move(check->letters()),
       [check, done = std::move(done)](const result<void>& outcome) mutable {

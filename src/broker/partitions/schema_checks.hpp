@@ -66,7 +66,7 @@ class schema_checks final : public log::batch_guard {
   void fetch_next();
   void run(const check_ptr& check, bool is_newest, unique_function<void()> done);
   void has_run(const check_ptr& check, bool is_newest, unique_function<void()> done);
-  void bury(const check_ptr& check, unique_function<void()> done);
+  void write_dead_letters(const check_ptr& check, unique_function<void()> done);
   void remember(read_schemas newly);
 
   shard_context& shard_;

@@ -33,8 +33,8 @@ class share_outside {
   // There may be records for a fetch that found none.
   virtual void records_available(fetch_key waiting) = 0;
   // Writes the records to the group's dead-letter queue; `done` runs also when that fails.
-  virtual void bury(const share_key& key, const dead_records& dead, const share_config& config,
-                    unique_function<void()> done) = 0;
+  virtual void write_dead_letters(const share_key& key, const dead_records& dead, const share_config& config,
+                                  unique_function<void()> done) = 0;
 
  protected:
   ~share_outside() = default;

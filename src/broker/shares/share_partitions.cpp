@@ -143,7 +143,7 @@ void share_partitions::changed(const share_key& key, led_share& s) {
   }
   for (const auto& d : s.core.take_dead()) {
     ++s.burials;
-    outside_.bury(key, d, config_of(key.group), [this, key, d, number = s.number] {
+    outside_.write_dead_letters(key, d, config_of(key.group), [this, key, d, number = s.number] {
       const auto at = open_.find(key);
       if (at == open_.end() || at->second->number != number) return;
       --at->second->burials;

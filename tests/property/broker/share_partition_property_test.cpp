@@ -56,7 +56,7 @@ class world {
         break;
       default: write(random_.below(4)); break;
     }
-    bury();
+    write_dead_letters();
     check();
   }
 
@@ -68,7 +68,7 @@ class world {
         fetch(m);
         accept_all(m);
       }
-      bury();
+      write_dead_letters();
       write(1);
       check();
     }
@@ -191,7 +191,7 @@ class world {
     for (const auto at : held_by(member)) took_back(at, acknowledge_type::release);
     holder = std::make_shared<const share_holder>(share_holder{holder->member_id, {shard_id{0}, ++sessions_}});
   }
-  void bury() {
+  void write_dead_letters() {
     for (const auto& d : core_->take_dead()) {
       core_->buried(d);
       for (auto at = d.first; at <= d.last; ++at) known_[at].state = share_record_state::archived;
