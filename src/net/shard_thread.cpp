@@ -20,8 +20,8 @@ constexpr unsigned long timer_slack_ns = 1000;
 // Who is busier than this, or has more for another shard than this, wakes that one: two cores do more than one.
 constexpr double busy_share = 0.25;
 constexpr duration busy_window = std::chrono::milliseconds(50);
-constexpr std::size_t few_letters = 16;
-// Letters to and fro between shards in one batch, before sockets get their turn.
+constexpr std::size_t few_messages = 16;
+// Messages to and fro between shards in one batch, before sockets get their turn.
 constexpr int exchange_rounds = 8;
 }  // namespace
 
@@ -39,7 +39,7 @@ shard_thread::shard_thread(shard_id id, disk::worker_pools& workers, outlets out
 
 shard_thread::~shard_thread() {
   JD_ASSERT(!thread_.joinable());
-  // A worker's last letter may have ended the thread before that worker is back from sending it.
+  // A worker's last message may have ended the thread before that worker is back from sending it.
   while (deliveries_.load(std::memory_order_acquire) != 0) std::this_thread::yield();
 }
 
@@ -78,7 +78,7 @@ void shard_thread::run() {
 }
 
 void shard_thread::begin_batch() {
-  mailbox_.wake_up();
+  inbox_.wake_up();
   now_ = clock_();
   if (std::exchange(is_asleep_, false)) {
     load_.slept(now_.steady);
@@ -93,7 +93,7 @@ void shard_thread::begin_batch() {
 time_point shard_thread::end_batch() {
   connections_->take_turns();
   peers_->take_turns();
-  read_letters();
+  read_messages();
   timers_.run_due(now_.steady);
   if (wake_at_ <= now_.steady) {
     wake_at_ = time_point::max();
@@ -104,15 +104,15 @@ time_point shard_thread::end_batch() {
     loop_.stop();
     return time_point::max();
   }
-  if (connections_->has_turns() || peers_->has_turns() || !mailbox_.fall_asleep()) return time_point::min();
+  if (connections_->has_turns() || peers_->has_turns() || !inbox_.fall_asleep()) return time_point::min();
   is_asleep_ = true;
   load_.worked(read_clock());
   return std::min(wake_at_, timers_.next());
 }
 
-std::size_t shard_thread::read_letters() {
-  return mailbox_.receive([this](letter& l) {
-    if (auto* m = std::get_if<message>(&l)) {
+std::size_t shard_thread::read_messages() {
+  return inbox_.receive([this](message& l) {
+    if (auto* m = std::get_if<broker_message>(&l)) {
       handler_->run(*m);
     } else if (auto* t = std::get_if<task>(&l)) {
       (*t)();
@@ -125,23 +125,23 @@ std::size_t shard_thread::read_letters() {
 
 // Before the answers: the other shards start while this one is busy with its sockets. If their work was done here, what
 // came of it leaves with the same answers.
-void shard_thread::exchange_letters() {
+void shard_thread::exchange_messages() {
   for (int round = 1;; ++round) {
     handler_->end_of_batch(now_);
-    if (!send_letters() || round == exchange_rounds || read_letters() == 0) return;
+    if (!send_messages() || round == exchange_rounds || read_messages() == 0) return;
   }
 }
 
 void shard_thread::finish_batch() {
   do {
-    exchange_letters();
+    exchange_messages();
     peers_->flush();
   } while (connections_->flush());
   if (is_finishing_ && (!connections_->has_unsent() || give_up_at_ <= now_.steady)) {
     connections_->close_all("the server stops");
     peers_->close();
     handler_->end_of_batch(now_);
-    send_letters();
+    send_messages();
   }
   connections_->destroy_ended();
   peers_->destroy_ended();
@@ -163,16 +163,16 @@ void shard_thread::watch_memory() {
   });
 }
 
-bool shard_thread::send_letters() {
+bool shard_thread::send_messages() {
   bool did_work = false;
   for (std::size_t to = 0; to < outboxes_.size(); ++to) {
-    const std::size_t letters = outboxes_[to].size();
-    if (letters == 0) continue;
+    const std::size_t messages = outboxes_[to].size();
+    if (messages == 0) continue;
     shard_thread& receiver = *everybody_[to];
-    const bool is_asleep = receiver.mailbox_.send(std::move(outboxes_[to]));
+    const bool is_asleep = receiver.inbox_.send(std::move(outboxes_[to]));
     outboxes_[to].clear();
     if (!is_asleep) continue;
-    if (takes_turn_of(receiver, letters)) {
+    if (takes_turn_of(receiver, messages)) {
       did_work = true;
     } else {
       receiver.loop_.wake();
@@ -181,17 +181,17 @@ bool shard_thread::send_letters() {
   return did_work;
 }
 
-bool shard_thread::takes_turn_of(shard_thread& receiver, std::size_t letters) {
-  return letters <= few_letters && load_.share() < busy_share && receiver.loop_.run_batch_elsewhere();
+bool shard_thread::takes_turn_of(shard_thread& receiver, std::size_t messages) {
+  return messages <= few_messages && load_.share() < busy_share && receiver.loop_.run_batch_elsewhere();
 }
 
 bool shard_thread::is_finished() { return is_finishing_ && on_workers_ == 0 && connections_->size() == 0; }
 
-void shard_thread::deliver(letter l) {
+void shard_thread::deliver(message l) {
   deliveries_.fetch_add(1, std::memory_order_relaxed);
-  std::vector<letter> one;
+  std::vector<message> one;
   one.push_back(std::move(l));
-  if (mailbox_.send(std::move(one))) loop_.wake();
+  if (inbox_.send(std::move(one))) loop_.wake();
   deliveries_.fetch_sub(1, std::memory_order_release);
 }
 

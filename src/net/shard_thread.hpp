@@ -1,4 +1,4 @@
-// The thread of one shard: waits for sockets, letters and timers, feeds the handler, and sends what came of it.
+// The thread of one shard: waits for sockets, messages and timers, feeds the handler, and sends what came of it.
 #pragma once
 
 #include <atomic>
@@ -13,7 +13,7 @@
 #include "jackdaw/broker/environment.hpp"
 #include "jackdaw/disk/worker_pool.hpp"
 #include "jackdaw/net/accepted_socket.hpp"
-#include "jackdaw/net/mailbox.hpp"
+#include "jackdaw/net/inbox.hpp"
 #include "jackdaw/net/options.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "jackdaw/net/request_handler.hpp"
@@ -25,7 +25,7 @@ class connection_table;
 class connection_acceptor;
 class peer_links;
 
-// Works in batches: whatever has happened by the time it looks, then handler.end_of_batch, then letters to other
+// Works in batches: whatever has happened by the time it looks, then handler.end_of_batch, then messages to other
 // shards, then answers to clients. An idle thread sleeps without a timer.
 //
 // A little work for a shard that sleeps is done by the shard that has it for it, a whole batch of the other's, unless
@@ -73,7 +73,7 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   void finish(duration grace);
 
   // broker::environment; read_clock is batch_loop::user's, too
-  void post(shard_id to, unique_function<void(broker::shard&)> message) override;
+  void post(shard_id to, unique_function<void(broker::shard&)> broker_message) override;
   void run_on_worker(broker::work_class what, unique_function<void()> work, unique_function<void()> done) override;
   void send_to_peer(const broker::peer_address& to, broker::peer_lane lane, std::vector<std::byte> frame) override;
   void call_peer(const broker::peer_address& to, broker::peer_lane lane, std::vector<std::byte> frame,
@@ -88,27 +88,27 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   broker::network_use network() const override;
 
  private:
-  using message = unique_function<void(broker::shard&)>;
+  using broker_message = unique_function<void(broker::shard&)>;
   using task = unique_function<void()>;
   struct completion {
     task done;
   };
-  using letter = std::variant<message, task, completion>;
+  using message = std::variant<broker_message, task, completion>;
 
   void run();
   // batch_loop::user
   void begin_batch() override;
   time_point end_batch() override;
   // How many there were.
-  std::size_t read_letters();
-  void exchange_letters();
+  std::size_t read_messages();
+  void exchange_messages();
   void end_parting();
   void finish_batch();
   void watch_memory();
   // True if other shards' work was done here.
-  bool send_letters();
-  bool takes_turn_of(shard_thread& receiver, std::size_t letters);
-  void deliver(letter l);
+  bool send_messages();
+  bool takes_turn_of(shard_thread& receiver, std::size_t messages);
+  void deliver(message l);
   bool is_finished();
 
   shard_id id_;
@@ -117,14 +117,14 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   clock_function clock_;
   batch_loop loop_;
   timer_queue timers_;
-  mailbox<letter> mailbox_;
+  inbox<message> inbox_;
   std::atomic<std::uint32_t> deliveries_{0};  // by other threads, under way
   now_t now_;
   load_meter load_;
   bool is_asleep_ = true;
   time_point wake_at_ = time_point::max();
   std::vector<shard_thread*> everybody_;
-  std::vector<std::vector<letter>> outboxes_;  // by shard
+  std::vector<std::vector<message>> outboxes_;  // by shard
   std::size_t on_workers_ = 0;
   bool is_memory_watched_ = false;
   unique_function<void()> parted_;  // while clients leave

@@ -1,4 +1,4 @@
-// Letters from many threads to one, in bundles: a bundle costs one atomic exchange, and the receiver is woken only
+// Messages from many threads to one, in bundles: a bundle costs one atomic exchange, and the receiver is woken only
 // when it sleeps.
 #pragma once
 
@@ -9,26 +9,26 @@
 
 namespace jackdaw::net {
 
-// Letters of one sender arrive in the order sent. Nothing here blocks or takes a lock.
-template <class Letter>
-class mailbox {
+// Messages of one sender arrive in the order sent. Nothing here blocks or takes a lock.
+template <class Message>
+class inbox {
  public:
-  mailbox() = default;
-  mailbox(const mailbox&) = delete;
-  mailbox& operator=(const mailbox&) = delete;
-  ~mailbox() { destroy(arrived_.load(std::memory_order_acquire)); }
+  inbox() = default;
+  inbox(const inbox&) = delete;
+  inbox& operator=(const inbox&) = delete;
+  ~inbox() { destroy(arrived_.load(std::memory_order_acquire)); }
 
   // Any thread. True: the receiver sleeps, and this sender, alone among all, has to wake it.
-  [[nodiscard]] bool send(std::vector<Letter> letters) {
-    if (letters.empty()) return false;
-    auto* b = new bundle{std::move(letters), arrived_.load(std::memory_order_relaxed)};
+  [[nodiscard]] bool send(std::vector<Message> messages) {
+    if (messages.empty()) return false;
+    auto* b = new bundle{std::move(messages), arrived_.load(std::memory_order_relaxed)};
     while (!arrived_.compare_exchange_weak(b->next, b, std::memory_order_seq_cst, std::memory_order_relaxed)) {
     }
     // Only looked at first, because nearly every bundle finds its receiver awake.
     return asleep_.load(std::memory_order_seq_cst) && asleep_.exchange(false, std::memory_order_seq_cst);
   }
 
-  // The receiver, before it waits: from now on senders wake it. False: letters are there already, don't wait.
+  // The receiver, before it waits: from now on senders wake it. False: messages are there already, don't wait.
   [[nodiscard]] bool fall_asleep() {
     asleep_.store(true, std::memory_order_seq_cst);
     if (arrived_.load(std::memory_order_seq_cst) == nullptr) return true;
@@ -39,7 +39,7 @@ class mailbox {
   // The receiver, after it waited. A wake-up that comes nevertheless does no harm.
   void wake_up() { asleep_.store(false, std::memory_order_relaxed); }
 
-  // The receiver: hands each letter that has arrived to `take`, oldest first, and returns how many there were.
+  // The receiver: hands each message that has arrived to `take`, oldest first, and returns how many there were.
   template <class Take>
   std::size_t receive(Take&& take) {
     if (arrived_.load(std::memory_order_relaxed) == nullptr) return 0;
@@ -51,8 +51,8 @@ class mailbox {
     }
     std::size_t count = 0;
     while (oldest != nullptr) {
-      for (Letter& letter : oldest->letters) {
-        take(letter);
+      for (Message& message : oldest->messages) {
+        take(message);
         ++count;
       }
       delete std::exchange(oldest, oldest->next);
@@ -62,7 +62,7 @@ class mailbox {
 
  private:
   struct bundle {
-    std::vector<Letter> letters;
+    std::vector<Message> messages;
     bundle* next;
   };
   static void destroy(bundle* b) {
