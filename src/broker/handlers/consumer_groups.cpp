@@ -34,14 +34,14 @@ partition_list sorted(const auto& topics) {
 }
 
 // A member's pattern matches no topic that the member may not describe.
-std::shared_ptr<const coordinator::topic_sight> sight_of(const request& r) {
+std::shared_ptr<const coordinator::topic_visibility> visible_topics_of(const request& r) {
   if (r.from().may_do_everything) return nullptr;
-  return std::make_shared<const coordinator::topic_sight>(coordinator::topic_sight{
+  return std::make_shared<const coordinator::topic_visibility>(coordinator::topic_visibility{
       r.from().name, r.from().host,
       [from = r.shared_from(), &policy = policy_for(r)](const metadata::image& image, const std::string& topic) {
         const auto found = security::decide_for_hosts(image, policy, {from->name, from->host}, acl_operation::describe,
                                                       {resource_type::topic, topic});
-        return coordinator::topic_sight::ruling{found.is_allowed, found.depends_on_host};
+        return coordinator::topic_visibility::ruling{found.is_allowed, found.depends_on_host};
       }});
 }
 
@@ -63,7 +63,7 @@ consumer_heartbeat to_core(request& r, const protocol::consumer_group_heartbeat_
   if (asked.topic_partitions) h.owned = sorted(*asked.topic_partitions);
   h.client_id = r.client_id();
   h.client_host = client_host_of(r);
-  h.sight = sight_of(r);
+  h.visible_topics = visible_topics_of(r);
   return h;
 }
 

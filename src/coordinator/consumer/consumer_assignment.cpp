@@ -126,14 +126,14 @@ duration consumer_group::assignment_pause(const group_edit& e, const surrounding
 // ---- patterns, and which topics each member may see
 
 // True if the member's pattern gives it other topics than before, by its rights.
-bool consumer_group::look_up_rights(const member& m, const std::shared_ptr<const topic_sight>& sight,
+bool consumer_group::look_up_rights(const member& m, const std::shared_ptr<const topic_visibility>& visible_topics,
                                     const surroundings& s, now_t now) {
   auto& p = present_.at(m.member_id);
   const bool was_heard = std::exchange(p.is_heard, true);
   const auto before = std::exchange(p.view, nullptr);
   if (m.topic_regex.empty() || !s.settings.has_acls) return false;
   topic_views::looked found;
-  if (sight) found = views_.look(m.topic_regex, sight, *s.image, now.steady);
+  if (visible_topics) found = views_.look(m.topic_regex, visible_topics, *s.image, now.steady);
   p.view = found.now;
   if (was_heard) return found.is_changed || hidden_in(before) != hidden_in(p.view);
   // A coordinator that has taken over doesn't know its members' rights before their first heartbeats.

@@ -61,7 +61,7 @@ void consumer_group::heartbeat(const consumer_heartbeat& r, waiter w, const surr
   } else {
     if (joins) take_in(e, r, now);
     const bool has_changed = update(e, r);
-    const bool has_other_rights = look_up_rights(*e.find(r.member_id), r.sight, s, now);
+    const bool has_other_rights = look_up_rights(*e.find(r.member_id), r.visible_topics, s, now);
     if (has_changed || has_other_rights)
       begin_epoch(e, {has_changed ? cause_kind::protocols_changed : cause_kind::rights_changed, r.member_id, ""}, now);
     update_assignment(e, s, now);

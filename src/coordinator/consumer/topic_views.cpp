@@ -18,12 +18,12 @@ struct rights {
   bool depend_on_host = false;
 };
 
-rights look_up(const topic_sight& sight, const topic_views::names& topics, const metadata::image& image) {
+rights look_up(const topic_visibility& visible_topics, const topic_views::names& topics, const metadata::image& image) {
   rights found;
   found.hidden.reserve(topics.size());
   bool is_any_hidden = false;
   for (const auto& name : topics) {
-    const auto r = sight.look(image, name);
+    const auto r = visible_topics.look(image, name);
     found.hidden.push_back(r.is_visible ? 0 : 1);
     is_any_hidden = is_any_hidden || !r.is_visible;
     found.depend_on_host = found.depend_on_host || r.depends_on_host;
@@ -45,7 +45,7 @@ bool refit(topic_views::view& v, const topic_views::names& before, const topic_v
       hidden[i] = v.hidden.empty() ? 0 : v.hidden[static_cast<std::size_t>(old - before.begin())];
       continue;
     }
-    const auto r = v.sight->look(image, now[i]);
+    const auto r = v.visible_topics->look(image, now[i]);
     hidden[i] = r.is_visible ? 0 : 1;
     depends_on_host = depends_on_host || r.depends_on_host;
   }
@@ -68,24 +68,26 @@ const topic_views::names* topic_views::find(const std::string& pattern) const no
 }
 
 std::shared_ptr<topic_views::view> topic_views::at(const std::string& pattern,
-                                                   const std::shared_ptr<const topic_sight>& sight, std::string host) {
-  auto& v = views_[{pattern, sight->principal, std::move(host)}];
-  if (!v) v = std::make_shared<view>(view{sight});
+                                                   const std::shared_ptr<const topic_visibility>& visible_topics,
+                                                   std::string host) {
+  auto& v = views_[{pattern, visible_topics->principal, std::move(host)}];
+  if (!v) v = std::make_shared<view>(view{visible_topics});
   return v;
 }
 
-topic_views::looked topic_views::look(const std::string& pattern, const std::shared_ptr<const topic_sight>& sight,
+topic_views::looked topic_views::look(const std::string& pattern,
+                                      const std::shared_ptr<const topic_visibility>& visible_topics,
                                       const metadata::image& image, time_point now) {
   const auto& topics = matching(pattern, image);
-  const auto common = at(pattern, sight, {});
-  const auto known = common->is_by_host ? at(pattern, sight, sight->host) : common;
+  const auto common = at(pattern, visible_topics, {});
+  const auto known = common->is_by_host ? at(pattern, visible_topics, visible_topics->host) : common;
   if (known->acls == image.acls_made_by() || (known->acls && now < next_look_)) return {known};
   next_look_ = now + std::chrono::milliseconds(topics.size() / looked_up_per_ms * 10);
-  auto found = look_up(*sight, topics, image);
+  auto found = look_up(*visible_topics, topics, image);
   common->is_by_host = found.depend_on_host;
-  const auto to = common->is_by_host ? at(pattern, sight, sight->host) : common;
+  const auto to = common->is_by_host ? at(pattern, visible_topics, visible_topics->host) : common;
   const bool is_changed = to->acls && to->hidden != found.hidden;
-  to->sight = sight;
+  to->visible_topics = visible_topics;
   to->hidden = std::move(found.hidden);
   to->acls = image.acls_made_by();
   return {to, is_changed};

@@ -33,27 +33,28 @@ class topic_rights : public consumer_fixture {
     change_acls();
   }
 
-  std::shared_ptr<const topic_sight> sight_of(const std::string& principal, const std::string& host = "10.0.0.1") {
-    return std::make_shared<const topic_sight>(topic_sight{
+  std::shared_ptr<const topic_visibility> visible_topics_of(const std::string& principal,
+                                                            const std::string& host = "10.0.0.1") {
+    return std::make_shared<const topic_visibility>(topic_visibility{
         principal, host, [this, principal, host](const metadata::image&, const std::string& topic) {
           ++looked_up;
           const bool is_hidden = hidden[principal].contains(topic) || hidden[principal + '@' + host].contains(topic);
-          return topic_sight::ruling{!is_hidden, are_hosts_named};
+          return topic_visibility::ruling{!is_hidden, are_hosts_named};
         }});
   }
 
   // A member that takes what it is given at once; principals begin with its id.
   void join(const std::string& id, const std::string& principal, const std::string& host = "10.0.0.1") {
-    sights[id] = principal.empty() ? nullptr : sight_of(principal, host);
+    sights[id] = principal.empty() ? nullptr : visible_topics_of(principal, host);
     auto r = joining(id);
     r.topics.reset();
     r.topic_regex = "[t-v]";
-    r.sight = sights[id];
+    r.visible_topics = sights[id];
     epochs[id] = beat(r).epoch;
   }
   void report(const std::string& id) {
     auto r = staying(id, epochs[id]);
-    r.sight = sights[id];
+    r.visible_topics = sights[id];
     r.owned = (*stored()->members().find(id))->assigned;
     const auto a = beat(r);
     ASSERT_EQ(a.error, error_code::none) << a.message;
@@ -67,7 +68,7 @@ class topic_rights : public consumer_fixture {
   }
 
   std::map<std::string, names> hidden;  // by principal, or "principal@host"
-  std::map<std::string, std::shared_ptr<const topic_sight>> sights;
+  std::map<std::string, std::shared_ptr<const topic_visibility>> sights;
   std::map<std::string, std::int32_t> epochs;
   bool are_hosts_named = false;
   int looked_up = 0;

@@ -121,8 +121,8 @@ class consumer_group {
   void tell_epoch(const group_edit& e, now_t now);
   void update_assignment(group_edit& e, const surroundings& s, now_t now);
   assignment_question topics_of(const group_edit& e, const surroundings& s);
-  bool look_up_rights(const member& m, const std::shared_ptr<const topic_sight>& sight, const surroundings& s,
-                      now_t now);
+  bool look_up_rights(const member& m, const std::shared_ptr<const topic_visibility>& visible_topics,
+                      const surroundings& s, now_t now);
   bool has_hidden(const member& m, const surroundings& s) const;
   std::vector<const metadata::topic*> topics_of_pattern(const member& m, const surroundings& s);
   void forget_former_members(const std::vector<const member*>& members);

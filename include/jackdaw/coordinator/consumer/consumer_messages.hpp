@@ -19,7 +19,7 @@ namespace jackdaw::coordinator {
 using partition_list = std::vector<metadata::topic_partitions>;
 
 // The rights of a client to see topics.
-struct topic_sight {
+struct topic_visibility {
   std::string principal;
   std::string host;
   struct ruling {
@@ -43,7 +43,7 @@ struct consumer_heartbeat {
   std::optional<partition_list> owned{};  // the partitions that the member has
   std::string client_id{};
   std::string client_host{};
-  std::shared_ptr<const topic_sight> sight{};  // topics that its pattern may match; null: all
+  std::shared_ptr<const topic_visibility> visible_topics{};  // topics that its pattern may match; null: all
 };
 
 struct consumer_answer {

@@ -30,7 +30,7 @@ class topic_views {
   using hidden_topics = std::vector<std::uint8_t>;
 
   struct view {
-    std::shared_ptr<const topic_sight> sight;  // of one of the user's members
+    std::shared_ptr<const topic_visibility> visible_topics;  // of one of the user's members
     hidden_topics hidden{};
     std::optional<metadata::edit_id> acls{};  // that the rights were looked up in; nothing: they have to be
     bool is_by_host = false;                  // each of the user's hosts has a view of its own
@@ -46,8 +46,8 @@ class topic_views {
     view_ptr now;
     bool is_changed = false;  // members that have had this very view see other topics from here on
   };
-  looked look(const std::string& pattern, const std::shared_ptr<const topic_sight>& sight, const metadata::image& image,
-              time_point now);
+  looked look(const std::string& pattern, const std::shared_ptr<const topic_visibility>& visible_topics,
+              const metadata::image& image, time_point now);
 
   // Topics came or went. Rights are looked up for new ones only.
   void topics_changed(const metadata::image& image);
@@ -67,7 +67,7 @@ class topic_views {
   };
   using view_map = std::map<user, std::shared_ptr<view>>;
 
-  std::shared_ptr<view> at(const std::string& pattern, const std::shared_ptr<const topic_sight>& sight,
+  std::shared_ptr<view> at(const std::string& pattern, const std::shared_ptr<const topic_visibility>& visible_topics,
                            std::string host);
 
   std::map<std::string, names> patterns_;
