@@ -76,7 +76,7 @@ context_entry& registry_table::context(const std::string& name) {
 
 void registry_table::set_aside(const std::string& name, std::string why) {
   subject(name).why_set_aside = why;
-  misfits_.push_back({name, std::move(why)});
+  invalid_records_.push_back({name, std::move(why)});
 }
 
 // ---- versions
@@ -153,7 +153,7 @@ void registry_table::set_references(const subject_version& from, std::int32_t sc
 void registry_table::on(const metadata::subject_versions_deleted& change) {
   subject_entry* entry = subjects_.mutate(edit_, change.subject);
   if (!entry) {
-    misfits_.push_back({change.subject, "versions were deleted of a subject that has none"});
+    invalid_records_.push_back({change.subject, "versions were deleted of a subject that has none"});
     return;
   }
   for (const std::int32_t version : change.versions) {
@@ -199,7 +199,8 @@ void registry_table::on(const metadata::subject_set_aside& change) {
 void registry_table::on(const metadata::registry_settings_stored& change) {
   const auto& settings = change.settings;
   if (settings && settings->compatibility_level && !schema::compatibility_named(*settings->compatibility_level)) {
-    misfits_.push_back({change.scope, "its level became " + *settings->compatibility_level + ", which is none"});
+    invalid_records_.push_back(
+        {change.scope, "its level became " + *settings->compatibility_level + ", which is none"});
     return;
   }
   if (const auto* old = settings_.find(change.scope)) {
@@ -213,7 +214,7 @@ void registry_table::on(const metadata::registry_settings_stored& change) {
 
 void registry_table::on(const metadata::registry_mode_stored& change) {
   if (change.mode && !mode_named(*change.mode)) {
-    misfits_.push_back({change.scope, "its mode became " + *change.mode + ", which is none"});
+    invalid_records_.push_back({change.scope, "its mode became " + *change.mode + ", which is none"});
     return;
   }
   if (modes_.erase(edit_, change.scope)) bytes_ -= scope_bytes(change.scope);
@@ -225,7 +226,7 @@ void registry_table::on(const metadata::registry_mode_stored& change) {
 void registry_table::on(const metadata::registry_context_stored& change) {
   context_entry& entry = context(change.context);
   if (change.is_removed && !entry.schemas.empty()) {
-    misfits_.push_back({change.context, "the context was removed, and there are schemas in it"});
+    invalid_records_.push_back({change.context, "the context was removed, and there are schemas in it"});
     return;
   }
   entry.last_schema_id = std::max(entry.last_schema_id, change.last_schema_id);

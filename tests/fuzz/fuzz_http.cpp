@@ -78,7 +78,7 @@ void ask_registry(registry::rest_interface& interface, registry::registry_table&
       interface.answer(table, {asked.method, asked.segments, asked.query, asked.body}, timestamp_ms{1000});
   fuzz::expect(decided.answer.status >= 200 && decided.answer.status < 600, "an answer has no status");
   for (const auto& change : decided.changes) table.replay(change);
-  fuzz::expect(table.take_misfits().empty(), "the registry decided on what doesn't fit");
+  fuzz::expect(table.take_invalid_records().empty(), "the registry decided on what doesn't fit");
 }
 
 }  // namespace

@@ -79,7 +79,7 @@ struct context_entry {
 };
 
 // A change that made no sense, and why: a broken invariant of whoever decided it.
-struct misfit {
+struct invalid_record {
   std::string name;  // the subject, context or scope that it speaks of
   std::string why;
 };
@@ -94,7 +94,7 @@ class registry_table {
   // A change that doesn't fit sets its subject aside; all others stay as they are.
   void replay(const metadata::registry_change& change);
   // The changes that didn't fit since the last call.
-  std::vector<misfit> take_misfits() { return std::exchange(misfits_, {}); }
+  std::vector<invalid_record> take_invalid_records() { return std::exchange(invalid_records_, {}); }
 
   // Pointers that these return live until the next replay.
   const subject_entry* find_subject(std::string_view subject) const noexcept { return subjects_.find(subject); }
@@ -147,7 +147,7 @@ class registry_table {
   settings_map settings_;
   mode_map modes_;
   std::size_t bytes_ = 0;
-  std::vector<misfit> misfits_;
+  std::vector<invalid_record> invalid_records_;
   metadata::edit_id edit_ = metadata::edit_id::fresh();
 };
 

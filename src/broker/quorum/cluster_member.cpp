@@ -193,7 +193,7 @@ void cluster_member::tell_of_broken() {
                     "this line",
                     b.name, state_.committed()->position().index.value(), b.why));
   }
-  tell_of_misfits();
+  report_invalid_records();
 }
 
 void cluster_member::on_synced(duration took) {

@@ -171,7 +171,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void on_leadership(const raft::leadership& now) override;
   result<void> on_committed(const std::vector<raft::entry>& entries) override;
   void tell_of_broken();
-  void tell_of_misfits();
+  void report_invalid_records();
   // Whether that broker can read the schema registry's records, or there are none.
   bool reads_schemas(const controller::registration& who);
   void on_installed(loaded_snapshot snapshot) override;

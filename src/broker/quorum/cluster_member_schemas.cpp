@@ -28,8 +28,8 @@ bool cluster_member::reads_schemas(const controller::registration& who) {
          controller::supports(asked, controller::schemas_feature, controller::schemas_level);
 }
 
-void cluster_member::tell_of_misfits() {
-  for (const auto& m : state_.schemas().take_misfits()) {
+void cluster_member::report_invalid_records() {
+  for (const auto& m : state_.schemas().take_invalid_records()) {
     shard_.log(
         log_level::error,
         fmt::format("a record of the schema registry at or before entry {} of the metadata log makes no sense, and "

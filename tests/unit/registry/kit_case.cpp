@@ -102,7 +102,8 @@ kit_case::given_answer kit_case::ask(const boost::json::object& step) {
   }
   rest_decision decision = interface_.answer(table_, call, timestamp_ms{1'000});
   for (const auto& change : decision.changes) table_.replay(change);
-  if (const auto misfits = table_.take_misfits(); !misfits.empty()) return {0, misfits[0].why, {}, nullptr, false};
+  if (const auto misfits = table_.take_invalid_records(); !misfits.empty())
+    return {0, misfits[0].why, {}, nullptr, false};
   given_answer given{decision.answer.status, decision.answer.body, std::string(content_type_for(accept_of(step))),
                      nullptr, false};
   if (auto json = parsed_json(given.text)) {

@@ -29,7 +29,7 @@ class random_calls {
       step();
       remember();
       client_.table.check();
-      ASSERT_TRUE(client_.table.take_misfits().empty());
+      ASSERT_TRUE(client_.table.take_invalid_records().empty());
       if (random_.one_in(10)) restart();
       if (testing::Test::HasFatalFailure()) return;
     }

@@ -33,7 +33,7 @@ metadata::registry_change deleted_change(std::string subject, std::vector<std::i
 registry_table restored(const registry_table& table) {
   registry_table other;
   table.for_each_record([&](const metadata::registry_change& change) { other.replay(change); });
-  EXPECT_TRUE(other.take_misfits().empty());
+  EXPECT_TRUE(other.take_invalid_records().empty());
   return other;
 }
 
@@ -50,7 +50,7 @@ TEST(registry_table, keeps_a_schema_as_long_as_some_version_has_it) {
   table.check();
   EXPECT_FALSE(table.find_schema(".", 1));
   EXPECT_EQ(table.find_context(".")->last_schema_id, 1);
-  EXPECT_TRUE(table.take_misfits().empty());
+  EXPECT_TRUE(table.take_invalid_records().empty());
   EXPECT_EQ(restored(table), table);
 }
 
@@ -81,7 +81,7 @@ TEST(registry_table, sets_aside_the_subject_of_a_change_that_does_not_fit) {
     registry_table other = table.share();
     other.replay(change);
     other.check();
-    const auto misfits = other.take_misfits();
+    const auto misfits = other.take_invalid_records();
     ASSERT_EQ(misfits.size(), 1U);
     EXPECT_EQ(misfits[0].name, "orders");
     EXPECT_EQ(other.find_subject("orders")->why_set_aside, misfits[0].why);
@@ -98,7 +98,7 @@ TEST(registry_table, tells_of_settings_that_make_no_sense_and_keeps_the_old_ones
   metadata::registry_settings settings;
   settings.compatibility_level = "SOME";
   table.replay({metadata::registry_settings_stored{"", settings}});
-  EXPECT_EQ(table.take_misfits().size(), 2U);
+  EXPECT_EQ(table.take_invalid_records().size(), 2U);
   EXPECT_EQ(*table.find_mode("orders"), "READONLY");
   EXPECT_FALSE(table.find_settings(""));
 }
@@ -120,7 +120,7 @@ TEST(registry_table, a_removed_context_keeps_its_count) {
   registry_table table;
   table.replay(stored_change(":.a:orders", 1, 41, schema_with("\"string\"")));
   table.replay({metadata::registry_context_stored{".a", 41, true}});
-  EXPECT_EQ(table.take_misfits().size(), 1U);  // there are schemas in it
+  EXPECT_EQ(table.take_invalid_records().size(), 1U);  // there are schemas in it
   table.replay(deleted_change(":.a:orders", {1}, true));
   table.replay({metadata::registry_context_stored{".a", 41, true}});
   table.check();
