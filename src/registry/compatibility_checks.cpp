@@ -17,8 +17,9 @@ bool looks_at_all(schema::compatibility level) noexcept {
 }
 
 // Those that `level` holds a schema against, and no more: each must be parsed.
-std::vector<found_version> counting(std::vector<found_version> earlier, const metadata::registry_settings& settings,
-                                    schema::compatibility level, const metadata::registered_schema& schema) {
+std::vector<found_version> versions_to_check(std::vector<found_version> earlier,
+                                             const metadata::registry_settings& settings, schema::compatibility level,
+                                             const metadata::registered_schema& schema) {
   if (settings.compatibility_group) {
     const std::string_view group = property_of(schema.metadata, *settings.compatibility_group);
     std::erase_if(earlier, [&](const found_version& v) {
@@ -61,7 +62,7 @@ refusable<std::vector<std::string>> why_incompatible(const inquiry& q, const sub
   if (must_check_fields)
     messages = reserved_field_faults(*brought.schema, earlier.empty() ? nullptr : earlier.back().schema);
   std::vector<schema::earlier_version> history;
-  for (const auto& v : counting(earlier, settings, level, *brought.schema)) {
+  for (const auto& v : versions_to_check(earlier, settings, level, *brought.schema)) {
     auto parsed = parse_stored(q, v.subject, *v.schema);
     if (!parsed) return parsed.error();
     history.push_back({v.version, std::move(*parsed)});
