@@ -1,5 +1,5 @@
-#include "jackdaw/cli/app.hpp"
-#include "jackdaw/cli/tools.hpp"
+#include "program/app.hpp"
+#include "tools/tools.hpp"
 
 int main(int argc, char** argv) {
   if (const auto status = jackdaw::cli::run_as_tool(argc, argv, JACKDAW_VERSION)) return *status;

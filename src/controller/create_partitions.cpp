@@ -3,9 +3,9 @@
 
 #include "assignments.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/controller/placement.hpp"
 #include "jackdaw/controller/topics.hpp"
 #include "partition_steps.hpp"
+#include "placement.hpp"
 
 namespace jackdaw::controller {
 namespace {

@@ -6,9 +6,9 @@
 #include "config_notes.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_topic.hpp"
-#include "jackdaw/controller/placement.hpp"
 #include "jackdaw/controller/topics.hpp"
 #include "partition_steps.hpp"
+#include "placement.hpp"
 
 namespace jackdaw::controller {
 namespace {

@@ -1,4 +1,4 @@
-#include "jackdaw/controller/placement.hpp"
+#include "placement.hpp"
 
 #include <algorithm>
 #include <limits>

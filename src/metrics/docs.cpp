@@ -1,4 +1,4 @@
-#include "jackdaw/metrics/docs.hpp"
+#include "docs.hpp"
 
 #include "jackdaw/metrics/table.hpp"
 

@@ -1,4 +1,4 @@
-#include "jackdaw/net/admission.hpp"
+#include "admission.hpp"
 
 #include <algorithm>
 #include <limits>

@@ -4,11 +4,11 @@
 #include <string>
 #include <utility>
 
+#include "accepted_socket.hpp"
 #include "byte_stream.hpp"
 #include "frame_reader.hpp"
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/broker/shard.hpp"
-#include "jackdaw/net/accepted_socket.hpp"
 #include "jackdaw/net/idle_list.hpp"
 #include "memory_budget.hpp"
 #include "reply_queue.hpp"

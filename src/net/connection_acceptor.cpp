@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "jackdaw/net/accepted_socket.hpp"
+#include "accepted_socket.hpp"
 #include "jackdaw/net/log.hpp"
 #include "shard_thread.hpp"
 

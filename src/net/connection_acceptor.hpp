@@ -6,10 +6,10 @@
 #include <memory>
 #include <vector>
 
+#include "accepted_socket.hpp"
+#include "admission.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/timer_queue.hpp"
-#include "jackdaw/net/accepted_socket.hpp"
-#include "jackdaw/net/admission.hpp"
 #include "jackdaw/net/options.hpp"
 #include "listening_socket.hpp"
 #include "log_limiter.hpp"

@@ -8,12 +8,12 @@
 #include <variant>
 #include <vector>
 
+#include "accepted_socket.hpp"
 #include "batch_loop.hpp"
+#include "inbox.hpp"
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/broker/environment.hpp"
 #include "jackdaw/disk/worker_pool.hpp"
-#include "jackdaw/net/accepted_socket.hpp"
-#include "jackdaw/net/inbox.hpp"
 #include "jackdaw/net/options.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "jackdaw/net/request_handler.hpp"

@@ -11,6 +11,7 @@ import clang_tidy
 import compilation
 import coordinator
 import cpp
+import headers
 import layers
 import monitoring
 import names
@@ -158,6 +159,21 @@ class Folders(RuleTest):
     def test_modules_that_are_not_cut_into_folders_are_left_alone(self):
         self.put('src/log/index/table.hpp')
         self.assert_reports(self.found(src__log__a='#include "index/table.hpp"\n'))
+
+
+class Headers(RuleTest):
+    def test_a_public_header_that_only_its_module_needs_is_reported(self):
+        self.put('include/jackdaw/log/own.hpp')
+        self.put('include/jackdaw/log/part.hpp')
+        self.put('include/jackdaw/log/used.hpp', '#include "jackdaw/log/part.hpp"\n')
+        found = list(headers.check(self.tree(src__log__a='#include "jackdaw/log/own.hpp"\n',
+                                             src__broker__b='#include "jackdaw/log/used.hpp"\n')))
+        self.assert_reports(found, 'own.hpp:1: no other module')
+        self.assertEqual(len(found), 1)
+
+    def test_a_source_with_half_of_its_headers_name_is_reported(self):
+        self.put('include/jackdaw/net/client_fetcher.hpp')
+        self.assert_reports(headers.check(self.tree(src__net__client__fetcher='')), 'is to be named client_fetcher.cpp')
 
 
 class Calls(RuleTest):

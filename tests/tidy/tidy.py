@@ -9,6 +9,7 @@ import sys
 import built
 import calls
 import coordinator
+import headers
 import layers
 import monitoring
 import names
@@ -17,7 +18,7 @@ import text
 from tree import Tree
 
 RULES = {'layers': layers.check, 'folders': layers.check_folders, 'calls': calls.check, 'sizes': sizes.check, 'text': text.check,
-         'names': names.check, 'coordinator': coordinator.check, 'monitoring': monitoring.check}
+         'names': names.check, 'coordinator': coordinator.check, 'monitoring': monitoring.check, 'headers': headers.check}
 
 
 def main():

@@ -1,4 +1,4 @@
-#include "jackdaw/base/config_docs.hpp"
+#include "config_docs.hpp"
 
 #include "jackdaw/base/config.hpp"
 

@@ -3,7 +3,7 @@
 
 #include "cluster.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/terminal.hpp"
 #include "replicas/reassign.hpp"
 #include "replicas/reassignments.hpp"
 

@@ -1,6 +1,6 @@
 // jackdaw cluster log-dirs
 #include "cluster.hpp"
-#include "jackdaw/cli/arguments.hpp"
+#include "kit/arguments.hpp"
 #include "replicas/data_directories.hpp"
 
 namespace jackdaw::cli {

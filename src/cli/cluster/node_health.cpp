@@ -1,4 +1,4 @@
-#include "jackdaw/cli/node_health.hpp"
+#include "node_health.hpp"
 
 #include <fmt/format.h>
 

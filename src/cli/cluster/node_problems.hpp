@@ -2,8 +2,8 @@
 
 #include <vector>
 
-#include "jackdaw/cli/node_health.hpp"
 #include "jackdaw/net/client.hpp"
+#include "node_health.hpp"
 
 namespace jackdaw::cli {
 

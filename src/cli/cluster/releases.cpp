@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "jackdaw/cli/failure.hpp"
+#include "kit/failure.hpp"
 
 namespace jackdaw::cli {
 namespace {

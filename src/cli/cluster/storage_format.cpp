@@ -6,10 +6,10 @@
 
 #include "jackdaw/base/advertised_controller.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
-#include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/net/client_options.hpp"
 #include "jackdaw/net/host_name.hpp"
 #include "jackdaw/security/first_users.hpp"
+#include "kit/arguments.hpp"
 
 namespace jackdaw::cli {
 namespace {

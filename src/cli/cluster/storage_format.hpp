@@ -7,9 +7,9 @@
 
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/base/random.hpp"
-#include "jackdaw/cli/failure.hpp"
 #include "jackdaw/log/disk.hpp"
 #include "jackdaw/log/log_directory.hpp"
+#include "kit/failure.hpp"
 
 namespace jackdaw::cli {
 

@@ -2,11 +2,11 @@
 #include <algorithm>
 
 #include "groups/groups.hpp"
-#include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/cli/terminal.hpp"
-#include "jackdaw/cli/top_view.hpp"
+#include "kit/arguments.hpp"
+#include "kit/terminal.hpp"
 #include "kit/verbs.hpp"
 #include "top_activity.hpp"
+#include "top_view.hpp"
 
 namespace jackdaw::cli {
 

@@ -3,9 +3,9 @@
 #include <chrono>
 #include <memory>
 
-#include "jackdaw/cli/terminal.hpp"
 #include "jackdaw/protocol/messages/broker_activity.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
+#include "kit/terminal.hpp"
 
 namespace jackdaw::cli {
 

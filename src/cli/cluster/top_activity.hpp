@@ -1,8 +1,8 @@
 // What brokers tell of themselves.
 #pragma once
 
-#include "jackdaw/cli/top_view.hpp"
 #include "jackdaw/net/client.hpp"
+#include "top_view.hpp"
 
 namespace jackdaw::cli {
 

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <cmath>
 
-#include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/cli/top_view.hpp"
+#include "kit/arguments.hpp"
 #include "kit/listing.hpp"
+#include "top_view.hpp"
 
 namespace jackdaw::cli {
 

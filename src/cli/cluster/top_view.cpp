@@ -1,4 +1,4 @@
-#include "jackdaw/cli/top_view.hpp"
+#include "top_view.hpp"
 
 #include <algorithm>
 

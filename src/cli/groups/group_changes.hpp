@@ -2,7 +2,7 @@
 #pragma once
 
 #include "groups.hpp"
-#include "jackdaw/cli/offset_reset.hpp"
+#include "offset_reset.hpp"
 
 namespace jackdaw::cli {
 

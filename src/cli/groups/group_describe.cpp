@@ -4,9 +4,9 @@
 #include "assigned_groups.hpp"
 #include "group.hpp"
 #include "groups.hpp"
-#include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/protocol/messages/consumer_group_describe.hpp"
 #include "jackdaw/protocol/messages/describe_groups.hpp"
+#include "kit/arguments.hpp"
 #include "share_groups.hpp"
 #include "streams_groups.hpp"
 

@@ -2,9 +2,9 @@
 #include <algorithm>
 
 #include "group.hpp"
+#include "group_story.hpp"
 #include "groups.hpp"
 #include "jackdaw/base/shell_words.hpp"
-#include "jackdaw/cli/group_story.hpp"
 #include "jackdaw/protocol/messages/describe_groups.hpp"
 
 namespace jackdaw::cli {

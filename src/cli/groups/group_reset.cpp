@@ -3,11 +3,11 @@
 #include "group_changes.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
-#include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/cli/offset_reset.hpp"
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/arguments.hpp"
 #include "kit/offsets.hpp"
+#include "kit/terminal.hpp"
 #include "kit/text_input.hpp"
+#include "offset_reset.hpp"
 
 namespace jackdaw::cli {
 

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/group_story.hpp"
+#include "group_story.hpp"
 
 #include <algorithm>
 #include <cstdio>
@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/arguments.hpp"
+#include "kit/arguments.hpp"
 
 namespace jackdaw::cli {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <boost/algorithm/string/case_conv.hpp>
 
-#include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/protocol/messages/find_coordinator.hpp"
 #include "jackdaw/protocol/messages/list_groups.hpp"
+#include "kit/arguments.hpp"
 #include "kit/brokers_up.hpp"
 
 namespace jackdaw::cli {

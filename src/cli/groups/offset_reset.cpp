@@ -1,4 +1,4 @@
-#include "jackdaw/cli/offset_reset.hpp"
+#include "offset_reset.hpp"
 
 #include <algorithm>
 #include <limits>

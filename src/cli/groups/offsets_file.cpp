@@ -4,7 +4,7 @@
 #include <charconv>
 #include <vector>
 
-#include "jackdaw/cli/offset_reset.hpp"
+#include "offset_reset.hpp"
 
 namespace jackdaw::cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/arguments.hpp"
+#include "arguments.hpp"
 
 #include <algorithm>
 #include <array>

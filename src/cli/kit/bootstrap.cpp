@@ -1,4 +1,4 @@
-#include "jackdaw/cli/bootstrap.hpp"
+#include "bootstrap.hpp"
 
 #include <algorithm>
 

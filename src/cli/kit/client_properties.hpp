@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "jackdaw/cli/failure.hpp"
+#include "failure.hpp"
 #include "jackdaw/net/client_options.hpp"
 #include "login_settings.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "jackdaw/cli/arguments.hpp"
+#include "arguments.hpp"
 #include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
 #include "jackdaw/protocol/messages/list_config_resources.hpp"
 

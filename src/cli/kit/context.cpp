@@ -3,10 +3,10 @@
 #include <cstdio>
 #include <thread>
 
+#include "arguments.hpp"
 #include "client_properties.hpp"
-#include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/cli/terminal.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
+#include "terminal.hpp"
 
 namespace jackdaw::cli {
 

@@ -6,11 +6,11 @@
 #include <memory>
 #include <string>
 
-#include "jackdaw/cli/failure.hpp"
-#include "jackdaw/cli/table.hpp"
+#include "failure.hpp"
 #include "jackdaw/net/client.hpp"
 #include "jackdaw/protocol/json_printer.hpp"
 #include "login_settings.hpp"
+#include "table.hpp"
 
 namespace jackdaw::cli {
 

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/failure.hpp"
+#include "failure.hpp"
 
 #include "jackdaw/base/assert.hpp"
 

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/finding.hpp"
+#include "finding.hpp"
 
 namespace jackdaw::cli {
 namespace {

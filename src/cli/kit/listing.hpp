@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "jackdaw/cli/table.hpp"
+#include "table.hpp"
 
 namespace jackdaw::cli {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "jackdaw/cli/failure.hpp"
+#include "failure.hpp"
 #include "jackdaw/net/client.hpp"
 
 namespace jackdaw::cli {

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/table.hpp"
+#include "table.hpp"
 
 #include <algorithm>
 #include <cctype>

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/terminal.hpp"
+#include "terminal.hpp"
 
 #include <poll.h>
 #include <sys/ioctl.h>

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "failure.hpp"
 #include "jackdaw/base/text_file.hpp"
-#include "jackdaw/cli/failure.hpp"
 
 namespace jackdaw::cli {
 

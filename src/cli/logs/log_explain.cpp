@@ -1,9 +1,9 @@
 // jackdaw log explain
-#include "jackdaw/cli/log_story.hpp"
 #include "jackdaw/log/log_directory.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 #include "kit/verbs.hpp"
 #include "log_files.hpp"
+#include "log_story.hpp"
 
 namespace jackdaw::cli {
 

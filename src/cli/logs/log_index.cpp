@@ -4,8 +4,8 @@
 
 #include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/base/endian.hpp"
-#include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/protocol/wire.hpp"
+#include "kit/arguments.hpp"
 #include "log_files.hpp"
 
 namespace jackdaw::cli {

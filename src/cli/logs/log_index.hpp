@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "jackdaw/cli/failure.hpp"
+#include "kit/failure.hpp"
 
 namespace jackdaw::cli {
 

@@ -1,11 +1,11 @@
 #include <algorithm>
 
 #include "jackdaw/base/utf8.hpp"
-#include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/cli/record_format.hpp"
 #include "jackdaw/protocol/legacy_records.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 #include "jackdaw/protocol/record_reader.hpp"
+#include "kit/arguments.hpp"
+#include "kit/record_format.hpp"
 #include "log_files.hpp"
 
 namespace jackdaw::cli {

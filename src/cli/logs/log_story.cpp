@@ -1,10 +1,10 @@
-#include "jackdaw/cli/log_story.hpp"
+#include "log_story.hpp"
 
 #include <algorithm>
 #include <cstdio>
 
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/arguments.hpp"
+#include "kit/arguments.hpp"
 
 namespace jackdaw::cli {
 

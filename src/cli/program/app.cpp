@@ -1,4 +1,4 @@
-#include "jackdaw/cli/app.hpp"
+#include "app.hpp"
 
 #include <unistd.h>
 
@@ -10,7 +10,7 @@
 #include "cluster/storage.hpp"
 #include "completion.hpp"
 #include "jackdaw/base/environment_variables.hpp"
-#include "jackdaw/cli/bootstrap.hpp"
+#include "kit/bootstrap.hpp"
 #include "kit/client_properties.hpp"
 #include "kit/missing_rights.hpp"
 #include "kit/verbs.hpp"

@@ -5,8 +5,8 @@
 
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/random.hpp"
-#include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
+#include "kit/arguments.hpp"
 
 namespace jackdaw::cli {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "jackdaw/cli/histogram.hpp"
+#include "histogram.hpp"
 #include "kit/verbs.hpp"
 
 namespace jackdaw::cli {

@@ -1,6 +1,6 @@
 #include "bench.hpp"
 #include "consuming.hpp"
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/terminal.hpp"
 
 namespace jackdaw::cli {
 

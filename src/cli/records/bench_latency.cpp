@@ -8,8 +8,8 @@
 #include "consuming.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/endian.hpp"
-#include "jackdaw/cli/terminal.hpp"
 #include "jackdaw/disk/threads.hpp"
+#include "kit/terminal.hpp"
 #include "producing.hpp"
 
 namespace jackdaw::cli {

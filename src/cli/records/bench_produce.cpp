@@ -1,7 +1,7 @@
 #include "bench.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/arguments.hpp"
+#include "kit/terminal.hpp"
 #include "producing.hpp"
 
 namespace jackdaw::cli {

@@ -5,8 +5,8 @@
 
 #include "consuming.hpp"
 #include "jackdaw/base/shell_words.hpp"
-#include "jackdaw/cli/record_format.hpp"
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/record_format.hpp"
+#include "kit/terminal.hpp"
 #include "registered_values.hpp"
 
 namespace jackdaw::cli {

@@ -3,8 +3,8 @@
 #include <csignal>
 
 #include "consuming.hpp"
-#include "jackdaw/cli/terminal.hpp"
 #include "kit/offsets.hpp"
+#include "kit/terminal.hpp"
 #include "topic_reader.hpp"
 
 namespace jackdaw::cli {

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/cli/record_format.hpp"
 #include "jackdaw/net/client_fetcher.hpp"
+#include "kit/arguments.hpp"
+#include "kit/record_format.hpp"
 #include "kit/verbs.hpp"
 
 namespace jackdaw::cli {

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/histogram.hpp"
+#include "histogram.hpp"
 
 #include <algorithm>
 #include <bit>

@@ -3,7 +3,7 @@
 #include <random>
 
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/arguments.hpp"
+#include "kit/arguments.hpp"
 
 namespace jackdaw::cli {
 

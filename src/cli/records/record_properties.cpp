@@ -6,7 +6,7 @@
 #include <boost/algorithm/string/trim.hpp>
 #include <charconv>
 
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/terminal.hpp"
 #include "stop_signals.hpp"
 
 namespace jackdaw::cli {

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "jackdaw/cli/record_format.hpp"
 #include "jackdaw/protocol/schema_id.hpp"
 #include "jackdaw/schema/schema.hpp"
+#include "kit/record_format.hpp"
 #include "schemas/registry_client.hpp"
 #include "schemas/schema_references.hpp"
 

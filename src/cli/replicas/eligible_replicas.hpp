@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "jackdaw/cli/broker_ids.hpp"
+#include "kit/broker_ids.hpp"
 #include "kit/context.hpp"
 
 namespace jackdaw::cli {

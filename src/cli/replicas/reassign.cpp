@@ -5,7 +5,7 @@
 #include <iterator>
 
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/arguments.hpp"
+#include "kit/arguments.hpp"
 #include "kit/offsets.hpp"
 #include "kit/text_input.hpp"
 

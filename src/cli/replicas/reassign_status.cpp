@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/arguments.hpp"
+#include "kit/terminal.hpp"
 #include "reassign.hpp"
 #include "replication_throttle.hpp"
 

@@ -2,8 +2,8 @@
 #include <boost/json/parse.hpp>
 #include <set>
 
-#include "jackdaw/cli/reassignment.hpp"
 #include "jackdaw/protocol/json_printer.hpp"
+#include "reassignment.hpp"
 
 namespace jackdaw::cli {
 

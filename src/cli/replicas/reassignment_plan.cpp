@@ -5,7 +5,7 @@
 #include <tuple>
 
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/reassignment.hpp"
+#include "reassignment.hpp"
 #include "spreading.hpp"
 
 namespace jackdaw::cli {

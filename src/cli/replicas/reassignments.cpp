@@ -4,12 +4,12 @@
 #include <charconv>
 
 #include "directory_moves.hpp"
-#include "jackdaw/cli/terminal.hpp"
 #include "jackdaw/protocol/messages/alter_partition_reassignments.hpp"
 #include "jackdaw/protocol/messages/elect_leaders.hpp"
 #include "jackdaw/protocol/messages/list_partition_reassignments.hpp"
 #include "kit/configs.hpp"
 #include "kit/offsets.hpp"
+#include "kit/terminal.hpp"
 #include "replicas/eligible_replicas.hpp"
 
 namespace jackdaw::cli {

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "groups/groups.hpp"
-#include "jackdaw/cli/partition_health.hpp"
-#include "jackdaw/cli/reassignment.hpp"
 #include "kit/context.hpp"
+#include "kit/partition_health.hpp"
+#include "reassignment.hpp"
 
 namespace jackdaw::cli {
 

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/terminal.hpp"
 
 namespace jackdaw::cli {
 

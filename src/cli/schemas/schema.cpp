@@ -3,7 +3,7 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/terminal.hpp"
 #include "registry_client.hpp"
 #include "registry_listing.hpp"
 #include "schema_files.hpp"

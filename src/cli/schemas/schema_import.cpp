@@ -4,7 +4,7 @@
 
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/terminal.hpp"
 #include "registry_import.hpp"
 #include "schema.hpp"
 #include "schema_references.hpp"

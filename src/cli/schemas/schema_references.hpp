@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "jackdaw/cli/failure.hpp"
 #include "jackdaw/schema/schema.hpp"
+#include "kit/failure.hpp"
 
 namespace jackdaw::cli {
 

@@ -4,11 +4,11 @@
 
 #include "acl.hpp"
 #include "jackdaw/base/shell_words.hpp"
-#include "jackdaw/cli/finding.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "jackdaw/security/needed_rights.hpp"
 #include "kit/configs.hpp"
+#include "kit/finding.hpp"
 #include "kit/offsets.hpp"
 
 namespace jackdaw::cli {

@@ -4,7 +4,7 @@
 
 #include <boost/algorithm/string/case_conv.hpp>
 
-#include "jackdaw/cli/arguments.hpp"
+#include "kit/arguments.hpp"
 
 namespace jackdaw::cli {
 namespace {

@@ -2,7 +2,7 @@
 #include <charconv>
 #include <cmath>
 
-#include "jackdaw/cli/arguments.hpp"
+#include "kit/arguments.hpp"
 #include "kit/verbs.hpp"
 #include "quota_requests.hpp"
 

@@ -1,9 +1,9 @@
 // jackdaw token create|list|renew|remove: delegation tokens (KIP-48), with which workers log in as who made them.
 #include <algorithm>
 
-#include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/security/sasl.hpp"
 #include "jackdaw/security/token.hpp"
+#include "kit/arguments.hpp"
 #include "kit/verbs.hpp"
 #include "login_place.hpp"
 #include "token_requests.hpp"

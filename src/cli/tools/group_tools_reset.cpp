@@ -7,9 +7,9 @@
 
 #include "group_tools.hpp"
 #include "groups/group_changes.hpp"
-#include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/arguments.hpp"
 #include "kit/offsets.hpp"
+#include "kit/terminal.hpp"
 #include "kit/text_input.hpp"
 
 namespace jackdaw::cli::group_tools {

@@ -5,7 +5,7 @@
 #include <cstring>
 
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/terminal.hpp"
 #include "kit/text_input.hpp"
 #include "record_tools.hpp"
 #include "records/line_reader.hpp"

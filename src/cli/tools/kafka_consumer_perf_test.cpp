@@ -3,7 +3,7 @@
 
 #include <ctime>
 
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/terminal.hpp"
 #include "record_tools.hpp"
 #include "records/record_properties.hpp"
 

@@ -6,7 +6,7 @@
 #include <set>
 
 #include "given_flags.hpp"
-#include "jackdaw/cli/arguments.hpp"
+#include "kit/arguments.hpp"
 #include "kit/offsets.hpp"
 #include "topic_arguments.hpp"
 

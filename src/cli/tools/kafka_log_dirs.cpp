@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/cli/broker_ids.hpp"
+#include "kit/arguments.hpp"
+#include "kit/broker_ids.hpp"
 #include "node_flags.hpp"
 #include "replicas/data_directories.hpp"
 

@@ -6,10 +6,10 @@
 #include <filesystem>
 #include <random>
 
-#include "jackdaw/cli/histogram.hpp"
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/terminal.hpp"
 #include "kit/text_input.hpp"
 #include "record_tools.hpp"
+#include "records/histogram.hpp"
 #include "records/line_reader.hpp"
 #include "records/record_outcomes.hpp"
 #include "records/stop_signals.hpp"

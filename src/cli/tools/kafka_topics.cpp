@@ -4,8 +4,8 @@
 #include <boost/algorithm/string/trim.hpp>
 
 #include "given_flags.hpp"
-#include "jackdaw/cli/arguments.hpp"
 #include "java_forms.hpp"
+#include "kit/arguments.hpp"
 #include "kit/brokers_up.hpp"
 #include "kit/configs.hpp"
 #include "replicas/eligible_replicas.hpp"

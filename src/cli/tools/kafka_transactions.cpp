@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "given_flags.hpp"
-#include "jackdaw/cli/terminal.hpp"
 #include "kit/offsets.hpp"
+#include "kit/terminal.hpp"
 #include "padded_rows.hpp"
 #include "transactions/transactions.hpp"
 

@@ -1,5 +1,5 @@
 // kafka-verifiable-producer: writes numbers, and a line of JSON for what became of each.
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/terminal.hpp"
 #include "record_tools.hpp"
 #include "records/record_outcomes.hpp"
 #include "records/stop_signals.hpp"

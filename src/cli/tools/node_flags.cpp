@@ -10,7 +10,7 @@
 
 #include "cluster/cluster_features.hpp"
 #include "cluster/releases.hpp"
-#include "jackdaw/cli/arguments.hpp"
+#include "kit/arguments.hpp"
 
 namespace jackdaw::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "jackdaw/cli/table.hpp"
+#include "kit/table.hpp"
 
 namespace jackdaw::cli {
 

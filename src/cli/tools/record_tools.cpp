@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 
-#include "jackdaw/cli/terminal.hpp"
 #include "kit/client_properties.hpp"
+#include "kit/terminal.hpp"
 #include "records/message_formatter.hpp"
 #include "records/stop_signals.hpp"
 

@@ -7,7 +7,7 @@
 
 #include "given_flags.hpp"
 #include "help.hpp"
-#include "jackdaw/cli/arguments.hpp"
+#include "kit/arguments.hpp"
 
 namespace jackdaw::cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/tools.hpp"
+#include "tools.hpp"
 
 #include <unistd.h>
 

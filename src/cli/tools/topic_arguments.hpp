@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "jackdaw/cli/broker_ids.hpp"
+#include "kit/broker_ids.hpp"
 
 namespace jackdaw::cli {
 

@@ -2,7 +2,7 @@
 #include "topic.hpp"
 
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/arguments.hpp"
+#include "kit/arguments.hpp"
 #include "kit/configs.hpp"
 #include "kit/offsets.hpp"
 #include "topic_requests.hpp"

@@ -1,5 +1,5 @@
 // jackdaw topic list|describe
-#include "jackdaw/cli/broker_ids.hpp"
+#include "kit/broker_ids.hpp"
 #include "kit/configs.hpp"
 #include "kit/offsets.hpp"
 #include "topic.hpp"

@@ -1,7 +1,7 @@
 // jackdaw topic elect
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/terminal.hpp"
 #include "kit/offsets.hpp"
+#include "kit/terminal.hpp"
 #include "replicas/reassignments.hpp"
 #include "topic.hpp"
 

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "jackdaw/cli/broker_ids.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
 #include "jackdaw/protocol/messages/delete_topics.hpp"
+#include "kit/broker_ids.hpp"
 #include "kit/context.hpp"
 
 namespace jackdaw::cli {

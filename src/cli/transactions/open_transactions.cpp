@@ -1,4 +1,4 @@
-#include "jackdaw/cli/open_transactions.hpp"
+#include "open_transactions.hpp"
 
 #include <algorithm>
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "groups/groups.hpp"
-#include "jackdaw/cli/open_transactions.hpp"
 #include "kit/verbs.hpp"
+#include "open_transactions.hpp"
 
 namespace jackdaw::cli {
 

@@ -1,6 +1,6 @@
 // jackdaw txn list|describe
-#include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/cli/partition_health.hpp"
+#include "kit/arguments.hpp"
+#include "kit/partition_health.hpp"
 #include "transactions.hpp"
 
 namespace jackdaw::cli {

@@ -1,7 +1,7 @@
 // jackdaw txn explain
-#include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/cli/finding.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
+#include "kit/arguments.hpp"
+#include "kit/finding.hpp"
 #include "kit/offsets.hpp"
 #include "transactions.hpp"
 

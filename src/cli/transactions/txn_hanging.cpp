@@ -1,7 +1,7 @@
 // jackdaw txn find-hanging|abort
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/arguments.hpp"
-#include "jackdaw/cli/terminal.hpp"
+#include "kit/arguments.hpp"
+#include "kit/terminal.hpp"
 #include "transactions.hpp"
 
 namespace jackdaw::cli {

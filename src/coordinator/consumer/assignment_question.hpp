@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "jackdaw/coordinator/consumer/assignors.hpp"
+#include "assignors.hpp"
 #include "jackdaw/metadata/consumer_group_records.hpp"
 
 namespace jackdaw::coordinator {

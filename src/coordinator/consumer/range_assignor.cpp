@@ -3,7 +3,7 @@
 #include <limits>
 #include <tuple>
 
-#include "jackdaw/coordinator/consumer/assignors.hpp"
+#include "assignors.hpp"
 #include "shared_topics.hpp"
 
 namespace jackdaw::coordinator {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "jackdaw/coordinator/consumer/assignors.hpp"
+#include "assignors.hpp"
 
 namespace jackdaw::coordinator {
 

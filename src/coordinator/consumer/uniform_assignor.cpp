@@ -4,8 +4,8 @@
 #include <queue>
 #include <utility>
 
+#include "assignors.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/coordinator/consumer/assignors.hpp"
 #include "shared_topics.hpp"
 
 namespace jackdaw::coordinator {

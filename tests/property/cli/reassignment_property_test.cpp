@@ -1,5 +1,5 @@
 // Plans for small clusters against the best of all that there could be.
-#include "jackdaw/cli/reassignment.hpp"
+#include "replicas/reassignment.hpp"
 
 #include <gtest/gtest.h>
 

@@ -6,8 +6,8 @@
 #include <set>
 #include <sstream>
 
+#include "config/config_docs.hpp"
 #include "jackdaw/base/config.hpp"
-#include "jackdaw/base/config_docs.hpp"
 
 namespace jackdaw {
 namespace {

@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "jackdaw.hpp"
-#include "jackdaw/cli/arguments.hpp"
+#include "kit/arguments.hpp"
 
 namespace jackdaw::cli {
 namespace {

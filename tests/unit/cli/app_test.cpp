@@ -1,5 +1,5 @@
 // The command line as scripts see it: what it prints and the status that it ends with, as far as that needs no broker.
-#include "jackdaw/cli/app.hpp"
+#include "program/app.hpp"
 
 #include <filesystem>
 #include <fstream>

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/arguments.hpp"
+#include "kit/arguments.hpp"
 
 #include <gtest/gtest.h>
 

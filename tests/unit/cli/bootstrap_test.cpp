@@ -1,4 +1,4 @@
-#include "jackdaw/cli/bootstrap.hpp"
+#include "kit/bootstrap.hpp"
 
 #include <gtest/gtest.h>
 

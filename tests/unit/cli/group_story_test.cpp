@@ -1,4 +1,4 @@
-#include "jackdaw/cli/group_story.hpp"
+#include "groups/group_story.hpp"
 
 #include <gtest/gtest.h>
 

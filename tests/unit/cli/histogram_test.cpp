@@ -1,4 +1,4 @@
-#include "jackdaw/cli/histogram.hpp"
+#include "records/histogram.hpp"
 
 #include <gtest/gtest.h>
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "jackdaw/cli/app.hpp"
-#include "jackdaw/cli/failure.hpp"
+#include "kit/failure.hpp"
+#include "program/app.hpp"
 
 namespace jackdaw::cli {
 

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/log_story.hpp"
+#include "logs/log_story.hpp"
 
 #include <gtest/gtest.h>
 

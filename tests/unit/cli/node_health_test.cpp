@@ -1,4 +1,4 @@
-#include "jackdaw/cli/node_health.hpp"
+#include "cluster/node_health.hpp"
 
 #include <gtest/gtest.h>
 
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/partition_health.hpp"
+#include "kit/partition_health.hpp"
 
 namespace jackdaw::cli {
 namespace {

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/offset_reset.hpp"
+#include "groups/offset_reset.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/open_transactions.hpp"
+#include "transactions/open_transactions.hpp"
 
 #include <gtest/gtest.h>
 

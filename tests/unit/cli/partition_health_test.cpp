@@ -1,4 +1,4 @@
-#include "jackdaw/cli/partition_health.hpp"
+#include "kit/partition_health.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/reassignment.hpp"
+#include "replicas/reassignment.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/record_format.hpp"
+#include "kit/record_format.hpp"
 
 #include <gtest/gtest.h>
 

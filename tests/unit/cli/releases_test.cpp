@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "jackdaw/cli/failure.hpp"
+#include "kit/failure.hpp"
 
 namespace jackdaw::cli {
 namespace {

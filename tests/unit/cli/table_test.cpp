@@ -1,4 +1,4 @@
-#include "jackdaw/cli/table.hpp"
+#include "kit/table.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "jackdaw/cli/top_view.hpp"
+#include "cluster/top_view.hpp"
 
 #include <gtest/gtest.h>
 

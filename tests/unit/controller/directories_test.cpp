@@ -1,6 +1,6 @@
 // What the cluster's state says of a replica holds for the log on one disk (KIP-858).
 #include "jackdaw/controller/partitions.hpp"
-#include "jackdaw/controller/placement.hpp"
+#include "placement.hpp"
 #include "walk_support.hpp"
 
 namespace jackdaw::controller {

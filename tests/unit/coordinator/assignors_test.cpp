@@ -1,4 +1,4 @@
-#include "jackdaw/coordinator/consumer/assignors.hpp"
+#include "consumer/assignors.hpp"
 
 #include <gtest/gtest.h>
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "jackdaw/metrics/docs.hpp"
+#include "docs.hpp"
 
 namespace jackdaw::metrics {
 namespace {

@@ -1,4 +1,4 @@
-#include "jackdaw/net/inbox.hpp"
+#include "inbox.hpp"
 
 #include <gtest/gtest.h>
 

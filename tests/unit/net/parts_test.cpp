@@ -3,7 +3,7 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
-#include "jackdaw/net/admission.hpp"
+#include "admission.hpp"
 #include "jackdaw/net/idle_list.hpp"
 
 namespace jackdaw::net {

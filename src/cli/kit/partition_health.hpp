@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "jackdaw/base/ids.hpp"
-#include "jackdaw/cli/broker_ids.hpp"
-#include "jackdaw/cli/finding.hpp"
+#include "kit/broker_ids.hpp"
+#include "kit/finding.hpp"
 
 namespace jackdaw::cli {
 

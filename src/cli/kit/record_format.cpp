@@ -1,7 +1,7 @@
-#include "jackdaw/cli/record_format.hpp"
+#include "record_format.hpp"
 
+#include "arguments.hpp"
 #include "jackdaw/base/utf8.hpp"
-#include "jackdaw/cli/arguments.hpp"
 #include "jackdaw/protocol/json_printer.hpp"
 
 namespace jackdaw::cli {

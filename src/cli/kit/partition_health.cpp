@@ -1,11 +1,11 @@
-#include "jackdaw/cli/partition_health.hpp"
+#include "partition_health.hpp"
 
 #include <algorithm>
 #include <iterator>
 #include <tuple>
 
+#include "arguments.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/cli/arguments.hpp"
 
 namespace jackdaw::cli {
 

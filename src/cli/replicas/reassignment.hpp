@@ -9,7 +9,7 @@
 
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/result.hpp"
-#include "jackdaw/cli/broker_ids.hpp"
+#include "kit/broker_ids.hpp"
 
 namespace jackdaw::cli {
 

@@ -9,7 +9,7 @@
 
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/time.hpp"
-#include "jackdaw/cli/finding.hpp"
+#include "kit/finding.hpp"
 
 namespace jackdaw::cli {
 

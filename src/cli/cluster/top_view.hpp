@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "jackdaw/base/ids.hpp"
-#include "jackdaw/cli/table.hpp"
+#include "kit/table.hpp"
 
 namespace jackdaw::cli {
 
