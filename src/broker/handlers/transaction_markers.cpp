@@ -34,7 +34,7 @@ bool is_settled(error_code told) {
 }  // namespace
 
 std::int64_t transaction_markers::term() const {
-  return static_cast<std::int64_t>(zero_.metadata->raft()->term().value());
+  return static_cast<std::int64_t>(control_shard_.metadata->raft()->term().value());
 }
 
 void transaction_markers::write(coordinator::marker_order order) {
@@ -49,7 +49,7 @@ void transaction_markers::write(coordinator::marker_order order) {
 
 void transaction_markers::end_of_batch() {
   if (to_send_.empty()) return;
-  if (zero_.groups() == nullptr) {
+  if (control_shard_.groups() == nullptr) {
     open_.clear();
     to_send_.clear();
     return;
@@ -65,7 +65,7 @@ void transaction_markers::end_of_batch() {
 void transaction_markers::add_to_shares(const order_key& key, open_order& o, std::map<broker_id, share>& shares) {
   // The committed image, because this shard's own may be older: after a restart a topic that isn't in it yet would pass
   // for a deleted one, and get no marker.
-  const auto image = zero_.metadata->committed();
+  const auto image = control_shard_.metadata->committed();
   std::map<broker_id, std::vector<partition>> by_leader;
   auto at = o.unsent.begin();
   while (at != o.unsent.end() && o.sent.size() < sent_at_a_time) {
@@ -104,7 +104,7 @@ void transaction_markers::add_to_shares(const order_key& key, open_order& o, std
 
 void transaction_markers::send(broker_id leader, share s) {
   auto shared = std::make_shared<share>(std::move(s));
-  call_broker(zero_, leader, markers_version, protocol::message_ref::of(shared->request),
+  call_broker(control_shard_, leader, markers_version, protocol::message_ref::of(shared->request),
               [this, shared](bytes_view frame) { returned(*shared, frame); });
 }
 
@@ -142,13 +142,13 @@ void transaction_markers::returned(const share& s, bytes_view frame) {
 void transaction_markers::finish(const order_key& key) {
   const order_key done = key;
   open_.erase(key);
-  auto* active = zero_.groups();
+  auto* active = control_shard_.groups();
   if (active != nullptr && done.term == term()) active->markers_written(done.transactional_id, done.epoch);
 }
 
 void transaction_markers::try_later() {
   if (again_ != timer_queue::handle{}) return;
-  again_ = zero_.timers.schedule(zero_.now.steady + try_again_after, [this] {
+  again_ = control_shard_.timers.schedule(control_shard_.now.steady + try_again_after, [this] {
     again_ = {};
     for (const auto& [key, o] : open_) {
       if (!o.unsent.empty()) to_send_.insert(key);

@@ -22,7 +22,7 @@ class shard_state;
 // markers again, and a marker that comes twice does no harm.
 class transaction_markers {
  public:
-  explicit transaction_markers(shard_state& control_shard) : zero_(control_shard) {}
+  explicit transaction_markers(shard_state& control_shard) : control_shard_(control_shard) {}
 
   // The active coordinator is told when all partitions have the marker, or are deleted.
   void write(coordinator::marker_order order);
@@ -57,7 +57,7 @@ class transaction_markers {
   void finish(const order_key& key);
   void try_later();
 
-  shard_state& zero_;
+  shard_state& control_shard_;
   std::map<order_key, open_order> open_;
   std::set<order_key> to_send_;
   timer_queue::handle again_{};

@@ -19,25 +19,25 @@ class coordinator_host {
   // `control_shard` and `clock` outlive it. `limits`: what this node adds to the brokers' settings.
   coordinator_host(shard_context& control_shard, const cluster_clock& clock,
                    const coordinator::node_limits& limits) noexcept
-      : zero_(control_shard), clock_(clock), limits_(limits) {}
+      : control_shard_(control_shard), clock_(clock), limits_(limits) {}
 
   // When the event came that is being worked on, by the cluster's time.
-  now_t now() const noexcept { return clock_.read(zero_.now); }
+  now_t now() const noexcept { return clock_.read(control_shard_.now); }
   // Whether that is right, as far as the nodes' clocks tell.
   bool is_time_known() const noexcept { return clock_.is_agreed(); }
   // Whether what is old by this time may be removed.
-  bool may_expire() const noexcept { return clock_.may_expire(zero_.now); }
-  timer_queue& timers() const noexcept { return zero_.timers; }
-  random_source& random() const noexcept { return zero_.random; }
-  environment& env() const noexcept { return zero_.env; }
+  bool may_expire() const noexcept { return clock_.may_expire(control_shard_.now); }
+  timer_queue& timers() const noexcept { return control_shard_.timers; }
+  random_source& random() const noexcept { return control_shard_.random; }
+  environment& env() const noexcept { return control_shard_.env; }
   const coordinator::node_limits& limits() const noexcept { return limits_; }
   void log(log_level level, const std::string& sentence,
            const std::source_location& from = std::source_location::current()) const {
-    zero_.log(level, sentence, from);
+    control_shard_.log(level, sentence, from);
   }
 
  private:
-  shard_context& zero_;
+  shard_context& control_shard_;
   const cluster_clock& clock_;
   coordinator::node_limits limits_;
 };
