@@ -18,10 +18,11 @@ IN_CORES = [
     (r'\bstd::(jthread|thread|async|mutex|shared_mutex|condition_variable)\b|\bthread_local\b|\bpthread_\w+',
      'knows of threads: a core runs on one'),
     (r'(?<![\w.>:])(?:std::)?getenv\s*\(', 'reads the environment: settings are handed in'),
-    (r'\bco_(await|return|yield)\b', 'is a coroutine: a core returns effects'),
     (r'\bspdlog::', 'logs: a core returns what happened, its shell writes it down'),
     (r'\basio::', 'uses Asio'),
 ]
+
+BELOW_BROKER = [(r'\bco_(await|return|yield)\b', 'is a coroutine: a core returns effects')]
 
 EVERYWHERE = [
     (r'\basio::detached\b|(?<!\w)detached\s*\)', 'a detached coroutine hides its errors: spawn it in a task group'),
@@ -37,7 +38,8 @@ def check(tree):
     for path in tree.cpp('include', 'src'):
         core = module_of(path) in CORES and path not in NO_CORES
         code = tree.code(path)
-        for pattern, why in (IN_CORES if core else []) + EVERYWHERE:
+        below_broker = core and module_of(path) != 'broker'
+        for pattern, why in (IN_CORES if core else []) + (BELOW_BROKER if below_broker else []) + EVERYWHERE:
             for match in re.finditer(pattern, code):
                 yield path, line_of(code, match), f'{match.group(0).strip()}: {why}'
         for line in cpp.capturing_coroutines(code):

@@ -10,6 +10,7 @@ import calls
 import clang_tidy
 import compilation
 import coordinator
+import coroutines
 import cpp
 import headers
 import layers
@@ -207,6 +208,24 @@ class Calls(RuleTest):
     def test_a_test_does_not_sleep(self):
         tree = self.tree(tests__unit__net__a_test='void f() { std::this_thread::sleep_for(1ms); }\n')
         self.assert_reports(calls.check(tree), 'a test waits')
+
+
+class Coroutines(RuleTest):
+    def found(self, parameters='', body='co_return;'):
+        return coroutines.check(self.tree(src__broker__a=f'task<int> a::f({parameters}) {{\n  {body}\n}}\n'))
+
+    def test_a_parameter_that_borrows_is_reported(self):
+        for bad in ('const key& k', 'int a, std::string_view name', 'row&& r'):
+            self.assert_reports(self.found(bad), 'a coroutine takes values')
+        self.assert_reports(self.found('shard_state& shard, row* r, unique_function<void(row&)> done'))
+        self.assert_reports(self.found('const key& k', 'return g(k);'))
+
+    def test_forms_that_gcc_compiles_wrongly_are_reported(self):
+        for bad in ('if (co_await g()) h();', 'h(co_await g());', 'a = b && c ? d : co_await g();', 'co_await g(row{s});',
+                    'co_await g(a ? s : t);', 'a = b && co_await g();'):
+            self.assert_reports(self.found(body=bad), 'a.cpp:2')
+        self.assert_reports(self.found(body='for (int i = 0; i < n; ++i) if (g(i)) co_await h([&] { return row{a ? b : c}; });'
+                                            'const auto [a, b] = co_await g(); co_return co_await g();'))
 
 
 class Sizes(RuleTest):

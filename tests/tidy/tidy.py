@@ -9,6 +9,7 @@ import sys
 import built
 import calls
 import coordinator
+import coroutines
 import headers
 import layers
 import monitoring
@@ -18,7 +19,8 @@ import text
 from tree import Tree
 
 RULES = {'layers': layers.check, 'folders': layers.check_folders, 'calls': calls.check, 'sizes': sizes.check, 'text': text.check,
-         'names': names.check, 'coordinator': coordinator.check, 'monitoring': monitoring.check, 'headers': headers.check}
+         'names': names.check, 'coordinator': coordinator.check, 'monitoring': monitoring.check, 'headers': headers.check,
+         'coroutines': coroutines.check}
 
 
 def main():

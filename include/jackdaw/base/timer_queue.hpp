@@ -26,8 +26,9 @@ class timer_queue {
     waiting_.emplace(h, std::move(callback));
     return h;
   }
-  // Nothing happens if it ran already. The callback is destroyed without a call.
-  void cancel(handle h) { waiting_.erase(h); }
+  // Nothing happens if it ran already. The callback is destroyed without a call; its destructor may schedule and
+  // cancel.
+  void cancel(handle h) { static_cast<void>(waiting_.extract(h)); }
 
   // When the first callback is due; time_point::max() when none waits.
   time_point next() const noexcept { return waiting_.empty() ? time_point::max() : waiting_.begin()->first.when; }

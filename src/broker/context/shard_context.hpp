@@ -14,6 +14,7 @@
 #include "jackdaw/broker/environment.hpp"
 #include "jackdaw/broker/shard_options.hpp"
 #include "jackdaw/metadata/image.hpp"
+#include "task.hpp"
 #include "work_watch.hpp"
 
 namespace jackdaw::broker {
@@ -95,6 +96,8 @@ class shard_context {
   controller_location controller;
   dynamic_config dynamic;  // as `image` has it
   timer_queue timers;
+  // Tasks that live as long as the shard, and the parent of every other scope on it.
+  task_scope tasks;
   work_watch work;
   // The cluster's state has let this process serve, once. Before that the state is about earlier processes of this
   // node: no log is led, followed, made or deleted.

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <vector>
 
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/unique_function.hpp"
@@ -15,5 +17,25 @@ namespace jackdaw::broker {
 // of the newest state that this shard may look at: on shard 0 the committed one.
 void call_broker(shard_state& shard, broker_id to, std::int16_t version, const protocol::message_ref& message,
                  unique_function<void(bytes_view frame)> done);
+
+// A decoded answer with the bytes that its views point into.
+template <class Response>
+struct decoded_answer {
+  std::vector<std::byte> frame;
+  Response body;
+};
+
+// call_broker() for a task: gives nothing where that gives no frame, or one that can't be read. The views in `request`
+// live until the task has begun.
+template <class Request, class Answer = decoded_answer<typename Request::response>>
+task<std::optional<Answer>> ask_broker(shard_state& shard, broker_id to, std::int16_t version, Request request) {
+  auto frame = co_await wait_for<std::vector<std::byte>>([&](auto done) {
+    call_broker(shard, to, version, protocol::message_ref::of(request),
+                [done = std::move(done)](bytes_view came) mutable { done(came.begin(), came.end()); });
+  });
+  auto decoded = protocol::decode_response<typename Request::response>(frame, version);
+  if (!decoded) co_return std::nullopt;
+  co_return Answer{std::move(frame), std::move(decoded->body)};
+}
 
 }  // namespace jackdaw::broker

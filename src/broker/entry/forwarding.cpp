@@ -21,7 +21,7 @@ namespace {
 
 // Elections take milliseconds; two that fail, by lost messages, seconds. Kafka's clients wait 30 s for an answer, so
 // after a refusal they still have time to try another broker.
-constexpr duration wait_at_most = std::chrono::seconds(5);
+constexpr duration controller_wait_max = std::chrono::seconds(5);
 // A node that lags behind the controller mustn't keep clients from hearing what the controller did.
 constexpr duration settle_at_most = std::chrono::seconds(1);
 constexpr duration first_pause = std::chrono::milliseconds(1);
@@ -55,7 +55,8 @@ std::int32_t timeout_ms_of(const request& r, protocol::api_key key) {
 
 duration longest_wait(const request& r, protocol::api_key key) {
   const auto asked_ms = timeout_ms_of(r, key);
-  return asked_ms > 0 ? std::min<duration>(wait_at_most, std::chrono::milliseconds(asked_ms)) : wait_at_most;
+  return asked_ms > 0 ? std::min<duration>(controller_wait_max, std::chrono::milliseconds(asked_ms))
+                      : controller_wait_max;
 }
 
 // A client whose JoinGroup is refused here may join through another broker as a new member (KafkaJS does): the other
@@ -234,7 +235,7 @@ void forwarding::undone(number n, passed p) {
 void forwarding::lost(number n, passed p) {
   if (p.entry->is_repeatable) {
     // The request waited for a controller that is gone; the next one gets as much time.
-    p.give_up = shard_.now.steady + wait_at_most;
+    p.give_up = shard_.now.steady + controller_wait_max;
     return undone(n, std::move(p));
   }
   refuse(n, std::move(p));
@@ -263,7 +264,7 @@ void forwarding::closed(const connection& c) {
 void forwarding::controller_moved() {
   pause_ = {};
   if (!away_.empty()) {
-    shard_.timers.schedule(shard_.now.steady + wait_at_most, [this, n = last_] { abandon(n); });
+    shard_.timers.schedule(shard_.now.steady + controller_wait_max, [this, n = last_] { abandon(n); });
   }
   if (is_anybody_known()) go_on();
 }

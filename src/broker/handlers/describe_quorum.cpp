@@ -148,7 +148,7 @@ void handle_describe_quorum(request_ptr r) {
   if (!r->decode(asked)) return;
   if (!is_about_metadata(asked)) return refuse(*r, asked);
   auto& shard = r->home();
-  shard.env.post(shard_id{0}, [r = std::move(r), to = shard.id()](shard& control_shard) mutable {
+  shard.env.post(shard_id{0}, [r = std::move(r), to = shard.id()](broker::shard& control_shard) mutable {
     auto q = read_quorum(control_shard.state());
     control_shard.state().env.post(to, [r = std::move(r), q = std::move(q)](broker::shard&) mutable {
       if (!q.is_leader && r->can_requeue()) return request::requeue(std::move(r));

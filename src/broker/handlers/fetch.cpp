@@ -151,7 +151,7 @@ void post_read(shard_state& shard, shard_id owner, read_job_ptr job, const quota
     }
     const paid_time paid(there.quotas, std::move(payer));
     job->done = [id, owner, to, &there](read_job_ptr filled) {
-      there.env.post(to, [id, owner, filled = std::move(filled)](shard& back) mutable {
+      there.env.post(to, [id, owner, filled = std::move(filled)](broker::shard& back) mutable {
         take_back(back.state(), id, std::move(filled), owner);
       });
     };

@@ -325,7 +325,7 @@ void post_share_fetch(shard_state& shard, shard_id owner, share_fetch_job_ptr jo
   shard.env.post(owner, [job = std::move(job), to](broker::shard& s) mutable {
     auto& there = s.state();
     job->done = [&there, to](share_fetch_job_ptr filled) {
-      there.env.post(to, [filled = std::move(filled)](shard& back) mutable {
+      there.env.post(to, [filled = std::move(filled)](broker::shard& back) mutable {
         share_fetch::take_back(back.state(), std::move(filled));
       });
     };

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "entry/shard_state.hpp"
+#include "entry/shard_calls.hpp"
 #include "jackdaw/base/time.hpp"
 
 namespace jackdaw::broker {
@@ -10,36 +10,30 @@ namespace {
 
 constexpr std::int64_t backoff_ms_min = 100;
 
-struct cleaner_turn {
-  std::int32_t number = 0;
-  std::uint32_t idle_shards = 0;  // that had nothing to do, one after the other
-};
-
-void take(shard_state& here, cleaner_turn turn);
-
-void pass_on(shard_state& here, cleaner_turn turn) {
-  const shard_id next{(here.id().value() + 1) % here.shard_count()};
-  here.env.post(next, [turn](broker::shard& s) { take(s.state(), turn); });
-}
-
-void take(shard_state& here, cleaner_turn turn) {
-  if (here.id() == control_shard_id && turn.number >= cleaner_threads(here.dynamic.cleaner)) {
-    here.cleaner_turns.erase(turn.number);
-    return;
+// One of log.cleaner.threads: the shards clean one log each in turn, and it pauses when none had a log to clean.
+task<> clean_in_turn(shard_state& control_shard, std::int32_t number) {
+  const auto& settings = control_shard.dynamic.cleaner;
+  std::uint32_t idle_shards = 0;
+  while (number < cleaner_threads(settings)) {
+    for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
+      const shard_id next{i};
+      const bool is_cleaned =
+          co_await on_shard(control_shard, next, [](shard_state& s) { return s.partitions.clean_one(); });
+      idle_shards = is_cleaned ? 0 : idle_shards + 1;
+      if (idle_shards < control_shard.shard_count()) continue;
+      idle_shards = 0;
+      co_await pause(control_shard, duration_of_ms(std::max(settings.backoff_ms, backoff_ms_min)));
+    }
   }
-  here.partitions.clean_one([&here, turn](bool cleaned) {
-    const cleaner_turn next{turn.number, cleaned ? 0 : turn.idle_shards + 1};
-    if (next.idle_shards < here.shard_count()) return pass_on(here, next);
-    const auto pause = duration_of_ms(std::max(here.dynamic.cleaner.backoff_ms, backoff_ms_min));
-    here.timers.schedule(here.now.steady + pause, [&here, next] { pass_on(here, {next.number, 0}); });
-  });
+  control_shard.cleaner_turns.erase(number);
 }
 
 }  // namespace
 
 void begin_cleaner_turns(shard_state& control_shard) {
   for (std::int32_t number = 0; number < cleaner_threads(control_shard.dynamic.cleaner); ++number) {
-    if (control_shard.cleaner_turns.insert(number).second) take(control_shard, {number, 0});
+    if (control_shard.cleaner_turns.insert(number).second)
+      control_shard.tasks.spawn(clean_in_turn(control_shard, number));
   }
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "entry/shard_state.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/random.hpp"
 #include "jackdaw/broker/storage.hpp"
@@ -44,7 +45,10 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
 node::node(node_host& host, std::shared_ptr<const server_info> info)
     : host_(host), info_(std::move(info)), end_gaps_(info_->shard_count) {}
 
-node::~node() = default;
+// No task goes on while the shards are taken apart, whichever callback a destructor drops or calls.
+node::~node() {
+  for (const auto& s : shards_) s->state().tasks.cancel();
+}
 
 void node::start(unique_function<void(result<void>)> ready) {
   for (std::uint32_t i = info_->shard_count; i-- > 1;) {

@@ -21,7 +21,7 @@ constexpr duration harmless_pause = std::chrono::milliseconds(450);
 void hold_until_up_to_date(shard_state& s) {
   if (s.held.is_holding()) return;
   s.held.begin_again();
-  s.env.post(control_shard_id, [to = s.id()](shard& control_shard) {
+  s.env.post(control_shard_id, [to = s.id()](broker::shard& control_shard) {
     control_shard.state().metadata->when_up_to_date(
         [&env = control_shard.state().env, to] { env.post(to, serve_held); });
   });

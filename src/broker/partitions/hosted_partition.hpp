@@ -22,6 +22,7 @@
 #include "jackdaw/log/partition_log.hpp"
 #include "jackdaw/replica/partition_follower.hpp"
 #include "jackdaw/replica/partition_leader.hpp"
+#include "log_lease.hpp"
 #include "offset_trail.hpp"
 #include "partition_activity.hpp"
 #include "partition_jobs.hpp"
@@ -68,6 +69,7 @@ struct hosted_partition {
   std::size_t directory = 0;  // index into the storage's data directories
   bool is_moving = false;     // the cluster's state is to say that the log may be in any directory
   std::unique_ptr<log::partition_log> log;
+  log_leases leases;
   topic_counters_ptr traffic;           // of the topic; set when the partition is added to the table
   std::unique_ptr<offset_trail> trail;  // of the high watermark; null until that is first needed
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "jackdaw/base/assert.hpp"
 #include "log_mover.hpp"
 
 namespace jackdaw::broker {
@@ -37,41 +36,6 @@ void for_each_compacted(partition_table& table, const metadata::image& image, F 
 
 }  // namespace
 
-struct log_cleaner::cleaning {
-  partition_key key;
-  const log::partition_log* log = nullptr;
-  std::uint32_t truncations = 0;  // of the log when the cleaning began
-  log::compaction_job job;
-  done_function done;
-  std::uint64_t paid_bytes = 0;  // that pauses were made for
-  bool has_worker = false;
-  result<log::compaction_job::step> next = log::compaction_job::step::more;
-  std::vector<unique_function<void()>> dropped{};
-  timer_queue::handle timer{};
-};
-
-struct log_cleaner::survey {
-  struct one {
-    partition_key key;
-    const log::partition_log* log;
-    log::log_survey look;
-    result<void> outcome{};
-  };
-  std::vector<one> all;
-  choice best;
-  done_function done;
-};
-
-void log_cleaner::run_on_worker(unique_function<void()> work, unique_function<void()> done) {
-  ++running_;
-  shard_.env.run_on_worker(work_class::upkeep, std::move(work), [this, done = std::move(done)]() mutable {
-    JD_ASSERT(running_ != 0);
-    --running_;
-    done();
-    ended_();
-  });
-}
-
 // ---- which
 
 bool log_cleaner::may_clean(const hosted_partition& p) const {
@@ -91,131 +55,115 @@ std::string log_cleaner::why_not(const hosted_partition& p) const {
   return holds ? o.why : std::string();
 }
 
-void log_cleaner::consider(const hosted_partition& p, const log::cleanable_range& range, choice& best) const {
+void log_cleaner::consider(hosted_partition& p, const log::cleanable_range& range, choice& best) const {
   if (!range.is_due(p.log->config(), shard_.now.wall)) return;
-  if (best.is_any && best.range.dirty_ratio() >= range.dirty_ratio()) return;
-  best = {p.key(), range, true};
-}
-
-void log_cleaner::clean_one(done_function done) {
-  if (is_closed_) return;
-  auto s = std::make_shared<survey>();
-  s->done = std::move(done);
-  for_each_compacted(table_, *shard_.image, [&](hosted_partition& p) {
-    if (!may_clean(p)) return;
-    log::log_survey look(*p.log, p.high_watermark(), shard_.now.wall);
-    if (!look.needs_disk()) return consider(p, look.range(), s->best);
-    s->all.push_back({p.key(), p.log.get(), std::move(look)});
-  });
-  if (s->all.empty()) return begin(s->best, std::move(s->done));
-  run_on_worker(
-      [s, &disk = shard_.disk()] {
-        for (auto& one : s->all) one.outcome = one.look.run(disk);
-      },
-      [this, s] { looked(s); });
+  if (best.lease && best.range.dirty_ratio() >= range.dirty_ratio()) return;
+  best.lease.emplace(p, lease_kind::reading);
+  best.range = range;
 }
 
 // A log that couldn't be read is looked at another time.
-void log_cleaner::looked(const std::shared_ptr<survey>& s) {
-  for (auto& one : s->all) {
-    auto* p = table_.find(one.key);
-    if (p == nullptr || p->log.get() != one.log || !one.outcome || !may_clean(*p)) continue;
-    one.look.tell(*p->log);
-    consider(*p, one.look.range(), s->best);
+task<log_cleaner::choice> log_cleaner::choose() {
+  struct unread_log {
+    log_lease lease;
+    log::log_survey survey;
+    bool is_read = false;
+  };
+  choice best;
+  std::vector<unread_log> unread;
+  for_each_compacted(table_, *shard_.image, [&](hosted_partition& p) {
+    if (!may_clean(p)) return;
+    log::log_survey survey(*p.log, p.high_watermark(), shard_.now.wall);
+    if (!survey.needs_disk()) return consider(p, survey.range(), best);
+    unread.push_back({log_lease(p, lease_kind::reading), std::move(survey)});
+  });
+  if (unread.empty()) co_return best;
+  co_await on_worker(shard_, work_class::upkeep, [&unread, &disk = shard_.disk()] {
+    for (auto& one : unread) one.is_read = one.survey.run(disk).has_value();
+  });
+  for (auto& one : unread) {
+    if (!one.lease || !one.is_read || !may_clean(*one.lease)) continue;
+    one.survey.tell(*one.lease->log);
+    consider(*one.lease, one.survey.range(), best);
   }
-  begin(s->best, std::move(s->done));
+  co_return best;
 }
 
 // ---- cleaning
 
-void log_cleaner::begin(const choice& chosen, done_function done) {
-  if (is_closed_) return;
-  if (!chosen.is_any) return done(false);
-  auto& p = *table_.find(chosen.key);
+log::compaction_limits log_cleaner::limits() {
   const auto& settings = shard_.dynamic.cleaner;
-  log::compaction_limits limits;
-  limits.map_bytes = static_cast<std::uint64_t>(std::max<std::int64_t>(settings.dedupe_buffer_bytes, 0)) /
-                     static_cast<std::uint64_t>(std::max(cleaner_threads(settings), 1));
-  limits.load_factor = settings.io_buffer_load_factor;
-  for (auto& word : limits.secret) word = shard_.random.next();
-  auto c = std::make_shared<cleaning>(
-      cleaning{p.key(), p.log.get(), p.log->truncations(),
-               log::compaction_job::prepare(*p.log, chosen.range, limits, shard_.now.wall), std::move(done)});
-  const bool added = cleanings_.try_emplace(c->key, c).second;
-  JD_ASSERT(added, p.name.topic, p.name.partition.value());
-  go_on(c);
+  log::compaction_limits made;
+  made.map_bytes = static_cast<std::uint64_t>(std::max<std::int64_t>(settings.dedupe_buffer_bytes, 0)) /
+                   static_cast<std::uint64_t>(std::max(cleaner_threads(settings), 1));
+  made.load_factor = settings.io_buffer_load_factor;
+  for (auto& word : made.secret) word = shard_.random.next();
+  return made;
 }
 
-hosted_partition* log_cleaner::still_here(const cleaning& c) const {
-  auto* p = table_.find(c.key);
-  return p != nullptr && p->log.get() == c.log && !is_closed_ ? p : nullptr;
+task<bool> log_cleaner::clean_one() {
+  if (is_closed_) co_return false;
+  const choice chosen = co_await choose();
+  if (is_closed_ || !chosen.lease || !*chosen.lease) co_return false;
+  const log_lease lease(**chosen.lease, lease_kind::writing);
+  // While a worker read other logs, this one may have been cut, or taken by another cleaning.
+  if (!chosen.lease->is_uncut() || !may_clean(*lease)) co_return false;
+  const auto key = lease->key();
+  auto job = log::compaction_job::prepare(*lease->log, chosen.range, limits(), shard_.now.wall);
+  cleanings_.insert(key);
+  const bool is_cleaned = co_await compact(&lease, &job);
+  if (is_cleaned) record_success(*lease, job);
+  // Without the lease a start removes the unused files, or their directory is deleted.
+  if (!is_cleaned && lease)
+    co_await on_worker(shard_, work_class::upkeep, [&job, &disk = shard_.disk()] { job.clear(disk); });
+  cleanings_.erase(key);
+  co_return is_cleaned;
 }
 
-void log_cleaner::go_on(const cleaning_ptr& c) {
-  if (still_here(*c) == nullptr) return give_up(c);
-  c->has_worker = true;
-  run_on_worker([c, &disk = shard_.disk()] { c->next = c->job.run(disk, piece_bytes); }, [this, c] { stepped(c); });
-}
-
-void log_cleaner::stepped(const cleaning_ptr& c) {
+task<bool> log_cleaner::compact(const log_lease* lease, log::compaction_job* job) {
   using step = log::compaction_job::step;
-  c->has_worker = false;
-  auto* p = still_here(*c);
-  if (p == nullptr || !c->dropped.empty()) return give_up(c);
-  // The records that the job read may have been cut meanwhile.
-  if (p->log->is_truncating() || p->log->truncations() != c->truncations) return give_up(c);
-  if (!p->log->config().cleanup_compact) return give_up(c);
-  if (!c->next) {
-    failed(*p, c->next.error());
-    return give_up(c);
+  std::uint64_t paid_bytes = 0;
+  while (*lease) {
+    const auto next = co_await on_worker(shard_, work_class::upkeep,
+                                         [job, &disk = shard_.disk()] { return job->run(disk, piece_bytes); });
+    if (!lease->is_uncut() || !(*lease)->log->config().cleanup_compact) break;
+    auto& p = **lease;
+    if (!next) record_failure(p, next.error());
+    if (!next || *next == step::done) co_return next.has_value();
+    if (*next == step::segment_ready) {
+      // Readers get the new segment at once. The next segment waits until the directory has this one, too.
+      if (mover_.find(p) || !job->put_into(*p.log)) break;
+      co_await wait_for([&](resumer<> done) { housekeeping_.settle(p.key(), std::move(done)); });
+      if (!*lease || log::has_unplaced_segment(*p.log)) break;
+    }
+    const auto bytes = job->so_far().read_bytes + job->so_far().written_bytes;
+    const auto time = pause_for(bytes - std::exchange(paid_bytes, bytes));
+    if (time >= std::chrono::milliseconds(1)) co_await lease->pause(shard_, time);
   }
-  switch (*c->next) {
-    case step::more: return go_on_after(c, pause_after(*c));
-    case step::segment_ready: return put(c, *p);
-    case step::done: return finish(c, *p);
-  }
+  co_return false;
 }
 
-duration log_cleaner::pause_after(cleaning& c) const {
+duration log_cleaner::pause_for(std::uint64_t bytes) const {
   const auto& settings = shard_.dynamic.cleaner;
-  const auto& totals = c.job.so_far();
-  const auto bytes = static_cast<double>(totals.read_bytes + totals.written_bytes - c.paid_bytes);
-  c.paid_bytes = totals.read_bytes + totals.written_bytes;
   const double rate = settings.io_max_bytes_per_second >= 1 ? settings.io_max_bytes_per_second : 1;
-  const double seconds = bytes * std::max(cleaner_threads(settings), 1) / rate;
+  const double seconds = static_cast<double>(bytes) * std::max(cleaner_threads(settings), 1) / rate;
   return std::chrono::microseconds(static_cast<std::int64_t>(std::min(seconds, 3600.0) * 1e6));
 }
 
-void log_cleaner::go_on_after(const cleaning_ptr& c, duration pause) {
-  if (pause < std::chrono::milliseconds(1)) return go_on(c);
-  c->timer = shard_.timers.schedule(shard_.now.steady + pause, [this, c] { go_on(c); });
-}
-
-// Readers get the new segment at once. The next segment waits until the directory has this one, too.
-void log_cleaner::put(const cleaning_ptr& c, hosted_partition& p) {
-  if (mover_.find(p) || !c->job.put_into(*p.log)) return give_up(c);
-  housekeeping_.settle(c->key, [this, c] {
-    auto* placed = still_here(*c);
-    if (placed == nullptr || log::has_unplaced_segment(*placed->log)) return give_up(c);
-    go_on_after(c, pause_after(*c));
-  });
-}
-
-void log_cleaner::finish(const cleaning_ptr& c, hosted_partition& p) {
-  c->job.finish(*p.log);
+void log_cleaner::record_success(hosted_partition& p, log::compaction_job& job) {
+  job.finish(*p.log);
   progress_.note_checkpoints(p);
-  const auto& totals = c->job.so_far();
+  const auto& totals = job.so_far();
   auto& counted = table_.activity().changes;
   counted.add<metrics::metric::compactions>();
   counted.add<metrics::metric::compaction_read_bytes>(totals.read_bytes);
   counted.add<metrics::metric::compaction_freed_bytes>(totals.size_before_bytes - totals.size_after_bytes);
   shard_.log(log_level::info,
              fmt::format("{} is compacted up to offset {}: {} bytes of it became {}", log::directory_name(p.name),
-                         c->job.end().value(), totals.size_before_bytes, totals.size_after_bytes));
-  end(c, true);
+                         job.end().value(), totals.size_before_bytes, totals.size_after_bytes));
 }
 
-void log_cleaner::failed(hosted_partition& p, const error& why) {
+void log_cleaner::record_failure(hosted_partition& p, const error& why) {
   if (why.code == errc::not_found) return;  // the log's files have changed meanwhile
   const auto name = log::directory_name(p.name);
   if (why.code == errc::io || why.code == errc::no_space) {
@@ -224,35 +172,6 @@ void log_cleaner::failed(hosted_partition& p, const error& why) {
   }
   shard_.log(log_level::error, fmt::format("{} can't be compacted any more: {}", name, to_string(why)));
   uncleanable_[p.key()] = {why.detail, p.log->truncations(), shard_.dynamic.cleaner.dedupe_buffer_bytes};
-}
-
-// ---- the end
-
-// Removes the files that this cleaning wrote and no segment uses.
-void log_cleaner::give_up(const cleaning_ptr& c) {
-  if (is_closed_ || !c->dropped.empty()) return end(c, false);  // a start removes them, or the directory is deleted
-  c->has_worker = true;
-  run_on_worker([c, &disk = shard_.disk()] { c->job.clear(disk); }, [this, c] { end(c, false); });
-}
-
-void log_cleaner::end(const cleaning_ptr& c, bool cleaned) {
-  c->has_worker = false;
-  cleanings_.erase(c->key);
-  for (auto& dropped : std::exchange(c->dropped, {})) dropped();
-  if (!is_closed_) std::exchange(c->done, nullptr)(cleaned);
-}
-
-bool log_cleaner::drop(const partition_key& key, unique_function<void()> dropped) {
-  uncleanable_.erase(key);
-  const auto found = cleanings_.find(key);
-  if (found == cleanings_.end() || !found->second->has_worker) return false;
-  found->second->dropped.push_back(std::move(dropped));
-  return true;
-}
-
-void log_cleaner::close() {
-  is_closed_ = true;
-  for (const auto& [key, c] : cleanings_) shard_.timers.cancel(c->timer);
 }
 
 }  // namespace jackdaw::broker

@@ -6,14 +6,12 @@
 
 #include <algorithm>
 #include <map>
-#include <memory>
 #include <optional>
+#include <set>
 #include <string>
-#include <vector>
 
 #include "context/shard_context.hpp"
-#include "jackdaw/base/timer_queue.hpp"
-#include "jackdaw/base/unique_function.hpp"
+
 #include "jackdaw/log/compaction.hpp"
 #include "log_housekeeping.hpp"
 #include "partition_progress.hpp"
@@ -28,20 +26,12 @@ inline std::int32_t cleaner_threads(const cleaner_config& config) noexcept { ret
 
 class log_cleaner {
  public:
-  // `ended` is called after each job of a worker.
   log_cleaner(shard_context& shard, partition_table& table, partition_progress& progress,
-              log_housekeeping& housekeeping, const log_mover& mover, unique_function<void()> ended)
-      : shard_(shard),
-        table_(table),
-        progress_(progress),
-        housekeeping_(housekeeping),
-        mover_(mover),
-        ended_(std::move(ended)) {}
+              log_housekeeping& housekeeping, const log_mover& mover)
+      : shard_(shard), table_(table), progress_(progress), housekeeping_(housekeeping), mover_(mover) {}
 
-  // Cleans one log, if one is due, as one of log.cleaner.threads. `done` says whether it did; it isn't called when the
-  // shard closes meanwhile.
-  using done_function = unique_function<void(bool cleaned)>;
-  void clean_one(done_function done);
+  // Cleans one log, if one is due, as one of log.cleaner.threads. Gives whether a log was cleaned.
+  task<bool> clean_one();
 
   bool is_cleaning(const partition_key& key) const { return cleanings_.contains(key); }
   // Why a log can't be cleaned; empty if it can.
@@ -50,21 +40,15 @@ class log_cleaner {
   // How many logs why_not() gives a reason for.
   std::size_t uncleanable_count() const noexcept { return uncleanable_.size(); }
 
-  // The partition is deleted, and closed already. True if a worker may write to its directory: `dropped` is called when
-  // the worker has ended.
-  bool drop(const partition_key& key, unique_function<void()> dropped);
+  // The partition is deleted.
+  void forget(const partition_key& key) { uncleanable_.erase(key); }
   // The shard closes: no new cleaning begins.
-  void close();
-  bool is_busy() const noexcept { return running_ != 0; }
+  void close() { is_closed_ = true; }
 
  private:
-  struct cleaning;
-  using cleaning_ptr = std::shared_ptr<cleaning>;
-  struct survey;
   struct choice {
-    partition_key key;
+    std::optional<log_lease> lease;  // nothing: no log is due
     log::cleanable_range range;
-    bool is_any = false;
   };
   struct obstacle {
     std::string why;
@@ -73,30 +57,22 @@ class log_cleaner {
   };
 
   bool may_clean(const hosted_partition& p) const;
-  void consider(const hosted_partition& p, const log::cleanable_range& range, choice& best) const;
-  void looked(const std::shared_ptr<survey>& s);
-  void begin(const choice& chosen, done_function done);
-  void go_on(const cleaning_ptr& c);
-  void go_on_after(const cleaning_ptr& c, duration pause);
-  duration pause_after(cleaning& c) const;
-  hosted_partition* still_here(const cleaning& c) const;
-  void stepped(const cleaning_ptr& c);
-  void put(const cleaning_ptr& c, hosted_partition& p);
-  void finish(const cleaning_ptr& c, hosted_partition& p);
-  void failed(hosted_partition& p, const error& why);
-  void give_up(const cleaning_ptr& c);
-  void end(const cleaning_ptr& c, bool cleaned);
-  void run_on_worker(unique_function<void()> work, unique_function<void()> done);
+  void consider(hosted_partition& p, const log::cleanable_range& range, choice& best) const;
+  task<choice> choose();
+  task<bool> compact(const log_lease* lease, log::compaction_job* job);
+  log::compaction_limits limits();
+  duration pause_for(std::uint64_t bytes) const;
+  void record_success(hosted_partition& p, log::compaction_job& job);
+  void record_failure(hosted_partition& p, const error& why);
 
   shard_context& shard_;
   partition_table& table_;
   partition_progress& progress_;
   log_housekeeping& housekeeping_;
   const log_mover& mover_;
-  unique_function<void()> ended_;
-  std::map<partition_key, cleaning_ptr> cleanings_;
+  std::set<partition_key> cleanings_;
   std::map<partition_key, obstacle> uncleanable_;
-  std::size_t running_ = 0;
+
   bool is_closed_ = false;
 };
 

@@ -264,6 +264,7 @@ void log_mover::stepped(const move_ptr& m, const result<void>& outcome, std::uin
 // ---- switching
 
 void log_mover::switch_over(const move_ptr& m, hosted_partition& p) {
+  p.leases.recall();
   const auto old = std::exchange(p.log, m->copy->take());
   const auto from = std::exchange(p.directory, m->to);
   if (std::exchange(p.is_moving, false)) events_.replica_in(p.key(), shard_.storage().directory_id(p.directory));

@@ -120,7 +120,10 @@ void partition_changes::remove(const partition_key& key, const log::topic_partit
   auto directory = opener_.directory_of(name);
   if (opener_.drop(key, why))
     return taken_.log_leaves(name);  // a worker is opening the log; discard_directory() does the rest
+  auto* open = table_.find(key);
+  const auto leases = open != nullptr ? open->leases.recall() : recalled_leases(nullptr);
   const auto p = close(key, why);
+  cleaner_.forget(key);
   if (p != nullptr) directory = p->directory;
   if (!directory) return opener_.forget_directory(name);  // the log was never made
   taken_.log_leaves(name);
@@ -136,7 +139,8 @@ void partition_changes::remove(const partition_key& key, const log::topic_partit
     const auto cleaned = [this, key, cut] {
       if (!steps_.drop(key, cut)) cut();
     };
-    if (cleaner_.drop(key, cleaned) || steps_.drop(key, cut) || flushes_.drop(key, synced)) return;
+    if (leases.are_out()) return tasks_.spawn(then_call(all_returned(shard_, {leases}), cleaned));
+    if (steps_.drop(key, cut) || flushes_.drop(key, synced)) return;
   }
   unwanted_.push_back(it);
 }
@@ -145,6 +149,7 @@ void partition_changes::remove(const partition_key& key, const log::topic_partit
 std::unique_ptr<hosted_partition> partition_changes::close(const partition_key& key, const partition_problem& why) {
   auto p = table_.remove(key);
   if (p == nullptr) return nullptr;
+  p->leases.recall();
   shard_.timers.cancel(p->flush_timer);
   roles_.resign(*p, why.code, why.detail);
   p->log.reset();

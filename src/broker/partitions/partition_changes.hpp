@@ -39,7 +39,8 @@ class partition_changes {
         housekeeping_(housekeeping),
         mover_(mover),
         cleaner_(cleaner),
-        taken_(shard.shard_count()) {}
+        taken_(shard.shard_count()),
+        tasks_(shard.tasks) {}
 
   // Directories of deleted partitions go later. Only new partitions of the same names wait for that.
   void apply(const metadata::delta& change);
@@ -49,6 +50,8 @@ class partition_changes {
   void discard_directory(std::size_t directory, const log::topic_partition& name, const uuid& topic);
   // A worker closes all logs: directories of partitions that are deleted meanwhile stay until the logs are closed.
   void begin_closing() { is_closing_ = true; }
+  // Waits for the leases of deleted logs.
+  task<> idle() { return tasks_.idle(); }
   void end_closing(unique_function<void()> done);
   // Closes the partitions in that directory until the next start.
   void directory_failed(std::size_t directory);
@@ -79,6 +82,7 @@ class partition_changes {
   std::vector<unwanted_directory> held_;      // until all logs are closed
   bool is_closing_ = false;
   taken_names taken_;
+  task_scope tasks_;
 };
 
 }  // namespace jackdaw::broker

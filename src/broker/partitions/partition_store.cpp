@@ -31,7 +31,7 @@ partition_store::partition_store(shard_context& shard, partition_events& events)
           }),
       housekeeping_(shard, table_, progress_, flushes_, [this] { work_ended(); }),
       mover_(shard, events, table_, configs_, files_, progress_, housekeeping_, [this] { go_on_closing(); }),
-      cleaner_(shard, table_, progress_, housekeeping_, mover_, [this] { work_ended(); }),
+      cleaner_(shard, table_, progress_, housekeeping_, mover_),
       changes_(shard, events, table_, configs_, roles_, steps_, lost_, opener_, flushes_, housekeeping_, mover_,
                cleaner_),
       appends_(shard, table_, configs_, files_, roles_, flushes_, progress_, opener_),
@@ -114,7 +114,6 @@ void partition_store::resume_moves() {
 // ---- the end
 
 void partition_store::close(unique_function<void()> done) {
-  closed_ = std::move(done);
   deletions_.close();
   comparisons_.close();
   opener_.close();
@@ -123,11 +122,20 @@ void partition_store::close(unique_function<void()> done) {
   steps_.close();
   unwritable_.close();
   end_of_batch();
+  shard_.tasks.spawn(close_when_returned(std::move(done)));
+}
+
+task<> partition_store::close_when_returned(unique_function<void()> done) {
+  std::vector<recalled_leases> leases;
+  table_.for_each([&](hosted_partition& p) { leases.push_back(p.leases.recall()); });
+  co_await all_returned(shard_, std::move(leases));
+  co_await changes_.idle();
+  closed_ = std::move(done);
   go_on_closing();
 }
 
 void partition_store::go_on_closing() {
-  if (!closed_ || housekeeping_.is_busy() || mover_.is_busy() || cleaner_.is_busy() || !steps_.is_idle()) return;
+  if (!closed_ || housekeeping_.is_busy() || mover_.is_busy() || !steps_.is_idle()) return;
   if (flushes_.is_idle() && opener_.is_idle()) finish_close();
 }
 

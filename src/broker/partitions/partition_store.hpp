@@ -118,7 +118,7 @@ class partition_store {
   // Retention and rolling: what time alone brings about.
   void housekeeping();
   // Compacts one log, if one is due: see log_cleaner.
-  void clean_one(log_cleaner::done_function done) { cleaner_.clean_one(std::move(done)); }
+  task<bool> clean_one() { return cleaner_.clean_one(); }
   const log_cleaner& cleaner() const noexcept { return cleaner_; }
   // Compares a piece of one partition with that of its other replicas.
   void compare_one() { comparisons_.next(); }
@@ -142,6 +142,7 @@ class partition_store {
  private:
   follower_needs needs_of_followers();
   void work_ended();
+  task<> close_when_returned(unique_function<void()> done);
   void go_on_closing();
   void finish_close();
   void closing_failed(const std::string& what, const error& why);

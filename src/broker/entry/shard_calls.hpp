@@ -1,0 +1,91 @@
+// What a task (context/task.hpp) has other shards do. The task itself stays where it is.
+#pragma once
+
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "context/waits.hpp"
+#include "shard_state.hpp"
+
+namespace jackdaw::broker {
+
+template <class Returned>
+struct value_of_call {
+  using type = Returned;
+};
+template <class T>
+struct value_of_call<task<T>> {
+  using type = T;
+};
+template <class Call>
+using value_of_call_t = typename value_of_call<std::invoke_result_t<const Call&, shard_state&>>::type;
+
+// On the called shard. `done` always travels back, since a task may be destroyed only by its own shard.
+template <class T, class Call>
+void run_call(shard_state& there, const Call& call, shard_id back, resumer<T> done) {
+  auto* into = &done.value();
+  auto reply = [&env = there.env, back, done = std::move(done)](bool has_finished) mutable {
+    env.post(back, [has_finished, done = std::move(done)](broker::shard&) mutable {
+      if (has_finished) done.with_value_set();
+    });
+  };
+  if constexpr (std::is_same_v<std::invoke_result_t<const Call&, shard_state&>, task<>>) {
+    there.tasks.spawn(call(there), std::move(reply));
+  } else if constexpr (std::is_same_v<std::invoke_result_t<const Call&, shard_state&>, task<T>>) {
+    there.tasks.spawn(then_call(call(there), [into](T value) { into->emplace(std::move(value)); }), std::move(reply));
+  } else if constexpr (std::is_void_v<T>) {
+    call(there);
+    reply(true);
+  } else {
+    into->emplace(call(there));
+    reply(true);
+  }
+}
+
+// Runs `call(shard_state&)` on the shard `to`, by a message even if that is this shard, and gives what it returns. If
+// it returns a task, that runs there, and its value is given. `call` may use the variables of the calling task, which
+// isn't running meanwhile, and nothing else of the caller's shard.
+template <captures_by_reference Call>
+[[nodiscard]] auto on_shard(shard_context& shard, shard_id to, Call call) {
+  using T = value_of_call_t<Call>;
+  return wait_for<T>([&shard, to, call](resumer<T> done) {
+    shard.env.post(to, [call, back = shard.id(), done = std::move(done)](broker::shard& s) mutable {
+      run_call<T>(s.state(), call, back, std::move(done));
+    });
+  });
+}
+
+// on_shard() as a task, for when_all().
+template <captures_by_reference Call>
+task<value_of_call_t<Call>> task_on_shard(shard_context& shard, shard_id to, Call call) {
+  co_return co_await on_shard(shard, to, call);
+}
+
+// on_shard() for all shards at the same time: the calls only read what they share. Gives their values, by shard.
+template <captures_by_reference Call, class T = value_of_call_t<Call>>
+task<std::vector<T>> gather_from_shards(shard_context& shard, Call call) {
+  std::vector<T> values(shard.shard_count());
+  std::vector<task<>> parts;
+  for (std::uint32_t i = 0; i < shard.shard_count(); ++i)
+    parts.push_back(store_into(&values[i], task_on_shard(shard, shard_id{i}, call)));
+  co_await when_all(std::move(parts));
+  co_return values;
+}
+
+// The same for a call without a value.
+template <captures_by_reference Call>
+task<> on_each_shard(shard_context& shard, Call call) {
+  std::vector<task<>> parts;
+  for (std::uint32_t i = 0; i < shard.shard_count(); ++i) parts.push_back(task_on_shard(shard, shard_id{i}, call));
+  return when_all(std::move(parts));
+}
+
+// Each shard gets a copy of `call`, and runs it later. Nothing waits for the calls.
+template <class Call>
+void post_to_each_shard(shard_context& shard, const Call& call) {
+  for (std::uint32_t i = 0; i < shard.shard_count(); ++i)
+    shard.env.post(shard_id{i}, [call](broker::shard& s) { call(s.state()); });
+}
+
+}  // namespace jackdaw::broker
