@@ -3,16 +3,14 @@
 #include <memory>
 #include <utility>
 
+#include "jackdaw/base/config_lookup.hpp"
 #include "listener_addresses.hpp"
 
 namespace jackdaw::app {
 result<std::vector<http::listener_options>> open_http_listeners(const broker_config& config,
                                                                 const std::vector<listener_config>& listeners,
                                                                 std::vector<keys_in_use>& shown) {
-  const config_value own_hosts =
-      effective_parsed(config_scope::broker, *find_key(config_scope::broker, "jackdaw.http.host.names"),
-                       {.static_broker = &config.settings});
-  const auto& names = own_hosts.list();
+  const auto names = setting<config_list>(config, "jackdaw.http.host.names");
   for (const auto& name : names) {
     if (name.find_first_of("/*") != std::string::npos)
       return fail(errc::invalid_argument,

@@ -2,22 +2,12 @@
 
 #include <algorithm>
 
-#include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 
 namespace jackdaw::controller {
-namespace {
-
-// Two keys, not the whole settings of a topic: walks need these values for very many topics.
-config_value topic_value(std::string_view name, const config_layers& layers) {
-  const config_key* key = find_key(config_scope::topic, name);
-  JD_ASSERT(key != nullptr, name);
-  return effective_parsed(config_scope::topic, *key, layers);
-}
-
-}  // namespace
 
 cluster_rules::cluster_rules(const metadata::image& image, const broker_config& config)
     : image_(image),
@@ -66,8 +56,9 @@ const cluster_rules::topic_demands& cluster_rules::demands_of(const metadata::to
   layers.resource = &image_.configs(config_resource::topic, topic.name());
   layers.dynamic_default = &image_.configs(config_resource::broker, metadata::default_broker_resource);
   layers.static_broker = &config_.settings;
-  demands_.min_insync_replicas = static_cast<std::int32_t>(topic_value("min.insync.replicas", layers).integer());
-  demands_.allows_unclean_election = topic_value("unclean.leader.election.enable", layers).boolean();
+  // Two keys, not the whole settings of a topic: walks need these values for very many topics.
+  demands_.min_insync_replicas = setting<std::int32_t>(config_scope::topic, "min.insync.replicas", layers);
+  demands_.allows_unclean_election = setting<bool>(config_scope::topic, "unclean.leader.election.enable", layers);
   demanding_ = &topic;
   return demands_;
 }

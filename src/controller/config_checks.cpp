@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
-#include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/client_match.hpp"
 #include "jackdaw/controller/configs.hpp"
 #include "jackdaw/controller/features.hpp"
@@ -101,9 +101,7 @@ constexpr group_bound group_bounds[] = {
 };
 
 std::int64_t brokers_value(std::string_view key, const config_layers& layers) {
-  const config_key* row = find_key(config_scope::broker, key);
-  JD_ASSERT(row != nullptr, key);  // named by our own table
-  return effective_parsed(config_scope::broker, *row, layers).integer();
+  return setting<std::int64_t>(config_scope::broker, key, layers);
 }
 
 verdict check_bound(const group_bound& bound, std::int64_t value, const config_layers& layers) {
@@ -120,10 +118,7 @@ verdict check_bound(const group_bound& bound, std::int64_t value, const config_l
 // The heartbeat interval must be shorter than the session timeout.
 verdict check_session(std::string_view kind, const config_layers& layers) {
   const auto value = [&](std::string_view what) {
-    const std::string name = std::string(kind) + std::string(what);
-    const config_key* row = find_key(config_scope::group, name);
-    JD_ASSERT(row != nullptr, name);
-    return effective_parsed(config_scope::group, *row, layers).integer();
+    return setting<std::int64_t>(config_scope::group, std::string(kind) + std::string(what), layers);
   };
   if (value(".session.timeout.ms") > value(".heartbeat.interval.ms")) return {};
   const std::string k(kind);

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "partition_steps.hpp"
 #include "partition_visits.hpp"
 
@@ -11,10 +11,8 @@ namespace jackdaw::controller {
 namespace {
 
 std::size_t min_insync_replicas(const config_layers& layers) {
-  const config_key* key = find_key(config_scope::topic, "min.insync.replicas");
-  JD_ASSERT(key != nullptr);
   return static_cast<std::size_t>(
-      std::max<std::int64_t>(effective_parsed(config_scope::topic, *key, layers).integer(), 1));
+      std::max(setting<std::int32_t>(config_scope::topic, "min.insync.replicas", layers), 1));
 }
 
 }  // namespace

@@ -8,7 +8,7 @@
 #include <limits>
 #include <optional>
 
-#include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 
 namespace jackdaw::coordinator {
 namespace {
@@ -18,11 +18,7 @@ constexpr std::string_view super_users_key = "super.users";
 constexpr std::string_view open_key = "allow.everyone.if.no.acl.found";
 constexpr std::string_view migration_key = "group.consumer.migration.policy";
 
-const config_key& row(std::string_view name) {
-  const auto* found = find_key(config_scope::broker, name);
-  JD_ASSERT(found != nullptr, name);
-  return *found;
-}
+const config_key& row(std::string_view name) { return key_named(config_scope::broker, name); }
 
 // A controller apart from brokers may create topics whose size nobody gave.
 bool is_for_new_topics(const config_key& key) noexcept {
@@ -133,12 +129,14 @@ std::vector<const config_key*> keys_in_use(const metadata::image& image) {
 class reader {
  public:
   explicit reader(const config_map& brokers) { layers_.static_broker = &brokers; }
-  config_value value(std::string_view key) const { return effective_parsed(config_scope::broker, row(key), layers_); }
-  std::int32_t int32(std::string_view key) const { return static_cast<std::int32_t>(value(key).integer()); }
+  template <class T>
+  T get(std::string_view key) const {
+    return setting<T>(config_scope::broker, key, layers_);
+  }
+  std::int32_t int32(std::string_view key) const { return get<std::int32_t>(key); }
   // Nothing: the setting has its default.
   std::optional<std::int32_t> chosen(std::string_view key) const {
-    if (effective(config_scope::broker, row(key), layers_).source == config_source::default_config) return std::nullopt;
-    return int32(key);
+    return setting_if_set<std::int32_t>(config_scope::broker, key, layers_);
   }
 
  private:
@@ -147,7 +145,7 @@ class reader {
 
 consumer_settings consumer_settings_from(const reader& from) {
   consumer_settings s;
-  const auto protocols = from.value("group.coordinator.rebalance.protocols").list();
+  const auto protocols = from.get<config_list>("group.coordinator.rebalance.protocols");
   s.is_on = std::find(protocols.begin(), protocols.end(), "consumer") != protocols.end();
   s.session_timeout_ms = from.int32("group.consumer.session.timeout.ms");
   s.session_timeout_min_ms = from.int32("group.consumer.min.session.timeout.ms");
@@ -160,12 +158,12 @@ consumer_settings consumer_settings_from(const reader& from) {
   // Java classes can't run here. If the setting names no known assignor, all known ones are offered.
   const auto known = s.assignors;
   std::vector<std::string> offered;
-  const auto named = from.value("group.consumer.assignors").list();
+  const auto named = from.get<config_list>("group.consumer.assignors");
   for (const auto& name : named) {
     if (std::find(known.begin(), known.end(), name) != known.end()) offered.push_back(name);
   }
   if (!offered.empty()) s.assignors = std::move(offered);
-  const auto policy = lower(from.value(migration_key).text());
+  const auto policy = lower(from.get<std::string>(migration_key));
   s.may_upgrade = policy == "bidirectional" || policy == "upgrade";
   s.may_downgrade = policy == "bidirectional" || policy == "downgrade";
   return s;
@@ -267,13 +265,13 @@ coordinator_settings settings_from(const config_map& brokers, bool is_complete, 
   const auto authorizer = brokers.find(authorizer_key);
   s.has_acls = authorizer != brokers.end() && !authorizer->second.empty();
   s.offsets_retention_ms =
-      std::max(from.value("offsets.retention.minutes").integer() * 60'000, node.offsets_retention_min_ms);
-  s.expiry_interval_ms = from.value("offsets.retention.check.interval.ms").integer();
+      std::max(from.get<std::int64_t>("offsets.retention.minutes") * 60'000, node.offsets_retention_min_ms);
+  s.expiry_interval_ms = from.get<std::int64_t>("offsets.retention.check.interval.ms");
   s.transactions.timeout_max_ms = from.int32("transaction.max.timeout.ms");
   s.transactions.id_expiration_ms =
-      std::max(from.value("transactional.id.expiration.ms").integer(), node.id_expiration_min_ms);
+      std::max(from.get<std::int64_t>("transactional.id.expiration.ms"), node.id_expiration_min_ms);
   s.transactions.expiry_interval_ms =
-      from.value("transaction.remove.expired.transaction.cleanup.interval.ms").integer();
+      from.get<std::int64_t>("transaction.remove.expired.transaction.cleanup.interval.ms");
   s.broker_configs = &brokers;
   s.sets_broken_aside = true;
   s.memory_max_bytes = node.memory_max_bytes;

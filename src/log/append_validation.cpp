@@ -35,7 +35,7 @@ append_error as_append_error(errc code) noexcept {
 protocol::record_rules rules_for(const log_config& config, timestamp_ms now) noexcept {
   protocol::record_rules rules;
   rules.keys_required = config.cleanup_compact;
-  if (config.message_timestamp_type == timestamp_type::create_time) {
+  if (!config.message_timestamp_log_append_time) {
     rules.earliest = subtract_ms(now, config.message_timestamp_before_max_ms);
     rules.latest = add_ms(now, config.message_timestamp_after_max_ms);
   }
@@ -218,7 +218,7 @@ std::optional<valid_batches> validate_client_batch(mutable_bytes records, const 
                                                    append_scratch& scratch, append_outcome& out) {
   const auto batch = only_batch(records, out);
   if (!batch || !check_header(*batch, options, config, out)) return std::nullopt;
-  const bool append_time = config.message_timestamp_type == timestamp_type::log_append_time;
+  const bool append_time = config.message_timestamp_log_append_time;
   // Where the topic wants the records' own times, Kafka accepts a batch with LogAppendTime as if it had CreateTime.
   if (append_time && batch->timestamp_type() == timestamp_type::log_append_time) {
     return refuse(out, append_error::invalid_timestamp,

@@ -8,17 +8,19 @@
 
 namespace jackdaw {
 
-enum class topic_compression : std::uint8_t { producer, uncompressed, gzip, snappy, lz4, zstd };
+// compression.type, with the codecs' numbers in a batch. `producer` keeps what the producer chose.
+enum class compression_policy : std::int8_t { producer = -1, none = 0, gzip = 1, snappy = 2, lz4 = 3, zstd = 4 };
 
-// Fields carry the names of the topic keys. Negative limits mean none, as in Kafka.
+// Fields carry the names and defaults of the topic keys, whose rows in src/base/config/topic_keys.cpp name them.
+// Negative limits mean none, as in Kafka.
 struct topic_config {
-  bool cleanup_compact = false;
-  bool cleanup_delete = true;
-  topic_compression compression = topic_compression::producer;
+  bool cleanup_compact = false;  // cleanup.policy contains "compact"
+  bool cleanup_delete = true;    // cleanup.policy contains "delete"
+  compression_policy compression_type = compression_policy::producer;
   std::int32_t compression_gzip_level = -1;
   std::int32_t compression_lz4_level = 9;
   std::int32_t compression_zstd_level = 3;
-  std::int64_t delete_retention_ms = 86400000;
+  std::int64_t delete_retention_ms = 86400000;  // of tombstones and transaction markers
   std::int64_t file_delete_delay_ms = 60000;
   std::int64_t flush_messages = 9223372036854775807;
   std::int64_t flush_ms = 9223372036854775807;
@@ -26,12 +28,13 @@ struct topic_config {
   std::int64_t max_compaction_lag_ms = 9223372036854775807;
   std::int64_t min_compaction_lag_ms = 0;
   double min_cleanable_dirty_ratio = 0.5;
-  std::int32_t max_decompressed_message_bytes = 2147483639;
   std::int32_t max_message_bytes = 1048588;
   std::int64_t message_timestamp_after_max_ms = 3600000;
   std::int64_t message_timestamp_before_max_ms = 9223372036854775807;
-  bool message_timestamp_log_append_time = false;
+  bool message_timestamp_log_append_time = false;  // message.timestamp.type
   std::int32_t min_insync_replicas = 1;
+  // Zeros are written ahead of the end of the last segment, a few hundred KiB at a time, so that most syncs don't have
+  // to write the file's size, too.
   bool preallocate = false;
   std::int64_t retention_bytes = -1;
   std::int64_t retention_ms = 604800000;
@@ -39,8 +42,6 @@ struct topic_config {
   std::int32_t segment_index_bytes = 10485760;
   std::int64_t segment_jitter_ms = 0;
   std::int64_t segment_ms = 604800000;
-  bool unclean_leader_election_enable = false;
-  bool remote_storage_enable = false;
 
   bool operator==(const topic_config&) const = default;
 };

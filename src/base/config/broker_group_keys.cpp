@@ -4,7 +4,7 @@
 namespace jackdaw::config_rows {
 namespace {
 
-constexpr config_key broker_group_table[] = {
+constexpr key_row broker_group_table[] = {
     {"group.consumer.assignment.interval.ms", int32, "1000", at_least(0), cluster_wide, medium, honoured, few_pauses,
      "Shortest time between two assignments of a consumer group."},
     {"group.consumer.assignor.offload.enable", boolean, "true", any, cluster_wide, medium, ignored,
@@ -225,6 +225,6 @@ constexpr config_key broker_group_table[] = {
 
 }  // namespace
 
-std::span<const config_key> broker_group_keys() noexcept { return broker_group_table; }
+std::span<const key_row> broker_group_keys() noexcept { return broker_group_table; }
 
 }  // namespace jackdaw::config_rows

@@ -4,7 +4,7 @@
 namespace jackdaw::config_rows {
 namespace {
 
-constexpr config_key broker_remote_table[] = {
+constexpr key_row broker_remote_table[] = {
     {"remote.fetch.max.wait.ms", int32, "500", at_least(1), cluster_wide, medium, ignored, no_tiered,
      "Longest wait for a read from remote storage."},
     {"remote.list.offsets.request.timeout.ms", int64, "30000", at_least(1), cluster_wide, medium, ignored, no_tiered,
@@ -68,6 +68,6 @@ constexpr config_key broker_remote_table[] = {
 
 }  // namespace
 
-std::span<const config_key> broker_remote_keys() noexcept { return broker_remote_table; }
+std::span<const key_row> broker_remote_keys() noexcept { return broker_remote_table; }
 
 }  // namespace jackdaw::config_rows

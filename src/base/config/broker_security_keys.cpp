@@ -4,9 +4,9 @@
 namespace jackdaw::config_rows {
 namespace {
 
-constexpr config_key broker_security_table[] = {
-    {"allow.everyone.if.no.acl.found", boolean, "false", any, read_only, low, honoured, "",
-     "Whether everybody may use what no ACL speaks of."},
+constexpr key_row broker_security_table[] = {
+    {"allow.everyone.if.no.acl.found", &broker_config::allow_everyone_if_no_acl_found, "false", any, read_only, low,
+     honoured, "", "Whether everybody may use what no ACL speaks of."},
     {"authorizer.class.name", string, "", any, read_only, low, honoured,
      "Kafka's own classes turn ACLs on; others can't be loaded, and the server doesn't start with them",
      "Class that decides who may do what; empty: everybody may do everything."},
@@ -123,8 +123,8 @@ constexpr config_key broker_security_table[] = {
      "Where tokens are fetched."},
     {"sasl.server.callback.handler.class", class_name, null, any, read_only, medium, ignored, no_java,
      "Java class that checks the credentials of clients."},
-    {"sasl.server.max.receive.size", int32, "524288", any, read_only, medium, honoured, "",
-     "Largest message during authentication."},
+    {"sasl.server.max.receive.size", &broker_config::sasl_server_max_receive_size, "524288", any, read_only, medium,
+     honoured, "", "Largest message during authentication."},
     {"security.inter.broker.protocol", string, "PLAINTEXT", one_of("PLAINTEXT,SSL,SASL_PLAINTEXT,SASL_SSL"), read_only,
      medium, honoured, "", "Security protocol between brokers, when `inter.broker.listener.name` isn't set."},
     {"security.providers", string, null, any, read_only, low, ignored, no_java, "Java security providers."},
@@ -168,12 +168,12 @@ constexpr config_key broker_security_table[] = {
     {"ssl.truststore.password", password, null, any, per_broker, medium, honoured, "", "Password of the trust store."},
     {"ssl.truststore.type", string, "JKS", any, per_broker, medium, honoured,
      "PEM, PKCS12 and JKS are told apart by what the file holds", "Format of the trust store."},
-    {"super.users", string, "", any, read_only, low, honoured, "",
+    {"super.users", &broker_config::super_users, "", any, read_only, low, honoured, "",
      "Who may do everything, whatever the ACLs say: `User:admin;User:CN=node1`."},
 };
 
 }  // namespace
 
-std::span<const config_key> broker_security_keys() noexcept { return broker_security_table; }
+std::span<const key_row> broker_security_keys() noexcept { return broker_security_table; }
 
 }  // namespace jackdaw::config_rows

@@ -4,26 +4,16 @@
 #include <algorithm>
 #include <string_view>
 
-#include "jackdaw/base/assert.hpp"
-#include "narrow.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "text.hpp"
 
 namespace jackdaw {
 namespace {
 
-config_value share_value(config_scope scope, std::string_view name, const config_layers& layers) {
-  const config_key* key = find_key(scope, name);
-  JD_ASSERT(key != nullptr, name);
-  return effective_parsed(scope, *key, layers);
-}
-
-std::int32_t bounded(std::string_view name, const config_layers& layers) {
-  const auto bound = [&](std::string_view which) {
-    return share_value(config_scope::broker, "group.share." + std::string(which) + std::string(name), layers).integer();
-  };
-  const auto value = share_value(config_scope::group, "share." + std::string(name), layers).integer();
-  const auto least = bound("min.");
-  return narrow_int32(name, std::clamp(value, least, std::max(least, bound("max."))));
+std::int32_t bounded(const std::string& name, const config_layers& layers) {
+  const auto least = setting<std::int32_t>(config_scope::broker, "group.share.min." + name, layers);
+  const auto most = setting<std::int32_t>(config_scope::broker, "group.share.max." + name, layers);
+  return std::clamp(setting<std::int32_t>(config_scope::group, "share." + name, layers), least, std::max(least, most));
 }
 
 // The whole milliseconds of a duration PnDTnHnMn.nS, which was checked when it was set.
@@ -55,20 +45,18 @@ share_start start_of(const std::string& text) {
 }  // namespace
 
 share_config effective_share_config(const config_layers& layers) {
-  const auto of_group = [&](std::string_view name) { return share_value(config_scope::group, name, layers); };
   share_config c;
   c.heartbeat_interval_ms = bounded("heartbeat.interval.ms", layers);
   c.session_timeout_ms = bounded("session.timeout.ms", layers);
-  c.max_size =
-      narrow_int32("group.share.max.size", share_value(config_scope::broker, "group.share.max.size", layers).integer());
+  c.max_size = setting<std::int32_t>(config_scope::broker, "group.share.max.size", layers);
   c.record_lock_duration_ms = bounded("record.lock.duration.ms", layers);
   c.delivery_count_limit = bounded("delivery.count.limit", layers);
   c.partition_max_record_locks = bounded("partition.max.record.locks", layers);
-  c.renew_acknowledge_enable = of_group("share.renew.acknowledge.enable").boolean();
-  c.read_committed = of_group("share.isolation.level").text() == "read_committed";
-  c.start = start_of(of_group("share.auto.offset.reset").text());
-  c.dead_letter_topic = of_group("errors.deadletterqueue.topic.name").text();
-  c.copy_dead_letters = of_group("errors.deadletterqueue.copy.record.enable").boolean();
+  c.renew_acknowledge_enable = setting<bool>(config_scope::group, "share.renew.acknowledge.enable", layers);
+  c.read_committed = setting<std::string>(config_scope::group, "share.isolation.level", layers) == "read_committed";
+  c.start = start_of(setting<std::string>(config_scope::group, "share.auto.offset.reset", layers));
+  c.dead_letter_topic = setting<std::string>(config_scope::group, "errors.deadletterqueue.topic.name", layers);
+  c.copy_dead_letters = setting<bool>(config_scope::group, "errors.deadletterqueue.copy.record.enable", layers);
   return c;
 }
 

@@ -13,7 +13,7 @@ namespace {
 
 using table = std::vector<const config_key*>;
 
-table merged(std::initializer_list<std::span<const config_key>> parts) {
+table merged(std::initializer_list<std::span<const key_row>> parts) {
   table out;
   for (const auto part : parts) {
     for (const config_key& key : part) out.push_back(&key);

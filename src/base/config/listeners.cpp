@@ -6,6 +6,7 @@
 
 #include "jackdaw/base/advertised_controller.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/node_listeners.hpp"
 #include "loader.hpp"
 #include "text.hpp"
@@ -37,8 +38,7 @@ bool has_login(const broker_config& config, std::string_view listener) {
 
 config_value value_of_listener(const broker_config& config, std::string_view listener, std::string_view key,
                                std::string_view mechanism) {
-  const config_key* row = find_key(config_scope::broker, key);
-  JD_ASSERT(row != nullptr, key);
+  const config_key& row = key_named(config_scope::broker, key);
   const std::string prefix = listener_prefix(listener);
   std::vector<std::string> names{prefix + std::string(key), std::string(key)};
   if (!mechanism.empty()) names.insert(names.begin(), prefix + config_text::to_lower(mechanism) + '.' + names.back());
@@ -47,11 +47,11 @@ config_value value_of_listener(const broker_config& config, std::string_view lis
   for (const auto& name : names) {
     const auto set = config.settings.find(name);
     if (set == config.settings.end()) continue;
-    auto value = parse(*row, set->second);
+    auto value = parse(row, set->second);
     JD_ASSERT(value.has_value(), name);  // the loader checked it
     return std::move(*value);
   }
-  return default_value(*row);
+  return default_value(row);
 }
 
 namespace config_loader {

@@ -1,8 +1,10 @@
-// Defaults, file, variables and overrides become one checked broker_config.
+// Defaults, file, variables and overrides become one checked broker_config. Most of its fields are named by their rows
+// (fields.hpp); here are the values that need more than a copy, and the rules between settings.
 #include "loader.hpp"
 
 #include <algorithm>
 
+#include "fields.hpp"
 #include "image.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "sources.hpp"
@@ -19,14 +21,12 @@ void read_identity(settings& from, broker_config& to) {
   if (from.has("broker.id") && from.integer("broker.id") >= 0 && from.integer("broker.id") != from.integer("node.id"))
     from.problem("broker.id", "differs from node.id=" + std::to_string(from.integer("node.id")) +
                                   "; broker.id is its old name, so set only node.id");
-  to.node_id = broker_id(from.int32("node.id"));
+  to.node_id = broker_id(static_cast<std::int32_t>(from.integer("node.id")));
   from.fill_in("node.id", std::to_string(to.node_id.value()));
   from.fill_in("broker.id", std::to_string(to.node_id.value()));
-  to.cluster_id = from.text("jackdaw.cluster.id");
   const config_list roles = from.list("process.roles");
   to.is_broker = std::find(roles.begin(), roles.end(), "broker") != roles.end();
   to.is_controller = std::find(roles.begin(), roles.end(), "controller") != roles.end();
-  to.rack = from.text("broker.rack");
 }
 
 endpoint_config endpoint_of(std::string_view text) {
@@ -64,30 +64,10 @@ void read_quorum(settings& from, broker_config& to) {
                      std::to_string(to.node_id.value()) + "), and name only the nodes that vote");
   for (const std::string& text : from.list("controller.quorum.bootstrap.servers"))
     to.controller_quorum_bootstrap_servers.push_back(endpoint_of(text));
-  if (from.has("controller.quorum.fetch.timeout.ms"))
-    to.controller_quorum_fetch_timeout_ms = from.int32("controller.quorum.fetch.timeout.ms");
-  if (from.has("controller.quorum.election.timeout.ms"))
-    to.controller_quorum_election_timeout_ms = from.int32("controller.quorum.election.timeout.ms");
 }
 
 void read_connections(settings& from, broker_config& to) {
-  to.socket_send_buffer_bytes = from.int32("socket.send.buffer.bytes");
-  to.socket_receive_buffer_bytes = from.int32("socket.receive.buffer.bytes");
-  to.socket_request_max_bytes = from.int32("socket.request.max.bytes");
-  to.socket_listen_backlog_size = from.int32("socket.listen.backlog.size");
-  to.connections_max_idle_ms = from.integer("connections.max.idle.ms");
-  to.sasl_server_max_receive_size = std::max(from.int32("sasl.server.max.receive.size"), 1);
-  to.failed_authentication_delay_ms = from.int32("connection.failed.authentication.delay.ms");
-  to.fetch_max_bytes = from.int32("fetch.max.bytes");
-  to.max_incremental_fetch_session_cache_slots = from.int32("max.incremental.fetch.session.cache.slots");
-  to.max_request_partition_size_limit = from.int32("max.request.partition.size.limit");
-  to.quota_window_num = from.int32("quota.window.num");
-  to.quota_window_size_seconds = from.int32("quota.window.size.seconds");
-  to.controller_quota_window_num = from.int32("controller.quota.window.num");
-  to.controller_quota_window_size_seconds = from.int32("controller.quota.window.size.seconds");
-  if (!from.get("num.replica.alter.log.dirs.threads").is_null())
-    to.num_replica_alter_log_dirs_threads = from.int32("num.replica.alter.log.dirs.threads");
-  to.telemetry_max_bytes = from.int32("telemetry.max.bytes");
+  to.sasl_server_max_receive_size = std::max(to.sasl_server_max_receive_size, 1);
   const std::string overrides = from.text("max.connections.per.ip.overrides");
   if (auto parsed = parse_connection_overrides(overrides); !parsed)
     from.problem("max.connections.per.ip.overrides", parsed.error().detail);
@@ -104,28 +84,16 @@ void read_authorization(settings& from, broker_config& to) {
                  "Java classes can't be loaded, and without it everybody might do everything; allowed is " +
                      std::string(known[0]) + ", or nothing");
   }
-  to.super_users = from.text("super.users");
   for (std::string_view left = to.super_users; !left.empty();) {
     const auto user = config_text::trim(left.substr(0, left.find(';')));
     if (!user.empty() && user.find(':') == std::string_view::npos)
       from.problem("super.users", "allowed are names like User:admin, with ; between them");
     left.remove_prefix(std::min(left.find(';'), left.size() - 1) + 1);
   }
-  to.allow_everyone_if_no_acl_found = from.boolean("allow.everyone.if.no.acl.found");
 }
 
 void read_replication(settings& from, broker_config& to) {
-  to.replica_lag_time_max_ms = from.integer("replica.lag.time.max.ms");
-  to.replica_fetch_wait_max_ms = from.int32("replica.fetch.wait.max.ms");
-  to.replica_fetch_min_bytes = from.int32("replica.fetch.min.bytes");
-  to.replica_fetch_max_bytes = from.int32("replica.fetch.max.bytes");
-  to.replica_fetch_response_max_bytes = from.int32("replica.fetch.response.max.bytes");
-  to.replica_fetch_backoff_ms = from.int32("replica.fetch.backoff.ms");
-  to.replica_socket_timeout_ms = from.int32("replica.socket.timeout.ms");
   to.replicas_serve_clients = from.text("replica.selector.class").ends_with(".RackAwareReplicaSelector");
-  to.replication_quota_window_num = from.int32("replication.quota.window.num");
-  to.replication_quota_window_size_seconds = from.int32("replication.quota.window.size.seconds");
-  to.replica_high_watermark_checkpoint_interval_ms = from.integer("replica.high.watermark.checkpoint.interval.ms");
   if (to.replica_fetch_wait_max_ms > to.replica_socket_timeout_ms)
     from.problem("replica.socket.timeout.ms",
                  "allowed is at least replica.fetch.wait.max.ms, or every idle fetch would time out");
@@ -137,26 +105,9 @@ void read_replication(settings& from, broker_config& to) {
 void read_topics_and_logs(settings& from, broker_config& to) {
   to.log_dirs = from.has("log.dirs") ? from.list("log.dirs") : from.list("log.dir");
   JD_ASSERT(!to.log_dirs.empty(), from.origin("log.dirs"));
-  to.metadata_log_dir = from.text("metadata.log.dir");
   if (to.metadata_log_dir.empty()) to.metadata_log_dir = to.log_dirs.front();
-  to.auto_create_topics_enable = from.boolean("auto.create.topics.enable");
-  to.auto_leader_rebalance_enable = from.boolean("auto.leader.rebalance.enable");
-  to.leader_imbalance_check_interval_seconds = from.integer("leader.imbalance.check.interval.seconds");
-  to.delete_topic_enable = from.boolean("delete.topic.enable");
-  to.num_partitions = from.int32("num.partitions");
   to.default_replication_factor = static_cast<std::int16_t>(from.integer("default.replication.factor"));
-  to.log_cleaner_enable = from.boolean("log.cleaner.enable");
-  to.log_retention_check_interval_ms = from.integer("log.retention.check.interval.ms");
-  to.log_flush_scheduler_interval_ms = from.integer("log.flush.scheduler.interval.ms");
-  to.log_flush_offset_checkpoint_interval_ms = from.int32("log.flush.offset.checkpoint.interval.ms");
-  to.log_flush_start_offset_checkpoint_interval_ms = from.int32("log.flush.start.offset.checkpoint.interval.ms");
-  to.log_initial_task_delay_ms = from.integer("log.initial.task.delay.ms");
-  to.broker_session_timeout_ms = std::max<std::int32_t>(from.integer("broker.session.timeout.ms"), 100);
-  to.controlled_shutdown_enable = from.boolean("controlled.shutdown.enable");
-  to.producer_id_expiration_check_interval_ms = from.int32("producer.id.expiration.check.interval.ms");
-  to.metadata_log_max_record_bytes_between_snapshots = from.integer("metadata.log.max.record.bytes.between.snapshots");
-  to.metadata_log_max_snapshot_interval_ms = from.integer("metadata.log.max.snapshot.interval.ms");
-  to.metadata_log_segment_bytes = from.int32("metadata.log.segment.bytes");
+  to.broker_session_timeout_ms = std::max(to.broker_session_timeout_ms, 100);
 
   for (const std::string_view key : {"log.retention.ms", "log.retention.minutes", "log.retention.hours"}) {
     if (from.has(key) && from.integer(key) == 0) from.problem(key, "allowed is -1 for unlimited, or at least 1");
@@ -168,23 +119,9 @@ void read_topics_and_logs(settings& from, broker_config& to) {
     from.problem("default.replication.factor", "allowed is at least 1");
 }
 
-void read_own(settings& from, broker_config& to) {
-  to.shards = from.int32("jackdaw.shards");
-  to.disk_threads = from.int32("jackdaw.disk.threads");
+void read_http(settings& from, broker_config& to) {
   to.http_listeners = read_http_listeners(from, "jackdaw.http.listeners", "HTTP");
   to.registry_listeners = read_http_listeners(from, "jackdaw.schema.registry.listeners", "REGISTRY");
-  to.http_allows_anonymous = from.boolean("jackdaw.http.allow.anonymous");
-  to.metrics_group_partitions_max = from.int32("jackdaw.metrics.group.partitions.max");
-  to.metrics_excludes = from.list("jackdaw.metrics.excludes");
-  to.memory_fetch_sessions_bytes = from.integer("jackdaw.memory.fetch.sessions.bytes");
-  to.orphans_retention_ms = from.integer("jackdaw.orphans.retention.ms");
-  to.memory_groups_bytes = from.integer("jackdaw.memory.groups.bytes");
-  to.memory_shard_bytes = from.integer("jackdaw.memory.shard.bytes");
-  to.memory_connection_bytes = from.integer("jackdaw.memory.connection.bytes");
-  to.connection_requests_max = from.int32("jackdaw.connection.requests.max");
-  to.controllers_tls = from.text("jackdaw.controllers.tls");
-  to.log_level = from.text("jackdaw.log.level");
-  to.log_format = from.text("jackdaw.log.format");
 }
 
 // Kafka's containers set no listeners when only the advertised ones are known: they listen on those ports, on all
@@ -253,12 +190,16 @@ result<loaded_config> load_broker_config(const config_input& input) {
     add_image_security(s, out.config, given->environment, input.read_file);
     default_image_directory(s, given->environment, input.read_file);
   }
+  // From here on no key is added.
+  out.config.settings = s.plain();
+  const config_layers layers{.static_broker = &out.config.settings};
+  fill_fields(out.config, config_scope::broker, layers);
   read_quorum(s, out.config);
   read_connections(s, out.config);
   read_authorization(s, out.config);
   read_replication(s, out.config);
   read_topics_and_logs(s, out.config);
-  read_own(s, out.config);
+  read_http(s, out.config);
   warn_of_unread_keys(s, out.config);
   if (!given->mounted_file.empty()) check_data_of_image(s, input, out.config, given->mounted_file);
   if (given->is_in_container) warn_of_data_outside_volumes(s, out.config, input.read_file);
@@ -266,8 +207,7 @@ result<loaded_config> load_broker_config(const config_input& input) {
   std::vector<std::string> problems = s.problems();
   problems.insert(problems.end(), given->problems.begin(), given->problems.end());
   if (!problems.empty()) return fail(errc::invalid_argument, config_text::join(problems, "\n"));
-  out.config.settings = s.plain();
-  out.config.dynamic = effective_dynamic_config({.static_broker = &out.config.settings});
+  out.config.dynamic = effective_dynamic_config(layers);
   out.warnings = std::move(s.warnings());
   return out;
 }

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "jackdaw/base/config_broker.hpp"
-#include "narrow.hpp"
 
 namespace jackdaw::config_loader {
 
@@ -30,8 +29,6 @@ class settings {
   // The value, parsed: what was set, or the default.
   config_value get(std::string_view key) const;
   std::int64_t integer(std::string_view key) const { return get(key).integer(); }
-  std::int32_t int32(std::string_view key) const { return narrow_int32(key, integer(key)); }
-  bool boolean(std::string_view key) const { return get(key).boolean(); }
   // Empty for null.
   std::string text(std::string_view key) const;
   config_list list(std::string_view key) const;

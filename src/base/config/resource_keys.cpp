@@ -4,7 +4,7 @@
 namespace jackdaw::config_rows {
 namespace {
 
-constexpr config_key group_table[] = {
+constexpr key_row group_table[] = {
     {"consumer.assignment.interval.ms", int32, "1000", at_least(0), cluster_wide, medium, honoured,
      "see group.consumer.assignment.interval.ms", "Shortest time between two assignments.",
      "group.consumer.assignment.interval.ms"},
@@ -66,7 +66,7 @@ constexpr config_key group_table[] = {
      "How often members report the offsets of their tasks.", "group.streams.task.offset.interval.ms", internal},
 };
 
-constexpr config_key client_metrics_table[] = {
+constexpr key_row client_metrics_table[] = {
     {"interval.ms", int32, "300000", any, cluster_wide, medium, honoured, "", "How often clients push metrics."},
     {"match", list, "", items, cluster_wide, medium, honoured, "",
      "Which clients push metrics, as NAME=PATTERN pairs."},
@@ -74,7 +74,7 @@ constexpr config_key client_metrics_table[] = {
      "Which metrics clients push, by the beginning of their names; `*` is all."},
 };
 
-constexpr config_key client_quota_table[] = {
+constexpr key_row client_quota_table[] = {
     {"consumer_byte_rate", int64, "9223372036854775807", any, cluster_wide, medium, honoured, "",
      "Bytes per second that a client may read from one broker."},
     {"controller_mutation_rate", float64, "2147483647.0", any, cluster_wide, medium, honoured, "",
@@ -86,16 +86,16 @@ constexpr config_key client_quota_table[] = {
      "Share of the broker's time that a client may take."},
 };
 
-constexpr config_key ip_quota_table[] = {
+constexpr key_row ip_quota_table[] = {
     {"connection_creation_rate", int32, "2147483647", at_least(0), cluster_wide, medium, honoured, "",
      "Connections per second that an address may open."},
 };
 
 }  // namespace
 
-std::span<const config_key> group_keys() noexcept { return group_table; }
-std::span<const config_key> client_metrics_keys() noexcept { return client_metrics_table; }
-std::span<const config_key> client_quota_keys() noexcept { return client_quota_table; }
-std::span<const config_key> ip_quota_keys() noexcept { return ip_quota_table; }
+std::span<const key_row> group_keys() noexcept { return group_table; }
+std::span<const key_row> client_metrics_keys() noexcept { return client_metrics_table; }
+std::span<const key_row> client_quota_keys() noexcept { return client_quota_table; }
+std::span<const key_row> ip_quota_keys() noexcept { return ip_quota_table; }
 
 }  // namespace jackdaw::config_rows

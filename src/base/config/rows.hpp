@@ -1,13 +1,14 @@
 // Constants and helpers for the tables of keys.
 //
-// A row: name, type, default, check, how it changes, importance, effect, note, help [, synonyms [, internal]].
+// A row: name, type or field (fields.hpp), default, check, how it changes, importance, effect, note, help
+// [, synonyms [, internal]].
 // Values are Kafka's unless the note says otherwise. Sorted by name. After a change run the test with
 // JACKDAW_WRITE_DOCS=1 to write docs/configuration.md anew.
 #pragma once
 
 #include <span>
 
-#include "jackdaw/base/config.hpp"
+#include "fields.hpp"
 
 namespace jackdaw::config_rows {
 
@@ -85,17 +86,17 @@ inline constexpr std::string_view made_on_fewer =
 inline constexpr std::string_view no_transactions_topic = "transactions live in the metadata quorum, not in a topic";
 
 // The tables, each sorted by name.
-std::span<const config_key> broker_log_keys() noexcept;
-std::span<const config_key> broker_network_keys() noexcept;
-std::span<const config_key> broker_cluster_keys() noexcept;
-std::span<const config_key> broker_group_keys() noexcept;
-std::span<const config_key> broker_remote_keys() noexcept;
-std::span<const config_key> broker_security_keys() noexcept;
-std::span<const config_key> broker_own_keys() noexcept;
-std::span<const config_key> topic_keys() noexcept;
-std::span<const config_key> group_keys() noexcept;
-std::span<const config_key> client_metrics_keys() noexcept;
-std::span<const config_key> client_quota_keys() noexcept;
-std::span<const config_key> ip_quota_keys() noexcept;
+std::span<const key_row> broker_log_keys() noexcept;
+std::span<const key_row> broker_network_keys() noexcept;
+std::span<const key_row> broker_cluster_keys() noexcept;
+std::span<const key_row> broker_group_keys() noexcept;
+std::span<const key_row> broker_remote_keys() noexcept;
+std::span<const key_row> broker_security_keys() noexcept;
+std::span<const key_row> broker_own_keys() noexcept;
+std::span<const key_row> topic_keys() noexcept;
+std::span<const key_row> group_keys() noexcept;
+std::span<const key_row> client_metrics_keys() noexcept;
+std::span<const key_row> client_quota_keys() noexcept;
+std::span<const key_row> ip_quota_keys() noexcept;
 
 }  // namespace jackdaw::config_rows

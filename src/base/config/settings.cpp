@@ -1,6 +1,7 @@
 // The settings that were read: each key's value and origin, and the problems found on the way.
 #include "foreign.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "loader.hpp"
 #include "text.hpp"
 
@@ -98,11 +99,10 @@ void settings::fill_in(std::string_view key, std::string value) {
 }
 
 config_value settings::get(std::string_view key) const {
-  const config_key* row = find_key(config_scope::broker, key);
-  JD_ASSERT(row != nullptr, key);
+  const config_key& row = key_named(config_scope::broker, key);
   const auto at = values_.find(key);
-  if (at == values_.end()) return default_value(*row);
-  auto value = parse(*row, at->second.value);
+  if (at == values_.end()) return default_value(row);
+  auto value = parse(row, at->second.value);
   JD_ASSERT(value.has_value(), key);
   return std::move(*value);
 }

@@ -4,7 +4,6 @@
 #include <chrono>
 #include <utility>
 
-#include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/controller/partitions.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
@@ -116,10 +115,7 @@ void replica_reports::ask_again_after(duration pause) {
 }
 
 void replica_reports::limit() {
-  const auto* key = find_key(config_scope::broker, "log.dir.failure.timeout.ms");
-  JD_ASSERT(key != nullptr, shard_.id().value());
-  const auto limit_ms =
-      effective_parsed(config_scope::broker, *key, layers_for_broker(*shard_.image, shard_.config())).integer();
+  const auto limit_ms = setting<std::int64_t>(*shard_.image, shard_.config(), "log.dir.failure.timeout.ms");
   shard_.timers.schedule(shard_.now.steady + duration_of_ms(limit_ms), [this] {
     protocol::assign_replicas_to_dirs_request unheard;
     if (!gather(unheard)) return;

@@ -31,13 +31,11 @@ bool is_unused_queue_key(const config_key& key, const config_layers& layers) {
 }
 
 bool may_create_queues(const shard_state& shard) {
-  const auto* row = find_key(config_scope::broker, "errors.deadletterqueue.auto.create.topics.enable");
-  return effective_parsed(config_scope::broker, *row, layers_for_broker(*shard.image, shard.config())).boolean();
+  return setting<bool>(*shard.image, shard.config(), "errors.deadletterqueue.auto.create.topics.enable");
 }
 
 bool takes_dead_letters(const shard_state& shard, const std::string& topic) {
-  const auto* row = find_key(config_scope::topic, "errors.deadletterqueue.group.enable");
-  return effective_parsed(config_scope::topic, *row, layers_for_topic(*shard.image, shard.config(), topic)).boolean();
+  return setting<bool>(*shard.image, shard.config(), topic, "errors.deadletterqueue.group.enable");
 }
 
 bool may_set(const request& r, std::string_view topic, std::string_view key, std::string_view value) {

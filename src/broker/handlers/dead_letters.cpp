@@ -31,8 +31,7 @@ constexpr std::size_t batch_bytes_max = 512 << 10;
 constexpr std::int64_t batch_records_max = 1000;
 
 std::string prefix_of_queues(const shard_state& shard) {
-  const auto* row = find_key(config_scope::broker, "errors.deadletterqueue.topic.name.prefix");
-  return effective_parsed(config_scope::broker, *row, layers_for_broker(*shard.image, shard.config())).text();
+  return setting<std::string>(*shard.image, shard.config(), "errors.deadletterqueue.topic.name.prefix");
 }
 
 std::optional<std::vector<std::byte>> to_copy(const std::optional<bytes_view>& bytes) {

@@ -6,6 +6,7 @@
 
 #include "decisions.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/tokens.hpp"
 #include "jackdaw/protocol/messages/create_delegation_token.hpp"
 #include "jackdaw/protocol/messages/describe_delegation_token.hpp"
@@ -24,15 +25,9 @@ using token_creation = change<protocol::create_delegation_token_request, control
 using token_renewal = change<protocol::renew_delegation_token_request, controller::changed_token>;
 using token_expiry = change<protocol::expire_delegation_token_request, controller::changed_token>;
 
-std::int64_t token_setting(const broker_config& config, std::string_view key) {
-  const auto* row = find_key(config_scope::broker, key);
-  JD_ASSERT(row != nullptr, key);
-  return effective_parsed(config_scope::broker, *row, {.static_broker = &config.settings}).integer();
-}
-
 token_times times_of(const broker_config& config) {
-  return {token_setting(config, "delegation.token.max.lifetime.ms"),
-          token_setting(config, "delegation.token.expiry.time.ms")};
+  return {setting<std::int64_t>(config, "delegation.token.max.lifetime.ms"),
+          setting<std::int64_t>(config, "delegation.token.expiry.time.ms")};
 }
 
 std::string hmac_of_token(const shard_state& shard, std::string_view id) {

@@ -78,9 +78,7 @@ state_topic_settings settings_of(std::string_view name) {
 }
 
 std::int64_t number_of_broker(const shard_state& shard, const std::string& key) {
-  const auto* row = find_key(config_scope::broker, key);
-  JD_ASSERT(row != nullptr, key);
-  return effective_parsed(config_scope::broker, *row, layers_for_broker(*shard.image, shard.config())).integer();
+  return setting<std::int64_t>(*shard.image, shard.config(), key);
 }
 
 // Creates one topic after the other: for very many new logs the whole file system is synced, which may take long.

@@ -5,6 +5,7 @@
 
 #include "entry/own_requests.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/protocol/messages/read_share_group_state.hpp"
 #include "jackdaw/protocol/messages/write_share_group_state.hpp"
@@ -26,11 +27,7 @@ std::int16_t share_level(const metadata::image& image) noexcept {
 }
 
 std::size_t sessions_max(const shard_state& shard) {
-  config_layers layers;
-  layers.static_broker = &shard.config().settings;
-  const auto* key = find_key(config_scope::broker, "group.share.max.share.sessions");
-  JD_ASSERT(key != nullptr);
-  const auto all = effective_parsed(config_scope::broker, *key, layers).integer();
+  const auto all = setting<std::int64_t>(shard.config(), "group.share.max.share.sessions");
   return std::max<std::size_t>(1, static_cast<std::size_t>(all) / shard.shard_count());
 }
 

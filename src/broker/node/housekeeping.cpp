@@ -11,6 +11,7 @@
 #include "handlers/delegation_tokens.hpp"
 #include "handlers/fetch_operation.hpp"
 #include "handlers/replica_logs.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/time.hpp"
 #include "quorum/active_coordinator.hpp"
 #include "quorum/cluster_member.hpp"
@@ -119,10 +120,7 @@ void start_housekeeping(shard_state& s) {
   if (c.log_cleaner_enable) repeat(s, cleaners_counted_every, cleaners_counted_every, begin_cleaner_turns);
   if (const auto period = duration_of_ms(c.replica_high_watermark_checkpoint_interval_ms); period > duration{})
     repeat(s, period + told_within, period, write_high_watermarks);
-  const auto tokens_looked_at = c.settings.find("delegation.token.expiry.check.interval.ms");
-  constexpr std::int64_t hour_ms = 3'600'000;
-  after_each(tokens_looked_at != c.settings.end() ? std::stoll(tokens_looked_at->second) : hour_ms,
-             remove_expired_tokens);
+  after_each(setting<std::int64_t>(c, "delegation.token.expiry.check.interval.ms"), remove_expired_tokens);
   every(c.log_flush_start_offset_checkpoint_interval_ms, write_log_starts);
 }
 

@@ -54,7 +54,7 @@ bool schema_checks::lets_pass(const protocol::batch_view& batch, const std::opti
 std::shared_ptr<schema_check> schema_checks::begin(const hosted_partition& p, mutable_bytes records,
                                                    const log::append_options& options) {
   // An earlier validation has stamped the batch with LogAppendTime, which the next one would refuse.
-  if (p.log->config().message_timestamp_type == log::timestamp_type::log_append_time) {
+  if (p.log->config().message_timestamp_log_append_time) {
     protocol::mutable_batch batch(records);
     batch.set_timestamp(protocol::timestamp_type::create_time, batch.max_timestamp());
   }

@@ -16,9 +16,8 @@ const topic_configs::made& topic_configs::of(const metadata::topic& topic) {
   auto validation = effective_record_validation(layers);
   if (validation.is_on() && !controller::is_internal_topic(topic.name()))
     m.validation = std::make_shared<const record_validation_config>(std::move(validation));
-  auto of_log = to_log_config(settings, shard_.dynamic);
-  of_log.validates_schemas = m.validation != nullptr;
-  m.log = std::make_shared<const log::log_config>(of_log);
+  m.log = std::make_shared<const log::log_config>(
+      log::log_config{settings, shard_.dynamic.producer_id_expiration_ms, m.validation != nullptr});
   m.leader.min_insync_replicas = settings.min_insync_replicas;
   m.leader.replica_lag_max = duration_of_ms(std::max<std::int64_t>(shard_.config().replica_lag_time_max_ms, 0));
   const auto& own = shard_.image->configs(metadata::config_resource::topic, topic.name());

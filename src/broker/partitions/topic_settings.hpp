@@ -1,12 +1,9 @@
-// A topic's effective settings out of the image and this broker's configuration.
+// The effective settings of topics and of this broker, out of the image and the node's configuration.
 #pragma once
 
-#include <memory>
+#include <string_view>
 
-#include "jackdaw/base/config.hpp"
-#include "jackdaw/base/config_broker.hpp"
-#include "jackdaw/base/config_topic.hpp"
-#include "jackdaw/log/log_config.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/metadata/image.hpp"
 
 namespace jackdaw::broker {
@@ -15,6 +12,18 @@ namespace jackdaw::broker {
 config_layers layers_for_topic(const metadata::image& image, const broker_config& config, std::string_view topic);
 config_layers layers_for_broker(const metadata::image& image, const broker_config& config);
 
-log::log_config to_log_config(const topic_config& settings, const dynamic_config& broker);
+using jackdaw::setting;
+
+// A broker setting as it is now on this broker.
+template <class T>
+T setting(const metadata::image& image, const broker_config& config, std::string_view name) {
+  return setting<T>(config_scope::broker, name, layers_for_broker(image, config));
+}
+
+// A setting of `topic` as it is now on this broker.
+template <class T>
+T setting(const metadata::image& image, const broker_config& config, std::string_view topic, std::string_view name) {
+  return setting<T>(config_scope::topic, name, layers_for_topic(image, config, topic));
+}
 
 }  // namespace jackdaw::broker

@@ -3,6 +3,7 @@
 
 #include "jackdaw/base/config.hpp"
 #include "jackdaw/base/config_broker.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/config_topic.hpp"
 
 namespace jackdaw {
@@ -173,6 +174,32 @@ TEST(config_layers, client_metrics_list_only_what_is_set) {
   EXPECT_EQ(synonyms(describe_metrics("match")), rows{});
 }
 
+TEST(setting, takes_the_strongest_layer) {
+  maps m;
+  const auto segment_ms = [&m] { return setting<std::int64_t>(config_scope::topic, "segment.ms", m.layers()); };
+  EXPECT_EQ(segment_ms(), 604800000);
+  m.file["log.roll.hours"] = "1";
+  EXPECT_EQ(segment_ms(), 3600000);
+  m.all["log.roll.ms"] = "3";
+  EXPECT_EQ(segment_ms(), 3);
+  m.broker["log.roll.ms"] = "2";
+  EXPECT_EQ(segment_ms(), 2);
+  m.resource["segment.ms"] = "1";
+  EXPECT_EQ(segment_ms(), 1);
+}
+
+TEST(setting, tells_a_value_that_is_set_from_the_same_default) {
+  maps m;
+  EXPECT_EQ(setting_if_set<std::int32_t>(config_scope::broker, "num.partitions", m.layers()), std::nullopt);
+  m.file["num.partitions"] = "1";
+  EXPECT_EQ(setting_if_set<std::int32_t>(config_scope::broker, "num.partitions", m.layers()), 1);
+}
+
+TEST(setting, of_null_is_empty) {
+  EXPECT_EQ(setting<std::string>(broker_config{}, "broker.rack"), "");
+  EXPECT_EQ(setting<config_list>(broker_config{}, "log.dirs"), config_list{});
+}
+
 TEST(topic_config, of_nothing_is_the_default) { EXPECT_EQ(effective_topic_config({}), topic_config{}); }
 
 TEST(topic_config, is_typed) {
@@ -184,7 +211,7 @@ TEST(topic_config, is_typed) {
   const topic_config c = effective_topic_config(m.layers());
   EXPECT_TRUE(c.cleanup_compact);
   EXPECT_FALSE(c.cleanup_delete);
-  EXPECT_EQ(c.compression, topic_compression::zstd);
+  EXPECT_EQ(c.compression_type, compression_policy::zstd);
   EXPECT_TRUE(c.message_timestamp_log_append_time);
   EXPECT_EQ(c.retention_bytes, 5);
   EXPECT_TRUE(c.preallocate);

@@ -107,7 +107,7 @@ TEST_F(append_test, refuses_timestamps_out_of_range) {
 }
 
 TEST_F(append_test, log_append_time_replaces_the_records_own) {
-  config.message_timestamp_type = timestamp_type::log_append_time;
+  config.message_timestamp_log_append_time = true;
   config.message_timestamp_before_max_ms = 10;
   reconfigure();
   const auto out = append(make_batch(2, "v", 1));
@@ -119,7 +119,7 @@ TEST_F(append_test, log_append_time_replaces_the_records_own) {
 TEST_F(append_test, a_batch_becomes_again_what_the_client_sent) {
   for (const auto codec : {protocol::codec::none, protocol::codec::zstd}) {
     for (const auto type : {timestamp_type::create_time, timestamp_type::log_append_time}) {
-      config.message_timestamp_type = type;
+      config.message_timestamp_log_append_time = type == timestamp_type::log_append_time;
       reconfigure();
       protocol::batch_options options;
       options.compression.type = codec;
@@ -143,7 +143,7 @@ TEST_F(append_test, a_client_may_not_claim_log_append_time) {
   options.append_time = {5};
   EXPECT_TRUE(append(make_batch(1, "v", 1000, options)).ok());
   EXPECT_EQ(protocol::batch_view(bytes_of(read(0))).timestamp_type(), timestamp_type::create_time);
-  config.message_timestamp_type = timestamp_type::log_append_time;
+  config.message_timestamp_log_append_time = true;
   reconfigure();
   EXPECT_EQ(append(make_batch(1, "v", 1000, options)).error, append_error::invalid_timestamp);
 }

@@ -4,20 +4,13 @@
 #include <optional>
 #include <set>
 
-#include "jackdaw/base/assert.hpp"
-#include "jackdaw/base/config.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/crc32c.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
 constexpr std::string_view everything = "*";
-
-config_value value_of(std::string_view key, const config_layers& layers) {
-  const config_key* row = find_key(config_scope::client_metrics, key);
-  JD_ASSERT(row != nullptr, key);
-  return effective_parsed(config_scope::client_metrics, *row, layers);
-}
 
 }  // namespace
 
@@ -30,14 +23,15 @@ std::int32_t subscription_id(const wanted_metrics& wanted, const uuid& client_in
 }
 
 telemetry_subscriptions::telemetry_subscriptions(const metadata::image& image) {
+  constexpr auto scope = config_scope::client_metrics;
   for (const auto& [key, values] : image.all_configs()) {
     if (key.type != metadata::config_resource::client_metrics) continue;
     config_layers layers;
     layers.resource = &*values;
-    auto match = controller::client_match::parse(value_of("match", layers).list());
+    auto match = controller::client_match::parse(setting<config_list>(scope, "match", layers));
     if (!match) continue;  // it was checked when it was set
-    subscription s{std::move(*match), value_of("metrics", layers).list(),
-                   static_cast<std::int32_t>(value_of("interval.ms", layers).integer())};
+    subscription s{std::move(*match), setting<config_list>(scope, "metrics", layers),
+                   setting<std::int32_t>(scope, "interval.ms", layers)};
     std::erase(s.metrics, std::string());
     all_.push_back(std::move(s));
   }
