@@ -15,6 +15,7 @@
 #include "clients/fetch_session.hpp"
 #include "clients/telemetry/client_telemetry.hpp"
 #include "context/shard_context.hpp"
+#include "context/waits.hpp"
 #include "denials.hpp"
 #include "held_requests.hpp"
 #include "isr_changes.hpp"
@@ -100,8 +101,8 @@ class shard_state final : public shard_context, private partition_events {
   std::unique_ptr<share_groups> shares;
   std::unique_ptr<internal_topics> internal;
   held_requests held;  // until this node is ready for the first time
-  // Topics that clients named before they existed, and what is to be done once the controller has answered.
-  std::map<std::string, std::vector<unique_function<void()>>> topics_in_creation;
+  // Topics that clients named before they existed, and the tasks that wait for the controller's answer.
+  std::map<std::string, wait_list> topics_in_creation;
   std::map<std::string, std::string> refused_topics;  // of streams applications; why the controller didn't create them
   // Requests that other nodes answer, and those that wait for an active controller.
   std::unique_ptr<broker::forwarding> forwarding;

@@ -1,8 +1,8 @@
 #include "activity.hpp"
 
 #include "api_table.hpp"
+#include "entry/shard_calls.hpp"
 #include "handlers.hpp"
-#include "jackdaw/base/assert.hpp"
 #include "quorum/active_coordinator.hpp"
 
 namespace jackdaw::broker {
@@ -23,30 +23,14 @@ activity_report report_of(const shard_state& s) {
   return r;
 }
 
-struct activity_round {
-  std::uint32_t left;
-  activity_report sum;
-  unique_function<void(const activity_report&)> done;
-};
-
 }  // namespace
 
-void gather_activity(shard_state& shard, unique_function<void(const activity_report&)> done) {
-  const auto count = shard.shard_count();
-  const std::shared_ptr<activity_round> all(new activity_round{count, {}, std::move(done)});
-  if (const auto& certificates = shard.server().certificates) all->sum.certificates = certificates();
-  for (std::uint32_t i = 0; i < count; ++i) {
-    shard.env.post(shard_id{i}, [all, to = shard.id()](broker::shard& s) {
-      auto& there = s.state();
-      there.env.post(to, [all, part = report_of(there)](broker::shard&) mutable {
-        JD_ASSERT(all->left > 0);
-        all->sum.add(std::move(part));
-        if (--all->left != 0) return;
-        auto answer = std::move(all->done);  // destroyed on the home shard's thread
-        answer(all->sum);
-      });
-    });
-  }
+task<activity_report> gather_activity(shard_state& shard) {
+  activity_report sum;
+  if (const auto& certificates = shard.server().certificates) sum.certificates = certificates();
+  auto parts = co_await gather_from_shards(shard, [](shard_state& there) { return report_of(there); });
+  for (auto& part : parts) sum.add(std::move(part));
+  co_return sum;
 }
 
 protocol::broker_activity to_message(const activity_report& report) {

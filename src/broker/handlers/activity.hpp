@@ -8,8 +8,8 @@
 
 namespace jackdaw::broker {
 
-// Asks all shards for their part; `done` runs at home.
-void gather_activity(shard_state& shard, unique_function<void(const activity_report&)> done);
+// The sum of all shards.
+task<activity_report> gather_activity(shard_state& shard);
 // The message has views of `report`.
 protocol::broker_activity to_message(const activity_report& report);
 

@@ -9,6 +9,7 @@
 #include "dead_letter_queue.hpp"
 #include "decisions.hpp"
 #include "entry/own_requests.hpp"
+#include "handler_waits.hpp"
 #include "jackdaw/controller/configs.hpp"
 #include "partitions/topic_settings.hpp"
 
@@ -204,37 +205,20 @@ void answer_with_rest(request& r, const Request& asked, const own_part& own, Res
 }
 
 // Alters the resources that only this broker can alter, and answers for them and, as the controller did, for the
-// others.
-template <class Response, class Request>
-void alter_here_and_rest(request_ptr r, Request asked, own_part own) {
+// others. First a worker reads the key files that the request names for listeners of this broker.
+template <class Request>
+task<> alter_here_and_rest(request_ptr r, Request asked) {
+  auto& shard = r->home();
+  own_part own{shard.node_id(), {}};
+  const auto tls = shard.server().check_tls ? changed_tls(shard, asked) : std::nullopt;
+  const auto server = shard.options.server;
+  if (tls) own.on_tls = co_await on_worker(shard, work_class::bulk, [&] { return check_tls(*server, *tls); });
   auto rest = asked;
-  auto& shard = r->home();
   std::erase_if(rest.resources, [&own](const auto& resource) { return own.has(resource); });
-  if (rest.resources.empty()) return answer_with_rest(*r, asked, own, Response{});
-  const auto in_name_of = asker_of(*r);
-  const auto version = r->version();
-  ask_here(shard, in_name_of, version, protocol::message_ref::of(rest),
-           [r = std::move(r), asked = std::move(asked), own = std::move(own)](bytes_view frame) {
-             auto answer = protocol::decode_response<Response>(frame, r->version());
-             if (!answer) return r->close_connection(to_string(answer.error()));
-             answer_with_rest(*r, asked, own, std::move(answer->body));
-           });
-}
-
-// The same, once a worker has read the key files that the request names for listeners of this broker.
-template <class Response, class Request>
-void check_and_alter(request_ptr r, Request asked) {
-  auto& shard = r->home();
-  const auto self = shard.node_id();
-  auto tls = shard.server().check_tls ? changed_tls(shard, asked) : std::nullopt;
-  if (!tls) return alter_here_and_rest<Response>(std::move(r), std::move(asked), {self, {}});
-  auto outcome = std::make_shared<controller::verdict>();
-  shard.env.run_on_worker(
-      work_class::bulk,
-      [server = shard.options.server, tls = *std::move(tls), outcome] { *outcome = check_tls(*server, tls); },
-      [r = std::move(r), asked = std::move(asked), outcome, self]() mutable {
-        alter_here_and_rest<Response>(std::move(r), std::move(asked), {self, std::move(*outcome)});
-      });
+  if (rest.resources.empty()) co_return answer_with_rest(*r, asked, own, typename Request::response());
+  auto response = co_await ask_in_name_of(shard, asker_of(*r), r->version(), std::move(rest));
+  if (!response) co_return r->close_connection(to_string(response.error()));
+  answer_with_rest(*r, asked, own, std::move(response->body));
 }
 
 template <class Request>
@@ -268,7 +252,8 @@ void handle_alter_configs(request_ptr r) {
   c->r = std::move(r);
   if (!c->r->decode(c->asked)) return;
   if (is_for_brokers(*c->r) && has_part_for_this_broker(*c->r)) {
-    return check_and_alter<protocol::alter_configs_response>(std::move(c->r), std::move(c->asked));
+    auto& shard = c->r->home();
+    return shard.tasks.spawn(alter_here_and_rest(std::move(c->r), std::move(c->asked)));
   }
   run_change(
       std::move(c),
@@ -285,7 +270,8 @@ void handle_incremental_alter_configs(request_ptr r) {
   if (!c->r->decode(c->asked)) return;
   const auto& all = c->asked.resources;
   if (std::any_of(all.begin(), all.end(), is_logger) || (is_for_brokers(*c->r) && has_part_for_this_broker(*c->r))) {
-    return check_and_alter<protocol::incremental_alter_configs_response>(std::move(c->r), std::move(c->asked));
+    auto& shard = c->r->home();
+    return shard.tasks.spawn(alter_here_and_rest(std::move(c->r), std::move(c->asked)));
   }
   run_change(
       std::move(c),

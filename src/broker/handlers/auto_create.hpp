@@ -4,15 +4,15 @@
 #include <string>
 #include <vector>
 
+#include "entry/own_requests.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/metadata/streams_group_records.hpp"
 
 namespace jackdaw::broker {
 
-// Has the topics created, with the controller's defaults and in the name of the client that sent `r`. `done` runs on
-// this thread when the controller has answered for each topic, created or refused, and this shard knows the created
-// ones.
-void auto_create_topics(const request& r, const std::vector<std::string>& names, unique_function<void()> done);
+// Has the topics created, with the controller's defaults and in the name of `client`. Ends when the controller has
+// answered for each topic, created or refused, and this shard knows the created ones.
+task<> auto_create_topics(shard_state& shard, asker client, std::vector<std::string> names);
 
 // The same for a streams application's internal topics, each with the settings that it needs.
 void create_internal_topics(const request& r, const std::vector<metadata::streams_topic>& topics);

@@ -6,6 +6,7 @@
 #include "cluster_view.hpp"
 #include "decisions.hpp"
 #include "entry/forwarding.hpp"
+#include "handler_waits.hpp"
 #include "internal_topics.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/protocol/messages/describe_topic_partitions.hpp"
@@ -62,64 +63,49 @@ constexpr duration controller_awaited_at_most = std::chrono::seconds(2);
 constexpr duration look_again_after = std::chrono::milliseconds(10);
 
 // Names the voters of the metadata quorum, with their endpoints for the quorum, whichever listener was asked.
-void answer_controllers(request_ptr r, protocol::describe_cluster_response answer, time_point until) {
+task<> answer_controllers(request_ptr r, protocol::describe_cluster_response answer) {
   auto& shard = r->home();
-  if (shard.controller.id == broker_id{} && shard.now.steady < until && !shard.forwarding->has_stopped()) {
-    shard.timers.schedule(shard.now.steady + look_again_after,
-                          [r = std::move(r), answer = std::move(answer), until]() mutable {
-                            answer_controllers(std::move(r), std::move(answer), until);
-                          });
-    return;
+  const auto until = shard.now.steady + controller_awaited_at_most;
+  while (shard.controller.id == broker_id() && shard.now.steady < until && !shard.forwarding->has_stopped()) {
+    co_await pause(shard, look_again_after);
   }
-  shard.env.post(
-      control_shard_id, [r = std::move(r), answer = std::move(answer), to = shard.id()](broker::shard& s) mutable {
-        auto& control_shard = s.state();
-        auto voters = control_shard.metadata->controllers();
-        control_shard.env.post(
-            to, [r = std::move(r), answer = std::move(answer), voters = std::move(voters)](broker::shard&) mutable {
-              answer.controller_id = r->home().controller.id;
-              for (const auto& v : voters) {
-                auto& row = answer.brokers.emplace_back();
-                row.broker_id = v.id;
-                row.host = v.host;
-                row.port = v.port;
-              }
-              r->respond(answer);
-            });
-      });
+  const auto voters =
+      co_await on_shard(shard, control_shard_id, [](shard_state& there) { return there.metadata->controllers(); });
+  answer.controller_id = shard.controller.id;
+  for (const auto& v : voters) {
+    auto& row = answer.brokers.emplace_back();
+    row.broker_id = v.id;
+    row.host = v.host;
+    row.port = v.port;
+  }
+  r->respond(answer);
 }
 
 }  // namespace
 
-void handle_describe_cluster(request_ptr r) {
+task<> handle_describe_cluster(request_ptr r) {
   protocol::describe_cluster_request asked;
-  if (!r->decode(asked)) return;
+  if (!r->decode(asked)) co_return;
   const auto* c = r->client();
-  if (c == nullptr) return;
+  if (c == nullptr) co_return;
   protocol::describe_cluster_response answer;
   answer.endpoint_type = asked.endpoint_type;
   if (const auto v = check_endpoint_type(asked.endpoint_type, c->is_for_controller); !v.ok()) {
     answer.error_code = v.code;
     answer.error_message = sentence_of(*r, v);
-    return r->respond(answer);
+    co_return r->respond(answer);
   }
   answer.cluster_id = r->home().options.server->cluster_id;
   if (asked.include_cluster_authorized_operations)
     answer.cluster_authorized_operations = operations_on(*r, resource_type::cluster, metadata::cluster_resource);
-  if (c->is_for_controller) {
-    const auto until = r->home().now.steady + controller_awaited_at_most;
-    return answer_controllers(std::move(r), std::move(answer), until);
-  }
-  const auto image = r->home().image;
+  if (c->is_for_controller) co_return co_await answer_controllers(std::move(r), std::move(answer));
+  const auto image = r->home().image;  // the answer has views of it
   answer.controller_id = r->home().node_id();
   add_brokers(answer, *image, c->info.listener, asked.include_fenced_brokers);
-  if (!asks_for_addition(asked) || !may_see_addition(*r)) return r->respond(answer);
-  // The answer has views of the frame, which the request keeps, and of the image.
-  auto& shard = r->home();
-  gather_activity(shard, [r = std::move(r), answer, image](const activity_report& report) mutable {
-    add_activity(*r, answer, report);
-    r->respond(answer);
-  });
+  if (!asks_for_addition(asked) || !may_see_addition(*r)) co_return r->respond(answer);
+  const auto report = co_await gather_activity(r->home());
+  add_activity(*r, answer, report);
+  r->respond(answer);
 }
 
 namespace {
@@ -204,16 +190,14 @@ void refuse_page(request& r, const protocol::describe_topic_partitions_request& 
   r.respond(message);
 }
 
-void answer_page(request_ptr r) {
-  protocol::describe_topic_partitions_request asked;
-  if (!r->decode(asked)) return;
-  const auto image = r->home().image;
-  const auto limit = std::min(r->home().config().max_request_partition_size_limit, asked.response_partition_limit);
-  topic_partitions_page page(*r, asked, std::max(limit, 1));
-  if (asked.topics.empty() && !r->has_denied_rows()) {
+void answer_page(request& r, const protocol::describe_topic_partitions_request& asked) {
+  const auto image = r.home().image;
+  const auto limit = std::min(r.home().config().max_request_partition_size_limit, asked.response_partition_limit);
+  topic_partitions_page page(r, asked, std::max(limit, 1));
+  if (asked.topics.empty() && !r.has_denied_rows()) {
     for (auto at = image->names().lower_bound(asked.cursor ? std::string(asked.cursor->topic_name) : std::string());
          at != image->names().end(); ++at) {
-      if (is_allowed(*r, acl_operation::describe, resource_type::topic, at.key()) && !page.add(at.key())) break;
+      if (is_allowed(r, acl_operation::describe, resource_type::topic, at.key()) && !page.add(at.key())) break;
     }
   } else {
     std::vector<std::string_view> names;
@@ -224,21 +208,22 @@ void answer_page(request_ptr r) {
       if (!page.add(name)) break;
     }
   }
-  r->respond(page.message);
+  r.respond(page.message);
 }
 
 }  // namespace
 
-void handle_describe_topic_partitions(request_ptr r) {
+task<> handle_describe_topic_partitions(request_ptr r) {
   protocol::describe_topic_partitions_request asked;
-  if (!r->decode(asked)) return;
-  if (!is_possible_cursor(asked)) return refuse_page(*r, asked);
+  if (!r->decode(asked)) co_return;
+  if (!is_possible_cursor(asked)) co_return refuse_page(*r, asked);
   std::optional<std::vector<std::string_view>> names;
   if (!asked.topics.empty()) {
     names.emplace();
     for (const auto& t : asked.topics) names->push_back(t.name);
   }
-  with_internal_topics(std::move(r), names, false, answer_page);
+  co_await ensure_internal_topics(r->home(), names, false);
+  if (decode_again(*r, asked)) answer_page(*r, asked);
 }
 
 }  // namespace jackdaw::broker

@@ -6,7 +6,6 @@
 
 #include "entry/request.hpp"
 #include "entry/shard_state.hpp"
-#include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/metadata/topic.hpp"
 #include "jackdaw/protocol/error_codes.hpp"
 
@@ -48,12 +47,13 @@ void guard_queues(request& r) {
   }
 }
 
-// `done` gets the controller's code, once, on this thread, now or later.
-void create_queue(shard_state& shard, const std::string& name, unique_function<void(protocol::error_code)> done);
+// Gives the controller's code.
+task<protocol::error_code> create_queue(shard_state& shard, std::string name);
 
-// Writes the batch at the partition's leader, whichever broker that is, acknowledged by all in-sync replicas. `done`
-// gets Produce's code, or LEADER_NOT_AVAILABLE or NETWORK_EXCEPTION if the leader couldn't be asked.
-void write_to_queue(shard_state& shard, const metadata::topic& queue, partition_id partition, bytes_view batch,
-                    unique_function<void(protocol::error_code)> done);
+// Writes the batch at the partition's leader, whichever broker that is, acknowledged by all in-sync replicas. Gives
+// Produce's code, or LEADER_NOT_AVAILABLE or NETWORK_EXCEPTION if the leader couldn't be asked. `queue` and `batch`
+// live until the task has begun.
+task<protocol::error_code> write_to_queue(shard_state& shard, const metadata::topic& queue, partition_id partition,
+                                          bytes_view batch);
 
 }  // namespace jackdaw::broker

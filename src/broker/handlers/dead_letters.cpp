@@ -9,6 +9,7 @@
 #include <optional>
 #include <utility>
 
+#include "context/waits.hpp"
 #include "dead_letter_queue.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
@@ -39,15 +40,16 @@ std::optional<std::vector<std::byte>> to_copy(const std::optional<bytes_view>& b
   return std::vector<std::byte>(bytes->begin(), bytes->end());
 }
 
-}  // namespace
+struct letter_content {
+  std::optional<std::vector<std::byte>> key;
+  std::optional<std::vector<std::byte>> value;
+};
 
 // Records that were read to be copied into letters.
 struct read_records {
   std::map<offset, letter_content> contents;  // an offset before `end` that is missing here has no record
   offset end;                                 // records from here on are read for the next batch
 };
-
-namespace {
 
 // Copies the slice's records from `first` to `last`.
 result<read_records> records_in(const file_slice& slice, offset first, offset last) {
@@ -77,107 +79,6 @@ result<read_records> records_in(const file_slice& slice, offset first, offset la
   return found;
 }
 
-}  // namespace
-
-struct dead_letters::letters {
-  share_key key;
-  std::string source;   // the topic's name
-  dead_records dead;    // records that have no letter yet
-  offset batch_last{};  // the last offset of the batch that is being written
-  share_config config;
-  unique_function<void()> done;
-  std::optional<read_records> records{};         // only where letters have copies of them
-  std::int64_t records_max = batch_records_max;  // of a batch
-  int tries = 0;
-};
-
-void dead_letters::write(const share_key& key, const dead_records& dead, const share_config& config,
-                         unique_function<void()> done) {
-  const auto* topic = shard_.image->find_topic(key.partition.topic_id);
-  if (topic == nullptr || !has_dead_letter_queues(*shard_.image)) return done();
-  auto l = std::make_shared<letters>(letters{key, topic->name(), dead, dead.first, config, std::move(done)});
-  // Posted, because the caller is still in the middle of giving up the records.
-  shard_.env.post(shard_.id(), [this, l](broker::shard&) { go_on(l); });
-}
-
-void dead_letters::go_on(const letters_ptr& l) {
-  if (l->dead.first > l->dead.last) return l->done();
-  if (find_queue(l) == nullptr) return;
-  if (l->config.copy_dead_letters && !l->records) return read(l);
-  send(l);
-}
-
-// Null: the queue can't be used yet. Its creation or the next try goes on with the letters, or they are given up.
-const metadata::topic* dead_letters::find_queue(const letters_ptr& l) {
-  const auto& name = l->config.dead_letter_topic;
-  const auto prefix = prefix_of_queues(shard_);
-  const auto* topic = shard_.image->find_topic(name);
-  if (!name.starts_with(prefix)) {
-    failed(l, "its name doesn't begin with '" + prefix + "' (errors.deadletterqueue.topic.name.prefix)", 1);
-  } else if (topic == nullptr && may_create_queues(shard_)) {
-    create(l);
-  } else if (topic == nullptr) {
-    failed(l, "there is no such topic, and errors.deadletterqueue.auto.create.topics.enable is false", 1);
-  } else if (!takes_dead_letters(shard_, name)) {
-    failed(l, "errors.deadletterqueue.group.enable of the topic is false", 1);
-  } else {
-    return topic;
-  }
-  return nullptr;
-}
-
-void dead_letters::create(const letters_ptr& l) {
-  create_queue(shard_, l->config.dead_letter_topic, [this, l](error_code code) {
-    if (code == error_code::none && shard_.image->find_topic(l->config.dead_letter_topic) != nullptr) return go_on(l);
-    failed(l, "it could not be created: " + std::string(protocol::name_of(code)), tries_max);
-  });
-}
-
-// ---- records
-
-void dead_letters::read(const letters_ptr& l) {
-  auto job = std::make_unique<read_job>();
-  auto& item = job->items.emplace_back();
-  item.target.topic_id = l->key.partition.topic_id;
-  item.target.partition = l->key.partition.partition;
-  item.target.fetch_offset = l->dead.first;
-  item.target.max_bytes = batch_bytes_max;
-  job->max_bytes = batch_bytes_max;
-  job->done = [this, l](read_job_ptr filled) {
-    auto& given = filled->items.front();
-    if (given.error == error_code::offset_out_of_range && given.log_start_offset > l->dead.first) {
-      skip(l, std::min(given.log_start_offset, l->dead.last + 1), "the log doesn't have them any more");
-    } else if (given.error != error_code::none) {
-      failed(l, "they can't be read: " + std::string(protocol::name_of(given.error)), reads_max);
-    } else {
-      copy_records(l, std::make_shared<file_slice>(std::move(given.records)));
-    }
-  };
-  shard_.partitions.read(std::move(job));
-}
-
-void dead_letters::copy_records(const letters_ptr& l, const std::shared_ptr<file_slice>& slice) {
-  auto copied = std::make_shared<result<read_records>>(fail(errc::io, "nothing was read"));
-  shard_.env.run_on_worker(
-      work_class::read, [l, slice, copied] { *copied = records_in(*slice, l->dead.first, l->dead.last); },
-      [this, l, copied] {
-        if (!*copied) return failed(l, "they can't be read: " + to_string(copied->error()), reads_max);
-        l->records = std::move(**copied);
-        send(l);
-      });
-}
-
-// Records before `end` get no letter.
-void dead_letters::skip(const letters_ptr& l, offset end, const std::string& why) {
-  log_lost(*l, end - 1, why);
-  l->dead.first = end;
-  l->records.reset();
-  l->tries = 0;
-  go_on(l);
-}
-
-namespace {
-
 struct letter_text {
   std::array<std::string, 6> values;
 
@@ -196,25 +97,136 @@ struct letter_text {
   }
 };
 
-}  // namespace
+// Writes the letters for one range of records, batch by batch.
+class letter_writer {
+ public:
+  letter_writer(shard_state& shard, share_key key, std::string source, const dead_records& dead, share_config config)
+      : shard_(shard), key_(std::move(key)), source_(std::move(source)), config_(std::move(config)), dead_(dead) {}
+  task<> write_all();
+
+ private:
+  struct failure {
+    std::string why;
+    int tries_allowed;
+  };
+  // Nothing: the step brought the letters forward.
+  using step = task<std::optional<failure>>;
+
+  step next_step();
+  step create_missing_queue();
+  step copy_records();
+  step write_batch(const metadata::topic* queue);
+  offset fill(protocol::batch_builder& builder) const;
+  void continue_at(offset first);
+  void give_up_before(offset end, const std::string& why);
+
+  shard_state& shard_;
+  const share_key key_;
+  const std::string source_;  // the topic's name
+  const share_config config_;
+  dead_records dead_;                             // records that have no letter yet
+  std::optional<read_records> records_;           // only where letters have copies of them
+  std::int64_t records_max_ = batch_records_max;  // of a batch
+  int tries_ = 0;
+};
+
+task<> letter_writer::write_all() {
+  while (dead_.first <= dead_.last) {
+    const auto failed = co_await next_step();
+    if (!failed) continue;
+    if (++tries_ >= failed->tries_allowed) co_return give_up_before(dead_.last + 1, failed->why);
+    const auto time = std::min<duration>(first_pause_between_tries * (1 << tries_), longest_pause_between_tries);
+    co_await pause(shard_, time);
+  }
+}
+
+// The queue and its settings may change during any wait, so each step checks them.
+letter_writer::step letter_writer::next_step() {
+  const auto& name = config_.dead_letter_topic;
+  const auto prefix = prefix_of_queues(shard_);
+  const auto* queue = shard_.image->find_topic(name);
+  if (!name.starts_with(prefix))
+    co_return failure{"its name doesn't begin with '" + prefix + "' (errors.deadletterqueue.topic.name.prefix)", 1};
+  if (queue == nullptr) co_return co_await create_missing_queue();
+  if (!takes_dead_letters(shard_, name))
+    co_return failure{"errors.deadletterqueue.group.enable of the topic is false", 1};
+  if (config_.copy_dead_letters && !records_) co_return co_await copy_records();
+  co_return co_await write_batch(queue);
+}
+
+letter_writer::step letter_writer::create_missing_queue() {
+  if (!may_create_queues(shard_))
+    co_return failure{"there is no such topic, and errors.deadletterqueue.auto.create.topics.enable is false", 1};
+  const auto code = co_await create_queue(shard_, config_.dead_letter_topic);
+  if (code == error_code::none && shard_.image->find_topic(config_.dead_letter_topic) != nullptr)
+    co_return std::nullopt;
+  co_return failure{"it could not be created: " + std::string(protocol::name_of(code)), tries_max};
+}
+
+letter_writer::step letter_writer::copy_records() {
+  const auto filled = co_await wait_for<read_job_ptr>([&](resumer<read_job_ptr> done) {
+    auto job = std::make_unique<read_job>();
+    auto& target = job->items.emplace_back().target;
+    target.topic_id = key_.partition.topic_id;
+    target.partition = key_.partition.partition;
+    target.fetch_offset = dead_.first;
+    target.max_bytes = batch_bytes_max;
+    job->max_bytes = batch_bytes_max;
+    job->done = std::move(done);
+    shard_.partitions.read(std::move(job));
+  });
+  const auto& item = filled->items.front();
+  if (item.error == error_code::offset_out_of_range && item.log_start_offset > dead_.first) {
+    give_up_before(std::min(item.log_start_offset, dead_.last + 1), "the log doesn't have them any more");
+    co_return std::nullopt;
+  }
+  if (item.error != error_code::none)
+    co_return failure{"they can't be read: " + std::string(protocol::name_of(item.error)), reads_max};
+  auto copied =
+      co_await on_worker(shard_, work_class::read, [&] { return records_in(item.records, dead_.first, dead_.last); });
+  if (!copied) co_return failure{"they can't be read: " + to_string(copied.error()), reads_max};
+  records_ = std::move(*copied);
+  co_return std::nullopt;
+}
+
+letter_writer::step letter_writer::write_batch(const metadata::topic* queue) {
+  protocol::batch_builder builder;
+  const offset end = fill(builder);
+  auto code = error_code::none;
+  if (!builder.empty()) {
+    const auto batch = builder.finish();
+    JD_ASSERT(batch, key_.group);
+    const partition_id to{key_.partition.partition.value() % queue->partition_count()};
+    code = co_await write_to_queue(shard_, *queue, to, batch->bytes());
+  }
+  if (code == error_code::none) {
+    continue_at(end);
+  } else if (code != error_code::message_too_large || !records_) {
+    co_return failure{std::string(protocol::name_of(code)), tries_max};
+  } else if (records_max_ == 1) {
+    give_up_before(end, "with its headers it is larger than the queue allows");
+  } else {
+    records_max_ = 1;  // letter by letter, so that only the letters that are too large are lost
+  }
+  co_return std::nullopt;
+}
 
 // Adds the next letters to the batch, as many as fit. Returns the offset behind the last one.
-offset dead_letters::fill(protocol::batch_builder& builder, const letters& l) const {
-  const auto& d = l.dead;
-  auto at = d.first;
-  for (; at <= d.last && builder.record_count() < l.records_max; ++at) {
+offset letter_writer::fill(protocol::batch_builder& builder) const {
+  auto at = dead_.first;
+  for (; at <= dead_.last && builder.record_count() < records_max_; ++at) {
     const letter_text text{
-        {l.source, std::to_string(l.key.partition.partition.value()), std::to_string(at.value()), l.key.group,
-         std::to_string(d.delivery_count),
-         d.is_rejected ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."}};
+        {source_, std::to_string(key_.partition.partition.value()), std::to_string(at.value()), key_.group,
+         std::to_string(dead_.delivery_count),
+         dead_.is_rejected ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."}};
     const auto headers = text.headers();
     protocol::new_record record;
     record.timestamp = shard_.now.wall;
     record.headers = headers;
-    if (l.records) {
-      if (at >= l.records->end) break;
-      const auto found = l.records->contents.find(at);
-      if (found == l.records->contents.end()) continue;  // compacted away
+    if (records_) {
+      if (at >= records_->end) break;
+      const auto found = records_->contents.find(at);
+      if (found == records_->contents.end()) continue;  // compacted away
       if (found->second.key) record.key = *found->second.key;
       if (found->second.value) record.value = *found->second.value;
     }
@@ -225,52 +237,29 @@ offset dead_letters::fill(protocol::batch_builder& builder, const letters& l) co
   return at;
 }
 
-void dead_letters::send(const letters_ptr& l) {
-  const auto* queue = find_queue(l);
-  if (queue == nullptr) return;
-  protocol::batch_builder builder;
-  l->batch_last = fill(builder, *l) - 1;
-  if (builder.empty()) return written(l);
-  const auto made = builder.finish();
-  JD_ASSERT(made, l->key.group);
-  const partition_id to{l->key.partition.partition.value() % queue->partition_count()};
-  write_to_queue(shard_, *queue, to, made->bytes(), [this, l](error_code code) { sent(l, code); });
+void letter_writer::continue_at(offset first) {
+  dead_.first = first;
+  records_.reset();
+  tries_ = 0;
 }
 
-void dead_letters::sent(const letters_ptr& l, error_code code) {
-  if (code == error_code::message_too_large && l->records) {
-    // Letter by letter, so that only those that are too large are lost.
-    if (l->records_max == 1) return skip(l, l->batch_last + 1, "with its headers it is larger than the queue allows");
-    l->records_max = 1;
-    return send(l);
-  }
-  if (code != error_code::none) return failed(l, std::string(protocol::name_of(code)), tries_max);
-  written(l);
-}
-
-void dead_letters::written(const letters_ptr& l) {
-  l->dead.first = l->batch_last + 1;
-  l->records.reset();
-  l->tries = 0;
-  go_on(l);
-}
-
-void dead_letters::log_lost(const letters& l, offset last, const std::string& why) const {
+void letter_writer::give_up_before(offset end, const std::string& why) {
   shard_.log(
       log_level::warning,
       fmt::format("records {} to {} of {}-{}, given up by the share group {}, are not in its dead-letter queue {}: {}",
-                  l.dead.first.value(), last.value(), l.source, l.key.partition.partition.value(), l.key.group,
-                  l.config.dead_letter_topic, why));
+                  dead_.first.value(), end.value() - 1, source_, key_.partition.partition.value(), key_.group,
+                  config_.dead_letter_topic, why));
+  continue_at(end);
 }
 
-void dead_letters::failed(const letters_ptr& l, const std::string& why, int tries) {
-  if (++l->tries < tries) {
-    const auto pause = std::min<duration>(first_pause_between_tries * (1 << l->tries), longest_pause_between_tries);
-    shard_.timers.schedule(shard_.now.steady + pause, [this, l] { go_on(l); });
-    return;
-  }
-  log_lost(*l, l->dead.last, why);
-  l->done();
+}  // namespace
+
+task<> send_dead_letters(shard_state& shard, share_key key, dead_records dead, share_config config) {
+  const auto* topic = shard.image->find_topic(key.partition.topic_id);
+  if (topic == nullptr || !has_dead_letter_queues(*shard.image)) co_return;
+  letter_writer writer(shard, std::move(key), topic->name(), dead, std::move(config));
+  co_await next_turn(shard);  // the caller is still in the middle of giving up the records
+  co_await writer.write_all();
 }
 
 }  // namespace jackdaw::broker

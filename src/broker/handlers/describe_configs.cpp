@@ -7,6 +7,7 @@
 #include <set>
 
 #include "dead_letter_queue.hpp"
+#include "handler_waits.hpp"
 #include "handlers.hpp"
 #include "internal_topics.hpp"
 #include "jackdaw/controller/configs.hpp"
@@ -243,24 +244,20 @@ class configs_answer {
   describe_configs_response message_;
 };
 
-void answer_configs(request_ptr r) {
-  describe_configs_request asked;
-  if (!r->decode(asked)) return;
-  const configs_answer answer(*r, asked);
-  r->respond(answer.message());
-}
-
 }  // namespace
 
-void handle_describe_configs(request_ptr r) {
+task<> handle_describe_configs(request_ptr r) {
   describe_configs_request asked;
-  if (!r->decode(asked)) return;
+  if (!r->decode(asked)) co_return;
   std::vector<std::string_view> topics;
   for (const auto& resource : asked.resources) {
     if (static_cast<config_resource>(resource.resource_type) == config_resource::topic)
       topics.push_back(resource.resource_name);
   }
-  with_internal_topics(std::move(r), topics, false, answer_configs);
+  co_await ensure_internal_topics(r->home(), topics, false);
+  if (!decode_again(*r, asked)) co_return;
+  const configs_answer answer(*r, asked);
+  r->respond(answer.message());
 }
 
 void handle_list_config_resources(request_ptr r) {

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <optional>
 
+#include "entry/shard_calls.hpp"
 #include "handlers.hpp"
 #include "quorum/cluster_member.hpp"
 
@@ -23,7 +24,7 @@ struct quorum_state {
   std::int64_t term = 0;
   std::int64_t high_watermark = 0;
   struct member {
-    raft::voter who;
+    raft::voter node;
     std::int64_t end = 0;
     bool is_voter = true;
     // How long ago the leader last heard from this member, and last saw it caught up; nothing: never.
@@ -43,8 +44,8 @@ std::optional<duration> age(time_point then, time_point now) {
   return now - then;
 }
 
-quorum_state::member describe(const raft::voter& who, const raft::progress& p, time_point now) {
-  return {who, p.match.value(), p.voter, age(p.heard, now), age(p.caught_up, now)};
+quorum_state::member describe(const raft::voter& node, const raft::progress& p, time_point now) {
+  return {node, p.match.value(), p.voter, age(p.heard, now), age(p.caught_up, now)};
 }
 
 quorum_state read_quorum(const shard_state& control_shard) {
@@ -90,8 +91,8 @@ describe_quorum_response::partition_data describe(const quorum_state& q, bool is
   p.high_watermark = offset{q.high_watermark};
   for (const auto& m : q.members) {
     auto& row = m.is_voter ? p.current_voters.emplace_back() : p.observers.emplace_back();
-    row.replica_id = m.who.id;
-    row.replica_directory_id = m.who.directory;
+    row.replica_id = m.node.id;
+    row.replica_directory_id = m.node.directory;
     row.log_end_offset = offset{m.end};
     row.last_fetch_timestamp = moment(m.heard, now);
     row.last_caught_up_timestamp = moment(m.caught_up, now);
@@ -131,30 +132,26 @@ void answer(request& r, const quorum_state& q) {
   for (const auto& m : q.members) {
     if (!m.is_voter) continue;
     auto& node = message.nodes.emplace_back();
-    node.node_id = m.who.id;
-    if (m.who.host.empty()) continue;
+    node.node_id = m.node.id;
+    if (m.node.host.empty()) continue;
     auto& listener = node.listeners.emplace_back();
     listener.name = quorum_listener(r.home().config());
-    listener.host = m.who.host;
-    listener.port = m.who.port;
+    listener.host = m.node.host;
+    listener.port = m.node.port;
   }
   r.respond(message);
 }
 
 }  // namespace
 
-void handle_describe_quorum(request_ptr r) {
+task<> handle_describe_quorum(request_ptr r) {
   describe_quorum_request asked;
-  if (!r->decode(asked)) return;
-  if (!is_about_metadata(asked)) return refuse(*r, asked);
-  auto& shard = r->home();
-  shard.env.post(shard_id{0}, [r = std::move(r), to = shard.id()](broker::shard& control_shard) mutable {
-    auto q = read_quorum(control_shard.state());
-    control_shard.state().env.post(to, [r = std::move(r), q = std::move(q)](broker::shard&) mutable {
-      if (!q.is_leader && r->can_requeue()) return request::requeue(std::move(r));
-      answer(*r, q);
-    });
-  });
+  if (!r->decode(asked)) co_return;
+  if (!is_about_metadata(asked)) co_return refuse(*r, asked);
+  const auto state =
+      co_await on_shard(r->home(), control_shard_id, [](shard_state& there) { return read_quorum(there); });
+  if (!state.is_leader && r->can_requeue()) co_return request::requeue(std::move(r));
+  answer(*r, state);
 }
 
 }  // namespace jackdaw::broker

@@ -8,6 +8,7 @@
 #include "cluster_view.hpp"
 #include "entry/group_coordinators.hpp"
 #include "entry/shard_state.hpp"
+#include "handler_waits.hpp"
 #include "handlers.hpp"
 #include "internal_topics.hpp"
 #include "jackdaw/controller/features.hpp"
@@ -54,7 +55,7 @@ constexpr std::int16_t version_many_keys = 4;
 constexpr std::int16_t version_shares = 6;
 
 // Why this client may not know the coordinator; `none` if it may.
-error_code why_not_told(const request& r, std::int8_t kind, std::string_view key) {
+error_code why_denied(const request& r, std::int8_t kind, std::string_view key) {
   switch (static_cast<coordinator_kind>(kind)) {
     case coordinator_kind::group:
       if (is_allowed_or_told(r, acl_operation::describe, resource_type::group, key)) break;
@@ -113,45 +114,45 @@ void fill(Row& row, const found_coordinator& found) {
   row.error_message = found.message;
 }
 
-void answer_find(request_ptr r) {
-  find_coordinator_request asked;
-  if (!r->decode(asked)) return;
-  const auto image = r->home().image;
-  const auto* c = r->client();
+void answer_find(request& r, const find_coordinator_request& asked) {
+  const auto image = r.home().image;
+  const auto* c = r.client();
   if (c == nullptr) return;
-  const auto verdict = verdict_on_kind(asked.key_type, r->version(), *image);
+  const auto verdict = verdict_on_kind(asked.key_type, r.version(), *image);
   const auto look_up = [&](std::string_view key) {
-    if (const auto why = why_not_told(*r, asked.key_type, key); why != error_code::none)
+    if (const auto why = why_denied(r, asked.key_type, key); why != error_code::none)
       return found_coordinator{why, "The ACLs don't allow it."};
     return verdict.error != error_code::none
                ? verdict
                : find_by_key(*image, *topic_of_kind(asked.key_type), key, c->info.listener);
   };
   protocol::find_coordinator_response answer;
-  if (r->version() < version_many_keys) fill(answer, look_up(asked.key));
+  if (r.version() < version_many_keys) fill(answer, look_up(asked.key));
   for (const auto key : asked.coordinator_keys) {
     auto& row = answer.coordinators.emplace_back();
     row.key = key;
     fill(row, look_up(key));
     if (row.error_code == error_code::none) row.error_message = "";  // "NONE" only where one key is asked for
   }
-  r->respond(answer);
+  r.respond(answer);
 }
 
 }  // namespace
 
-void handle_find_coordinator(request_ptr r) {
+task<> handle_find_coordinator(request_ptr r) {
   find_coordinator_request asked;
-  if (!r->decode(asked)) return;
+  if (!r->decode(asked)) co_return;
   const bool names_any = r->version() < version_many_keys || !asked.coordinator_keys.empty();
   const auto verdict = verdict_on_kind(asked.key_type, r->version(), *r->home().image);
-  const auto may_ask = [&](std::string_view key) { return why_not_told(*r, asked.key_type, key) == error_code::none; };
+  const auto may_ask = [&](std::string_view key) { return why_denied(*r, asked.key_type, key) == error_code::none; };
   const bool may_ask_any = r->version() < version_many_keys
                                ? may_ask(asked.key)
                                : std::any_of(asked.coordinator_keys.begin(), asked.coordinator_keys.end(), may_ask);
-  if (!names_any || !may_ask_any || verdict.error != error_code::none) return answer_find(std::move(r));
-  const std::vector<std::string_view> topic{coordinator::name_of(*topic_of_kind(asked.key_type))};
-  with_internal_topics(std::move(r), topic, true, answer_find);
+  if (names_any && may_ask_any && verdict.error == error_code::none) {
+    const std::vector<std::string_view> topic(1, coordinator::name_of(*topic_of_kind(asked.key_type)));
+    co_await ensure_internal_topics(r->home(), topic, true);
+  }
+  if (decode_again(*r, asked)) answer_find(*r, asked);
 }
 
 }  // namespace jackdaw::broker

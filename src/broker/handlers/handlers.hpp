@@ -6,15 +6,23 @@
 
 namespace jackdaw::broker {
 
+// For the table of apis: a handler that is a task runs up to its first wait inside the dispatch, so requests are
+// decoded and handed on in the order received.
+template <task<> (*handle)(request_ptr)>
+void spawned(request_ptr r) {
+  auto& shard = r->home();
+  shard.tasks.spawn(handle(std::move(r)));
+}
+
 // cluster: what clients ask before they send data
 void handle_api_versions(request_ptr r);
 void handle_sasl_handshake(request_ptr r);
-void handle_sasl_authenticate(request_ptr r);
-void handle_metadata(request_ptr r);
-void handle_describe_cluster(request_ptr r);
-void handle_describe_topic_partitions(request_ptr r);
-void handle_find_coordinator(request_ptr r);
-void handle_describe_quorum(request_ptr r);
+task<> handle_sasl_authenticate(request_ptr r);
+task<> handle_metadata(request_ptr r);
+task<> handle_describe_cluster(request_ptr r);
+task<> handle_describe_topic_partitions(request_ptr r);
+task<> handle_find_coordinator(request_ptr r);
+task<> handle_describe_quorum(request_ptr r);
 
 void handle_join_group(request_ptr r);
 void handle_sync_group(request_ptr r);
@@ -46,7 +54,7 @@ void handle_alter_share_group_offsets(request_ptr r);
 void handle_delete_share_group_offsets(request_ptr r);
 
 // the schema registry's REST interface, its rights included
-void handle_schema_registry(request_ptr r);
+task<> handle_schema_registry(request_ptr r);
 // Whether any broker may answer the call: it only reads, and doesn't ask for the newest state.
 bool may_be_answered_anywhere(const request& r);
 
@@ -79,7 +87,7 @@ void handle_alter_replica_log_dirs(request_ptr r);
 void handle_create_topics(request_ptr r);
 void handle_delete_topics(request_ptr r);
 void handle_create_partitions(request_ptr r);
-void handle_describe_configs(request_ptr r);
+task<> handle_describe_configs(request_ptr r);
 void handle_alter_configs(request_ptr r);
 void handle_incremental_alter_configs(request_ptr r);
 // Whether the request alters something that the controller doesn't answer for: loggers, which each broker has for
@@ -110,8 +118,8 @@ void handle_create_acls(request_ptr r);
 void handle_delete_acls(request_ptr r);
 
 // metrics of clients
-void handle_get_telemetry_subscriptions(request_ptr r);
-void handle_push_telemetry(request_ptr r);
+task<> handle_get_telemetry_subscriptions(request_ptr r);
+task<> handle_push_telemetry(request_ptr r);
 
 // nodes: what other nodes of the cluster ask
 void handle_broker_registration(request_ptr r);
@@ -121,10 +129,10 @@ void handle_assign_replicas_to_dirs(request_ptr r);
 void handle_allocate_producer_ids(request_ptr r);
 
 // voters of the metadata quorum
-void handle_add_raft_voter(request_ptr r);
-void handle_remove_raft_voter(request_ptr r);
-void handle_update_raft_voter(request_ptr r);
+task<> handle_add_raft_voter(request_ptr r);
+task<> handle_remove_raft_voter(request_ptr r);
+task<> handle_update_raft_voter(request_ptr r);
 void handle_get_replica_log_info(request_ptr r);
-void handle_unregister_controller(request_ptr r);
+task<> handle_unregister_controller(request_ptr r);
 
 }  // namespace jackdaw::broker

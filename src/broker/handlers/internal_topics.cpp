@@ -7,9 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "entry/own_requests.hpp"
-#include "entry/shard_state.hpp"
-#include "hold_until_done.hpp"
+#include "handler_waits.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
 #include "jackdaw/registry/topic_view.hpp"
@@ -22,9 +20,8 @@ using coordinator::state_topic;
 
 internal_topics::internal_topics(shard_state& shard) : views(shard, shard.partitions, *this), shard_(shard) {}
 
-void internal_topics::ask(unique_function<void(state_report)> done) {
-  shard_.env.post(control_shard_id, [done = std::move(done), to = shard_.id()](broker::shard& s) mutable {
-    auto& control_shard = s.state();
+task<state_report> internal_topics::next_report() {
+  return task_on_shard(shard_, control_shard_id, [to = shard_.id()](shard_state& control_shard) {
     JD_ASSERT(control_shard.metadata != nullptr, to.value());
     auto& state = control_shard.metadata->state();
     state_report report;
@@ -34,14 +31,13 @@ void internal_topics::ask(unique_function<void(state_report)> done) {
       report.state = std::make_shared<const coordinator::group_table>(state.groups().share());
     if (report.changed.are_all || !report.changed.schemas.empty())
       report.schemas = std::make_shared<const registry::registry_table>(state.schemas().share());
-    control_shard.env.post(
-        to, [done = std::move(done), report = std::move(report)](broker::shard&) mutable { done(std::move(report)); });
+    return report;
   });
 }
 
 void internal_topics::leave() {
-  shard_.env.post(control_shard_id, [who = shard_.id()](broker::shard& s) {
-    if (s.state().metadata) s.state().metadata->state().leave(who);
+  shard_.env.post(control_shard_id, [reader = shard_.id()](broker::shard& s) {
+    if (s.state().metadata) s.state().metadata->state().leave(reader);
   });
 }
 
@@ -81,14 +77,12 @@ std::int64_t number_of_broker(const shard_state& shard, const std::string& key) 
   return setting<std::int64_t>(*shard.image, shard.config(), key);
 }
 
-// Creates one topic after the other: for very many new logs the whole file system is synced, which may take long.
-void make_topics(shard_state& shard, std::vector<std::string_view> topics, unique_function<void()> done) {
-  if (topics.empty()) return done();
-  const auto settings = settings_of(topics.back());
-  protocol::create_topics_request asked;
-  asked.timeout_ms = 30'000;
-  auto& t = asked.topics.emplace_back();
-  t.name = topics.back();
+task<> create_state_topic(shard_state& shard, std::string name) {
+  const auto settings = settings_of(name);
+  protocol::create_topics_request message;
+  message.timeout_ms = 30'000;
+  auto& t = message.topics.emplace_back();
+  t.name = name;
   const bool is_of_schemas = settings.prefix.empty();
   const auto number = [&](const char* key, std::int64_t of_schemas) {
     return is_of_schemas ? of_schemas : number_of_broker(shard, settings.prefix + key);
@@ -105,47 +99,43 @@ void make_topics(shard_state& shard, std::vector<std::string_view> topics, uniqu
     min_isr = std::to_string(std::min(replicas, number_of_broker(shard, settings.prefix + "min.isr")));
     t.configs.push_back({"min.insync.replicas", min_isr, {}});
   }
-  topics.pop_back();
-  ask_here(shard, {}, create_internal_version, protocol::message_ref::of(asked),
-           [&shard, topics = std::move(topics), done = std::move(done)](bytes_view) mutable {
-             make_topics(shard, std::move(topics), std::move(done));
-           });
+  co_await ask_as_broker(shard, create_internal_version, std::move(message));
 }
 
-void make_for(request_ptr r, const std::vector<std::string_view>& topics, void (*next)(request_ptr)) {
-  auto& shard = r->home();
-  if (topics.empty() || shard.controller.id == broker_id{}) return next(std::move(r));
-  hold_until_done(
-      std::move(r), shard.timers, shard.now.steady + made_within,
-      [&shard, &topics](const request&, auto done) { make_topics(shard, topics, std::move(done)); }, next);
+// One topic after the other: for very many new logs the whole file system is synced, which may take long.
+task<> create_state_topics(shard_state& shard, std::vector<std::string> names) {
+  for (; !names.empty(); names.pop_back()) co_await create_state_topic(shard, names.back());
+}
+
+bool would_have_records(shard_state& control_shard, std::string_view name) {
+  if (!control_shard.metadata) return false;
+  auto& state = control_shard.metadata->state();
+  const auto topic = coordinator::find_state_topic(name);
+  return topic ? coordinator::has_records(*topic, state.groups()) : registry::has_records(state.schemas());
+}
+
+task<> create_if_needed(shard_state& shard, std::vector<std::string> missing, bool always) {
+  if (!missing.empty() && !always) {
+    co_await on_shard(shard, control_shard_id, [&](shard_state& there) {
+      std::erase_if(missing, [&](const auto& name) { return !would_have_records(there, name); });
+    });
+  }
+  if (missing.empty() || shard.controller.id == broker_id{}) co_return;
+  co_await wait_no_longer_than(shard, made_within, create_state_topics(shard, std::move(missing)));
 }
 
 }  // namespace
 
-void with_internal_topics(request_ptr r, const std::optional<std::vector<std::string_view>>& names, bool always,
-                          void (*next)(request_ptr)) {
-  auto& shard = r->home();
-  std::vector<std::string_view> missing;
+task<> ensure_internal_topics(shard_state& shard, const std::optional<std::vector<std::string_view>>& names,
+                              bool always) {
+  std::vector<std::string> missing;
   const auto look_for = [&](std::string_view name) {
     const bool is_asked_for = !names || std::find(names->begin(), names->end(), name) != names->end();
-    if (is_asked_for && shard.image->find_topic(name) == nullptr) missing.push_back(name);
+    if (is_asked_for && shard.image->find_topic(name) == nullptr) missing.emplace_back(name);
   };
   for (const auto topic : coordinator::state_topics) look_for(coordinator::name_of(topic));
   if (!always) look_for(registry::schemas_topic);
-  if (missing.empty()) return next(std::move(r));
-  if (always) return make_for(std::move(r), missing, next);
-  shard.env.post(control_shard_id, [r = std::move(r), missing, next, to = shard.id()](broker::shard& s) mutable {
-    auto& control_shard = s.state();
-    std::erase_if(missing, [&control_shard](std::string_view name) {
-      if (!control_shard.metadata) return true;
-      auto& state = control_shard.metadata->state();
-      const auto topic = coordinator::find_state_topic(name);
-      return topic ? !coordinator::has_records(*topic, state.groups()) : !registry::has_records(state.schemas());
-    });
-    control_shard.env.post(to, [r = std::move(r), missing = std::move(missing), next](broker::shard&) mutable {
-      make_for(std::move(r), missing, next);
-    });
-  });
+  return create_if_needed(shard, std::move(missing), always);
 }
 
 }  // namespace jackdaw::broker

@@ -18,15 +18,15 @@ class internal_topics final : private state_reporter {
   internal_topic_writer views;
 
  private:
-  void ask(unique_function<void(state_report)> done) override;
+  task<state_report> next_report() override;
   void leave() override;
 
   shard_state& shard_;
 };
 
-// Hands `r` to `next` once the internal topics exist that it asks for: those among `names`, or all. A missing topic is
-// created if it would have records, or `always`; if that fails, `r` is answered without it.
-void with_internal_topics(request_ptr r, const std::optional<std::vector<std::string_view>>& names, bool always,
-                          void (*next)(request_ptr));
+// Waits until the internal topics among `names`, or all, exist. A missing topic is created if it would have records, or
+// `always`; if that fails or takes long, the wait ends without it.
+task<> ensure_internal_topics(shard_state& shard, const std::optional<std::vector<std::string_view>>& names,
+                              bool always);
 
 }  // namespace jackdaw::broker

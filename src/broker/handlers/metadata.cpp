@@ -8,8 +8,8 @@
 #include "auto_create.hpp"
 #include "cluster_view.hpp"
 #include "entry/forwarding.hpp"
+#include "handler_waits.hpp"
 #include "handlers.hpp"
-#include "hold_until_done.hpp"
 #include "internal_topics.hpp"
 #include "jackdaw/base/assert.hpp"
 
@@ -227,19 +227,13 @@ std::set<broker_id> leaders_of(const metadata::image& image, const metadata_requ
 // A request waits no longer for a topic to be created: there may be no active controller.
 constexpr duration created_within = std::chrono::seconds(1);
 
-void answer_with_created(request_ptr r) {
-  metadata_request asked;
-  if (r->decode(asked)) answer(*r, asked);
-}
-
 // The answer waits for the new topics. A producer would else pause before it asks again, librdkafka for a tenth of a
 // second, and some clients ask only once (kafka-go's groups).
-void create_and_answer(request_ptr r, std::vector<std::string> missing) {
+task<> create_and_answer(request_ptr r, std::vector<std::string> missing) {
   auto& shard = r->home();
-  hold_until_done(
-      std::move(r), shard.timers, shard.now.steady + created_within,
-      [&missing](const request& it, auto done) { auto_create_topics(it, missing, std::move(done)); },
-      answer_with_created);
+  co_await wait_no_longer_than(shard, created_within, auto_create_topics(shard, asker_of(*r), std::move(missing)));
+  metadata_request asked;
+  if (r->decode(asked)) answer(*r, asked);
 }
 
 void answer_when_led(request_ptr r, const metadata_request& asked);
@@ -255,31 +249,28 @@ void answer_when_led(request_ptr r, const metadata_request& asked) {
   if (will_have_other_leaders(shard, asked)) return shard.forwarding->leaders().wait(std::move(r), read_again);
   std::vector<std::string> missing;
   if (wants_creation(*r, asked)) missing = missing_topics(*r, asked);
-  missing.empty() ? answer(*r, asked) : create_and_answer(std::move(r), std::move(missing));
-}
-
-void answer_when_made(request_ptr r) {
-  metadata_request asked;
-  if (!r->decode(asked)) return;
-  auto& shard = r->home();
-  if (shard.image->brokers().size() <= 1) return answer_when_led(std::move(r), asked);
-  const auto leaders = leaders_of(*shard.image, asked);
-  shard.forwarding->leaders().make_sure(std::move(r), leaders, read_again);
+  if (missing.empty()) return answer(*r, asked);
+  shard.tasks.spawn(create_and_answer(std::move(r), std::move(missing)));
 }
 
 }  // namespace
 
-void handle_metadata(request_ptr r) {
+task<> handle_metadata(request_ptr r) {
   metadata_request asked;
-  if (!r->decode(asked)) return;
-  if (!is_answerable(*r, asked)) return refuse(*r, asked);
+  if (!r->decode(asked)) co_return;
+  if (!is_answerable(*r, asked)) co_return refuse(*r, asked);
   std::optional<std::vector<std::string_view>> names;
   if (!is_about_all(*r, asked)) {
     names.emplace();
     for (const auto& t : *asked.topics) names->push_back(t.name.value_or(""));
   }
   const bool creates = names && wants_creation(*r, asked);
-  with_internal_topics(std::move(r), names, creates, answer_when_made);
+  auto& shard = r->home();
+  co_await ensure_internal_topics(shard, names, creates);
+  if (!decode_again(*r, asked)) co_return;
+  if (shard.image->brokers().size() <= 1) co_return answer_when_led(std::move(r), asked);
+  const auto leaders = leaders_of(*shard.image, asked);
+  shard.forwarding->leaders().make_sure(std::move(r), leaders, read_again);
 }
 
 }  // namespace jackdaw::broker

@@ -259,7 +259,8 @@ class produce_operation {
     auto& shard = op->r_->home();
     const auto from = op->r_->connection();
     const auto turn = op->turn_;
-    relay_refused(shard, op->asked_, op->r_->version(), op->answer_, op->relayed_, [op] { op->finish(); });
+    auto relaying = relay_refused(shard, op->asked_, op->r_->version(), op->answer_, op->relayed_);
+    shard.tasks.spawn(then_call(std::move(relaying), [op] { op->finish(); }));
     end_turn(shard, from, turn);
   }
 

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "cluster_view.hpp"
+#include "context/waits.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
@@ -19,13 +20,6 @@ using answered_row = produce_response::partition_produce_response;
 struct share {
   produce_request request;
   std::vector<answered_row*> rows;  // in the request's order
-};
-
-struct relay {
-  std::map<broker_id, share> shares;
-  std::size_t left = 0;
-  std::vector<std::shared_ptr<buffer>>* kept = nullptr;
-  unique_function<void()> done;
 };
 
 // Records that this broker appended may be at the new leader already, which recognises them only by a producer id.
@@ -76,46 +70,37 @@ std::map<broker_id, share> shares_of(const shard_state& shard, const produce_req
   return shares;
 }
 
-void take_answer(relay& r, const share& of, const std::shared_ptr<buffer>& frame, std::int16_t version) {
-  const auto answer = protocol::decode_response<produce_response>(frame->view(), version);
-  if (!answer) return;
-  r.kept->push_back(frame);
+task<> relay_to(shard_state& shard, broker_id leader, std::int16_t version, share batches,
+                std::vector<std::shared_ptr<buffer>>* kept) {
+  protocol::request_header header;
+  header.api_version = version;
+  auto frame = protocol::encode_request_frame(std::move(header), batches.request);
+  const auto to = shard.address_of_broker(leader);
+  if (!frame || !to) co_return co_await next_turn(shard);
+  const auto came = co_await wait_for<result<std::shared_ptr<buffer>>>(
+      [&](auto done) { shard.env.call_peer(*to, peer_lane::relay, std::move(*frame), std::move(done)); });
+  if (!came) co_return;
+  const auto response = protocol::decode_response<produce_response>((*came)->view(), version);
+  if (!response) co_return;
+  kept->push_back(*came);
   std::size_t at = 0;
-  for (const auto& topic : answer->body.responses) {
+  for (const auto& topic : response->body.responses) {
     for (const auto& row : topic.partition_responses) {
-      if (at == of.rows.size() || of.rows[at]->index != row.index) return;
-      *of.rows[at++] = row;
+      if (at == batches.rows.size() || batches.rows[at]->index != row.index) co_return;
+      *batches.rows[at++] = row;
     }
   }
 }
 
 }  // namespace
 
-void relay_refused(shard_state& shard, const produce_request& asked, std::int16_t version, produce_response& answer,
-                   std::vector<std::shared_ptr<buffer>>& kept, unique_function<void()> done) {
+task<> relay_refused(shard_state& shard, const produce_request& asked, std::int16_t version, produce_response& answer,
+                     std::vector<std::shared_ptr<buffer>>& kept) {
   JD_ASSERT(answer.responses.size() == asked.topic_data.size(), answer.responses.size(), asked.topic_data.size());
-  auto r = std::make_shared<relay>();
-  r->shares = shares_of(shard, asked, answer);
-  r->left = r->shares.size();
-  r->kept = &kept;
-  if (r->left == 0) return done();
-  r->done = std::move(done);
-  for (const auto& [leader, of] : r->shares) {
-    const auto ended = [r, &of = of, version](const result<std::shared_ptr<buffer>>& came) {
-      if (came) take_answer(*r, of, *came, version);
-      if (--r->left == 0) std::exchange(r->done, nullptr)();
-    };
-    protocol::request_header header;
-    header.api_version = version;
-    auto frame = protocol::encode_request_frame(std::move(header), of.request);
-    const auto to = shard.address_of_broker(leader);
-    if (frame && to) {
-      shard.env.call_peer(*to, peer_lane::relay, std::move(*frame), ended);
-    } else {
-      shard.env.post(shard.id(),
-                     [ended](broker::shard&) { ended(fail(errc::unreachable, "nobody knows where it is")); });
-    }
-  }
+  std::vector<task<>> relays;
+  for (auto& [leader, batches] : shares_of(shard, asked, answer))
+    relays.push_back(relay_to(shard, leader, version, std::move(batches), &kept));
+  return when_all(std::move(relays));
 }
 
 }  // namespace jackdaw::broker

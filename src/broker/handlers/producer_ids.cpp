@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "decisions.hpp"
-#include "entry/own_requests.hpp"
+#include "handler_waits.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/brokers.hpp"
 #include "jackdaw/protocol/messages/allocate_producer_ids.hpp"
@@ -22,65 +22,46 @@ producer_id take_next(producer_id_block& block) {
   return id;
 }
 
-// Answers all callers that waited for the block, which came or failed to come.
-void block_arrived(shard_state& shard, const result<void>& outcome, const producer_id_block& got) {
+// The active controller coordinates transactions, and needs ids for new producers, whether it is a broker or not.
+task<std::optional<controller::producer_ids>> allocate_here(shard_state& shard) {
+  controller::producer_ids given;
+  const auto decide = [&given](const metadata::image& image, random_source&) {
+    auto decided = controller::allocate_producer_ids(image);
+    given = std::move(decided.reply);
+    return std::move(decided.records);
+  };
+  const auto committed =
+      co_await wait_for<result<void>>([&](auto done) { submit_metadata(shard, decide, std::move(done)); });
+  if (!committed || !given.outcome.ok()) co_return std::nullopt;
+  co_return given;
+}
+
+task<std::optional<controller::producer_ids>> allocate_block(shard_state& shard) {
+  if (shard.controller.is_here) co_return co_await allocate_here(shard);
+  const auto* self = shard.image->find_broker(shard.node_id());
+  protocol::allocate_producer_ids_request message;
+  message.broker_id = shard.node_id();
+  message.broker_epoch = self != nullptr ? self->epoch : broker_epoch{};
+  const auto response = co_await ask_as_broker(shard, allocate_version, std::move(message));
+  if (!response || response->body.error_code != error_code::none) co_return std::nullopt;
+  co_return controller::producer_ids{{}, response->body.producer_id_start, response->body.producer_id_len};
+}
+
+// Answers all callers that wait for the next block, whether it comes or not.
+task<> refill_block(shard_state& shard) {
+  const auto given = co_await allocate_block(shard);
   auto& block = shard.producer_ids;
   // The last block is used up: no id is given twice, and none is dropped.
   JD_ASSERT(block.requested && block.next >= block.end, block.next.value(), block.end.value());
   block.requested = false;
-  if (outcome) {
-    JD_ASSERT(got.next >= block.end && got.next < got.end, got.next.value(), got.end.value(), block.end.value());
-    block.next = got.next;
-    block.end = got.end;
+  if (given) {
+    JD_ASSERT(given->first >= block.end && given->count > 0, given->first.value(), given->count, block.end.value());
+    block.next = given->first;
+    block.end = given->first + given->count;
   }
   for (auto& then : std::exchange(block.waiting, {})) {
-    if (outcome) {
-      take_producer_id(shard, std::move(then));
-    } else {
-      then(std::nullopt);
-    }
+    given ? take_producer_id(shard, std::move(then)) : then(std::nullopt);
   }
-}
-
-producer_id_block block_of(const controller::producer_ids& given) {
-  producer_id_block got;
-  got.next = given.first;
-  got.end = given.first + given.count;
-  return got;
-}
-
-// The active controller coordinates transactions, and needs ids for new producers, whether it is a broker or not.
-void take_block_here(shard_state& shard) {
-  auto given = std::make_shared<controller::producer_ids>();
-  submit_metadata(
-      shard,
-      [given](const metadata::image& image, random_source&) {
-        auto decided = controller::allocate_producer_ids(image);
-        *given = std::move(decided.reply);
-        return std::move(decided.records);
-      },
-      [&shard, given](const result<void>& outcome) {
-        if (!outcome) return block_arrived(shard, outcome, {});
-        if (!given->outcome.ok()) return block_arrived(shard, fail(errc::busy, *given->outcome.message), {});
-        block_arrived(shard, {}, block_of(*given));
-      });
-}
-
-void request_block(shard_state& shard) {
-  if (shard.controller.is_here) return take_block_here(shard);
-  const auto* self = shard.image->find_broker(shard.node_id());
-  protocol::allocate_producer_ids_request asked;
-  asked.broker_id = shard.node_id();
-  asked.broker_epoch = self != nullptr ? self->epoch : broker_epoch{};
-  ask_here(shard, {}, allocate_version, protocol::message_ref::of(asked), [&shard](bytes_view frame) {
-    const auto answer = protocol::decode_response<protocol::allocate_producer_ids_response>(frame, allocate_version);
-    if (!answer) return block_arrived(shard, answer.error(), {});
-    const auto& body = answer->body;
-    if (body.error_code != error_code::none) {
-      return block_arrived(shard, fail(errc::busy, std::string(protocol::name_of(body.error_code))), {});
-    }
-    block_arrived(shard, {}, block_of({{}, body.producer_id_start, body.producer_id_len}));
-  });
 }
 
 using allocation = change<protocol::allocate_producer_ids_request, controller::producer_ids>;
@@ -113,7 +94,7 @@ void take_producer_id(shard_state& shard, unique_function<void(std::optional<pro
   auto& block = shard.producer_ids;
   if (block.next < block.end) return then(take_next(block));
   block.waiting.push_back(std::move(then));
-  if (!std::exchange(block.requested, true)) request_block(shard);
+  if (!std::exchange(block.requested, true)) shard.tasks.spawn(refill_block(shard));
 }
 
 }  // namespace jackdaw::broker

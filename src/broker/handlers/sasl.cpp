@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "clients/client_login.hpp"
+#include "context/waits.hpp"
 #include "entry/logged_lines.hpp"
 #include "handlers.hpp"
 #include "jackdaw/protocol/messages/sasl_authenticate.hpp"
@@ -58,7 +59,7 @@ std::unique_ptr<security::sasl_exchange> exchange_of(shard_state& shard, const s
 }
 
 // Kafka's words: the same for a wrong password and for an unknown user.
-std::string told_reason(std::string_view mechanism) {
+std::string login_refusal_text(std::string_view mechanism) {
   if (mechanism == security::plain_mechanism) return "Authentication failed: Invalid username or password";
   return "Authentication failed during authentication due to invalid credentials with SASL mechanism " +
          std::string(mechanism);
@@ -121,49 +122,33 @@ sasl_outcome step(const shard_state& shard, connection& c, bytes_view token) {
   return outcome;
 }
 
-// `then` gets the connection once step() can take the token without delay; null if the connection or its login has
-// ended meanwhile.
-void when_derived(shard_state& shard, connection& c, bytes_view token, unique_function<void(connection*)> then) {
-  const auto question = c.login->question_in(as_text(token));
-  if (!question) return then(&c);
-  c.login->set_waiting(true);
-  shard.secrets.derive(c.login->policy(), c.login->mechanism(), *question,
-                       [&shard, id = c.info.id, then = std::move(then)]() mutable {
-                         auto* now = shard.find_connection(id);
-                         if (now != nullptr) now->login->set_waiting(false);
-                         then(now != nullptr && now->login->is_exchanging() ? now : nullptr);
-                       });
+// Waits until step() can answer the question without delay. Gives the connection; null if it or its login has ended
+// meanwhile.
+task<connection*> derive_secrets(shard_state& shard, connection* c, std::optional<security::sasl_question> question) {
+  if (!question) co_return c;
+  const auto id = c->info.id;
+  c->login->set_waiting(true);
+  co_await wait_for([&](resumer<> done) {
+    shard.secrets.derive(c->login->policy(), c->login->mechanism(), *question, std::move(done));
+  });
+  c = shard.find_connection(id);
+  if (c == nullptr) co_return nullptr;
+  c->login->set_waiting(false);
+  co_return c->login->is_exchanging() ? c : nullptr;
 }
 
-void answer_token(request_ptr r, connection& c, bytes_view token) {
-  auto& shard = r->home();
-  protocol::sasl_authenticate_response message;
-  message.error_message.reset();
-  const auto outcome = step(shard, c, token);
-  if (outcome.what == sasl_outcome::state::failed) {
-    log_refusal(shard, c, outcome);
-    message.error_code = error_code::sasl_authentication_failed;
-    message.error_message = r->keep(told_reason(c.login->mechanism()));
-    shard.timers.schedule(shard.now.steady + delay_of_refusal(shard),
-                          [r = std::move(r), message] { r->respond(message); });
-    return;
+task<> answer_bare_token(shard_state& shard, connection* from, std::shared_ptr<buffer> token, reply_sink sink) {
+  const auto id = from->info.id;
+  from = co_await derive_secrets(shard, from, from->login->question_in(as_text(token->view())));
+  if (from == nullptr) {
+    if (shard.find_connection(id) != nullptr) sink(reply::close_connection(std::string(login_given_up)));
+    co_return;
   }
-  if (outcome.what == sasl_outcome::state::done) {
-    r->admit_client();
-    message.session_lifetime_ms = c.login->lasts_ms();
-  }
-  message.auth_bytes = as_bytes(outcome.answer);
-  r->respond(message);
-}
-
-void answer_bare_token(shard_state& shard, connection& from, bytes_view token, reply_sink sink) {
-  const auto outcome = step(shard, from, token);
+  const auto outcome = step(shard, *from, token->view());
   if (outcome.what == sasl_outcome::state::failed) {
-    log_refusal(shard, from, outcome);
-    shard.timers.schedule(shard.now.steady + delay_of_refusal(shard), [sink = std::move(sink)]() mutable {
-      sink(reply::close_connection("its login was refused"));
-    });
-    return;
+    log_refusal(shard, *from, outcome);
+    co_await pause(shard, delay_of_refusal(shard));
+    co_return sink(reply::close_connection("its login was refused"));
   }
   reply r;
   r.bytes = buffer(sizeof(std::int32_t) + outcome.answer.size());
@@ -212,31 +197,40 @@ void handle_sasl_handshake(request_ptr r) {
   r->respond(message);
 }
 
-void handle_sasl_authenticate(request_ptr r) {
+task<> handle_sasl_authenticate(request_ptr r) {
   protocol::sasl_authenticate_request asked;
-  if (!r->decode(asked)) return;
+  if (!r->decode(asked)) co_return;
   auto* c = r->client();
-  if (c == nullptr) return;
+  if (c == nullptr) co_return;
+  protocol::sasl_authenticate_response message;
   if (!c->login || !c->login->is_exchanging()) {
-    protocol::sasl_authenticate_response message;
     message.error_code = error_code::illegal_sasl_state;
     message.error_message = "SaslAuthenticate request received without a SaslHandshake before it";
-    return r->respond(message);
+    co_return r->respond(message);
   }
   auto& shard = r->home();
-  when_derived(shard, *c, asked.auth_bytes, [r = std::move(r), token = asked.auth_bytes](connection* now) mutable {
-    now != nullptr ? answer_token(std::move(r), *now, token) : r->close_connection(std::string(login_given_up));
-  });
+  c = co_await derive_secrets(shard, c, c->login->question_in(as_text(asked.auth_bytes)));
+  if (c == nullptr) co_return r->close_connection(std::string(login_given_up));
+  const auto outcome = step(shard, *c, asked.auth_bytes);
+  if (outcome.what == sasl_outcome::state::failed) {
+    log_refusal(shard, *c, outcome);
+    message.error_code = error_code::sasl_authentication_failed;
+    message.error_message = r->keep(login_refusal_text(c->login->mechanism()));
+    co_await pause(shard, delay_of_refusal(shard));
+    co_return r->respond(message);
+  }
+  if (outcome.what == sasl_outcome::state::done) {
+    r->admit_client();
+    message.session_lifetime_ms = c->login->lasts_ms();
+  }
+  message.error_message.reset();
+  message.auth_bytes = as_bytes(outcome.answer);
+  r->respond(message);
 }
 
 void take_sasl_token(shard_state& shard, connection& from, std::shared_ptr<buffer> token, reply_sink sink) {
   if (from.login->is_waiting()) return sink(reply::close_connection(std::string(login_given_up)));
-  const auto bytes = token->view();
-  when_derived(shard, from, bytes,
-               [&shard, id = from.info.id, token = std::move(token), sink = std::move(sink)](connection* now) mutable {
-                 if (now != nullptr) return answer_bare_token(shard, *now, token->view(), std::move(sink));
-                 if (shard.find_connection(id) != nullptr) sink(reply::close_connection(std::string(login_given_up)));
-               });
+  shard.tasks.spawn(answer_bare_token(shard, &from, std::move(token), std::move(sink)));
 }
 
 }  // namespace jackdaw::broker

@@ -5,8 +5,7 @@
 #include <utility>
 
 #include "dead_letter_queue.hpp"
-#include "entry/own_requests.hpp"
-#include "entry/shard_state.hpp"
+#include "handler_waits.hpp"
 #include "jackdaw/base/config_validation.hpp"
 #include "jackdaw/protocol/messages/describe_quorum.hpp"
 #include "partitions/topic_settings.hpp"
@@ -16,7 +15,6 @@ namespace jackdaw::broker {
 namespace {
 
 using protocol::describe_quorum_request;
-using protocol::describe_quorum_response;
 using protocol::error_code;
 
 constexpr std::int16_t quorum_version = 0;
@@ -27,136 +25,112 @@ constexpr duration letters_take_max = std::chrono::seconds(5);
 constexpr duration first_letter_pause = std::chrono::milliseconds(100);
 constexpr int letter_tries_max = 6;
 
-using table_function = unique_function<void(schema_sources::table_ptr)>;
-
 // The newest committed index of the metadata log; nothing without an active controller.
-void ask_committed(shard_state& shard, unique_function<void(std::optional<raft_index>)> done) {
-  describe_quorum_request asked;
-  auto& topic = asked.topics.emplace_back();
+task<std::optional<raft_index>> committed_index(shard_state& shard) {
+  describe_quorum_request message;
+  auto& topic = message.topics.emplace_back();
   topic.topic_name = "__cluster_metadata";
   topic.partitions.emplace_back().partition_index = partition_id{0};
-  ask_here(shard, {}, quorum_version, protocol::message_ref::of(asked),
-           [done = std::move(done)](bytes_view frame) mutable {
-             const auto answer = protocol::decode_response<describe_quorum_response>(frame, quorum_version);
-             const bool is_there =
-                 answer && answer->body.topics.size() == 1 && answer->body.topics[0].partitions.size() == 1;
-             if (!is_there || answer->body.topics[0].partitions[0].error_code != error_code::none)
-               return done(std::nullopt);
-             done(raft_index{answer->body.topics[0].partitions[0].high_watermark.value()});
-           });
+  const auto response = co_await ask_as_broker(shard, quorum_version, std::move(message));
+  if (!response || response->body.topics.size() != 1) co_return std::nullopt;
+  const auto& rows = response->body.topics[0].partitions;
+  if (rows.size() != 1 || rows[0].error_code != error_code::none) co_return std::nullopt;
+  co_return raft_index{rows[0].high_watermark.value()};
 }
 
-// Runs on shard 0: hands over the registry once its state has reached `at_least`.
-void share_registry(shard_state& control_shard, raft_index at_least, time_point until, duration pause,
-                    table_function done) {
-  const auto* self = control_shard.metadata.get();
-  if (self != nullptr && self->committed()->position().index >= at_least)
-    return done(std::make_shared<const registry::registry_table>(control_shard.metadata->state().schemas().share()));
-  if (self == nullptr || control_shard.now.steady >= until) return done(nullptr);
-  control_shard.timers.schedule(control_shard.now.steady + pause,
-                                [&control_shard, at_least, until, pause, done = std::move(done)]() mutable {
-                                  share_registry(control_shard, at_least, until, 2 * pause, std::move(done));
-                                });
+// The registry, once its state has reached `at_least`; null if that takes too long.
+task<schema_sources::table_ptr> share_registry(shard_state& control_shard, raft_index at_least) {
+  const auto until = control_shard.now.steady + catching_up_max;
+  for (auto time = first_look_again; control_shard.metadata; time *= 2) {
+    auto& member = *control_shard.metadata;
+    if (member.committed()->position().index >= at_least)
+      co_return std::make_shared<const registry::registry_table>(member.state().schemas().share());
+    if (control_shard.now.steady >= until) break;
+    co_await pause(control_shard, time);
+  }
+  co_return nullptr;
 }
 
-// The letters of one batch, on their way.
-struct letters_on_way {
-  std::string queue;
-  schema_check::place from;
-  letter_batches batches;
-  std::size_t next = 0;
+task<schema_sources::table_ptr> fetch_registry_table(shard_state& shard, bool all_committed) {
+  std::optional at_least = raft_index{0};
+  if (all_committed) at_least = co_await committed_index(shard);
+  if (!at_least) co_return nullptr;
+  co_return co_await on_shard(shard, control_shard_id,
+                              [&](shard_state& there) { return share_registry(there, *at_least); });
+}
+
+// Why refused records may not be written to this queue; empty if they may.
+std::string why_not_a_queue(const shard_state& shard, const std::string& name) {
+  if (shard.image->find_topic(name) == nullptr) {
+    if (may_create_queues(shard)) return {};
+    return "there is no such topic, and errors.deadletterqueue.auto.create.topics.enable is false";
+  }
+  if (effective_record_validation(layers_for_topic(*shard.image, shard.config(), name)).is_on())
+    return "it validates schemas itself";
+  // Without ACLs the producer may write there anyway.
+  if ((shard.access.is_enforced || shard.has_authorizer()) && !takes_dead_letters(shard, name))
+    return "its owner has to allow that by errors.deadletterqueue.group.enable=true";
+  return {};
+}
+
+// Most causes of a failed write pass: a new leader is elected, or replicas come back.
+bool is_lasting_refusal(error_code code) {
+  return code == error_code::message_too_large || code == error_code::invalid_record ||
+         code == error_code::invalid_topic_exception || code == error_code::record_list_too_large ||
+         code == error_code::invalid_timestamp || code == error_code::policy_violation;
+}
+
+task<result<void>> write_letter_batches(shard_state& shard, std::string name, partition_id source,
+                                        letter_batches batches) {
   int tries = 0;
-  timer_queue::handle deadline{};
-  unique_function<void(result<void>)> done;  // empty once it was called
-};
-using letters_ptr = std::shared_ptr<letters_on_way>;
+  for (std::size_t next = 0; next < batches.size();) {
+    if (auto why = why_not_a_queue(shard, name); !why.empty()) co_return fail(errc::invalid_argument, std::move(why));
+    auto code = error_code::none;
+    if (const auto* queue = shard.image->find_topic(name)) {
+      const partition_id to{source.value() % queue->partition_count()};
+      code = co_await write_to_queue(shard, *queue, to, batches[next]);
+      if (code == error_code::none) {
+        ++next;
+        tries = 0;
+        continue;
+      }
+    } else {
+      code = co_await create_queue(shard, name);
+      const bool exists = code == error_code::none || code == error_code::topic_already_exists;
+      if (exists && shard.image->find_topic(name) != nullptr) continue;
+    }
+    if (is_lasting_refusal(code)) co_return fail(errc::invalid_argument, std::string(protocol::name_of(code)));
+    if (++tries == letter_tries_max) co_return fail(errc::busy, std::string(protocol::name_of(code)));
+    co_await pause(shard, first_letter_pause * (1 << tries));
+  }
+  co_return result<void>();
+}
+
+// Cancels `writing` when its time is over.
+task<result<void>> write_in_time(shard_state& shard, task<result<void>> writing) {
+  task_scope scope;  // without a parent, since this frame may outlive the shard
+  const auto outcome = co_await wait_at_most<std::optional<result<void>>>(
+      shard, shard.now.steady + letters_take_max,
+      [&](auto done) { scope.spawn(then_call(std::move(writing), std::move(done))); });
+  if (!outcome) co_return fail(errc::busy, "it took too long");
+  co_return *outcome;
+}
 
 class schema_lookups final : public schema_sources {
  public:
   explicit schema_lookups(shard_state& shard) : shard_(shard) {}
 
-  void fetch_registry(bool all_committed, table_function done) override {
-    if (!all_committed) return fetch_from(raft_index{0}, std::move(done));
-    ask_committed(shard_, [this, done = std::move(done)](std::optional<raft_index> committed) mutable {
-      committed ? fetch_from(*committed, std::move(done)) : done(nullptr);
-    });
+  void fetch_registry(bool all_committed, unique_function<void(table_ptr)> done) override {
+    shard_.tasks.spawn(then_call(fetch_registry_table(shard_, all_committed), std::move(done)));
   }
 
   void write_letters(const std::string& to, const schema_check::place& from, letter_batches letters,
                      unique_function<void(result<void>)> done) override {
-    auto l = std::make_shared<letters_on_way>();
-    l->queue = to;
-    l->from = from;
-    l->batches = std::move(letters);
-    l->done = std::move(done);
-    l->deadline = shard_.timers.schedule(shard_.now.steady + letters_take_max,
-                                         [this, l] { end(l, fail(errc::busy, "it took too long")); });
-    write(l);
+    auto writing = write_letter_batches(shard_, to, from.partition, std::move(letters));
+    shard_.tasks.spawn(then_call(write_in_time(shard_, std::move(writing)), std::move(done)));
   }
 
  private:
-  void fetch_from(raft_index at_least, table_function done) {
-    shard_.env.post(control_shard_id, [at_least, to = shard_.id(), done = std::move(done)](broker::shard& s) mutable {
-      auto& control_shard = s.state();
-      share_registry(control_shard, at_least, control_shard.now.steady + catching_up_max, first_look_again,
-                     [&control_shard, to, done = std::move(done)](table_ptr table) mutable {
-                       control_shard.env.post(to, [done = std::move(done), table = std::move(table)](
-                                                      broker::shard&) mutable { done(std::move(table)); });
-                     });
-    });
-  }
-
-  void write(const letters_ptr& l) {
-    if (!l->done) return;
-    if (l->next == l->batches.size()) return end(l, {});
-    const auto* queue = shard_.image->find_topic(l->queue);
-    if (queue == nullptr) return create(l);
-    const auto layers = layers_for_topic(*shard_.image, shard_.config(), l->queue);
-    if (effective_record_validation(layers).is_on())
-      return end(l, fail(errc::invalid_argument, "it validates schemas itself"));
-    // Without ACLs the producer may write there anyway.
-    if ((shard_.access.is_enforced || shard_.has_authorizer()) && !takes_dead_letters(shard_, l->queue))
-      return end(
-          l, fail(errc::invalid_argument, "its owner has to allow that by errors.deadletterqueue.group.enable=true"));
-    const partition_id to{l->from.partition.value() % queue->partition_count()};
-    write_to_queue(shard_, *queue, to, l->batches[l->next], [this, l](error_code code) {
-      if (code != error_code::none) return failed(l, code);
-      ++l->next;
-      l->tries = 0;
-      write(l);
-    });
-  }
-
-  void create(const letters_ptr& l) {
-    if (!may_create_queues(shard_)) {
-      return end(l, fail(errc::invalid_argument,
-                         "there is no such topic, and errors.deadletterqueue.auto.create.topics.enable is false"));
-    }
-    create_queue(shard_, l->queue, [this, l](error_code code) {
-      const bool is_there = code == error_code::none || code == error_code::topic_already_exists;
-      is_there&& shard_.image->find_topic(l->queue) != nullptr ? write(l) : failed(l, code);
-    });
-  }
-
-  // Most causes of a failed write pass: a new leader is elected, or replicas come back.
-  void failed(const letters_ptr& l, error_code code) {
-    if (!l->done) return;
-    const std::string why(protocol::name_of(code));
-    const bool is_final = code == error_code::message_too_large || code == error_code::invalid_record ||
-                          code == error_code::invalid_topic_exception || code == error_code::record_list_too_large ||
-                          code == error_code::invalid_timestamp || code == error_code::policy_violation;
-    if (is_final) return end(l, fail(errc::invalid_argument, why));
-    if (++l->tries == letter_tries_max) return end(l, fail(errc::busy, why));
-    shard_.timers.schedule(shard_.now.steady + first_letter_pause * (1 << l->tries), [this, l] { write(l); });
-  }
-
-  void end(const letters_ptr& l, const result<void>& outcome) {
-    if (!l->done) return;
-    shard_.timers.cancel(l->deadline);
-    auto done = std::exchange(l->done, {});
-    done(outcome);
-  }
-
   shard_state& shard_;
 };
 

@@ -2,6 +2,7 @@
 // shard 0.
 #include <optional>
 
+#include "handler_waits.hpp"
 #include "handlers.hpp"
 #include "jackdaw/protocol/messages/call_schema_registry.hpp"
 #include "jackdaw/registry/rest_interface.hpp"
@@ -79,11 +80,11 @@ bool may_be_answered_anywhere(const request& r) {
   return !registry::may_change(call_of(asked));
 }
 
-void handle_schema_registry(request_ptr r) {
+task<> handle_schema_registry(request_ptr r) {
   call_schema_registry_request asked;
-  if (!r->decode(asked)) return;
+  if (!r->decode(asked)) co_return;
   if (r->is_refused())
-    return respond(*r, {error_code::not_controller, "no active controller answered; try again"}, false);
+    co_return respond(*r, {error_code::not_controller, "no active controller answered; try again"}, false);
   const auto refused = std::make_shared<refused_right>();
   auto may = check_for(*r, refused);
   auto& shard = r->home();
@@ -91,24 +92,15 @@ void handle_schema_registry(request_ptr r) {
   // An active controller answers other calls like any broker, by the state that it knows: another controller may have
   // followed it.
   const bool is_newest = asked.is_for_newest || registry::may_change(call);
-  shard.env.post(control_shard_id, [r = std::move(r), call = std::move(call), is_for_newest = asked.is_for_newest,
-                                    is_newest, refused, may = std::move(may),
-                                    to = shard.id()](broker::shard& s) mutable {
-    auto& control_shard = s.state();
-    control_shard.metadata->call_registry(
-        std::move(call), is_for_newest, std::move(may),
-        [&control_shard, to, is_newest, refused, r = std::move(r)](registry_answer given) mutable {
-          control_shard.env.post(to, [r = std::move(r), given = std::move(given), refused,
-                                      is_newest](broker::shard&) mutable {
-            const bool has_gone = given.error == error_code::not_controller && !given.may_be_done && r->can_requeue();
-            if (has_gone) return request::requeue(std::move(r));
-            constexpr int forbidden = 403;
-            if (given.answer.status == forbidden && refused->what != acl_operation::any)
-              r->home().denials.tell(r->from(), refused->what, refused->on, refused->name);
-            respond(*r, given, is_newest);
-          });
-        });
+  const auto given = co_await wait_on_control_shard<registry_answer>(shard, [&](shard_state& there, auto done) {
+    there.metadata->call_registry(std::move(call), asked.is_for_newest, std::move(may), std::move(done));
   });
+  if (given.error == error_code::not_controller && !given.may_be_done && r->can_requeue())
+    co_return request::requeue(std::move(r));
+  constexpr int forbidden = 403;
+  if (given.answer.status == forbidden && refused->what != acl_operation::any)
+    shard.denials.tell(r->from(), refused->what, refused->on, refused->name);
+  respond(*r, given, is_newest);
 }
 
 }  // namespace jackdaw::broker

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "entry/own_requests.hpp"
+#include "entry/shard_calls.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/features.hpp"
@@ -39,7 +40,7 @@ bool has_dead_letter_queues(const metadata::image& image) noexcept {
 }
 
 share_groups::share_groups(shard_state& shard)
-    : partitions(shard, shard.partitions, *this), sessions(sessions_max(shard)), shard_(shard), dead_letters_(shard) {}
+    : partitions(shard, shard.partitions, *this), sessions(sessions_max(shard)), shard_(shard) {}
 
 share_groups::~share_groups() = default;
 
@@ -47,9 +48,7 @@ share_groups::~share_groups() = default;
 
 void share_groups::end_session(std::uint64_t number) {
   const fetch_key key{shard_.id(), number};
-  for (std::uint32_t i = 0; i < shard_.shard_count(); ++i) {
-    shard_.env.post(shard_id{i}, [key](broker::shard& s) { s.state().shares->partitions.end_session(key); });
-  }
+  post_to_each_shard(shard_, [key](shard_state& there) { there.shares->partitions.end_session(key); });
   // A fetch that waits for records by this session is answered now: the answers to the member's later requests come
   // behind it.
   for (const auto& [id, fetch] : fetches) {

@@ -41,11 +41,10 @@ class share_groups final : private share_outside {
   void records_available(fetch_key waiting) override;
   void write_dead_letters(const share_key& key, const dead_records& dead, const share_config& config,
                           unique_function<void()> done) override {
-    dead_letters_.write(key, dead, config, std::move(done));
+    shard_.tasks.spawn(then_call(send_dead_letters(shard_, key, dead, config), std::move(done)));
   }
 
   shard_state& shard_;
-  dead_letters dead_letters_;
 };
 
 // Whether the cluster has share groups (share.version), and their dead-letter queues.

@@ -1,6 +1,7 @@
 // GetTelemetrySubscriptions and PushTelemetry (KIP-714). The shard that knows the client instance answers both.
 #include "clients/telemetry/client_telemetry.hpp"
 
+#include "entry/shard_calls.hpp"
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/messages/get_telemetry_subscriptions.hpp"
@@ -14,21 +15,6 @@ using protocol::error_code;
 // A payload may expand to so many times what a client may send.
 constexpr std::size_t expansion_max = 16;
 constexpr std::size_t points_max = 65'536;
-
-template <class Request>
-struct telemetry_operation {
-  request_ptr r;
-  Request asked;
-  controller::client_facts client;
-};
-struct get_operation : telemetry_operation<protocol::get_telemetry_subscriptions_request> {
-  uuid instance;
-  client_telemetry::subscription found;
-};
-struct push_operation : telemetry_operation<protocol::push_telemetry_request> {
-  error_code error = error_code::none;
-  result<std::vector<pushed_metric>> metrics = std::vector<pushed_metric>();
-};
 
 // "host:port", an IPv6 host in brackets.
 std::pair<std::string, std::string> split_address(const std::string& address) {
@@ -54,84 +40,57 @@ controller::client_facts facts_of(const request& r, const uuid& instance) {
   return facts;
 }
 
-void answer_get(const get_operation& op) {
-  protocol::get_telemetry_subscriptions_response message;
-  message.error_code = op.found.error;
-  if (op.found.error == error_code::none) {
-    message.client_instance_id = op.instance;
-    message.subscription_id = op.found.id;
-    for (const auto codec :
-         {protocol::codec::zstd, protocol::codec::lz4, protocol::codec::gzip, protocol::codec::snappy})
-      message.accepted_compression_types.push_back(static_cast<std::int8_t>(codec));
-    message.push_interval_ms = op.found.wanted.interval_ms;
-    message.telemetry_max_bytes = op.r->home().config().telemetry_max_bytes;
-    message.delta_temporality = true;
-    for (const auto& m : op.found.wanted.metrics) message.requested_metrics.push_back(m);
-  }
-  op.r->respond(message);
-}
-
-void send_home(shard_state& from, std::unique_ptr<push_operation> op) {
-  const auto shard = op->r->home().id();
-  from.env.post(shard, [op = std::move(op)](broker::shard&) {
-    protocol::push_telemetry_response message;
-    message.error_code = op->error;
-    op->r->respond(message);
-  });
-}
-
-void take_push(shard_state& owner, std::unique_ptr<push_operation> op) {
-  JD_ASSERT(owner.telemetry_owner_of(op->asked.client_instance_id) == owner.id(), owner.id().value());
+task<error_code> accept_push(shard_state& owner, const protocol::push_telemetry_request* push,
+                             const controller::client_facts* client) {
+  JD_ASSERT(owner.telemetry_owner_of(push->client_instance_id) == owner.id(), owner.id().value());
   const auto limit = static_cast<std::size_t>(owner.config().telemetry_max_bytes);
-  op->error = owner.telemetry.may_push(op->asked, limit, op->client, owner.now);
-  if (op->error != error_code::none || op->asked.metrics.empty()) return send_home(owner, std::move(op));
-  std::shared_ptr<push_operation> shared = std::move(op);
-  owner.env.run_on_worker(
-      work_class::bulk,
-      [shared, limit] {
-        const auto codec = static_cast<protocol::codec>(shared->asked.compression_type);
-        shared->metrics = decode_push(codec, shared->asked.metrics, limit * expansion_max, points_max);
-      },
-      [shared, &here = owner] {
-        auto& it = *shared;
-        if (it.metrics) {
-          here.telemetry.keep(it.asked.client_instance_id, std::move(*it.metrics), here.now);
-        } else {
-          it.error =
-              it.metrics.error().code == errc::too_large ? error_code::telemetry_too_large : error_code::invalid_record;
-        }
-        send_home(here, std::make_unique<push_operation>(std::move(it)));
-      });
+  const auto verdict = owner.telemetry.may_push(*push, limit, *client, owner.now);
+  if (verdict != error_code::none || push->metrics.empty()) co_return verdict;
+  auto decoded = co_await on_worker(owner, work_class::bulk, [&] {
+    return decode_push(static_cast<protocol::codec>(push->compression_type), push->metrics, limit * expansion_max,
+                       points_max);
+  });
+  if (!decoded)
+    co_return decoded.error().code == errc::too_large ? error_code::telemetry_too_large : error_code::invalid_record;
+  owner.telemetry.keep(push->client_instance_id, std::move(*decoded), owner.now);
+  co_return error_code::none;
 }
 
 }  // namespace
 
-void handle_get_telemetry_subscriptions(request_ptr r) {
-  auto op = std::make_unique<get_operation>();
-  op->r = std::move(r);
-  if (!op->r->decode(op->asked)) return;
-  auto& shard = op->r->home();
-  op->instance = op->asked.client_instance_id;
-  if (is_reserved_instance(op->instance)) op->instance = random_uuid(shard.random);
-  op->client = facts_of(*op->r, op->instance);
-  const auto to = shard.telemetry_owner_of(op->instance);
-  shard.env.post(to, [op = std::move(op)](broker::shard& s) mutable {
-    auto& owner = s.state();
-    JD_ASSERT(owner.telemetry_owner_of(op->instance) == owner.id(), owner.id().value());
-    op->found = owner.telemetry.get(op->instance, op->client, owner.now);
-    const auto back = op->r->home().id();
-    owner.env.post(back, [op = std::move(op)](broker::shard&) { answer_get(*op); });
+task<> handle_get_telemetry_subscriptions(request_ptr r) {
+  protocol::get_telemetry_subscriptions_request asked;
+  if (!r->decode(asked)) co_return;
+  auto& shard = r->home();
+  auto instance = asked.client_instance_id;
+  if (is_reserved_instance(instance)) instance = random_uuid(shard.random);
+  const auto client = facts_of(*r, instance);
+  const auto found = co_await on_shard(shard, shard.telemetry_owner_of(instance), [&](shard_state& owner) {
+    return owner.telemetry.get(instance, client, owner.now);
   });
+  protocol::get_telemetry_subscriptions_response message;
+  message.error_code = found.error;
+  if (found.error != error_code::none) co_return r->respond(message);
+  message.client_instance_id = instance;
+  message.subscription_id = found.id;
+  for (const auto codec : {protocol::codec::zstd, protocol::codec::lz4, protocol::codec::gzip, protocol::codec::snappy})
+    message.accepted_compression_types.push_back(static_cast<std::int8_t>(codec));
+  message.push_interval_ms = found.wanted.interval_ms;
+  message.telemetry_max_bytes = shard.config().telemetry_max_bytes;
+  message.delta_temporality = true;
+  for (const auto& m : found.wanted.metrics) message.requested_metrics.push_back(m);
+  r->respond(message);
 }
 
-void handle_push_telemetry(request_ptr r) {
-  auto op = std::make_unique<push_operation>();
-  op->r = std::move(r);
-  if (!op->r->decode(op->asked)) return;
-  auto& shard = op->r->home();
-  op->client = facts_of(*op->r, op->asked.client_instance_id);
-  const auto owner = shard.telemetry_owner_of(op->asked.client_instance_id);
-  shard.env.post(owner, [op = std::move(op)](broker::shard& s) mutable { take_push(s.state(), std::move(op)); });
+task<> handle_push_telemetry(request_ptr r) {
+  protocol::push_telemetry_request push;
+  if (!r->decode(push)) co_return;
+  auto& shard = r->home();
+  const auto client = facts_of(*r, push.client_instance_id);
+  protocol::push_telemetry_response message;
+  message.error_code = co_await on_shard(shard, shard.telemetry_owner_of(push.client_instance_id),
+                                         [&](shard_state& owner) { return accept_push(owner, &push, &client); });
+  r->respond(message);
 }
 
 }  // namespace jackdaw::broker

@@ -4,7 +4,7 @@
 #include "auto_create.hpp"
 #include "dead_letter_queue.hpp"
 #include "decisions.hpp"
-#include "entry/own_requests.hpp"
+#include "handler_waits.hpp"
 #include "jackdaw/controller/topics.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
 #include "partitions/topic_settings.hpp"
@@ -143,43 +143,38 @@ constexpr std::size_t auto_created_max = 1000;
 
 void end_creation(shard_state& shard, const std::vector<std::string>& names) {
   for (const auto& name : names) {
-    const auto ended = shard.topics_in_creation.extract(name);
-    if (!ended) continue;
-    for (auto& then : ended.mapped()) then();
+    if (auto ended = shard.topics_in_creation.extract(name)) ended.mapped().wake_all();
   }
 }
 
-struct creations {
-  std::size_t left = 0;
-  unique_function<void()> done;
-};
-
-}  // namespace
-
-void auto_create_topics(const request& r, const std::vector<std::string>& names, unique_function<void()> done) {
-  auto& shard = r.home();
-  const auto all = std::make_shared<creations>();
-  protocol::create_topics_request asked;
-  std::vector<std::string> created;
+task<> create_with_defaults(shard_state& shard, asker client, std::vector<std::string> names) {
+  protocol::create_topics_request message;
   for (const auto& name : names) {
-    const bool is_begun = shard.topics_in_creation.contains(name);
-    if (!is_begun && shard.topics_in_creation.size() >= auto_created_max) continue;
-    ++all->left;
-    shard.topics_in_creation[name].emplace_back([all] {
-      if (--all->left == 0) all->done();
-    });
-    if (is_begun) continue;
-    auto& t = asked.topics.emplace_back();
+    auto& t = message.topics.emplace_back();
     t.name = name;
     t.num_partitions = shard.config().num_partitions;
     t.replication_factor = shard.config().default_replication_factor;
-    created.push_back(name);
   }
-  if (all->left == 0) return done();
-  all->done = std::move(done);
-  if (created.empty()) return;
-  ask_here(shard, asker_of(r), create_version, protocol::message_ref::of(asked),
-           [&shard, created = std::move(created)](bytes_view) { end_creation(shard, created); });
+  co_await ask_in_name_of(shard, std::move(client), create_version, std::move(message));
+  end_creation(shard, names);
+}
+
+}  // namespace
+
+task<> auto_create_topics(shard_state& shard, asker client, std::vector<std::string> names) {
+  std::vector<task<>> creations;
+  std::vector<std::string> new_names;
+  for (auto& name : names) {
+    if (const auto begun = shard.topics_in_creation.find(name); begun != shard.topics_in_creation.end()) {
+      creations.push_back(begun->second.wait());
+    } else if (shard.topics_in_creation.size() < auto_created_max) {
+      shard.topics_in_creation.try_emplace(name);
+      new_names.push_back(std::move(name));
+    }
+  }
+  // The last part, because it may end at once, and remove lists that the other parts wait in.
+  if (!new_names.empty()) creations.push_back(create_with_defaults(shard, std::move(client), std::move(new_names)));
+  co_await when_all(std::move(creations));
 }
 
 namespace {

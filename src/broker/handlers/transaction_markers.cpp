@@ -26,9 +26,9 @@ constexpr duration try_again_after = std::chrono::milliseconds(20);
 constexpr std::size_t sent_at_a_time = 1'000;
 
 // Whether the partition has the marker, or needs none any more.
-bool is_settled(error_code told) {
-  return told == error_code::none || told == error_code::invalid_producer_epoch ||
-         told == error_code::transaction_coordinator_fenced;
+bool is_settled(error_code code) {
+  return code == error_code::none || code == error_code::invalid_producer_epoch ||
+         code == error_code::transaction_coordinator_fenced;
 }
 
 }  // namespace
@@ -83,7 +83,7 @@ void transaction_markers::add_to_shares(const order_key& key, open_order& o, std
     o.sent.insert(*at);
     at = o.unsent.erase(at);
   }
-  if (o.unsent.empty() && o.sent.empty()) return finish(key);
+  if (o.unsent.empty() && o.sent.empty()) return complete_order(key);
   if (!o.unsent.empty() && at == o.unsent.end()) try_later();  // else the next partitions follow when these answer
   for (auto& [leader, partitions] : by_leader) {
     auto& s = shares[leader];
@@ -105,27 +105,27 @@ void transaction_markers::add_to_shares(const order_key& key, open_order& o, std
 void transaction_markers::send(broker_id leader, share s) {
   auto shared = std::make_shared<share>(std::move(s));
   call_broker(control_shard_, leader, markers_version, protocol::message_ref::of(shared->request),
-              [this, shared](bytes_view frame) { returned(*shared, frame); });
+              [this, shared](bytes_view frame) { on_response(*shared, frame); });
 }
 
 // Rows are in the order asked. Without an answer all markers are sent again.
-void transaction_markers::returned(const share& s, bytes_view frame) {
+void transaction_markers::on_response(const share& s, bytes_view frame) {
   const auto answer = protocol::decode_response<write_txn_markers_response>(frame, markers_version);
   for (std::size_t i = 0; i < s.parts.size(); ++i) {
     const auto& [key, partitions] = s.parts[i];
     const auto at = open_.find(key);
     if (at == open_.end()) continue;
-    std::vector<error_code> told;
+    std::vector<error_code> codes;
     if (answer && i < answer->body.markers.size()) {
       for (const auto& topic : answer->body.markers[i].topics) {
-        for (const auto& p : topic.partitions) told.push_back(p.error_code);
+        for (const auto& p : topic.partitions) codes.push_back(p.error_code);
       }
     }
     auto& o = at->second;
     bool is_refused = false;
     for (std::size_t j = 0; j < partitions.size(); ++j) {
       if (o.sent.erase(partitions[j]) == 0) continue;
-      if (j < told.size() && is_settled(told[j])) continue;
+      if (j < codes.size() && is_settled(codes[j])) continue;
       o.unsent.insert(partitions[j]);
       is_refused = true;
     }
@@ -134,12 +134,12 @@ void transaction_markers::returned(const share& s, bytes_view frame) {
     } else if (!o.unsent.empty()) {
       to_send_.insert(key);
     } else if (o.sent.empty()) {
-      finish(key);
+      complete_order(key);
     }
   }
 }
 
-void transaction_markers::finish(const order_key& key) {
+void transaction_markers::complete_order(const order_key& key) {
   const order_key done = key;
   open_.erase(key);
   auto* active = control_shard_.groups();

@@ -53,8 +53,8 @@ class transaction_markers {
   std::int64_t term() const;
   void add_to_shares(const order_key& key, open_order& o, std::map<broker_id, share>& shares);
   void send(broker_id leader, share s);
-  void returned(const share& s, bytes_view frame);
-  void finish(const order_key& key);
+  void on_response(const share& s, bytes_view frame);
+  void complete_order(const order_key& key);
   void try_later();
 
   shard_state& control_shard_;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "handler_waits.hpp"
 #include "handlers.hpp"
 #include "jackdaw/protocol/messages/add_raft_voter.hpp"
 #include "jackdaw/protocol/messages/remove_raft_voter.hpp"
@@ -43,26 +44,18 @@ outcome_of_change to_outcome(const voter_change& change, const error& why) {
   }
 }
 
-// `reply` runs at home. A request that this node can't decide on goes back to be forwarded, if it can.
-template <class Reply>
-void change_voters(request_ptr r, voter_change change, Reply reply) {
-  if (r->is_refused()) return reply(*r, no_controller);
-  auto& shard = r->home();
-  shard.env.post(control_shard_id,
-                 [r = std::move(r), change = std::move(change), reply, to = shard.id()](broker::shard& s) mutable {
-                   auto& control_shard = s.state();
-                   JD_ASSERT(control_shard.metadata != nullptr, to.value());
-                   control_shard.metadata->change_voters(
-                       change, [&control_shard, r = std::move(r), reply, to, change](const result<void>& came) mutable {
-                         auto outcome = came ? outcome_of_change{} : to_outcome(change, came.error());
-                         const bool is_undecided = !came && came.error().code == errc::not_leader;
-                         control_shard.env.post(to, [r = std::move(r), reply, outcome = std::move(outcome),
-                                                     is_undecided](broker::shard&) mutable {
-                           if (is_undecided && r->can_requeue()) return request::requeue(std::move(r));
-                           reply(*r, outcome);
-                         });
-                       });
-                 });
+using voter_reply = void (*)(request&, const outcome_of_change&);
+
+// A request that this node can't decide on goes back to be forwarded, if it can.
+task<> change_voters(request_ptr r, voter_change change, voter_reply respond) {
+  if (r->is_refused()) co_return respond(*r, no_controller);
+  const auto changed = co_await wait_on_control_shard<result<void>>(r->home(), [&](shard_state& there, auto done) {
+    JD_ASSERT(there.metadata != nullptr);
+    there.metadata->change_voters(change, std::move(done));
+  });
+  if (changed) co_return respond(*r, {});
+  if (changed.error().code == errc::not_leader && r->can_requeue()) co_return request::requeue(std::move(r));
+  respond(*r, to_outcome(change, changed.error()));
 }
 
 // A request that names no cluster is for this one.
@@ -105,36 +98,36 @@ const outcome_of_change no_voter{error_code::invalid_request,
 
 }  // namespace
 
-void handle_add_raft_voter(request_ptr r) {
+task<> handle_add_raft_voter(request_ptr r) {
   using response = protocol::add_raft_voter_response;
   protocol::add_raft_voter_request asked;
-  if (!r->decode(asked)) return;
-  if (!is_of_this_cluster(*r, asked)) return answer<response>(*r, other_cluster);
-  if (asked.voter_id.value() < 0 || asked.voter_directory_id.is_zero()) return answer<response>(*r, no_voter);
+  if (!r->decode(asked)) co_return;
+  if (!is_of_this_cluster(*r, asked)) co_return answer<response>(*r, other_cluster);
+  if (asked.voter_id.value() < 0 || asked.voter_directory_id.is_zero()) co_return answer<response>(*r, no_voter);
   const auto at = endpoint_in(*r, asked.listeners);
-  if (!at) return answer<response>(*r, no_endpoint);
+  if (!at) co_return answer<response>(*r, no_endpoint);
   voter_change change{voter_change::kind::add, {asked.voter_id, asked.voter_directory_id, at->host, at->port}};
-  change_voters(std::move(r), std::move(change), answer<response>);
+  co_await change_voters(std::move(r), std::move(change), answer<response>);
 }
 
-void handle_remove_raft_voter(request_ptr r) {
+task<> handle_remove_raft_voter(request_ptr r) {
   using response = protocol::remove_raft_voter_response;
   protocol::remove_raft_voter_request asked;
-  if (!r->decode(asked)) return;
-  if (!is_of_this_cluster(*r, asked)) return answer<response>(*r, other_cluster);
-  if (asked.voter_id.value() < 0) return answer<response>(*r, no_voter);
+  if (!r->decode(asked)) co_return;
+  if (!is_of_this_cluster(*r, asked)) co_return answer<response>(*r, other_cluster);
+  if (asked.voter_id.value() < 0) co_return answer<response>(*r, no_voter);
   voter_change change{voter_change::kind::remove, {asked.voter_id, asked.voter_directory_id, {}, 0}};
-  change_voters(std::move(r), std::move(change), answer<response>);
+  co_await change_voters(std::move(r), std::move(change), answer<response>);
 }
 
-void handle_update_raft_voter(request_ptr r) {
+task<> handle_update_raft_voter(request_ptr r) {
   protocol::update_raft_voter_request asked;
-  if (!r->decode(asked)) return;
-  if (!is_of_this_cluster(*r, asked)) return answer_update(*r, other_cluster);
+  if (!r->decode(asked)) co_return;
+  if (!is_of_this_cluster(*r, asked)) co_return answer_update(*r, other_cluster);
   const auto at = endpoint_in(*r, asked.listeners);
-  if (!at) return answer_update(*r, no_endpoint);
+  if (!at) co_return answer_update(*r, no_endpoint);
   voter_change change{voter_change::kind::update, {asked.voter_id, asked.voter_directory_id, at->host, at->port}};
-  change_voters(std::move(r), std::move(change), answer_update);
+  co_await change_voters(std::move(r), std::move(change), answer_update);
 }
 
 namespace {
@@ -155,22 +148,16 @@ outcome_of_change verdict_on_controller(const shard_state& control_shard, broker
 
 }  // namespace
 
-void handle_unregister_controller(request_ptr r) {
+task<> handle_unregister_controller(request_ptr r) {
   using response = protocol::unregister_controller_response;
   protocol::unregister_controller_request asked;
-  if (!r->decode(asked)) return;
-  if (r->is_refused()) return answer<response>(*r, {error_code::not_controller, "No active controller answered."});
-  auto& shard = r->home();
-  shard.env.post(
-      control_shard_id, [r = std::move(r), id = asked.controller_id, to = shard.id()](broker::shard& s) mutable {
-        auto& control_shard = s.state();
-        control_shard.env.post(
-            to, [r = std::move(r), outcome = verdict_on_controller(control_shard, id)](broker::shard&) mutable {
-              if (outcome.error == error_code::not_controller && r->can_requeue())
-                return request::requeue(std::move(r));
-              answer<response>(*r, outcome);
-            });
-      });
+  if (!r->decode(asked)) co_return;
+  if (r->is_refused()) co_return answer<response>(*r, {error_code::not_controller, "No active controller answered."});
+  const auto outcome = co_await on_shard(r->home(), control_shard_id, [&](shard_state& there) {
+    return verdict_on_controller(there, asked.controller_id);
+  });
+  if (outcome.error == error_code::not_controller && r->can_requeue()) co_return request::requeue(std::move(r));
+  answer<response>(*r, outcome);
 }
 
 }  // namespace jackdaw::broker

@@ -1,9 +1,9 @@
 #include "end_gaps.hpp"
 
 #include <chrono>
-#include <memory>
 #include <utility>
 
+#include "context/waits.hpp"
 #include "entry/shard_state.hpp"
 
 namespace jackdaw::broker {
@@ -30,49 +30,48 @@ log::end_gap end_gaps::of(const hosted_partition& p) {
 }
 
 void end_gaps::look_up_changed(shard_state& shard, std::size_t led) {
-  constexpr auto quiet_time = std::chrono::seconds(1);
   if (known_.size() > 2 * led) {
     std::erase_if(known_, [&shard](const auto& known) {
       const auto* p = shard.partitions.find_open(known.first);
       return p == nullptr || p->as_leading() == nullptr;
     });
   }
-  if (due_.empty() || std::exchange(is_looking_, true)) return;
-  shard.timers.schedule(shard.now.steady + quiet_time, [this, &shard] { look_up_some(shard); });
+  if (!due_.empty() && !std::exchange(is_looking_, true)) shard.tasks.spawn(look_up_due(shard));
 }
 
 // One small job at a time, so that consumers' reads get their turn among the workers.
-void end_gaps::look_up_some(shard_state& shard) {
+task<> end_gaps::look_up_due(shard_state& shard) {
+  constexpr duration quiet_time = std::chrono::seconds(1);
+  co_await pause(shard, quiet_time);
+  for (auto some = next_lookups(shard); !some.empty(); some = next_lookups(shard)) {
+    co_await on_worker(shard, work_class::read, [&some, &disk = shard.disk()] {
+      for (auto& one : some) {
+        if (const auto gap = one.job.run(disk)) one.found = *gap;
+      }
+    });
+    for (const auto& one : some) {
+      const auto known = known_.find(one.key);
+      if (known == known_.end() || known->second.seen != one.version) continue;
+      known->second.gap = one.found;
+      known->second.is_current = true;
+    }
+  }
+  is_looking_ = false;
+}
+
+// Logs that have changed since the scrape are left out.
+std::vector<end_gaps::lookup> end_gaps::next_lookups(shard_state& shard) {
   constexpr std::size_t logs_at_a_time = 16;
-  const auto some = std::make_shared<std::vector<lookup>>();
-  for (; !due_.empty() && some->size() < logs_at_a_time; due_.pop_back()) {
+  std::vector<lookup> some;
+  for (; !due_.empty() && some.size() < logs_at_a_time; due_.pop_back()) {
     const auto known = known_.find(due_.back());
     if (known == known_.end()) continue;
     known->second.is_due = false;
     const auto* p = shard.partitions.find_open(known->first);
     if (p != nullptr && version_of(*p) == known->second.seen)
-      some->push_back({known->first, known->second.seen, {*p->log, p->high_watermark()}});
+      some.push_back({known->first, known->second.seen, {*p->log, p->high_watermark()}});
   }
-  is_looking_ = !some->empty();
-  if (!is_looking_) return;
-  shard.env.run_on_worker(
-      work_class::read,
-      [some, &disk = shard.disk()] {
-        for (auto& one : *some) {
-          if (const auto gap = one.job.run(disk)) one.found = *gap;
-        }
-      },
-      [this, some, &shard] {
-        for (const auto& one : *some) take(one);
-        look_up_some(shard);
-      });
-}
-
-void end_gaps::take(const lookup& done) {
-  const auto known = known_.find(done.key);
-  if (known == known_.end() || known->second.seen != done.version) return;
-  known->second.gap = done.found;
-  known->second.is_current = true;
+  return some;
 }
 
 }  // namespace jackdaw::broker

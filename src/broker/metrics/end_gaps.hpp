@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "context/partition_key.hpp"
+#include "context/task.hpp"
 #include "jackdaw/log/end_gap.hpp"
 
 namespace jackdaw::broker {
@@ -42,8 +43,8 @@ class end_gaps {
   struct lookup;
 
   static log_version version_of(const hosted_partition& p);
-  void look_up_some(shard_state& shard);
-  void take(const lookup& done);
+  task<> look_up_due(shard_state& shard);
+  std::vector<lookup> next_lookups(shard_state& shard);
 
   std::unordered_map<partition_key, entry, partition_key_hash> known_;
   std::vector<partition_key> due_;

@@ -1,8 +1,12 @@
 #include "metrics_walk.hpp"
 
-#include <algorithm>
 #include <chrono>
 #include <utility>
+
+#include "context/waits.hpp"
+#include "group_metrics.hpp"
+#include "pushed_metrics.hpp"
+#include "shard_metrics.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -10,62 +14,56 @@ namespace {
 constexpr auto walk_at_a_stretch = std::chrono::microseconds(500);
 constexpr std::int32_t partitions_at_a_time = 32;  // between two looks at the clock
 
+// The time that the walk has until the shard's other work gets a turn.
+class walk_stretch {
+ public:
+  explicit walk_stretch(shard_context& shard) : shard_(shard), ends_(shard.env.read_clock() + walk_at_a_stretch) {}
+  bool is_over() const { return shard_.env.read_clock() >= ends_; }
+  task<> begin_next() {
+    co_await next_turn(shard_);
+    ends_ = shard_.env.read_clock() + walk_at_a_stretch;
+  }
+
+ private:
+  shard_context& shard_;
+  time_point ends_;
+};
+
 }  // namespace
 
-metrics_walk::metrics_walk(shard_state& shard, end_gaps& gaps, chosen_metrics chosen, done_function done)
-    : shard_(shard),
-      out_(std::move(chosen)),
-      partitions_(shard, gaps, out_),
-      done_(std::move(done)),
-      image_(shard.image),
-      topic_(image_->topics().begin()) {}
+task<shard_metrics> walk_metrics(shard_state& shard, end_gaps* gaps, chosen_metrics chosen) {
+  chosen_samples out(std::move(chosen));
+  partition_metrics partitions(shard, *gaps, out);
+  const auto image = shard.image;
+  add_shard_metrics(shard, out);
+  if (shard.id() == control_shard_id) add_cluster_metrics(shard, out);
+  walk_stretch stretch(shard);
 
-void metrics_walk::begin(shard_state& shard, end_gaps& gaps, chosen_metrics chosen, done_function done) {
-  const std::shared_ptr<metrics_walk> walk(new metrics_walk(shard, gaps, std::move(chosen), std::move(done)));
-  add_shard_metrics(shard, walk->out_);
-  if (shard.id() == control_shard_id) add_cluster_metrics(shard, walk->out_);
-  go_on(walk);
-}
-
-void metrics_walk::go_on(const std::shared_ptr<metrics_walk>& walk) {
-  auto& shard = walk->shard_;
-  const auto ends = shard.env.read_clock() + walk_at_a_stretch;
-  while (walk->step()) {
-    if (shard.env.read_clock() < ends) continue;
-    return shard.env.post(shard.id(), [walk](broker::shard&) { go_on(walk); });
+  for (connection_counts connections; connections.has_more(shard);) {
+    connections.count_some(shard);
+    if (!connections.has_more(shard)) {
+      connections.add_to(shard, out);
+      break;
+    }
+    if (stretch.is_over()) co_await stretch.begin_next();
   }
-  walk->partitions_.add_sums();
-  auto done = std::move(walk->done_);
-  done({walk->out_.take(), walk->partitions_.take_ends(), shard.partitions.least_fetches_per_second(shard.now.steady)});
-}
-
-// False: there is nothing more to look at.
-bool metrics_walk::step() {
-  if (connections_.has_more(shard_)) {
-    connections_.count_some(shard_);
-    if (!connections_.has_more(shard_)) connections_.add_to(shard_, out_);
-    return true;
+  for (auto at = image->topics().begin(); at != image->topics().end(); ++at) {
+    const auto& topic = at.value();
+    partitions.add(*topic);
+    for (std::int32_t i = 0; i < topic->partition_count(); ++i) {
+      if (shard.owner_of(topic->id(), partition_id{i}) == shard.id()) partitions.add(*topic, partition_id{i});
+      if (i % partitions_at_a_time == 0 && stretch.is_over()) co_await stretch.begin_next();
+    }
   }
-  if (topic_ != image_->topics().end()) {
-    look_at_some(*topic_.value());
-    return true;
+  for (pushed_metrics pushed; pushed.add_some(shard, out);) {
+    if (stretch.is_over()) co_await stretch.begin_next();
   }
-  if (pushed_.add_some(shard_, out_)) return true;
-  const auto* coordinator = shard_.groups();
-  return coordinator != nullptr && groups_.add_some(*coordinator, out_);
-}
-
-void metrics_walk::look_at_some(const metadata::topic& topic) {
-  if (next_partition_ == 0) partitions_.add(topic);
-  const auto count = topic.partition_count();
-  const auto until = next_partition_ + std::min(count - next_partition_, partitions_at_a_time);
-  for (; next_partition_ < until; ++next_partition_) {
-    const partition_id id{next_partition_};
-    if (shard_.owner_of(topic.id(), id) == shard_.id()) partitions_.add(topic, id);
+  for (group_metrics groups; shard.groups() != nullptr && groups.add_some(*shard.groups(), out);) {
+    if (stretch.is_over()) co_await stretch.begin_next();
   }
-  if (next_partition_ < count) return;
-  next_partition_ = 0;
-  ++topic_;
+  partitions.add_sums();
+  co_return shard_metrics{out.take(), partitions.take_ends(),
+                          shard.partitions.least_fetches_per_second(shard.now.steady)};
 }
 
 }  // namespace jackdaw::broker

@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <iterator>
-#include <memory>
 #include <utility>
 #include <vector>
 
+#include "entry/shard_calls.hpp"
 #include "group_metrics.hpp"
-#include "jackdaw/base/assert.hpp"
 #include "metrics_walk.hpp"
 #include "quorum/cluster_member.hpp"
 
@@ -36,12 +35,6 @@ struct gathered_node {
   }
 };
 
-struct metrics_round {
-  std::uint32_t left = 0;
-  gathered_node all;
-  unique_function<void(finish_metrics)> done;
-};
-
 group_progress progress_of_groups(shard_state& control_shard) {
   group_progress p;
   p.image = control_shard.image;
@@ -54,27 +47,19 @@ group_progress progress_of_groups(shard_state& control_shard) {
   return p;
 }
 
+task<finish_metrics> walk_all_shards(shard_state& control_shard, end_gaps* gaps, chosen_metrics chosen) {
+  gathered_node all{chosen, {}, progress_of_groups(control_shard)};
+  all.shards = co_await gather_from_shards(
+      control_shard, [&](shard_state& there) { return walk_metrics(there, &gaps[there.id().value()], chosen); });
+  finish_metrics finish = [all = std::move(all)](auto& paces) mutable { return all.put_together(paces); };
+  co_return finish;
+}
+
 }  // namespace
 
 void gather_node_metrics(shard_state& control_shard, std::span<end_gaps> gaps, chosen_metrics chosen,
                          unique_function<void(finish_metrics)> done) {
-  // Only shard 0 looks into `round`.
-  const std::shared_ptr<metrics_round> round(
-      new metrics_round{control_shard.shard_count(), {chosen, {}, progress_of_groups(control_shard)}, std::move(done)});
-  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
-    control_shard.env.post(shard_id{i}, [round, chosen, &own_gaps = gaps[i]](broker::shard& s) {
-      auto& there = s.state();
-      metrics_walk::begin(there, own_gaps, chosen, [round, &there](shard_metrics told) {
-        there.env.post(control_shard_id, [round, told = std::move(told)](broker::shard&) mutable {
-          JD_ASSERT(round->left > 0);
-          round->all.shards.push_back(std::move(told));
-          if (--round->left != 0) return;
-          auto finish = std::move(round->done);  // destroyed on shard 0's thread
-          finish([all = std::move(round->all)](auto& paces) mutable { return all.put_together(paces); });
-        });
-      });
-    });
-  }
+  control_shard.tasks.spawn(then_call(walk_all_shards(control_shard, gaps.data(), std::move(chosen)), std::move(done)));
 }
 
 }  // namespace jackdaw::broker

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "context/shard_context.hpp"
+#include "context/waits.hpp"
 #include "log_batches.hpp"
 #include "partitions/partition_store.hpp"
 #include "share_outside.hpp"
@@ -100,23 +101,21 @@ class share_partitions {
   void drop(share_map::iterator at, const partition_problem& why);
 
   // ---- opening
-  void with_open(const share_key& key, done_function then);
-  void read_progress(const share_key& key, hosted_partition& p);
-  void find_start(const share_key& key, leader_epoch epoch, metadata::share_partition_change state);
-  void begin(const share_key& key, leader_epoch epoch, const metadata::share_partition_change& state, bool is_new);
-  void opened(const share_key& key, const partition_problem& outcome);
+  task<protocol::error_code> ensure_open(share_key key);
+  task<protocol::error_code> open(share_key key);
+  task<protocol::error_code> find_start(share_key key, leader_epoch epoch, offset* start);
 
   // ---- reading
   void read(share_fetch_job_ptr job);
   void list(std::shared_ptr<reading> r);
   void acquire(reading& r);
-  void finish(share_fetch_job_ptr job);
+  void finish_fetch(share_fetch_job_ptr job);
 
   shard_context& shard_;
   partition_store& store_;
   share_outside& outside_;
   share_map open_;
-  std::map<share_key, std::vector<done_function>> opening_;
+  std::map<share_key, std::vector<resumer<protocol::error_code>>> opening_;  // fetches, in the order of their arrival
   std::map<std::string, share_config> configs_;  // of groups that were asked for since the last change of metadata
   std::map<fetch_key, std::set<share_key>> watched_;
   std::vector<share_key> due_;
@@ -124,6 +123,7 @@ class share_partitions {
   std::set<fetch_key> to_wake_;
   std::vector<std::pair<done_function, partition_problem>> to_answer_;  // at the end of the batch
   std::uint64_t last_number_ = 0;
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

@@ -28,24 +28,14 @@ struct share_partitions::reading {
 };
 
 void share_partitions::fetch(share_fetch_job_ptr job) {
-  struct parked {
-    share_fetch_job_ptr job;
-    std::size_t left = 1;
-  };
-  auto w = std::make_shared<parked>(parked{std::move(job)});
-  const auto arrived = [this, w] {
-    if (--w->left == 0) read(std::move(w->job));
-  };
-  for (auto& item : w->job->items) {
-    const share_key key{item.partition, w->job->group};
-    if (find(key) != nullptr) continue;
-    ++w->left;
-    with_open(key, [&item, arrived](const partition_problem& outcome) {
-      item.error = outcome.code;
-      arrived();
-    });
+  std::vector<task<>> openings;
+  for (auto& item : job->items) {
+    const share_key key{item.partition, job->group};
+    if (find(key) == nullptr) openings.push_back(store_into(&item.error, ensure_open(key)));
   }
-  arrived();
+  if (openings.empty()) return read(std::move(job));
+  tasks_.spawn(
+      then_call(when_all(std::move(openings)), [this, job = std::move(job)]() mutable { read(std::move(job)); }));
 }
 
 void share_partitions::read(share_fetch_job_ptr job) {
@@ -76,7 +66,7 @@ void share_partitions::read(share_fetch_job_ptr job) {
     r.target.max_bytes = static_cast<std::int32_t>(std::min<std::int64_t>(job->max_bytes, INT32_MAX));
     r.answer_at = i;
   }
-  if (asked->items.empty()) return finish(std::move(job));
+  if (asked->items.empty()) return finish_fetch(std::move(job));
   asked->max_bytes = job->max_bytes;
   asked->read_committed = config.read_committed;
   asked->watch_below_bytes = job->may_wait ? job->min_bytes : 0;
@@ -123,7 +113,7 @@ void share_partitions::acquire(reading& r) {
     available += item.available_bytes;
     has_failed = has_failed || item.error != error_code::none;
   }
-  if (job.may_wait && !has_failed && available < job.min_bytes) return finish(std::move(r.job));
+  if (job.may_wait && !has_failed && available < job.min_bytes) return finish_fetch(std::move(r.job));
   auto left = job.max_records;
   bool is_moving = false;  // a partition had no record for members there, and more may follow
   const auto limits = limits_of(config_of(job.group));
@@ -149,13 +139,13 @@ void share_partitions::acquire(reading& r) {
     if (!item.acquired.empty()) item.records = slice_of(from.records, **r.batches[i], item.acquired);
     is_moving = is_moving || (item.acquired.empty() && s->core.next_offset(limits) != from.target.fetch_offset);
   }
-  if (left < job.max_records || has_failed || !is_moving) return finish(std::move(r.job));
+  if (left < job.max_records || has_failed || !is_moving) return finish_fetch(std::move(r.job));
   // Posted, not called: there may be very many such batches.
   shard_.env.post(shard_.id(), [this, job = std::move(r.job)](broker::shard&) mutable { read(std::move(job)); });
 }
 
 // A fetch that found no records is told when some are released.
-void share_partitions::finish(share_fetch_job_ptr job) {
+void share_partitions::finish_fetch(share_fetch_job_ptr job) {
   const bool found = std::any_of(job->items.begin(), job->items.end(), [](const share_fetch_item& item) {
     return item.error != error_code::none || !item.acquired.empty();
   });

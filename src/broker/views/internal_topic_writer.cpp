@@ -21,6 +21,32 @@ constexpr std::int32_t view_read_bytes = 1 << 20;
 constexpr std::size_t view_records_max = 1000;  // of a batch
 constexpr std::uint64_t whatever_comes = std::numeric_limits<std::uint64_t>::max();
 
+read_job_ptr job_to_read(const partition_key& key, offset from, resumer<read_job_ptr> done) {
+  auto job = std::make_unique<read_job>();
+  auto& target = job->items.emplace_back().target;
+  target.topic_id = key.topic_id;
+  target.partition = key.partition;
+  target.fetch_offset = from;
+  target.max_bytes = view_read_bytes;
+  job->max_bytes = view_read_bytes;
+  job->reader.replica = broker_id{-2};  // to the log's end: records that aren't committed yet will be
+  job->done = std::move(done);
+  return job;
+}
+
+append_job_ptr job_to_append(const partition_key& key, std::shared_ptr<buffer> batch, resumer<error_code> done) {
+  auto job = std::make_unique<append_job>();
+  job->frame = std::move(batch);
+  job->wait_for_all = true;
+  job->timeout_ms = static_cast<std::int32_t>(internal_topic_writer::waits_at_most / std::chrono::milliseconds(1));
+  auto& item = job->items.emplace_back();
+  item.topic_id = key.topic_id;
+  item.partition = key.partition;
+  item.records = job->frame->span();
+  job->done = [done = std::move(done)](const append_job_ptr& filled) mutable { done(filled->items.front().error); };
+  return job;
+}
+
 }  // namespace
 
 // A partition that is followed. While it is busy (its log is read, a worker compares, a batch is being written) only
@@ -44,8 +70,8 @@ struct internal_topic_writer::view {
   coordinator::changed_names changed;
   std::deque<state_change> to_write;
   std::size_t records_max = view_records_max;
-  std::uint64_t seen = 0;  // the last report whose changes are in `changed`
-  std::uint64_t told = 0;  // the last whose changes its log has; 0: none yet
+  std::uint64_t seen = 0;     // the last report whose changes are in `changed`
+  std::uint64_t written = 0;  // the last whose changes its log has; 0: none yet
   bool is_busy = true;
   time_point looked_at;
   std::vector<waiter> waiting;
@@ -64,29 +90,26 @@ void internal_topic_writer::look(const partition_key& key, bool all_until_now, u
   if (v != nullptr && !v->is_busy && !is_current(*v)) v = begin_anew(v);
   if (v == nullptr) return then();
   v->looked_at = shard_.now.steady;
-  if (!all_until_now && v->told > 0 && is_current(*v)) return then();
-  v->waiting.push_back({asked_ + 1, shard_.now.steady + waits_at_most, std::move(then)});
-  ask();
+  if (!all_until_now && v->written > 0 && is_current(*v)) return then();
+  v->waiting.push_back({reports_requested_ + 1, shard_.now.steady + waits_at_most, std::move(then)});
+  request_report();
+}
+
+task<> internal_topic_writer::wait_until_readable(partition_key key) {
+  co_await wait_for([&](resumer<> done) { look(key, false, std::move(done)); });
 }
 
 void internal_topic_writer::read(read_job_ptr job) {
-  std::vector<partition_key> keys;
+  std::vector<task<>> looks;
   if (!topics_.empty() && !job->reader.is_replica()) {
     for (const auto& item : job->items) {
-      if (is_one(item.target.topic_id)) keys.push_back({item.target.topic_id, item.target.partition});
+      if (is_one(item.target.topic_id))
+        looks.push_back(wait_until_readable({item.target.topic_id, item.target.partition}));
     }
   }
-  if (keys.empty()) return partitions_.read(std::move(job));
-  struct held_read {
-    read_job_ptr job;
-    std::size_t left;
-  };
-  auto held = std::make_shared<held_read>(held_read{std::move(job), keys.size()});
-  for (const auto& key : keys) {
-    look(key, false, [this, held] {
-      if (--held->left == 0) partitions_.read(std::move(held->job));
-    });
-  }
+  if (looks.empty()) return partitions_.read(std::move(job));
+  tasks_.spawn(then_call(when_all(std::move(looks)),
+                         [this, job = std::move(job)]() mutable { partitions_.read(std::move(job)); }));
 }
 
 // A view is also in use while a client waits for new records.
@@ -124,53 +147,37 @@ internal_topic_writer::view_ptr internal_topic_writer::begin(const partition_key
   if (is_stopped_ || topic == topics_.end() || known == nullptr || !known->has(key.partition)) return nullptr;
   auto v = std::make_shared<view>(key, topic->second, known->partition_count());
   views_.emplace(key, v);
-  // Posted, because the caller has yet to add its reader to `waiting`.
-  shard_.env.post(shard_.id(), [this, v](broker::shard&) { open(v); });
-  if (!std::exchange(is_ticking_, true)) shard_.timers.schedule(shard_.now.steady + looks_every, [this] { tick(); });
+  tasks_.spawn(read_log(v));
+  if (!std::exchange(is_polling_, true)) tasks_.spawn(poll_state());
   return v;
 }
 
-void internal_topic_writer::open(const view_ptr& v) {
-  partitions_.with_open(v->key, [this, v](open_outcome found) {
-    if (!found) return give_up(v);
-    v->epoch = (*found)->epoch;
-    read_log(v, (*found)->log->log_start_offset());
-  });
-}
-
-void internal_topic_writer::read_log(const view_ptr& v, offset from) {
-  auto job = std::make_unique<read_job>();
-  auto& item = job->items.emplace_back();
-  item.target.topic_id = v->key.topic_id;
-  item.target.partition = v->key.partition;
-  item.target.fetch_offset = from;
-  item.target.max_bytes = view_read_bytes;
-  job->max_bytes = view_read_bytes;
-  job->reader.replica = broker_id{-2};  // to the log's end: records that aren't committed yet will be
-  job->done = [this, v, from](read_job_ptr filled) {
-    const auto& read = filled->items.front();
+task<> internal_topic_writer::read_log(view_ptr v) {
+  co_await next_turn(shard_);  // the caller has yet to add its reader to `waiting`
+  const auto opened =
+      co_await wait_for<open_outcome>([&](auto done) { partitions_.with_open(v->key, std::move(done)); });
+  if (!opened) co_return give_up(v);
+  v->epoch = (*opened)->epoch;
+  for (offset from = (*opened)->log->log_start_offset();;) {
+    const auto filled = co_await wait_for<read_job_ptr>(
+        [&](auto done) { partitions_.read(job_to_read(v->key, from, std::move(done))); });
+    const auto& piece = filled->items.front();
     // After an unclean end this broker leads in another epoch while the log is read.
-    if (read.error != error_code::none && !is_current(*v)) return static_cast<void>(begin_anew(v));
-    if (read.error != error_code::none) return give_up(v);
-    if (read.records.size == 0) {
-      v->is_busy = false;
-      return go_on(v);
+    if (piece.error != error_code::none && !is_current(*v)) co_return static_cast<void>(begin_anew(v));
+    if (piece.error != error_code::none) co_return give_up(v);
+    if (piece.records.size == 0) break;
+    const auto found =
+        co_await on_worker(shard_, work_class::read, [&] { return read_into(*v->content, piece.records, from); });
+    if (!found.outcome) {
+      shard_.log(log_level::error, fmt::format("partition {} of {} can't be read: {}", v->key.partition.value(),
+                                               v->content->topic(), to_string(found.outcome.error())));
     }
-    auto piece = std::make_shared<file_slice>(read.records);
-    auto found = std::make_shared<read_batches>();
-    shard_.env.run_on_worker(
-        work_class::read, [v, piece, found, from] { *found = read_into(*v->content, *piece, from); },
-        [this, v, found, from] {
-          if (!found->outcome) {
-            shard_.log(log_level::error, fmt::format("partition {} of {} can't be read: {}", v->key.partition.value(),
-                                                     v->content->topic(), to_string(found->outcome.error())));
-          }
-          if (!found->outcome || found->next <= from) return give_up(v);
-          v->position = std::max(v->position, found->position);
-          read_log(v, found->next);
-        });
-  };
-  partitions_.read(std::move(job));
+    if (!found.outcome || found.next <= from) co_return give_up(v);
+    v->position = std::max(v->position, found.position);
+    from = found.next;
+  }
+  v->is_busy = false;
+  co_await catch_up(v);
 }
 
 // Waiting readers get what the log has, or learn which broker leads the partition.
@@ -203,19 +210,19 @@ bool internal_topic_writer::is_current(const view& v) const {
 
 // ---- the state
 
-void internal_topic_writer::ask() {
-  if (is_asking_ || is_stopped_) return;
-  is_asking_ = true;
-  ++asked_;
-  reporter_.ask([this](state_report report) { learn(std::move(report)); });
+void internal_topic_writer::request_report() {
+  if (awaits_report_ || is_stopped_) return;
+  awaits_report_ = true;
+  ++reports_requested_;
+  tasks_.spawn(then_call(reporter_.next_report(), [this](state_report report) { on_report(std::move(report)); }));
 }
 
-void internal_topic_writer::learn(state_report report) {
-  is_asking_ = false;
+void internal_topic_writer::on_report(state_report report) {
+  awaits_report_ = false;
   if (is_stopped_) return;
   for (auto& [key, v] : views_) {
     v->changed.add(report.changed);
-    v->seen = asked_;
+    v->seen = reports_requested_;
   }
   // Kept also when no client reads just now: the next report has only what is new.
   if (report.state != nullptr) newest_.state = std::move(report.state);
@@ -224,82 +231,67 @@ void internal_topic_writer::learn(state_report report) {
   const auto all = views_;
   bool is_more_wanted = false;
   for (const auto& [key, v] : all) {
-    go_on(v);
+    tasks_.spawn(catch_up(v));
     is_more_wanted = is_more_wanted || std::any_of(v->waiting.begin(), v->waiting.end(),
-                                                   [this](const auto& w) { return w.report > asked_; });
+                                                   [this](const auto& w) { return w.report > reports_requested_; });
   }
-  if (is_more_wanted) ask();
+  if (is_more_wanted) request_report();
 }
 
-void internal_topic_writer::go_on(const view_ptr& v) {
-  const auto* topic = shard_.image->find_topic(v->key.topic_id);
-  if (v->is_busy || is_stopped_) return;
-  if (!is_current(*v) || topic == nullptr) {
-    begin_anew(v);
-    return;
+// Appends what the log lacks by the newest report, then lets the readers go on. The next report begins it again.
+task<> internal_topic_writer::catch_up(view_ptr v) {
+  while (!v->is_busy && !is_stopped_) {
+    const auto* topic = shard_.image->find_topic(v->key.topic_id);
+    if (!is_current(*v) || topic == nullptr) co_return static_cast<void>(begin_anew(v));
+    if (!v->to_write.empty()) {
+      const bool may_continue = co_await write_batch(v);
+      if (!may_continue) co_return;
+      co_await next_turn(shard_);  // there may be very many batches
+      continue;
+    }
+    // The leader before this one may have known a newer state: then a report brings it soon.
+    if (newest_.state == nullptr || newest_.image->position().index < v->position) co_return;
+    if (!v->content->is_concerned(v->changed, topic->partition_count())) {
+      v->changed = {};
+      v->written = v->seen;
+      co_return release(*v, v->written, shard_.now.steady);
+    }
+    co_await find_missing(v, topic->partition_count());
   }
-  if (!v->to_write.empty()) return write(v);
-  // The leader before this one may have known a newer state: then a report brings it soon.
-  if (newest_.state == nullptr || newest_.image->position().index < v->position) return;
-  if (v->content->is_concerned(v->changed, topic->partition_count())) return compare(v);
-  v->changed = {};
-  v->told = v->seen;
-  release(*v, v->told, shard_.now.steady);
 }
 
 // A few changed groups are compared here. All groups may be very many, and schemas large, so a worker thread compares
 // them.
-void internal_topic_writer::compare(const view_ptr& v) {
-  const auto partitions = shard_.image->find_topic(v->key.topic_id)->partition_count();
-  auto changed = std::exchange(v->changed, {});
+task<> internal_topic_writer::find_missing(view_ptr v, std::int32_t partitions) {
+  const auto changed = std::exchange(v->changed, {});
+  const auto now = shard_.now.wall;
   v->position = newest_.image->position().index;
-  if (auto little = v->content->missing_little(newest_, changed, partitions, shard_.now.wall)) {
-    std::move(little->begin(), little->end(), std::back_inserter(v->to_write));
-    return go_on(v);
+  auto missing = v->content->missing_little(newest_, changed, partitions, now);
+  if (!missing) {
+    const auto report = newest_;
+    v->is_busy = true;
+    missing = co_await on_worker(shard_, work_class::read,
+                                 [&] { return v->content->missing(report, changed, partitions, now); });
+    v->is_busy = false;
   }
-  v->is_busy = true;
-  auto missing = std::make_shared<std::vector<state_change>>();
-  shard_.env.run_on_worker(
-      work_class::read,
-      [v, newest = newest_, changed = std::move(changed), missing, partitions, now = shard_.now.wall] {
-        *missing = v->content->missing(newest, changed, partitions, now);
-      },
-      [this, v, missing] {
-        std::move(missing->begin(), missing->end(), std::back_inserter(v->to_write));
-        v->is_busy = false;
-        go_on(v);
-      });
+  std::move(missing->begin(), missing->end(), std::back_inserter(v->to_write));
 }
 
-void internal_topic_writer::write(const view_ptr& v) {
-  v->is_busy = true;
+// False: the batch is tried again with the next report.
+task<bool> internal_topic_writer::write_batch(view_ptr v) {
   auto batch = make_batch(v->to_write, v->records_max, v->position, shard_.now.wall);
-  auto job = std::make_unique<append_job>();
-  job->frame = std::move(batch.bytes);
-  job->wait_for_all = true;
-  job->timeout_ms =
-      static_cast<std::int32_t>(std::chrono::duration_cast<std::chrono::milliseconds>(waits_at_most).count());
-  auto& item = job->items.emplace_back();
-  item.topic_id = v->key.topic_id;
-  item.partition = v->key.partition;
-  item.records = job->frame->span();
-  job->done = [this, v, count = batch.count](const append_job_ptr& filled) {
-    written(v, count, filled->items.front().error);
-  };
-  partitions_.append(std::move(job));
-}
-
-// What couldn't be written is tried again with the next report.
-void internal_topic_writer::written(const view_ptr& v, std::size_t count, error_code outcome) {
+  v->is_busy = true;
+  const auto outcome = co_await wait_for<error_code>(
+      [&](auto done) { partitions_.append(job_to_append(v->key, std::move(batch.bytes), std::move(done))); });
   v->is_busy = false;
   const bool is_too_large = outcome == error_code::message_too_large || outcome == error_code::record_list_too_large;
-  if (is_too_large && count > 1) {
+  if (is_too_large && batch.count > 1) {
     v->records_max = 1;
-    return go_on_later(v);
+    co_return true;
   }
   if (is_too_large) {
     const auto topic = v->content->topic();
-    // The keys of `_schemas` are JSON that names subject and version; those of the other topics are binary.
+    // The keys of `_schemas` are JSON that names subject and version; the keys of the other topics are binary.
     const std::string key =
         topic == registry::schemas_topic ? fmt::format(" {}", as_text(v->to_write.front().key)) : "";
     shard_.log(
@@ -310,39 +302,33 @@ void internal_topic_writer::written(const view_ptr& v, std::size_t count, error_
   const bool is_late = outcome == error_code::request_timed_out;
   if (outcome != error_code::none && !is_late && !is_too_large) {
     if (!is_current(*v)) begin_anew(v);
-    return;
+    co_return false;
   }
-  for (; count > 0; --count) {
+  for (; batch.count > 0; --batch.count) {
     const auto& c = v->to_write.front();
     v->content->holds(c.key, c.value ? std::optional<bytes_view>(*c.value) : std::nullopt);
     v->to_write.pop_front();
   }
   if (v->to_write.empty()) v->records_max = view_records_max;
-  go_on_later(v);
+  co_return true;
 }
 
-// There may be very many batches, so the shard's other messages have their turn between them.
-void internal_topic_writer::go_on_later(const view_ptr& v) {
-  shard_.env.post(shard_.id(), [this, v](broker::shard&) { go_on(v); });
-}
-
-// ---- time
-
-void internal_topic_writer::tick() {
-  is_ticking_ = false;
-  const auto all = views_;
-  for (const auto& [key, v] : all) {
-    release(*v, 0, shard_.now.steady);
-    if (!v->is_busy && !is_in_use(*v)) give_up(v);
+// Runs while any partition is followed.
+task<> internal_topic_writer::poll_state() {
+  for (;;) {
+    co_await pause(shard_, looks_every);
+    const auto all = views_;
+    for (const auto& [key, v] : all) {
+      release(*v, 0, shard_.now.steady);
+      if (!v->is_busy && !is_in_use(*v)) give_up(v);
+    }
+    if (is_stopped_) co_return;
+    if (views_.empty()) break;
+    request_report();
   }
-  if (is_stopped_) return;
-  if (views_.empty()) {
-    newest_ = {};
-    return reporter_.leave();
-  }
-  is_ticking_ = true;
-  shard_.timers.schedule(shard_.now.steady + looks_every, [this] { tick(); });
-  ask();
+  is_polling_ = false;
+  newest_ = {};
+  reporter_.leave();
 }
 
 }  // namespace jackdaw::broker

@@ -19,6 +19,7 @@
 
 #include "context/partition_key.hpp"
 #include "context/shard_context.hpp"
+#include "context/waits.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "partitions/partition_store.hpp"
 #include "view_content.hpp"
@@ -28,8 +29,7 @@ namespace jackdaw::broker {
 // Gets reports from shard 0, which has the replicated state.
 class state_reporter {
  public:
-  // `done` runs on this shard's thread.
-  virtual void ask(unique_function<void(state_report)> done) = 0;
+  virtual task<state_report> next_report() = 0;
   // Ends the reports: the next one after this has the whole state.
   virtual void leave() = 0;
 
@@ -72,20 +72,18 @@ class internal_topic_writer {
 
   view_ptr begin(const partition_key& key);
   view_ptr begin_anew(const view_ptr& v);
-  void open(const view_ptr& v);
-  void read_log(const view_ptr& v, offset from);
-  void ask();
-  void learn(state_report report);
-  void go_on(const view_ptr& v);
-  void go_on_later(const view_ptr& v);
-  void compare(const view_ptr& v);
-  void write(const view_ptr& v);
-  void written(const view_ptr& v, std::size_t count, protocol::error_code outcome);
+  task<> wait_until_readable(partition_key key);
+  task<> read_log(view_ptr v);
+  void request_report();
+  void on_report(state_report report);
+  task<> catch_up(view_ptr v);
+  task<> find_missing(view_ptr v, std::int32_t partitions);
+  task<bool> write_batch(view_ptr v);
   bool is_current(const view& v) const;
   void give_up(const view_ptr& v);
   static void release(view& v, std::uint64_t up_to, time_point now);
   bool is_in_use(const view& v) const;
-  void tick();
+  task<> poll_state();
 
   shard_context& shard_;
   partition_store& partitions_;
@@ -93,10 +91,11 @@ class internal_topic_writer {
   std::map<uuid, std::string_view> topics_;  // by their names
   std::map<partition_key, view_ptr> views_;
   state_report newest_;
-  std::uint64_t asked_ = 0;  // reports, the last of them may be on its way
-  bool is_asking_ = false;
-  bool is_ticking_ = false;
+  std::uint64_t reports_requested_ = 0;  // the last of them may be on its way
+  bool awaits_report_ = false;
+  bool is_polling_ = false;
   bool is_stopped_ = false;
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker
