@@ -156,6 +156,17 @@ function(jackdaw_protocol_messages)
   add_dependencies(jackdaw_protocol jackdaw_generate)
 endfunction()
 
+# The conversion between the records of the metadata log and their messages, which src/metadata/wire_conversion.cpp includes.
+function(jackdaw_metadata_conversion)
+  set(out ${CMAKE_BINARY_DIR}/generated/metadata)
+  set(dir ${CMAKE_SOURCE_DIR}/src/metadata)
+  set(generated ${out}/wire_declarations.inc ${out}/wire_definitions.inc)
+  add_custom_command(OUTPUT ${generated}
+    COMMAND ${Python3_EXECUTABLE} ${dir}/generate_conversion.py ${dir}/metadata.proto ${out}
+    DEPENDS ${dir}/generate_conversion.py ${dir}/metadata.proto)
+  target_sources(jackdaw_metadata PRIVATE ${generated})
+endfunction()
+
 # jackdaw_program(NAME MODULE): bin/NAME from src/MODULE/main.cpp.
 function(jackdaw_program NAME MODULE)
   add_executable(${NAME} ${CMAKE_SOURCE_DIR}/src/${MODULE}/main.cpp)

@@ -100,7 +100,7 @@ def make_generated():
     """The headers that the build makes."""
     listed = subprocess.run(['ninja', '-C', BUILD, '-t', 'targets', 'all'], capture_output=True, text=True, check=True)
     names = [line.split(':')[0] for line in listed.stdout.splitlines()]
-    wanted = [name for name in names if name.startswith('generated/') and name.endswith(('.stamp', '.pb.h'))]
+    wanted = [name for name in names if name.startswith('generated/') and name.endswith(('.stamp', '.pb.h', '.inc'))]
     subprocess.run(['ninja', '-C', BUILD, '--quiet', *wanted], check=True, stdout=subprocess.DEVNULL)
 
 

@@ -1,0 +1,70 @@
+// About the bytes that a record takes in a payload.
+#include "jackdaw/metadata/group_changes.hpp"
+#include "jackdaw/metadata/records.hpp"
+#include "jackdaw/metadata/registry_changes.hpp"
+
+namespace jackdaw::metadata {
+namespace {
+
+std::size_t text_bytes(const schema_metadata& m) noexcept {
+  std::size_t bytes = 0;
+  for (const auto& [path, tags] : m.tags) {
+    bytes += path.size();
+    for (const auto& tag : tags) bytes += tag.size();
+  }
+  for (const auto& [name, value] : m.properties) bytes += name.size() + value.size();
+  return bytes;
+}
+
+std::size_t text_bytes(const schema_rule_set& s) noexcept {
+  std::size_t bytes = 0;
+  for (const auto* rules : {&s.migration_rules, &s.domain_rules, &s.encoding_rules}) {
+    for (const auto& r : *rules) {
+      bytes += r.name.size() + r.doc.size() + r.expr.size();
+      for (const auto& [name, value] : r.params) bytes += name.size() + value.size();
+    }
+  }
+  return bytes;
+}
+
+template <class Part>
+std::size_t text_bytes(const std::optional<Part>& part) noexcept {
+  return part ? text_bytes(*part) : 0;
+}
+
+std::size_t text_bytes(const registry_change& change) noexcept {
+  if (const auto* v = std::get_if<subject_version_stored>(&change.what); v != nullptr && v->schema) {
+    return v->subject.size() + v->schema->text.size() + text_bytes(v->schema->metadata) +
+           text_bytes(v->schema->rule_set);
+  }
+  if (const auto* s = std::get_if<registry_settings_stored>(&change.what); s != nullptr && s->settings) {
+    return s->scope.size() + text_bytes(s->settings->default_metadata) + text_bytes(s->settings->override_metadata) +
+           text_bytes(s->settings->default_rule_set) + text_bytes(s->settings->override_rule_set);
+  }
+  return 0;
+}
+
+}  // namespace
+
+std::size_t roughly_bytes(const record& r) noexcept {
+  constexpr std::size_t small = 64;
+  std::size_t bytes = small;
+  if (const auto* g = std::get_if<group_stored>(&r)) {
+    for (const auto& m : g->members) bytes += small + m.subscription.size() + m.assignment.size();
+  }
+  if (const auto* c = std::get_if<offsets_committed>(&r)) {
+    for (const auto& o : c->offsets) bytes += small + o.topic.size() + o.metadata.size();
+  }
+  if (const auto* c = std::get_if<offsets_pending>(&r)) {
+    for (const auto& o : c->offsets) bytes += small + o.topic.size() + o.metadata.size();
+  }
+  if (const auto* t = std::get_if<transaction_stored>(&r)) {
+    for (const auto& p : t->partitions) bytes += sizeof(std::int32_t) + p.topic.size();
+    for (const auto& g : t->groups) bytes += g.size();
+  }
+  if (const auto* c = std::get_if<group_changed>(&r)) bytes += roughly_bytes(*c->change);
+  if (const auto* c = std::get_if<registry_changed>(&r)) bytes += text_bytes(*c->change);
+  return bytes;
+}
+
+}  // namespace jackdaw::metadata
