@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <memory>
 
 namespace jackdaw::broker {
 namespace {
@@ -16,31 +15,23 @@ void directory_watch::suspect(std::size_t directory) {
 }
 
 void directory_watch::look() {
-  if (std::exchange(is_looking_, true)) return;
-  struct finding {
-    std::vector<std::size_t> suspects;
-    std::vector<storage::directory_failure> failures;
-  };
-  auto found = std::make_shared<finding>();
-  found->suspects.assign(suspects_.begin(), suspects_.end());
-  shard_.env.run_on_worker(
-      work_class::bulk,
-      [found, storage = shard_.options.server->storage] {
-        found->failures = storage->check_directories(found->suspects);
-      },
-      [this, found] {
-        is_looking_ = false;
-        looked(found->suspects, found->failures);
-        // Suspects that came while the worker looked.
-        const auto is_new = [&found](std::size_t s) {
-          return !std::binary_search(found->suspects.begin(), found->suspects.end(), s);
-        };
-        if (std::any_of(suspects_.begin(), suspects_.end(), is_new)) look();
-      });
+  if (checking_.is_idle()) checking_.spawn(check_directories());
 }
 
-void directory_watch::looked(const std::vector<std::size_t>& suspects,
-                             const std::vector<storage::directory_failure>& failures) {
+// Checks again if new suspects came while the worker checked.
+task<> directory_watch::check_directories() {
+  const auto data = shard_.server().storage;
+  std::vector<std::size_t> checked;
+  do {
+    checked.assign(suspects_.begin(), suspects_.end());
+    const auto failures =
+        co_await on_worker(shard_, work_class::bulk, [&] { return data->check_directories(checked); });
+    on_checked(checked, failures);
+  } while (!std::includes(checked.begin(), checked.end(), suspects_.begin(), suspects_.end()));
+}
+
+void directory_watch::on_checked(const std::vector<std::size_t>& suspects,
+                                 const std::vector<storage::directory_failure>& failures) {
   for (const auto s : suspects) {
     const auto is_it = [s](const auto& f) { return f.directory == s; };
     if (std::any_of(failures.begin(), failures.end(), is_it)) continue;

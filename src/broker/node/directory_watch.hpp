@@ -12,7 +12,7 @@
 #include <set>
 #include <vector>
 
-#include "context/shard_context.hpp"
+#include "context/waits.hpp"
 #include "jackdaw/base/unique_function.hpp"
 
 namespace jackdaw::broker {
@@ -30,7 +30,8 @@ class directory_watch {
   void suspect(std::size_t directory);
 
  private:
-  void looked(const std::vector<std::size_t>& suspects, const std::vector<storage::directory_failure>& failures);
+  task<> check_directories();
+  void on_checked(const std::vector<std::size_t>& suspects, const std::vector<storage::directory_failure>& failures);
   bool is_needed(std::size_t directory) const;
   bool may_recover(const storage::directory_failure& f);
 
@@ -38,7 +39,7 @@ class directory_watch {
   unique_function<void(std::size_t)> failed_;
   std::set<std::size_t> suspects_;
   std::map<std::size_t, time_point> unwritable_since_;
-  bool is_looking_ = false;
+  task_scope checking_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

@@ -1,9 +1,9 @@
 #include "housekeeping.hpp"
 
 #include <chrono>
-#include <memory>
 
 #include "cleaner_turns.hpp"
+#include "context/waits.hpp"
 #include "directory_watch.hpp"
 #include "entry/peer_messages.hpp"
 #include "entry/request.hpp"
@@ -21,21 +21,22 @@ namespace {
 
 using checkpoint_of = log::offset_checkpoint& (log::log_directory::*)();
 
-// `then` follows each write that succeeded.
+// `then` follows a write that succeeded.
+task<> write_checkpoint(shard_state& control_shard, std::size_t directory, checkpoint_of which,
+                        void (*then)(shard_state&)) {
+  auto& checkpoint = (control_shard.storage().directory(directory).*which)();
+  auto job = checkpoint.prepare_write();
+  if (!job) co_return;
+  const bool is_written = co_await on_worker(
+      control_shard, work_class::bulk, [&job, &disk = control_shard.disk()] { return job->run(disk).has_value(); });
+  checkpoint.write_done(std::move(*job));
+  if (is_written && then != nullptr) then(control_shard);
+}
+
 void write_checkpoints(shard_state& control_shard, checkpoint_of which, void (*then)(shard_state&) = nullptr) {
-  const auto& storage = control_shard.options.server->storage;
-  for (std::size_t i = 0; i < storage->directory_count(); ++i) {
-    if (storage->is_failed(i)) continue;
-    auto job = (storage->directory(i).*which)().prepare_write();
-    if (!job) continue;
-    auto shared = std::make_shared<log::offset_checkpoint::write_job>(std::move(*job));
-    auto is_written = std::make_shared<bool>(false);
-    control_shard.env.run_on_worker(
-        work_class::bulk, [shared, storage, is_written] { *is_written = shared->run(storage->disk()).has_value(); },
-        [&control_shard, shared, storage, i, which, is_written, then] {
-          (storage->directory(i).*which)().write_done(std::move(*shared));
-          if (*is_written && then != nullptr) then(control_shard);
-        });
+  for (std::size_t i = 0; i < control_shard.storage().directory_count(); ++i) {
+    if (!control_shard.storage().is_failed(i))
+      control_shard.tasks.spawn(write_checkpoint(control_shard, i, which, then));
   }
 }
 
@@ -49,19 +50,16 @@ void write_high_watermarks(shard_state& control_shard) {
   write_checkpoints(control_shard, &log::log_directory::high_watermarks);
 }
 
-void remove_old_orphans(shard_state& control_shard) {
+task<> remove_old_orphans(shard_state& control_shard) {
   const auto kept_ms = control_shard.config().orphans_retention_ms;
-  if (kept_ms < 0) return;
-  auto removed = std::make_shared<std::vector<std::string>>();
-  control_shard.env.run_on_worker(
-      work_class::removal,
-      [removed, storage = control_shard.options.server->storage, now = control_shard.now.wall, kept_ms] {
-        *removed = storage->remove_orphans_before(timestamp_ms{now.value - kept_ms}, now);
-      },
-      [&control_shard, removed] {
-        for (const auto& path : *removed)
-          control_shard.log(log_level::info, path + " was an orphan for jackdaw.orphans.retention.ms and is removed");
-      });
+  if (kept_ms < 0) co_return;
+  const auto storage = control_shard.server().storage;
+  const auto now = control_shard.now.wall;
+  const timestamp_ms oldest_kept{now.value - kept_ms};
+  const auto removed = co_await on_worker(control_shard, work_class::removal,
+                                          [&] { return storage->remove_orphans_before(oldest_kept, now); });
+  for (const auto& path : removed)
+    control_shard.log(log_level::info, path + " was an orphan for jackdaw.orphans.retention.ms and is removed");
 }
 
 // Shard 0 writes the high watermarks so long after the shards have told them: else a round's rows would wait for the
@@ -75,10 +73,10 @@ constexpr duration leaders_looked_for_every = std::chrono::milliseconds(500);
 constexpr duration greeted_every = std::chrono::seconds(5);
 constexpr duration compared_every = std::chrono::seconds(5);
 
-void repeat(shard_state& s, duration first, duration period, void (*task)(shard_state&)) {
-  s.timers.schedule(s.now.steady + first, [&s, period, task] {
-    task(s);
-    repeat(s, period, period, task);
+void repeat(shard_state& s, duration first, duration period, void (*chore)(shard_state&)) {
+  s.timers.schedule(s.now.steady + first, [&s, period, chore] {
+    chore(s);
+    repeat(s, period, period, chore);
   });
 }
 
@@ -89,13 +87,13 @@ void write_log_starts(shard_state& control_shard) {
 }
 
 void start_housekeeping(shard_state& s) {
-  const auto every = [&s](std::int64_t ms, auto task) {
-    if (ms > 0) repeat(s, duration_of_ms(s.config().log_initial_task_delay_ms), duration_of_ms(ms), task);
+  const auto every = [&s](std::int64_t ms, auto chore) {
+    if (ms > 0) repeat(s, duration_of_ms(s.config().log_initial_task_delay_ms), duration_of_ms(ms), chore);
   };
   // As in Kafka the initial delay is for tasks that work on logs; tasks that look for what has expired begin after one
   // interval.
-  const auto after_each = [&s](std::int64_t ms, auto task) {
-    if (ms > 0) repeat(s, duration_of_ms(ms), duration_of_ms(ms), task);
+  const auto after_each = [&s](std::int64_t ms, auto chore) {
+    if (ms > 0) repeat(s, duration_of_ms(ms), duration_of_ms(ms), chore);
   };
   const auto& c = s.config();
   every(c.log_retention_check_interval_ms, [](shard_state& here) { here.partitions.housekeeping(); });
@@ -113,7 +111,8 @@ void start_housekeeping(shard_state& s) {
          [](shard_state& control_shard) { control_shard.directories->look(); });
   repeat(s, greeted_every, greeted_every, greet_others);
   repeat(s, greeted_every, greeted_every, [](shard_state& control_shard) { control_shard.metadata->compare_clocks(); });
-  repeat(s, orphans_looked_for_every, orphans_looked_for_every, remove_old_orphans);
+  repeat(s, orphans_looked_for_every, orphans_looked_for_every,
+         [](shard_state& control_shard) { control_shard.tasks.spawn(remove_old_orphans(control_shard)); });
   repeat(s, leaders_looked_for_every, leaders_looked_for_every, elect_longest_logs);
   every(c.log_flush_offset_checkpoint_interval_ms, write_recovery_points);
   every(c.log_flush_offset_checkpoint_interval_ms, write_cleaned);

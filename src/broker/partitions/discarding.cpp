@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <memory>
-
 #include "jackdaw/base/random.hpp"
 
 namespace jackdaw::broker {
@@ -24,52 +22,45 @@ struct renaming {
   bool was_there = false;
 };
 
+// Each path is a job of its own, so that other removals don't wait behind all of a large topic.
+task<> remove_in_turn(shard_context& shard, std::vector<std::string> paths) {
+  for (; !paths.empty(); paths.pop_back()) {
+    co_await on_worker(shard, work_class::removal,
+                       [&paths, &disk = shard.disk()] { static_cast<void>(disk.remove_all(paths.back())); });
+  }
+}
+
 }  // namespace
 
 std::string discarded_path(shard_context& shard, std::size_t directory, const log::topic_partition& tp) {
   return shard.storage().directory_path(directory) + '/' + discarded_name(tp, random_uuid(shard.random));
 }
 
-// Each is a job of its own, so that what others want removed isn't behind all of a large topic.
 void remove_unused(shard_context& shard, std::vector<std::string> paths) {
-  if (paths.empty()) return;
-  auto path = std::move(paths.back());
-  paths.pop_back();
-  shard.env.run_on_worker(
-      work_class::removal,
-      [storage = shard.options.server->storage, path = std::move(path)] {
-        static_cast<void>(storage->disk().remove_all(path));
-      },
-      [&shard, left = std::move(paths)]() mutable { remove_unused(shard, std::move(left)); });
+  if (!paths.empty()) shard.tasks.spawn(remove_in_turn(shard, std::move(paths)));
 }
 
-void discard(shard_context& shard, const std::vector<unwanted_directory>& unwanted, unique_function<void()> renamed) {
-  auto all = std::make_shared<std::vector<renaming>>();
+task<> discard(shard_context& shard, std::vector<unwanted_directory> unwanted) {
+  std::vector<renaming> renamings;
   for (const auto& u : unwanted) {
     const auto from = shard.storage().directory_path(u.directory) + '/' + log::directory_name(u.name);
-    all->push_back({from, discarded_path(shard, u.directory, u.name), u.topic});
+    renamings.push_back({from, discarded_path(shard, u.directory, u.name), u.topic});
   }
-  shard.env.run_on_worker(
-      work_class::bulk,
-      [all, storage = shard.options.server->storage] {
-        auto& disk = storage->disk();
-        for (auto& r : *all) {
-          r.was_there = disk.exists(r.from) && log::topic_id_of(disk, r.from).value_or(r.topic) == r.topic;
-          if (r.was_there) r.outcome = disk.rename(r.from, r.to);
-        }
-      },
-      [&shard, all, renamed = std::move(renamed)]() mutable {
-        std::vector<std::string> to_remove;
-        for (auto& r : *all) {
-          if (!r.outcome) {
-            shard.log(log_level::error, fmt::format("cannot delete {}: {}", r.from, to_string(r.outcome.error())));
-          } else if (r.was_there) {
-            to_remove.push_back(std::move(r.to));
-          }
-        }
-        remove_unused(shard, std::move(to_remove));
-        renamed();
-      });
+  co_await on_worker(shard, work_class::bulk, [&renamings, &disk = shard.disk()] {
+    for (auto& r : renamings) {
+      r.was_there = disk.exists(r.from) && log::topic_id_of(disk, r.from).value_or(r.topic) == r.topic;
+      if (r.was_there) r.outcome = disk.rename(r.from, r.to);
+    }
+  });
+  std::vector<std::string> to_remove;
+  for (auto& r : renamings) {
+    if (!r.outcome) {
+      shard.log(log_level::error, fmt::format("cannot delete {}: {}", r.from, to_string(r.outcome.error())));
+    } else if (r.was_there) {
+      to_remove.push_back(std::move(r.to));
+    }
+  }
+  remove_unused(shard, std::move(to_remove));
 }
 
 }  // namespace jackdaw::broker

@@ -6,8 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "context/shard_context.hpp"
-#include "jackdaw/base/unique_function.hpp"
+#include "context/waits.hpp"
 #include "jackdaw/log/log_directory.hpp"
 
 namespace jackdaw::broker {
@@ -23,7 +22,7 @@ struct unwanted_directory {
   log::topic_partition name;
   uuid topic;  // a directory of that name that belongs to another topic stays
 };
-// Discards those of the directories that exist. `renamed` is called when their names are free.
-void discard(shard_context& shard, const std::vector<unwanted_directory>& unwanted, unique_function<void()> renamed);
+// Discards the directories that exist. Their names are free when the task ends.
+task<> discard(shard_context& shard, std::vector<unwanted_directory> unwanted);
 
 }  // namespace jackdaw::broker

@@ -9,8 +9,8 @@ file_budget::file_budget(const shard_context& shard, partition_table& table)
     : table_(table), max_(std::max<std::size_t>(2, shard.server().open_files_max / 4 / shard.shard_count())) {}
 
 void file_budget::use(hosted_partition& p) {
-  p.was_used = true;
-  if (std::exchange(p.has_files, true)) return;
+  p.files.was_used = true;
+  if (std::exchange(p.files.has_files, true)) return;
   with_files_.push_back(p.key());
 }
 
@@ -18,7 +18,7 @@ void file_budget::use(hosted_partition& p) {
 bool file_budget::release_one(hosted_partition& p) {
   p.log->release_files();
   if (p.log->has_unsynced_files() && !p.log->needs_repair()) return false;
-  p.has_files = false;
+  p.files.has_files = false;
   return true;
 }
 

@@ -39,7 +39,7 @@ class file_budget {
       with_files_.pop_front();
       auto* p = table_.find(key);
       if (p == nullptr) continue;
-      if (std::exchange(p->was_used, false) && chances != 0) {
+      if (std::exchange(p->files.was_used, false) && chances != 0) {
         --chances;
         with_files_.push_back(key);
         continue;

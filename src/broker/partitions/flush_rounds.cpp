@@ -26,26 +26,41 @@ flush_rounds::flush_rounds(shard_context& shard, partition_table& table, file_bu
 // A log that needs a repair is synced by the repair, and queued again afterwards if it has to be. A log that is being
 // synced is queued when that sync has ended.
 void flush_rounds::want(hosted_partition& p) {
-  if (p.log->needs_repair() || std::exchange(p.is_flush_wanted, true) || p.is_syncing) return;
+  if (p.log->needs_repair() || std::exchange(p.flushing.is_wanted, true) || p.flushing.is_syncing) return;
   disks_.at(p.directory).wanted.push_back(p.key());
 }
 
 void flush_rounds::want_later(hosted_partition& p) {
-  if (p.flush_timer != timer_queue::handle{}) return;
+  if (p.flushing.timer != timer_queue::handle{}) return;
   const auto due = log::flush_due(p.log->config(), p.unflushed).value;
   if (due == INT64_MAX) return;
   const auto wait = duration_of_ms(std::max<std::int64_t>(0, due - shard_.now.wall.value));
-  p.flush_timer = shard_.timers.schedule(shard_.now.steady + wait, [this, key = p.key()] {
+  p.flushing.timer = shard_.timers.schedule(shard_.now.steady + wait, [this, key = p.key()] {
     auto* still = table_.find(key);
     if (still == nullptr) return;
-    still->flush_timer = {};
+    still->flushing.timer = {};
     want(*still);
   });
 }
 
-bool flush_rounds::is_idle() const noexcept {
-  return std::all_of(disks_.begin(), disks_.end(),
-                     [](const disk_queue& d) { return d.running.empty() && d.wanted.empty(); });
+void flush_rounds::on_appended(hosted_partition& p, std::int64_t records) {
+  if (p.log->wants_flush()) want(p);  // a segment is full: recovery needn't begin before its end
+  p.unflushed.unflushed_messages += records;
+  switch (log::decide_flush(p.log->config(), p.unflushed, shard_.now.wall)) {
+    case log::flush_decision::now:  // this broker holds the records once they are on the disk
+      p.must_sync_to = p.log->log_end_offset();
+      want(p);
+      break;
+    case log::flush_decision::later: want_later(p); break;
+    case log::flush_decision::none: break;
+  }
+}
+
+void flush_rounds::on_log_replaced(hosted_partition& p) {
+  p.unflushed = {0, shard_.now.wall};
+  p.must_sync_to = offset{0};
+  // A sync that is under way is of the old log, and so is the flush that waits for its end.
+  if (std::exchange(p.flushing.is_syncing, false)) p.flushing.is_wanted = false;
 }
 
 void flush_rounds::begin() {
@@ -55,7 +70,7 @@ void flush_rounds::begin() {
 void flush_rounds::begin(std::size_t directory) {
   auto& disk = disks_[directory];
   while (disk.running.size() < running_max_ && !disk.wanted.empty()) {
-    auto r = take_some(directory);
+    auto r = next_round(directory);
     if (r->flushes.empty()) continue;
     disk.running.push_back(r);
     r->began = shard_.env.read_clock();
@@ -64,12 +79,12 @@ void flush_rounds::begin(std::size_t directory) {
         [r, &d = shard_.disk()] {
           for (auto& f : r->flushes) f.outcome = f.job.run(d);
         },
-        [this, r] { finished(r); });
+        [this, r] { on_round_ended(r); });
   }
 }
 
 // One log, unless so many wait that handing them to workers one by one would cost more than it gains.
-std::shared_ptr<flush_rounds::round> flush_rounds::take_some(std::size_t directory) {
+std::shared_ptr<flush_rounds::round> flush_rounds::next_round(std::size_t directory) {
   constexpr std::size_t at_a_time_max = 16;
   auto& wanted = disks_[directory].wanted;
   const auto count = std::clamp<std::size_t>(wanted.size() / (2 * running_max_), 1, at_a_time_max);
@@ -80,58 +95,47 @@ std::shared_ptr<flush_rounds::round> flush_rounds::take_some(std::size_t directo
     wanted.pop_front();
     auto* p = table_.find(key);
     if (p == nullptr) continue;
-    p->is_flush_wanted = false;
+    p->flushing.is_wanted = false;
     if (p->log->needs_repair()) continue;  // it failed after it was queued; the repair syncs it
     if (p->directory != directory) {
       want(*p);  // to another data directory
       continue;
     }
-    JD_ASSERT(!p->is_syncing && !p->is_repairing, p->name.topic, p->name.partition.value());
-    p->is_syncing = true;
+    JD_ASSERT(!p->flushing.is_syncing && !p->flushing.is_repairing, p->name.topic, p->name.partition.value());
+    p->flushing.is_syncing = true;
     files_.use(*p);
-    r->flushes.push_back({key, p->log.get(), p->log->prepare_flush()});
+    r->flushes.push_back({log_lease(*p, lease_kind::writing), p->log->prepare_flush()});
   }
   return r;
 }
 
-void flush_rounds::finished(const std::shared_ptr<round>& r) {
+void flush_rounds::on_round_ended(const std::shared_ptr<round>& r) {
   const auto ended = std::erase(disks_[r->directory].running, r);
   JD_ASSERT(ended == 1, r->directory, ended);
   const auto now = shard_.env.read_clock();
-  for (const auto& f : r->flushes) {
+  for (auto& f : r->flushes) {
     table_.activity().flushes.add((now - r->began) / r->flushes.size(), now);
-    take_up(f);
+    on_flush_ended(f);
+    f.lease.give_back();  // here, since the worker's thread may be the one that destroys the round
   }
-  for (auto& dropped : std::exchange(r->dropped, {})) dropped();
   files_.synced();
   ended_();
 }
 
-void flush_rounds::take_up(const flush& f) {
-  auto* p = table_.find(f.key);
-  // A copy in another data directory, synced whole, may have taken the log's place.
-  if (p == nullptr || p->log.get() != f.log || !std::exchange(p->is_syncing, false)) return;
-  const bool is_wanted_again = std::exchange(p->is_flush_wanted, false);
-  f.outcome ? flushed(*p, f) : failed(*p, f);
-  if (auto* still = is_wanted_again ? table_.find(f.key) : nullptr) want(*still);
-}
-
-bool flush_rounds::drop(const partition_key& key, unique_function<void()> dropped) {
-  for (const auto& d : disks_) {
-    for (const auto& r : d.running) {
-      const auto is_it = [&key](const flush& f) { return f.key == key; };
-      if (std::none_of(r->flushes.begin(), r->flushes.end(), is_it)) continue;
-      r->dropped.push_back(std::move(dropped));
-      return true;
-    }
-  }
-  return false;
+void flush_rounds::on_flush_ended(const flush& f) {
+  if (!f.lease) return;
+  auto& p = *f.lease;
+  JD_ASSERT(p.flushing.is_syncing, p.name.topic, p.name.partition.value());
+  p.flushing.is_syncing = false;
+  const bool is_wanted_again = std::exchange(p.flushing.is_wanted, false);
+  f.outcome ? flushed(p, f) : failed(p, f);
+  if (is_wanted_again && f.lease) want(p);
 }
 
 void flush_rounds::flushed(hosted_partition& p, const flush& f) {
   p.log->flush_done(f.job);
   // Another operation on these files has failed meanwhile: that this sync succeeded says nothing about them.
-  if (p.log->needs_repair()) return repair(f.key);
+  if (p.log->needs_repair()) return repair(p.key());
   p.unflushed.unflushed_messages = std::max<std::int64_t>(0, p.log->log_end_offset() - p.log->recovery_point());
   p.unflushed.last_flush = shard_.now.wall;
   progress_.recovery_point_moved(p);
@@ -149,8 +153,7 @@ void flush_rounds::failed(hosted_partition& p, const flush& f) {
   progress_.note_disk_error(p, why.code);
   shard_.env.run_on_worker(
       work_class::bulk, [storage = shard_.server().storage] { storage->note_loss(); }, [] {});
-  const auto key = f.key;
-  repair(key);
+  repair(p.key());
   if (auto* l = p.as_leading()) {
     progress_.refuse_waiting(*l, error_code::kafka_storage_error,
                              "the records could not be flushed to the disk: " + why.detail);
@@ -159,36 +162,34 @@ void flush_rounds::failed(hosted_partition& p, const flush& f) {
 
 // ---- repairs
 
-void flush_rounds::repair(const partition_key& key) {
-  auto* p = table_.find(key);
-  if (p == nullptr || p->is_syncing || !p->log->needs_repair() || std::exchange(p->is_repairing, true)) return;
-  const auto again = [this, key] {
-    shard_.timers.schedule(shard_.now.steady + std::chrono::seconds(1), [this, key] { repair(key); });
-  };
+void flush_rounds::repair(const partition_key& key) { tasks_.spawn(keep_repairing(key)); }
+
+task<> flush_rounds::keep_repairing(partition_key key) {
+  do {
+    auto* p = table_.find(key);
+    if (p == nullptr || p->flushing.is_syncing || p->flushing.is_repairing || !p->log->needs_repair()) break;
+    const bool must_try_again = co_await try_repair(p);
+    if (!must_try_again) break;
+    co_await pause(shard_, std::chrono::seconds(1));
+  } while (!is_closed_);
+}
+
+// Gives whether the log still needs a repair.
+task<bool> flush_rounds::try_repair(hosted_partition* p) {
+  const log_lease lease(*p, lease_kind::writing);
   auto job = p->log->prepare_repair();
-  if (!job) {
-    p->is_repairing = false;
-    return again();
-  }
-  struct attempt {
-    const log::partition_log* log;
-    log::repair_job job;
-    result<log::repair_job::outcome> outcome = log::repair_job::outcome{};
-  };
-  auto a = std::make_shared<attempt>(attempt{p->log.get(), std::move(*job)});
-  shard_.env.run_on_worker(
-      work_class::sync, [a, &disk = shard_.disk()] { a->outcome = a->job.run(disk); },
-      [this, a, key, again]() {
-        auto* still = table_.find(key);
-        if (still == nullptr || still->log.get() != a->log) return;
-        still->is_repairing = false;
-        const auto end = still->log->log_end_offset();
-        const bool is_done = a->outcome && still->log->repair_done(a->job, *a->outcome);
-        roles_.log_was_repaired(*still, end);
-        if (!a->outcome) roles_.mark_unwritable(*still);
-        if (!is_done || still->log->needs_repair()) return again();
-        repaired(*still);
-      });
+  if (!job) co_return true;
+  p->flushing.is_repairing = true;
+  auto outcome = co_await on_worker(shard_, work_class::sync, [&job, &disk = shard_.disk()] { return job->run(disk); });
+  if (!lease) co_return false;
+  p->flushing.is_repairing = false;
+  const auto end = p->log->log_end_offset();
+  const bool is_done = outcome && p->log->repair_done(*job, *outcome);
+  roles_.log_was_repaired(*p, end);
+  if (!outcome) roles_.mark_unwritable(*p);
+  if (!is_done || p->log->needs_repair()) co_return true;
+  repaired(*p);
+  co_return false;
 }
 
 void flush_rounds::repaired(hosted_partition& p) {

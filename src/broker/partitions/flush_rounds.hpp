@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <memory>
 #include <vector>
@@ -27,22 +28,22 @@ class flush_rounds {
 
   // Syncs the log as soon as its disk has a free worker.
   void want(hosted_partition& p);
-  // Syncs the log when flush.ms is over.
-  void want_later(hosted_partition& p);
+  // Records were appended: the log is synced now, later or not at all, as its topic's settings say.
+  void on_appended(hosted_partition& p, std::int64_t records);
+  // A copy that is synced whole has taken the log's place.
+  void on_log_replaced(hosted_partition& p);
+  // The partition is being closed.
+  void cancel_timer(hosted_partition& p) { shard_.timers.cancel(p.flushing.timer); }
   // Begins the wanted flushes, as far as there are workers for them.
   void begin();
-  // No flush is wanted or under way.
-  bool is_idle() const noexcept;
-  // No partition uses this log any more. True if a round that writes to its directory is under way: `dropped` is called
-  // when the round has ended.
-  bool drop(const partition_key& key, unique_function<void()> dropped);
   // Repairs a log after a failed sync, or one that was opened damaged, and tries again until that succeeds.
   void repair(const partition_key& key);
+  // The shard closes: a repair that fails isn't tried again, so that it doesn't hold up the close.
+  void close() { is_closed_ = true; }
 
  private:
   struct flush {
-    partition_key key;
-    const log::partition_log* log;  // another log may have taken its place when the flush is done
+    log_lease lease;
     log::flush_job job;
     result<void> outcome{};
   };
@@ -50,19 +51,21 @@ class flush_rounds {
     std::size_t directory = 0;
     time_point began{};
     std::vector<flush> flushes;
-    std::vector<unique_function<void()>> dropped;  // called when the round has ended
   };
   struct disk_queue {
     std::deque<partition_key> wanted;
     std::vector<std::shared_ptr<round>> running;
   };
 
+  void want_later(hosted_partition& p);
   void begin(std::size_t directory);
-  std::shared_ptr<round> take_some(std::size_t directory);
-  void finished(const std::shared_ptr<round>& r);
-  void take_up(const flush& f);
+  std::shared_ptr<round> next_round(std::size_t directory);
+  void on_round_ended(const std::shared_ptr<round>& r);
+  void on_flush_ended(const flush& f);
   void flushed(hosted_partition& p, const flush& f);
   void failed(hosted_partition& p, const flush& f);
+  task<> keep_repairing(partition_key key);
+  task<bool> try_repair(hosted_partition* p);
   void repaired(hosted_partition& p);
 
   shard_context& shard_;
@@ -73,6 +76,8 @@ class flush_rounds {
   unique_function<void()> ended_;
   std::size_t running_max_;        // rounds of one disk
   std::vector<disk_queue> disks_;  // by data directory
+  bool is_closed_ = false;
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

@@ -21,7 +21,7 @@ follower_steps::follower_steps(shard_context& shard, partition_table& table, fil
       progress_(progress),
       throttle_(throttle),
       needs_(std::move(needs)),
-      fetcher_(shard, [this](const partition_key& key, const row& answer) { take(key, answer); }) {}
+      fetcher_(shard, [this](const partition_key& key, const row& answer) { on_fetched(key, answer); }) {}
 
 replica::follower_log follower_steps::log_of(const hosted_partition& p) const {
   const auto start = p.log->log_start_offset();
@@ -52,6 +52,13 @@ void follower_steps::end(hosted_partition& p) {
   p.role = offline{};
 }
 
+// Null if that role is over.
+following* follower_steps::role_numbered(const partition_key& key, std::uint64_t number) const {
+  auto* p = table_.find(key);
+  auto* role = p == nullptr ? nullptr : p->as_following();
+  return role != nullptr && role->number == number ? role : nullptr;
+}
+
 void follower_steps::close() {
   is_closed_ = true;
   fetcher_.close();
@@ -65,11 +72,10 @@ bool follower_steps::must_wait(hosted_partition& p, following& f) {
   if (!p.is_held) return false;
   if (std::exchange(f.waits_for_move, true)) return true;
   p.held.push_back([this, key = p.key(), number = f.number] {
-    auto* still = table_.find(key);
-    auto* role = still == nullptr ? nullptr : still->as_following();
-    if (role == nullptr || role->number != number) return;
+    auto* role = role_numbered(key, number);
+    if (role == nullptr) return;
     role->waits_for_move = false;
-    go_on(*still);
+    go_on(*table_.find(key));
   });
   return true;
 }
@@ -103,7 +109,7 @@ void follower_steps::step(hosted_partition& p, following& f) {
       if (const auto wait = throttled_for(p); wait > duration::zero()) return pause(p, f, shard_.now.steady + wait);
       return fetcher_.fetch(f.leader, p.key(), {p.epoch, f.out.at, f.out.epoch, p.log->log_start_offset()});
     case kind::cut:
-    case kind::restart: return want_cut(p, f, next);
+    case kind::restart: fetcher_.leave(f.leader, p.key()); return tasks_.spawn(cut(p.key(), f.number, next));
     case kind::pause: return pause(p, f, next.until);
     case kind::new_role: return fetcher_.leave(f.leader, p.key());
     case kind::append: JD_ASSERT(false, p.name.topic, p.name.partition.value());
@@ -176,7 +182,7 @@ replica::fetch_result follower_steps::to_result(const hosted_partition& p, const
   return r;
 }
 
-void follower_steps::take(const partition_key& key, const row& answer) {
+void follower_steps::on_fetched(const partition_key& key, const row& answer) {
   auto* p = table_.find(key);
   auto* f = p == nullptr ? nullptr : p->as_following();
   JD_ASSERT(f != nullptr && !p->log->is_truncating(), to_string(key.topic_id), key.partition.value());
@@ -216,22 +222,9 @@ void follower_steps::append(hosted_partition& p, following& f, mutable_bytes rec
     progress_.write_failed(p.key(), p.directory, appended_to.storage);
     return f.core.failed(shard_.now.steady);
   }
-  appended(p, appended_to);
+  needs_.flush_appended(p, appended_to.records);
   progress_.follower_appended(p, static_cast<std::int64_t>(records.size()));
   f.core.done(log_of(p));
-}
-
-void follower_steps::appended(hosted_partition& p, const log::append_outcome& outcome) {
-  if (p.log->wants_flush()) needs_.flush(p);  // a segment is full: recovery needn't begin before its end
-  p.unflushed.unflushed_messages += outcome.records;
-  switch (log::decide_flush(p.log->config(), p.unflushed, shard_.now.wall)) {
-    case log::flush_decision::now:
-      p.must_sync_to = p.log->log_end_offset();
-      needs_.flush(p);
-      break;
-    case log::flush_decision::later: needs_.flush_later(p); break;
-    case log::flush_decision::none: break;
-  }
 }
 
 // Applies what the follower knows of the leader's high watermark and log start.

@@ -12,9 +12,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
-#include <memory>
-#include <vector>
 
 #include "context/shard_context.hpp"
 #include "file_budget.hpp"
@@ -29,12 +26,11 @@ namespace jackdaw::broker {
 
 // What the steps ask of the shard's other parts. Called on the shard's thread.
 struct follower_needs {
-  unique_function<void(hosted_partition&)> flush;               // in the next round
-  unique_function<void(hosted_partition&)> flush_later;         // when flush.ms is over
-  unique_function<void(const partition_key&)> repair;           // a sync failed
-  unique_function<void(hosted_partition&)> new_role;            // a role that had to wait for the end of a cut
-  unique_function<void(unique_function<void()>)> without_jobs;  // runs it when no retention or removal is under way
-  unique_function<void()> ended;                                // a worker has ended a cut
+  unique_function<void(hosted_partition&)> flush;                                 // in the next round
+  unique_function<void(hosted_partition&, std::int64_t records)> flush_appended;  // as the topic's settings say
+  unique_function<void(const partition_key&)> repair;                             // a sync failed
+  unique_function<void(hosted_partition&)> new_role;  // a role that had to wait for the end of a cut
+  unique_function<task<>()> without_housekeeping;     // waits until no retention or removal is under way
 };
 
 class follower_steps {
@@ -51,30 +47,23 @@ class follower_steps {
   void end_of_batch() { fetcher_.end_of_batch(); }
   std::optional<double> least_requests_per_second(time_point now) { return fetcher_.least_requests_per_second(now); }
 
-  // The partition was closed. True if a worker still cuts its log: `dropped` is called when the cut has ended.
-  bool drop(const partition_key& key, unique_function<void()> dropped);
   void close();
-  // No worker cuts a log.
-  bool is_idle() const noexcept { return cuts_.empty(); }
 
  private:
-  struct cut;
   using row = replica_fetcher::row;
 
   replica::follower_log log_of(const hosted_partition& p) const;
   bool must_wait(hosted_partition& p, following& f);
   duration throttled_for(const hosted_partition& p);
-  void take(const partition_key& key, const row& answer);
+  void on_fetched(const partition_key& key, const row& answer);
   replica::fetch_result to_result(const hosted_partition& p, const row& answer) const;
   void step(hosted_partition& p, following& f);
   void append(hosted_partition& p, following& f, mutable_bytes records);
-  void appended(hosted_partition& p, const log::append_outcome& outcome);
   void pause(hosted_partition& p, following& f, time_point until);
-  void want_cut(hosted_partition& p, following& f, const replica::follower_step& step);
-  void begin_cut(hosted_partition& p, following& f, const replica::follower_step& step);
-  void cut_ended(const std::shared_ptr<cut>& c);
-  void tell_what_is_kept(const hosted_partition& p, const cut& c);
-  void take_up(hosted_partition& p, cut& c);
+  following* role_numbered(const partition_key& key, std::uint64_t number) const;
+  task<> cut(partition_key key, std::uint64_t role, replica::follower_step step);
+  log::truncation_job prepare_cut(hosted_partition& p, broker_id leader, const replica::follower_step& step);
+  void on_cut(hosted_partition& p, std::uint64_t role, const result<void>& outcome);
   void note_progress(hosted_partition& p, following& f);
 
   shard_context& shard_;
@@ -86,9 +75,8 @@ class follower_steps {
   replica_fetcher fetcher_;
   log::append_scratch scratch_;
   std::uint64_t last_role_ = 0;
-  // Logs that a worker cuts, and what is to be called when it has ended.
-  std::map<partition_key, std::vector<unique_function<void()>>> cuts_;
   bool is_closed_ = false;
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

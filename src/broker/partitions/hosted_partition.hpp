@@ -59,6 +59,40 @@ struct following {
 
 struct offline {};
 
+// What single parts keep for each partition, closed to all others.
+
+class flush_notes {
+  friend class flush_rounds;
+  friend struct hosted_partition;
+  timer_queue::handle timer{};  // flush.ms
+  bool is_wanted = false;       // as soon as a worker is free, and the log's last sync has ended
+  bool is_syncing = false;
+  bool is_repairing = false;
+};
+
+class file_notes {
+  friend class file_budget;
+  bool has_files = false;  // used since its files were last let go of: some may be open
+  bool was_used = false;   // since the file budget last looked
+};
+
+class checkpoint_notes {
+  friend class partition_progress;
+  bool recovery_point_due = false;  // it moved since the last checkpoint
+  bool high_watermark_due = false;
+};
+
+class comparison_notes {
+  friend class replica_comparisons;
+  offset compared_to{0};    // up to where the log was compared with the logs of the other replicas
+  leader_epoch unclear_in;  // in which this broker logged that the replicas differ, and no majority decides
+};
+
+class append_notes {
+  friend class partition_appends;
+  std::optional<time_point> failure_logged;  // when the broker's log last had a line about a failed write
+};
+
 struct hosted_partition {
   hosted_partition(log::topic_partition tp, const uuid& id, std::size_t in_directory,
                    std::unique_ptr<log::partition_log> opened)
@@ -81,30 +115,26 @@ struct hosted_partition {
   std::vector<std::pair<offset, std::int64_t>> unseen;
 
   log::flush_state unflushed;
-  offset must_sync_to;                // an append below it is held by this broker only once it is synced
-  timer_queue::handle flush_timer{};  // flush.ms
-  bool is_flush_wanted = false;       // as soon as a worker is free, and the log's last sync has ended
-  bool is_syncing = false;
-  bool is_repairing = false;
+  offset must_sync_to;         // an append below it is held by this broker only once it is synced
   bool is_damaged = false;     // the log lacks records, or takes none, and the controller doesn't know yet
   bool lacks_records = false;  // is_damaged is set because the log lacks records
   bool is_unwritable = false;  // its disk refuses writes: other replicas lead and are in sync instead, if there are any
-  std::optional<time_point> refusal_told;  // when the broker's log last had a line about a failed write
-  offset compared_to{0};                   // up to where the log was compared with those of the other replicas
-  leader_epoch unclear_in;  // in which this broker said that the replicas differ, and nobody can tell which is right
   std::optional<offset> damaged_at;  // of a batch that isn't what was written: to be copied again from a sound replica
   offset odd_from = no_offset;       // where it is only another one than most replicas have: see log::truncation_job
   // Appends wait: the log is about to switch to another data directory, or an earlier batch is being checked.
   bool is_held = false;
   std::shared_ptr<log::batch_check> check;  // of the earlier batch
   std::vector<unique_function<void()>> held;
-  bool has_files = false;           // used since its files were last let go of: some may be open
-  bool was_used = false;            // since the file budget last looked
-  bool checkpoint_due = false;      // the recovery point moved since the last checkpoint
-  bool high_watermark_due = false;  // the same of the high watermark
   std::vector<partition_watcher> watchers;
 
+  flush_notes flushing;
+  file_notes files;
+  checkpoint_notes checkpoints;
+  comparison_notes comparison;
+  append_notes appends;
+
   partition_key key() const noexcept { return {topic_id, name.partition}; }
+  bool is_repairing() const noexcept { return flushing.is_repairing; }
   offset_trail& trail_of_high_watermark() {
     if (trail) return *trail;
     offset_trail::point_list known;

@@ -113,8 +113,8 @@ task<bool> log_cleaner::clean_one() {
   cleanings_.insert(key);
   const bool is_cleaned = co_await compact(&lease, &job);
   if (is_cleaned) record_success(*lease, job);
-  // Without the lease a start removes the unused files, or their directory is deleted.
-  if (!is_cleaned && lease)
+  // Otherwise the next start removes the unused files, or their directory is deleted.
+  if (!is_cleaned && lease && !is_closed_)
     co_await on_worker(shard_, work_class::upkeep, [&job, &disk = shard_.disk()] { job.clear(disk); });
   cleanings_.erase(key);
   co_return is_cleaned;
@@ -123,24 +123,31 @@ task<bool> log_cleaner::clean_one() {
 task<bool> log_cleaner::compact(const log_lease* lease, log::compaction_job* job) {
   using step = log::compaction_job::step;
   std::uint64_t paid_bytes = 0;
-  while (*lease) {
+  while (*lease && !is_closed_) {
     const auto next = co_await on_worker(shard_, work_class::upkeep,
                                          [job, &disk = shard_.disk()] { return job->run(disk, piece_bytes); });
-    if (!lease->is_uncut() || !(*lease)->log->config().cleanup_compact) break;
+    if (is_closed_ || !lease->is_uncut() || !(*lease)->log->config().cleanup_compact) break;
     auto& p = **lease;
     if (!next) record_failure(p, next.error());
     if (!next || *next == step::done) co_return next.has_value();
     if (*next == step::segment_ready) {
       // Readers get the new segment at once. The next segment waits until the directory has this one, too.
       if (mover_.find(p) || !job->put_into(*p.log)) break;
-      co_await wait_for([&](resumer<> done) { housekeeping_.settle(p.key(), std::move(done)); });
-      if (!*lease || log::has_unplaced_segment(*p.log)) break;
+      co_await housekeeping_.settle(p.key());
+      if (is_closed_ || !lease->is_uncut() || log::has_unplaced_segment(*p.log)) break;
     }
     const auto bytes = job->so_far().read_bytes + job->so_far().written_bytes;
     const auto time = pause_for(bytes - std::exchange(paid_bytes, bytes));
     if (time >= std::chrono::milliseconds(1)) co_await lease->pause(shard_, time);
   }
   co_return false;
+}
+
+void log_cleaner::close() {
+  is_closed_ = true;
+  for (const auto& key : cleanings_) {
+    if (auto* p = table_.find(key)) p->leases.end_pauses();
+  }
 }
 
 duration log_cleaner::pause_for(std::uint64_t bytes) const {

@@ -42,8 +42,8 @@ class log_cleaner {
 
   // The partition is deleted.
   void forget(const partition_key& key) { uncleanable_.erase(key); }
-  // The shard closes: no new cleaning begins.
-  void close() { is_closed_ = true; }
+  // The shard closes: cleanings end after their current piece, and no new one begins.
+  void close();
 
  private:
   struct choice {

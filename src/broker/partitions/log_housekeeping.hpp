@@ -2,13 +2,10 @@
 // any more. The shard decides; workers do what waits for the disk, for many logs at a time.
 #pragma once
 
-#include <deque>
-#include <memory>
 #include <vector>
 
 #include "context/shard_context.hpp"
 #include "flush_rounds.hpp"
-#include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/log/jobs.hpp"
 #include "partition_progress.hpp"
 #include "partition_table.hpp"
@@ -19,46 +16,40 @@ class log_mover;
 
 class log_housekeeping {
  public:
-  // `ended` is called after each job of a worker.
-  log_housekeeping(shard_context& shard, partition_table& table, partition_progress& progress, flush_rounds& flushes,
-                   unique_function<void()> ended)
-      : shard_(shard), table_(table), progress_(progress), flushes_(flushes), ended_(std::move(ended)) {}
+  log_housekeeping(shard_context& shard, partition_table& table, partition_progress& progress, flush_rounds& flushes)
+      : shard_(shard), table_(table), progress_(progress), flushes_(flushes) {}
 
-  // One round over the open logs, but for those that move to another directory. Does nothing while a round is under
-  // way.
-  void run(const log_mover& mover);
-  // Only removes old files, and only of this log, where a compacted segment gets its name. `then` is called at the end,
-  // also after a failure.
-  void settle(const partition_key& key, unique_function<void()> then);
-  // A worker may be renaming files: no directory of a log may be renamed, and no log closed.
-  bool is_busy() const noexcept { return is_busy_; }
-  // Calls `then` at once, or when the round that is under way has ended.
-  void when_idle(unique_function<void()> then);
+  // One round over the open logs, except logs that move to another directory. Does nothing while a round is under way.
+  void begin_round(const log_mover& mover);
+  // A round that only removes old files, and only of this log, where a compacted segment gets its name.
+  task<> settle(partition_key key);
+  // A worker may rename files of any open log during a round: no log may be cut or copied meanwhile.
+  bool is_in_round() const noexcept { return is_in_round_; }
+  // Waits until no round is under way.
+  task<> between_rounds();
 
  private:
   template <class Job>
-  struct one {
-    partition_key key;
-    const log::partition_log* log;
+  struct leased_job {
+    log_lease lease;
     Job job;
     result<void> outcome{};
   };
-  template <class Job>
-  using many = std::shared_ptr<std::vector<one<Job>>>;
 
-  void apply(hosted_partition& p, const log::retention_job& job);
-  void retained(const many<log::retention_job>& read);
-  void drop_files();
-  void finished(const std::vector<partition_key>& round);
+  template <class Job>
+  task<> run_jobs(std::vector<leased_job<Job>>* jobs);
+  task<> run_round(const log_mover* mover);
+  void apply_retention(hosted_partition& p, const log::retention_job& job);
+  task<> drop_files(std::vector<partition_key> logs);
+  void end_round();
 
   shard_context& shard_;
   partition_table& table_;
   partition_progress& progress_;
   flush_rounds& flushes_;
-  unique_function<void()> ended_;
-  bool is_busy_ = false;
-  std::vector<partition_key> in_round_;
-  std::deque<unique_function<void()>> when_idle_;
+  bool is_in_round_ = false;
+  wait_list round_ended_;
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

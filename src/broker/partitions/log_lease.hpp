@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <vector>
+#include <utility>
 
 #include "context/waits.hpp"
 
@@ -18,12 +18,18 @@ enum class lease_kind : std::uint8_t {
   writing,
 };
 
+// The writing leases that are out, of one log or of all logs of a shard.
+struct writer_count {
+  std::size_t count = 0;
+  wait_list none_left{};
+};
+
 // What the leases of one log share.
 struct leased_log {
   hosted_partition* partition = nullptr;  // null once the leases are recalled
-  std::size_t writers = 0;
-  wait_list recalled{};
-  wait_list returned{};
+  std::shared_ptr<writer_count> shard_writers;
+  writer_count writers{};
+  wait_list pauses{};
 };
 
 // Held and destroyed on the partition's shard. May outlive the partition.
@@ -52,20 +58,19 @@ class log_lease {
   lease_kind kind_;
 };
 
-// The leases of a log that was closed or replaced.
-class recalled_leases {
+// Writing leases that a deletion, a move or a close waits for.
+class awaited_leases {
  public:
-  explicit recalled_leases(std::shared_ptr<leased_log> log) : log_(std::move(log)) {}
-  // Whether a worker may still change files of the log.
-  bool are_out() const noexcept { return log_ != nullptr && log_->writers != 0; }
+  awaited_leases() = default;
+  explicit awaited_leases(std::shared_ptr<writer_count> writers) : writers_(std::move(writers)) {}
+  // Whether a worker may still change files.
+  bool are_out() const noexcept { return writers_ != nullptr && writers_->count != 0; }
+  // Waits until none of the leases is out, and a turn longer: a log that wasn't recalled may be leased again by then.
+  task<> returned(shard_context& shard) const;
 
  private:
-  friend task<> all_returned(shard_context& shard, std::vector<recalled_leases> all);
-  std::shared_ptr<leased_log> log_;
+  std::shared_ptr<writer_count> writers_;
 };
-
-// Waits until none of the leases is out.
-task<> all_returned(shard_context& shard, std::vector<recalled_leases> all);
 
 // A member of hosted_partition.
 class log_leases {
@@ -76,11 +81,16 @@ class log_leases {
   ~log_leases();
 
   // The leases that are out hold no longer. Called before the partition's log is closed or replaced.
-  recalled_leases recall();
+  awaited_leases recall();
+  // The leases still hold, but their pauses end.
+  void end_pauses();
+  // Called before the first lease: the shard's close waits for `shard_writers`.
+  void count_in(std::shared_ptr<writer_count> shard_writers) { shard_writers_ = std::move(shard_writers); }
 
  private:
   friend class log_lease;
   std::shared_ptr<leased_log> log_;  // null until the first lease
+  std::shared_ptr<writer_count> shard_writers_;
 };
 
 }  // namespace jackdaw::broker

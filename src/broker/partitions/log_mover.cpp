@@ -30,120 +30,60 @@ std::size_t log_mover::active_max() const {
 }
 
 void log_mover::move(hosted_partition& p, std::size_t directory, std::string resumed) {
-  if (closed_) return;
-  const auto running = moves_.find(p.key());
-  if (running != moves_.end()) {
-    if (running->second->to == directory) return;
-    cancel(move_ptr(running->second));
-  }
+  if (is_closed_) return;
+  if (const auto running = find(p); running && running->directory == directory) return;
+  cancel(p.key());
   if (p.directory == directory) return;
-  auto m = std::make_shared<log_move>();
-  m->key = p.key();
-  m->name = p.name;
-  m->to = directory;
-  begin(m, p, std::move(resumed));
-}
-
-void log_mover::begin(const move_ptr& m, hosted_partition& p, std::string resumed) {
-  const auto& path = shard_.options.server->storage->directory_path(m->to);
-  const auto* topic = shard_.image->find_topic(m->key.topic_id);
+  const auto& path = shard_.storage().directory_path(directory);
   log::open_options how;
-  how.directory = resumed.empty() ? path + '/' + log::future_directory_name(m->name, random_uuid(shard_.random))
+  how.directory = resumed.empty() ? path + '/' + log::future_directory_name(p.name, random_uuid(shard_.random))
                                   : std::move(resumed);
-  how.topic_id = m->key.topic_id;
-  how.partition = m->key.partition;
-  how.config = configs_.of_logs(*topic);
+  how.topic_id = p.topic_id;
+  how.partition = p.name.partition;
+  how.config = configs_.of_logs(*shard_.image->find_topic(p.topic_id));
   how.now = shard_.now.wall;
-  how.log_start_offset = m->next = p.log->log_start_offset();
-  m->truncations = p.log->truncations();
-  m->copy = std::make_unique<log_copy>(std::move(how), path + '/' + log::directory_name(m->name));
-  shard_.log(log_level::info, fmt::format("{} moves to {}", log::directory_name(m->name), path));
-  moves_[m->key] = m;
-  waiting_.push_back(m);
+  how.log_start_offset = p.log->log_start_offset();
+  auto copy = std::make_unique<log_copy>(std::move(how), path + '/' + log::directory_name(p.name));
+  shard_.log(log_level::info, fmt::format("{} moves to {}", log::directory_name(p.name), path));
+  waiting_.push_back(std::make_shared<log_move>(log_move{p.key(), p.name, log_lease(p, lease_kind::writing), directory,
+                                                         std::move(copy), p.log->log_start_offset()}));
+  moves_[p.key()] = waiting_.back();
   start_next();
 }
 
 void log_mover::start_next() {
-  while (!closed_ && active_ < active_max() && !waiting_.empty()) {
+  while (!is_closed_ && active_ < active_max() && !waiting_.empty()) {
     auto m = std::move(waiting_.front());
     waiting_.pop_front();
     m->is_active = true;
     ++active_;
-    step(m);
+    tasks_.spawn(run(std::move(m)));
   }
 }
 
-void log_mover::cancel(const move_ptr& m) {
-  moves_.erase(m->key);
-  std::erase(waiting_, m);
-  shard_.timers.cancel(m->timer);
+void log_mover::cancel(const partition_key& key) {
+  const auto found = moves_.extract(key);
+  if (!found) return;
+  const auto& m = found.mapped();
   m->is_cancelled = true;
-  if (auto* p = table_.find(m->key); p != nullptr && std::exchange(p->is_moving, false))
-    events_.replica_in(p->key(), shard_.storage().directory_id(p->directory));
-  if (!m->is_running) undo(m);
+  if (m->source && std::exchange(m->source->is_moving, false))
+    events_.replica_in(key, shard_.storage().directory_id(m->source->directory));
+  if (m->is_active) return m->news.wake_all();
+  std::erase(waiting_, m);
+  tasks_.spawn(run(m));  // an earlier run may have left a copy
 }
 
-// Puts the copy away before appends go on: a copy under its final name must not be taken for a newer log.
-void log_mover::undo(const move_ptr& m) {
-  m->is_running = true;
-  ++running_;
-  const auto trash = discarded_path(shard_, m->to, m->name);
-  auto outcome = std::make_shared<result<void>>();
-  shard_.env.run_on_worker(
-      work_class::bulk,
-      [m, outcome, trash, storage = shard_.options.server->storage] {
-        *outcome = m->copy->undo(storage->disk(), trash);
-      },
-      [this, m, outcome, trash]() {
-        m->is_running = false;
-        --running_;
-        if (!*outcome && m->copy->is_finished() && !closed_) {
-          shard_.log(log_level::error,
-                     fmt::format("cannot put {} away: {}", m->copy->directory(), to_string(outcome->error())));
-          shard_.timers.schedule(shard_.now.steady + retry_pause, [this, m] { undo(m); });
-          return;
-        }
-        remove_unused(shard_, {trash});
-        ended(m);
-      });
-}
-
-void log_mover::ended(const move_ptr& m) {
-  if (std::exchange(m->is_active, false)) --active_;
-  if (std::exchange(m->is_switching, false)) release_held(m->key);
-  if (m->dropped) std::exchange(m->dropped, nullptr)();
-  start_next();
-  ended_();
-}
-
-bool log_mover::drop(const partition_key& key, unique_function<void()> dropped) {
-  if (const auto left = leaving_.find(key); left != leaving_.end()) {
-    // The partition may be moving again already.
-    if (const auto next = moves_.find(key); next != moves_.end()) cancel(move_ptr(next->second));
-    left->second.push_back(std::move(dropped));
-    return true;
-  }
-  const auto found = moves_.find(key);
-  if (found == moves_.end()) return false;
-  const move_ptr m = found->second;
-  m->dropped = std::move(dropped);
-  cancel(m);
-  return true;
+void log_mover::state_changed(const hosted_partition& p) {
+  const auto found = p.is_moving ? moves_.find(p.key()) : moves_.end();
+  if (found != moves_.end()) move_ptr(found->second)->news.wake_all();
 }
 
 void log_mover::close() {
-  closed_ = true;
-  waiting_.clear();
-  std::erase_if(moves_, [this](const auto& entry) {
-    shard_.timers.cancel(entry.second->timer);
-    return !entry.second->is_running;
-  });
-}
-
-void log_mover::release_held(const partition_key& key) {
-  auto* p = table_.find(key);
-  if (p == nullptr) return;
-  for (auto& go_on : p->resume_appends()) go_on();
+  is_closed_ = true;
+  for (const auto& m : std::exchange(waiting_, {})) moves_.erase(m->key);
+  const auto active = moves_;
+  for (const auto& [key, m] : active) m->news.wake_all();
+  closing_.wake_all();
 }
 
 std::optional<log_mover::progress> log_mover::find(const hosted_partition& p) const {
@@ -153,10 +93,82 @@ std::optional<log_mover::progress> log_mover::find(const hosted_partition& p) co
   return progress{m.to, m.size_bytes, p.log->log_end_offset() - m.next};
 }
 
+task<> log_mover::run(move_ptr m) {
+  const auto is_copying = [&] { return !m->is_cancelled && !is_closed_ && !m->copy->is_finished(); };
+  while (is_copying()) {
+    const auto delay = co_await copy_piece(m.get());
+    if (delay != duration::zero() && is_copying()) co_await m->news.wait_until(shard_, shard_.now.steady + delay);
+  }
+  if (m->is_cancelled) {
+    // The next start would take a copy under its final name for the newer log, so the source takes no more records.
+    const bool is_undone = co_await undo(m.get());
+    if (!is_undone) co_return;
+  } else if (m->copy->is_finished()) {
+    switch_over(*m);
+  } else {
+    moves_.erase(m->key);  // the shard closes
+  }
+  if (m->is_active) --active_;
+  if (auto* p = table_.find(m->key); p != nullptr && m->is_switching) {
+    for (auto& append : p->resume_appends()) append();
+  }
+  start_next();
+}
+
 // ---- copying
 
-bool log_mover::is_stale(const log_move& m, const hosted_partition& p) const {
-  return p.log->truncations() != m.truncations || m.next < p.log->log_start_offset();
+// Gives the time until the next piece.
+task<duration> log_mover::copy_piece(log_move* m) {
+  auto& p = *m->source;
+  if (must_wait(p)) co_return retry_pause;
+  if (is_stale(*m)) {
+    begin_anew(*m);
+    co_return duration::zero();
+  }
+  files_.use(p);
+  const auto max_bytes =
+      std::min<std::uint32_t>(piece_bytes_max, static_cast<std::uint32_t>(p.log->config().segment_bytes));
+  auto piece = p.log->read(m->next, max_bytes, p.log->log_end_offset(), true);
+  const bool is_last = piece && !piece->cold && !piece->slice.more && piece->slice.size_bytes <= last_piece_bytes_max;
+  if (is_last && !is_announced(p)) co_return retry_pause;
+  p.is_held = m->is_switching = is_last;
+  std::optional<log::log_handover> handover;
+  if (is_last) handover.emplace(*p.log, p.high_watermark());
+  const std::string source_directory = p.log->directory();
+  const auto storage = shard_.server().storage;
+  const auto outcome = co_await on_worker(shard_, work_class::bulk, [&] {
+    auto done = piece ? storage->check_place(m->to) : result<void>(piece.error());
+    if (done) done = m->copy->add(storage->disk(), std::move(*piece));
+    if (done && handover) done = handover->put_into(storage->disk(), m->copy->directory());
+    if (done && handover) done = m->copy->finish(storage->disk(), source_directory);
+    return done;
+  });
+  m->next = m->copy->end();
+  const auto size_before = std::exchange(m->size_bytes, m->copy->size_bytes());
+  if (m->is_cancelled) co_return duration::zero();
+  if (!outcome) {
+    shard_.log(log_level::error, fmt::format("{} can't move to {}: {}", log::directory_name(m->name),
+                                             storage->directory_path(m->to), to_string(outcome.error())));
+    cancel(m->key);
+  } else if (m->copy->is_finished() && (is_stale(*m) || p.is_repairing() || p.log->needs_repair())) {
+    begin_anew(*m);  // while the worker copied, the log was cut, or a flush of it failed
+  }
+  co_return pause_after(m->size_bytes - size_before);
+}
+
+bool log_mover::must_wait(const hosted_partition& p) const {
+  return p.is_held || leaving_.contains(p.key()) || p.is_repairing() || p.log->needs_repair() ||
+         p.log->is_truncating() || housekeeping_.is_in_round();
+}
+
+// The copied records aren't the log's beginning any more.
+bool log_mover::is_stale(const log_move& m) {
+  return !m.source.is_uncut() || m.next < m.source->log->log_start_offset();
+}
+
+void log_mover::begin_anew(log_move& m) {
+  cancel(m.key);
+  move(*m.source, m.to);
 }
 
 duration log_mover::pause_after(std::uint64_t bytes) const {
@@ -165,11 +177,6 @@ duration log_mover::pause_after(std::uint64_t bytes) const {
   const double seconds =
       static_cast<double>(bytes) * shard_.shard_count() / static_cast<double>(std::max<std::int64_t>(1, limit));
   return std::chrono::milliseconds(static_cast<std::int64_t>(std::min(seconds, 3600.0) * 1000));
-}
-
-void log_mover::step_after(const move_ptr& m, duration pause) {
-  if (pause == duration::zero()) return step(m);
-  m->timer = shard_.timers.schedule(shard_.now.steady + pause, [this, m] { step(m); });
 }
 
 // Before the log takes records in another directory, the cluster's state has to say that it may be in either. A start
@@ -183,131 +190,65 @@ bool log_mover::is_announced(hosted_partition& p) {
   return false;
 }
 
-void log_mover::state_changed(const hosted_partition& p) {
-  const auto found = p.is_moving ? moves_.find(p.key()) : moves_.end();
-  if (found == moves_.end() || found->second->is_running) return;
-  const move_ptr m = found->second;
-  shard_.timers.cancel(m->timer);
-  step(m);
-}
-
-void log_mover::step(const move_ptr& m) {
-  auto* p = table_.find(m->key);
-  if (p == nullptr || m->is_cancelled || closed_) return;
-  if (p->is_held || leaving_.contains(m->key) || p->is_repairing || p->log->needs_repair() || p->log->is_truncating() ||
-      housekeeping_.is_busy())
-    return step_after(m, retry_pause);
-  if (is_stale(*m, *p)) {
-    // The copied records aren't the log's beginning any more.
-    const auto to = m->to;
-    cancel(m);
-    return move(*p, to);
-  }
-  files_.use(*p);
-  const auto max_bytes =
-      std::min<std::uint32_t>(piece_bytes_max, static_cast<std::uint32_t>(p->log->config().segment_bytes));
-  auto piece = p->log->read(m->next, max_bytes, p->log->log_end_offset(), true);
-  const bool is_last = piece && !piece->cold && !piece->slice.more && piece->slice.size_bytes <= last_piece_bytes_max;
-  if (is_last && !is_announced(*p)) return step_after(m, retry_pause);
-  m->is_switching = is_last;
-  p->is_held = m->is_switching;
-  m->is_running = true;
-  ++running_;
-  struct worker_state {
-    result<log::read_outcome> piece;
-    std::optional<log::log_handover> handover{};  // after the last piece
-    result<void> outcome{};
-  };
-  auto w = std::make_shared<worker_state>(worker_state{std::move(piece)});
-  if (m->is_switching) w->handover.emplace(*p->log, p->high_watermark());
-  shard_.env.run_on_worker(
-      work_class::bulk,
-      [m, w, source = p->log->directory(), storage = shard_.options.server->storage] {
-        auto& d = storage->disk();
-        w->outcome = w->piece ? storage->check_place(m->to) : result<void>(w->piece.error());
-        if (w->outcome) w->outcome = m->copy->add(d, std::move(*w->piece));
-        if (w->outcome && w->handover) w->outcome = w->handover->put_into(d, m->copy->directory());
-        if (w->outcome && w->handover) w->outcome = m->copy->finish(d, source);
-      },
-      [this, m, w, before = m->size_bytes]() { stepped(m, w->outcome, before); });
-}
-
-void log_mover::stepped(const move_ptr& m, const result<void>& outcome, std::uint64_t size_before) {
-  m->is_running = false;
-  --running_;
-  m->next = m->copy->end();
-  m->size_bytes = m->copy->size_bytes();
-  auto* p = table_.find(m->key);
-  if (m->is_cancelled || p == nullptr) return undo(m);
-  if (!outcome) {
-    shard_.log(log_level::error,
-               fmt::format("{} can't move to {}: {}", log::directory_name(m->name),
-                           shard_.options.server->storage->directory_path(m->to), to_string(outcome.error())));
-    return cancel(m);
-  }
-  if (m->copy->is_finished()) {
-    // While the worker copied, the log may have been cut, or a flush of it may have failed.
-    if (is_stale(*m, *p) || p->is_repairing || p->log->needs_repair()) {
-      const auto to = m->to;
-      cancel(m);
-      return move(*p, to);
+// Puts the copy away. False: the shard closes, and the copy still has its final name.
+task<bool> log_mover::undo(log_move* m) {
+  do {
+    const auto trash = discarded_path(shard_, m->to, m->name);
+    const auto outcome = co_await on_worker(shard_, work_class::bulk,
+                                            [m, &trash, &disk = shard_.disk()] { return m->copy->undo(disk, trash); });
+    if (outcome || !m->copy->is_finished()) {
+      remove_unused(shard_, std::vector<std::string>(1, trash));
+      co_return true;
     }
-    return switch_over(m, *p);
-  }
-  if (closed_) {
-    moves_.erase(m->key);
-    return ended_();
-  }
-  step_after(m, pause_after(m->size_bytes - size_before));
+    if (is_closed_) break;
+    shard_.log(log_level::error,
+               fmt::format("cannot put {} away: {}", m->copy->directory(), to_string(outcome.error())));
+    co_await closing_.wait_until(shard_, shard_.now.steady + retry_pause);
+  } while (!is_closed_);
+  co_return false;
 }
 
 // ---- switching
 
-void log_mover::switch_over(const move_ptr& m, hosted_partition& p) {
-  p.leases.recall();
-  const auto old = std::exchange(p.log, m->copy->take());
-  const auto from = std::exchange(p.directory, m->to);
+void log_mover::switch_over(log_move& m) {
+  auto& p = *m.source;
+  m.source.give_back();
+  auto old_leases = p.leases.recall();
+  const auto old = std::exchange(p.log, m.copy->take());
+  const auto from = std::exchange(p.directory, m.to);
   if (std::exchange(p.is_moving, false)) events_.replica_in(p.key(), shard_.storage().directory_id(p.directory));
-  p.log->set_config(configs_.of_logs(*shard_.image->find_topic(m->key.topic_id)));
+  p.log->set_config(configs_.of_logs(*shard_.image->find_topic(p.topic_id)));
   log::inherit(*p.log, *old);
-  p.unflushed = {0, shard_.now.wall};
-  p.must_sync_to = offset{0};  // the whole copy is on the disk
-  // A sync that is under way is of the old log, and so is the flush that waits for its end.
-  if (std::exchange(p.is_syncing, false)) p.is_flush_wanted = false;
+  flushes_.on_log_replaced(p);
   progress_.note_checkpoints(p);
-  shard_.log(log_level::info, fmt::format("{} has moved to {}", log::directory_name(m->name),
-                                          shard_.options.server->storage->directory_path(m->to)));
-  shard_.storage().partition_came(m->to);
-  events_.checkpoints_forgotten(from, m->name, m->key.topic_id);
-  put_away(from, *m, p.log->directory() + log::moved_here_marker);
-  moves_.erase(m->key);
+  shard_.log(log_level::info,
+             fmt::format("{} has moved to {}", log::directory_name(p.name), shard_.storage().directory_path(m.to)));
+  shard_.storage().partition_came(m.to);
+  events_.checkpoints_forgotten(from, p.name, p.topic_id);
+  tasks_.spawn(put_away(&p, from, std::move(old_leases)));
+  moves_.erase(m.key);
   progress_.holds(p, p.log->log_end_offset());
-  ended(m);
 }
 
 // Removes the directory that the partition left. The marker in its new directory says which of the two counts, so it
 // may go only when the old one is gone for sure.
-void log_mover::put_away(std::size_t directory, const log_move& m, std::string marker) {
-  const auto& path = shard_.options.server->storage->directory_path(directory);
-  ++running_;
-  leaving_[m.key];
-  const auto trash = discarded_path(shard_, directory, m.name);
-  shard_.env.run_on_worker(
-      work_class::bulk,
-      [path, old = path + '/' + log::directory_name(m.name), trash, marker = std::move(marker),
-       storage = shard_.options.server->storage] {
-        auto& d = storage->disk();
-        if (!d.rename(old, trash) || !d.sync_directory(path)) return;
-        // Synced, since after the next move there would be a second marker.
-        if (d.remove(marker)) static_cast<void>(d.sync_directory(log::parent_directory(marker)));
-      },
-      [this, trash, key = m.key]() {
-        remove_unused(shard_, {trash});
-        --running_;
-        auto left = leaving_.extract(key);
-        for (auto& then : left.mapped()) then();
-        ended_();
-      });
+task<> log_mover::put_away(hosted_partition* p, std::size_t old_directory, awaited_leases old_leases) {
+  // Through this lease on the new log, a deletion waits for the old directory and its leases, too.
+  const log_lease lease(*p, lease_kind::writing);
+  const auto key = p->key();
+  const std::string parent = shard_.storage().directory_path(old_directory);
+  const auto old = parent + '/' + log::directory_name(p->name);
+  const auto trash = discarded_path(shard_, old_directory, p->name);
+  const auto marker = p->log->directory() + log::moved_here_marker;
+  leaving_.insert(key);
+  co_await old_leases.returned(shard_);
+  co_await on_worker(shard_, work_class::bulk, [&, &disk = shard_.disk()] {
+    if (!disk.rename(old, trash) || !disk.sync_directory(parent)) return;
+    // Synced, since after the next move there would be a second marker.
+    if (disk.remove(marker)) static_cast<void>(disk.sync_directory(log::parent_directory(marker)));
+  });
+  remove_unused(shard_, std::vector<std::string>(1, trash));
+  leaving_.erase(key);
 }
 
 }  // namespace jackdaw::broker

@@ -257,16 +257,16 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   for (auto& e : outcome.record_errors) item.refusals.push_back({e.batch_index, std::move(e.message)});
   if (outcome.error == log::append_error::kafka_storage_error) {
     progress_.write_failed(p.key(), p.directory, outcome.storage);
-    tell_failed_write(p, item.error_message);
+    log_failed_write(p, item.error_message);
   }
 }
 
 // Only now and then, since clients try again and again.
-void partition_appends::tell_failed_write(hosted_partition& p, const std::string& why) {
-  constexpr auto told_again_after = std::chrono::minutes(1);
+void partition_appends::log_failed_write(hosted_partition& p, const std::string& why) {
+  constexpr auto logged_again_after = std::chrono::minutes(1);
   const auto now = shard_.now.steady;
-  if (p.refusal_told && now - *p.refusal_told < told_again_after) return;
-  p.refusal_told = now;
+  if (p.appends.failure_logged && now - *p.appends.failure_logged < logged_again_after) return;
+  p.appends.failure_logged = now;
   shard_.log(log_level::error, fmt::format("append to {} failed: {}", log::directory_name(p.name), why));
 }
 
@@ -303,16 +303,7 @@ void partition_appends::take(hosted_partition& p, append_item& item, const appen
     p.traffic->add<metric::messages_in>(static_cast<std::uint64_t>(outcome.records));
     p.traffic->add<metric::bytes_in>(static_cast<std::uint64_t>(size));
     JD_ASSERT(outcome.last_offset + 1 == p.log->log_end_offset(), outcome.last_offset.value());
-    if (p.log->wants_flush()) flushes_.want(p);  // a segment is full: recovery needn't begin before its end
-    p.unflushed.unflushed_messages += outcome.records;
-    switch (log::decide_flush(p.log->config(), p.unflushed, shard_.now.wall)) {
-      case log::flush_decision::now:  // readers see the records once they are on the disk
-        p.must_sync_to = p.log->log_end_offset();
-        flushes_.want(p);
-        break;
-      case log::flush_decision::later: flushes_.want_later(p); break;
-      case log::flush_decision::none: break;
-    }
+    flushes_.on_appended(p, outcome.records);
     progress_.appended(p, size, p.must_sync_to == offset{0});
     roles_.appended(p);
   }

@@ -54,7 +54,7 @@ class partition_appends {
   // False: the item is refused, or the coordinator must be asked first.
   bool may_be_appended(hosted_partition& p, append_item& item, const append_job& job);
   void append_one(hosted_partition& p, append_item& item, const append_job& job);
-  void tell_failed_write(hosted_partition& p, const std::string& why);
+  void log_failed_write(hosted_partition& p, const std::string& why);
   void hold(hosted_partition& p, append_item& item, log::append_options how);
   bool is_refused_for_schemas(hosted_partition& p, append_item& item);
   void take(hosted_partition& p, append_item& item, const append_job& job, const log::append_outcome& outcome,

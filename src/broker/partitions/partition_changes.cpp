@@ -118,43 +118,35 @@ void partition_changes::remove(const partition_key& key, const log::topic_partit
   }
   if (taken_.has_log(name)) return;  // it leaves already, and was to come back: no other log was made
   auto directory = opener_.directory_of(name);
-  if (opener_.drop(key, why))
+  if (opener_.abandon(key, why))
     return taken_.log_leaves(name);  // a worker is opening the log; discard_directory() does the rest
-  auto* open = table_.find(key);
-  const auto leases = open != nullptr ? open->leases.recall() : recalled_leases(nullptr);
-  const auto p = close(key, why);
+  if (const auto* p = table_.find(key)) directory = p->directory;
+  const auto leases = close(key, why);
   cleaner_.forget(key);
-  if (p != nullptr) directory = p->directory;
   if (!directory) return opener_.forget_directory(name);  // the log was never made
   taken_.log_leaves(name);
-  const unwanted_directory it{*directory, name, key.topic_id};
-  if (p != nullptr) {
-    if (mover_.drop(key, [this, name] { left({name}); })) taken_.log_leaves(name);
-    // Jobs that write to the directory have to end first: else they would write to that of a new topic of the same
-    // name.
-    const auto synced = [this, it] { discard_directory(it.directory, it.name, it.topic); };
-    const auto cut = [this, key, synced] {
-      if (!flushes_.drop(key, synced)) synced();
-    };
-    const auto cleaned = [this, key, cut] {
-      if (!steps_.drop(key, cut)) cut();
-    };
-    if (leases.are_out()) return tasks_.spawn(then_call(all_returned(shard_, {leases}), cleaned));
-    if (steps_.drop(key, cut) || flushes_.drop(key, synced)) return;
-  }
-  unwanted_.push_back(it);
+  const unwanted_directory unwanted{*directory, name, key.topic_id};
+  if (leases.are_out()) return tasks_.spawn(discard_when_returned(leases, unwanted));
+  unwanted_.push_back(unwanted);
+}
+
+// Jobs that write to the directory have to end first: else they would write to that of a new topic of the same name.
+task<> partition_changes::discard_when_returned(awaited_leases leases, unwanted_directory unwanted) {
+  co_await leases.returned(shard_);
+  discard_directory(unwanted.directory, unwanted.name, unwanted.topic);
 }
 
 // Without the files that a log writes at a clean close: they would never be read.
-std::unique_ptr<hosted_partition> partition_changes::close(const partition_key& key, const partition_problem& why) {
-  auto p = table_.remove(key);
-  if (p == nullptr) return nullptr;
-  p->leases.recall();
-  shard_.timers.cancel(p->flush_timer);
+awaited_leases partition_changes::close(const partition_key& key, const partition_problem& why) {
+  const auto p = table_.remove(key);
+  if (p == nullptr) return {};
+  auto leases = p->leases.recall();
+  mover_.cancel(key);
+  flushes_.cancel_timer(*p);
   roles_.resign(*p, why.code, why.detail);
   p->log.reset();
   for (auto& refused : p->resume_appends()) refused();
-  return p;
+  return leases;
 }
 
 void partition_changes::directory_failed(std::size_t directory) {
@@ -164,8 +156,8 @@ void partition_changes::directory_failed(std::size_t directory) {
   });
   for (const auto& key : there) {
     lost_.add(key);
+    // The leases aren't waited for: a failed disk may never end a job.
     close(key, {error_code::kafka_storage_error, "the data directory of this replica has failed"});
-    mover_.drop(key, [] {});  // not waited for: a failed disk may never end a job
   }
 }
 
@@ -183,28 +175,26 @@ void partition_changes::discard_all(std::vector<unwanted_directory> unwanted) {
     opener_.forget_directory(u.name);
     events_.checkpoints_forgotten(u.directory, u.name, u.topic);
   }
-  std::vector<log::topic_partition> names;
-  for (const auto& u : unwanted) names.push_back(u.name);
-  housekeeping_.when_idle([this, unwanted = std::move(unwanted), names = std::move(names)]() mutable {
-    discard(shard_, unwanted, [this, names = std::move(names)] { left(names); });
-  });
+  shard_.tasks.spawn(discard_and_free_names(std::move(unwanted)));
 }
 
-void partition_changes::end_closing(unique_function<void()> done) {
-  const auto left = std::exchange(held_, {});
-  if (left.empty()) return done();
+task<> partition_changes::end_closing() {
+  const auto left = std::move(held_);
+  if (left.empty()) co_return;
   for (const auto& u : left) events_.checkpoints_forgotten(u.directory, u.name, u.topic);
-  discard(shard_, left, std::move(done));
+  co_await discard(shard_, left);
 }
 
 // ---- names that get free
 
-void partition_changes::left(const std::vector<log::topic_partition>& names) {
+task<> partition_changes::discard_and_free_names(std::vector<unwanted_directory> unwanted) {
+  co_await discard(shard_, unwanted);
   std::vector<uuid> gone;
-  for (const auto& name : names) {
+  for (const auto& u : unwanted) {
+    const auto& name = u.name;
     if (!taken_.log_left(name)) continue;
     for (const auto& id : taken_.take_left(name.topic)) gone.push_back(id);
-    come_in(name);
+    make_if_held_back(name);
   }
   if (!gone.empty()) events_.topics_left(std::move(gone));
   opener_.begin_making();
@@ -214,13 +204,14 @@ void partition_changes::topics_left(const std::vector<uuid>& topics) {
   for (const auto& id : topics) {
     const auto name = taken_.topic_left(id);
     const auto* topic = name ? shard_.image->find_topic(*name) : nullptr;
-    for (std::int32_t i = 0; topic != nullptr && i < topic->partition_count(); ++i) come_in({*name, partition_id{i}});
+    for (std::int32_t i = 0; topic != nullptr && i < topic->partition_count(); ++i)
+      make_if_held_back({*name, partition_id{i}});
   }
   opener_.begin_making();
 }
 
 // If a partition waited for this name, its log is made.
-void partition_changes::come_in(const log::topic_partition& name) {
+void partition_changes::make_if_held_back(const log::topic_partition& name) {
   const auto* topic = shard_.image->find_topic(name.topic);
   if (topic == nullptr || taken_.contains(name)) return;
   const partition_key key{topic->id(), name.partition};

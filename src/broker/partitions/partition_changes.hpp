@@ -8,10 +8,8 @@
 
 #include "context/shard_context.hpp"
 #include "discarding.hpp"
-#include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "log_cleaner.hpp"
-#include "log_housekeeping.hpp"
 #include "log_mover.hpp"
 #include "partition_events.hpp"
 #include "partition_opener.hpp"
@@ -25,18 +23,16 @@ namespace jackdaw::broker {
 class partition_changes {
  public:
   partition_changes(shard_context& shard, partition_events& events, partition_table& table, topic_configs& configs,
-                    partition_roles& roles, follower_steps& steps, lost_replicas& lost, partition_opener& opener,
-                    flush_rounds& flushes, log_housekeeping& housekeeping, log_mover& mover, log_cleaner& cleaner)
+                    partition_roles& roles, lost_replicas& lost, partition_opener& opener, flush_rounds& flushes,
+                    log_mover& mover, log_cleaner& cleaner)
       : shard_(shard),
         events_(events),
         table_(table),
         configs_(configs),
         roles_(roles),
-        steps_(steps),
         lost_(lost),
         opener_(opener),
         flushes_(flushes),
-        housekeeping_(housekeeping),
         mover_(mover),
         cleaner_(cleaner),
         taken_(shard.shard_count()),
@@ -46,13 +42,14 @@ class partition_changes {
   void apply(const metadata::delta& change);
   // A shard of this broker has no logs of these deleted topics left. Each shard says so once.
   void topics_left(const std::vector<uuid>& topics);
-  // A worker has opened, or ceased to write to, the log of a partition that was deleted meanwhile.
+  // A worker has opened the log of a partition that was deleted meanwhile.
   void discard_directory(std::size_t directory, const log::topic_partition& name, const uuid& topic);
   // A worker closes all logs: directories of partitions that are deleted meanwhile stay until the logs are closed.
   void begin_closing() { is_closing_ = true; }
-  // Waits for the leases of deleted logs.
+  task<> end_closing();
+  // No deleted log waits for its leases.
+  bool is_idle() const noexcept { return tasks_.is_idle(); }
   task<> idle() { return tasks_.idle(); }
-  void end_closing(unique_function<void()> done);
   // Closes the partitions in that directory until the next start.
   void directory_failed(std::size_t directory);
 
@@ -61,21 +58,20 @@ class partition_changes {
   void count_election(const partition_key& key, const metadata::delta& change);
   void follow(const partition_key& key, const metadata::delta& change);
   void remove(const partition_key& key, const log::topic_partition& name, const partition_problem& why);
-  std::unique_ptr<hosted_partition> close(const partition_key& key, const partition_problem& why);
+  awaited_leases close(const partition_key& key, const partition_problem& why);
+  task<> discard_when_returned(awaited_leases leases, unwanted_directory unwanted);
   void discard_all(std::vector<unwanted_directory> unwanted);
-  void left(const std::vector<log::topic_partition>& names);
-  void come_in(const log::topic_partition& name);
+  task<> discard_and_free_names(std::vector<unwanted_directory> unwanted);
+  void make_if_held_back(const log::topic_partition& name);
 
   shard_context& shard_;
   partition_events& events_;
   partition_table& table_;
   topic_configs& configs_;
   partition_roles& roles_;
-  follower_steps& steps_;
   lost_replicas& lost_;
   partition_opener& opener_;
   flush_rounds& flushes_;
-  log_housekeeping& housekeeping_;
   log_mover& mover_;
   log_cleaner& cleaner_;
   std::vector<unwanted_directory> unwanted_;  // of the change that is being applied

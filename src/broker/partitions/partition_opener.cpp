@@ -16,7 +16,6 @@ using protocol::error_code;
 partition_opener::partition_opener(
     shard_context& shard, partition_events& events, partition_table& table, topic_configs& configs,
     partition_roles& roles, partition_progress& progress, flush_rounds& flushes, lost_replicas& lost,
-    unique_function<void()> ended,
     unique_function<void(std::size_t, const log::topic_partition&, const uuid&)> discard_directory)
     : shard_(shard),
       events_(events),
@@ -26,7 +25,6 @@ partition_opener::partition_opener(
       progress_(progress),
       flushes_(flushes),
       lost_(lost),
-      ended_(std::move(ended)),
       discard_directory_(std::move(discard_directory)),
       openings_(openings_at_a_time()) {
   const auto& found = shard_.storage().found();
@@ -112,44 +110,39 @@ void partition_opener::begin_making() {
     std::vector<made_log> next;
     while (!to_make_.empty() && next.size() < made_at_a_time) {
       auto m = std::move(to_make_.front());
-      to_make_.pop_front();  // before finished() calls back, which may end here again
+      to_make_.pop_front();  // before on_opened() calls back, which may end here again
       if (openings_.is_dropped(m.key)) {
-        finished(m.key, m.opening);
+        on_opened(m.key, m.opening);
       } else {
         next.push_back(std::move(m));
       }
     }
-    if (!next.empty()) make_now(std::move(next));
+    if (!next.empty()) opening_tasks_.spawn(make_logs(std::move(next)));
   }
 }
 
-void partition_opener::make_now(std::vector<made_log> logs) {
+task<> partition_opener::make_logs(std::vector<made_log> logs) {
   ++making_jobs_;
-  auto made = std::make_shared<std::vector<made_log>>(std::move(logs));
-  shard_.env.run_on_worker(
-      work_class::bulk,
-      [made, storage = shard_.options.server->storage] {
-        std::vector<log::open_options> wanted;
-        std::vector<log_opening*> created;
-        for (auto& m : *made) {
-          // A directory that is left of a topic that couldn't be deleted is looked at, and put aside.
-          if (storage->disk().exists(m.opening.how.directory) || !storage->check_place(m.opening.directory)) {
-            m.opening.run(*storage);
-            continue;
-          }
-          wanted.push_back(m.opening.how);
-          created.push_back(&m.opening);
-        }
-        auto opened = log::create_logs(storage->disk(), std::move(wanted));
-        JD_ASSERT(opened.size() == created.size(), opened.size(), created.size());
-        for (std::size_t i = 0; i < opened.size(); ++i) created[i]->log = std::move(opened[i]);
-      },
-      [this, made]() {
-        --making_jobs_;
-        for (auto& m : *made) finished(m.key, m.opening);
-        begin_making();
-        ended_();
-      });
+  const auto storage = shard_.server().storage;
+  co_await on_worker(shard_, work_class::bulk, [&] {
+    std::vector<log::open_options> wanted;
+    std::vector<log_opening*> created;
+    for (auto& m : logs) {
+      // A directory that is left of a topic that couldn't be deleted is looked at, and put aside.
+      if (storage->disk().exists(m.opening.how.directory) || !storage->check_place(m.opening.directory)) {
+        m.opening.run(*storage);
+        continue;
+      }
+      wanted.push_back(m.opening.how);
+      created.push_back(&m.opening);
+    }
+    auto opened = log::create_logs(storage->disk(), std::move(wanted));
+    JD_ASSERT(opened.size() == created.size(), opened.size(), created.size());
+    for (std::size_t i = 0; i < opened.size(); ++i) created[i]->log = std::move(opened[i]);
+  });
+  --making_jobs_;
+  for (auto& m : logs) on_opened(m.key, m.opening);
+  begin_making();
 }
 
 // ---- where it is
@@ -229,24 +222,22 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
 }
 
 void partition_opener::start() {
-  while (const auto key = openings_.next()) {
-    const auto topic = held_here(*key);
-    auto o = std::make_shared<log_opening>();
-    if (topic) *o = prepare(*key, **topic);
-    shard_.env.run_on_worker(
-        work_class::bulk,
-        [o, wanted = topic.has_value(), storage = shard_.options.server->storage] {
-          if (wanted) o->run(*storage);
-        },
-        [this, o, key = *key]() {
-          finished(key, *o);
-          start();
-          ended_();
-        });
-  }
+  while (const auto key = openings_.next()) opening_tasks_.spawn(open_log(*key));
 }
 
-void partition_opener::finished(const partition_key& key, log_opening& o) {
+task<> partition_opener::open_log(partition_key key) {
+  const auto topic = held_here(key);
+  const auto storage = shard_.server().storage;
+  log_opening opening;
+  if (topic) opening = prepare(key, **topic);
+  co_await on_worker(shard_, work_class::bulk, [&] {
+    if (topic) opening.run(*storage);
+  });
+  on_opened(key, opening);
+  start();
+}
+
+void partition_opener::on_opened(const partition_key& key, log_opening& o) {
   auto ended = openings_.finished(key);
   const auto topic = held_here(key);
   open_outcome outcome = partition_problem{error_code::unknown_topic_or_partition, "the topic was deleted"};
@@ -256,13 +247,13 @@ void partition_opener::finished(const partition_key& key, log_opening& o) {
   } else if (!topic) {
     outcome = topic.error();  // the log stays as it was found: the broker is closing, or has no replica any more
   } else {
-    outcome = take_up(key, o);
+    outcome = host(key, o);
   }
   if (ended.was_in_background) background_ended(outcome.has_value() || ended.is_dropped, o.report.bytes_checked);
   for (auto& then : ended.waiting) then(outcome);
 }
 
-open_outcome partition_opener::take_up(const partition_key& key, log_opening& o) {
+open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   if (!o.orphan.empty()) {
     shard_.log(log_level::warning, sentence_of_orphan(o.how.directory, o.orphan, o.orphan_bytes));
     o.high_watermark = offset{0};
@@ -298,7 +289,7 @@ open_outcome partition_opener::take_up(const partition_key& key, log_opening& o)
   return &p;
 }
 
-bool partition_opener::drop(const partition_key& key, const partition_problem& why) {
+bool partition_opener::abandon(const partition_key& key, const partition_problem& why) {
   if (!openings_.contains(key)) return false;
   for (auto& then : openings_.drop(key)) then(why);
   return openings_.contains(key);
@@ -306,7 +297,7 @@ bool partition_opener::drop(const partition_key& key, const partition_problem& w
 
 void partition_opener::close() {
   is_closed_ = true;
-  for (auto& m : std::exchange(to_make_, {})) finished(m.key, m.opening);
+  for (auto& m : std::exchange(to_make_, {})) on_opened(m.key, m.opening);
   for (auto& then : openings_.give_up()) {
     then(partition_problem{error_code::not_leader_or_follower, "the broker is shutting down"});
   }

@@ -28,12 +28,11 @@ namespace jackdaw::broker {
 
 class partition_opener {
  public:
-  // `ended` is called after each job of a worker. `resume_appends` takes the directory of a log that was opened in
-  // vain, since its partition was removed meanwhile.
+  // `discard_directory` takes the directory of a log that was opened in vain, since its partition was removed
+  // meanwhile.
   partition_opener(
       shard_context& shard, partition_events& events, partition_table& table, topic_configs& configs,
       partition_roles& roles, partition_progress& progress, flush_rounds& flushes, lost_replicas& lost,
-      unique_function<void()> ended,
       unique_function<void(std::size_t directory, const log::topic_partition&, const uuid& topic)> discard_directory);
 
   // Gives `then` the open log of a partition that this broker leads and this shard owns, or what is wrong: at once,
@@ -66,7 +65,7 @@ class partition_opener {
 
   // The partition was removed: callbacks that wait for its log get `why`. True if a worker is opening the log:
   // discard_directory() follows then.
-  bool drop(const partition_key& key, const partition_problem& why);
+  bool abandon(const partition_key& key, const partition_problem& why);
   // After a start: checks, in the background, the logs that were not closed cleanly.
   void recover_found();
   // Opens the logs that hold records and weren't opened yet: retention applies to unused logs, too.
@@ -75,7 +74,8 @@ class partition_opener {
 
   void close();
   bool is_closed() const noexcept { return is_closed_; }
-  bool is_idle() const noexcept { return openings_.running() == 0; }
+  // Waits until no worker opens or makes a log.
+  task<> idle() { return opening_tasks_.idle(); }
   // No log is left that must be checked before it is used.
   bool is_all_trusted() const noexcept { return all_trusted_; }
 
@@ -89,15 +89,15 @@ class partition_opener {
     partition_key key;
     log_opening opening;
   };
-  void make_now(std::vector<made_log> logs);
+  task<> make_logs(std::vector<made_log> logs);
   std::size_t place(const log::topic_partition& name, const metadata::partition_state& state);
   log_opening prepare(const partition_key& key, const metadata::topic& topic);
   void start();
-  void finished(const partition_key& key, log_opening& o);
-  open_outcome take_up(const partition_key& key, log_opening& o);
+  task<> open_log(partition_key key);
+  void on_opened(const partition_key& key, log_opening& o);
+  open_outcome host(const partition_key& key, log_opening& o);
   std::vector<log_search::candidate> found_here(bool unclean_only) const;
-  void open_found(bool unclean_only);
-  void go_on_searching(std::shared_ptr<log_search> s, bool unclean_only);
+  task<> open_found(bool unclean_only);
   void open_in_background(const std::vector<partition_key>& logs, bool unclean_only);
   void background_ended(bool succeeded, std::uint64_t bytes_checked);
 
@@ -109,7 +109,6 @@ class partition_opener {
   partition_progress& progress_;
   flush_rounds& flushes_;
   lost_replicas& lost_;
-  unique_function<void()> ended_;
   unique_function<void(std::size_t, const log::topic_partition&, const uuid&)> discard_directory_;
   opening_queue openings_;
   std::deque<made_log> to_make_;
@@ -121,6 +120,7 @@ class partition_opener {
   bool recovery_failed_ = false;
   bool all_trusted_ = false;
   bool is_closed_ = false;
+  task_scope opening_tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

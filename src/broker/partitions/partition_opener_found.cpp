@@ -64,17 +64,12 @@ std::vector<log_search::candidate> partition_opener::found_here(bool unclean_onl
   return here;
 }
 
-void partition_opener::open_found(bool unclean_only) {
-  go_on_searching(std::make_shared<log_search>(found_here(unclean_only)), unclean_only);
-}
-
-void partition_opener::go_on_searching(std::shared_ptr<log_search> s, bool unclean_only) {
-  shard_.env.run_on_worker(
-      work_class::bulk, [s, storage = shard_.options.server->storage] { s->look_at_some(storage->disk()); },
-      [this, s, unclean_only] {
-        if (!s->is_over() && !is_closed_) return go_on_searching(s, unclean_only);
-        open_in_background(s->found(), unclean_only);
-      });
+task<> partition_opener::open_found(bool unclean_only) {
+  log_search search(found_here(unclean_only));
+  do {
+    co_await on_worker(shard_, work_class::bulk, [&search, &disk = shard_.disk()] { search.look_at_some(disk); });
+  } while (!search.is_over() && !is_closed_);
+  open_in_background(search.found(), unclean_only);
 }
 
 void partition_opener::open_in_background(const std::vector<partition_key>& logs, bool unclean_only) {
@@ -93,10 +88,10 @@ void partition_opener::open_in_background(const std::vector<partition_key>& logs
 }
 
 void partition_opener::recover_found() {
-  if (!all_trusted_) open_found(true);
+  if (!all_trusted_) shard_.tasks.spawn(open_found(true));
 }
 
-void partition_opener::open_all_found() { open_found(false); }
+void partition_opener::open_all_found() { shard_.tasks.spawn(open_found(false)); }
 
 void partition_opener::background_ended(bool succeeded, std::uint64_t bytes_checked) {
   if (to_check_ == 0) return;

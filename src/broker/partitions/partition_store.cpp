@@ -23,17 +23,15 @@ partition_store::partition_store(shard_context& shard, partition_events& events)
                   {[this](hosted_partition& p) { roles_.mark_unwritable(p); },
                    [this](const partition_key& key) { lost_.cannot_write(key); },
                    [this](hosted_partition& p) { roles_.writable_again(p); }, [this] { opener_.open_followed(); }}),
-      flushes_(shard, table_, files_, roles_, progress_, [this] { work_ended(); }),
-      opener_(
-          shard, events, table_, configs_, roles_, progress_, flushes_, lost_, [this] { go_on_closing(); },
-          [this](std::size_t directory, const log::topic_partition& name, const uuid& topic) {
-            changes_.discard_directory(directory, name, topic);
-          }),
-      housekeeping_(shard, table_, progress_, flushes_, [this] { work_ended(); }),
-      mover_(shard, events, table_, configs_, files_, progress_, housekeeping_, [this] { go_on_closing(); }),
+      flushes_(shard, table_, files_, roles_, progress_, [this] { end_of_batch(); }),
+      opener_(shard, events, table_, configs_, roles_, progress_, flushes_, lost_,
+              [this](std::size_t directory, const log::topic_partition& name, const uuid& topic) {
+                changes_.discard_directory(directory, name, topic);
+              }),
+      housekeeping_(shard, table_, progress_, flushes_),
+      mover_(shard, events, table_, configs_, files_, flushes_, progress_, housekeeping_),
       cleaner_(shard, table_, progress_, housekeeping_, mover_),
-      changes_(shard, events, table_, configs_, roles_, steps_, lost_, opener_, flushes_, housekeeping_, mover_,
-               cleaner_),
+      changes_(shard, events, table_, configs_, roles_, lost_, opener_, flushes_, mover_, cleaner_),
       appends_(shard, table_, configs_, files_, roles_, flushes_, progress_, opener_),
       deletions_(shard, table_, progress_),
       reads_(shard, table_, files_, roles_, progress_, deletions_, throttle_, opener_),
@@ -45,13 +43,12 @@ partition_store::partition_store(shard_context& shard, partition_events& events)
 
 follower_needs partition_store::needs_of_followers() {
   return {[this](hosted_partition& p) { flushes_.want(p); },
-          [this](hosted_partition& p) { flushes_.want_later(p); },
+          [this](hosted_partition& p, std::int64_t records) { flushes_.on_appended(p, records); },
           [this](const partition_key& key) { flushes_.repair(key); },
           [this](hosted_partition& p) {
             if (const auto* topic = shard_.image->find_topic(p.topic_id)) roles_.follow(p, *topic);
           },
-          [this](unique_function<void()> then) { housekeeping_.when_idle(std::move(then)); },
-          [this] { work_ended(); }};
+          [this] { return housekeeping_.between_rounds(); }};
 }
 
 // Another shard may own the partition that was read. Nothing is kept of a topic that was deleted meanwhile.
@@ -75,15 +72,10 @@ void partition_store::end_of_batch() {
   throttle_.end_of_batch();
 }
 
-void partition_store::work_ended() {
-  end_of_batch();
-  go_on_closing();
-}
-
 void partition_store::housekeeping() {
   // Retention applies to unused logs, too. At start, opening them would only delay others.
   if (!std::exchange(all_opened_, true)) opener_.open_all_found();
-  housekeeping_.run(mover_);
+  housekeeping_.begin_round(mover_);
 }
 
 void partition_store::expire_producers() {
@@ -121,61 +113,53 @@ void partition_store::close(unique_function<void()> done) {
   cleaner_.close();
   steps_.close();
   unwritable_.close();
+  flushes_.close();
   end_of_batch();
-  shard_.tasks.spawn(close_when_returned(std::move(done)));
+  shard_.tasks.spawn(then_call(close_logs(), std::move(done)));
 }
 
-task<> partition_store::close_when_returned(unique_function<void()> done) {
-  std::vector<recalled_leases> leases;
-  table_.for_each([&](hosted_partition& p) { leases.push_back(p.leases.recall()); });
-  co_await all_returned(shard_, std::move(leases));
-  co_await changes_.idle();
-  closed_ = std::move(done);
-  go_on_closing();
-}
-
-void partition_store::go_on_closing() {
-  if (!closed_ || housekeeping_.is_busy() || mover_.is_busy() || !steps_.is_idle()) return;
-  if (flushes_.is_idle() && opener_.is_idle()) finish_close();
+// The leases aren't recalled: a log has to learn of the end of each sync, cut and move before it is closed.
+task<> partition_store::end_work() {
+  co_await opener_.idle();
+  const auto leases = table_.leases();
+  // A flush that is only wanted has no lease before it begins.
+  for (flushes_.begin(); leases.are_out() || !changes_.is_idle(); flushes_.begin()) {
+    co_await leases.returned(shard_);
+    co_await changes_.idle();
+  }
 }
 
 // A worker closes the logs: with very many, or on a slow disk, that takes its time, and other nodes still ask this
 // shard.
-void partition_store::finish_close() {
+task<> partition_store::close_logs() {
+  co_await end_work();
   // Logs that were not checked in this run must be checked in the next.
   if (!opener_.is_all_trusted()) events_.closed_uncleanly();
-  struct closing {
-    std::vector<std::unique_ptr<log::partition_log>> logs;
-    std::vector<checkpoint_row> rows;
-    std::vector<log::closed_log> closed;
-  };
-  auto all = std::make_shared<closing>();
+  std::vector<std::unique_ptr<log::partition_log>> logs;
+  std::vector<checkpoint_row> rows;
   std::vector<unique_function<void()>> refused;
   table_.for_each([&](hosted_partition& p) {
-    shard_.timers.cancel(p.flush_timer);
+    p.leases.recall();
+    flushes_.cancel_timer(p);
     if (p.is_damaged) events_.closed_uncleanly();  // the controller doesn't know yet
     roles_.resign(p, error_code::not_leader_or_follower, "the broker is shutting down");
-    all->rows.push_back({p.directory, p.name, p.topic_id, {}, {}, p.high_watermark()});
-    all->logs.push_back(std::move(p.log));
-    for (auto& waits : p.resume_appends()) refused.push_back(std::move(waits));
+    rows.push_back({p.directory, p.name, p.topic_id, {}, {}, p.high_watermark()});
+    logs.push_back(std::move(p.log));
+    for (auto& append : p.resume_appends()) refused.push_back(std::move(append));
   });
   table_.clear();
-  for (auto& waits : refused) waits();
+  for (auto& append : refused) append();
   changes_.begin_closing();
-  shard_.env.run_on_worker(
-      work_class::sync, [all, &disk = shard_.disk()] { all->closed = log::close_logs(disk, std::move(all->logs)); },
-      [this, all, done = std::exchange(closed_, nullptr)]() mutable {
-        JD_ASSERT(all->closed.size() == all->rows.size(), all->closed.size(), all->rows.size());
-        for (std::size_t i = 0; i < all->rows.size(); ++i) {
-          auto& row = all->rows[i];
-          const auto& closed = all->closed[i];
-          if (!closed.outcome) closing_failed(log::directory_name(row.name), closed.outcome.error());
-          row.recovery_point = closed.recovery_point;
-          row.log_start = closed.log_start_offset;
-        }
-        events_.checkpoints_moved(std::move(all->rows));
-        changes_.end_closing(std::move(done));
-      });
+  const auto closed = co_await on_worker(
+      shard_, work_class::sync, [&logs, &disk = shard_.disk()] { return log::close_logs(disk, std::move(logs)); });
+  JD_ASSERT(closed.size() == rows.size(), closed.size(), rows.size());
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (!closed[i].outcome) closing_failed(log::directory_name(rows[i].name), closed[i].outcome.error());
+    rows[i].recovery_point = closed[i].recovery_point;
+    rows[i].log_start = closed[i].log_start_offset;
+  }
+  events_.checkpoints_moved(std::move(rows));
+  co_await changes_.end_closing();
 }
 
 void partition_store::closing_failed(const std::string& what, const error& why) {

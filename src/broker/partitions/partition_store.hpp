@@ -136,15 +136,13 @@ class partition_store {
     opener_.recover_found();
     opener_.open_followed();
   }
-  // Waits for flushes and openings under way, then closes all logs; `done` follows.
+  // Waits for the openings under way and the leases that are out, then closes all logs; `done` follows.
   void close(unique_function<void()> done);
 
  private:
   follower_needs needs_of_followers();
-  void work_ended();
-  task<> close_when_returned(unique_function<void()> done);
-  void go_on_closing();
-  void finish_close();
+  task<> end_work();
+  task<> close_logs();
   void closing_failed(const std::string& what, const error& why);
 
   shard_context& shard_;
@@ -169,7 +167,6 @@ class partition_store {
   partition_reads reads_;
   replica_comparisons comparisons_;
   bool all_opened_ = false;  // housekeeping has had every log with records opened
-  unique_function<void()> closed_;
 };
 
 }  // namespace jackdaw::broker

@@ -23,6 +23,7 @@ class partition_table {
   hosted_partition& add(std::unique_ptr<hosted_partition> p) {
     const auto key = p->key();
     p->traffic = activity_.topics.of(key.topic_id);
+    p->leases.count_in(writers_);
     const auto [at, added] = open_.emplace(key, std::move(p));
     JD_ASSERT(added, to_string(key.topic_id), key.partition.value());
     return *at->second;
@@ -35,6 +36,8 @@ class partition_table {
   std::size_t size() const noexcept { return open_.size(); }
   partition_activity& activity() noexcept { return activity_; }
   const partition_activity& activity() const noexcept { return activity_; }
+  // Of all logs of the shard, closed and replaced ones included.
+  awaited_leases leases() const { return awaited_leases(writers_); }
   void clear() noexcept { open_.clear(); }
 
   // In no particular order; `f` neither adds nor removes partitions.
@@ -53,6 +56,7 @@ class partition_table {
  private:
   std::unordered_map<partition_key, std::unique_ptr<hosted_partition>, partition_key_hash> open_;
   partition_activity activity_;
+  std::shared_ptr<writer_count> writers_ = std::make_shared<writer_count>();
 };
 
 }  // namespace jackdaw::broker

@@ -27,62 +27,37 @@ void record_deletions::begin(hosted_partition& p, offset before, duration at_mos
     progress_.note_checkpoints(p);
   }
   if (const auto reached = low_watermark(p); reached >= start) return done(reached);
-  const auto number = ++last_;
-  const auto limit = shard_.timers.schedule(shard_.now.steady + std::max(at_most, duration::zero()),
-                                            [this, key = p.key(), number] { too_late(key, number); });
-  waiting_[p.key()].push_back({number, start, limit, std::move(done)});
+  const auto deadline = shard_.now.steady + std::max(at_most, duration::zero());
+  tasks_.spawn(then_call(wait_for_replicas(p.key(), start, deadline), std::move(done)));
   progress_.wake_watchers(p);  // replicas learn of the new start at once, not when their fetch ends
+}
+
+task<deletion_outcome> record_deletions::wait_for_replicas(partition_key key, offset start, time_point deadline) {
+  while (true) {
+    const bool has_news = co_await waiting_[key].wait_until(shard_, deadline);
+    if (!has_news)
+      co_return partition_problem{error_code::request_timed_out,
+                                  "some replicas in sync still have the records after timeoutMs"};
+    if (is_closed_) co_return partition_problem{error_code::not_leader_or_follower, "the broker is shutting down"};
+    const auto* p = table_.find(key);
+    if (p == nullptr || p->as_leading() == nullptr)
+      co_return partition_problem{error_code::not_leader_or_follower, "another broker leads this partition now"};
+    if (const auto reached = low_watermark(*p); reached >= start) co_return reached;
+  }
 }
 
 void record_deletions::heard(hosted_partition& p, broker_id replica, offset start) {
   p.as_leading()->core.log_starts_at(replica, start);
-  if (!waiting_.empty()) look_at(p.key());
+  if (const auto found = waiting_.extract(p.key())) found.mapped().wake_all();
 }
 
 void record_deletions::look_at_all() {
-  std::vector<partition_key> keys;
-  for (const auto& [key, all] : waiting_) keys.push_back(key);
-  for (const auto& key : keys) look_at(key);
-}
-
-void record_deletions::look_at(const partition_key& key) {
-  const auto* p = table_.find(key);
-  if (p == nullptr || p->as_leading() == nullptr) {
-    return answer(key, partition_problem{error_code::not_leader_or_follower, "another broker leads this partition now"},
-                  [](const waiting&) { return false; });
-  }
-  const auto reached = low_watermark(*p);
-  answer(key, reached, [reached](const waiting& w) { return w.start > reached; });
-}
-
-void record_deletions::too_late(const partition_key& key, std::uint64_t number) {
-  answer(
-      key,
-      partition_problem{error_code::request_timed_out, "some replicas in sync still have the records after timeoutMs"},
-      [number](const waiting& w) { return w.number != number; });
-}
-
-// `done` may begin another deletion: those that are over leave the list first.
-void record_deletions::answer(const partition_key& key, const deletion_outcome& outcome, still_waits waits) {
-  const auto found = waiting_.find(key);
-  if (found == waiting_.end()) return;
-  auto& all = found->second;
-  const auto ready = std::stable_partition(all.begin(), all.end(), [&waits](const waiting& w) { return waits(w); });
-  std::vector<waiting> over(std::make_move_iterator(ready), std::make_move_iterator(all.end()));
-  all.erase(ready, all.end());
-  if (all.empty()) waiting_.erase(found);
-  for (auto& w : over) {
-    shard_.timers.cancel(w.limit);
-    w.done(outcome);
-  }
+  for (auto& [key, deletions] : std::exchange(waiting_, {})) deletions.wake_all();
 }
 
 void record_deletions::close() {
-  while (!waiting_.empty()) {
-    answer(waiting_.begin()->first,
-           partition_problem{error_code::not_leader_or_follower, "the broker is shutting down"},
-           [](const waiting&) { return false; });
-  }
+  is_closed_ = true;
+  look_at_all();
 }
 
 }  // namespace jackdaw::broker

@@ -3,12 +3,9 @@
 #pragma once
 
 #include <boost/system/result.hpp>
-#include <cstdint>
 #include <map>
-#include <vector>
 
 #include "context/shard_context.hpp"
-#include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "partition_progress.hpp"
 #include "partition_table.hpp"
@@ -35,24 +32,15 @@ class record_deletions {
   void close();
 
  private:
-  struct waiting {
-    std::uint64_t number = 0;
-    offset start;
-    timer_queue::handle limit{};
-    deletion_function done;
-  };
-  using still_waits = unique_function<bool(const waiting&)>;
-
   static offset low_watermark(const hosted_partition& p);
-  void look_at(const partition_key& key);
-  void too_late(const partition_key& key, std::uint64_t number);
-  void answer(const partition_key& key, const deletion_outcome& outcome, still_waits waits);
+  task<deletion_outcome> wait_for_replicas(partition_key key, offset start, time_point deadline);
 
   shard_context& shard_;
   partition_table& table_;
   partition_progress& progress_;
-  std::uint64_t last_ = 0;
-  std::map<partition_key, std::vector<waiting>> waiting_;
+  std::map<partition_key, wait_list> waiting_;
+  bool is_closed_ = false;
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

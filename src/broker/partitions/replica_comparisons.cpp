@@ -46,24 +46,41 @@ std::size_t place_of(broker_id id, const std::vector<broker_id>& among) {
 }
 
 // Up to where all replicas have told what they have. An answer ends with a segment, and those aren't the same
-// everywhere. Who has nothing there doesn't count, since he may never have more.
-offset told_up_to(const replica::compared_pieces& pieces, offset end) {
+// everywhere. A replica that has nothing there doesn't count, since it may never have more.
+offset reported_up_to(const replica::compared_pieces& pieces, offset end) {
   for (const auto& marks : pieces.of) end = marks.empty() ? end : std::min(end, marks.back().last + 1);
   return end;
+}
+
+result<std::vector<std::byte>> comparing_fetch(const hosted_partition& p, offset from) {
+  protocol::fetch_request request;
+  request.replica_state.replica_id = broker_id{-2};
+  request.session_epoch = -1;
+  request.max_bytes = compared_bytes;
+  auto& topic = request.topics.emplace_back();
+  topic.topic_id = p.topic_id;
+  auto& row = topic.partitions.emplace_back();
+  row.partition = p.name.partition;
+  row.current_leader_epoch = p.epoch;
+  row.fetch_offset = from;
+  row.partition_max_bytes = compared_bytes;
+  protocol::request_header header;
+  header.api_version = compared_version;
+  return protocol::encode_request_frame(std::move(header), request);
 }
 
 }  // namespace
 
 struct replica_comparisons::piece {
-  partition_key key;
+  explicit piece(hosted_partition& p) : lease(p, lease_kind::reading), committed(p.high_watermark()) {}
+
+  log_lease lease;
   metadata::partition_epoch state;  // it changes with the leader, and with the replicas in sync
-  std::uint32_t truncations = 0;
   offset at;
   offset committed;
   log::read_outcome found;
   std::vector<broker_id> in_sync;
   replica::compared_pieces compared;  // `of` has the order of `in_sync`
-  std::size_t awaited = 0;            // answers
   bool has_all = true;                // of the answers so far
 
   // On a worker.
@@ -108,112 +125,91 @@ hosted_partition* replica_comparisons::choose() {
 
 void replica_comparisons::next() {
   if (shard_.now.steady < busy_until_ || is_closed_) return;
-  auto* p = choose();
-  if (p == nullptr) return;
+  if (auto* p = choose()) tasks_.spawn(compare(p));
+}
+
+task<> replica_comparisons::compare(hosted_partition* p) {
   const auto& state = *state_of(*p);
-  auto mine = std::make_shared<piece>();
-  mine->key = p->key();
-  mine->state = state.partition_epoch;
-  mine->truncations = p->log->truncations();
-  mine->committed = p->high_watermark();
-  mine->in_sync.assign(state.isr.begin(), state.isr.end());
-  mine->compared = {std::vector<std::vector<replica::batch_mark>>(state.isr.size()),
-                    place_of(shard_.node_id(), mine->in_sync), place_of(state.leader, mine->in_sync),
-                    replicas_of(state)};
+  piece mine(*p);
+  mine.state = state.partition_epoch;
+  mine.in_sync.assign(state.isr.begin(), state.isr.end());
+  mine.compared = {std::vector<std::vector<replica::batch_mark>>(state.isr.size()),
+                   place_of(shard_.node_id(), mine.in_sync), place_of(state.leader, mine.in_sync), replicas_of(state)};
   // The pieces of a log are compared one after the other, and then again from its start on.
+  auto& compared_to = p->comparison.compared_to;
   const auto start = p->log->log_start_offset();
-  if (p->compared_to < start || p->compared_to >= mine->committed) p->compared_to = start;
-  mine->at = *replica::place_to_compare(p->compared_to, mine->committed, shard_.random.next());
+  if (compared_to < start || compared_to >= mine.committed) compared_to = start;
+  mine.at = *replica::place_to_compare(compared_to, mine.committed, shard_.random.next());
   files_.use(*p);
-  auto found = p->log->read_checked(mine->at, compared_bytes, mine->committed, true);
-  if (!found) return;
-  mine->found = std::move(*found);
+  auto found = p->log->read_checked(mine.at, compared_bytes, mine.committed, true);
+  if (!found) co_return;
+  mine.found = std::move(*found);
   busy_until_ = time_point::max();
-  shard_.env.run_on_worker(
-      work_class::upkeep, [mine] { mine->read(); }, [this, mine] { ask_others(mine); });
-}
-
-hosted_partition* replica_comparisons::find(const piece& of) const {
-  auto* p = is_closed_ ? nullptr : table_.find(of.key);
-  const auto* state = p == nullptr ? nullptr : state_of(*p);
-  const bool is_same =
-      state != nullptr && state->partition_epoch == of.state && p->log->truncations() == of.truncations;
-  return is_same ? p : nullptr;
-}
-
-void replica_comparisons::ask_others(const piece_ptr& mine) {
+  co_await on_worker(shard_, work_class::upkeep, [&] { mine.read(); });
   busy_until_ = {};
-  auto* p = find(*mine);
-  if (p == nullptr) return;
-  const auto& compared = mine->compared;
-  if (compared.of[compared.self].empty()) {  // a batch that is too large to be compared
-    if (mine->at == p->compared_to) p->compared_to = std::max(p->compared_to, mine->found.slice.end);
-    return;
+  if (!is_unchanged(mine)) co_return;
+  if (mine.compared.of[mine.compared.self].empty()) {  // a batch that is too large to be compared
+    if (mine.at == compared_to) compared_to = std::max(compared_to, mine.found.slice.end);
+    co_return;
   }
-  protocol::fetch_request request;
-  request.replica_state.replica_id = broker_id{-2};
-  request.session_epoch = -1;
-  request.max_bytes = compared_bytes;
-  auto& topic = request.topics.emplace_back();
-  topic.topic_id = mine->key.topic_id;
-  auto& row = topic.partitions.emplace_back();
-  row.partition = mine->key.partition;
-  row.current_leader_epoch = p->epoch;
-  row.fetch_offset = mine->at;
-  row.partition_max_bytes = compared_bytes;
-  mine->awaited = mine->in_sync.size() - 1;
+  std::vector<task<>> requests;
+  for (std::size_t i = 0; i < mine.in_sync.size(); ++i) {
+    if (i != mine.compared.self) requests.push_back(ask_replica(&mine, i));
+  }
   busy_until_ = shard_.now.steady + patience;
-  for (std::size_t i = 0; i < mine->in_sync.size(); ++i) {
-    if (i == compared.self) continue;
-    const auto take_answer = [this, mine, i](const result<std::shared_ptr<buffer>>& answer) {
-      if (!answer || !take(*mine, i, **answer)) mine->has_all = false;
-      if (--mine->awaited > 0) return;
-      busy_until_ = {};
-      settle(*mine);
-    };
-    protocol::request_header header;
-    header.api_version = compared_version;
-    const auto to = shard_.address_of_broker(mine->in_sync[i]);
-    auto frame = protocol::encode_request_frame(std::move(header), request);
-    if (!to || !frame) {
-      take_answer(fail(errc::unreachable, "no address"));
-    } else {
-      shard_.env.call_peer(*to, peer_lane::relay, std::move(*frame), take_answer);
-    }
+  co_await when_all(std::move(requests));
+  busy_until_ = {};
+  if (is_unchanged(mine)) settle(*p, mine);
+}
+
+bool replica_comparisons::is_unchanged(const piece& mine) const {
+  const auto* state = !is_closed_ && mine.lease.is_uncut() ? state_of(*mine.lease) : nullptr;
+  return state != nullptr && state->partition_epoch == mine.state;
+}
+
+task<> replica_comparisons::ask_replica(piece* mine, std::size_t place) {
+  const auto to = shard_.address_of_broker(mine->in_sync[place]);
+  auto frame = comparing_fetch(*mine->lease, mine->at);
+  if (!to || !frame) {
+    mine->has_all = false;
+    co_return;
   }
+  const auto response = co_await wait_for<result<std::shared_ptr<buffer>>>(
+      [&](auto done) { shard_.env.call_peer(*to, peer_lane::relay, std::move(*frame), std::move(done)); });
+  if (!response || !note_response(*mine, place, **response)) mine->has_all = false;
 }
 
 // Another replica may have records that aren't committed, and that it will cut: only those count that it knows to be
 // committed. False: it didn't say what it has.
-bool replica_comparisons::take(piece& mine, std::size_t from, const buffer& answer) {
-  const auto told = protocol::decode_response<protocol::fetch_response>(answer.view(), compared_version);
-  if (!told || told->body.responses.size() != 1 || told->body.responses[0].partitions.size() != 1) return false;
-  const auto& row = told->body.responses[0].partitions[0];
+bool replica_comparisons::note_response(piece& mine, std::size_t from, const buffer& frame) {
+  const auto response = protocol::decode_response<protocol::fetch_response>(frame.view(), compared_version);
+  if (!response || response->body.responses.size() != 1 || response->body.responses[0].partitions.size() != 1)
+    return false;
+  const auto& row = response->body.responses[0].partitions[0];
   if (row.error_code == protocol::error_code::offset_out_of_range) return true;  // deleted there
   if (row.error_code != protocol::error_code::none) return false;
   if (row.records) mine.compared.of[from] = marks_of(row.records->bytes(), row.high_watermark);
   return true;
 }
 
-void replica_comparisons::settle(const piece& mine) {
-  auto* p = find(mine);
-  if (p == nullptr) return;
-  if (mine.at == p->compared_to && mine.has_all) p->compared_to = told_up_to(mine.compared, mine.found.slice.end);
+void replica_comparisons::settle(hosted_partition& p, const piece& mine) {
+  auto& compared_to = p.comparison.compared_to;
+  if (mine.at == compared_to && mine.has_all) compared_to = reported_up_to(mine.compared, mine.found.slice.end);
   const auto found = replica::find_difference(mine.compared);
   if (!found) return;
-  if (found->what == replica::remedy::ask_operator) return say_unclear(*p, mine, found->from);
-  const auto from = std::max(found->from, p->log->log_start_offset());
+  if (found->what == replica::remedy::ask_operator) return say_unclear(p, mine, found->from);
+  const auto from = std::max(found->from, p.log->log_start_offset());
   shard_.log(log_level::error,
              fmt::format("{} has other records from offset {} on than most of its replicas: {}they are copied again",
-                         log::directory_name(p->name), from.value(),
-                         p->as_leading() != nullptr ? "another broker leads, and " : ""));
-  p->odd_from = from;
-  roles_.found_damage(*p, from);
+                         log::directory_name(p.name), from.value(),
+                         p.as_leading() != nullptr ? "another broker leads, and " : ""));
+  p.odd_from = from;
+  roles_.found_damage(p, from);
 }
 
 // Once in each leader epoch, and by one broker.
 void replica_comparisons::say_unclear(hosted_partition& p, const piece& mine, offset at) {
-  if (p.as_leading() == nullptr || std::exchange(p.unclear_in, p.epoch) == p.epoch) return;
+  if (p.as_leading() == nullptr || std::exchange(p.comparison.unclear_in, p.epoch) == p.epoch) return;
   std::string brokers;
   for (const auto id : mine.in_sync) brokers += (brokers.empty() ? "" : ", ") + std::to_string(id.value());
   shard_.log(log_level::error,

@@ -9,7 +9,6 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <vector>
 
 #include "context/shard_context.hpp"
@@ -33,16 +32,16 @@ class replica_comparisons {
 
  private:
   struct piece;
-  using piece_ptr = std::shared_ptr<piece>;
 
   // Null if the partition can't be compared now.
   const metadata::partition_state* state_of(const hosted_partition& p) const;
   hosted_partition* choose();
-  // Null if the partition's leader, its replicas in sync, or its log here have changed since the piece was read.
-  hosted_partition* find(const piece& of) const;
-  void ask_others(const piece_ptr& mine);
-  static bool take(piece& mine, std::size_t from, const buffer& answer);
-  void settle(const piece& mine);
+  task<> compare(hosted_partition* p);
+  // False if the partition's leader, its replicas in sync, or its log here have changed since the piece was chosen.
+  bool is_unchanged(const piece& mine) const;
+  task<> ask_replica(piece* mine, std::size_t place);
+  static bool note_response(piece& mine, std::size_t from, const buffer& frame);
+  void settle(hosted_partition& p, const piece& mine);
   void say_unclear(hosted_partition& p, const piece& mine, offset at);
 
   shard_context& shard_;
@@ -53,6 +52,7 @@ class replica_comparisons {
   time_point next_turn_{};
   time_point busy_until_{};  // at the latest: a broker may be silent
   bool is_closed_ = false;
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

@@ -63,66 +63,58 @@ std::shared_ptr<schema_check> schema_checks::begin(const hosted_partition& p, mu
 }
 
 void schema_checks::finish(check_ptr check, unique_function<void()> done) {
-  if (is_current()) return run(check, false, std::move(done));
-  fetch(false, [this, check = std::move(check), done = std::move(done)](bool is_there) mutable {
-    if (is_there) return run(check, false, std::move(done));
-    check->refuse(error_code::not_enough_replicas, "the schema registry can't be read now");
-    done();
-  });
+  tasks_.spawn(then_call(decide(std::move(check)), std::move(done)));
 }
 
-void schema_checks::run(const check_ptr& check, bool is_newest, unique_function<void()> done) {
-  shard_.env.run_on_worker(
-      work_class::checks, [check, known = known_, is_newest] { check->run(known, is_newest); },
-      [this, check, is_newest, done = std::move(done)]() mutable { has_run(check, is_newest, std::move(done)); });
-}
-
-void schema_checks::has_run(const check_ptr& check, bool is_newest, unique_function<void()> done) {
-  remember(std::exchange(check->newly_read(), {}));
-  if (check->refused_for()) return done();
-  if (check->is_unsure() && !is_newest) {
-    fetch(true, [this, check, done = std::move(done)](bool is_there) mutable {
-      if (is_there) return run(check, true, std::move(done));
-      check->refuse(error_code::not_enough_replicas,
-                    "this broker may be behind, and no active controller says which schemas there are; " +
-                        describe_refused(check->refused()));
-      done();
-    });
-  } else if (check->letters().empty()) {
-    done();
-  } else {
-    write_dead_letters(check, std::move(done));
+task<> schema_checks::decide(check_ptr check) {
+  if (!is_current()) {
+    const bool is_there = co_await fetch(false);
+    if (!is_there) co_return check->refuse(error_code::not_enough_replicas, "the schema registry can't be read now");
   }
+  co_await run(check.get(), false);
+  if (!check->refused_for() && check->is_unsure()) {
+    const bool is_there = co_await fetch(true);
+    if (!is_there) {
+      co_return check->refuse(error_code::not_enough_replicas,
+                              "this broker may be behind, and no active controller says which schemas there are; " +
+                                  describe_refused(check->refused()));
+    }
+    co_await run(check.get(), true);
+  }
+  if (!check->refused_for() && !check->letters().empty()) co_await write_dead_letters(check.get());
 }
 
-void schema_checks::write_dead_letters(const check_ptr& check, unique_function<void()> done) {
-  sources_->write_letters(
-      check->queue(), check->where(), std::move(check->letters()),
-      [check, done = std::move(done)](const result<void>& outcome) mutable {
-        if (outcome) {
-          check->leave_out_refused();
-        } else {
-          check->refuse(
-              outcome.error().code == errc::busy ? error_code::not_enough_replicas : error_code::invalid_record,
-              fmt::format("{}. The dead-letter queue {} doesn't take it: {}", describe_refused(check->refused()),
-                          check->queue(), outcome.error().detail));
-        }
-        done();
-      });
+task<> schema_checks::run(schema_check* check, bool is_newest) {
+  const auto known = known_;
+  co_await on_worker(shard_, work_class::checks, [&] { check->run(known, is_newest); });
+  remember(std::exchange(check->newly_read(), {}));
+}
+
+task<> schema_checks::write_dead_letters(schema_check* check) {
+  const auto outcome = co_await wait_for<result<void>>([&](auto done) {
+    sources_->write_letters(check->queue(), check->where(), std::move(check->letters()), std::move(done));
+  });
+  if (outcome) co_return check->leave_out_refused();
+  const auto code = outcome.error().code == errc::busy ? error_code::not_enough_replicas : error_code::invalid_record;
+  check->refuse(code, fmt::format("{}. The dead-letter queue {} doesn't take it: {}",
+                                  describe_refused(check->refused()), check->queue(), outcome.error().detail));
 }
 
 // ---- what this shard knows
 
-// A check that asks while an answer is on its way may need a newer registry: it waits for the next answer.
-void schema_checks::fetch(bool all_committed, unique_function<void(bool is_there)> then) {
-  waiting_.push_back({all_committed, std::move(then)});
-  if (!is_fetching_) fetch_next();
+// Gives whether the registry could be read. A check that asks while an answer is on its way may need a newer registry:
+// it waits for the next answer.
+task<bool> schema_checks::fetch(bool all_committed) {
+  co_return co_await wait_for<bool>([&](resumer<bool> done) {
+    waiting_.push_back({all_committed, std::move(done)});
+    if (!is_fetching_) fetch_next();
+  });
 }
 
 void schema_checks::fetch_next() {
   is_fetching_ = true;
   auto asking = std::exchange(waiting_, {});
-  const bool all = std::any_of(asking.begin(), asking.end(), [](const asked& a) { return a.all_committed; });
+  const bool all = std::any_of(asking.begin(), asking.end(), [](const registry_wait& a) { return a.all_committed; });
   sources_->fetch_registry(all, [this, asking = std::move(asking)](schema_sources::table_ptr table) mutable {
     is_fetching_ = false;
     const bool is_there = table != nullptr;

@@ -55,18 +55,18 @@ class schema_checks final : public log::batch_guard {
   void finish(std::shared_ptr<schema_check> check, unique_function<void()> done);
 
  private:
-  struct asked {
+  struct registry_wait {
     bool all_committed = false;
     unique_function<void(bool is_there)> then;
   };
   using check_ptr = std::shared_ptr<schema_check>;
 
   bool is_current() const noexcept;
-  void fetch(bool all_committed, unique_function<void(bool is_there)> then);
+  task<bool> fetch(bool all_committed);
   void fetch_next();
-  void run(const check_ptr& check, bool is_newest, unique_function<void()> done);
-  void has_run(const check_ptr& check, bool is_newest, unique_function<void()> done);
-  void write_dead_letters(const check_ptr& check, unique_function<void()> done);
+  task<> decide(check_ptr check);
+  task<> run(schema_check* check, bool is_newest);
+  task<> write_dead_letters(schema_check* check);
   void remember(read_schemas newly);
 
   shard_context& shard_;
@@ -74,13 +74,14 @@ class schema_checks final : public log::batch_guard {
   std::unique_ptr<schema_sources> sources_;
   known_schemas known_;
   time_point fetched_at_;
-  std::size_t read_bytes_ = 0;  // of memory, about
-  std::vector<asked> waiting_;  // for the next answer of the registry
+  std::size_t read_bytes_ = 0;          // of memory, about
+  std::vector<registry_wait> waiting_;  // for the next answer of the registry
   bool is_fetching_ = false;
   // Of the append that is under way.
   std::shared_ptr<const record_validation_config> rules_;
   std::string topic_;
   bool must_wait_ = false;
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

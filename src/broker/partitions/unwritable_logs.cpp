@@ -1,7 +1,5 @@
 #include "unwritable_logs.hpp"
 
-#include <memory>
-
 namespace jackdaw::broker {
 
 // An only replica has no other to give way to.
@@ -31,17 +29,9 @@ void unwritable_logs::mark(const partition_key& key, std::size_t directory) {
     shard_.log(log_level::error,
                "the data directory " + disk.next.directory +
                    " refuses writes: other replicas take over what they can until it takes them again");
-    begin(directory);
+    tasks_.spawn(try_until_writable(directory));
   }
   p != nullptr ? change_.give_way(*p) : change_.give_way_unopened(key);
-}
-
-void unwritable_logs::begin(std::size_t directory) {
-  if (is_closed_) return;
-  auto verdict = std::make_shared<disk_verdict>();
-  shard_.env.run_on_worker(
-      work_class::bulk, [verdict, trial = disks_[directory].next, &d = shard_.disk()] { *verdict = trial.run(d); },
-      [this, directory, verdict] { ended(directory, *verdict); });
 }
 
 template <class F>
@@ -55,24 +45,29 @@ void unwritable_logs::for_each_in(std::size_t directory, F&& f) {
   }
 }
 
-void unwritable_logs::ended(std::size_t directory, disk_verdict verdict) {
+task<> unwritable_logs::try_until_writable(std::size_t directory) {
   auto& disk = disks_[directory];
-  if (is_closed_ || shard_.storage().is_failed(directory)) return;
-  const auto before = std::exchange(disk.is, verdict);
-  if (verdict == disk_verdict::takes_writes) {
-    disk.pauses.took(shard_.now.steady);
-    shard_.log(log_level::info, "the data directory " + disk.next.directory + " takes writes again");
-    for_each_in(directory, [this](hosted_partition& p) {
-      if (p.is_unwritable && !p.log->needs_repair()) change_.come_back(p);
-    });
-    return change_.open_again();
+  while (!is_closed_) {
+    const auto trial = disk.next;
+    const auto verdict =
+        co_await on_worker(shard_, work_class::bulk, [&trial, &d = shard_.disk()] { return trial.run(d); });
+    if (is_closed_ || shard_.storage().is_failed(directory)) co_return;
+    const auto before = std::exchange(disk.is, verdict);
+    if (verdict == disk_verdict::takes_writes) {
+      disk.pauses.took(shard_.now.steady);
+      shard_.log(log_level::info, "the data directory " + disk.next.directory + " takes writes again");
+      for_each_in(directory, [this](hosted_partition& p) {
+        if (p.is_unwritable && !p.log->needs_repair()) change_.come_back(p);
+      });
+      co_return change_.open_again();
+    }
+    if (verdict == disk_verdict::refuses_all && before != verdict) {
+      for_each_in(directory, [this](hosted_partition& p) {
+        if (!p.is_unwritable && is_replicated(p.key())) change_.give_way(p);
+      });
+    }
+    co_await pause(shard_, disk.pauses.pause());
   }
-  if (verdict == disk_verdict::refuses_all && before != verdict) {
-    for_each_in(directory, [this](hosted_partition& p) {
-      if (!p.is_unwritable && is_replicated(p.key())) change_.give_way(p);
-    });
-  }
-  shard_.timers.schedule(shard_.now.steady + disk.pauses.pause(), [this, directory] { begin(directory); });
 }
 
 }  // namespace jackdaw::broker

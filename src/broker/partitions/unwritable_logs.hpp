@@ -47,8 +47,7 @@ class unwritable_logs {
 
   bool is_replicated(const partition_key& key) const;
   void mark(const partition_key& key, std::size_t directory);
-  void begin(std::size_t directory);
-  void ended(std::size_t directory, disk_verdict verdict);
+  task<> try_until_writable(std::size_t directory);
   template <class F>
   void for_each_in(std::size_t directory, F&& f);
 
@@ -58,6 +57,7 @@ class unwritable_logs {
   std::vector<std::pair<partition_key, std::size_t>> failed_;
   std::vector<tried_disk> disks_;  // by data directory
   bool is_closed_ = false;
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

@@ -163,6 +163,22 @@ TEST_F(compaction, settings_say_who_compacts_and_how_fast) {
   EXPECT_EQ(read_all(slow, "t", 0).size(), 1U);
 }
 
+TEST_F(compaction, a_throttled_cleaning_holds_up_neither_a_deletion_nor_a_stop) {
+  for (const bool is_deleted : {true, false}) {
+    test_broker slow(1, {"log.cleaner.io.max.bytes.per.second=10"});
+    create(slow);
+    write(slow, {{"a", "1"}, {"a", "2"}});
+    slow.advance(check_ms);
+    slow.advance(backoff_ms);
+    ASSERT_TRUE(explain(slow).is_running);
+    if (is_deleted) {
+      ASSERT_EQ(delete_topic(slow, "t"), error_code::none);
+    }
+    EXPECT_EQ(slow.disk->exists("/data/t-0"), !is_deleted);
+    slow.stop();
+  }
+}
+
 TEST_F(compaction, ends_when_the_topic_is_to_keep_all_its_records) {
   test_broker b(1, {"log.cleaner.io.max.bytes.per.second=10"});
   create(b);
