@@ -20,7 +20,7 @@ constexpr std::string_view migration_key = "group.consumer.migration.policy";
 
 const config_key& row(std::string_view name) { return key_named(config_scope::broker, name); }
 
-// A controller apart from brokers may create topics whose size nobody gave.
+// A controller apart from brokers may create topics whose size the request leaves open.
 bool is_for_new_topics(const config_key& key) noexcept {
   return key.name == "num.partitions" || key.name == "default.replication.factor";
 }
@@ -172,16 +172,16 @@ consumer_settings consumer_settings_from(const reader& from) {
 }  // namespace
 
 config_map settings_to_register(const config_map& configuration) {
-  config_map told;
+  config_map registered;
   const auto authorizer = configuration.find(authorizer_key);
   const bool has_acls = authorizer != configuration.end() && !authorizer->second.empty();
   for (const auto& [name, value] : configuration) {
     const auto* key = find_key(config_scope::broker, name);
     if (key == nullptr) continue;
     if (is_for_coordinator(*key) || is_for_new_topics(*key) || (has_acls && is_for_acls(*key)))
-      told.emplace(name, value);
+      registered.emplace(name, value);
   }
-  return told;
+  return registered;
 }
 
 std::optional<acl_settings> acl_settings_of_brokers(const metadata::image& image) {

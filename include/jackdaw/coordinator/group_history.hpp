@@ -65,6 +65,9 @@ class group_history {
   void member_joined(const std::string& member_id);
   void member_dropped(const std::string& member_id);
   void join_done(std::int32_t generation, std::size_t members, now_t now);
+  // join_done() for a group epoch. An epoch that couldn't be stored comes a second time: false then, and the history
+  // has it once.
+  bool epoch_done(std::int32_t epoch, std::size_t members, now_t now);
   void assigned(std::int32_t moved, std::int32_t total);
   void sync_done(now_t now);
 

@@ -142,15 +142,15 @@ std::optional<join_answer> classic_group::join_static_again(join_request& r, wai
   }
   // Nothing changed for the other members: no rebalance, only the new id is stored.
   store(out);
-  auto told = current_answer(m, can_skip);
+  auto response = current_answer(m, can_skip);
   // A leader that can't be told to skip the assignment would make one that the group ignores: it is told that it is a
   // follower.
   if (was_leader && !can_skip) {
-    told.leader = old_id;
-    told.members.clear();
+    response.leader = old_id;
+    response.members.clear();
   }
   // The new id must survive the coordinator before the member hears of it.
-  out.when_stored.emplace_back(w, std::move(told));
+  out.when_stored.emplace_back(w, std::move(response));
   return std::nullopt;
 }
 

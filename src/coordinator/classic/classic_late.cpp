@@ -25,9 +25,9 @@ bool classic_group::must_wait(const join_request& r, now_t now) const {
 // The next rebalance begins at once: a member whose partitions stay the same is told so by this answer, not by a
 // heartbeat some seconds later.
 error_code classic_group::sync_code_of(const member& m) const {
-  const bool can_go_on = has_late() && protocol_type_ == consumer_protocol_type;
-  return can_go_on && stays_as_it_is(subscription(m), m.assignment) ? error_code::rebalance_in_progress
-                                                                    : error_code::none;
+  const bool may_rejoin = has_late() && protocol_type_ == consumer_protocol_type;
+  return may_rejoin && stays_as_it_is(subscription(m), m.assignment) ? error_code::rebalance_in_progress
+                                                                     : error_code::none;
 }
 
 void classic_group::let_late_in(settings_ref s, now_t now, group_effects& out) {

@@ -23,9 +23,9 @@ constexpr std::chrono::milliseconds shortest_retry{1000};
 
 void classic_group::prepare(rebalance_cause cause, settings_ref s, now_t now, group_effects& out) {
   const bool begins = state_ != group_state::preparing_rebalance;
-  if (const auto who = members_.find(cause.member_id); who != members_.end()) {
-    cause.client_id = who->second.client_id;
-    cause.client_host = who->second.client_host;
+  if (const auto causing = members_.find(cause.member_id); causing != members_.end()) {
+    cause.client_id = causing->second.client_id;
+    cause.client_host = causing->second.client_host;
   }
   history_.caused(std::move(cause), begins, now);
   if (begins) {

@@ -1,26 +1,25 @@
 // When the group epoch rises, and which partitions each member is to have from then on.
 #include <algorithm>
-#include <chrono>
 #include <map>
 #include <tuple>
 #include <utility>
 
 #include "assignment_question.hpp"
 #include "group_configs.hpp"
-#include "group_edit.hpp"
 #include "holdings.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/coordinator/consumer/consumer_group.hpp"
+#include "runtime/assigned_rules.hpp"
+#include "runtime/group_draft.hpp"
 
 namespace jackdaw::coordinator {
 
 namespace {
 
 // If changes come so fast that a rebalance never ends, the history tells of it in parts.
-constexpr std::size_t causes_told_together = 20;
+constexpr std::size_t causes_per_report = 20;
 
-// When many members join a large group at once, not every join is worth an assignment: so many partitions are assigned
-// in a millisecond, about, and a tenth of the time is spent on it.
+// Members and partitions that are assigned in a millisecond, about.
 constexpr std::size_t assigned_per_ms = 1000;
 
 // FNV-1a, 64 bits: the same on every node, for it is replicated.
@@ -75,52 +74,40 @@ const std::string& chosen_assignor(const std::vector<const metadata::consumer_me
 
 }  // namespace
 
-void consumer_group::begin_epoch(group_edit& e, rebalance_cause cause, now_t now) {
-  if (const auto* who = e.find(cause.member_id)) {
-    cause.client_id = who->client_id;
-    cause.client_host = who->client_host;
+void consumer_group::begin_epoch(consumer_draft& draft, rebalance_cause cause, now_t now) {
+  if (const auto* m = draft.find(cause.member_id)) {
+    cause.client_id = m->client_id;
+    cause.client_host = m->client_host;
   }
-  const auto& told = history_.reports();
-  const bool is_over = behind_ == 0 || told.empty() || told.back().causes.size() >= causes_told_together;
-  history_.caused(std::move(cause), is_over && !e.has_new_epoch(), now);
-  if (!e.has_new_epoch()) ++e.change_head().group_epoch;
-}
-
-// An epoch that couldn't be stored comes a second time: the history has it once.
-void consumer_group::tell_epoch(const group_edit& e, now_t now) {
-  const auto& told = history_.reports();
-  if (told.empty() || told.back().generation >= e.head().group_epoch) return;
-  history_.join_done(e.head().group_epoch, e.size(), now);
+  const auto& reports = history_.reports();
+  const bool is_over = behind_ == 0 || reports.empty() || reports.back().causes.size() >= causes_per_report;
+  history_.caused(std::move(cause), is_over && !draft.has_new_epoch(), now);
+  draft.raise_epoch();
 }
 
 // Called after anything that may have changed members or topics.
-void consumer_group::update_assignment(group_edit& e, const surroundings& s, now_t now) {
-  const bool is_assigned = e.head().group_epoch == e.head().assignment_epoch;
+void consumer_group::update_assignment(consumer_draft& draft, const surroundings& s, now_t now) {
+  const bool is_assigned = draft.head.group_epoch == draft.head.assignment_epoch;
   const bool are_topics_new = s.topics_version != seen_topics_ || are_rights_new_;
-  if (e.size() == 0 || (is_assigned && !are_topics_new)) {
+  if (draft.size() == 0 || (is_assigned && !are_topics_new)) {
     assign_at_ = time_point::max();
     return;
   }
-  if (!are_topics_new && !e.has_new_epoch() && now.steady < assign_at_) return;
-  const auto topics = topics_of(e, s);
-  if (topics.hash != e.head().topics_hash) {
+  if (!are_topics_new && !draft.has_new_epoch() && now.steady < assign_at_) return;
+  const auto topics = topics_of(draft, s);
+  if (topics.hash != draft.head.topics_hash) {
     // As in Kafka the epoch of a new group rises twice: for its first member, and for the topics found.
-    const bool is_first = e.head().assignment_epoch == 0 && e.head().group_epoch == 1;
-    e.change_head().topics_hash = topics.hash;
-    if (is_first) ++e.change_head().group_epoch;
-    if (!e.has_new_epoch()) begin_epoch(e, {cause_kind::topics_changed, "", ""}, now);
+    const bool is_first = draft.head.assignment_epoch == 0 && draft.head.group_epoch == 1;
+    draft.head.topics_hash = topics.hash;
+    if (is_first) ++draft.head.group_epoch;
+    if (!draft.has_new_epoch()) begin_epoch(draft, {cause_kind::topics_changed, "", ""}, now);
   }
   assign_at_ = time_point::max();
-  if (e.head().group_epoch == e.head().assignment_epoch) return;
-  const auto due = assigned_at_ + assignment_pause(e, s);
-  if (now.steady >= due) return assign(e, topics, s, now);
-  assign_at_ = due;
-  deadline(due);
-}
-
-duration consumer_group::assignment_pause(const group_edit& e, const surroundings& s) const {
-  if (const auto chosen = group_configs(s, id_).assignment_interval_ms()) return duration_of_ms(*chosen);
-  return std::chrono::milliseconds((e.size() + assigned_count_) / assigned_per_ms * 10);
+  if (draft.head.group_epoch == draft.head.assignment_epoch) return;
+  const auto configured_ms = group_configs(s, id_).assignment_interval_ms();
+  const auto due = assigned_at_ + assignment_pause(configured_ms, draft.size() + assigned_count_, assigned_per_ms);
+  if (now.steady >= due) return assign(draft, topics, s, now);
+  assign_at_ = add_deadline(due);
 }
 
 // ---- patterns, and which topics each member may see
@@ -128,14 +115,14 @@ duration consumer_group::assignment_pause(const group_edit& e, const surrounding
 // True if the member's pattern gives it other topics than before, by its rights.
 bool consumer_group::look_up_rights(const member& m, const std::shared_ptr<const topic_visibility>& visible_topics,
                                     const surroundings& s, now_t now) {
-  auto& p = present_.at(m.member_id);
-  const bool was_heard = std::exchange(p.is_heard, true);
-  const auto before = std::exchange(p.view, nullptr);
+  auto& session = sessions_.at(m.member_id);
+  const bool was_heard = std::exchange(session.is_heard, true);
+  const auto before = std::exchange(session.view, nullptr);
   if (m.topic_regex.empty() || !s.settings.has_acls) return false;
-  topic_views::looked found;
-  if (visible_topics) found = views_.look(m.topic_regex, visible_topics, *s.image, now.steady);
-  p.view = found.now;
-  if (was_heard) return found.is_changed || hidden_in(before) != hidden_in(p.view);
+  topic_views::lookup found;
+  if (visible_topics) found = views_.view_of(m.topic_regex, visible_topics, *s.image, now.steady);
+  session.view = found.current;
+  if (was_heard) return found.is_changed || hidden_in(before) != hidden_in(session.view);
   // A coordinator that has taken over doesn't know its members' rights before their first heartbeats.
   are_rights_new_ = true;
   return has_hidden(m, s);
@@ -143,7 +130,7 @@ bool consumer_group::look_up_rights(const member& m, const std::shared_ptr<const
 
 // Whether the member is to have a topic that it may not see.
 bool consumer_group::has_hidden(const member& m, const surroundings& s) const {
-  const auto& hidden = hidden_in(present_.at(m.member_id).view);
+  const auto& hidden = hidden_in(sessions_.at(m.member_id).view);
   const auto* matching = views_.find(m.topic_regex);
   if (hidden.empty() || matching == nullptr) return false;
   return std::any_of(m.target.begin(), m.target.end(), [&](const auto& t) {
@@ -157,10 +144,10 @@ bool consumer_group::has_hidden(const member& m, const surroundings& s) const {
 std::vector<const metadata::topic*> consumer_group::topics_of_pattern(const member& m, const surroundings& s) {
   std::vector<const metadata::topic*> found;
   const auto& matching = views_.matching(m.topic_regex, *s.image);
-  const auto& p = present_.at(m.member_id);
-  const auto& hidden = hidden_in(p.view);
+  const auto& session = sessions_.at(m.member_id);
+  const auto& hidden = hidden_in(session.view);
   // A member that this coordinator hasn't heard from yet keeps its topics: it was allowed to see them.
-  const bool is_known = p.is_heard || !s.settings.has_acls;
+  const bool is_known = session.is_heard || !s.settings.has_acls;
   const auto has = [&m](const metadata::topic& topic) {
     const auto at = std::lower_bound(m.target.begin(), m.target.end(), topic.id(),
                                      [](const auto& t, const uuid& id) { return t.topic < id; });
@@ -183,20 +170,20 @@ void consumer_group::forget_former_members(const std::vector<const member*>& mem
   views_.keep_only(patterns);
 }
 
-assignment_question consumer_group::topics_of(const group_edit& e, const surroundings& s) {
-  static const std::string nobody;
+assignment_question consumer_group::topics_of(const consumer_draft& draft, const surroundings& s) {
+  static const std::string no_member;
   assignment_question found;
-  found.members = e.members();
+  found.members = draft.members();
   are_rights_new_ = false;
   if (s.topics_version != std::exchange(seen_topics_, s.topics_version)) views_.topics_changed(*s.image);
   forget_former_members(found.members);
   std::map<subscription_ref, std::size_t> known;
   std::vector<std::vector<const metadata::topic*>> read;  // by subscription
   for (const auto* m : found.members) {
-    const auto& p = present_.at(m->member_id);
-    const bool is_unheard = !m->topic_regex.empty() && s.settings.has_acls && !p.is_heard;
-    const subscription_ref subscription{&m->topics, &m->topic_regex, &hidden_in(p.view),
-                                        is_unheard ? &m->member_id : &nobody};
+    const auto& session = sessions_.at(m->member_id);
+    const bool is_unheard = !m->topic_regex.empty() && s.settings.has_acls && !session.is_heard;
+    const subscription_ref subscription{&m->topics, &m->topic_regex, &hidden_in(session.view),
+                                        is_unheard ? &m->member_id : &no_member};
     const auto [at, is_new] = known.try_emplace(subscription, read.size());
     found.question.members.push_back({m->instance_id ? *m->instance_id : m->member_id, at->second, &m->target});
     if (!is_new) continue;
@@ -230,7 +217,8 @@ assignment_question consumer_group::topics_of(const group_edit& e, const surroun
   return found;
 }
 
-void consumer_group::assign(group_edit& e, const assignment_question& topics, const surroundings& s, now_t now) {
+void consumer_group::assign(consumer_draft& draft, const assignment_question& topics, const surroundings& s,
+                            now_t now) {
   const auto& name = chosen_assignor(topics.members, s.settings.consumer.assignors);
   auto shares = name == "range" ? assign_ranges(topics.question) : assign_uniformly(topics.question);
   JD_ASSERT(shares.size() == topics.members.size(), id_, shares.size(), topics.members.size());
@@ -245,23 +233,22 @@ void consumer_group::assign(group_edit& e, const assignment_question& topics, co
     const auto others = without(holdings_of(shares[i], 0), holdings_of(m.target, 0));
     moved += static_cast<std::size_t>(std::count_if(
         others.begin(), others.end(), [&before](const auto& x) { return before.contains(x.topic, x.partition); }));
-    e.change(m.member_id).target = std::move(shares[i]);
+    draft.edit(m.member_id).target = std::move(shares[i]);
   }
-  auto& head = e.change_head();
+  auto& head = draft.head;
   head.assignment_epoch = head.group_epoch;
   head.assignor = name;
   assigned_at_ = now.steady;
-  tell_epoch(e, now);
+  history_.epoch_done(head.group_epoch, draft.size(), now);
   history_.assigned(static_cast<std::int32_t>(moved), static_cast<std::int32_t>(assigned_count_));
   for (const auto* m : topics.members) {
     if (m->epoch == away_epoch) continue;
-    auto& p = present_.at(m->member_id);
-    behind_ += std::exchange(p.is_behind, true) ? 0 : 1;
+    auto& session = sessions_.at(m->member_id);
+    behind_ += std::exchange(session.is_behind, true) ? 0 : 1;
     // A classic member hears of the rebalance by its next heartbeat, and joins again.
-    if (!m->is_classic() || p.must_act_by != time_point::max()) continue;
-    p.must_act_by =
-        now.steady + duration_of_ms(m->classic_session_timeout_ms) + duration_of_ms(m->rebalance_timeout_ms);
-    deadline(p.must_act_by);
+    if (!m->is_classic() || session.must_act_by != time_point::max()) continue;
+    session.must_act_by = add_deadline(now.steady + duration_of_ms(m->classic_session_timeout_ms) +
+                                       duration_of_ms(m->rebalance_timeout_ms));
   }
 }
 

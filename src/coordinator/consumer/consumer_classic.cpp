@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "classic/subscriptions.hpp"
-#include "group_edit.hpp"
 #include "holdings.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/coordinator/consumer/consumer_group.hpp"
 #include "named_partitions.hpp"
+#include "runtime/group_draft.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -49,9 +49,9 @@ std::vector<metadata::classic_protocol> protocols_of(const join_request& r) {
 }  // namespace
 
 // The first of these protocols that all classic members know; empty if there is none.
-std::string consumer_group::common_protocol(const group_edit& e,
+std::string consumer_group::common_protocol(const consumer_draft& draft,
                                             const std::vector<metadata::classic_protocol>& offered) {
-  const auto members = e.members();
+  const auto members = draft.members();
   for (const auto& p : offered) {
     const bool is_known = std::all_of(members.begin(), members.end(),
                                       [&](const auto* m) { return !m->is_classic() || supports(*m, p.name); });
@@ -60,14 +60,14 @@ std::string consumer_group::common_protocol(const group_edit& e,
   return {};
 }
 
-std::optional<join_answer> consumer_group::admit(const group_edit& e, const join_request& r,
+std::optional<join_answer> consumer_group::admit(const consumer_draft& draft, const join_request& r,
                                                  const std::string& new_member_id, const surroundings& s) const {
-  if (r.protocol_type != consumer_protocol_type || common_protocol(e, protocols_of(r)).empty() ||
+  if (r.protocol_type != consumer_protocol_type || common_protocol(draft, protocols_of(r)).empty() ||
       !parse_subscription(r.protocols.front().metadata)) {
     return refused_member(error_code::inconsistent_group_protocol);
   }
   const auto* holder_id = r.instance_id ? find_static(*r.instance_id) : nullptr;
-  const auto* holder = holder_id ? e.find(*holder_id) : nullptr;
+  const auto* holder = holder_id ? draft.find(*holder_id) : nullptr;
   if (r.instance_id && !r.member_id.empty()) {
     if (holder == nullptr) return refused_member(error_code::unknown_member_id);
     if (*holder_id != r.member_id) return refused_member(error_code::fenced_instance_id);
@@ -75,8 +75,8 @@ std::optional<join_answer> consumer_group::admit(const group_edit& e, const join
   if (!r.instance_id && r.member_id.empty() && r.requires_member_id) {
     return refused_join(error_code::member_id_required, new_member_id);
   }
-  const bool is_new = holder == nullptr && e.find(r.member_id) == nullptr;
-  if (is_new && e.size() >= static_cast<std::size_t>(s.settings.consumer.max_size)) {
+  const bool is_new = holder == nullptr && draft.find(r.member_id) == nullptr;
+  if (is_new && draft.size() >= static_cast<std::size_t>(s.settings.consumer.max_size)) {
     return refused_member(error_code::group_max_size_reached);
   }
   return std::nullopt;
@@ -84,46 +84,45 @@ std::optional<join_answer> consumer_group::admit(const group_edit& e, const join
 
 void consumer_group::join(const join_request& r, waiter w, const std::string& new_member_id, const surroundings& s,
                           now_t now, group_effects& out) {
-  learn(s, now);
-  group_edit e(stored_);
-  if (auto refused = admit(e, r, new_member_id, s)) {
+  refresh_settings(s, now);
+  consumer_draft draft(stored_);
+  if (auto refused = admit(draft, r, new_member_id, s)) {
     out.answers.emplace_back(w, std::move(*refused));
     return;
   }
   const std::string id = r.member_id.empty() ? new_member_id : r.member_id;
   auto h = as_heartbeat(r, id, *parse_subscription(r.protocols.front().metadata), *s.image);
-  const auto* known = e.find(id);
+  const auto* known = draft.find(id);
   if (known == nullptr || !known->is_classic()) {
-    take_in(e, h, now);
+    register_member(draft, h, now);
   } else {
     h.epoch = known->epoch;
   }
-  const bool reads_others = update(e, h);
-  member& m = e.change(id);
+  const bool reads_others = update_member(draft, h);
+  member& m = draft.edit(id);
   m.classic_session_timeout_ms = r.session_timeout_ms;
   m.classic_protocols = protocols_of(r);
-  if (reads_others) begin_epoch(e, {cause_kind::protocols_changed, id, r.reason}, now);
-  update_assignment(e, s, now);
-  step(e, id, &*h.owned, now);
-  session_begins(*e.find(id), now);
+  if (reads_others) begin_epoch(draft, {cause_kind::protocols_changed, id, r.reason}, now);
+  update_assignment(draft, s, now);
+  reconcile(draft, id, &*h.owned, now);
+  renew_session(*draft.find(id), now);
   // The member has so long to fetch its assignment by SyncGroup.
-  auto& p = present_.at(id);
-  p.must_act_by = now.steady + duration_of_ms(r.session_timeout_ms) + duration_of_ms(r.rebalance_timeout_ms);
-  deadline(p.must_act_by);
-  join_answer told;
-  told.generation = e.find(id)->epoch;
-  told.protocol_type = r.protocol_type;
-  told.member_id = id;
-  finish(e, s, out);
+  sessions_.at(id).must_act_by =
+      add_deadline(now.steady + duration_of_ms(r.session_timeout_ms) + duration_of_ms(r.rebalance_timeout_ms));
+  join_answer response;
+  response.generation = draft.find(id)->epoch;
+  response.protocol_type = r.protocol_type;
+  response.member_id = id;
+  write_changes(draft, s, out);
   // Each member has its own protocol as long as the coordinator assigns. In a classic group it is of the generation
   // that the others are in: if there is a rebalance they hear of it alike, and the next generation has a number of its
   // own.
-  told.protocol_name = r.protocols.front().name;
+  response.protocol_name = r.protocols.front().name;
   if (successor_) {
-    told.protocol_name = successor_->state.protocol_name;
-    told.generation = successor_->state.generation;
+    response.protocol_name = successor_->state.protocol_name;
+    response.generation = successor_->state.generation;
   }
-  out.when_stored.emplace_back(w, std::move(told));
+  out.when_stored.emplace_back(w, std::move(response));
 }
 
 error_code consumer_group::check_claim(const member_claim& claim) const {
@@ -138,7 +137,7 @@ error_code consumer_group::check_claim(const member_claim& claim) const {
 }
 
 sync_answer consumer_group::sync(const sync_request& r, const surroundings& s, now_t now) {
-  learn(s, now);
+  refresh_settings(s, now);
   if (const auto wrong = check_claim({r.member_id, r.instance_id, r.generation}); wrong != error_code::none) {
     return refused_sync(wrong);
   }
@@ -152,31 +151,31 @@ sync_answer consumer_group::sync(const sync_request& r, const surroundings& s, n
   // The member's assignment is out of date: it has to join again. But first it has to hear which partitions it gives
   // up.
   if (!gives_up && m.epoch < stored_->head().assignment_epoch) return refused_sync(error_code::rebalance_in_progress);
-  session_begins(m, now);
-  if (!gives_up) present_.at(m.member_id).must_act_by = time_point::max();
-  sync_answer told;
-  told.protocol_type = std::string(consumer_protocol_type);
-  told.protocol_name = protocol->name;
+  renew_session(m, now);
+  if (!gives_up) sessions_.at(m.member_id).must_act_by = time_point::max();
+  sync_answer response;
+  response.protocol_type = std::string(consumer_protocol_type);
+  response.protocol_name = protocol->name;
   const auto subscribed = parse_subscription(protocol->metadata);
-  told.assignment = encode_assignment(by_names(m.assigned, *s.image), subscribed ? subscribed->version : 0);
-  return told;
+  response.assignment = encode_assignment(by_names(m.assigned, *s.image), subscribed ? subscribed->version : 0);
+  return response;
 }
 
 error_code consumer_group::heartbeat(const member_claim& claim, now_t now) {
   now_ = now;
   if (const auto wrong = check_claim(claim); wrong != error_code::none) return wrong;
   const member& m = *stored_->find(claim.member_id);
-  session_begins(m, now);
-  const bool can_go_on =
+  renew_session(m, now);
+  const bool must_rejoin =
       m.epoch < stored_->head().assignment_epoch || m.state == consumer_member_state::unrevoked_partitions ||
-      (m.state == consumer_member_state::unreleased_partitions && is_anything_free(group_edit(stored_), m));
-  return can_go_on ? error_code::rebalance_in_progress : error_code::none;
+      (m.state == consumer_member_state::unreleased_partitions && is_anything_free(consumer_draft(stored_), m));
+  return must_rejoin ? error_code::rebalance_in_progress : error_code::none;
 }
 
 error_code consumer_group::leave(const std::string& member_id, const std::optional<std::string>& instance_id,
                                  const std::string& reason, const surroundings& s, now_t now, group_effects& out) {
-  learn(s, now);
-  group_edit e(stored_);
+  refresh_settings(s, now);
+  consumer_draft draft(stored_);
   std::string id = member_id;
   if (instance_id) {
     const auto* holder = find_static(*instance_id);
@@ -184,10 +183,10 @@ error_code consumer_group::leave(const std::string& member_id, const std::option
     if (!member_id.empty() && *holder != member_id) return error_code::fenced_instance_id;
     id = *holder;
   }
-  if (e.find(id) == nullptr) return error_code::unknown_member_id;
-  remove(e, id, {cause_kind::left, id, reason}, now);
-  update_assignment(e, s, now);
-  finish(e, s, out);
+  if (draft.find(id) == nullptr) return error_code::unknown_member_id;
+  remove(draft, id, {cause_kind::left, id, reason}, now);
+  update_assignment(draft, s, now);
+  write_changes(draft, s, out);
   return error_code::none;
 }
 

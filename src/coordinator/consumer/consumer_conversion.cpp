@@ -4,11 +4,11 @@
 #include <utility>
 
 #include "classic/subscriptions.hpp"
-#include "group_edit.hpp"
 #include "holdings.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/coordinator/consumer/consumer_group.hpp"
 #include "named_partitions.hpp"
+#include "runtime/group_draft.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -81,17 +81,19 @@ std::optional<metadata::consumer_group_change> consumer_group::converted(const c
 }
 
 // The classic form that the group is stored in once no member of the consumer protocol is left.
-std::optional<stored_group> consumer_group::classic_form(const group_edit& e, const surroundings& s) const {
+std::optional<stored_group> consumer_group::classic_form(const consumer_draft& draft, const surroundings& s) const {
   const auto& settings = s.settings;
-  if (e.size() == 0 || !settings.consumer.may_downgrade || !e.is_classic()) return std::nullopt;
-  if (e.size() > static_cast<std::size_t>(settings.classic.max_size)) return std::nullopt;
-  const auto members = e.members();
-  const auto protocol = common_protocol(e, members.front()->classic_protocols);
+  const auto is_classic = [](const member& m) { return m.is_classic(); };
+  if (draft.size() == 0 || !settings.consumer.may_downgrade || !draft.all_members(is_classic)) return std::nullopt;
+  if (draft.size() > static_cast<std::size_t>(settings.classic.max_size)) return std::nullopt;
+  const auto members = draft.members();
+  const auto protocol = common_protocol(draft, members.front()->classic_protocols);
   if (protocol.empty()) return std::nullopt;
   stored_group g;
   g.group = id_;
   g.protocol_type = consumer_protocol_type;
-  g.generation = e.old_epoch();  // members that were up to date go on reading until they hear of the rebalance
+  // Members that were up to date go on reading until they hear of the rebalance.
+  g.generation = draft.stored().head().group_epoch;
   g.protocol_name = protocol;
   g.leader = members.front()->member_id;
   g.state_since = now_.wall;

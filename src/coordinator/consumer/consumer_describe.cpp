@@ -4,23 +4,15 @@
 #include "holdings.hpp"
 #include "jackdaw/coordinator/consumer/consumer_group.hpp"
 #include "jackdaw/coordinator/runtime/group_kind.hpp"
+#include "runtime/assigned_rules.hpp"
 
 namespace jackdaw::coordinator {
 
-using metadata::consumer_member_state;
 using protocol::error_code;
 
 static_assert(kind_of_group<consumer_group>);
 
-const char* state_name(const stored_consumer_group& group) noexcept {
-  const auto& head = group.head();
-  if (group.members().empty()) return "Empty";
-  if (head.group_epoch != head.assignment_epoch) return "Assigning";
-  for (const auto& [id, m] : group.members()) {
-    if (m->epoch != head.assignment_epoch || m->state != consumer_member_state::stable) return "Reconciling";
-  }
-  return "Stable";
-}
+const char* state_name(const stored_consumer_group& group) noexcept { return reconciliation_state(group); }
 
 const char* state_name(const consumer_group& group) noexcept {
   return group.stored() ? state_name(*group.stored()) : "Empty";
@@ -29,18 +21,8 @@ const char* state_name(const consumer_group& group) noexcept {
 const char* type_name(const consumer_group&) noexcept { return "consumer"; }
 
 group_description describe(const consumer_group& group) {
-  group_description d;
-  d.state = state_name(group);
-  d.type = type_name(group);
-  d.protocol_type = group.protocol_type();
-  if (group.stored()) {
-    for (const auto& [id, m] : group.stored()->members()) {
-      d.members.push_back({id, m->instance_id, m->client_id, m->client_host, 0, m->rebalance_timeout_ms, {}, {}});
-      d.topics.insert(m->topics.begin(), m->topics.end());
-    }
-  }
+  auto d = describe_assigned(group, group.stored());
   if (auto with_patterns = group.topics_read()) d.topics = std::move(*with_patterns);
-  d.history.assign(group.history().reports().begin(), group.history().reports().end());
   return d;
 }
 
@@ -75,7 +57,7 @@ error_code consumer_group::check_commit(const member_claim& claim, now_t now) {
   if (m == nullptr) return error_code::unknown_member_id;
   if (m->is_classic()) {
     if (claim.generation < 0 || claim.generation > m->epoch) return error_code::illegal_generation;
-    session_begins(*m, now);
+    renew_session(*m, now);
     return error_code::none;
   }
   if (!claim.knows_epochs) return error_code::unsupported_version;

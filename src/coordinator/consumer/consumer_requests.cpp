@@ -10,6 +10,7 @@
 #include "classic/subscriptions.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/coordinator/runtime/blank.hpp"
+#include "runtime/group_draft.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -63,12 +64,6 @@ std::optional<consumer_answer> consumer_requests::check(const consumer_heartbeat
   return std::nullopt;
 }
 
-// Null if there is no such group, or it is of another kind.
-consumer_group* consumer_requests::find(const std::string& group, now_t now) {
-  auto* kind = runtime_.find(group, now);
-  return kind ? std::get_if<consumer_group>(kind) : nullptr;
-}
-
 // Makes a consumer group where there is no group, or in place of a classic one, whose members stay in it.
 std::optional<consumer_answer> consumer_requests::make(const consumer_heartbeat& r, now_t now,
                                                        coordinator_effects& out) {
@@ -99,15 +94,14 @@ std::optional<consumer_answer> consumer_requests::make(const consumer_heartbeat&
   // Without a change there is nothing to store but the member that joins.
   JD_ASSERT(change || effects.answers.empty(), r.group, effects.answers.size());
   if (!change) return std::nullopt;
-  effects.records.emplace_back(metadata::group_changed{
-      std::make_shared<const metadata::group_change>(metadata::group_change{r.group, std::move(*change)})});
+  effects.records.push_back(changed_record(r.group, std::move(*change)));
   runtime_.settle(r.group, effects, out);
   return std::nullopt;
 }
 
 void consumer_requests::heartbeat(const consumer_heartbeat& r, waiter w, now_t now, coordinator_effects& out) {
   auto refused = check(r);
-  auto* group = refused ? nullptr : find(r.group, now);
+  auto* group = refused ? nullptr : runtime_.find_as<consumer_group>(r.group, now);
   const bool joins = r.epoch == joining_epoch;
   // Known members may join again: if they were refused, an overload would cause rebalances without end.
   const bool is_known = group && group->knows(r.member_id, r.instance_id);
@@ -119,7 +113,7 @@ void consumer_requests::heartbeat(const consumer_heartbeat& r, waiter w, now_t n
   }
   if (!refused && !group) {
     refused = make(r, now, out);
-    group = refused ? nullptr : find(r.group, now);
+    group = refused ? nullptr : runtime_.find_as<consumer_group>(r.group, now);
   }
   if (refused) {
     out.answers.emplace_back(w, std::move(*refused));

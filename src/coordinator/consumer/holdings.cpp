@@ -79,14 +79,14 @@ holdings joined(const holdings& a, const holdings& b) {
 
 namespace {
 
-// Calls `look(ours, theirs)` for each topic of `a`: with the partitions of the same topic in `b`, or null.
-template <class Look>
-bool all_topics(const partition_list& a, const partition_list& b, const Look& look) {
+// Calls `visit(ours, theirs)` for each topic of `a`: with the partitions of the same topic in `b`, or null.
+template <class Visit>
+bool all_topics(const partition_list& a, const partition_list& b, const Visit& visit) {
   auto other = b.begin();
   for (const auto& t : a) {
     while (other != b.end() && other->topic < t.topic) ++other;
     const bool is_there = other != b.end() && other->topic == t.topic;
-    if (!look(t.partitions, is_there ? &other->partitions : nullptr)) return false;
+    if (!visit(t.partitions, is_there ? &other->partitions : nullptr)) return false;
   }
   return true;
 }

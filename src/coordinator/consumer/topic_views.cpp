@@ -11,7 +11,7 @@ namespace {
 
 // So many rights are looked up in a millisecond, about, and a tenth of the time is spent on it while ACLs keep
 // changing.
-constexpr std::size_t looked_up_per_ms = 300;
+constexpr std::size_t lookups_per_ms = 300;
 
 struct rights {
   topic_views::hidden_topics hidden;
@@ -75,14 +75,14 @@ std::shared_ptr<topic_views::view> topic_views::at(const std::string& pattern,
   return v;
 }
 
-topic_views::looked topic_views::look(const std::string& pattern,
-                                      const std::shared_ptr<const topic_visibility>& visible_topics,
-                                      const metadata::image& image, time_point now) {
+topic_views::lookup topic_views::view_of(const std::string& pattern,
+                                         const std::shared_ptr<const topic_visibility>& visible_topics,
+                                         const metadata::image& image, time_point now) {
   const auto& topics = matching(pattern, image);
   const auto common = at(pattern, visible_topics, {});
   const auto known = common->is_by_host ? at(pattern, visible_topics, visible_topics->host) : common;
-  if (known->acls == image.acls_made_by() || (known->acls && now < next_look_)) return {known};
-  next_look_ = now + std::chrono::milliseconds(topics.size() / looked_up_per_ms * 10);
+  if (known->acls == image.acls_made_by() || (known->acls && now < next_lookup_)) return {known};
+  next_lookup_ = now + std::chrono::milliseconds(topics.size() / lookups_per_ms * 10);
   auto found = look_up(*visible_topics, topics, image);
   common->is_by_host = found.depend_on_host;
   const auto to = common->is_by_host ? at(pattern, visible_topics, visible_topics->host) : common;

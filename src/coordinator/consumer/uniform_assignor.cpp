@@ -11,7 +11,7 @@
 namespace jackdaw::coordinator {
 namespace {
 
-constexpr std::int32_t nobody = -1;
+constexpr std::int32_t no_owner = -1;
 
 struct loaded_member {
   std::size_t load = 0;
@@ -32,7 +32,7 @@ class sharing {
  public:
   explicit sharing(const assignor_input& in) : in_(in), loads_(in.members.size()), places_(in.members.size()) {
     owners_.reserve(in.topics.size());
-    for (const auto& t : in.topics) owners_.emplace_back(static_cast<std::size_t>(t.partition_count), nobody);
+    for (const auto& t : in.topics) owners_.emplace_back(static_cast<std::size_t>(t.partition_count), no_owner);
     for (std::uint32_t m = 0; m < in.members.size(); ++m) keep(m);
   }
 
@@ -41,7 +41,7 @@ class sharing {
     auto least = queue_of<least_loaded>(shared);
     for (const auto t : shared.topics) {
       for (auto& owner : owners_[t]) {
-        if (owner != nobody) continue;
+        if (owner != no_owner) continue;
         const auto m = top(least);
         owner = static_cast<std::int32_t>(m);
         least.push({++loads_[m], m});
@@ -86,7 +86,7 @@ class sharing {
     assignor_output out(in_.members.size());
     for (std::size_t t = 0; t < owners_.size(); ++t) {
       for (std::size_t p = 0; p < owners_[t].size(); ++p) {
-        if (owners_[t][p] == nobody) continue;  // no member reads this topic
+        if (owners_[t][p] == no_owner) continue;  // no member reads this topic
         give(out[static_cast<std::size_t>(owners_[t][p])], in_.topics[t].id, static_cast<std::int32_t>(p));
       }
     }
@@ -102,7 +102,7 @@ class sharing {
       for (const auto p : had.partitions) {
         if (p.value() < 0 || p.value() >= in_.topics[*t].partition_count) continue;  // as earlier releases stored
         auto& owner = owners_[*t][static_cast<std::size_t>(p.value())];
-        if (owner != nobody) continue;
+        if (owner != no_owner) continue;
         owner = static_cast<std::int32_t>(m);
         ++loads_[m];
       }

@@ -27,15 +27,15 @@ offsets_use use_of(const group_kind* kind) {
   return std::visit([](const auto& g) { return use_of_offsets(g); }, *kind);
 }
 
-// Calls `look(name, entry)` for up to `count` groups from `after` on. Where to go on; empty after the last.
-template <class Look>
-std::string walk(const group_table& table, const std::string& after, std::size_t count, const Look& look) {
+// Calls `visit(name, entry)` for up to `count` groups from `after` on. Where to go on; empty after the last.
+template <class Visit>
+std::string walk(const group_table& table, const std::string& after, std::size_t count, const Visit& visit) {
   JD_ASSERT(count > 0, after);
   auto at = table.groups().lower_bound(after);
   if (at != table.groups().end() && at.key() == after) ++at;
   for (; at != table.groups().end(); ++at) {
     JD_ASSERT(at.key() > after, at.key(), after);  // or a sweep would never end
-    look(at.key(), *at.value());
+    visit(at.key(), *at.value());
     if (--count == 0) return at.key();
   }
   return {};
@@ -71,48 +71,48 @@ error_code offset_requests::check_commit(const commit_request& r, now_t now) {
 }
 
 void offset_requests::commit(commit_request request, waiter w, now_t now, coordinator_effects& out) {
-  rows_answer told;
-  told.error = check_commit(request, now);
+  rows_answer response;
+  response.error = check_commit(request, now);
   metadata::offsets_committed record;
   record.group = request.group;
   stamp(runtime_.newest().find(record.group), request.offsets, false, now.wall);
   const auto metadata_max = static_cast<std::size_t>(runtime_.settings().offset_metadata_max_bytes);
   for (auto& o : request.offsets) {
-    if (told.error != error_code::none) break;
+    if (response.error != error_code::none) break;
     const bool fits = o.metadata.size() <= metadata_max;
-    told.rows.push_back(fits ? error_code::none : error_code::offset_metadata_too_large);
-    if (told.rows.back() != error_code::none) continue;
+    response.rows.push_back(fits ? error_code::none : error_code::offset_metadata_too_large);
+    if (response.rows.back() != error_code::none) continue;
     if (request.retention_ms >= 0) o.expires_at = add_ms(now.wall, request.retention_ms);
     record.offsets.push_back(std::move(o));
   }
-  JD_ASSERT(told.error != error_code::none || told.rows.size() == request.offsets.size(), told.rows.size());
+  JD_ASSERT(response.error != error_code::none || response.rows.size() == request.offsets.size(), response.rows.size());
   std::vector<metadata::record> records;
   if (!record.offsets.empty()) records.emplace_back(std::move(record));
-  runtime_.propose(std::move(records), w, std::move(told), out);
+  runtime_.propose(std::move(records), w, std::move(response), out);
 }
 
 void offset_requests::remove(const std::string& group, const std::vector<offset_key>& offsets, waiter w,
                              coordinator_effects& out) {
-  rows_answer told;
+  rows_answer response;
   metadata::offsets_removed record;
   record.group = group;
   const auto use = use_of(std::as_const(runtime_).find(group));
   if (!runtime_.exists(group)) {
-    told.error = error_code::group_id_not_found;
+    response.error = error_code::group_id_not_found;
   } else if (use.has_members && !use.is_by_topic) {
-    told.error = error_code::non_empty_group;
+    response.error = error_code::non_empty_group;
   } else {
     const auto* entry = runtime_.newest().find(group);
     for (const auto& o : offsets) {
       const bool in_use = use.has_members && use.has_topic(o.topic);
-      told.rows.push_back(in_use ? error_code::group_subscribed_to_topic : error_code::none);
+      response.rows.push_back(in_use ? error_code::group_subscribed_to_topic : error_code::none);
       const bool is_there = entry && (entry->offsets().find(o) || entry->is_unstable(o));
       if (!in_use && is_there) record.offsets.push_back({o.topic, o.partition});
     }
   }
   std::vector<metadata::record> records;
   if (!record.offsets.empty()) records.emplace_back(std::move(record));
-  runtime_.propose(std::move(records), w, std::move(told), out);
+  runtime_.propose(std::move(records), w, std::move(response), out);
 }
 
 namespace {

@@ -103,6 +103,12 @@ void group_history::join_done(std::int32_t generation, std::size_t members, now_
   r.joined_after_ms = ms_between(began_, now.steady);
 }
 
+bool group_history::epoch_done(std::int32_t epoch, std::size_t members, now_t now) {
+  if (reports_.empty() || reports_.back().generation >= epoch) return false;
+  join_done(epoch, members, now);
+  return true;
+}
+
 void group_history::assigned(std::int32_t moved, std::int32_t total) {
   JD_ASSERT(moved >= 0 && moved <= total, moved, total);
   if (reports_.empty()) return;

@@ -65,7 +65,7 @@ bool group_runtime::list_some(std::optional<std::string>& after, std::size_t cou
     const bool is_stored = entry != stored.end() && (live == live_.end() || entry.key() <= live->first);
     const bool is_live = live != live_.end() && (entry == stored.end() || live->first <= entry.key());
     last = is_stored ? &entry.key() : &live->first;
-    const auto* kind = is_live ? &look(live) : nullptr;
+    const auto* kind = is_live ? &refreshed(live) : nullptr;
     if (is_stored || !is_idle(*kind)) to.push_back(listing_of(*last, is_stored ? entry.value().get() : nullptr, kind));
     if (is_stored) ++entry;
     if (is_live) ++live;

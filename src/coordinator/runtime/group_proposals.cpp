@@ -74,7 +74,7 @@ newest_groups::batch_id group_runtime::propose(std::vector<metadata::record> rec
 
 // Groups whose decisions won't be stored go on from the newest state without them. Other groups get the pointer to
 // their newest state when they are next used.
-void group_runtime::take_back(const std::vector<metadata::record>& lost, now_t now, coordinator_effects& out) {
+void group_runtime::roll_back(const std::vector<metadata::record>& lost, now_t now, coordinator_effects& out) {
   for (const auto& r : lost) {
     const auto at = live_.find(changed_group(r));
     if (at == live_.end()) continue;
@@ -104,7 +104,7 @@ void group_runtime::finished(newest_groups::batch_id id, error_code outcome, now
   if (is_stored) {
     newest_.committed(id);
   } else {
-    take_back(*newest_.failed(id), now, out);
+    roll_back(*newest_.failed(id), now, out);
   }
   JD_ASSERT(pending_.size() == newest_.in_flight(), pending_.size(), newest_.in_flight());
   for (auto& [w, a] : p.answers) {
@@ -118,7 +118,8 @@ void group_runtime::finished(newest_groups::batch_id id, error_code outcome, now
   contain([&] {
     at_work_ = live->first;
     group_effects effects;
-    std::visit([&](auto& g) { g.ended(p.generation, outcome, settings_for(g, around_), now, effects); }, look(live));
+    std::visit([&](auto& g) { g.ended(p.generation, outcome, settings_for(g, around_), now, effects); },
+               refreshed(live));
     settle(live, effects, out);
   });
 }

@@ -87,18 +87,18 @@ void group_runtime::set_aside(std::string transactional_id, const char* why) {
 const group_kind* group_runtime::find(std::string_view group) const {
   at_work_ = group;
   const auto found = live_.find(group);
-  return found == live_.end() ? nullptr : &look(found);
+  return found == live_.end() ? nullptr : &refreshed(found);
 }
 
 group_kind* group_runtime::find(const std::string& group, now_t now) {
   at_work_ = group;
-  if (const auto found = live_.find(group); found != live_.end()) return &look(found);
+  if (const auto found = live_.find(group); found != live_.end()) return &refreshed(found);
   return newest().find(group) == nullptr ? nullptr : &open(group, now);
 }
 
 group_kind& group_runtime::open(const std::string& group, now_t now) {
   at_work_ = group;
-  if (const auto found = live_.find(group); found != live_.end()) return look(found);
+  if (const auto found = live_.find(group); found != live_.end()) return refreshed(found);
   drop_unused();
   last_made_ = group;
   const auto at = live_.emplace(group, live_group{make_kind(group, newest().find(group), around_, now)}).first;
@@ -141,7 +141,7 @@ group_kind& group_runtime::replace(const std::string& group, group_kind by) {
   return at->second.kind;
 }
 
-group_kind& group_runtime::look(live_map::const_iterator at) const {
+group_kind& group_runtime::refreshed(live_map::const_iterator at) const {
   if (at->second.seen != newest_.rebuilds()) refresh(at);
   return at->second.kind;
 }
@@ -225,10 +225,10 @@ void group_runtime::drop_if_idle(live_map::iterator at) {
   if (!is_idle(l.kind) || l.in_flight != 0) return;
   if (live_.size() <= idle_groups_max) {
     const auto* entry = newest().find(at->first);
-    const bool is_told = std::visit([](const auto& g) { return !g.history().reports().empty(); }, l.kind);
+    const bool has_history = std::visit([](const auto& g) { return !g.history().reports().empty(); }, l.kind);
     // A group that was about to become one of another kind is again what is stored.
     const bool is_as_stored = entry && std::holds_alternative<classic_group>(l.kind) == (entry->kind() == nullptr);
-    if (is_told && is_as_stored) return;
+    if (has_history && is_as_stored) return;
     // Without the generation that couldn't be stored, the next one would have the number of an earlier one.
     if (std::max(l.generation, generation_of(l.kind)) > stored_generation(entry)) return;
   }
@@ -262,7 +262,7 @@ void group_runtime::on_time(now_t now, coordinator_effects& out) {
     contain([&] {
       at_work_ = at->first;
       group_effects effects;
-      std::visit([&](auto& g) { g.on_time(settings_for(g, around_), now, effects); }, look(at));
+      std::visit([&](auto& g) { g.on_time(settings_for(g, around_), now, effects); }, refreshed(at));
       // Else this loop would never end.
       JD_ASSERT(std::visit([](const auto& g) { return g.next_deadline(); }, at->second.kind) > now.steady, at->first);
       settle(at, effects, out);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
+#include "runtime/group_draft.hpp"
 
 namespace jackdaw::coordinator {
 namespace {
@@ -58,12 +59,7 @@ bool has_progress(const stored_kind* state) noexcept {
 void for_each_record(const std::string& group, const stored_kind& state,
                      const std::function<void(metadata::record)>& yield) {
   std::visit(
-      [&](const auto& s) {
-        s.for_each_change([&](auto change) {
-          metadata::group_change c{group, std::move(change)};
-          yield(metadata::group_changed{std::make_shared<const metadata::group_change>(std::move(c))});
-        });
-      },
+      [&](const auto& s) { s.for_each_change([&](auto change) { yield(changed_record(group, std::move(change))); }); },
       state.state);
 }
 

@@ -5,6 +5,8 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
+#include "runtime/assigned_rules.hpp"
+#include "runtime/group_draft.hpp"
 #include "simple_assignor.hpp"
 
 namespace jackdaw::coordinator {
@@ -32,9 +34,8 @@ void share_group::replayed(const group_entry* newest) {
   if (epoch == seen_epoch_ && epoch != -1) return;
   if (epoch < seen_epoch_) assigned_epoch_ = -1;  // a decision was lost
   seen_epoch_ = epoch;
-  if (!state) return members_.clear();
-  std::erase_if(members_, [state](const auto& m) { return state->find(m.first) == nullptr; });
-  for (const auto& [id, m] : state->members()) members_.try_emplace(id, live_member{now_.steady + session_timeout_});
+  match_sessions(stored_share_group::or_empty(state),
+                 [this](const share_member&, share_member_session& session) { session.expires = session_end(); });
 }
 
 // Decisions that were made on top of a lost one may still be in the newest state.
@@ -57,55 +58,31 @@ const std::string& share_group::protocol_type() const noexcept {
 
 // ---- deciding
 
-share_group::draft share_group::begin() const {
-  draft d;
-  if (const auto* state = stored()) {
-    d.change.head = state->head();
-    d.members = state->members();
-  }
-  return d;
+// One report in the history for all that happens together.
+void share_group::begin_epoch(share_draft& draft, rebalance_cause cause) {
+  history_.caused(std::move(cause), !draft.has_new_epoch(), now_);
+  draft.raise_epoch();
 }
 
-void share_group::change(draft& d) const {
-  if (std::exchange(d.is_changed, true)) return;
-  ++d.change.head.group_epoch;
+void share_group::remove(share_draft& draft, const std::string& member_id, cause_kind why) {
+  const auto* m = draft.find(member_id);
+  JD_ASSERT(m != nullptr, id_, member_id);
+  begin_epoch(draft, caused_by(why, *m));
+  draft.remove(member_id);
+  sessions_.erase(member_id);
 }
 
-void share_group::put(draft& d, share_member m) const {
-  change(d);
-  d.members.set(metadata::edit_id::fresh(), m.member_id, std::make_shared<const share_member>(m));
-  d.change.members.push_back(std::move(m));
-}
-
-void share_group::remove(draft& d, const std::string& member_id, cause_kind why) {
-  const auto* found = d.members.find(member_id);
-  JD_ASSERT(found != nullptr, name_, member_id);
-  note(why, **found);
-  change(d);
-  d.members.erase(metadata::edit_id::fresh(), member_id);
-  d.change.gone.push_back(member_id);
-  members_.erase(member_id);
-}
-
-void share_group::finish(draft& d, group_effects& out) {
-  bytes_ = members_.size() * (sizeof(live_member) + 128);
+void share_group::write_changes(share_draft& draft, group_effects& out) {
+  bytes_ = sessions_.size() * (sizeof(share_member_session) + 128);
   for (const auto& [id, topics] : assignment_) bytes_ += 64 + id.size() + metadata::bytes_of(topics);
-  if (!d.is_changed) return;
-  auto& head = d.change.head;
-  const bool was_empty = !stored() || stored()->members().empty();
-  if (was_empty != d.members.empty()) head.state_since = now_.wall;
-  if (!d.members.empty()) head.assignment_epoch = head.group_epoch;
-  if (std::exchange(is_noted_, false)) {
-    history_.join_done(head.group_epoch, d.members.size(), now_);
-    history_.sync_done(now_);
-  }
+  if (!draft.has_new_epoch()) return;
+  auto& head = draft.head;
+  if (draft.stored().members().empty() != (draft.size() == 0)) head.state_since = now_.wall;
+  if (draft.size() != 0) head.assignment_epoch = head.group_epoch;
+  history_.join_done(head.group_epoch, draft.size(), now_);
+  history_.sync_done(now_);
   out.generation = head.group_epoch;
-  metadata::group_change change{name_, metadata::share_group_change{std::move(d.change), {}}};
-  out.records.emplace_back(metadata::group_changed{std::make_shared<const metadata::group_change>(std::move(change))});
-}
-
-void share_group::note(cause_kind why, const share_member& m, const std::string& reason) {
-  history_.caused({why, m.member_id, reason, m.client_id, m.client_host}, !std::exchange(is_noted_, true), now_);
+  out.records.push_back(changed_record(id_, metadata::share_group_change{draft.release_edits(), {}}));
 }
 
 // ---- members
@@ -125,123 +102,108 @@ share_answer not_a_member(const std::string& member_id, const std::string& group
                        "Member " + member_id + " is not a member of group " + group + ".");
 }
 
+std::optional<share_answer> check_share_epoch(const share_member_session& m, std::int32_t epoch,
+                                              std::int32_t group_epoch) {
+  const auto known = m.epoch >= 0 ? m.epoch : group_epoch;
+  const bool is_before = epoch < known;
+  if (epoch == known || (is_before && (m.epoch < 0 || epoch == m.previous_epoch))) return std::nullopt;
+  auto why = "The share group member has a " + std::string(is_before ? "smaller" : "greater") + " member epoch (" +
+             std::to_string(epoch) + ") than the one known by the group coordinator (" + std::to_string(known) + ")";
+  if (is_before) why += ", and it does not match the previous member epoch (" + std::to_string(m.previous_epoch) + ")";
+  why += ". The member must abandon all its partitions and rejoin.";
+  return refused_share(error_code::fenced_member_epoch, std::move(why));
+}
+
 }  // namespace
 
 share_answer share_group::heartbeat(const share_heartbeat& r, const surroundings& s, now_t now, group_effects& out) {
   now_ = now;
-  const auto config = share_config_of(name_, s);
+  const auto config = share_config_of(id_, s);
   session_timeout_ = std::chrono::milliseconds(config.session_timeout_ms);
-  draft d = begin();
-  share_answer a;
+  share_draft draft(stored());
+  share_answer response;
   if (r.member_epoch < 0) {
-    if (!d.members.find(r.member_id)) return not_a_member(r.member_id, name_);
-    remove(d, r.member_id, cause_kind::left);
-    a.member_epoch = r.member_epoch;
+    if (!draft.find(r.member_id)) return not_a_member(r.member_id, id_);
+    remove(draft, r.member_id, cause_kind::left);
+    response.member_epoch = r.member_epoch;
   } else {
-    a = r.member_epoch == 0 ? join(d, r, config) : go_on(d, r);
-    if (a.error != error_code::none) return a;
-    assign(d, s);
-    tell(d, r.member_id, a);
-    a.heartbeat_interval_ms = config.heartbeat_interval_ms;
+    response = r.member_epoch == 0 ? join(draft, r, config) : update_member(draft, r);
+    if (response.error != error_code::none) return response;
+    assign(draft, s);
+    reconcile(draft, r.member_id, response);
+    response.heartbeat_interval_ms = config.heartbeat_interval_ms;
   }
-  finish(d, out);
-  return a;
+  write_changes(draft, out);
+  return response;
 }
 
-share_answer share_group::join(draft& d, const share_heartbeat& r, const share_config& config) {
-  const auto* known = d.members.find(r.member_id);
-  if (!known && d.members.size() >= static_cast<std::size_t>(config.max_size)) {
+share_answer share_group::join(share_draft& draft, const share_heartbeat& r, const share_config& config) {
+  const auto* known = draft.find(r.member_id);
+  if (!known && draft.size() >= static_cast<std::size_t>(config.max_size)) {
     return refused_share(error_code::group_max_size_reached, "The share group has reached its maximum capacity of " +
                                                                  std::to_string(config.max_size) + " members.");
   }
   share_member m{r.member_id, r.rack, r.client_id, r.client_host,
                  in_order(r.topics.value_or(std::vector<std::string>{}))};
-  if (!known || !(**known == m)) {
-    note(known ? cause_kind::joined_again : cause_kind::joined, m);
-    put(d, std::move(m));
+  if (!known || !(*known == m)) {
+    begin_epoch(draft, caused_by(known ? cause_kind::joined_again : cause_kind::joined, m));
+    draft.put(std::move(m));
   }
-  members_[r.member_id] = live_member{now_.steady + session_timeout_};
+  sessions_[r.member_id] = {session_end()};
   return {};
 }
 
-share_answer share_group::go_on(draft& d, const share_heartbeat& r) {
-  const auto* known = d.members.find(r.member_id);
-  const auto live = members_.find(r.member_id);
-  if (!known || live == members_.end()) return not_a_member(r.member_id, name_);
-  std::string why;
-  const auto wrong = check_epoch(live->second, r.member_epoch, d.change.head.group_epoch, why);
-  if (wrong != error_code::none) return refused_share(wrong, std::move(why));
-  live->second.session_ends = now_.steady + session_timeout_;
+share_answer share_group::update_member(share_draft& draft, const share_heartbeat& r) {
+  const auto* known = draft.find(r.member_id);
+  const auto live = sessions_.find(r.member_id);
+  if (!known || live == sessions_.end()) return not_a_member(r.member_id, id_);
+  auto& session = live->second;
+  if (auto wrong = check_share_epoch(session, r.member_epoch, draft.head.group_epoch)) return std::move(*wrong);
+  session.expires = session_end();
   // A member that names its topics or is an epoch behind may not have got the last answer.
-  if (r.topics || r.member_epoch != live->second.epoch) live->second.told.reset();
-  share_member m = **known;
+  if (r.topics || r.member_epoch != session.epoch) session.sent_assignment.reset();
+  share_member m = *known;
   if (r.topics) m.topics = in_order(*r.topics);
   if (r.rack) m.rack = r.rack;
-  if (m == **known) return {};
-  note(cause_kind::protocols_changed, m);
-  put(d, std::move(m));
+  if (m == *known) return {};
+  begin_epoch(draft, caused_by(cause_kind::protocols_changed, m));
+  draft.put(std::move(m));
   return {};
-}
-
-error_code share_group::check_epoch(const live_member& m, std::int32_t epoch, std::int32_t group_epoch,
-                                    std::string& why) const {
-  const auto known = m.epoch >= 0 ? m.epoch : group_epoch;
-  const bool is_before = epoch < known;
-  if (epoch == known || (is_before && (m.epoch < 0 || epoch == m.previous_epoch))) return error_code::none;
-  why = "The share group member has a " + std::string(is_before ? "smaller" : "greater") + " member epoch (" +
-        std::to_string(epoch) + ") than the one known by the group coordinator (" + std::to_string(known) + ")";
-  if (is_before) why += ", and it does not match the previous member epoch (" + std::to_string(m.previous_epoch) + ")";
-  why += ". The member must abandon all its partitions and rejoin.";
-  return error_code::fenced_member_epoch;
 }
 
 // ---- which member reads which partitions
 
-void share_group::assign(draft& d, const surroundings& s) {
-  const auto& head = d.change.head;
+void share_group::assign(share_draft& draft, const surroundings& s) {
+  const auto& head = draft.head;
   const bool is_known = assigned_epoch_ == head.group_epoch;
   if (is_known && assigned_topics_ == s.topics_version) return;
-  auto next = assign_shares(*s.image, d.members);
-  if (is_known && next != assignment_) {
-    note(cause_kind::protocols_changed, share_member{}, "topics that it reads came, went or grew");
-    change(d);
-  }
+  auto next = assign_shares(*s.image, draft.members());
+  if (is_known && next != assignment_)
+    begin_epoch(draft, {cause_kind::protocols_changed, "", "topics that it reads came, went or grew"});
   assignment_ = std::move(next);
   assigned_topics_ = s.topics_version;
   assigned_epoch_ = head.group_epoch;
 }
 
 // Puts what the member doesn't know yet into its answer.
-void share_group::tell(const draft& d, const std::string& member_id, share_answer& to) {
-  auto& live = members_.at(member_id);
-  const auto epoch = d.change.head.group_epoch;
-  if (live.epoch != epoch) live.previous_epoch = std::exchange(live.epoch, epoch);
-  to.member_epoch = epoch;
-  const auto& theirs = assignment_.at(member_id);
-  if (live.told == theirs) return;
-  to.assignment = live.told = theirs;
+void share_group::reconcile(const share_draft& draft, const std::string& member_id, share_answer& response) {
+  auto& session = sessions_.at(member_id);
+  const auto epoch = draft.head.group_epoch;
+  if (session.epoch != epoch) session.previous_epoch = std::exchange(session.epoch, epoch);
+  response.member_epoch = epoch;
+  const auto& assigned = assignment_.at(member_id);
+  if (session.sent_assignment == assigned) return;
+  response.assignment = session.sent_assignment = assigned;
 }
 
 // ---- time
 
-time_point share_group::next_deadline() const noexcept {
-  auto next = time_point::max();
-  for (const auto& [id, m] : members_) next = std::min(next, m.session_ends);
-  return next;
-}
-
 void share_group::on_time(const surroundings&, now_t now, group_effects& out) {
   now_ = now;
-  std::vector<std::string> silent;
-  for (const auto& [id, m] : members_) {
-    if (m.session_ends <= now.steady) silent.push_back(id);
-  }
-  draft d = begin();
-  for (const auto& id : silent) {
-    JD_ASSERT(d.members.find(id) != nullptr, name_, id);
-    remove(d, id, cause_kind::session_over);
-  }
-  finish(d, out);
+  share_draft draft(stored());
+  for (const auto& [id, why] : overdue_members(now)) remove(draft, id, why);
+  write_changes(draft, out);
+  find_deadline();
 }
 
 // ---- for describing
@@ -250,20 +212,7 @@ const char* state_name(const share_group& group) noexcept { return group.is_idle
 
 const char* type_name(const share_group&) noexcept { return "share"; }
 
-group_description describe(const share_group& group) {
-  group_description d;
-  d.state = state_name(group);
-  d.type = type_name(group);
-  d.protocol_type = group.protocol_type();
-  if (const auto* state = group.stored()) {
-    for (const auto& [id, m] : state->members()) {
-      d.members.push_back({id, std::nullopt, m->client_id, m->client_host, 0, 0, {}, {}});
-      d.topics.insert(m->topics.begin(), m->topics.end());
-    }
-  }
-  d.history.assign(group.history().reports().begin(), group.history().reports().end());
-  return d;
-}
+group_description describe(const share_group& group) { return describe_assigned(group, group.stored()); }
 
 offsets_use use_of_offsets(const share_group& group) {
   offsets_use use;

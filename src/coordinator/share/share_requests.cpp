@@ -6,6 +6,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
+#include "runtime/group_draft.hpp"
 #include "simple_assignor.hpp"
 
 namespace jackdaw::coordinator {
@@ -17,8 +18,7 @@ namespace {
 
 metadata::record record_of(const std::string& group, metadata::share_group_head head,
                            std::vector<share_partition_change> partitions) {
-  metadata::group_change c{group, metadata::share_group_change{{head, {}, {}}, std::move(partitions)}};
-  return metadata::group_changed{std::make_shared<const metadata::group_change>(std::move(c))};
+  return changed_record(group, metadata::share_group_change{{head, {}, {}}, std::move(partitions)});
 }
 
 std::vector<metadata::record> records_of(const std::string& group, const stored_share_group* state,
@@ -63,12 +63,12 @@ void share_requests::heartbeat(const std::string& group, share_heartbeat request
   auto* kind = &runtime_.open(group, now);
   if (!std::holds_alternative<share_group>(*kind)) kind = &runtime_.replace(group, share_group(group, now));
   group_effects effects;
-  auto told = std::get<share_group>(*kind).heartbeat(request, runtime_.around(), now, effects);
-  if (told.assignment) initialize_partitions(group, *told.assignment, effects);
+  auto response = std::get<share_group>(*kind).heartbeat(request, runtime_.around(), now, effects);
+  if (response.assignment) initialize_partitions(group, *response.assignment, effects);
   const bool is_new_state = !effects.records.empty();
-  if (is_new_state) effects.when_stored.emplace_back(w, std::move(told));
+  if (is_new_state) effects.when_stored.emplace_back(w, std::move(response));
   runtime_.settle(group, effects, out);
-  if (!is_new_state) runtime_.answer_when_stored(w, std::move(told), out);
+  if (!is_new_state) runtime_.answer_when_stored(w, std::move(response), out);
 }
 
 // As in Kafka, a group has a partition from its first assignment on, without a start: administrators see it and can
@@ -107,15 +107,15 @@ std::int32_t share_requests::next_state_epoch(const share_partition_change* befo
 void share_requests::begin_to_lead(const std::string& group, const std::vector<share_partition_change>& partitions,
                                    waiter w, coordinator_effects& out) {
   const auto* state = newest(group);
-  share_progress_answer told;
+  share_progress_answer response;
   if (!state) {
-    told.error = error_code::group_id_not_found;
-    return void(out.answers.emplace_back(w, std::move(told)));
+    response.error = error_code::group_id_not_found;
+    return void(out.answers.emplace_back(w, std::move(response)));
   }
   std::vector<share_partition_change> changed;
   for (const auto& p : partitions) {
     const auto* known = state->find(share_partition_key{p.topic, p.partition});
-    auto& row = told.rows.emplace_back();
+    auto& row = response.rows.emplace_back();
     const auto* topic = runtime_.around().image->find_topic(p.topic);
     if (topic == nullptr || !topic->has(p.partition)) {
       row.error = error_code::unknown_topic_or_partition;
@@ -131,17 +131,17 @@ void share_requests::begin_to_lead(const std::string& group, const std::vector<s
     }
   }
   auto records = records_of(group, state, std::move(changed));
-  if (records.empty()) return runtime_.answer_when_stored(w, std::move(told), out);
-  runtime_.propose(std::move(records), w, std::move(told), out);
+  if (records.empty()) return runtime_.answer_when_stored(w, std::move(response), out);
+  runtime_.propose(std::move(records), w, std::move(response), out);
 }
 
 void share_requests::write(const std::string& group, std::vector<share_partition_change> partitions, waiter w,
                            coordinator_effects& out) {
   const auto* state = newest(group);
-  rows_answer told;
+  rows_answer response;
   if (!state) {
-    told.error = error_code::group_id_not_found;
-    return void(out.answers.emplace_back(w, std::move(told)));
+    response.error = error_code::group_id_not_found;
+    return void(out.answers.emplace_back(w, std::move(response)));
   }
   std::vector<share_partition_change> changed;
   for (auto& p : partitions) {
@@ -155,10 +155,10 @@ void share_requests::write(const std::string& group, std::vector<share_partition
     } else if (known->leader_epoch > p.leader_epoch) {
       code = error_code::fenced_leader_epoch;
     }
-    told.rows.push_back(code);
+    response.rows.push_back(code);
     if (code == error_code::none) changed.push_back(std::move(p));
   }
-  runtime_.propose(records_of(group, state, std::move(changed)), w, std::move(told), out);
+  runtime_.propose(records_of(group, state, std::move(changed)), w, std::move(response), out);
 }
 
 // ---- administrators
@@ -172,10 +172,10 @@ std::optional<error_code> share_requests::why_not_administer(const std::string& 
 
 void share_requests::alter_offsets(const std::string& group, const std::vector<share_offset>& offsets, waiter w,
                                    now_t now, coordinator_effects& out) {
-  rows_answer told;
+  rows_answer response;
   if (const auto why = why_not_administer(group)) {
-    told.error = *why;
-    return void(out.answers.emplace_back(w, std::move(told)));
+    response.error = *why;
+    return void(out.answers.emplace_back(w, std::move(response)));
   }
   if (const auto* kind = std::as_const(runtime_).find(group); kind && !std::holds_alternative<share_group>(*kind))
     runtime_.replace(group, share_group(group, now));
@@ -193,20 +193,20 @@ void share_requests::alter_offsets(const std::string& group, const std::vector<s
     p.leader_epoch = known ? known->leader_epoch : leader_epoch{0};
     p.start = o.start;
     changed.push_back(std::move(p));
-    told.rows.push_back(error_code::none);
+    response.rows.push_back(error_code::none);
   }
   std::vector<metadata::record> records;
   if (!changed.empty()) records.push_back(record_of(group, head, std::move(changed)));
-  runtime_.propose(std::move(records), w, std::move(told), out);
+  runtime_.propose(std::move(records), w, std::move(response), out);
 }
 
 void share_requests::remove_offsets(const std::string& group, const std::vector<uuid>& topics, waiter w,
                                     coordinator_effects& out) {
-  rows_answer told;
+  rows_answer response;
   const auto* state = newest(group);
   if (const auto why = why_not_administer(group); why || !state) {
-    told.error = why.value_or(error_code::group_id_not_found);
-    return void(out.answers.emplace_back(w, std::move(told)));
+    response.error = why.value_or(error_code::group_id_not_found);
+    return void(out.answers.emplace_back(w, std::move(response)));
   }
   std::vector<share_partition_change> changed;
   for (const auto& topic : topics) {
@@ -217,9 +217,9 @@ void share_requests::remove_offsets(const std::string& group, const std::vector<
       p.what = share_partition_change::kind::gone;
       p.batches.clear();
     }
-    told.rows.push_back(changed.size() == before ? error_code::unknown_topic_or_partition : error_code::none);
+    response.rows.push_back(changed.size() == before ? error_code::unknown_topic_or_partition : error_code::none);
   }
-  runtime_.propose(records_of(group, state, std::move(changed)), w, std::move(told), out);
+  runtime_.propose(records_of(group, state, std::move(changed)), w, std::move(response), out);
 }
 
 share_description share_requests::describe(const std::string& group) const {
@@ -234,7 +234,7 @@ share_description share_requests::describe(const std::string& group) const {
   d.state = state->members().empty() ? "Empty" : "Stable";
   d.group_epoch = state->head().group_epoch;
   d.assignment_epoch = state->head().assignment_epoch;
-  auto assigned = assign_shares(*runtime_.around().image, state->members());
+  auto assigned = assign_shares(*runtime_.around().image, *state);
   for (const auto& [id, m] : state->members())
     d.members.push_back({*m, state->head().group_epoch, std::move(assigned[id])});
   return d;

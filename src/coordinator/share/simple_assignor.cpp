@@ -4,13 +4,20 @@
 
 namespace jackdaw::coordinator {
 
+share_assignment assign_shares(const metadata::image& image, const stored_share_group& group) {
+  std::vector<const metadata::share_member*> members;
+  members.reserve(group.members().size());
+  for (const auto& [id, m] : group.members()) members.push_back(m.get());
+  return assign_shares(image, members);
+}
+
 share_assignment assign_shares(const metadata::image& image,
-                               const stored_share_group::members_part::member_map& members) {
+                               const std::vector<const metadata::share_member*>& members) {
   share_assignment all;
   std::map<std::string, std::vector<std::string>> subscribers;
-  for (const auto& [id, m] : members) {
-    all[id];
-    for (const auto& topic : m->topics) subscribers[topic].push_back(id);
+  for (const auto* m : members) {
+    all[m->member_id];
+    for (const auto& topic : m->topics) subscribers[topic].push_back(m->member_id);
   }
   // Without it all topics with few partitions would go to the first members.
   std::size_t turn = 0;

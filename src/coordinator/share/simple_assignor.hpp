@@ -13,7 +13,8 @@ namespace jackdaw::coordinator {
 
 // By member id; topics that aren't there are left out.
 using share_assignment = std::map<std::string, std::vector<metadata::topic_partitions>, std::less<>>;
-share_assignment assign_shares(const metadata::image& image,
-                               const stored_share_group::members_part::member_map& members);
+// `members` are in the order of ids.
+share_assignment assign_shares(const metadata::image& image, const std::vector<const metadata::share_member*>& members);
+share_assignment assign_shares(const metadata::image& image, const stored_share_group& group);
 
 }  // namespace jackdaw::coordinator

@@ -56,7 +56,7 @@ std::vector<share_batch> merge_batches(const std::vector<share_batch>& known, co
 }
 
 void stored_share_group::replay(metadata::edit_id edit, const metadata::share_group_change& c) {
-  group_.replay(edit, c.group);
+  stored_members::replay(edit, c.group);
   for (const auto& p : c.partitions) replay(edit, p);
 }
 
@@ -85,7 +85,7 @@ void stored_share_group::replay(metadata::edit_id edit, const share_partition_ch
 
 void stored_share_group::for_each_change(const std::function<void(metadata::share_group_change)>& yield) const {
   constexpr std::size_t bytes_per_record = 64 << 10;
-  group_.for_each_change([&yield](members_part::change change) { yield({std::move(change), {}}); });
+  stored_members::for_each_change([&yield](change some) { yield({std::move(some), {}}); });
   metadata::share_group_change some{{head(), {}, {}}, {}};
   std::size_t bytes = 0;
   for (const auto& [key, p] : partitions_) {
@@ -99,7 +99,7 @@ void stored_share_group::for_each_change(const std::function<void(metadata::shar
 }
 
 bool stored_share_group::operator==(const stored_share_group& other) const {
-  if (!(group_ == other.group_) || partitions_.size() != other.partitions_.size()) return false;
+  if (!stored_members::operator==(other) || partitions_.size() != other.partitions_.size()) return false;
   auto theirs = other.partitions_.begin();
   for (auto ours = partitions_.begin(); ours != partitions_.end(); ++ours, ++theirs) {
     if (ours.key() != theirs.key() || !(*ours.value() == *theirs.value())) return false;

@@ -3,9 +3,10 @@
 
 #include <vector>
 
-#include "group_draft.hpp"
 #include "jackdaw/coordinator/streams/streams_group.hpp"
 #include "reconciliation.hpp"
+#include "runtime/assigned_rules.hpp"
+#include "streams_draft.hpp"
 #include "topology.hpp"
 
 namespace jackdaw::coordinator {
@@ -14,12 +15,10 @@ struct streams_group::assignment_context {
   const surroundings& around;
   const streams_settings& settings;
   now_t now;
-  group_draft draft;
-  std::vector<rebalance_cause> causes{};  // any: the assignment is to be thought over
+  streams_draft draft;
+  std::vector<rebalance_cause> causes{};  // any: the assignment is to be made again
 
-  void because(cause_kind kind, const metadata::streams_member& m) {
-    causes.push_back({kind, m.member_id, "", m.client_id, m.client_host});
-  }
+  void because(cause_kind kind, const metadata::streams_member& m) { causes.push_back(caused_by(kind, m)); }
 };
 
 }  // namespace jackdaw::coordinator

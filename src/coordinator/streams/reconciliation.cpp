@@ -7,6 +7,7 @@
 
 #include "ascending_tasks.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "runtime/assigned_rules.hpp"
 #include "topology.hpp"
 
 namespace jackdaw::coordinator {
@@ -24,16 +25,12 @@ const held_task* find_task(const task_list& list, const streams_task& id) noexce
   return at != list.end() && at->id == id ? &*at : nullptr;
 }
 
-bool is_settled(const streams_member& m, const metadata::streams_group_head& head) noexcept {
-  return m.state == streams_member_state::stable && m.epoch == head.assignment_epoch;
-}
-
 namespace {
 
-bool has_released(const task_list& asked_back, const std::optional<task_list>& owned) {
+bool has_released(const task_list& revoked, const std::optional<task_list>& owned) {
   if (!owned) return false;
   bool has_some = false;
-  for_each_common(asked_back, *owned, [&has_some](const held_task&, const held_task&) { has_some = true; });
+  for_each_common(revoked, *owned, [&has_some](const held_task&, const held_task&) { has_some = true; });
   return !has_some;
 }
 
@@ -47,7 +44,7 @@ bool may_stay(const held_task& held, const task_list& target) {
 // The other members of a group, and the tasks that one member can't get because of them.
 class other_members {
  public:
-  other_members(const group_draft& group, const streams_member& m) : group_(group), process_(m.process_id) {
+  other_members(const streams_draft& group, const streams_member& m) : group_(group), process_(m.process_id) {
     for (const auto* other : group.members()) {
       if (other->member_id == m.member_id) continue;
       others_.push_back(other);
@@ -90,14 +87,14 @@ class other_members {
            std::any_of(m.to_revoke.begin(), m.to_revoke.end(), is_old);
   }
 
-  const group_draft& group_;
+  const streams_draft& group_;
   const std::string& process_;
   std::vector<const streams_member*> others_;
   std::int32_t oldest_ = INT32_MAX;  // topology epoch among members that run tasks of an older topology
 };
 
 // True if the member then has its whole target.
-bool take_what_is_free(const other_members& others, std::int32_t epoch, streams_member& m) {
+bool acquire_free_tasks(const other_members& others, std::int32_t epoch, streams_member& m) {
   task_list next;
   task_list missing;
   std::copy_if(m.target.begin(), m.target.end(), std::back_inserter(missing), [&m](const held_task& wanted) {
@@ -127,26 +124,26 @@ bool take_what_is_free(const other_members& others, std::int32_t epoch, streams_
 // A member that names its tasks without those that are asked back has given them back, or never heard that it got them:
 // it won't say so again. (It may just be opening them, if an answer was lost before; Kafka's coordinator can't know
 // either.)
-bool reconcile(group_draft& group, const std::string& member_id, const std::optional<task_list>& owned,
+bool reconcile(streams_draft& group, const std::string& member_id, const std::optional<task_list>& owned,
                bool is_joining) {
   const auto* before = group.find(member_id);
   JD_ASSERT(before != nullptr, member_id);
-  if (is_settled(*before, group.head)) return false;
+  if (is_reconciled(*before, group.head)) return false;
   const bool has_to_revoke = before->state == streams_member_state::unrevoked_tasks;
   if (has_to_revoke && !is_joining && !has_released(before->to_revoke, owned)) return false;
   auto m = *before;
   m.to_revoke.clear();
   const auto stays = std::stable_partition(m.assigned.begin(), m.assigned.end(),
                                            [&m](const held_task& t) { return may_stay(t, m.target); });
-  task_list asked_back(stays, m.assigned.end());
+  task_list revoked(stays, m.assigned.end());
   m.assigned.erase(stays, m.assigned.end());
-  if (!asked_back.empty() && !is_joining && !has_released(asked_back, owned)) {
+  if (!revoked.empty() && !is_joining && !has_released(revoked, owned)) {
     m.state = streams_member_state::unrevoked_tasks;
-    m.to_revoke = std::move(asked_back);
+    m.to_revoke = std::move(revoked);
   } else {
     if (m.epoch != group.head.assignment_epoch) m.previous_epoch = m.epoch;
     m.epoch = group.head.assignment_epoch;
-    const bool is_complete = take_what_is_free(other_members(group, *before), m.epoch, m);
+    const bool is_complete = acquire_free_tasks(other_members(group, *before), m.epoch, m);
     m.state = is_complete ? streams_member_state::stable : streams_member_state::unreleased_tasks;
   }
   const bool is_changed = !(m == *before);

@@ -11,17 +11,14 @@
 #include <optional>
 #include <string>
 
-#include "group_draft.hpp"
+#include "streams_draft.hpp"
 
 namespace jackdaw::coordinator {
 
 // `owned` is what the member says that it has, if it says so; a member that joins has nothing. True if the member was
 // changed.
-bool reconcile(group_draft& group, const std::string& member_id, const std::optional<metadata::task_list>& owned,
+bool reconcile(streams_draft& group, const std::string& member_id, const std::optional<metadata::task_list>& owned,
                bool is_joining);
-
-// Whether the member has exactly the tasks of its target.
-bool is_settled(const metadata::streams_member& m, const metadata::streams_group_head& head) noexcept;
 
 // Null if it isn't in the list.
 const metadata::held_task* find_task(const metadata::task_list& list, const metadata::streams_task& id) noexcept;

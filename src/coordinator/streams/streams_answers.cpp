@@ -15,15 +15,8 @@ using protocol::error_code;
 
 namespace {
 
-// Members hear of a change as soon as they report, so they do it often; all of them together a thousand times a second.
-constexpr std::int32_t reports_fastest_ms = 100;
-constexpr std::int32_t reports_slowest_ms = 5000;
-constexpr std::size_t reports_per_second = 1000;
-
-std::int32_t pace_ms(std::size_t members) {
-  const auto fair = members * 1000 / reports_per_second;
-  return static_cast<std::int32_t>(std::clamp<std::size_t>(fair, reports_fastest_ms, reports_slowest_ms));
-}
+// Of all members together, if no interval is configured.
+constexpr std::size_t heartbeats_per_second = 1000;
 
 using shares = std::map<std::string, std::vector<partition_id>>;
 
@@ -62,9 +55,9 @@ streams_answer streams_group::answer(const assignment_context& t, const streams_
   streams_answer a;
   a.member_id = m.member_id;
   a.member_epoch = m.epoch;
-  const bool has_all = is_settled(m, head) && head.group_epoch == head.assignment_epoch;
-  a.heartbeat_interval_ms =
-      t.settings.heartbeat_interval_ms.value_or(has_all ? pace_ms(t.around.members) : reports_fastest_ms);
+  const bool has_all = is_reconciled(m, head) && head.group_epoch == head.assignment_epoch;
+  a.heartbeat_interval_ms = t.settings.heartbeat_interval_ms.value_or(
+      has_all ? heartbeat_pace_ms(t.around.members, heartbeats_per_second) : heartbeat_fastest_ms);
   a.acceptable_recovery_lag = t.settings.acceptable_recovery_lag;
   a.task_offset_interval_ms = t.settings.task_offset_interval_ms;
   a.status = status_of(t, m);
@@ -90,8 +83,8 @@ bool streams_group::wants_description(const assignment_context& t) const noexcep
   return !known || known->topology_epoch != t.draft.topology->epoch;
 }
 
-std::vector<told_status> streams_group::status_of(const assignment_context& t, const streams_member& m) const {
-  std::vector<told_status> all;
+std::vector<status_report> streams_group::status_of(const assignment_context& t, const streams_member& m) const {
+  std::vector<status_report> all;
   const auto& head = t.draft.head;
   const auto epoch = t.draft.topology->epoch;
   if (m.topology_epoch < epoch)
@@ -151,27 +144,14 @@ offset_check streams_group::may_commit(const member_claim& claim) const {
 }
 
 const char* state_name(const stored_streams_group& group) noexcept {
-  const auto& head = group.head();
-  if (group.members().empty()) return "Empty";
-  if (head.sizes.empty()) return "NotReady";
-  if (head.group_epoch != head.assignment_epoch) return "Assigning";
-  for (const auto& [id, m] : group.members()) {
-    if (!is_settled(*m, head)) return "Reconciling";
-  }
-  return "Stable";
+  return !group.members().empty() && group.head().sizes.empty() ? "NotReady" : reconciliation_state(group);
 }
 
 const char* state_name(const streams_group& group) noexcept { return state_name(group.stored()); }
 
 group_description describe(const streams_group& group) {
-  group_description d;
-  d.state = state_name(group);
-  d.type = type_name(group);
-  d.protocol_type = group.protocol_type();
-  for (const auto& [id, m] : group.stored().members())
-    d.members.push_back({id, m->instance_id, m->client_id, m->client_host, 0, m->rebalance_timeout_ms, {}, {}});
+  auto d = describe_assigned(group, &group.stored());
   d.topics = use_of_offsets(group).topics.value_or(std::set<std::string>{});
-  d.history.assign(group.history().reports().begin(), group.history().reports().end());
   return d;
 }
 

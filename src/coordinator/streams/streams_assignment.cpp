@@ -1,6 +1,5 @@
 // When the tasks of a streams group are given out anew.
 #include <algorithm>
-#include <chrono>
 #include <utility>
 #include <vector>
 
@@ -15,14 +14,13 @@ using metadata::task_role;
 
 namespace {
 
-// When many members join a large group at once, not every join is worth an assignment: so many tasks are assigned in a
-// millisecond, about, and a tenth of the time is spent on it.
+// Members and tasks that are assigned in a millisecond, about.
 constexpr std::size_t tasks_per_ms = 400;
 
 // Ascending. Members may send any offsets.
-std::vector<streams_task> caught_up(const streams_group::copies& told, std::int64_t lag_max) {
+std::vector<streams_task> caught_up(const task_copies& copies, std::int64_t lag_max) {
   std::vector<streams_task> all;
-  for_each_common(told.offsets, told.end_offsets, [&](const task_offset& at, const task_offset& end) {
+  for_each_common(copies.offsets, copies.end_offsets, [&](const task_offset& at, const task_offset& end) {
     std::int64_t lag = 0;
     const bool is_far = __builtin_sub_overflow(end.offset, at.offset, &lag) ? end.offset > at.offset : lag > lag_max;
     if (!is_far) all.push_back(at.task);
@@ -83,7 +81,7 @@ void streams_group::notice_copies(assignment_context& t, const std::string& memb
   const bool warms_up = std::any_of(m->assigned.begin(), m->assigned.end(),
                                     [](const auto& held) { return held.role == task_role::warmup; });
   if (!warms_up) return;
-  for (const auto& task : caught_up(own.told, t.settings.acceptable_recovery_lag)) {
+  for (const auto& task : caught_up(own.copies, t.settings.acceptable_recovery_lag)) {
     const auto* held = find_task(m->assigned, task);
     if (held == nullptr || held->role != task_role::warmup) continue;
     if (std::binary_search(own.considered.begin(), own.considered.end(), task)) continue;
@@ -91,18 +89,13 @@ void streams_group::notice_copies(assignment_context& t, const std::string& memb
   }
 }
 
-duration streams_group::assignment_pause(const assignment_context& t) const {
-  if (t.settings.assignment_interval_ms) return duration_of_ms(*t.settings.assignment_interval_ms);
-  return std::chrono::milliseconds(assigned_count_ / tasks_per_ms * 10);
-}
-
 bool streams_group::must_wait(const assignment_context& t) {
   if (!delayed_until_ && assigned_at_ != time_point::min()) {
-    const auto next = assigned_at_ + assignment_pause(t);
+    const auto next = assigned_at_ + assignment_pause(t.settings.assignment_interval_ms, assigned_count_, tasks_per_ms);
     if (next > t.now.steady) delayed_until_ = next;
   }
   if (!delayed_until_) return false;
-  next_deadline_ = std::min(next_deadline_, *delayed_until_);
+  add_deadline(*delayed_until_);
   if (t.now.steady < *delayed_until_) return true;
   delayed_until_.reset();
   return false;
@@ -116,7 +109,7 @@ void streams_group::assign(assignment_context& t) {
   std::vector<const streams_task*> running;
   for (const auto* m : members) {
     auto& own = sessions_[m->member_id];
-    own.considered = caught_up(own.told, t.settings.acceptable_recovery_lag);
+    own.considered = caught_up(own.copies, t.settings.acceptable_recovery_lag);
     in.members.push_back({m, own.tells_offsets, own.considered});
     for (const auto& held : m->assigned) {
       if (held.role == task_role::active) running.push_back(&held.id);
@@ -141,10 +134,7 @@ void streams_group::assign(assignment_context& t) {
   }
   head.assignment_epoch = head.group_epoch;
   assigned_at_ = t.now.steady;
-  // The same epoch again: its first assignment couldn't be stored.
-  if (history_.reports().empty() || history_.reports().back().generation >= head.assignment_epoch) return;
-  history_.join_done(head.assignment_epoch, members.size(), t.now);
-  history_.assigned(moved, total);
+  if (history_.epoch_done(head.assignment_epoch, members.size(), t.now)) history_.assigned(moved, total);
 }
 
 }  // namespace jackdaw::coordinator

@@ -16,7 +16,7 @@ using metadata::streams_member_state;
 using protocol::error_code;
 
 streams_group::streams_group(std::string id, const group_entry* found, const surroundings& s, now_t now)
-    : id_(std::move(id)) {
+    : assigned_group(std::move(id)) {
   replayed(found);
   settings(s);
   adopt_members(now);
@@ -43,9 +43,10 @@ const streams_settings& streams_group::settings(const surroundings& s) {
 // ---- heartbeats
 
 // Each task once, in their order, and only tasks that the group has: members may name any.
-task_offsets streams_group::of_group(const assignment_context& t, task_offsets told) {
+task_offsets streams_group::known_offsets(const assignment_context& t, task_offsets reported) {
   const auto is_less = [](const task_offset& a, const task_offset& b) { return a.task < b.task; };
-  if (!std::is_sorted(told.begin(), told.end(), is_less)) std::stable_sort(told.begin(), told.end(), is_less);
+  if (!std::is_sorted(reported.begin(), reported.end(), is_less))
+    std::stable_sort(reported.begin(), reported.end(), is_less);
   const auto& sizes = t.draft.head.sizes;
   auto size = sizes.begin();
   const task_offset* last = nullptr;
@@ -58,38 +59,35 @@ task_offsets streams_group::of_group(const assignment_context& t, task_offsets t
     return !is_there || is_again;
   };
   task_offsets kept;
-  std::remove_copy_if(told.begin(), told.end(), std::back_inserter(kept), is_none);
+  std::remove_copy_if(reported.begin(), reported.end(), std::back_inserter(kept), is_none);
   return kept;
 }
 
 streams_answer streams_group::heartbeat(const streams_heartbeat& r, const surroundings& s, now_t now,
                                         group_effects& out) {
-  assignment_context t{s, settings(s), now, group_draft(stored())};
+  assignment_context t{s, settings(s), now, streams_draft(stored())};
   if (r.member_epoch < joining_epoch) return leave(t, r, out);
   if (auto refused = admit(t, r)) return std::move(*refused);
-  auto& own = renew(r.member_id, now);
+  auto& own = renew_session(r.member_id, now);
   own.tells_offsets = r.tells_offsets;
-  if (r.offsets) own.told.offsets = of_group(t, *r.offsets);
-  if (r.end_offsets) own.told.end_offsets = of_group(t, *r.end_offsets);
+  if (r.offsets) own.copies.offsets = known_offsets(t, *r.offsets);
+  if (r.end_offsets) own.copies.end_offsets = known_offsets(t, *r.end_offsets);
   if (r.offsets || r.end_offsets) notice_copies(t, r.member_id);
   if (r.asks_shutdown && t.draft.head.shutdown_by.empty()) t.draft.head.shutdown_by = r.member_id;
   update_assignment(t);
-  // A heartbeat may be held up between nodes until the member has said more by another connection: what it says of the
-  // tasks doesn't count then.
-  const bool is_late = r.member_epoch != joining_epoch && r.member_epoch < own.newest_epoch;
-  if (!is_late) own.newest_epoch = r.member_epoch;
-  if (r.owned && !is_late) own.said = r.owned;
-  reconcile(t.draft, r.member_id, is_late ? own.said : owned_by(r, own, now), r.member_epoch == joining_epoch);
+  const bool is_late = !own.advance_to(r.member_epoch);
+  if (r.owned && !is_late) own.owned = r.owned;
+  reconcile(t.draft, r.member_id, is_late ? own.owned : owned_by(r, own, now), r.member_epoch == joining_epoch);
   // `before` is valid until the record of this heartbeat is replayed.
   const auto* before = stored().find(r.member_id);
   const auto& m = *t.draft.find(r.member_id);
   note_revocation(before, m, now);
   note_settled(t, before, m);
-  conclude(t, out);
+  write_changes(t, out);
   return answer(t, r, before);
 }
 
-void streams_group::conclude(assignment_context& t, group_effects& out) const {
+void streams_group::write_changes(assignment_context& t, group_effects& out) const {
   if (t.draft.moves_endpoints()) ++t.draft.head.endpoint_epoch;
   if (auto record = t.draft.record_for(id_)) out.records.push_back(std::move(*record));
 }
@@ -102,17 +100,15 @@ error_code streams_group::describe_topology(const std::string& member_id, metada
   if (now.description() && *now.description() == description) return error_code::none;
   metadata::streams_group_change c{{now.head(), {}, {}}};
   c.description = std::make_shared<const metadata::streams_description>(std::move(description));
-  out.records.emplace_back(metadata::group_changed{
-      std::make_shared<const metadata::group_change>(metadata::group_change{id_, std::move(c)})});
+  out.records.push_back(changed_record(id_, std::move(c)));
   return error_code::none;
 }
 
 // ---- sessions and time
 
-streams_group::session& streams_group::renew(const std::string& member_id, now_t now) {
+streams_member_session& streams_group::renew_session(const std::string& member_id, now_t now) {
   auto& own = sessions_[member_id];
-  own.ends = now.steady + duration_of_ms(std::max(settings_.session_timeout_ms, 1));
-  next_deadline_ = std::min(next_deadline_, own.ends);
+  own.expires = add_deadline(now.steady + duration_of_ms(std::max(settings_.session_timeout_ms, 1)));
   return own;
 }
 
@@ -125,64 +121,46 @@ constexpr auto time_to_take_up = std::chrono::seconds(1);
 
 // A member that doesn't name its tasks has those that it named last. A member that was asked for a task before it had
 // started it has nothing to give back, and doesn't say so.
-const std::optional<metadata::task_list>& streams_group::owned_by(const streams_heartbeat& r, const session& own,
-                                                                  now_t now) {
+const std::optional<metadata::task_list>& streams_group::owned_by(const streams_heartbeat& r,
+                                                                  const streams_member_session& own, now_t now) {
   const bool is_known = own.revokes_since != time_point::max() && now.steady - own.revokes_since >= time_to_take_up;
-  return !r.owned && is_known ? own.said : r.owned;
+  return !r.owned && is_known ? own.owned : r.owned;
 }
 
 void streams_group::note_revocation(const streams_member* before, const streams_member& m, now_t now) {
   auto& own = sessions_.at(m.member_id);
   if (m.state != streams_member_state::unrevoked_tasks) {
-    own.revokes_until = own.revokes_since = time_point::max();
+    own.must_act_by = own.revokes_since = time_point::max();
   } else if (before == nullptr || before->to_revoke != m.to_revoke) {
     own.revokes_since = now.steady;
-    own.revokes_until = now.steady + duration_of_ms(std::max(m.rebalance_timeout_ms, 1));
-    next_deadline_ = std::min(next_deadline_, own.revokes_until);
+    own.must_act_by = add_deadline(now.steady + duration_of_ms(std::max(m.rebalance_timeout_ms, 1)));
   }
 }
 
 void streams_group::note_settled(const assignment_context& t, const streams_member* before, const streams_member& m) {
   const auto& head = t.draft.head;
-  if (!is_settled(m, head) || (before != nullptr && is_settled(*before, head))) return;
-  const auto all = t.draft.members();
-  const bool is_told = history_.reports().empty() || history_.reports().back().synced_after_ms >= 0;
-  if (!is_told && std::all_of(all.begin(), all.end(), [&](const auto* each) { return is_settled(*each, head); }))
+  if (!is_reconciled(m, head) || (before != nullptr && is_reconciled(*before, head))) return;
+  const bool is_recorded = history_.reports().empty() || history_.reports().back().synced_after_ms >= 0;
+  if (!is_recorded && t.draft.all_members([&head](const streams_member& each) { return is_reconciled(each, head); }))
     history_.sync_done(t.now);
 }
 
 void streams_group::adopt_members(now_t now) {
-  const auto& members = stored().members();
-  std::erase_if(sessions_, [&](const auto& s) { return members.find(s.first) == nullptr; });
-  for (const auto& [id, m] : members) {
-    if (sessions_.contains(id)) continue;
-    renew(id, now);
-    note_revocation(nullptr, *m, now);
-  }
-}
-
-void streams_group::find_deadline() {
-  next_deadline_ = delayed_until_.value_or(time_point::max());
-  for (const auto& [id, s] : sessions_) next_deadline_ = std::min({next_deadline_, s.ends, s.revokes_until});
+  match_sessions(stored(), [&](const streams_member& m, streams_member_session&) {
+    renew_session(m.member_id, now);
+    note_revocation(nullptr, m, now);
+  });
 }
 
 void streams_group::on_time(const surroundings& s, now_t now, group_effects& out) {
-  if (now.steady < next_deadline_) return;
-  assignment_context t{s, settings(s), now, group_draft(stored())};
-  for (auto at = sessions_.begin(); at != sessions_.end();) {
-    const bool is_silent = at->second.ends <= now.steady;
-    if (!is_silent && at->second.revokes_until > now.steady) {
-      ++at;
-      continue;
-    }
-    remove(t, at->first, is_silent ? cause_kind::session_over : cause_kind::did_not_revoke);
-    at = sessions_.erase(at);
-  }
+  if (now.steady < next_deadline()) return;
+  assignment_context t{s, settings(s), now, streams_draft(stored())};
+  for (const auto& [id, why] : overdue_members(now)) remove(t, id, why);
   const bool is_due = delayed_until_ && *delayed_until_ <= now.steady;
   if (is_due) delayed_until_.reset();
   if (is_due || !t.causes.empty()) update_assignment(t);
-  conclude(t, out);
-  find_deadline();
+  write_changes(t, out);
+  find_deadline(delayed_until_.value_or(time_point::max()));
 }
 
 // ---- what the runtime asks
@@ -195,27 +173,20 @@ void streams_group::ended(std::int32_t /*generation*/, error_code outcome, const
   if (outcome != error_code::none) adopt_members(now);
 }
 
-// No request waits in the group itself: the runtime holds those that wait for records.
-void streams_group::disband(error_code /*why*/, group_effects& /*out*/) {
-  sessions_.clear();
-  delayed_until_.reset();
-  next_deadline_ = time_point::max();
-}
-
 std::size_t streams_group::bytes() const noexcept {
   constexpr std::size_t node_bytes = 64;
   std::size_t bytes = sizeof *this + id_.size() + history_.bytes();
   for (const auto& [id, s] : sessions_) {
     bytes += node_bytes + sizeof s + id.size() + sizeof(metadata::streams_task) * s.considered.size() +
-             sizeof(task_offset) * (s.told.offsets.size() + s.told.end_offsets.size()) +
-             sizeof(metadata::held_task) * (s.said ? s.said->size() : 0);
+             sizeof(task_offset) * (s.copies.offsets.size() + s.copies.end_offsets.size()) +
+             sizeof(metadata::held_task) * (s.owned ? s.owned->size() : 0);
   }
   return bytes;
 }
 
 const streams_group::copies* streams_group::find_copies(const std::string& member_id) const noexcept {
   const auto found = sessions_.find(member_id);
-  return found == sessions_.end() ? nullptr : &found->second.told;
+  return found == sessions_.end() ? nullptr : &found->second.copies;
 }
 
 }  // namespace jackdaw::coordinator

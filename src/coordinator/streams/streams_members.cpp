@@ -1,4 +1,4 @@
-// Which members a streams group takes in, and with which topology.
+// Which members a streams group admits, and with which topology.
 #include <tuple>
 #include <utility>
 
@@ -24,7 +24,7 @@ void set_if_given(metadata::text_pairs& to, const std::optional<metadata::text_p
   if (from) to = *from;
 }
 
-void take(streams_member& m, const streams_heartbeat& r) {
+void apply_heartbeat(streams_member& m, const streams_heartbeat& r) {
   set_if_given(m.instance_id, r.instance_id);
   set_if_given(m.rack, r.rack);
   set_if_given(m.process_id, r.process_id);
@@ -74,7 +74,7 @@ std::optional<streams_answer> streams_group::admit(assignment_context& t, const 
                              member_named(r.member_id) + " has epoch " + std::to_string(m->epoch) + ", not " +
                                  std::to_string(r.member_epoch) + "; it has to join again.");
   auto next = *m;
-  take(next, r);
+  apply_heartbeat(next, r);
   if (next == *m) return std::nullopt;
   if (!counts_the_same(next, *m)) t.because(cause_kind::protocols_changed, next);
   t.draft.edit(r.member_id) = std::move(next);
@@ -82,12 +82,12 @@ std::optional<streams_answer> streams_group::admit(assignment_context& t, const 
 }
 
 bool streams_group::knows(const std::string& member_id, const std::optional<std::string>& instance_id) const {
-  return stored().find(member_id) || (instance_id && group_draft(stored()).find_instance(*instance_id));
+  return stored().find(member_id) || (instance_id && streams_draft(stored()).find_instance(*instance_id));
 }
 
 std::optional<streams_answer> streams_group::join(assignment_context& t, const streams_heartbeat& r) {
   JD_ASSERT(r.topology != nullptr, id_, r.member_id);
-  if (auto refused = take_topology(t, r)) return refused;
+  if (auto refused = accept_topology(t, r)) return refused;
   const auto* known = t.draft.find(r.member_id);
   const auto* holder = r.instance_id ? t.draft.find_instance(*r.instance_id) : nullptr;
   if (holder != nullptr && holder->member_id != r.member_id) {
@@ -110,7 +110,7 @@ std::optional<streams_answer> streams_group::join(assignment_context& t, const s
   m.rack.reset();
   m.endpoint.reset();
   m.client_tags.clear();
-  take(m, r);
+  apply_heartbeat(m, r);
   if (is_new) {
     t.because(cause_kind::joined, m);
   } else if (!counts_the_same(m, before)) {
@@ -120,13 +120,13 @@ std::optional<streams_answer> streams_group::join(assignment_context& t, const s
   if (!stored().members().empty() || t.settings.initial_rebalance_delay_ms <= 0) return std::nullopt;
   // The first members of a group wait for more members. Meanwhile they have an epoch, and no tasks.
   if (!delayed_until_) delayed_until_ = t.now.steady + duration_of_ms(t.settings.initial_rebalance_delay_ms);
-  next_deadline_ = std::min(next_deadline_, *delayed_until_);
+  add_deadline(*delayed_until_);
   auto& head = t.draft.head;
   if (head.group_epoch == 0) head.group_epoch = head.assignment_epoch = 1;
   return std::nullopt;
 }
 
-std::optional<streams_answer> streams_group::take_topology(assignment_context& t, const streams_heartbeat& r) {
+std::optional<streams_answer> streams_group::accept_topology(assignment_context& t, const streams_heartbeat& r) {
   const auto* now = t.draft.topology.get();
   const auto& next = *r.topology;
   const bool is_same = now != nullptr && now->epoch == next.epoch && is_same_work(*now, next);
@@ -160,14 +160,13 @@ streams_answer streams_group::leave(assignment_context& t, const streams_heartbe
     away.state = streams_member_state::stable;
     away.assigned.clear();
     away.to_revoke.clear();
-    auto& own = renew(r.member_id, t.now);
-    own.revokes_until = own.revokes_since = time_point::max();
+    auto& own = renew_session(r.member_id, t.now);
+    own.must_act_by = own.revokes_since = time_point::max();
   } else {
     remove(t, r.member_id, cause_kind::left);
-    sessions_.erase(r.member_id);
     update_assignment(t);
   }
-  conclude(t, out);
+  write_changes(t, out);
   streams_answer a;
   a.member_id = r.member_id;
   a.member_epoch = r.member_epoch;
@@ -175,6 +174,7 @@ streams_answer streams_group::leave(assignment_context& t, const streams_heartbe
 }
 
 void streams_group::remove(assignment_context& t, const std::string& member_id, cause_kind why) {
+  sessions_.erase(member_id);
   const auto* m = t.draft.find(member_id);
   if (m == nullptr) return;
   t.because(why, *m);

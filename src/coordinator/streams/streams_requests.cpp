@@ -43,16 +43,11 @@ std::optional<streams_answer> refuse_heartbeat(const std::string& group, const s
 
 }  // namespace
 
-streams_group* streams_requests::find(const std::string& group, now_t now) {
-  auto* kind = runtime_.find(group, now);
-  return kind ? std::get_if<streams_group>(kind) : nullptr;
-}
-
 // A classic group without members becomes a streams group, and keeps its offsets. Epochs go on where generations ended,
 // so that no old member is taken for a member of the streams group.
 streams_group* streams_requests::open(const std::string& group, const streams_heartbeat& r, now_t now,
                                       coordinator_effects& out) {
-  if (auto* known = find(group, now); known || r.member_epoch != joining_epoch) return known;
+  if (auto* known = runtime_.find_as<streams_group>(group, now); known || r.member_epoch != joining_epoch) return known;
   auto& kind = runtime_.open(group, now);
   if (auto* made = std::get_if<streams_group>(&kind)) return made;
   const auto* classic = std::get_if<classic_group>(&kind);
@@ -65,11 +60,10 @@ streams_group* streams_requests::open(const std::string& group, const streams_he
     c.members.head.group_epoch = c.members.head.assignment_epoch = generation;
     c.members.head.state_since = since;
     group_effects effects;
-    effects.records.emplace_back(metadata::group_changed{
-        std::make_shared<const metadata::group_change>(metadata::group_change{group, std::move(c)})});
+    effects.records.push_back(changed_record(group, std::move(c)));
     runtime_.settle(group, effects, out);
   }
-  return find(group, now);
+  return runtime_.find_as<streams_group>(group, now);
 }
 
 void streams_requests::heartbeat(const std::string& group, streams_heartbeat r, waiter w, now_t now,
@@ -98,20 +92,21 @@ void streams_requests::heartbeat(const std::string& group, streams_heartbeat r, 
 void streams_requests::describe_topology(const std::string& group, const std::string& member_id,
                                          metadata::streams_description description, waiter w, now_t now,
                                          coordinator_effects& out) {
-  auto* g = find(group, now);
+  auto* g = runtime_.find_as<streams_group>(group, now);
   const bool is_too_large = description.message.size() > description_bytes_max;
   // An empty description is kept in place of one that is too large, so that members aren't asked again.
   if (is_too_large) description.message.clear();
   group_effects effects;
-  rows_answer told;
-  told.error = g ? g->describe_topology(member_id, std::move(description), effects) : error_code::group_id_not_found;
-  if (told.error == error_code::none && is_too_large)
-    told.error = error_code::streams_topology_description_update_failed;
+  rows_answer response;
+  response.error =
+      g ? g->describe_topology(member_id, std::move(description), effects) : error_code::group_id_not_found;
+  if (response.error == error_code::none && is_too_large)
+    response.error = error_code::streams_topology_description_update_failed;
   if (!g) {
-    out.answers.emplace_back(w, std::move(told));
+    out.answers.emplace_back(w, std::move(response));
     return;
   }
-  effects.when_stored.emplace_back(w, std::move(told));
+  effects.when_stored.emplace_back(w, std::move(response));
   runtime_.settle(group, effects, out);
 }
 

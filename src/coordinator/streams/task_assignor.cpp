@@ -72,7 +72,7 @@ class task_assignor {
   void add_processes() {
     std::map<std::string_view, std::size_t> known;
     for (std::size_t i = 0; i < slots_.size(); ++i) {
-      const auto& m = *in_.members[i].who;
+      const auto& m = *in_.members[i].member;
       // A member that names no process has one of its own.
       const std::string_view process = m.process_id.empty() ? std::string_view(m.member_id) : m.process_id;
       slots_[i].process = known.emplace(process, known.size()).first->second;
@@ -95,7 +95,7 @@ class task_assignor {
   }
   void add_holders() {
     for (std::size_t i = 0; i < slots_.size(); ++i) {
-      const auto& m = *in_.members[i].who;
+      const auto& m = *in_.members[i].member;
       // A static member that is away has closed its tasks, and is to get them again.
       if (m.epoch == away_epoch) {
         add_held(i, m.target);
@@ -119,7 +119,7 @@ class task_assignor {
   }
 
   bool may_run(std::size_t member, const task_place& t) const {
-    return in_.members[member].who->topology_epoch >= t.since_epoch;
+    return in_.members[member].member->topology_epoch >= t.since_epoch;
   }
   bool has_room(std::size_t member) const {
     return slots_[member].actives < floor_ || (slots_[member].actives == floor_ && extra_ > 0);
@@ -190,7 +190,7 @@ class task_assignor {
     return same;
   }
   std::string_view value_of(std::size_t member, std::string_view tag) const {
-    for (const auto& [key, value] : in_.members[member].who->client_tags) {
+    for (const auto& [key, value] : in_.members[member].member->client_tags) {
       if (key == tag) return value;
     }
     return {};

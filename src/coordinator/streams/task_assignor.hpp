@@ -12,7 +12,7 @@
 namespace jackdaw::coordinator {
 
 struct assignable_member {
-  const metadata::streams_member* who = nullptr;
+  const metadata::streams_member* member = nullptr;
   bool can_warm_up = true;                          // the member tells how far its copies are
   std::vector<metadata::streams_task> caught_up{};  // ascending; tasks that the member could go on with at once
 };

@@ -96,7 +96,7 @@ class partition_counts {
     progress_.reserve(topology_.subtopologies.size());
     for (const auto& s : topology_.subtopologies) {
       auto& p = progress_.emplace_back(progress{&s, 0, 0});
-      const auto look = [&](const std::string& source) {
+      const auto add_reader = [&](const std::string& source) {
         const auto found = counts_.find(source);
         if (found != counts_.end()) {
           p.most = std::max(p.most, found->second);
@@ -105,23 +105,23 @@ class partition_counts {
           readers_[source].push_back(&p);
         }
       };
-      for (const auto& source : s.source_topics) look(source);
-      for (const auto& source : s.repartition_sources) look(source.name);
+      for (const auto& source : s.source_topics) add_reader(source);
+      for (const auto& source : s.repartition_sources) add_reader(source.name);
       for (const auto& name : s.repartition_sinks) {
         if (own_.contains(name) && !counts_.contains(name)) writers_[name].push_back(&p);
       }
     }
-    for (const auto& p : progress_) tell_sinks(p);
+    for (const auto& p : progress_) update_sinks(p);
   }
   void set_count(const std::string& name, std::int32_t count) {
     counts_[name] = count;
     for (auto* p : readers_[name]) {
       const bool was_known = p->most != 0;
       p->most = std::max(p->most, count);
-      if (--p->unknown == 0 || !was_known) tell_sinks(*p);
+      if (--p->unknown == 0 || !was_known) update_sinks(*p);
     }
   }
-  void tell_sinks(const progress& p) {
+  void update_sinks(const progress& p) {
     if (p.most == 0 && p.unknown != 0) return;
     for (const auto& name : p.what->repartition_sinks) {
       const auto writers = writers_.find(name);

@@ -17,7 +17,7 @@ std::optional<std::int32_t> partitions_of(const metadata::image& image, std::str
 
 struct resolved_topology {
   std::vector<metadata::subtopology_size> sizes;  // none: it can't run yet, and `problems` say why
-  std::vector<told_status> problems;
+  std::vector<status_report> problems;
   std::vector<metadata::streams_topic> to_create;  // with the partitions that they need
 };
 resolved_topology resolve(const metadata::streams_topology& topology, const metadata::image& image);

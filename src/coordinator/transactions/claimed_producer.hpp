@@ -1,4 +1,5 @@
-// Who asks: the producer that a request's id and epoch name, among those that its transactional id has had.
+// The sender of a request: the producer that a request's id and epoch name, among the producers that its
+// transactional id has had.
 #pragma once
 
 #include <cstdint>
@@ -16,14 +17,14 @@ enum class claimant : std::uint8_t {
   other,     // a producer that was fenced, or never had the transactional id
 };
 
-claimant who_is(const stored_transaction& t, const producer_claim& claim) noexcept;
+claimant claimant_of(const stored_transaction& t, const producer_claim& claim) noexcept;
 
 // What a request is answered that only the current producer may make: none if it may go on. Null: the transactional id
 // isn't known.
 protocol::error_code check_current(const stored_transaction* t, const producer_claim& claim) noexcept;
 
 // The same for requests that wait for the markers of the last transaction, whoever makes them: only then it is certain
-// who the current producer is. All do but those of clients without an epoch for each transaction.
+// which producer is the current one. All do but those of clients without an epoch for each transaction.
 protocol::error_code check_after_markers(const stored_transaction* t, const producer_claim& claim) noexcept;
 
 }  // namespace jackdaw::coordinator

@@ -47,15 +47,15 @@ marker_order order_for(const stored_transaction& t) {
 
 // The answer to an end was lost: the producer gets it again. One whose transaction took too long at its last epoch has
 // no next one yet, and gets another id.
-void tell_new_epoch(group_runtime& runtime, const stored_transaction& t, producer_id new_id, waiter w,
-                    coordinator_effects& out) {
-  producer_answer told{error_code::none, t.producer_id, t.producer_epoch};
-  if (has_epoch(t, t.producer_epoch)) return runtime.answer_when_stored(w, told, out);
+void answer_new_epoch(group_runtime& runtime, const stored_transaction& t, producer_id new_id, waiter w,
+                      coordinator_effects& out) {
+  producer_answer response{error_code::none, t.producer_id, t.producer_epoch};
+  if (has_epoch(t, t.producer_epoch)) return runtime.answer_when_stored(w, response, out);
   JD_ASSERT(new_id != producer_id{}, t.transactional_id);
   stored_transaction next = t;
-  next.producer_id = told.id = new_id;
-  next.producer_epoch = told.epoch = producer_epoch{0};
-  runtime.propose({std::move(next)}, w, told, out);
+  next.producer_id = response.id = new_id;
+  next.producer_epoch = response.epoch = producer_epoch{0};
+  runtime.propose({std::move(next)}, w, response, out);
 }
 
 }  // namespace
@@ -63,7 +63,7 @@ void tell_new_epoch(group_runtime& runtime, const stored_transaction& t, produce
 transaction_requests::transaction_requests(group_runtime& runtime, now_t now) : runtime_(runtime) {
   for (const auto& [id, t] : runtime.committed().transactions().all()) {
     if (t->state != transaction_state::ongoing) continue;
-    look_at(id, now.steady + duration_of_ms(t->timeout_ms));
+    schedule_check(id, now.steady + duration_of_ms(t->timeout_ms));
     timeouts_.at(id).is_whole_again = true;
   }
 }
@@ -123,22 +123,22 @@ void transaction_requests::decide_end(const stored_transaction& t, const decisio
   for (const auto& group : std::exchange(next.groups, {}))
     records.emplace_back(metadata::offsets_settled{group, t.producer_id, how.commit});
   const auto id = next.transactional_id;
-  producer_answer told;
+  producer_answer response;
   if (how.new_epoch) {
-    told.id = next.next_id != producer_id{} ? next.next_id : next.producer_id;
-    told.epoch = next.next_id != producer_id{} ? producer_epoch{0} : next.producer_epoch;
+    response.id = next.next_id != producer_id{} ? next.next_id : next.producer_id;
+    response.epoch = next.next_id != producer_id{} ? producer_epoch{0} : next.producer_epoch;
   }
   const bool has_markers = !next.partitions.empty();
   if (!has_markers) complete(next, now);
   records.emplace_back(std::move(next));
-  if (!has_markers && how.w != no_waiter) return runtime_.propose(std::move(records), how.w, told, out);
+  if (!has_markers && how.w != no_waiter) return runtime_.propose(std::move(records), how.w, response, out);
   const auto batch = runtime_.propose(std::move(records), out);
   if (!has_markers) return;
   prepared_.emplace(batch, id);
   if (how.w == no_waiter) return;
   const auto answer_by = now.steady + answer_after;
   deadlines_.insert({answer_by, id});
-  const bool is_only = endings_.emplace(id, ending{how.w, told, answer_by}).second;
+  const bool is_only = endings_.emplace(id, ending{how.w, response, answer_by}).second;
   JD_ASSERT(is_only, id);
 }
 
@@ -146,11 +146,11 @@ void transaction_requests::end(end_request r, waiter w, now_t now, coordinator_e
   const auto refuse_it = [&](error_code why) { out.answers.emplace_back(w, producer_answer{why}); };
   const auto* t = find(r.claim.transactional_id);
   const bool has_ended = t != nullptr && is_complete(t->state);
-  const bool is_as_asked = has_ended && was_committed(t->state) == r.commit;
+  const bool is_as_requested = has_ended && was_committed(t->state) == r.commit;
   const bool rises = r.version >= epoch_per_transaction;
-  if (rises && has_ended && who_is(*t, r.claim) == claimant::previous) {
-    if (!is_as_asked) return refuse_it(error_code::invalid_txn_state);
-    return tell_new_epoch(runtime_, *t, r.new_id, w, out);
+  if (rises && has_ended && claimant_of(*t, r.claim) == claimant::previous) {
+    if (!is_as_requested) return refuse_it(error_code::invalid_txn_state);
+    return answer_new_epoch(runtime_, *t, r.new_id, w, out);
   }
   const auto wrong = rises ? check_add(r.claim) : check(r.claim);
   if (wrong != error_code::none) return refuse_it(wrong);
@@ -158,7 +158,7 @@ void transaction_requests::end(end_request r, waiter w, now_t now, coordinator_e
   // Nothing was written. A producer that has an epoch for each transaction takes an abort for done, and goes on with
   // the next epoch all the same.
   if (rises && !r.commit) return decide_end(*t, {false, true, true, r.new_id, w}, now, out);
-  if (rises || !is_as_asked) return refuse_it(error_code::invalid_txn_state);
+  if (rises || !is_as_requested) return refuse_it(error_code::invalid_txn_state);
   // The end of a transaction without markers may still be on its way to the log.
   runtime_.answer_when_stored(w, producer_answer{}, out);
 }
@@ -206,8 +206,8 @@ void transaction_requests::answer_ending(const std::string& transactional_id, er
                                          coordinator_effects& out) {
   const auto at = endings_.find(transactional_id);
   if (at == endings_.end()) return;
-  const auto told = error == error_code::none ? at->second.then : producer_answer{error};
-  out.answers.emplace_back(at->second.w, told);
+  const auto response = error == error_code::none ? at->second.then : producer_answer{error};
+  out.answers.emplace_back(at->second.w, response);
   endings_.erase(at);
 }
 
@@ -217,15 +217,15 @@ void transaction_requests::answer_ending(const std::string& transactional_id, er
 void transaction_requests::schedule(const stored_transaction& t, now_t now) {
   const auto left_ms =
       std::clamp<std::int64_t>(add_ms(t.started_at, t.timeout_ms).value - now.wall.value, 0, t.timeout_ms);
-  look_at(t.transactional_id, now.steady + duration_of_ms(left_ms));
+  schedule_check(t.transactional_id, now.steady + duration_of_ms(left_ms));
 }
 
-void transaction_requests::look_at(const std::string& transactional_id, time_point due) {
+void transaction_requests::schedule_check(const std::string& transactional_id, time_point due) {
   const auto [at, is_new] = timeouts_.try_emplace(transactional_id, timeout{due, due});
   at->second.due = due;
   at->second.is_whole_again = false;
-  if (!is_new && at->second.looked_at <= due) return;
-  at->second.looked_at = due;
+  if (!is_new && at->second.check_at <= due) return;
+  at->second.check_at = due;
   deadlines_.insert({due, transactional_id});
 }
 
@@ -261,7 +261,7 @@ void transaction_requests::on_time(now_t now, coordinator_effects& out) {
             answer_late(id, now, out);
           if (forgotten_.contains(id)) complete_again(id, now, out);
           const auto known = timeouts_.find(id);
-          if (known != timeouts_.end() && known->second.looked_at <= now.steady) check_timeout(known, now, out);
+          if (known != timeouts_.end() && known->second.check_at <= now.steady) check_timeout(known, now, out);
         },
         id);
   }
@@ -279,7 +279,7 @@ void transaction_requests::check_timeout(timeout_map::iterator known, now_t now,
   const auto* newest = find(id);
   const bool is_stored = stored == newest || (stored != nullptr && newest != nullptr && *stored == *newest);
   if (is_stored && (stored == nullptr || stored->state != transaction_state::ongoing)) return;
-  look_at(id, is_due ? now.steady + answer_after : at.due);
+  schedule_check(id, is_due ? now.steady + answer_after : at.due);
 }
 
 std::string transaction_requests::expire(const std::string& after, std::size_t count, waiter w, now_t now,

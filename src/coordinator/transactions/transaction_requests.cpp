@@ -78,11 +78,11 @@ void transaction_requests::init(init_producer_request r, waiter w, now_t now, co
   } else {
     if (is_prepared(known->state)) return refuse_it(error_code::concurrent_transactions);
     const bool begins = r.claim.epoch == producer_epoch{};
-    const auto who = who_is(*known, r.claim);
+    const auto sender = claimant_of(*known, r.claim);
     const bool is_ongoing = known->state == transaction_state::ongoing;
     // A late request by the id before the last one doesn't end what the producer has begun since.
     const bool is_late = is_ongoing && r.claim.id != known->producer_id;
-    if (!begins && (who == claimant::other || is_late)) return refuse_it(error_code::producer_fenced);
+    if (!begins && (sender == claimant::other || is_late)) return refuse_it(error_code::producer_fenced);
     if (is_ongoing) {
       // The open transaction is aborted, and the producer gets a new epoch. The client has to ask again. Where it is a
       // new client, the one before it is fenced at once.
@@ -92,12 +92,12 @@ void transaction_requests::init(init_producer_request r, waiter w, now_t now, co
     next = *known;
     next.state = transaction_state::empty;
     next.started_at = timestamp_ms{-1};
-    if (who != claimant::previous || !has_epoch(next, next.producer_epoch)) give_epoch(next, r);
+    if (sender != claimant::previous || !has_epoch(next, next.producer_epoch)) give_epoch(next, r);
   }
   next.timeout_ms = r.timeout_ms;
   next.changed_at = now.wall;
-  const producer_answer told{error_code::none, next.producer_id, next.producer_epoch};
-  runtime_.propose({std::move(next)}, w, told, out);
+  const producer_answer response{error_code::none, next.producer_id, next.producer_epoch};
+  runtime_.propose({std::move(next)}, w, response, out);
 }
 
 // ---- what a transaction writes to
@@ -111,10 +111,9 @@ error_code transaction_requests::check_add(const producer_claim& claim) const {
 }
 
 // No record if the transaction has all these partitions and groups already.
-std::vector<metadata::record> transaction_requests::begin_or_go_on(const producer_claim& claim, std::int16_t version,
-                                                                   now_t now,
-                                                                   const std::vector<transaction_partition>& partitions,
-                                                                   const std::vector<std::string>& groups) {
+std::vector<metadata::record> transaction_requests::begin_or_extend(
+    const producer_claim& claim, std::int16_t version, now_t now, const std::vector<transaction_partition>& partitions,
+    const std::vector<std::string>& groups) {
   stored_transaction next = *find(claim.transactional_id);
   const bool begins = next.state != transaction_state::ongoing;
   if (begins) {
@@ -135,22 +134,22 @@ std::vector<metadata::record> transaction_requests::begin_or_go_on(const produce
 
 // Without records the transaction has all partitions already, but the record that added them may still be on its way to
 // the log.
-void transaction_requests::propose(std::vector<metadata::record> records, waiter w, rows_answer told,
+void transaction_requests::propose(std::vector<metadata::record> records, waiter w, rows_answer response,
                                    coordinator_effects& out) {
-  if (records.empty()) return runtime_.answer_when_stored(w, std::move(told), out);
-  runtime_.propose(std::move(records), w, std::move(told), out);
+  if (records.empty()) return runtime_.answer_when_stored(w, std::move(response), out);
+  runtime_.propose(std::move(records), w, std::move(response), out);
 }
 
 void transaction_requests::add(const producer_claim& claim, std::int16_t version,
                                const std::vector<transaction_partition>& partitions, waiter w, now_t now,
                                coordinator_effects& out) {
   const auto wrong = check_add(claim);
-  auto told = rows_of(wrong, partitions.size());
+  auto response = rows_of(wrong, partitions.size());
   if (wrong != error_code::none) {
-    out.answers.emplace_back(w, std::move(told));
+    out.answers.emplace_back(w, std::move(response));
     return;
   }
-  propose(begin_or_go_on(claim, version, now, partitions, {}), w, std::move(told), out);
+  propose(begin_or_extend(claim, version, now, partitions, {}), w, std::move(response), out);
 }
 
 void transaction_requests::add_group(const producer_claim& claim, const std::string& group, waiter w, now_t now,
@@ -161,7 +160,7 @@ void transaction_requests::add_group(const producer_claim& claim, const std::str
     return;
   }
   const auto version = find(claim.transactional_id)->version;
-  propose(begin_or_go_on(claim, version, now, {}, {group}), w, rows_answer{}, out);
+  propose(begin_or_extend(claim, version, now, {}, {group}), w, rows_answer{}, out);
 }
 
 error_code transaction_requests::verify(const producer_claim& claim, const transaction_partition& partition) const {
@@ -187,10 +186,10 @@ error_code transaction_requests::check_offsets(const pending_offsets_request& r,
   auto* kind = runtime_.find(r.group, now);
   if (kind == nullptr) return r.generation < 0 ? error_code::none : error_code::illegal_generation;
   const auto claim = claim_of(r);
-  auto told = in_older_words(std::visit([&](auto& g) { return g.check_commit(claim, now); }, *kind));
-  if (told == error_code::none) told = in_older_words(coordinator::check_offsets(kind, claim, r.offsets));
+  auto code = in_older_words(std::visit([&](auto& g) { return g.check_commit(claim, now); }, *kind));
+  if (code == error_code::none) code = in_older_words(coordinator::check_offsets(kind, claim, r.offsets));
   // A member of the new generation may commit before it has its partitions: it settles what it had read before.
-  return told == error_code::rebalance_in_progress ? error_code::none : told;
+  return code == error_code::rebalance_in_progress ? error_code::none : code;
 }
 
 void transaction_requests::commit_offsets(pending_offsets_request r, waiter w, now_t now, coordinator_effects& out) {
@@ -200,19 +199,19 @@ void transaction_requests::commit_offsets(pending_offsets_request r, waiter w, n
     return;
   }
   auto records =
-      begin_or_go_on(r.claim, std::max(r.version, find(r.claim.transactional_id)->version), now, {}, {r.group});
+      begin_or_extend(r.claim, std::max(r.version, find(r.claim.transactional_id)->version), now, {}, {r.group});
   stamp(runtime_.newest().find(r.group), r.offsets, true, now.wall);
   metadata::offsets_pending pending{r.group, r.claim.id, {}};
   const auto metadata_max = static_cast<std::size_t>(runtime_.settings().offset_metadata_max_bytes);
-  rows_answer told;
+  rows_answer response;
   for (auto& o : r.offsets) {
     const bool fits = o.metadata.size() <= metadata_max;
-    told.rows.push_back(fits ? error_code::none : error_code::offset_metadata_too_large);
-    if (told.rows.back() != error_code::none) continue;
+    response.rows.push_back(fits ? error_code::none : error_code::offset_metadata_too_large);
+    if (response.rows.back() != error_code::none) continue;
     pending.offsets.push_back(std::move(o));
   }
   if (!pending.offsets.empty()) records.emplace_back(std::move(pending));
-  runtime_.propose(std::move(records), w, std::move(told), out);
+  runtime_.propose(std::move(records), w, std::move(response), out);
 }
 
 }  // namespace jackdaw::coordinator

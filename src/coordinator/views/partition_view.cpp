@@ -90,7 +90,7 @@ std::uint64_t fingerprint_of(bytes_view value, const std::vector<value_part>& le
 
 }  // namespace
 
-partition_view::known partition_view::look_at(std::string_view key, bytes_view value) const {
+partition_view::known partition_view::summarize(std::string_view key, bytes_view value) const {
   known k;
   k.fingerprint = fingerprint_of(value, own_numbers(topic_, key, value.size()));
   if (topic_ == state_topic::shares && value.size() >= snapshot_bytes_min) {
@@ -106,9 +106,9 @@ void partition_view::holds(bytes_view key, const std::optional<bytes_view>& valu
   if (!value) {
     if (found != known_.end()) known_.erase(found);
   } else if (found != known_.end()) {
-    found->second = look_at(text, *value);
+    found->second = summarize(text, *value);
   } else {
-    known_.emplace(text, look_at(text, *value));
+    known_.emplace(text, summarize(text, *value));
   }
 }
 
@@ -151,7 +151,7 @@ void partition_view::add_missing(const state_source& from, const std::string& na
   for (auto& r : wanted) {
     const auto key = as_text(r.key);
     const auto before = known_.find(key);
-    if (before != known_.end() && before->second.fingerprint == look_at(key, r.value).fingerprint) continue;
+    if (before != known_.end() && before->second.fingerprint == summarize(key, r.value).fingerprint) continue;
     std::int32_t number = 0;
     for (auto& earlier : before == known_.end() ? std::exchange(r.beginning, {}) : decltype(r.beginning){}) {
       complete(earlier, key, from, now, number++);

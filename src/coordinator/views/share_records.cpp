@@ -61,7 +61,7 @@ void add_share_group(state_records& out, const std::string& group, const stored_
     add_record(out, record_kind::share_member, group, id, value);
   }
   // The assignment isn't stored: it follows from members and topics.
-  const auto assignment = assign_shares(image, g.members());
+  const auto assignment = assign_shares(image, g);
   for (const auto& [id, theirs] : assignment) {
     protocol::consumer_group_target_assignment_member_value value;
     fill_partitions(value.topic_partitions, theirs);

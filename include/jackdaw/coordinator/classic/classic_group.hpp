@@ -65,7 +65,7 @@ class classic_group {
   // member: allowed while the group has no members.
   protocol::error_code check_commit(const member_claim& claim, now_t now);
 
-  // Has all members join again if the group was stored so that some partitions are nobody's.
+  // Has all members join again if the group was stored so that some partitions have no owner.
   void settle(const group_settings& settings, now_t now, group_effects& out);
 
   // The end of this group on this node: waiting requests are answered with this error.

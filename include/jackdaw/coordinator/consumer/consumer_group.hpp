@@ -16,7 +16,6 @@
 // two members; epochs never fall.
 #pragma once
 
-#include <algorithm>
 #include <map>
 #include <memory>
 #include <optional>
@@ -29,17 +28,22 @@
 #include "jackdaw/coordinator/consumer/consumer_messages.hpp"
 #include "jackdaw/coordinator/consumer/held_partitions.hpp"
 #include "jackdaw/coordinator/consumer/topic_views.hpp"
-#include "jackdaw/coordinator/group_history.hpp"
-#include "jackdaw/coordinator/runtime/effects.hpp"
+#include "jackdaw/coordinator/runtime/assigned_group.hpp"
 #include "jackdaw/coordinator/runtime/group_description.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
 
 namespace jackdaw::coordinator {
 
-class group_edit;
 struct assignment_question;
+using consumer_draft = group_draft<metadata::consumer_group_head, metadata::consumer_member>;
 
-class consumer_group {
+struct consumer_member_session : reconciled_session {
+  bool is_behind = false;        // hasn't all partitions of its target
+  bool is_heard = false;         // this coordinator has got a heartbeat, so `view` is known
+  topic_views::view_ptr view{};  // of the topics that match its pattern; null: it sees all
+};
+
+class consumer_group : public assigned_group<consumer_member_session> {
  public:
   using member = metadata::consumer_member;
 
@@ -70,20 +74,17 @@ class consumer_group {
 
   // ---- what the runtime needs from every kind of group
   void on_time(const surroundings& s, now_t now, group_effects& out);
-  time_point next_deadline() const noexcept { return next_deadline_; }
   void ended(std::int32_t generation, protocol::error_code outcome, const surroundings& s, now_t now,
              group_effects& out);
-  void disband(protocol::error_code why, group_effects& out);
   // A member that commits with an older epoch than its own may do so for the partitions that it had then (KIP-1251):
   // may_commit() tells which.
   protocol::error_code check_commit(const member_claim& claim, now_t now);
   offset_check may_commit(const member_claim& claim) const;
   timestamp_ms state_since() const noexcept;
-  bool is_idle() const noexcept { return present_.empty(); }
+  bool is_idle() const noexcept { return sessions_.empty(); }
   std::size_t bytes() const noexcept;
   // The members that send heartbeats.
-  std::size_t member_count() const noexcept { return present_.size(); }
-  const group_history& history() const noexcept { return history_; }
+  std::size_t member_count() const noexcept { return sessions_.size(); }
   const std::string& protocol_type() const noexcept;
   const stored_consumer_group* stored() const noexcept { return stored_; }
   // Whether the group has this member, or one with this instance id, whose place it takes.
@@ -93,72 +94,58 @@ class consumer_group {
   bool is_settled() const noexcept { return behind_ == 0; }
 
  private:
-  struct presence {
-    time_point expires{};
-    time_point must_act_by = time_point::max();  // give up partitions, join again, fetch its assignment
-    bool is_behind = false;                      // hasn't all partitions of its target
-    bool is_heard = false;                       // this coordinator has got a heartbeat, so `view` is known
-    std::int32_t newest_epoch = 0;               // that the member has named
-    topic_views::view_ptr view{};                // of the topics that match its pattern; null: it sees all
-  };
   using refusal = std::optional<consumer_answer>;
 
   // Members (consumer_members.cpp).
-  refusal check_joining(const group_edit& e, const consumer_heartbeat& r, const surroundings& s) const;
-  refusal check_member(const group_edit& e, const consumer_heartbeat& r) const;
-  void take_in(group_edit& e, const consumer_heartbeat& r, now_t now);
-  void take_place_of(group_edit& e, const std::string& old_id, const consumer_heartbeat& r);
-  bool update(group_edit& e, const consumer_heartbeat& r);
-  bool is_late(const consumer_heartbeat& r);
+  refusal check_joining(const consumer_draft& draft, const consumer_heartbeat& r, const surroundings& s) const;
+  refusal check_member(const consumer_draft& draft, const consumer_heartbeat& r) const;
+  void register_member(consumer_draft& draft, const consumer_heartbeat& r, now_t now);
+  void replace_static_member(consumer_draft& draft, const std::string& old_id, const consumer_heartbeat& r);
+  bool update_member(consumer_draft& draft, const consumer_heartbeat& r);
   bool remind(const member& m, now_t now);
-  consumer_answer leave(group_edit& e, const consumer_heartbeat& r, const surroundings& s, now_t now);
-  void remove(group_edit& e, const std::string& id, rebalance_cause cause, now_t now);
-  void forget(group_edit& e, const std::string& id);
+  consumer_answer leave(consumer_draft& draft, const consumer_heartbeat& r, const surroundings& s, now_t now);
+  void remove(consumer_draft& draft, const std::string& id, rebalance_cause cause, now_t now);
+  void erase_member(consumer_draft& draft, const std::string& id);
   const std::string* find_static(std::string_view instance_id) const;
 
   // Epochs and targets (consumer_assignment.cpp).
-  void begin_epoch(group_edit& e, rebalance_cause cause, now_t now);
-  void tell_epoch(const group_edit& e, now_t now);
-  void update_assignment(group_edit& e, const surroundings& s, now_t now);
-  assignment_question topics_of(const group_edit& e, const surroundings& s);
+  void begin_epoch(consumer_draft& draft, rebalance_cause cause, now_t now);
+  void update_assignment(consumer_draft& draft, const surroundings& s, now_t now);
+  assignment_question topics_of(const consumer_draft& draft, const surroundings& s);
   bool look_up_rights(const member& m, const std::shared_ptr<const topic_visibility>& visible_topics,
                       const surroundings& s, now_t now);
   bool has_hidden(const member& m, const surroundings& s) const;
   std::vector<const metadata::topic*> topics_of_pattern(const member& m, const surroundings& s);
   void forget_former_members(const std::vector<const member*>& members);
-  void assign(group_edit& e, const assignment_question& topics, const surroundings& s, now_t now);
-  duration assignment_pause(const group_edit& e, const surroundings& s) const;
+  void assign(consumer_draft& draft, const assignment_question& topics, const surroundings& s, now_t now);
 
-  // One member on its way to its target (consumer_steps.cpp).
-  bool step(group_edit& e, const std::string& id, const partition_list* owned, now_t now);
-  bool give_up(group_edit& e, const std::string& id, const partition_list* owned);
-  void note_progress(const group_edit& e, const std::string& id, now_t now);
-  bool is_anything_free(const group_edit& e, const member& m);
-  held_partitions& held(const group_edit& e);
+  // The reconciler: one member on its way to its target (consumer_steps.cpp).
+  bool reconcile(consumer_draft& draft, const std::string& id, const partition_list* owned, now_t now);
+  bool confirm_revocation(consumer_draft& draft, const std::string& id, const partition_list* owned);
+  void note_progress(const consumer_draft& draft, const std::string& id, now_t now);
+  bool is_anything_free(const consumer_draft& draft, const member& m);
+  held_partitions& held(const consumer_draft& draft);
   void release(const member& m);
 
   // Members of the classic protocol (consumer_classic.cpp).
-  std::optional<join_answer> admit(const group_edit& e, const join_request& r, const std::string& new_member_id,
+  std::optional<join_answer> admit(const consumer_draft& draft, const join_request& r, const std::string& new_member_id,
                                    const surroundings& s) const;
   protocol::error_code check_claim(const member_claim& claim) const;
-  static std::string common_protocol(const group_edit& e, const std::vector<metadata::classic_protocol>& offered);
-  std::optional<stored_group> classic_form(const group_edit& e, const surroundings& s) const;
+  static std::string common_protocol(const consumer_draft& draft,
+                                     const std::vector<metadata::classic_protocol>& offered);
+  std::optional<stored_group> classic_form(const consumer_draft& draft, const surroundings& s) const;
 
   // Time and what follows from records (consumer_group.cpp).
-  void session_begins(const member& m, now_t now);
+  void renew_session(const member& m, now_t now);
   void resync();
-  void finish(group_edit& e, const surroundings& s, group_effects& out);
-  void deadline(time_point when) noexcept { next_deadline_ = std::min(next_deadline_, when); }
-  void find_deadline();
-  void learn(const surroundings& s, now_t now);
+  void write_changes(consumer_draft& draft, const surroundings& s, group_effects& out);
+  void refresh_settings(const surroundings& s, now_t now);
   std::int32_t interval_ms(const member& m, const surroundings& s) const;
 
-  std::string id_;
   const stored_consumer_group* stored_ = nullptr;
   bool is_own_change_ = false;  // replayed() is about to be called for this group's own decision
   now_t now_;
   std::int32_t session_timeout_ms_ = 0;
-  std::map<std::string, presence, std::less<>> present_;            // by member id
   std::map<std::string, std::string, std::less<>> static_members_;  // instance id -> member id
   std::size_t behind_ = 0;
   std::optional<held_partitions> held_;  // while some member is behind
@@ -175,8 +162,6 @@ class consumer_group {
     std::vector<std::vector<member_protocol>> protocols{};  // of each member
   };
   std::optional<classic_successor> successor_;
-  time_point next_deadline_ = time_point::max();
-  group_history history_;
 };
 
 // What the runtime needs from every kind of group (runtime/group_kind.hpp).

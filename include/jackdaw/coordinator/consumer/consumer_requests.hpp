@@ -20,7 +20,6 @@ class consumer_requests {
 
  private:
   std::optional<consumer_answer> check(const consumer_heartbeat& r) const;
-  consumer_group* find(const std::string& group, now_t now);
   std::optional<consumer_answer> make(const consumer_heartbeat& r, now_t now, coordinator_effects& out);
 
   group_runtime& runtime_;

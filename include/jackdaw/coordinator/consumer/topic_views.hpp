@@ -39,15 +39,15 @@ class topic_views {
 
   // The topics that match. `pattern` is valid.
   const names& matching(const std::string& pattern, const metadata::image& image);
-  // Null if nobody has asked for this pattern yet.
+  // Null until matching() was called with this pattern.
   const names* find(const std::string& pattern) const noexcept;
 
-  struct looked {
-    view_ptr now;
+  struct lookup {
+    view_ptr current;
     bool is_changed = false;  // members that have had this very view see other topics from here on
   };
-  looked look(const std::string& pattern, const std::shared_ptr<const topic_visibility>& visible_topics,
-              const metadata::image& image, time_point now);
+  lookup view_of(const std::string& pattern, const std::shared_ptr<const topic_visibility>& visible_topics,
+                 const metadata::image& image, time_point now);
 
   // Topics came or went. Rights are looked up for new ones only.
   void topics_changed(const metadata::image& image);
@@ -72,7 +72,7 @@ class topic_views {
 
   std::map<std::string, names> patterns_;
   view_map views_;
-  time_point next_look_ = time_point::min();
+  time_point next_lookup_ = time_point::min();
 };
 
 }  // namespace jackdaw::coordinator

@@ -1,5 +1,6 @@
 // The kinds of groups. A kind is a folder of src/coordinator with a class that models `kind_of_group`, the requests
-// that only its members send, and a line here.
+// that only its members send, and a line here. A kind whose members the coordinator assigns builds on
+// assigned_group.hpp.
 //
 // A group decides on requests, and changes its replicated state only by the records that it yields. The runtime replays
 // them at once for the next decision, and calls ended() when they are committed or lost. When a coordinator begins,

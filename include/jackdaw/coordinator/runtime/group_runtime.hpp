@@ -103,6 +103,11 @@ class group_runtime {
   // The live group, made from its stored state if need be: so a request is answered alike whatever this coordinator has
   // done before. Null if there is no such group.
   group_kind* find(const std::string& group, now_t now);
+  // The same, but null for a group of another kind, too.
+  template <class Kind>
+  Kind* find_as(const std::string& group, now_t now) {
+    return std::get_if<Kind>(find(group, now));
+  }
   // Finds the live group, or makes it from the newest state.
   group_kind& open(const std::string& group, now_t now);
   // Makes the group one of another kind. The old one's members are gone.
@@ -120,7 +125,7 @@ class group_runtime {
 
  private:
   struct live_group {
-    mutable group_kind kind;                  // see look()
+    mutable group_kind kind;                  // see refreshed()
     mutable std::uint64_t seen = UINT64_MAX;  // newest_groups::rebuilds
     time_point scheduled = time_point::max();
     std::uint32_t in_flight = 0;  // its own proposals
@@ -143,13 +148,13 @@ class group_runtime {
   void settle(live_map::iterator at, group_effects& from, coordinator_effects& out);
   void refresh(live_map::const_iterator at) const;
   // The group, with a valid pointer to its newest state, which may have moved since the last call.
-  group_kind& look(live_map::const_iterator at) const;
+  group_kind& refreshed(live_map::const_iterator at) const;
   static void become(live_group& l, group_kind by) noexcept;
   void schedule(live_map::iterator at);
   void drop_unused();
   void drop_if_idle(live_map::iterator at);
   void drop(live_map::iterator at);
-  void take_back(const std::vector<metadata::record>& lost, now_t now, coordinator_effects& out);
+  void roll_back(const std::vector<metadata::record>& lost, now_t now, coordinator_effects& out);
   void count(live_group& l);
   void check_in_flight() const;  // O(groups)
 

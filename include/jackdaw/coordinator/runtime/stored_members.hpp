@@ -20,6 +20,12 @@ class stored_members {
   using change = metadata::members_change<Head, Member>;
   using member_map = metadata::persistent_map<std::string, std::shared_ptr<const Member>>;
 
+  // For a group that may have no stored state yet.
+  static const stored_members& or_empty(const stored_members* stored) noexcept {
+    static const stored_members empty{};
+    return stored != nullptr ? *stored : empty;
+  }
+
   const Head& head() const noexcept { return head_; }
   // By member id.
   const member_map& members() const noexcept { return members_; }

@@ -25,26 +25,20 @@ struct share_partition_key {
 std::vector<metadata::share_batch> merge_batches(const std::vector<metadata::share_batch>& known,
                                                  const std::vector<metadata::share_batch>& changed, offset start);
 
-class stored_share_group {
+class stored_share_group : public stored_members<metadata::share_group_head, metadata::share_member> {
  public:
-  using members_part = stored_members<metadata::share_group_head, metadata::share_member>;
   // The progress in a partition, in the form of the change that makes it from nothing.
   using partition_state = metadata::share_partition_change;
   using partition_map = metadata::persistent_map<share_partition_key, std::shared_ptr<const partition_state>>;
 
-  const metadata::share_group_head& head() const noexcept { return group_.head(); }
-  const members_part::member_map& members() const noexcept { return group_.members(); }
-  // Null if there is none. The pointers are valid until the next replay.
-  template <class Id>
-  const metadata::share_member* find(const Id& member_id) const noexcept {
-    return group_.find(member_id);
-  }
   const partition_map& partitions() const noexcept { return partitions_; }
+  // Null if there is none. Valid until the next replay.
+  using stored_members::find;
   const partition_state* find(const share_partition_key& key) const noexcept {
     const auto* found = partitions_.find(key);
     return found ? found->get() : nullptr;
   }
-  std::size_t bytes() const noexcept { return group_.bytes() + partition_bytes_; }
+  std::size_t bytes() const noexcept { return stored_members::bytes() + partition_bytes_; }
 
   // `edit` is the id of the table that owns this object.
   void replay(metadata::edit_id edit, const metadata::share_group_change& c);
@@ -55,7 +49,6 @@ class stored_share_group {
  private:
   void replay(metadata::edit_id edit, const metadata::share_partition_change& p);
 
-  members_part group_;
   partition_map partitions_;
   std::size_t partition_bytes_ = 0;
 };

@@ -8,15 +8,13 @@
 // the same process has its state; epochs never fall.
 #pragma once
 
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "jackdaw/coordinator/group_history.hpp"
 #include "jackdaw/coordinator/group_messages.hpp"
-#include "jackdaw/coordinator/runtime/effects.hpp"
+#include "jackdaw/coordinator/runtime/assigned_group.hpp"
 #include "jackdaw/coordinator/runtime/group_description.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
 #include "jackdaw/coordinator/streams/streams_settings.hpp"
@@ -25,7 +23,22 @@ namespace jackdaw::coordinator {
 
 struct resolved_topology;
 
-class streams_group {
+// How far a member's copies of state are, as it last said, in the order of tasks.
+struct task_copies {
+  task_offsets offsets;
+  task_offsets end_offsets;
+};
+
+struct streams_member_session : reconciled_session {
+  time_point revokes_since = time_point::max();
+  std::optional<metadata::task_list> owned{};  // the tasks that the member last said it has, at newest_epoch
+  task_copies copies{};
+  bool tells_offsets = true;
+  // Ascending; copies that had caught up when the newest assignment was made.
+  std::vector<metadata::streams_task> considered{};
+};
+
+class streams_group : public assigned_group<streams_member_session> {
  public:
   // `found` is the replicated state, or null. Members get a whole session from now on.
   streams_group(std::string id, const group_entry* found, const surroundings& s, now_t now);
@@ -40,9 +53,7 @@ class streams_group {
   void replayed(const group_entry* newest);
   void ended(std::int32_t generation, protocol::error_code outcome, const surroundings& s, now_t now,
              group_effects& out);
-  void disband(protocol::error_code why, group_effects& out);
   void on_time(const surroundings& s, now_t now, group_effects& out);
-  time_point next_deadline() const noexcept { return next_deadline_; }
   // A negative generation comes from a client that is no member: allowed while the group has no members. With an older
   // epoch than the member's, may_commit() tells which partitions are allowed.
   protocol::error_code check_commit(const member_claim& claim, now_t now);
@@ -52,38 +63,23 @@ class streams_group {
   timestamp_ms state_since() const noexcept { return stored().head().state_since; }
   bool is_idle() const noexcept { return stored().members().empty(); }
   std::size_t bytes() const noexcept;
-  const group_history& history() const noexcept { return history_; }
   const std::string& protocol_type() const noexcept;
 
   const stored_streams_group& stored() const noexcept;
   // Whether the group has this member, or one with this instance id, whose place it takes.
   bool knows(const std::string& member_id, const std::optional<std::string>& instance_id) const;
-  // How far a member's copies of state are, as it last said, in the order of tasks; null if it hasn't.
-  struct copies {
-    task_offsets offsets;
-    task_offsets end_offsets;
-  };
+  using copies = task_copies;
+  // Null if the member has no session.
   const copies* find_copies(const std::string& member_id) const noexcept;
 
  private:
-  struct session {
-    time_point ends{};
-    time_point revokes_until = time_point::max();
-    time_point revokes_since = time_point::max();
-    std::optional<metadata::task_list> said{};  // the tasks that the member last said it has
-    std::int32_t newest_epoch = 0;              // by which it said so
-    copies told{};
-    bool tells_offsets = true;
-    std::vector<metadata::streams_task>
-        considered{};  // ascending; copies that had caught up when the newest assignment was made
-  };
   // The inputs of a decision, and its draft.
   struct assignment_context;
 
   // Members (streams_members.cpp).
   std::optional<streams_answer> admit(assignment_context& t, const streams_heartbeat& r);
   std::optional<streams_answer> join(assignment_context& t, const streams_heartbeat& r);
-  std::optional<streams_answer> take_topology(assignment_context& t, const streams_heartbeat& r);
+  std::optional<streams_answer> accept_topology(assignment_context& t, const streams_heartbeat& r);
   streams_answer leave(assignment_context& t, const streams_heartbeat& r, group_effects& out);
   void remove(assignment_context& t, const std::string& member_id, cause_kind why);
 
@@ -93,29 +89,26 @@ class streams_group {
   void notice_changes(assignment_context& t);
   void notice_copies(assignment_context& t, const std::string& member_id);
   bool must_wait(const assignment_context& t);
-  duration assignment_pause(const assignment_context& t) const;
   void assign(assignment_context& t);
 
   // Answers (streams_answers.cpp).
   streams_answer answer(const assignment_context& t, const streams_heartbeat& r,
                         const metadata::streams_member* before) const;
-  std::vector<told_status> status_of(const assignment_context& t, const metadata::streams_member& m) const;
+  std::vector<status_report> status_of(const assignment_context& t, const metadata::streams_member& m) const;
   bool wants_description(const assignment_context& t) const noexcept;
 
-  void conclude(assignment_context& t, group_effects& out) const;
-  static task_offsets of_group(const assignment_context& t, task_offsets told);
+  void write_changes(assignment_context& t, group_effects& out) const;
+  static task_offsets known_offsets(const assignment_context& t, task_offsets reported);
   const streams_settings& settings(const surroundings& s);
-  session& renew(const std::string& member_id, now_t now);
-  static const std::optional<metadata::task_list>& owned_by(const streams_heartbeat& r, const session& own, now_t now);
+  streams_member_session& renew_session(const std::string& member_id, now_t now);
+  static const std::optional<metadata::task_list>& owned_by(const streams_heartbeat& r,
+                                                            const streams_member_session& own, now_t now);
   void note_revocation(const metadata::streams_member* before, const metadata::streams_member& m, now_t now);
   void note_settled(const assignment_context& t, const metadata::streams_member* before,
                     const metadata::streams_member& m);
   void adopt_members(now_t now);
-  void find_deadline();
 
-  std::string id_;
   std::shared_ptr<const stored_kind> state_;  // null until the first record
-  std::map<std::string, session> sessions_;
   streams_settings settings_;
   raft_index settings_at_{-1};  // the image that settings_ were read from
   std::shared_ptr<const resolved_topology> resolved_;
@@ -124,8 +117,6 @@ class streams_group {
   std::optional<time_point> delayed_until_{};   // no assignment before this
   time_point assigned_at_ = time_point::min();  // when the last assignment was made
   std::size_t assigned_count_ = 0;              // members and tasks of that assignment
-  time_point next_deadline_ = time_point::max();
-  group_history history_;
 };
 
 // What the runtime needs from every kind of group.

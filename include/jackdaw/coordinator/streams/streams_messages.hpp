@@ -52,10 +52,10 @@ enum class streams_status : std::int8_t {
   assignment_delayed = 5,
   missing_client_tags = 6,
 };
-struct told_status {
+struct status_report {
   streams_status code;
   std::string detail;
-  bool operator==(const told_status&) const = default;
+  bool operator==(const status_report&) const = default;
 };
 
 struct topic_share {
@@ -77,7 +77,7 @@ struct streams_answer {
   std::int32_t heartbeat_interval_ms = 0;
   std::int64_t acceptable_recovery_lag = 0;
   std::int32_t task_offset_interval_ms = 0;
-  std::vector<told_status> status{};
+  std::vector<status_report> status{};
   std::optional<metadata::task_list> tasks{};  // nothing: as before
   bool wants_description = false;
   std::int32_t endpoint_epoch = 0;

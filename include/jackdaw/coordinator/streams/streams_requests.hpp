@@ -20,8 +20,6 @@ class streams_requests {
                          metadata::streams_description description, waiter w, now_t now, coordinator_effects& out);
 
  private:
-  // Null if there is no such group, or it is of another kind.
-  streams_group* find(const std::string& group, now_t now);
   streams_group* open(const std::string& group, const streams_heartbeat& r, now_t now, coordinator_effects& out);
 
   group_runtime& runtime_;

@@ -72,7 +72,7 @@ class transaction_requests {
   // thousands of transactions may begin and end within one timeout.
   struct timeout {
     time_point due;
-    time_point looked_at;
+    time_point check_at;
     bool is_whole_again = false;  // until it is known what time it is
   };
   using timeout_map = std::map<std::string, timeout>;
@@ -83,10 +83,10 @@ class transaction_requests {
   protocol::error_code check(const producer_claim& claim) const;
   protocol::error_code check_add(const producer_claim& claim) const;
   protocol::error_code check_offsets(const pending_offsets_request& r, now_t now);
-  std::vector<metadata::record> begin_or_go_on(const producer_claim& claim, std::int16_t version, now_t now,
-                                               const std::vector<metadata::transaction_partition>& partitions,
-                                               const std::vector<std::string>& groups);
-  void propose(std::vector<metadata::record> records, waiter w, rows_answer told, coordinator_effects& out);
+  std::vector<metadata::record> begin_or_extend(const producer_claim& claim, std::int16_t version, now_t now,
+                                                const std::vector<metadata::transaction_partition>& partitions,
+                                                const std::vector<std::string>& groups);
+  void propose(std::vector<metadata::record> records, waiter w, rows_answer response, coordinator_effects& out);
   // How a transaction ends.
   struct decision {
     bool commit = false;
@@ -99,7 +99,7 @@ class transaction_requests {
   bool is_in_flight(const std::string& transactional_id) const;
   void schedule(const stored_transaction& t, now_t now);
   void complete_again(const std::string& transactional_id, now_t now, coordinator_effects& out);
-  void look_at(const std::string& transactional_id, time_point due);
+  void schedule_check(const std::string& transactional_id, time_point due);
   void check_timeout(timeout_map::iterator known, now_t now, coordinator_effects& out);
   void answer_late(const std::string& transactional_id, now_t now, coordinator_effects& out);
   void answer_ending(const std::string& transactional_id, protocol::error_code error, coordinator_effects& out);

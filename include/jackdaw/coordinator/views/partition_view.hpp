@@ -59,7 +59,7 @@ class partition_view {
   // `number` is the place of the record among those of its key that are written together.
   void complete(std::vector<std::byte>& value, std::string_view key, const state_source& from, timestamp_ms now,
                 std::int32_t number) const;
-  known look_at(std::string_view key, bytes_view value) const;
+  known summarize(std::string_view key, bytes_view value) const;
 
   state_topic topic_;
   partition_id partition_;
