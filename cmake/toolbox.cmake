@@ -133,7 +133,7 @@ function(jackdaw_protocol_messages)
   set(sources ${out}/apis.cpp ${out}/error_codes.cpp)
   list(TRANSFORM sources REPLACE "([^/]+)\\.cpp$" "jackdaw/protocol/\\1.hpp" OUTPUT_VARIABLE headers)
   list(APPEND headers ${out}/jackdaw/protocol/all_messages.hpp ${out}/jackdaw/protocol/all_arrays.hpp
-    ${out}/jackdaw/protocol/error_fields.hpp)
+    ${out}/jackdaw/protocol/error_fields.hpp ${out}/jackdaw/protocol/partition_rows.hpp)
   foreach(description ${descriptions})
     get_filename_component(stem ${description} NAME_WE)
     list(APPEND sources ${out}/${stem}.cpp)

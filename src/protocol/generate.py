@@ -3,7 +3,7 @@
 
 usage: generate.py OUT_DIR ERRORS.txt MESSAGE.msg...
 Writes OUT_DIR/jackdaw/protocol/messages/NAME.hpp and OUT_DIR/NAME.cpp for each description, and apis.hpp,
-apis.cpp, error_codes.hpp, error_codes.cpp, error_fields.hpp, all_messages.hpp, all_arrays.hpp.
+apis.cpp, error_codes.hpp, error_codes.cpp, error_fields.hpp, partition_rows.hpp, all_messages.hpp, all_arrays.hpp.
 """
 import os
 import sys
@@ -13,6 +13,7 @@ sys.dont_write_bytecode = True
 from generator.descriptions import Description, DescriptionError  # noqa: E402
 from generator.errors import error_fields  # noqa: E402
 from generator.messages import Emitter  # noqa: E402
+from generator.rows import partition_rows  # noqa: E402
 from generator.tables import api_table, error_table  # noqa: E402
 from generator.visitors import all_arrays, all_messages  # noqa: E402
 
@@ -41,6 +42,7 @@ def main():
     write_if_changed(os.path.join(out_dir, "error_codes.cpp"), source)
     apis = [d for d in descriptions if d.kind == "api"]
     write_if_changed(os.path.join(include, "error_fields.hpp"), error_fields(apis))
+    write_if_changed(os.path.join(include, "partition_rows.hpp"), partition_rows(apis))
     write_if_changed(os.path.join(include, "all_messages.hpp"), all_messages(descriptions))
     write_if_changed(os.path.join(include, "all_arrays.hpp"), all_arrays(descriptions))
 
