@@ -6,8 +6,8 @@
 
 #include "handlers.hpp"
 #include "internal_topics.hpp"
-#include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/frames.hpp"
+#include "jackdaw/protocol/partition_rows.hpp"
 #include "partition_answers.hpp"
 
 namespace jackdaw::broker {
@@ -63,152 +63,88 @@ bool is_end_unknown(const hosted_partition& p, const offset_question& q) {
   return l != nullptr && !q.to_log_end && l->core.high_watermark() < l->core.epoch_start();
 }
 
-void answer_by_time(shard_state& owner, hosted_partition& p, offset_question& q, unique_function<void()> finished) {
-  struct search {
-    log::timestamp_lookup lookup;
-    result<std::optional<log::timestamp_and_offset>> outcome = std::optional<log::timestamp_and_offset>{};
-  };
-  const offset end = visible_end(p, q);
-  const auto before = log::compactions(*p.log);
-  auto s = std::make_shared<search>(search{q.asked_timestamp == max_timestamp
-                                               ? p.log->find_max_timestamp(end)
-                                               : p.log->find_timestamp({q.asked_timestamp}, end)});
-  owner.env.run_on_worker(
-      work_class::read, [s] { s->outcome = s->lookup.run(); },
-      [s, &q, &owner, before, is_end_unknown = is_end_unknown(p, q), finished = std::move(finished)]() mutable {
-        // Compaction has replaced the files that were searched.
-        auto* now = owner.partitions.find_open({q.topic_id, q.partition});
-        if (now != nullptr && log::compactions(*now->log) != before)
-          return answer_by_time(owner, *now, q, std::move(finished));
-        if (!s->outcome) {
-          q.error = error_code::kafka_storage_error;
-        } else if (const auto& found = *s->outcome) {
-          q.timestamp = found->timestamp.value;
-          q.at = found->at;
-          q.epoch = found->epoch;
-        } else if (is_end_unknown) {
-          q.error = error_code::offset_not_available;
-        }
-        finished();
-      });
-}
-
-void look_up(shard_state& owner, hosted_partition& p, offset_question& q, unique_function<void()> finished) {
-  q.error = check_leader_epoch(q.current_leader_epoch, p.epoch);
-  if (q.error != error_code::none) return finished();
-  switch (q.asked_timestamp) {
-    case latest:
-      if (is_end_unknown(p, q)) {
-        q.error = error_code::offset_not_available;
-        return finished();
-      }
-      q.at = visible_end(p, q);
-      q.epoch = p.epoch;
-      return finished();
-    case earliest:
-    case earliest_local:
-      q.at = p.log->log_start_offset();
-      q.epoch = p.log->epochs().epoch_at(q.at).value_or(p.epoch);
-      return finished();
-    case latest_tiered:
-    case earliest_pending_upload:
-      return finished();  // nothing is in remote storage: "unknown", as Kafka answers without tiers
-    default: return answer_by_time(owner, p, q, std::move(finished));
+task<> search_by_time(shard_state& owner, hosted_partition* p, offset_question* q) {
+  for (;;) {
+    const offset end = visible_end(*p, *q);
+    const bool was_end_unknown = is_end_unknown(*p, *q);
+    const auto compactions_before = log::compactions(*p->log);
+    const timestamp_ms time{q->asked_timestamp};
+    auto lookup = time.value == max_timestamp ? p->log->find_max_timestamp(end) : p->log->find_timestamp(time, end);
+    const auto outcome = co_await on_worker(owner, work_class::read, [&] { return lookup.run(); });
+    p = owner.partitions.find_open({q->topic_id, q->partition});
+    // Compaction has replaced the files that were searched.
+    if (p != nullptr && log::compactions(*p->log) != compactions_before) continue;
+    if (!outcome) {
+      q->error = error_code::kafka_storage_error;
+    } else if (const auto& found = *outcome) {
+      q->timestamp = found->timestamp.value;
+      q->at = found->at;
+      q->epoch = found->epoch;
+    } else if (was_end_unknown) {
+      q->error = error_code::offset_not_available;
+    }
+    co_return;
   }
 }
 
-void work(shard_state& owner, offset_question& q, unique_function<void()> finished) {
-  auto answer = [&q, &owner, finished = std::move(finished)]() mutable {
-    const auto find = [&q, &owner](hosted_partition& p, unique_function<void()> done) {
-      look_up(owner, p, q, std::move(done));
-    };
-    when_open(owner, q, std::move(finished), find, q.to_log_end);
-  };
+task<> find_offset(shard_state& owner, offset_question* q) {
   // Records of an internal topic are made when clients read it, so its end is known once the view is complete.
   auto& views = owner.internal->views;
-  if (q.error != error_code::none || !views.is_one(q.topic_id)) return answer();
-  views.look({q.topic_id, q.partition}, true, std::move(answer));
+  if (q->error == error_code::none && views.is_one(q->topic_id)) {
+    co_await wait_for([&](resumer<> done) { views.look({q->topic_id, q->partition}, true, std::move(done)); });
+  }
+  auto* p = co_await open_partition(owner, q, q->to_log_end);
+  if (p == nullptr) co_return;
+  q->error = check_leader_epoch(q->current_leader_epoch, p->epoch);
+  if (q->error != error_code::none) co_return;
+  switch (q->asked_timestamp) {
+    case latest:
+      if (is_end_unknown(*p, *q)) {
+        q->error = error_code::offset_not_available;
+        co_return;
+      }
+      q->at = visible_end(*p, *q);
+      q->epoch = p->epoch;
+      co_return;
+    case earliest:
+    case earliest_local:
+      q->at = p->log->log_start_offset();
+      q->epoch = p->log->epochs().epoch_at(q->at).value_or(p->epoch);
+      co_return;
+    case latest_tiered:
+    case earliest_pending_upload: co_return;  // nothing is in remote storage: "unknown", as Kafka answers without tiers
+    default: break;
+  }
+  co_await search_by_time(owner, p, q);
 }
 
-// Questions for one broker that leads their partitions by now, and where its answers belong.
-struct asked_elsewhere {
+distinct_questions<offset_question> offset_questions(const request& r, const list_offsets_request& asked) {
+  distinct_questions<offset_question> questions;
+  protocol::for_each_partition(asked, [&](const protocol::named_partition& name, const auto& entry) {
+    const auto [q, is_new] = questions.ask(*r.home().image, name.topic, name.partition);
+    q->asked_timestamp = entry.timestamp;
+    q->current_leader_epoch = entry.current_leader_epoch;
+    q->read_committed = asked.isolation_level == 1;
+    q->to_log_end = asked.replica_id == debugging_consumer;
+    if (entry.timestamp < earliest_pending_upload || r.version() < version_of(entry.timestamp))
+      q->error = error_code::unsupported_version;
+    if (!is_new || !is_isolation_level(asked.isolation_level)) q->error = error_code::invalid_request;
+  });
+  return questions;
+}
+
+// Questions for one broker that leads their partitions by now.
+struct relayed_questions {
   list_offsets_request request;
   std::vector<offset_question*> questions;  // in the request's order
 };
 
-struct list_offsets_operation {
-  request_ptr r;
-  list_offsets_request asked;
-  distinct_partitions named;
-  std::vector<offset_question> filled;
-  std::size_t left = 0;  // brokers that were asked and haven't answered
-
-  std::vector<offset_question> questions();
-  std::map<broker_id, asked_elsewhere> elsewhere();
-  void answer() const;
-};
-
-std::vector<offset_question> list_offsets_operation::questions() {
-  std::vector<offset_question> items;
-  const auto& image = *r->home().image;
-  for (const auto& t : asked.topics) {
-    for (const auto& p : t.partitions) {
-      const auto [number, is_new] = named.number_of(t.name, p.partition_index);
-      if (!is_new) {
-        items[number].error = error_code::invalid_request;
-        continue;
-      }
-      JD_ASSERT(number == items.size(), number, items.size());
-      auto& q = items.emplace_back(ask_partition<offset_question>(image, t.name, p.partition_index));
-      q.asked_timestamp = p.timestamp;
-      q.current_leader_epoch = p.current_leader_epoch;
-      q.read_committed = asked.isolation_level == 1;
-      q.to_log_end = asked.replica_id == debugging_consumer;
-      if (p.timestamp < earliest_pending_upload || r->version() < version_of(p.timestamp))
-        q.error = error_code::unsupported_version;
-      if (!is_isolation_level(asked.isolation_level)) q.error = error_code::invalid_request;
-    }
-  }
-  return items;
-}
-
-std::map<broker_id, asked_elsewhere> list_offsets_operation::elsewhere() {
-  std::map<broker_id, asked_elsewhere> out;
-  if (asked.replica_id != a_consumer) return out;
-  const auto& shard = r->home();
-  for (const auto& t : named.topics()) {
-    for (const auto number : t.questions) {
-      auto& q = filled[number];
-      if (q.error != error_code::not_leader_or_follower) continue;
-      const auto* now = shard.image->find_partition(q.topic_id, q.partition);
-      // Only if the leader epoch is newer than the client's, so that brokers with different images can't send a
-      // question in a circle.
-      if (now == nullptr || now->leader.value() < 0 || now->leader == shard.node_id()) continue;
-      if (now->leader_epoch <= q.current_leader_epoch) continue;
-      auto& to = out[now->leader];
-      to.request.replica_id = asked.replica_id;
-      to.request.isolation_level = asked.isolation_level;
-      to.request.timeout_ms = asked.timeout_ms;
-      auto& topics = to.request.topics;
-      if (topics.empty() || topics.back().name != t.name) topics.emplace_back().name = t.name;
-      auto& row = topics.back().partitions.emplace_back();
-      row.partition_index = q.partition;
-      row.current_leader_epoch = now->leader_epoch;
-      row.timestamp = q.asked_timestamp;
-      to.questions.push_back(&q);
-    }
-  }
-  return out;
-}
-
-void take_offsets(const asked_elsewhere& of, const buffer& frame, std::int16_t version) {
-  const auto came = protocol::decode_response<list_offsets_response>(frame.view(), version);
-  if (!came) return;
+void copy_offsets(const list_offsets_response& response, const std::vector<offset_question*>& questions) {
   std::size_t at = 0;
-  for (const auto& topic : came->body.topics) {
+  for (const auto& topic : response.topics) {
     for (const auto& row : topic.partitions) {
-      if (at == of.questions.size() || of.questions[at]->partition != row.partition_index) return;
-      auto& q = *of.questions[at++];
+      if (at == questions.size() || questions[at]->partition != row.partition_index) return;
+      auto& q = *questions[at++];
       if (row.error_code != error_code::none && row.error_code != error_code::offset_not_available) continue;
       q.error = row.error_code;
       q.timestamp = row.timestamp;
@@ -218,64 +154,71 @@ void take_offsets(const asked_elsewhere& of, const buffer& frame, std::int16_t v
   }
 }
 
-// Clients ask the last leader that they know, and some don't ask again when the leader has changed (librdkafka's admin
-// client gives up at once). So this broker asks the new leaders; partitions without an answer stay refused.
-void ask_leaders(const std::shared_ptr<list_offsets_operation>& op) {
-  auto& shard = op->r->home();
-  auto shares = op->elsewhere();
-  op->left = shares.size();
-  if (shares.empty()) return op->answer();
-  const std::int16_t version = std::max(op->r->version(), first_with_epochs);
-  for (auto& [leader, share] : shares) {
-    protocol::request_header header;
-    header.api_version = version;
-    auto frame = protocol::encode_request_frame(std::move(header), share.request);
-    const auto to = shard.address_of_broker(leader);
-    auto ended = [op, share = std::move(share), version](const result<std::shared_ptr<buffer>>& came) {
-      if (came) take_offsets(share, **came, version);
-      if (--op->left == 0) op->answer();
-    };
-    if (frame && to) {
-      shard.env.call_peer(*to, peer_lane::relay, std::move(*frame), std::move(ended));
-    } else {
-      shard.env.post(shard.id(),
-                     [ended = std::move(ended)](broker::shard&) { ended(fail(errc::unreachable, "it is gone")); });
-    }
+task<> relay_questions(shard_state& shard, broker_id leader, std::int16_t version, relayed_questions relayed) {
+  protocol::request_header header;
+  header.api_version = version;
+  auto frame = protocol::encode_request_frame(std::move(header), relayed.request);
+  const auto to = shard.address_of_broker(leader);
+  if (!frame || !to) {
+    co_await next_turn(shard);
+    co_return;
   }
+  const auto reply = co_await wait_for<result<std::shared_ptr<buffer>>>(
+      [&](auto done) { shard.env.call_peer(*to, peer_lane::relay, std::move(*frame), std::move(done)); });
+  if (!reply) co_return;
+  if (const auto response = protocol::decode_response<list_offsets_response>((*reply)->view(), version))
+    copy_offsets(response->body, relayed.questions);
 }
 
-void list_offsets_operation::answer() const {
-  list_offsets_response message;
-  for (const auto& t : named.topics()) {
-    auto& topic = message.topics.emplace_back();
-    topic.name = t.name;
-    for (const auto number : t.questions) {
-      JD_ASSERT(number < filled.size(), number, filled.size(), t.name);
-      const auto& q = filled[number];
-      auto& row = topic.partitions.emplace_back();
-      row.partition_index = q.partition;
-      const bool is_new_to_client = q.error == error_code::offset_not_available && r->version() < 5;
-      row.error_code = is_new_to_client ? error_code::leader_not_available : q.error;
-      row.timestamp = q.timestamp;
-      row.offset = q.at;
-      row.leader_epoch = q.epoch;
-    }
+// Clients ask the last leader that they know, and some don't ask again when the leader has changed (librdkafka's admin
+// client gives up at once). So this broker asks the new leaders; partitions without an answer stay refused.
+task<> ask_new_leaders(const request& r, const list_offsets_request& asked, const std::vector<offset_question*>& all) {
+  auto& shard = r.home();
+  std::map<broker_id, relayed_questions> by_leader;
+  for (auto* q : all) {
+    if (q->error != error_code::not_leader_or_follower) continue;
+    const auto* now = shard.image->find_partition(q->topic_id, q->partition);
+    if (now == nullptr || now->leader.value() < 0 || now->leader == shard.node_id()) continue;
+    // Only if the leader epoch is newer than the client's, so that brokers with different images can't send a
+    // question in a circle.
+    if (now->leader_epoch <= q->current_leader_epoch) continue;
+    auto& relayed = by_leader[now->leader];
+    auto& row = protocol::add_partition(relayed.request, q->topic, q->partition);
+    row.current_leader_epoch = now->leader_epoch;
+    row.timestamp = q->asked_timestamp;
+    relayed.questions.push_back(q);
   }
-  r->respond(message);
+  std::vector<task<>> parts;
+  for (auto& [leader, relayed] : by_leader) {
+    relayed.request.replica_id = asked.replica_id;
+    relayed.request.isolation_level = asked.isolation_level;
+    relayed.request.timeout_ms = asked.timeout_ms;
+    parts.push_back(relay_questions(shard, leader, std::max(r.version(), first_with_epochs), std::move(relayed)));
+  }
+  return when_all(std::move(parts));
+}
+
+task<> answer_list_offsets(shard_state& shard, request_ptr r) {
+  list_offsets_request asked;
+  if (!r->decode(asked)) co_return;
+  auto questions = offset_questions(*r, asked);
+  co_await on_owners(shard, &questions.all, find_offset);
+  const auto ordered = questions.by_topic();
+  if (asked.replica_id == a_consumer) co_await ask_new_leaders(*r, asked, ordered);
+  list_offsets_response response;
+  for (const auto* q : ordered) {
+    auto& row = protocol::add_partition(response, q->topic, q->partition);
+    const bool is_new_to_client = q->error == error_code::offset_not_available && r->version() < 5;
+    row.error_code = is_new_to_client ? error_code::leader_not_available : q->error;
+    row.timestamp = q->timestamp;
+    row.offset = q->at;
+    row.leader_epoch = q->epoch;
+  }
+  r->respond(response);
 }
 
 }  // namespace
 
-void handle_list_offsets(request_ptr r) {
-  auto op = std::make_shared<list_offsets_operation>();
-  op->r = std::move(r);
-  if (!op->r->decode(op->asked)) return;
-  auto& shard = op->r->home();
-  auto items = op->questions();
-  scatter<offset_question>::run(shard, std::move(items), work, [op](std::vector<offset_question> filled) {
-    op->filled = std::move(filled);
-    ask_leaders(op);
-  });
-}
+void handle_list_offsets(request_ptr r) { spawn_answer(answer_list_offsets, std::move(r)); }
 
 }  // namespace jackdaw::broker

@@ -9,6 +9,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/messages/alter_replica_log_dirs.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
+#include "jackdaw/protocol/partition_rows.hpp"
 #include "log_outlook.hpp"
 #include "partition_answers.hpp"
 
@@ -20,7 +21,6 @@ using protocol::describe_log_dirs_response;
 using protocol::error_code;
 
 struct size_question : partition_question {
-  std::string topic;
   std::size_t directory = 0;
   std::uint64_t size_bytes = 0;
   std::optional<log_mover::progress> move;
@@ -39,77 +39,55 @@ std::uint64_t bytes_of_segments(log::disk& disk, const std::string& directory) {
   return bytes;
 }
 
-void take_size(shard_state& owner, const hosted_partition& p, size_question& q) {
+void note_size(shard_state& owner, const hosted_partition& p, size_question& q) {
   q.directory = p.directory;
   q.size_bytes = p.log->size_bytes();
   q.move = owner.partitions.find_move(p);
 }
 
-void explain(shard_state& owner, size_question& q, unique_function<void()> finished) {
-  const auto look = [&q, &owner](hosted_partition& p, unique_function<void()> done) {
-    take_size(owner, p, q);
-    tell_outlook(owner, p, [&q, done = std::move(done)](std::string told) mutable {
-      q.outlook = std::move(told);
-      done();
-    });
-  };
-  when_open(owner, q, std::move(finished), look, true);
-}
-
 // A closed log needn't be opened for its size: the file system knows it.
-void measure(shard_state& owner, size_question& q, unique_function<void()> finished) {
-  if (q.error != error_code::none) return finished();
-  if (q.wants_outlook) return explain(owner, q, std::move(finished));
-  if (const auto* open = owner.partitions.find_open({q.topic_id, q.partition})) {
-    take_size(owner, *open, q);
-    return finished();
+task<> measure_size(shard_state& owner, size_question* q) {
+  if (q->error != error_code::none) co_return;
+  if (q->wants_outlook) {
+    const auto* held = co_await open_partition(owner, q, true);
+    if (held == nullptr) co_return;
+    note_size(owner, *held, *q);
+    q->outlook = co_await encoded_outlook(owner, held);
+    co_return;
   }
-  const log::topic_partition name{q.topic, q.partition};
+  if (const auto* open = owner.partitions.find_open({q->topic_id, q->partition})) co_return note_size(owner, *open, *q);
+  const log::topic_partition name{std::string(q->topic), q->partition};
   const auto directory = owner.partitions.found_in(name);
   if (!directory) {
-    return when_open(owner, q, std::move(finished), [&q, &owner](hosted_partition& p, unique_function<void()> done) {
-      take_size(owner, p, q);
-      done();
-    });
+    const auto* led = co_await open_partition(owner, q);
+    if (led != nullptr) note_size(owner, *led, *q);
+    co_return;
   }
-  q.directory = *directory;
-  if (owner.storage().is_failed(q.directory)) {
-    q.error = error_code::kafka_storage_error;
-    return finished();
+  q->directory = *directory;
+  const auto disks = owner.options.server->storage;
+  if (disks->is_failed(*directory)) {
+    q->error = error_code::kafka_storage_error;
+    co_return;
   }
-  owner.env.run_on_worker(
-      work_class::bulk,
-      [&q, storage = owner.options.server->storage] {
-        const auto path = storage->directory_path(q.directory) + '/' + log::directory_name({q.topic, q.partition});
-        q.size_bytes = bytes_of_segments(storage->disk(), path);
-      },
-      [finished = std::move(finished)]() mutable { finished(); });
+  const auto path = disks->directory_path(*directory) + '/' + log::directory_name(name);
+  q->size_bytes = co_await on_worker(owner, work_class::bulk, [&] { return bytes_of_segments(disks->disk(), path); });
 }
 
-void ask_topic(std::vector<size_question>& items, const metadata::image& image, const metadata::topic& topic,
-               partition_id p, broker_id self) {
-  if (!topic.has(p) || !topic.partition(p).replicas.contains(self)) return;
-  auto& q = items.emplace_back(ask_partition<size_question>(image, topic.name(), p));
-  q.topic = topic.name();
-}
-
-std::vector<size_question> questions(const shard_state& shard, const describe_log_dirs_request& asked) {
-  std::vector<size_question> items;
-  const auto& image = *shard.image;
-  if (!asked.topics) {
-    for (const auto& [name, id] : image.names()) {
-      const auto& topic = *image.find_topic(id);
-      for (std::int32_t p = 0; p < topic.partition_count(); ++p)
-        ask_topic(items, image, topic, partition_id{p}, shard.node_id());
-    }
-    return items;
+// Only about partitions of which `self` has a replica.
+std::vector<size_question> size_questions(const metadata::image& image, const describe_log_dirs_request& asked,
+                                          broker_id self) {
+  std::vector<size_question> questions;
+  const auto ask = [&](const metadata::topic* topic, partition_id p) {
+    if (topic != nullptr && topic->has(p) && topic->partition(p).replicas.contains(self))
+      questions.push_back(ask_partition<size_question>(image, topic->name(), p));
+  };
+  protocol::for_each_partition(asked, [&](const auto& name, partition_id p) { ask(image.find_topic(name.topic), p); });
+  if (asked.topics) return questions;
+  for (const auto& [name, id] : image.names()) {
+    const auto* topic = image.find_topic(id);
+    for (std::int32_t p = 0; p < topic->partition_count(); ++p) ask(topic, partition_id{p});
   }
-  for (const auto& t : *asked.topics) {
-    const auto* topic = image.find_topic(t.topic);
-    if (topic == nullptr) continue;
-    for (const auto p : t.partitions) ask_topic(items, image, *topic, p, shard.node_id());
-  }
-  return items;
+  return questions;
 }
 
 struct directory_space {
@@ -134,7 +112,8 @@ std::vector<directory_space> measure_space(storage& s) {
   return all;
 }
 
-void answer(request& r, const std::vector<size_question>& filled, const std::vector<directory_space>& space) {
+void respond_with_sizes(request& r, const std::vector<size_question>& filled,
+                        const std::vector<directory_space>& space) {
   describe_log_dirs_response message;
   const auto& storage = *r.home().options.server->storage;
   for (std::size_t i = 0; i < space.size(); ++i) {
@@ -163,56 +142,42 @@ void answer(request& r, const std::vector<size_question>& filled, const std::vec
   r.respond(message);
 }
 
-}  // namespace
-
-void handle_describe_log_dirs(request_ptr r) {
+task<> answer_describe_log_dirs(shard_state& shard, request_ptr r) {
   describe_log_dirs_request asked;
-  if (!r->decode(asked)) return;
-  auto& shard = r->home();
-  auto items = questions(shard, asked);
+  if (!r->decode(asked)) co_return;
+  const auto image = shard.image;  // the questions have views of its names
+  auto questions = size_questions(*image, asked, shard.node_id());
   const bool wants_outlook = asked.topics && asks_for_addition(asked) && may_see_addition(*r);
-  for (auto& q : items) q.wants_outlook = wants_outlook;
-  scatter<size_question>::run(
-      shard, std::move(items), measure, [r = std::move(r)](std::vector<size_question> filled) mutable {
-        // statfs of a sick disk may hang, so a worker asks.
-        auto space = std::make_shared<std::vector<directory_space>>();
-        auto& self = r->home();
-        self.env.run_on_worker(
-            work_class::bulk, [space, storage = self.options.server->storage] { *space = measure_space(*storage); },
-            [space, r = std::move(r), filled = std::move(filled)]() { answer(*r, filled, *space); });
-      });
+  for (auto& q : questions) q.wants_outlook = wants_outlook;
+  co_await on_owners(shard, &questions, measure_size);
+  // statfs of a sick disk may hang, so a worker asks.
+  const auto disks = shard.options.server->storage;
+  const auto space = co_await on_worker(shard, work_class::bulk, [&] { return measure_space(*disks); });
+  respond_with_sizes(*r, questions, space);
 }
 
 // ---- AlterReplicaLogDirs
 
-namespace {
-
 using protocol::alter_replica_log_dirs_request;
-using protocol::alter_replica_log_dirs_response;
 
 struct move_question : partition_question {
-  std::string topic;
   std::size_t directory = 0;
 };
 
 // Followers move, too: each broker chooses the directories of its replicas itself.
-void begin_move(shard_state& owner, move_question& q, unique_function<void()> finished) {
-  const auto move = [&q, &owner](hosted_partition& p, unique_function<void()> done) {
-    q.error = owner.partitions.move(p, q.directory);
-    done();
-  };
-  when_open(owner, q, std::move(finished), move, true);
+task<> begin_move(shard_state& owner, move_question* q) {
+  auto* p = co_await open_partition(owner, q, true);
+  if (p != nullptr) q->error = owner.partitions.move(*p, q->directory);
 }
 
 // A partition that is named for several directories goes to the last.
-std::vector<move_question> questions(const shard_state& shard, const alter_replica_log_dirs_request& asked) {
+std::vector<move_question> move_questions(const shard_state& shard, const alter_replica_log_dirs_request& asked) {
   std::map<std::pair<std::string_view, partition_id>, move_question> items;
   for (const auto& d : asked.dirs) {
     const auto directory = shard.options.server->storage->find_directory(d.path);
     for (const auto& t : d.topics) {
       for (const auto p : t.partitions) {
         auto q = ask_partition<move_question>(*shard.image, t.name, p);
-        q.topic = t.name;
         q.directory = directory.value_or(0);
         if (!directory) q.error = error_code::log_dir_not_found;
         if (directory && shard.storage().is_failed(*directory)) q.error = error_code::kafka_storage_error;
@@ -225,57 +190,32 @@ std::vector<move_question> questions(const shard_state& shard, const alter_repli
   return out;
 }
 
-void answer_moves(request& r, const std::vector<move_question>& filled) {
-  alter_replica_log_dirs_response message;
-  for (const auto& q : filled) {
-    if (message.results.empty() || message.results.back().topic_name != q.topic)
-      message.results.emplace_back().topic_name = q.topic;
-    auto& row = message.results.back().partitions.emplace_back();
-    row.partition_index = q.partition;
-    // This error tells admin clients that the replica may still come: kafka-reassign-partitions goes on then.
-    row.error_code = q.error == error_code::not_leader_or_follower ? error_code::replica_not_available : q.error;
+task<> answer_alter_replica_log_dirs(shard_state& shard, request_ptr r) {
+  alter_replica_log_dirs_request asked;
+  if (!r->decode(asked)) co_return;
+  auto questions = move_questions(shard, asked);
+  // A partition that doesn't exist yet has no owner, so all shards are told which directory it gets.
+  std::vector<move_question> future;
+  for (const auto& q : questions) {
+    if (q.error == error_code::unknown_topic_or_partition && q.partition.value() >= 0) future.push_back(q);
   }
-  r.respond(message);
-}
-
-// A partition that doesn't exist yet has no owner: all shards are told which directory it gets, and then `done` runs
-// here.
-void tell_all(shard_state& shard, std::vector<move_question> strangers, unique_function<void()> done) {
-  if (strangers.empty()) return done();
-  struct telling {
-    std::vector<move_question> strangers;
-    std::uint32_t left;
-    unique_function<void()> done;
+  const auto prefer = [&future](shard_state& each) {
+    for (const auto& q : future) each.partitions.prefer_directory({std::string(q.topic), q.partition}, q.directory);
   };
-  auto t = std::make_shared<telling>(telling{std::move(strangers), shard.shard_count(), std::move(done)});
-  for (std::uint32_t i = 0; i < shard.shard_count(); ++i) {
-    shard.env.post(shard_id{i}, [t, to = shard.id()](broker::shard& s) {
-      auto& here = s.state();
-      for (const auto& q : t->strangers) here.partitions.prefer_directory({q.topic, q.partition}, q.directory);
-      here.env.post(to, [t](broker::shard&) {
-        JD_ASSERT(t->left > 0, t->strangers.size());
-        if (--t->left == 0) t->done();
-      });
-    });
+  if (!future.empty()) co_await on_each_shard(shard, prefer);
+  co_await on_owners(shard, &questions, begin_move);
+  protocol::alter_replica_log_dirs_response response;
+  for (const auto& q : questions) {
+    // This error tells admin clients that the replica may still come: kafka-reassign-partitions goes on then.
+    protocol::add_partition(response, q.topic, q.partition).error_code =
+        q.error == error_code::not_leader_or_follower ? error_code::replica_not_available : q.error;
   }
+  r->respond(response);
 }
 
 }  // namespace
 
-void handle_alter_replica_log_dirs(request_ptr r) {
-  alter_replica_log_dirs_request asked;
-  if (!r->decode(asked)) return;
-  auto& shard = r->home();
-  auto items = questions(shard, asked);
-  std::vector<move_question> strangers;
-  for (const auto& q : items) {
-    if (q.error == error_code::unknown_topic_or_partition && q.partition.value() >= 0) strangers.push_back(q);
-  }
-  tell_all(shard, std::move(strangers), [r = std::move(r), items = std::move(items)]() mutable {
-    auto& self = r->home();
-    scatter<move_question>::run(self, std::move(items), begin_move,
-                                [r = std::move(r)](std::vector<move_question> filled) { answer_moves(*r, filled); });
-  });
-}
+void handle_describe_log_dirs(request_ptr r) { spawn_answer(answer_describe_log_dirs, std::move(r)); }
+void handle_alter_replica_log_dirs(request_ptr r) { spawn_answer(answer_alter_replica_log_dirs, std::move(r)); }
 
 }  // namespace jackdaw::broker

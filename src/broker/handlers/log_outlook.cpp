@@ -1,5 +1,6 @@
 #include "log_outlook.hpp"
 
+#include "context/waits.hpp"
 #include "jackdaw/log/outlook.hpp"
 #include "jackdaw/protocol/messages/log_outlook.hpp"
 
@@ -37,17 +38,17 @@ outlook_message known_of(const shard_state& owner, const hosted_partition& p) {
   return m;
 }
 
-void add(outlook_message& m, const log::log_outlook& told, const log::log_config& config) {
-  m.active_base_offset = told.active.base.value();
-  m.active_size_bytes = static_cast<std::int64_t>(told.active.size_bytes);
-  m.active_rolls_at_ms = or_never(told.active.rolls_at);
-  m.oldest_end_offset = told.oldest.end.value();
-  m.oldest_size_bytes = static_cast<std::int64_t>(told.oldest.size_bytes);
-  m.oldest_newest_ms = told.oldest.newest.value;
-  m.oldest_goes_at_ms = or_never(told.oldest.goes_at);
-  for (const auto& t : told.open_transactions)
+void add(outlook_message& m, const log::log_outlook& outlook, const log::log_config& config) {
+  m.active_base_offset = outlook.active.base.value();
+  m.active_size_bytes = static_cast<std::int64_t>(outlook.active.size_bytes);
+  m.active_rolls_at_ms = or_never(outlook.active.rolls_at);
+  m.oldest_end_offset = outlook.oldest.end.value();
+  m.oldest_size_bytes = static_cast<std::int64_t>(outlook.oldest.size_bytes);
+  m.oldest_newest_ms = outlook.oldest.newest.value;
+  m.oldest_goes_at_ms = or_never(outlook.oldest.goes_at);
+  for (const auto& t : outlook.open_transactions)
     m.transactions.push_back({t.id.value(), t.epoch.value(), t.transaction_start.value(), t.last_timestamp.value, {}});
-  const auto& range = told.compaction;
+  const auto& range = outlook.compaction;
   m.cleaned_to = range.from.value();
   m.cleanable_to = range.to.value();
   m.held_by = name_of(range.held_by);
@@ -59,28 +60,20 @@ void add(outlook_message& m, const log::log_outlook& told, const log::log_config
 
 }  // namespace
 
-void tell_outlook(shard_state& owner, const hosted_partition& p, unique_function<void(std::string)> done) {
-  struct question {
-    log::outlook_job job;
-    outlook_message known;
-    std::string obstacle;  // the message has a view of it
-    log::log_config config;
-    result<log::log_outlook> told = fail(errc::busy, "nobody has looked");
-  };
-  auto q =
-      std::make_shared<question>(question{log::outlook_job(*p.log, p.high_watermark(), owner.now.wall),
-                                          known_of(owner, p), owner.partitions.cleaner().why_not(p), p.log->config()});
-  owner.env.run_on_worker(
-      work_class::bulk, [q, &disk = owner.disk()] { q->told = q->job.run(disk); },
-      [q, done = std::move(done)]() mutable {
-        if (!q->told) return done({});
-        add(q->known, *q->told, q->config);
-        q->known.uncleanable_because = q->obstacle;
-        std::string bytes(q->known.encoded_size(0), '\0');
-        protocol::writer out({reinterpret_cast<std::byte*>(bytes.data()), bytes.size()});
-        q->known.encode(out, 0);
-        done(std::move(bytes));
-      });
+task<std::string> encoded_outlook(shard_state& owner, const hosted_partition* p) {
+  log::outlook_job job(*p->log, p->high_watermark(), owner.now.wall);
+  auto message = known_of(owner, *p);
+  const std::string obstacle = owner.partitions.cleaner().why_not(*p);
+  const auto config = p->log->config();
+  auto& disk = owner.disk();
+  const auto outlook = co_await on_worker(owner, work_class::bulk, [&] { return job.run(disk); });
+  if (!outlook) co_return std::string();
+  add(message, *outlook, config);
+  message.uncleanable_because = obstacle;
+  std::string bytes(message.encoded_size(0), '\0');
+  protocol::writer out({reinterpret_cast<std::byte*>(bytes.data()), bytes.size()});
+  message.encode(out, 0);
+  co_return bytes;
 }
 
 }  // namespace jackdaw::broker

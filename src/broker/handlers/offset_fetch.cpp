@@ -70,6 +70,14 @@ void fill(Cell& cell, partition_id p, const coordinator::stored_offset* o) {
   cell.metadata = o ? std::string_view(o->metadata) : std::string_view();
 }
 
+template <class TopicRow>
+void refuse_partitions(TopicRow& row, const std::vector<partition_id>& partitions, error_code why) {
+  for (const auto p : partitions) {
+    fill(row.partitions.emplace_back(), p, nullptr);
+    row.partitions.back().error_code = why;
+  }
+}
+
 // Adds one group's rows: its partitions in the order asked, by topics that follow each other.
 template <class Topics, class NameRow>
 class row_writer {
@@ -146,10 +154,7 @@ void answer_one(request& r, const protocol::offset_fetch_request& asked, const c
     for (const auto& t : *asked.topics) {
       auto& row = message.topics.emplace_back();
       row.name = t.name;
-      for (const auto p : t.partition_indexes) {
-        fill(row.partitions.emplace_back(), p, nullptr);
-        row.partitions.back().error_code = message.error_code;
-      }
+      refuse_partitions(row, t.partition_indexes, message.error_code);
     }
   }
   r.respond(message);
@@ -167,10 +172,7 @@ void add_by_id(const committed_offsets& found, const topics_asked& asked, group_
     if (found.image->find_topic(t.topic_id)) continue;
     auto& unknown = to.topics.emplace_back();
     unknown.topic_id = t.topic_id;
-    for (const auto p : t.partition_indexes) {
-      fill(unknown.partitions.emplace_back(), p, nullptr);
-      unknown.partitions.back().error_code = error_code::unknown_topic_id;
-    }
+    refuse_partitions(unknown, t.partition_indexes, error_code::unknown_topic_id);
   }
 }
 

@@ -7,14 +7,22 @@
 #include <utility>
 #include <vector>
 
+#include "entry/request.hpp"
 #include "jackdaw/protocol/error_codes.hpp"
 #include "partitions/partition_store.hpp"
 #include "scatter.hpp"
 
 namespace jackdaw::broker {
 
+// The task runs up to its first wait inside this call.
+inline void spawn_answer(task<> (*answer)(shard_state&, request_ptr), request_ptr r) {
+  auto& shard = r->home();
+  shard.tasks.spawn(answer(shard, std::move(r)));
+}
+
 // What every item of such a request has. `error` starts as none; work leaves items alone that already failed.
 struct partition_question {
+  std::string_view topic;  // a view of the request, or of an image that the handler keeps
   uuid topic_id;
   partition_id partition;
   protocol::error_code error = protocol::error_code::none;
@@ -25,6 +33,7 @@ struct partition_question {
 template <class Question>
 Question ask_partition(const metadata::image& image, std::string_view topic, partition_id partition) {
   Question q;
+  q.topic = topic;
   q.partition = partition;
   const auto* known = image.find_topic(topic);
   if (known == nullptr || !known->has(partition)) {
@@ -35,50 +44,49 @@ Question ask_partition(const metadata::image& image, std::string_view topic, par
   return q;
 }
 
-// Calls `work(hosted_partition&, unique_function<void()> finished)` with the open log of an item's partition, at once
-// or when a worker has opened it; an item that failed, or whose log can't be had, is finished with its error. Only the
-// leader answers, unless `any_replica` may.
-template <class Question, class Work>
-void when_open(shard_state& owner, Question& q, unique_function<void()> finished, Work work, bool any_replica = false) {
-  if (q.error != protocol::error_code::none) return finished();
-  const partition_key key{q.topic_id, q.partition};
-  auto opened = [&q, finished = std::move(finished), work](open_outcome found) mutable {
-    if (found) return work(**found, std::move(finished));
-    q.error = found.error().code;
-    q.error_message = std::move(found.error().detail);
-    finished();
-  };
-  if (any_replica) return owner.partitions.with_held(key, std::move(opened));
-  owner.partitions.with_open(key, std::move(opened));
+// The question's partition with its log open, good until the next wait. Null if the question had failed before, or
+// fails here. Only the leader answers, unless `any_replica` may.
+inline task<hosted_partition*> open_partition(shard_state& owner, partition_question* q, bool any_replica = false) {
+  if (q->error != protocol::error_code::none) co_return nullptr;
+  const partition_key key{q->topic_id, q->partition};
+  const auto found = co_await wait_for<open_outcome>([&](resumer<open_outcome> done) {
+    if (any_replica) return owner.partitions.with_held(key, std::move(done));
+    owner.partitions.with_open(key, std::move(done));
+  });
+  if (found) co_return *found;
+  q->error = found.error().code;
+  q->error_message = found.error().detail;
+  co_return nullptr;
 }
 
 // 0 reads uncommitted, 1 committed.
 inline bool is_isolation_level(std::int8_t level) { return level == 0 || level == 1; }
 
-// The order of an answer that has every topic, and in it every partition, once: the order in which they are first
-// named.
-class distinct_partitions {
+// The questions of a request whose answer has every topic, and in it every partition, once.
+template <class Question>
+class distinct_questions {
  public:
-  struct topic {
-    std::string_view name;
-    std::vector<std::size_t> questions;  // of its partitions
-  };
-
-  // The number of the question about a partition, counted from 0; true when it is a new one. `name` must outlive this.
-  std::pair<std::size_t, bool> number_of(std::string_view name, partition_id partition) {
-    const auto [number, is_new] = numbers_.try_emplace({name, partition}, numbers_.size());
-    if (!is_new) return {number->second, false};
-    const auto [place, is_new_topic] = places_.try_emplace(name, topics_.size());
-    if (is_new_topic) topics_.push_back({name, {}});
-    topics_[place->second].questions.push_back(number->second);
-    return {number->second, true};
+  // The question about the partition, and whether this call has added it.
+  std::pair<Question*, bool> ask(const metadata::image& image, std::string_view topic, partition_id partition) {
+    const auto [number, is_new] = numbers_.try_emplace({topic, partition}, all.size());
+    if (is_new) all.push_back(ask_partition<Question>(image, topic, partition));
+    topic_ranks_.try_emplace(topic, topic_ranks_.size());
+    return {&all[number->second], is_new};
   }
-  const std::vector<topic>& topics() const noexcept { return topics_; }
+  // Topics, and the partitions of each, in the order in which they were first named.
+  std::vector<Question*> by_topic() {
+    std::vector<std::vector<Question*>> topics(topic_ranks_.size());
+    for (auto& q : all) topics[topic_ranks_.at(q.topic)].push_back(&q);
+    std::vector<Question*> ordered;
+    for (const auto& questions : topics) ordered.insert(ordered.end(), questions.begin(), questions.end());
+    return ordered;
+  }
+
+  std::vector<Question> all;
 
  private:
   std::map<std::pair<std::string_view, partition_id>, std::size_t> numbers_;
-  std::map<std::string_view, std::size_t> places_;
-  std::vector<topic> topics_;
+  std::map<std::string_view, std::size_t> topic_ranks_;
 };
 
 // -1: the client doesn't say which epoch it knows.

@@ -4,6 +4,7 @@
 #include "jackdaw/controller/partitions.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "jackdaw/protocol/messages/list_partition_reassignments.hpp"
+#include "jackdaw/protocol/partition_rows.hpp"
 #include "replica_logs.hpp"
 
 namespace jackdaw::broker {
@@ -51,14 +52,11 @@ void answer_reassignments(reassignment_change& c) {
 }
 
 // Adds the partition if it is being moved; a topic has a row once it has such a partition.
-void list_if_moving(moving_partitions& message, const metadata::topic& topic, partition_id p) {
-  if (!topic.has(p)) return;
-  const auto& state = topic.partition(p);
+void list_if_moving(moving_partitions& message, const metadata::topic* topic, partition_id p) {
+  if (topic == nullptr || !topic->has(p)) return;
+  const auto& state = topic->partition(p);
   if (state.adding_replicas.empty() && state.removing_replicas.empty()) return;
-  if (message.topics.empty() || message.topics.back().name != topic.name())
-    message.topics.emplace_back().name = topic.name();
-  auto& row = message.topics.back().partitions.emplace_back();
-  row.partition_index = p;
+  auto& row = protocol::add_partition(message, topic->name(), p);
   row.replicas = to_vector(state.replicas);
   row.adding_replicas = to_vector(state.adding_replicas);
   row.removing_replicas = to_vector(state.removing_replicas);
@@ -67,20 +65,14 @@ void list_if_moving(moving_partitions& message, const metadata::topic& topic, pa
 std::vector<controller::partition_number> leaderless(const metadata::image& image,
                                                      const protocol::elect_leaders_request& asked) {
   std::vector<controller::partition_number> found;
-  const auto look = [&found](const metadata::topic& topic, partition_id p) {
+  const auto add_if_leaderless = [&found](const metadata::topic& topic, partition_id p, const auto&...) {
     if (topic.has(p) && topic.partition(p).leader == broker_id{}) found.emplace_back(topic.id(), p);
   };
   if (static_cast<controller::election_type>(asked.election_type) != controller::election_type::unclean) return found;
-  if (asked.topic_partitions) {
-    for (const auto& t : *asked.topic_partitions) {
-      const auto* topic = image.find_topic(t.topic);
-      for (const auto p : t.partitions) {
-        if (topic != nullptr) look(*topic, p);
-      }
-    }
-    return found;
-  }
-  visit_partitions(image, [&look](const metadata::topic& topic, partition_id p, const auto&) { look(topic, p); });
+  if (!asked.topic_partitions) visit_partitions(image, add_if_leaderless);
+  protocol::for_each_partition(asked, [&](const protocol::named_partition& name, partition_id p) {
+    if (const auto* topic = image.find_topic(name.topic)) add_if_leaderless(*topic, p);
+  });
   return found;
 }
 
@@ -92,7 +84,7 @@ void handle_elect_leaders(request_ptr r) {
   if (!c->r->decode(c->asked)) return;
   auto& shard = c->r->home();
   auto unknown = c->r->is_refused() ? std::vector<controller::partition_number>{} : leaderless(*shard.image, c->asked);
-  measure_logs(shard, std::move(unknown), [c = std::move(c)](controller::log_extents extents) mutable {
+  auto elect = [c = std::move(c)](controller::log_extents extents) mutable {
     c->extents = std::move(extents);
     run_change(
         std::move(c),
@@ -100,7 +92,8 @@ void handle_elect_leaders(request_ptr r) {
           return controller::elect_leaders(image, it.asked, it.config(), it.extents);
         },
         answer_elections);
-  });
+  };
+  shard.tasks.spawn(then_call(measure_logs(shard, std::move(unknown)), std::move(elect)));
 }
 
 void handle_alter_partition_reassignments(request_ptr r) {
@@ -127,16 +120,13 @@ void handle_list_partition_reassignments(request_ptr r) {
   }
   if (!asked.topics) {
     for (const auto& [name, id] : image->names()) {
-      const auto& topic = *image->find_topic(id);
-      for (std::int32_t p = 0; p < topic.partition_count(); ++p) list_if_moving(message, topic, partition_id{p});
-    }
-  } else {
-    for (const auto& t : *asked.topics) {
-      const auto* topic = image->find_topic(t.name);
-      if (topic == nullptr) continue;
-      for (const auto p : t.partition_indexes) list_if_moving(message, *topic, p);
+      const auto* topic = image->find_topic(id);
+      for (std::int32_t p = 0; p < topic->partition_count(); ++p) list_if_moving(message, topic, partition_id{p});
     }
   }
+  protocol::for_each_partition(asked, [&](const protocol::named_partition& name, partition_id p) {
+    list_if_moving(message, image->find_topic(name.topic), p);
+  });
   r->respond(message);
 }
 

@@ -5,15 +5,13 @@
 #include <vector>
 
 #include "entry/shard_state.hpp"
-#include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/controller/longest_logs.hpp"
 
 namespace jackdaw::broker {
 
-// Asks the brokers that serve for their logs of these partitions. `done` runs once on this thread, at once or within a
-// second, with what was answered till then; with nothing while a broker of an older release is registered.
-void measure_logs(shard_state& shard, std::vector<controller::partition_number> which,
-                  unique_function<void(controller::log_extents)> done);
+// Asks the brokers that serve for their logs of these partitions. Gives what they have answered within a second;
+// nothing while a broker of an older release is registered.
+task<controller::log_extents> measure_logs(shard_state& shard, std::vector<controller::partition_number> partitions);
 
 // On shard 0 of the active controller, again and again: looks for partitions that wait for their longest log, and has
 // it lead.

@@ -1,4 +1,5 @@
-// One question to many partitions: each item is worked on by the shard that owns its partition, then all come home.
+// One question to many partitions: each item is worked on, in place, by the shard that owns its partition. An item has
+// `topic_id` and `partition`. The work is a plain function, so it holds nothing that two threads could share.
 #pragma once
 
 #include <map>
@@ -7,95 +8,94 @@
 #include <vector>
 
 #include "context/work_turn.hpp"
-#include "entry/shard_state.hpp"
+#include "entry/shard_calls.hpp"
 
 namespace jackdaw::broker {
 
-// Item has `topic_id` and `partition`. `work(shard_state& owner, Item&, unique_function<void()> finished)` runs on the
-// owner's thread and calls `finished` there, at once or later. `done(std::vector<Item>)` runs here, items in the
-// order given. Work is a plain function: it holds nothing that another thread could share.
 template <class Item>
-class scatter {
- public:
-  using work_function = void (*)(shard_state& owner, Item& item, unique_function<void()> finished);
-  using done_function = unique_function<void(std::vector<Item>)>;
+std::map<shard_id, std::vector<Item*>> by_owner(const shard_state& shard, std::vector<Item>& items) {
+  std::map<shard_id, std::vector<Item*>> owned;
+  for (auto& item : items) owned[shard.owner_of(item.topic_id, item.partition)].push_back(&item);
+  return owned;
+}
 
-  static void run(shard_state& shard, std::vector<Item> items, work_function work, done_function done) {
-    if (items.empty()) return done(std::move(items));
-    const std::shared_ptr<scatter> gather(new scatter(shard, std::move(items), work, std::move(done)));
-    send(gather);
-  }
+// Calls `work(owner, item, finished)` for each item, without waiting for the item before, and `done` once all have
+// finished. Works for some milliseconds at a time, so that the shard's other messages have their turn.
+template <class Item, class Work>
+void begin_items(shard_state& owner, std::vector<Item*> items, Work work, unique_function<void()> done) {
+  struct batch {
+    std::vector<Item*> items;
+    Work work;
+    unique_function<void()> done;
+    std::size_t finished = 0;
 
- private:
-  static constexpr std::size_t between_clocks = 16;
-
-  struct group {
-    std::vector<Item> items;
-    std::vector<std::size_t> places;
-    std::size_t left = 0;
-  };
-
-  scatter(shard_state& shard, std::vector<Item> items, work_function work, done_function done)
-      : shard_(shard), items_(std::move(items)), work_(work), done_(std::move(done)) {}
-
-  static void send(const std::shared_ptr<scatter>& gather) {
-    auto& shard = gather->shard_;
-    auto& items = gather->items_;
-    std::map<shard_id, std::shared_ptr<group>> groups;
-    for (std::size_t i = 0; i < items.size(); ++i) {
-      auto& g = groups[shard.owner_of(items[i].topic_id, items[i].partition)];
-      if (!g) g = std::make_shared<group>();
-      g->items.push_back(std::move(items[i]));
-      g->places.push_back(i);
-    }
-    gather->groups_left_ = groups.size();
-    for (auto& [owner, g] : groups) {
-      shard.env.post(owner, [gather, g = std::move(g), to = shard.id(), work = gather->work_](broker::shard& s) {
-        work_on(s.state(), gather, g, to, work);
-      });
-    }
-  }
-
-  // Works for some milliseconds at a time, so that the shard's other messages have their turn. The group belongs to the
-  // items that are being worked on, then to the message that takes it home: if a stop leaves one of them undelivered,
-  // the group is freed with it.
-  static void work_on(shard_state& owner, const std::shared_ptr<scatter>& gather, const std::shared_ptr<group>& g,
-                      shard_id to, work_function work, std::size_t begin = 0) {
-    const std::size_t count = g->places.size();
-    if (begin == 0) g->left = count;
-    const work_turn turn(owner.env);
-    for (std::size_t i = begin; i < count; ++i) {  // the last item may have sent the group home before the loop is over
-      if (i != begin && i % between_clocks == 0 && turn.is_over()) {
-        return owner.env.post(
-            owner.id(), [gather, g, to, work, i](broker::shard& s) { work_on(s.state(), gather, g, to, work, i); });
+    static void begin_from(std::size_t first, shard_state& shard, const std::shared_ptr<batch>& b) {
+      constexpr std::size_t between_clocks = 16;
+      const work_turn turn(shard.env);
+      for (std::size_t i = first; i < b->items.size(); ++i) {
+        if (i != first && i % between_clocks == 0 && turn.is_over())
+          return shard.env.post(shard.id(), [i, b](broker::shard& s) { begin_from(i, s.state(), b); });
+        b->work(shard, *b->items[i], [b] {
+          JD_ASSERT(b->finished < b->items.size(), b->finished);
+          if (++b->finished == b->items.size()) b->done();
+        });
       }
-      JD_ASSERT(owner.owner_of(g->items[i].topic_id, g->items[i].partition) == owner.id(), owner.id().value());
-      work(owner, g->items[i], [gather, g, &owner, to] {
-        JD_ASSERT(g->left != 0, g->items.size());
-        if (--g->left != 0) return;
-        owner.env.post(to, [gather, g](broker::shard&) { gather->take(*g); });
+    }
+  };
+  batch::begin_from(0, owner, std::make_shared<batch>(batch{std::move(items), work, std::move(done)}));
+}
+
+template <class Item>
+task<> work_on_owned(shard_state& owner, std::vector<Item*> items, task<> (*work)(shard_state&, Item*)) {
+  const auto spawn = [work](shard_state& shard, Item& item, unique_function<void()> finished) {
+    shard.tasks.spawn(work(shard, &item), [finished = std::move(finished)](bool has_finished) mutable {
+      if (has_finished) finished();
+    });
+  };
+  co_await wait_for([&](resumer<> done) { begin_items(owner, std::move(items), spawn, std::move(done)); });
+}
+
+// Runs `work` for all items side by side, each on its partition's owner.
+template <class Item>
+task<> on_owners(shard_state& shard, std::vector<Item>* items, task<> (*work)(shard_state& owner, Item*)) {
+  auto owned = by_owner(shard, *items);
+  std::vector<task<>> parts;
+  for (auto& group : owned) {
+    const auto call = [&group, work](shard_state& owner) { return work_on_owned(owner, group.second, work); };
+    parts.push_back(task_on_shard(shard, group.first, call));
+  }
+  co_await when_all(std::move(parts));
+}
+
+// on_owners() by callbacks, for hot paths (markers, acknowledgements): a task for each item costs allocations.
+template <class Item>
+struct scatter {
+  using work_function = void (*)(shard_state& owner, Item& item, unique_function<void()> finished);
+
+  // `done` runs on this shard, with the items in the order given.
+  static void run(shard_state& shard, std::vector<Item> items, work_function work,
+                  unique_function<void(std::vector<Item>)> done) {
+    if (items.empty()) return done(std::move(items));
+    const auto all = std::make_shared<scatter>(scatter{std::move(items), std::move(done), work, shard.id()});
+    auto owned = by_owner(shard, all->items);
+    all->owners_left = owned.size();
+    for (auto& group : owned) {
+      shard.env.post(group.first, [all, own = std::move(group.second)](broker::shard& s) mutable {
+        begin_items(s.state(), std::move(own), all->work, [all, &env = s.state().env] {
+          env.post(all->home, [all](broker::shard&) {
+            // The callback is destroyed here, not on the last shard that releases `all`.
+            if (--all->owners_left == 0) std::exchange(all->done, nullptr)(std::move(all->items));
+          });
+        });
       });
     }
   }
 
-  void take(group& back) {
-    JD_ASSERT(groups_left_ != 0 && back.left == 0, groups_left_, back.left);
-    for (std::size_t i = 0; i < back.items.size(); ++i) {
-      auto& place = items_.at(back.places[i]);
-      // The item was moved away, but still has its partition's number.
-      JD_ASSERT(place.partition == back.items[i].partition, place.partition.value());
-      place = std::move(back.items[i]);
-    }
-    if (--groups_left_ != 0) return;
-    auto done = std::move(done_);  // destroyed on this thread, not on the last shard that releases the gather
-    done(std::move(items_));
-  }
-
-  shard_state& shard_;
-  std::vector<Item> items_;
-  work_function work_;
-  done_function done_;
-  std::size_t groups_left_ = 0;
+  std::vector<Item> items;
+  unique_function<void(std::vector<Item>)> done;
+  work_function work;
+  shard_id home;
+  std::size_t owners_left = 0;
 };
 
 }  // namespace jackdaw::broker

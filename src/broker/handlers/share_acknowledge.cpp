@@ -2,6 +2,7 @@
 #include "jackdaw/protocol/messages/share_acknowledge.hpp"
 
 #include "handlers.hpp"
+#include "jackdaw/protocol/partition_rows.hpp"
 #include "leader_hints.hpp"
 #include "share_acks.hpp"
 
@@ -43,10 +44,7 @@ void answer_acks(request& r, const std::string& group, std::vector<share_acks> f
   message.acquisition_lock_timeout_ms = shard.shares->partitions.config_of(group).record_lock_duration_ms;
   const auto* from = r.client();
   for (auto& a : filled) {
-    if (message.responses.empty() || message.responses.back().topic_id != a.topic_id)
-      message.responses.emplace_back().topic_id = a.topic_id;
-    auto& row = message.responses.back().partitions.emplace_back();
-    row.partition_index = a.partition;
+    auto& row = protocol::add_partition(message, a.topic_id, a.partition);
     row.error_code = a.error;
     if (!a.error_message.empty()) row.error_message = r.keep(std::move(a.error_message));
     if (is_about_leader(a.error) && from != nullptr)

@@ -2,6 +2,7 @@
 // are, and how many records are before them.
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "ask_coordinator.hpp"
 #include "entry/broker_calls.hpp"
@@ -12,6 +13,7 @@
 #include "jackdaw/protocol/messages/delete_share_group_offsets.hpp"
 #include "jackdaw/protocol/messages/describe_share_group_offsets.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
+#include "known_partitions.hpp"
 #include "share_groups.hpp"
 
 namespace jackdaw::broker {
@@ -66,7 +68,6 @@ struct offsets_description {
   describe_share_group_offsets_request asked;
   shares_progress found;
   log_end_map ends[2];  // read_uncommitted, read_committed
-  std::size_t left = 1;
 };
 
 bool reads_committed(const shard_state& shard, const std::string& group) {
@@ -143,54 +144,41 @@ void answer_described(const offsets_description& d) {
   d.r->respond(message);
 }
 
-void take_log_ends(const metadata::image& image, bytes_view frame, log_end_map& to) {
-  const auto answer = protocol::decode_response<protocol::list_offsets_response>(frame, list_version);
-  if (!answer) return;
+// Asks for the ends of the logs in which the groups of this isolation level have a start offset.
+task<> find_log_ends(shard_state& shard, offsets_description* d, std::int8_t level) {
+  std::set<std::pair<std::string_view, partition_id>> wanted;
+  for (const auto& g : d->found.groups) {
+    if (reads_committed(shard, g.group) != (level == 1)) continue;
+    for (const auto& p : g.partitions) {
+      const auto* topic = shard.image->find_topic(p.topic);
+      if (topic != nullptr && p.start.value() >= 0) wanted.emplace(topic->name(), p.partition);
+    }
+  }
+  if (wanted.empty()) co_return;
+  protocol::list_offsets_request question;
+  question.replica_id = broker_id{-1};
+  question.isolation_level = level;
+  for (const auto& [name, p] : wanted) protocol::add_partition(question, name, p).timestamp = latest_timestamp;
+  // Any broker asks the leaders; the one that clients take for the coordinator serves.
+  const auto to = coordinator_of(*shard.image, coordinator::state_topic::offsets, d->found.groups.front().group)
+                      .value_or(broker_id{});
+  const auto answer = co_await ask_broker(shard, to, list_version, std::move(question));
+  if (!answer) co_return;
   for (const auto& t : answer->body.topics) {
-    const auto* topic = image.find_topic(t.name);
+    const auto* topic = shard.image->find_topic(t.name);
     for (const auto& p : t.partitions) {
-      if (topic != nullptr && p.error_code == error_code::none) to[{topic->id(), p.partition_index}] = p.offset;
+      if (topic != nullptr && p.error_code == error_code::none)
+        d->ends[level][{topic->id(), p.partition_index}] = p.offset;
     }
   }
 }
 
-// Asks the partitions' leaders, whichever brokers they are.
-void find_log_ends(const std::shared_ptr<offsets_description>& d) {
-  auto& shard = d->r->home();
-  std::map<std::string_view, std::vector<partition_id>> wanted[2];
-  for (const auto& g : d->found.groups) {
-    auto& of_level = wanted[reads_committed(shard, g.group) ? 1 : 0];
-    for (const auto& p : g.partitions) {
-      const auto* topic = shard.image->find_topic(p.topic);
-      if (topic != nullptr && p.start.value() >= 0) of_level[topic->name()].push_back(p.partition);
-    }
-  }
-  for (std::int8_t level = 0; level < 2; ++level) {
-    if (wanted[level].empty()) continue;
-    protocol::list_offsets_request asked;
-    asked.replica_id = broker_id{-1};
-    asked.isolation_level = level;
-    for (auto& [name, partitions] : wanted[level]) {
-      std::sort(partitions.begin(), partitions.end());
-      partitions.erase(std::unique(partitions.begin(), partitions.end()), partitions.end());
-      auto& topic = asked.topics.emplace_back();
-      topic.name = name;
-      for (const auto p : partitions) {
-        auto& row = topic.partitions.emplace_back();
-        row.partition_index = p;
-        row.timestamp = latest_timestamp;
-      }
-    }
-    ++d->left;
-    // Any broker asks the leaders; the one that clients take for the coordinator serves.
-    const auto broker = coordinator_of(*shard.image, coordinator::state_topic::offsets, d->found.groups.front().group);
-    call_broker(shard, broker.value_or(broker_id{}), list_version, protocol::message_ref::of(asked),
-                [d, level](bytes_view frame) {
-                  take_log_ends(*d->r->home().image, frame, d->ends[level]);
-                  if (--d->left == 0) answer_described(*d);
-                });
-  }
-  if (--d->left == 0) answer_described(*d);
+task<> answer_with_lags(shard_state& shard, offsets_description d) {
+  std::vector<task<>> levels;
+  levels.push_back(find_log_ends(shard, &d, 0));
+  levels.push_back(find_log_ends(shard, &d, 1));
+  co_await when_all(std::move(levels));
+  answer_described(d);
 }
 
 }  // namespace
@@ -207,8 +195,8 @@ void handle_describe_share_group_offsets(request_ptr r) {
         done(std::move(found));
       },
       [asked](request_ptr it, shares_progress& found) {
-        find_log_ends(
-            std::make_shared<offsets_description>(offsets_description{std::move(it), asked, std::move(found), {}}));
+        auto& shard = it->home();
+        shard.tasks.spawn(answer_with_lags(shard, {std::move(it), asked, std::move(found), {}}));
       });
 }
 
@@ -236,13 +224,10 @@ void handle_alter_share_group_offsets(request_ptr r) {
   if (!r->decode(asked)) return;
   const auto image = r->home().image;
   std::vector<coordinator::share_offset> offsets;
-  for (const auto& t : asked.topics) {
-    const auto* topic = image->find_topic(t.topic_name);
-    for (const auto& p : t.partitions) {
-      if (topic != nullptr && topic->has(p.partition_index))
-        offsets.push_back({topic->id(), p.partition_index, std::max(p.start_offset, no_offset)});
-    }
-  }
+  known_partitions partitions;
+  partitions.find(asked, *image, false, [&offsets](const metadata::topic& topic, const auto& entry) {
+    offsets.push_back({topic.id(), entry.partition_index, std::max(entry.start_offset, no_offset)});
+  });
   ask_coordinator<rows_answer>(
       std::move(r),
       [group = std::string(asked.group_id), offsets = std::move(offsets)](active_coordinator& groups, request&,
@@ -254,21 +239,15 @@ void handle_alter_share_group_offsets(request_ptr r) {
             },
             std::move(done));
       },
-      [asked, image](request& it, const rows_answer& a) {
+      [asked, image, partitions = std::move(partitions)](request& it, const rows_answer& a) {
         protocol::alter_share_group_offsets_response message;
         refuse_group(message, a.error);
-        for (const auto& t : asked.topics) {
-          if (a.error != error_code::none) break;
-          const auto* topic = image->find_topic(t.topic_name);
-          auto& to = message.responses.emplace_back();
-          to.topic_name = t.topic_name;
-          if (topic != nullptr) to.topic_id = topic->id();
-          for (const auto& p : t.partitions) {
-            auto& row = to.partitions.emplace_back();
-            row.partition_index = p.partition_index;
-            if (topic != nullptr && topic->has(p.partition_index)) continue;
-            row.error_code = error_code::unknown_topic_or_partition;
-            row.error_message = no_such_partition;
+        if (a.error == error_code::none)
+          partitions.answer(asked, message, [](std::size_t) { return error_code::none; });
+        for (auto& to : message.responses) {
+          if (const auto* topic = image->find_topic(to.topic_name)) to.topic_id = topic->id();
+          for (auto& row : to.partitions) {
+            if (row.error_code != error_code::none) row.error_message = no_such_partition;
           }
         }
         it.respond(message);

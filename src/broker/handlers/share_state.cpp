@@ -4,6 +4,7 @@
 #include "jackdaw/protocol/messages/write_share_group_state.hpp"
 
 #include "ask_coordinator.hpp"
+#include "known_partitions.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -19,14 +20,12 @@ void handle_read_share_group_state(request_ptr r) {
   protocol::read_share_group_state_request asked;
   if (!r->decode(asked)) return;
   std::vector<share_partition_change> partitions;
-  for (const auto& t : asked.topics) {
-    for (const auto& p : t.partitions) {
-      auto& to = partitions.emplace_back();
-      to.topic = t.topic_id;
-      to.partition = p.partition;
-      to.leader_epoch = p.leader_epoch;
-    }
-  }
+  protocol::for_each_partition(asked, [&](const protocol::named_partition& name, const auto& entry) {
+    auto& to = partitions.emplace_back();
+    to.topic = name.topic_id;
+    to.partition = name.partition;
+    to.leader_epoch = entry.leader_epoch;
+  });
   ask_coordinator<share_progress_answer>(
       std::move(r),
       [group = std::string(asked.group_id), partitions = std::move(partitions)](active_coordinator& groups, request&,
@@ -40,23 +39,16 @@ void handle_read_share_group_state(request_ptr r) {
       },
       [asked](request& it, const share_progress_answer& a) {
         protocol::read_share_group_state_response message;
-        std::size_t at = 0;
-        for (const auto& t : asked.topics) {
-          auto& topic = message.results.emplace_back();
-          topic.topic_id = t.topic_id;
-          for (const auto& p : t.partitions) {
-            auto& row = topic.partitions.emplace_back();
-            row.partition = p.partition;
-            row.error_code = a.error;
-            if (a.error != error_code::none) continue;
-            const auto& found = a.rows.at(at++);
-            row.error_code = found.error;
-            row.state_epoch = found.state.state_epoch;
-            row.start_offset = found.state.start;
-            for (const auto& b : found.state.batches)
-              row.state_batches.push_back({b.first, b.last, static_cast<std::int8_t>(b.state), b.delivery_count, {}});
-          }
-        }
+        protocol::answer_partitions(asked, message, [&a](auto& row, std::size_t i) {
+          row.error_code = a.error;
+          if (a.error != error_code::none) return;
+          const auto& found = a.rows.at(i);
+          row.error_code = found.error;
+          row.state_epoch = found.state.state_epoch;
+          row.start_offset = found.state.start;
+          for (const auto& b : found.state.batches)
+            row.state_batches.push_back({b.first, b.last, static_cast<std::int8_t>(b.state), b.delivery_count, {}});
+        });
         it.respond(message);
       });
 }
@@ -64,7 +56,7 @@ void handle_read_share_group_state(request_ptr r) {
 namespace {
 
 // False if the batches are invalid.
-bool take_batches(const protocol::write_share_group_state_request::partition_data& from, share_partition_change& to) {
+bool copy_batches(const protocol::write_share_group_state_request::partition_data& from, share_partition_change& to) {
   offset end{0};
   for (const auto& b : from.state_batches) {
     const bool fits = b.first_offset >= end && b.last_offset >= b.first_offset && b.last_offset.value() < INT64_MAX &&
@@ -79,17 +71,7 @@ bool take_batches(const protocol::write_share_group_state_request::partition_dat
 
 void answer_written(request& r, const protocol::write_share_group_state_request& asked, const rows_answer& a) {
   protocol::write_share_group_state_response message;
-  std::size_t at = 0;
-  for (const auto& t : asked.topics) {
-    auto& topic = message.results.emplace_back();
-    topic.topic_id = t.topic_id;
-    for (const auto& p : t.partitions) {
-      auto& row = topic.partitions.emplace_back();
-      row.partition = p.partition;
-      row.error_code = a.error != error_code::none ? a.error : a.rows.at(at);
-      ++at;
-    }
-  }
+  protocol::answer_partitions(asked, message, [&a](auto& row, std::size_t i) { row.error_code = error_of_row(a, i); });
   r.respond(message);
 }
 
@@ -99,18 +81,18 @@ void handle_write_share_group_state(request_ptr r) {
   protocol::write_share_group_state_request asked;
   if (!r->decode(asked)) return;
   std::vector<share_partition_change> changes;
-  for (const auto& t : asked.topics) {
-    for (const auto& p : t.partitions) {
-      auto& to = changes.emplace_back();
-      to.topic = t.topic_id;
-      to.partition = p.partition;
-      to.state_epoch = p.state_epoch;
-      to.leader_epoch = p.leader_epoch;
-      to.start = p.start_offset;
-      to.complete_count = p.delivery_complete_count;
-      if (!take_batches(p, to)) return answer_written(*r, asked, {error_code::invalid_request, {}});
-    }
-  }
+  bool are_valid = true;
+  protocol::for_each_partition(asked, [&](const protocol::named_partition& name, const auto& entry) {
+    auto& to = changes.emplace_back();
+    to.topic = name.topic_id;
+    to.partition = name.partition;
+    to.state_epoch = entry.state_epoch;
+    to.leader_epoch = entry.leader_epoch;
+    to.start = entry.start_offset;
+    to.complete_count = entry.delivery_complete_count;
+    are_valid = are_valid && copy_batches(entry, to);
+  });
+  if (!are_valid) return answer_written(*r, asked, {error_code::invalid_request, {}});
   ask_coordinator<rows_answer>(
       std::move(r),
       [group = std::string(asked.group_id), changes = std::move(changes)](active_coordinator& groups, request&,

@@ -23,7 +23,7 @@ struct found_transactions {
 
 // The committed transaction, or its end that isn't committed yet: the producer may have been told of the end already,
 // and it can't be undone, because all partitions have their markers.
-const stored_transaction& as_told(const coordinator::group_runtime& groups, const stored_transaction& t) {
+const stored_transaction& as_producer_sees(const coordinator::group_runtime& groups, const stored_transaction& t) {
   const auto is_complete = [](const stored_transaction& other) {
     return other.state == transaction_state::complete_commit || other.state == transaction_state::complete_abort;
   };
@@ -81,7 +81,7 @@ void handle_describe_transactions(request_ptr r) {
       [ids = std::move(ids)](const coordinator::group_runtime& groups, found_transactions& found) {
         for (const auto& id : ids) {
           const auto* t = groups.committed().transactions().find(id);
-          found.all.push_back(t != nullptr ? std::optional(as_told(groups, *t)) : std::nullopt);
+          found.all.push_back(t != nullptr ? std::optional(as_producer_sees(groups, *t)) : std::nullopt);
         }
       },
       [asked = std::move(asked)](request& it, const found_transactions& found) {
@@ -124,8 +124,8 @@ void handle_list_transactions(request_ptr r) {
       std::move(r),
       [filter = std::move(filter), now](const coordinator::group_runtime& groups, found_transactions& found) {
         for (const auto& [id, t] : groups.committed().transactions().all()) {
-          const auto& told = as_told(groups, *t);
-          if (filter.lets(told, now)) found.all.emplace_back(told);
+          const auto& seen = as_producer_sees(groups, *t);
+          if (filter.lets(seen, now)) found.all.emplace_back(seen);
         }
       },
       [asked = std::move(asked), none = std::move(none)](request& it, const found_transactions& found) {

@@ -9,6 +9,7 @@
 #include "jackdaw/protocol/messages/add_partitions_to_txn.hpp"
 #include "jackdaw/protocol/messages/end_txn.hpp"
 #include "jackdaw/protocol/messages/txn_offset_commit.hpp"
+#include "known_partitions.hpp"
 #include "producer_fencing.hpp"
 #include "producer_ids.hpp"
 
@@ -134,10 +135,9 @@ void decide_all(active_coordinator& host, std::vector<added_partitions> all, uni
         [&one](transaction_requests& core, waiter w, now_t now, coordinator_effects& out) {
           core.add(one.claim, one.version, one.partitions, w, now, out);
         },
-        [g, i](const rows_answer& told) {
+        [g, i](const rows_answer& a) {
           auto& asked = g->answer.all[i];
-          for (std::size_t k = 0; k < asked.places.size(); ++k)
-            asked.rows[asked.places[k]] = told.error != error_code::none ? told.error : told.rows.at(k);
+          for (std::size_t k = 0; k < asked.places.size(); ++k) asked.rows[asked.places[k]] = error_of_row(a, k);
           g->one_less();
         });
   }
@@ -218,7 +218,7 @@ namespace {
 
 struct offsets_work {
   protocol::txn_offset_commit_request asked;
-  std::vector<error_code> refused;  // of each partition, in the order asked: an error if it doesn't exist
+  known_partitions partitions;
 };
 
 coordinator::pending_offsets_request to_core(const request& r, offsets_work& work) {
@@ -231,28 +231,13 @@ coordinator::pending_offsets_request to_core(const request& r, offsets_work& wor
   if (asked.group_instance_id) c.instance_id = std::string(*asked.group_instance_id);
   c.generation = asked.generation_id_or_member_epoch;
   const bool by_id = r.version() >= offsets_version_topic_ids;
-  const auto& image = *r.home().image;
-  for (const auto& t : asked.topics) {
-    const auto* topic = by_id ? image.find_topic(t.topic_id) : image.find_topic(t.name);
-    const auto absent =
-        by_id && topic == nullptr ? error_code::unknown_topic_id : error_code::unknown_topic_or_partition;
-    for (const auto& p : t.partitions) {
-      const bool is_there = topic != nullptr && topic->has(p.partition_index);
-      work.refused.push_back(is_there ? error_code::none : absent);
-      if (!is_there) continue;
-      auto& o = c.offsets.emplace_back();
-      o.topic = topic->name();
-      o.topic_id = topic->id();
-      o.partition = p.partition_index;
-      o.offset = p.committed_offset;
-      o.leader_epoch = p.committed_leader_epoch;
-      o.metadata = p.committed_metadata.value_or("");
-    }
-  }
+  work.partitions.find(asked, *r.home().image, by_id, [&c](const metadata::topic& topic, const auto& entry) {
+    c.offsets.push_back(offset_to_commit(topic, entry));
+  });
   return c;
 }
 
-error_code told_of_offsets(error_code code, std::int16_t version) {
+error_code offsets_error_for_version(error_code code, std::int16_t version) {
   switch (code) {
     case error_code::producer_fenced: return error_code::invalid_producer_epoch;
     case error_code::transaction_abortable:
@@ -262,23 +247,10 @@ error_code told_of_offsets(error_code code, std::int16_t version) {
 }
 
 void answer_offsets(request& r, const offsets_work& work, const rows_answer& a) {
-  protocol::txn_offset_commit_response message;
-  std::size_t next = 0;
-  auto refused = work.refused.begin();
-  for (const auto& t : work.asked.topics) {
-    auto& topic = message.topics.emplace_back();
-    topic.name = t.name;
-    topic.topic_id = t.topic_id;
-    for (const auto& p : t.partitions) {
-      auto& row = topic.partitions.emplace_back();
-      row.partition_index = p.partition_index;
-      row.error_code = *refused++;
-      if (row.error_code != error_code::none) continue;
-      row.error_code = told_of_offsets(a.error != error_code::none ? a.error : a.rows.at(next), r.version());
-      ++next;
-    }
-  }
-  r.respond(message);
+  protocol::txn_offset_commit_response response;
+  work.partitions.answer(work.asked, response,
+                         [&](std::size_t n) { return offsets_error_for_version(error_of_row(a, n), r.version()); });
+  r.respond(response);
 }
 
 }  // namespace
