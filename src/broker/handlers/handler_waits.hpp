@@ -6,6 +6,7 @@
 
 #include "entry/broker_calls.hpp"
 #include "entry/own_requests.hpp"
+#include "entry/request.hpp"
 #include "entry/shard_calls.hpp"
 
 namespace jackdaw::broker {
