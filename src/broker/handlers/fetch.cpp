@@ -140,7 +140,7 @@ void post_read(shard_state& shard, shard_id owner, read_job_ptr job, const quota
   const auto id = job->watcher.fetch_id;
   if (owner == shard.id()) {
     job->done = [&shard, id, owner](read_job_ptr filled) { take_back(shard, id, std::move(filled), owner); };
-    shard.internal->views.read(std::move(job));
+    shard.internal->writer.read(std::move(job));
     return;
   }
   shard.env.post(owner, [job = std::move(job), payer, id, owner, to = shard.id()](broker::shard& s) mutable {
@@ -155,7 +155,7 @@ void post_read(shard_state& shard, shard_id owner, read_job_ptr job, const quota
         take_back(back.state(), id, std::move(filled), owner);
       });
     };
-    there.internal->views.read(std::move(job));
+    there.internal->writer.read(std::move(job));
   });
 }
 

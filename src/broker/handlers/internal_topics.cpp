@@ -18,7 +18,7 @@ namespace jackdaw::broker {
 
 using coordinator::state_topic;
 
-internal_topics::internal_topics(shard_state& shard) : views(shard, shard.partitions, *this), shard_(shard) {}
+internal_topics::internal_topics(shard_state& shard) : writer(shard, shard.partitions, *this), shard_(shard) {}
 
 task<state_report> internal_topics::next_report() {
   return task_on_shard(shard_, control_shard_id, [to = shard_.id()](shard_state& control_shard) {

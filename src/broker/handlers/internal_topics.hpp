@@ -1,5 +1,5 @@
 // Kafka's internal topics. Here they show the replicated state: created when a client first asks for them, and read
-// through `views`.
+// through `writer`.
 #pragma once
 
 #include <optional>
@@ -15,7 +15,7 @@ class internal_topics final : private state_reporter {
  public:
   explicit internal_topics(shard_state& shard);
 
-  internal_topic_writer views;
+  internal_topic_writer writer;
 
  private:
   task<state_report> next_report() override;

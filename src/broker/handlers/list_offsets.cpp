@@ -89,9 +89,9 @@ task<> search_by_time(shard_state& owner, hosted_partition* p, offset_question* 
 
 task<> find_offset(shard_state& owner, offset_question* q) {
   // Records of an internal topic are made when clients read it, so its end is known once the view is complete.
-  auto& views = owner.internal->views;
-  if (q->error == error_code::none && views.is_one(q->topic_id)) {
-    co_await wait_for([&](resumer<> done) { views.look({q->topic_id, q->partition}, true, std::move(done)); });
+  auto& writer = owner.internal->writer;
+  if (q->error == error_code::none && writer.is_one(q->topic_id)) {
+    co_await wait_for([&](resumer<> done) { writer.look({q->topic_id, q->partition}, true, std::move(done)); });
   }
   auto* p = co_await open_partition(owner, q, q->to_log_end);
   if (p == nullptr) co_return;

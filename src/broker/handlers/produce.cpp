@@ -139,7 +139,7 @@ class produce_operation {
       const bool by_id = r_->version() >= 13;
       const auto* known = find(topic);
       const bool is_internal = is_internal_topic(known != nullptr ? std::string_view(known->name()) : topic.name) ||
-                               (known != nullptr && r_->home().internal->views.is_one(known->id()));
+                               (known != nullptr && r_->home().internal->writer.is_one(known->id()));
       for (const auto& part : topic.partition_data) {
         auto& row = *rows_[at];
         if (is_internal) {

@@ -325,7 +325,7 @@ void shard::stop(unique_function<void()> done) {
   auto& s = *state_;
   static_cast<void>(s.held.end());  // the clients' connections close
   s.forwarding->stop();
-  s.internal->views.stop();
+  s.internal->writer.stop();
   // Members of a group that wait for each other needn't hold up the end.
   if (s.metadata) s.metadata->end_coordinating();
   // Posted behind the last checkpoints that the partitions send to shard 0, which have to be there before the end.

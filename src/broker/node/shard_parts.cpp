@@ -98,7 +98,7 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
     // The changes after this one are about this process. The state up to here is taken up whole (recover_found).
     is_in_service = is_let_in(*image);
   }
-  internal->views.apply(*image);
+  internal->writer.apply(*image);
   forwarding->leaders().look_again();
 }
 

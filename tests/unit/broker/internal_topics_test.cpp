@@ -72,7 +72,7 @@ class internal_topics_test : public group_test {
     const auto* p = b.state(owner).partitions.find_open({id, partition_id{partition}});
     return p == nullptr ? 0 : p->log->log_end_offset().value();
   }
-  std::size_t followed() { return b.state(0).internal->views.size() + b.state(1).internal->views.size(); }
+  std::size_t followed() { return b.state(0).internal->writer.size() + b.state(1).internal->writer.size(); }
 
   test_broker b;
 };
