@@ -11,13 +11,13 @@ namespace jackdaw::broker {
 void denials::tell(const caller& who, metadata::acl_operation what, metadata::resource_type on, std::string_view name) {
   if (shard_.image->acls_made_by() != acls_) {
     acls_ = shard_.image->acls_made_by();
-    told_.clear();
+    logged_.clear();
   }
   const auto operation = security::word_of(what);
   const auto type = security::word_of(on);
   name = shown_name(name);
   const auto key = fmt::format("{} {} {} {}", who.name, operation, type, name);
-  const bool is_new = told_.add(who.name, key);
+  const bool is_new = logged_.add(who.name, key);
   if (is_new && shard_.id() != control_shard_id) {
     // Shard 0 writes and counts it, so that a caller with connections on several shards gets one line.
     return shard_.env.post(control_shard_id, [who, what, on, name = std::string(name)](broker::shard& s) {

@@ -23,8 +23,8 @@ class denials {
 
  private:
   const shard_context& shard_;
-  metadata::edit_id acls_;  // the ACLs by which the refusals in `told_` were decided
-  logged_lines told_;       // by principal
+  metadata::edit_id acls_;  // the ACLs by which the refusals in `logged_` were decided
+  logged_lines logged_;     // by principal
   std::map<metadata::resource_type, std::uint64_t> counts_;
 };
 

@@ -5,10 +5,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "jackdaw/base/say_once.hpp"
 
 namespace jackdaw::broker {
 
@@ -25,17 +26,17 @@ class logged_lines {
   };
   // The lines that weren't for the log since the last call.
   std::vector<rest> take_rest();
-  bool is_empty() const noexcept { return told_.empty(); }
-  void clear() noexcept { told_.clear(); }
+  bool is_empty() const noexcept { return by_client_.empty(); }
+  void clear() noexcept { by_client_.clear(); }
 
  private:
-  struct one {
-    std::set<std::string, std::less<>> lines;
+  struct client_lines {
+    say_once lines{{.keys_max = 100, .forgets_when_full = false}};
     std::uint64_t left_out = 0;
     std::string last_left_out;
   };
   // By the principal or host that the lines are about. Past a limit the remaining ones share an entry without a name.
-  std::map<std::string, one, std::less<>> told_;
+  std::map<std::string, client_lines, std::less<>> by_client_;
 };
 
 // A name that a client gave, cut to fit into a line of the log.

@@ -8,7 +8,7 @@
 namespace jackdaw::broker {
 namespace {
 
-constexpr std::chrono::minutes told_again_after{10};
+constexpr std::chrono::minutes logged_again_after{10};
 constexpr std::chrono::seconds counted_every{10};
 
 }  // namespace
@@ -23,24 +23,24 @@ void refused_logins::tell(const refused_login& login) {
                              s.state().refused_logins.tell({listener, mechanism, peer, whom, reason});
                            });
   }
-  if (told_.is_empty()) {
+  if (logged_.is_empty()) {
     began_ = shard_.now.steady;
-    shard_.timers.schedule(began_ + counted_every, [this] { tell_rest(); });
+    shard_.timers.schedule(began_ + counted_every, [this] { log_counts(); });
   }
   const auto host = host_of(login.peer);
   const auto whom = login.whom.empty() ? "" : fmt::format(" ({})", shown_name(login.whom));
   const auto what = fmt::format("on {} by {} was refused: {}{}", login.listener, login.mechanism, login.reason, whom);
-  if (told_.add(host, what)) shard_.log(log_level::warning, fmt::format("A login from {} {}", login.peer, what));
+  if (logged_.add(host, what)) shard_.log(log_level::warning, fmt::format("A login from {} {}", login.peer, what));
 }
 
-void refused_logins::tell_rest() {
-  for (const auto& [host, count, last] : told_.take_rest()) {
+void refused_logins::log_counts() {
+  for (const auto& [host, count, last] : logged_.take_rest()) {
     shard_.log(log_level::warning,
                fmt::format("{} more logins from {} were refused within {} s; the last one {}", count,
                            host.empty() ? "other hosts" : host, counted_every.count(), last));
   }
-  if (shard_.now.steady - began_ >= told_again_after) return told_.clear();
-  shard_.timers.schedule(shard_.now.steady + counted_every, [this] { tell_rest(); });
+  if (shard_.now.steady - began_ >= logged_again_after) return logged_.clear();
+  shard_.timers.schedule(shard_.now.steady + counted_every, [this] { log_counts(); });
 }
 
 }  // namespace jackdaw::broker

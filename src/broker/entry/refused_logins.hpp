@@ -16,11 +16,11 @@ class refused_logins {
   void tell(const refused_login& login);
 
  private:
-  void tell_rest();
+  void log_counts();
 
   shard_context& shard_;
-  logged_lines told_;   // by host; empty some time after the last refusal
-  time_point began_{};  // when it was empty
+  logged_lines logged_;  // by host; empty some time after the last refusal
+  time_point began_{};   // when it was empty
 };
 
 }  // namespace jackdaw::broker

@@ -17,8 +17,6 @@ using protocol::error_code;
 namespace {
 
 constexpr auto pause_between_turns = std::chrono::milliseconds(1);
-constexpr auto tells_again_after = std::chrono::minutes(1);
-constexpr std::size_t told_max = 1'000;
 
 // As Kafka names members: the client's own name, and a uuid in the usual form.
 std::string new_member_id(std::string_view named_by, const uuid& id) {
@@ -67,16 +65,13 @@ active_coordinator::~active_coordinator() {
   JD_ASSERT(effects.proposals.empty());
   to_propose_.clear();
   perform(std::move(effects));
-  if (!told_.empty()) waiting_.refuse_all(error_code::not_coordinator);
+  if (!broken_groups_.is_empty()) waiting_.refuse_all(error_code::not_coordinator);
   JD_ASSERT(waiting_.size() == 0, waiting_.size());
 }
 
 void active_coordinator::tell_of(const coordinator::broken_part& b) {
   waiting_.refuse_group(b.name, error_code::unknown_server_error);
-  if (told_.size() >= told_max) told_.clear();
-  auto& again_at = told_[b.name];
-  if (again_at > host_.now().steady) return;
-  again_at = host_.now().steady + tells_again_after;
+  if (!broken_groups_.should_say(b.name, host_.now().steady)) return;
   host_.log(
       log_level::error,
       fmt::format("what is known of group or transactional id {} makes no sense, and is set aside: {}. Its clients "

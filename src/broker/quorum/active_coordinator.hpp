@@ -13,6 +13,7 @@
 
 #include "cluster_state.hpp"
 #include "coordinator_host.hpp"
+#include "jackdaw/base/say_once.hpp"
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
@@ -151,7 +152,7 @@ class active_coordinator {
   sweep shares_;  // the same of share groups
   sweep expired_;
   sweep transactional_ids_;
-  std::map<std::string, time_point> told_;  // broken groups, and until when the log needn't name them again
+  say_once broken_groups_{{.keys_max = 1'000, .again_after = std::chrono::minutes(1)}};
   std::shared_ptr<char> alive_ = std::make_shared<char>();  // for the log, which may outlive this
 };
 

@@ -113,9 +113,8 @@ std::optional<std::string> missing_votes::look(broker_id self, const raft::raft_
   if (!since_) since_ = now;
   if (now < *since_ + elections_take) return std::nullopt;
   auto why = reason(self, raft, now);
-  if (why.empty() || why == told_) return std::nullopt;
-  told_ = std::move(why);
-  return told_;
+  if (why.empty() || !reasons_.should_say(why)) return std::nullopt;
+  return why;
 }
 
 }  // namespace jackdaw::broker

@@ -1,10 +1,11 @@
-// Why nobody leads the metadata log, where no election can change that: a new cluster lacks some of its first voters,
+// Why no node leads the metadata log, where no election can change that: a new cluster lacks some of its first voters,
 // or too many voters are down or have lost their disks. Says what an operator can do.
 #pragma once
 
 #include <optional>
 #include <string>
 
+#include "jackdaw/base/say_once.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/raft/raft_node.hpp"
 
@@ -18,12 +19,12 @@ class missing_votes {
   std::optional<std::string> look(broker_id self, const raft::raft_node& raft, time_point now);
   void found_leader() {
     since_.reset();
-    told_.clear();
+    reasons_.clear();
   }
 
  private:
   std::optional<time_point> since_;  // when there was no leader for the first time
-  std::string told_;
+  say_once reasons_;
 };
 
 }  // namespace jackdaw::broker
