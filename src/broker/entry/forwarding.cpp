@@ -15,6 +15,7 @@
 #include "jackdaw/protocol/messages/join_group.hpp"
 #include "jackdaw/protocol/messages/leave_group.hpp"
 #include "quorum/cluster_member.hpp"
+#include "shard_calls.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -96,28 +97,29 @@ forwarding::~forwarding() { shard_.timers.cancel(again_); }
 
 // ---- to the active controller
 
-bool forwarding::is_anybody_known() const noexcept {
+bool forwarding::is_controller_known() const noexcept {
   return shard_.controller.is_here || shard_.controller.elsewhere.has_value();
 }
 
 void forwarding::pass_on(request_ptr r, const api_entry& entry) {
   const number n = ++last_;
-  // `parted_` is set sooner than the image here says that this broker leaves.
-  const bool is_told = is_for_named_coordinator(*r, entry) && (parted_ || is_leaving(*shard_.image, shard_.node_id()));
-  note_transaction(*r, entry.key, is_told);
-  if (is_told) {
+  // `has_handed_over_` is set sooner than the image here says that this broker leaves.
+  const bool is_redirected =
+      is_for_named_coordinator(*r, entry) && (has_handed_over_ || is_leaving(*shard_.image, shard_.node_id()));
+  note_transaction(*r, entry.key, is_redirected);
+  if (is_redirected) {
     if (entry.key == protocol::api_key::join_group) withdraw_join(shard_, *r);
     return refuse(n, {std::move(r), &entry});
   }
   const auto give_up = shard_.now.steady + longest_wait(*r, entry.key);
   passed p{std::move(r), &entry, give_up};
   // Requests that wait already go first.
-  const bool waits = !waiting_.empty() || !is_anybody_known();
+  const bool waits = !waiting_.empty() || !is_controller_known();
   if (!waits && shard_.controller.is_here) return handle_here(n, std::move(p));
   if (has_stopped_) return refuse(n, std::move(p));
   if (auto* c = p.r->client()) c->forwarded.push_back(n);
   if (waits) return enqueue(n, std::move(p));
-  go(n, std::move(p));
+  route(n, std::move(p));
 }
 
 void forwarding::enqueue(number n, passed p) {
@@ -125,7 +127,7 @@ void forwarding::enqueue(number n, passed p) {
   waiting_.emplace(n, std::move(p));
 }
 
-void forwarding::go(number n, passed p) {
+void forwarding::route(number n, passed p) {
   if (shard_.controller.is_here) return handle_here(n, std::move(p));
   send(n, std::move(p));
 }
@@ -137,7 +139,7 @@ void forwarding::handle_here(number n, passed p) {
   p.r->on_no_controller([this, n, entry, give_up](request_ptr r) {
     passed back{std::move(r), entry, give_up};
     if (auto* c = back.r->client()) c->forwarded.push_back(n);
-    undone(n, std::move(back));
+    retry(n, std::move(back));
   });
   if (auto* c = p.r->client()) c->last_forwarded = std::max(c->last_forwarded, n);
   entry->handle(std::move(p.r));
@@ -155,26 +157,26 @@ void forwarding::send(number n, passed p) {
   JD_ASSERT(is_new, n);
   shard_.env.call_peer(*shard_.controller.elsewhere, peer_lane::forward, std::move(frame),
                        [this, n, alive = std::weak_ptr(alive_)](const result<std::shared_ptr<buffer>>& came) {
-                         if (!alive.expired()) returned(n, came);
+                         if (!alive.expired()) on_call_ended(n, came);
                        });
 }
 
 // ---- back
 
-void forwarding::returned(number n, const result<std::shared_ptr<buffer>>& came) {
+void forwarding::on_call_ended(number n, const result<std::shared_ptr<buffer>>& came) {
   auto found = away_.extract(n);
   if (!found) return;  // its client is gone, or it was refused meanwhile
   auto p = std::move(found.mapped());
   if (waits_for_members(p.entry->key)) p.r->did_wait(shard_.now.steady - p.sent);
-  if (came) return arrived(n, std::move(p), *came);
-  if (came.error().code == errc::unreachable) return undone(n, std::move(p));
-  lost(n, std::move(p));
+  if (came) return on_response(n, std::move(p), *came);
+  if (came.error().code == errc::unreachable) return retry(n, std::move(p));
+  on_response_lost(n, std::move(p));
 }
 
-void forwarding::arrived(number n, passed p, std::shared_ptr<buffer> frame) {
+void forwarding::on_response(number n, passed p, std::shared_ptr<buffer> frame) {
   const auto answer = from_envelope(frame->view());
-  if (!answer) return lost(n, std::move(p));
-  if (answer->error == protocol::error_code::not_controller) return undone(n, std::move(p));
+  if (!answer) return on_response_lost(n, std::move(p));
+  if (answer->error == protocol::error_code::not_controller) return retry(n, std::move(p));
   pause_ = {};
   if (answer->error != protocol::error_code::none) {
     forget(n, *p.r);
@@ -189,33 +191,26 @@ void forwarding::arrived(number n, passed p, std::shared_ptr<buffer> frame) {
 
 // Answers when this node has the change, too, so that the client finds it here at once.
 void forwarding::settle(number n, passed p, raft_index changed) {
-  const bool waits = changed > raft_index{};
-  if (waits) {
-    p.timer = shard_.timers.schedule(shard_.now.steady + settle_at_most, [this, n] { finish(n); });
-  }
+  if (changed <= raft_index{}) return hand_back(n, p);
+  p.timer = shard_.timers.schedule(shard_.now.steady + settle_at_most, [this, n] { send_settled(n); });
   away_.emplace(n, std::move(p));
-  if (!waits) return finish(n);
-  shard_.env.post(control_shard_id, [this, n, changed, alive = std::weak_ptr(alive_),
-                                     to = shard_.id()](broker::shard& s) mutable {
-    auto& control_shard = s.state();
-    control_shard.metadata->when_published(changed, [this, n, alive = std::move(alive), to, &control_shard]() mutable {
-      control_shard.env.post(to, [this, n, alive = std::move(alive)](broker::shard&) {
-        if (!alive.expired()) finish(n);
-      });
-    });
-  });
+  tasks_.spawn(send_when_published(n, changed));
 }
 
-void forwarding::finish(number n) {
+task<> forwarding::send_when_published(number n, raft_index changed) {
+  co_await on_shard(shard_, control_shard_id, [&](shard_state& s) { return s.metadata->until_published(changed); });
+  send_settled(n);
+}
+
+void forwarding::send_settled(number n) {
   auto found = away_.extract(n);
   if (!found) return;
-  auto& p = found.mapped();
-  shard_.timers.cancel(p.timer);
-  forget(n, *p.r);
-  hand_back(p);
+  shard_.timers.cancel(found.mapped().timer);
+  hand_back(n, found.mapped());
 }
 
-void forwarding::hand_back(const passed& p) {
+void forwarding::hand_back(number n, const passed& p) {
+  forget(n, *p.r);
   const auto own_part = p.entry->answer_own_part;
   own_part != nullptr ? own_part(*p.r, p.answer) : p.r->respond_bytes(p.answer);
 }
@@ -223,7 +218,7 @@ void forwarding::hand_back(const passed& p) {
 // ---- in vain
 
 // The request wasn't executed. It is tried again, unless a later one of its connection was executed, or may have been.
-void forwarding::undone(number n, passed p) {
+void forwarding::retry(number n, passed p) {
   const auto* c = p.r->client();
   if (c == nullptr) return;
   const bool is_overtaken = c->last_forwarded > n && !p.entry->is_repeatable;
@@ -232,11 +227,11 @@ void forwarding::undone(number n, passed p) {
   try_later();
 }
 
-void forwarding::lost(number n, passed p) {
+void forwarding::on_response_lost(number n, passed p) {
   if (p.entry->is_repeatable) {
     // The request waited for a controller that is gone; the next one gets as much time.
     p.give_up = shard_.now.steady + controller_wait_max;
-    return undone(n, std::move(p));
+    return retry(n, std::move(p));
   }
   refuse(n, std::move(p));
 }
@@ -252,7 +247,7 @@ void forwarding::forget(number n, const request& r) {
 }
 
 void forwarding::closed(const connection& c) {
-  heard(c.info.id);
+  forget_producer(c.info.id);
   for (const auto n : c.forwarded) {
     if (auto gone = waiting_.extract(n)) shard_.timers.cancel(gone.mapped().timer);
     if (auto gone = away_.extract(n)) shard_.timers.cancel(gone.mapped().timer);
@@ -266,7 +261,7 @@ void forwarding::controller_moved() {
   if (!away_.empty()) {
     shard_.timers.schedule(shard_.now.steady + controller_wait_max, [this, n = last_] { abandon(n); });
   }
-  if (is_anybody_known()) go_on();
+  if (is_controller_known()) route_waiting();
 }
 
 void forwarding::abandon(number n) {
@@ -277,7 +272,7 @@ void forwarding::abandon(number n) {
   std::sort(gone.begin(), gone.end());
   for (const auto k : gone) {
     auto found = away_.extract(k);
-    if (found) lost(k, std::move(found.mapped()));
+    if (found) on_response_lost(k, std::move(found.mapped()));
   }
 }
 
@@ -286,15 +281,15 @@ void forwarding::try_later() {
   pause_ = std::clamp(pause_ * 2, first_pause, longest_pause);
   again_ = shard_.timers.schedule(shard_.now.steady + pause_, [this] {
     again_ = {};
-    if (is_anybody_known()) go_on();
+    if (is_controller_known()) route_waiting();
   });
 }
 
-void forwarding::go_on() {
+void forwarding::route_waiting() {
   shard_.timers.cancel(std::exchange(again_, {}));
   for (auto& [n, p] : std::exchange(waiting_, {})) {
     shard_.timers.cancel(p.timer);
-    go(n, std::move(p));
+    route(n, std::move(p));
   }
 }
 
@@ -318,8 +313,7 @@ void forwarding::stop() {
       refuse(n, std::move(p));
       continue;
     }
-    forget(n, *p.r);
-    hand_back(p);
+    hand_back(n, p);
   }
 }
 

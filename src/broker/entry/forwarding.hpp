@@ -18,6 +18,7 @@
 #include <unordered_map>
 
 #include "api_entry.hpp"
+#include "context/waits.hpp"
 #include "lost_leaders.hpp"
 #include "shard_state.hpp"
 
@@ -33,13 +34,13 @@ class forwarding {
 
   // Has the request answered by the active controller, on this node or another, at once or as soon as there is one.
   void pass_on(request_ptr r, const api_entry& entry);
-  // `home.controller` has changed.
+  // `shard.controller` has changed.
   void controller_moved();
   // Forgets the connection's requests. Those that were sent are executed all the same.
   void closed(const connection& c);
-  // This broker has handed over its partitions. `done` runs when each producer in the middle of a transaction has been
+  // This broker has handed over its partitions. Ends when each producer in the middle of a transaction has been
   // told to look for another coordinator, or after a moment.
-  void notify_transactional_clients(unique_function<void()> done);
+  task<> notify_transactional_clients();
   // Requests that wait for the next leader of a partition.
   lost_leaders& leaders() noexcept { return leaders_; }
   // From here on no request waits for a controller, or for a controller's answer.
@@ -61,26 +62,27 @@ class forwarding {
   // Requests are numbered in the order in which they came, which is kept.
   using number = std::uint64_t;
 
-  bool is_anybody_known() const noexcept;
+  bool is_controller_known() const noexcept;
   void enqueue(number n, passed p);
-  void go(number n, passed p);
+  void route(number n, passed p);
   void send(number n, passed p);
   void handle_here(number n, passed p);
-  void returned(number n, const result<std::shared_ptr<buffer>>& came);
-  void arrived(number n, passed p, std::shared_ptr<buffer> frame);
+  void on_call_ended(number n, const result<std::shared_ptr<buffer>>& came);
+  void on_response(number n, passed p, std::shared_ptr<buffer> frame);
   void settle(number n, passed p, raft_index changed);
-  void finish(number n);
-  void undone(number n, passed p);
-  void lost(number n, passed p);
+  task<> send_when_published(number n, raft_index changed);
+  void send_settled(number n);
+  void retry(number n, passed p);
+  void on_response_lost(number n, passed p);
   void refuse(number n, passed p);
-  static void hand_back(const passed& p);
-  void note_transaction(const request& r, protocol::api_key key, bool is_told);
-  void heard(connection_id id);
+  void hand_back(number n, const passed& p);
+  void note_transaction(const request& r, protocol::api_key key, bool is_redirected);
+  void forget_producer(connection_id id);
   // Gives up the answers that former controllers still owe to requests up to `n`.
   void abandon(number n);
   void forget(number n, const request& r);
   void try_later();
-  void go_on();
+  void route_waiting();
   void give_up(number n);
 
   shard_state& shard_;
@@ -91,11 +93,12 @@ class forwarding {
   duration pause_{};                         // before the next try; grows while tries are in vain
   timer_queue::handle again_{};
   std::unordered_map<connection_id, time_point> transactional_;  // when clients last asked for their transactions
-  // Set once this broker has handed over its partitions; called when `transactional_` is empty, and does nothing from
-  // then on.
-  unique_function<void()> parted_;
+  wait_list producers_notified_;                                 // for `transactional_` to be empty
+  bool has_handed_over_ = false;                                 // its partitions, while other brokers serve
   bool has_stopped_ = false;
-  std::shared_ptr<char> alive_ = std::make_shared<char>();  // tells late answers that this object is gone
+  // For the answers to send(): commits of offsets go that way, and a task would cost each of them two allocations.
+  std::shared_ptr<char> alive_ = std::make_shared<char>();
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

@@ -9,15 +9,12 @@
 
 #include <map>
 #include <memory>
-#include <vector>
 
 #include "context/partition_key.hpp"
-#include "jackdaw/base/buffer.hpp"
-#include "jackdaw/base/result.hpp"
-#include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/protocol/messages/alter_partition.hpp"
 #include "jackdaw/replica/partition_leader.hpp"
+#include "request_rounds.hpp"
 
 namespace jackdaw::broker {
 
@@ -36,10 +33,10 @@ void decide_isr(shard_state& shard, std::shared_ptr<isr_decision> d, unique_func
 // Used on one shard's thread only.
 class isr_changes {
  public:
-  explicit isr_changes(shard_state& shard) : shard_(shard) {}
+  explicit isr_changes(shard_state& shard);
 
   void propose(const partition_key& key, leader_epoch epoch, const replica::isr_proposal& isr);
-  void end_of_batch();
+  void end_of_batch() { rounds_.end_of_batch(); }
 
  private:
   struct proposal {
@@ -47,24 +44,15 @@ class isr_changes {
     replica::isr_proposal isr;
     bool is_asked = false;  // by the last request
   };
-  using reply = protocol::alter_partition_response;
 
   bool is_open(const partition_key& key, const proposal& p) const;
   bool gather(protocol::alter_partition_request& request);
-  void ask();
-  void ask_elsewhere(const protocol::alter_partition_request& request);
-  void ask_here(protocol::alter_partition_request request);
-  void answered(const result<std::shared_ptr<buffer>>& frame);
-  void take(const reply& answer);
-  void take(const partition_key& key, protocol::error_code code, std::vector<partition_key>& refused);
-  void refuse_later(std::vector<partition_key> refused);
-  void ask_again_later();
+  task<request_rounds::next_round> ask();
+  request_rounds::next_round on_response(const protocol::alter_partition_response& response);
 
   shard_state& shard_;
   std::map<partition_key, proposal> open_;  // wanted, and not known to be decided or refused
-  bool is_asking_ = false;
-  bool has_news_ = false;
-  timer_queue::handle pause_{};
+  request_rounds rounds_;
 };
 
 }  // namespace jackdaw::broker

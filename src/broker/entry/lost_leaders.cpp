@@ -3,9 +3,8 @@
 #include <chrono>
 #include <utility>
 
-#include "jackdaw/base/assert.hpp"
-#include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
+#include "quorum/peer_calls.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -20,7 +19,6 @@ constexpr duration check_at_most = std::chrono::milliseconds(50);
 
 lost_leaders::~lost_leaders() {
   for (const auto& [id, timer] : lost_) shard_.timers.cancel(timer);
-  for (const auto& [number, c] : checks_) shard_.timers.cancel(c.limit);
 }
 
 void lost_leaders::died(broker_id id) { lose(id, leader_patience); }
@@ -45,38 +43,33 @@ void lost_leaders::is_back(broker_id id) {
 void lost_leaders::wait(request_ptr r, handler again) { waiting_.push_back({std::move(r), again, shard_.now.steady}); }
 
 void lost_leaders::make_sure(request_ptr r, const std::set<broker_id>& leaders, handler then) {
-  const auto number = ++last_check_;
-  std::vector<std::pair<broker_id, peer_address>> others;
+  std::vector<peer_address> others;
   for (const broker_id id : leaders) {
     if (const auto at = shard_.address_of_broker(id); at && id != shard_.node_id() && !is_lost(id))
-      others.emplace_back(id, *at);
+      others.push_back(*at);
   }
   if (others.empty() || has_stopped_) return then(std::move(r));
-  const auto limit =
-      shard_.timers.schedule(shard_.now.steady + check_at_most, [this, number] { finish_check(number); });
-  checks_.emplace(number, check{std::move(r), then, others.size(), shard_.now.steady, limit});
-  for (const auto& [id, at] : others) {
-    auto frame = protocol::encode_request_frame({}, protocol::api_versions_request{});
-    JD_ASSERT(frame, id.value());
-    shard_.env.call_peer(
-        at, peer_lane::relay, std::move(*frame),
-        [this, number, id = id, alive = std::weak_ptr(alive_)](const result<std::shared_ptr<buffer>>& came) {
-          if (alive.expired()) return;
-          const auto found = checks_.find(number);
-          if (found == checks_.end()) return;
-          if (!came && !is_lost(id)) lose(id, patience_with_suspects);
-          if (!came || --found->second.left == 0) finish_check(number);
-        });
-  }
+  tasks_.spawn(probe(std::move(r), std::move(others), then));
 }
 
-void lost_leaders::finish_check(std::uint64_t number) {
-  auto found = checks_.extract(number);
-  if (!found) return;
-  auto& c = found.mapped();
-  shard_.timers.cancel(c.limit);
-  c.r->did_wait(shard_.now.steady - c.since);
-  c.then(std::move(c.r));
+task<> lost_leaders::probe(request_ptr r, std::vector<peer_address> leaders, handler then) {
+  const auto since = shard_.now.steady;
+  const auto unanswered = std::make_shared<std::size_t>(leaders.size());
+  auto place = probes_.end();
+  co_await wait_at_most<bool>(shard_, since + check_at_most, [&](const first_of<bool>& done) {
+    place = probes_.insert(probes_.end(), done);
+    for (const auto& at : leaders) {
+      shard_.env.call_peer(at, peer_lane::relay, own_request_frame(0, protocol::api_versions_request{}),
+                           [this, done, unanswered, id = at.id](const peer_response& came) {
+                             if (done.has_ended()) return;  // also when this object is gone
+                             if (!came && !is_lost(id)) lose(id, patience_with_suspects);
+                             if (!came || --*unanswered == 0) done(true);
+                           });
+    }
+  });
+  probes_.erase(place);
+  r->did_wait(shard_.now.steady - since);
+  then(std::move(r));
 }
 
 void lost_leaders::look_again() {
@@ -89,7 +82,7 @@ void lost_leaders::look_again() {
 void lost_leaders::stop() {
   has_stopped_ = true;
   for (const auto& [id, timer] : std::exchange(lost_, {})) shard_.timers.cancel(timer);
-  while (!checks_.empty()) finish_check(checks_.begin()->first);
+  for (const auto& end_probe : std::list(probes_)) end_probe(true);
   look_again();
 }
 

@@ -3,13 +3,12 @@
 // wait for the next leader.
 #pragma once
 
-#include <cstdint>
+#include <list>
 #include <map>
-#include <memory>
 #include <set>
 #include <vector>
 
-#include "context/shard_context.hpp"
+#include "context/waits.hpp"
 #include "request.hpp"
 
 namespace jackdaw::broker {
@@ -49,24 +48,15 @@ class lost_leaders {
     time_point since;
   };
 
-  struct check {
-    request_ptr r;
-    handler then;
-    std::size_t left;
-    time_point since;
-    timer_queue::handle limit;
-  };
-
   void lose(broker_id id, duration patience);
-  void finish_check(std::uint64_t number);
+  task<> probe(request_ptr r, std::vector<peer_address> leaders, handler then);
 
   shard_context& shard_;
   std::map<broker_id, timer_queue::handle> lost_;  // dead leaders, each until its timer ends
   std::vector<waiting> waiting_;                   // in the order in which they came
-  std::map<std::uint64_t, check> checks_;
-  std::uint64_t last_check_ = 0;
+  std::list<first_of<bool>> probes_;               // for stop() to end them
   bool has_stopped_ = false;
-  std::shared_ptr<char> alive_ = std::make_shared<char>();  // tells late answers that this object is gone
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

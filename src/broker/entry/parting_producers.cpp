@@ -26,26 +26,25 @@ bool do_others_serve(const metadata::image& image, broker_id self) {
 
 }  // namespace
 
-void forwarding::note_transaction(const request& r, protocol::api_key key, bool is_told) {
+void forwarding::note_transaction(const request& r, protocol::api_key key, bool is_redirected) {
   if (!r.came_directly() || !is_of_transaction(key)) return;
-  if (is_told) return heard(r.connection());
+  if (is_redirected) return forget_producer(r.connection());
   transactional_[r.connection()] = shard_.now.steady;
 }
 
-void forwarding::heard(connection_id id) {
+void forwarding::forget_producer(connection_id id) {
   transactional_.erase(id);
-  if (transactional_.empty() && parted_) std::exchange(parted_, [] {})();
+  if (transactional_.empty()) producers_notified_.wake_all();
 }
 
-void forwarding::notify_transactional_clients(unique_function<void()> done) {
-  JD_ASSERT(!parted_, transactional_.size());
+task<> forwarding::notify_transactional_clients() {
+  JD_ASSERT(!has_handed_over_, transactional_.size());
   std::erase_if(transactional_,
                 [this](const auto& asked) { return asked.second + transactions_within < shard_.now.steady; });
   // Without another serving broker there is no coordinator to send the producers to.
-  if (!do_others_serve(*shard_.image, shard_.node_id())) return done();
-  parted_ = std::move(done);
-  if (transactional_.empty()) return std::exchange(parted_, [] {})();
-  shard_.timers.schedule(shard_.now.steady + transactions_within, [this] { std::exchange(parted_, [] {})(); });
+  if (!do_others_serve(*shard_.image, shard_.node_id())) co_return;
+  has_handed_over_ = true;
+  if (!transactional_.empty()) co_await producers_notified_.wait_until(shard_, shard_.now.steady + transactions_within);
 }
 
 }  // namespace jackdaw::broker

@@ -25,19 +25,22 @@ constexpr duration note_again_after = std::chrono::seconds(5);
 // The most replicas that one request names.
 constexpr std::size_t reported_max = 10'000;
 
+bool is_report_accepted(bytes_view frame) {
+  const auto response = protocol::decode_response<protocol::assign_replicas_to_dirs_response>(frame, assign_version);
+  return response && response->body.error_code == error_code::none;
+}
+
 }  // namespace
+
+replica_reports::replica_reports(shard_state& shard) : shard_(shard), rounds_(shard, [this] { return ask(); }) {}
 
 void replica_reports::report(const partition_key& key, const uuid& where) {
   open_.insert_or_assign(key, where);
-  has_news_ = true;
-  shard_.timers.cancel(std::exchange(pause_, {}));  // the pause was for earlier reports
+  rounds_.note_news();
+  rounds_.end_pause();  // the pause was for earlier reports
 }
 
-void replica_reports::end_of_batch() {
-  if (has_news_ && !is_asking_ && pause_ == timer_queue::handle{}) ask();
-}
-
-bool replica_reports::is_heard(const metadata::partition_state& state, const uuid& where) const {
+bool replica_reports::is_in_image(const metadata::partition_state& state, const uuid& where) const {
   const auto self = shard_.node_id();
   if (metadata::is_no_directory(where)) {
     return metadata::all_know_directories(*shard_.image) ? metadata::has_heard(state, self, where)
@@ -48,7 +51,6 @@ bool replica_reports::is_heard(const metadata::partition_state& state, const uui
 
 // Drops reports that the cluster's state has already, or doesn't need. False if none is left.
 bool replica_reports::gather(protocol::assign_replicas_to_dirs_request& request) {
-  has_news_ = false;
   request.broker_id = shard_.node_id();
   request.broker_epoch = epoch_of_this_process(shard_);
   const bool can_note = metadata::all_know_lost_replicas(*shard_.image);
@@ -58,7 +60,7 @@ bool replica_reports::gather(protocol::assign_replicas_to_dirs_request& request)
     const auto& [key, where] = *at;
     const auto* state = shard_.image->find_partition(key.topic_id, key.partition);
     const bool is_held = state != nullptr && state->replicas.contains(shard_.node_id());
-    if (!is_held || is_heard(*state, where)) {
+    if (!is_held || is_in_image(*state, where)) {
       at = open_.erase(at);
       continue;
     }
@@ -82,36 +84,26 @@ bool replica_reports::gather(protocol::assign_replicas_to_dirs_request& request)
   return named != 0;
 }
 
-void replica_reports::ask() {
+bool replica_reports::is_any_lost() const {
+  return std::any_of(open_.begin(), open_.end(), [](const auto& r) { return metadata::is_no_directory(r.second); });
+}
+
+task<request_rounds::next_round> replica_reports::ask() {
   protocol::assign_replicas_to_dirs_request request;
-  if (!gather(request)) {
-    if (!open_.empty()) ask_again_after(note_again_after);
-    return;
-  }
-  if (request.broker_epoch == broker_epoch{}) return ask_again_later();
-  is_asking_ = true;
-  ask_here(shard_, {}, assign_version, protocol::message_ref::of(request),
-           [this](bytes_view frame) { answered(frame); });
-}
-
-// Only the cluster's state ends a report, whatever the answer says. This shard has that state before the answer comes.
-void replica_reports::answered(bytes_view frame) {
-  is_asking_ = false;
-  const auto answer = protocol::decode_response<protocol::assign_replicas_to_dirs_response>(frame, assign_version);
-  if (!answer || answer->body.error_code != error_code::none) return ask_again_later();
-  if (open_.empty()) return;
+  const bool names_any = gather(request);
+  if (open_.empty()) co_return std::nullopt;
+  if (!names_any) co_return note_again_after;
+  if (request.broker_epoch == broker_epoch{}) co_return report_again_after;
+  const bool is_accepted = co_await wait_for<bool>([&](resumer<bool> done) {
+    ask_here(shard_, {}, assign_version, protocol::message_ref::of(request),
+             [done = std::move(done)](bytes_view frame) mutable { done(is_report_accepted(frame)); });
+  });
+  if (!is_accepted) co_return report_again_after;
+  // Only the cluster's state ends a report, whatever the answer says. This shard has that state before the answer
+  // comes.
+  if (open_.empty()) co_return std::nullopt;
   // A controller of an older release doesn't keep the ids of directories; and a partition may have to wait for a log.
-  const bool is_any_lost =
-      std::any_of(open_.begin(), open_.end(), [](const auto& r) { return metadata::is_no_directory(r.second); });
-  ask_again_after(is_any_lost || has_news_ ? report_again_after : note_again_after);
-}
-
-void replica_reports::ask_again_later() { ask_again_after(report_again_after); }
-
-void replica_reports::ask_again_after(duration pause) {
-  has_news_ = true;
-  if (pause_ != timer_queue::handle{}) return;
-  pause_ = shard_.timers.schedule(shard_.now.steady + pause, [this] { pause_ = {}; });
+  co_return is_any_lost() || rounds_.has_news() ? report_again_after : note_again_after;
 }
 
 void replica_reports::limit() {
@@ -119,10 +111,8 @@ void replica_reports::limit() {
   shard_.timers.schedule(shard_.now.steady + duration_of_ms(limit_ms), [this] {
     protocol::assign_replicas_to_dirs_request unheard;
     if (!gather(unheard)) return;
-    has_news_ = true;
-    const bool is_any_lost =
-        std::any_of(open_.begin(), open_.end(), [](const auto& r) { return metadata::is_no_directory(r.second); });
-    if (is_any_lost) {
+    rounds_.note_news();
+    if (is_any_lost()) {
       shard_.env.fail(fail(errc::io,
                            "a data directory has failed, and no controller could be told of its replicas within "
                            "log.dir.failure.timeout.ms"));

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <utility>
 
+#include "entry/shard_calls.hpp"
 #include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
@@ -40,9 +41,7 @@ void hold_requests_after_pause(shard_state& s, now_t before) {
 }
 
 void hold_requests(shard_state& control_shard) {
-  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
-    control_shard.env.post(shard_id{i}, [](broker::shard& s) { hold_until_up_to_date(s.state()); });
-  }
+  post_to_each_shard(control_shard, [](shard_state& s) { hold_until_up_to_date(s); });
 }
 
 void serve_held(broker::shard& s) {

@@ -10,7 +10,7 @@
 #include "entry/own_requests.hpp"
 #include "entry/peer_messages.hpp"
 #include "entry/request.hpp"
-#include "entry/shard_state.hpp"
+#include "entry/shard_calls.hpp"
 #include "handlers/api_table.hpp"
 #include "handlers/fetch_operation.hpp"
 #include "handlers/internal_topics.hpp"
@@ -175,74 +175,75 @@ void shard::end_of_batch(now_t now) {
 
 namespace {
 
-// Hands a committed change to every shard of the process, and says on shard 0 when all have applied it.
+// Hands a committed change to every shard of the process, and says on shard 0 when all have applied it. No task: a
+// follower publishes each entry of the log, commits of offsets too, and on_each_shard() allocates for each shard.
 void publish(shard_state& control_shard, std::shared_ptr<const metadata::delta> change,
              unique_function<void()> applied) {
   struct barrier {
     std::uint32_t left;
     unique_function<void()> applied;
   };
-  auto b = std::make_shared<barrier>(
-      barrier{control_shard.shard_count(), std::move(applied)});  // only shard 0 looks into it
-  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
-    control_shard.env.post(shard_id{i}, [b, change](broker::shard& s) {
-      s.state().apply(change);
-      s.state().env.post(control_shard_id, [b](broker::shard&) {
-        JD_ASSERT(b->left > 0);
-        if (--b->left == 0) b->applied();
-      });
+  auto b = std::make_shared<barrier>(barrier{control_shard.shard_count(), std::move(applied)});
+  post_to_each_shard(control_shard, [b, change](shard_state& s) {
+    s.apply(change);
+    s.env.post(control_shard_id, [b](broker::shard&) {
+      JD_ASSERT(b->left > 0);
+      if (--b->left == 0) b->applied();
     });
-  }
+  });
 }
 
 void controller_moved(shard_state& control_shard, const controller_location& at) {
-  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
-    control_shard.env.post(shard_id{i}, [at](broker::shard& s) {
-      s.state().controller = at;
-      s.state().forwarding->controller_moved();
-    });
-  }
+  post_to_each_shard(control_shard, [at](shard_state& s) {
+    s.controller = at;
+    s.forwarding->controller_moved();
+  });
 }
 
-// Tells every shard, since clients ask each of them.
-void tell_shards(shard_state& control_shard, broker_id id, bool is_up) {
-  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
-    control_shard.env.post(shard_id{i}, [id, is_up](broker::shard& s) {
-      auto& leaders = s.state().forwarding->leaders();
-      is_up ? leaders.is_back(id) : leaders.died(id);
-    });
-  }
+// On every shard, since clients ask each of them.
+void note_leader(shard_state& control_shard, broker_id id, bool is_up) {
+  post_to_each_shard(control_shard, [id, is_up](shard_state& s) {
+    is_up ? s.forwarding->leaders().is_back(id) : s.forwarding->leaders().died(id);
+  });
 }
 
-// The connections to a node that has vanished would last for many seconds, and who waits for an answer with them.
+// The connections to a node that has vanished would last for many seconds, and so would the calls that use them.
 void note_peer(shard_state& control_shard, broker_id id, bool is_there) {
-  tell_shards(control_shard, id, is_there);
-  for (std::uint32_t i = 0; i < control_shard.shard_count() && !is_there; ++i) {
-    control_shard.env.post(shard_id{i}, [id](broker::shard& s) {
-      for (std::size_t lane = 0; lane < peer_lanes; ++lane)
-        s.state().env.renew_connection(id, static_cast<peer_lane>(lane));
-    });
-  }
+  note_leader(control_shard, id, is_there);
+  if (is_there) return;
+  post_to_each_shard(control_shard, [id](shard_state& s) {
+    for (std::size_t lane = 0; lane < peer_lanes; ++lane) s.env.renew_connection(id, static_cast<peer_lane>(lane));
+  });
 }
 
 // Answers the requests that clients sent before this node was ready.
 void serve_clients(shard_state& control_shard) {
-  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
-    control_shard.env.post(shard_id{i}, serve_held);
-  }
+  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) control_shard.env.post(shard_id{i}, serve_held);
 }
 
 // Called when every shard has the cluster's state, and so knows which of the logs on the disk are its own.
 void begin_recovery(shard_state& control_shard) {
-  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
-    control_shard.env.post(shard_id{i}, [](broker::shard& s) {
-      s.state().partitions.recover_found();
-      s.state().partitions.resume_moves();
-    });
-  }
+  post_to_each_shard(control_shard, [](shard_state& s) {
+    s.partitions.recover_found();
+    s.partitions.resume_moves();
+  });
   auto storage = control_shard.options.server->storage;
   control_shard.env.run_on_worker(
       work_class::removal, [storage] { storage->finish_deletions(); }, []() {});
+}
+
+task<> hand_over_node(shard_state& control_shard) {
+  co_await control_shard.metadata->hand_over();
+  co_await on_each_shard(control_shard, [](shard_state& s) { return s.forwarding->notify_transactional_clients(); });
+}
+
+task<> close_shard_logs(shard_state& s) {
+  co_await wait_for([&](resumer<> done) { s.partitions.close(std::move(done)); });
+  // Behind the last checkpoints that the partitions send to shard 0, which have to be there before the end.
+  co_await on_shard(s, control_shard_id, [](shard_state&) {});
+  if (!s.metadata) co_return;
+  const bool is_clean = co_await wait_for<bool>([&](resumer<bool> done) { s.metadata->close(std::move(done)); });
+  s.closed_cleanly = s.closed_cleanly && is_clean;
 }
 
 }  // namespace
@@ -274,13 +275,13 @@ void shard::start(unique_function<void(result<void>)> ready) {
 
 void shard::on_peer_up(broker_id id, now_t now) {
   set_now(now);
-  tell_shards(*state_, id, true);
+  note_leader(*state_, id, true);
   if (state_->metadata) state_->metadata->peer_up(id);
 }
 
 void shard::on_peer_down(broker_id id, now_t now) {
   set_now(now);
-  tell_shards(*state_, id, false);
+  note_leader(*state_, id, false);
   if (state_->metadata) state_->metadata->peer_down(id);
 }
 
@@ -293,32 +294,9 @@ broker_epoch shard::epoch() const noexcept {
   return state_->metadata ? state_->metadata->epoch().value_or(broker_epoch{}) : broker_epoch{};
 }
 
-namespace {
-
-void notify_transactional_clients(shard_state& control_shard, unique_function<void()> done) {
-  struct parting {
-    std::uint32_t left;
-    unique_function<void()> done;
-  };
-  auto all =
-      std::make_shared<parting>(parting{control_shard.shard_count(), std::move(done)});  // only shard 0 looks into it
-  for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
-    control_shard.env.post(shard_id{i}, [all](broker::shard& s) {
-      s.state().forwarding->notify_transactional_clients([all, &env = s.state().env] {
-        env.post(control_shard_id, [all](broker::shard&) {
-          if (--all->left == 0) all->done();
-        });
-      });
-    });
-  }
-}
-
-}  // namespace
-
 void shard::hand_over(unique_function<void()> done) {
   if (!state_->metadata) return done();
-  state_->metadata->hand_over(
-      [&s = *state_, done = std::move(done)]() mutable { notify_transactional_clients(s, std::move(done)); });
+  state_->tasks.spawn(then_call(hand_over_node(*state_), std::move(done)));
 }
 
 void shard::stop(unique_function<void()> done) {
@@ -328,16 +306,7 @@ void shard::stop(unique_function<void()> done) {
   s.internal->writer.stop();
   // Members of a group that wait for each other needn't hold up the end.
   if (s.metadata) s.metadata->end_coordinating();
-  // Posted behind the last checkpoints that the partitions send to shard 0, which have to be there before the end.
-  s.partitions.close([&s, done = std::move(done)]() mutable {
-    s.env.post(control_shard_id, [&s, done = std::move(done)](broker::shard&) mutable {
-      if (!s.metadata) return done();
-      s.metadata->close([&s, done = std::move(done)](bool clean) mutable {
-        s.closed_cleanly = s.closed_cleanly && clean;
-        done();
-      });
-    });
-  });
+  s.tasks.spawn(then_call(close_shard_logs(s), std::move(done)));
 }
 
 bool shard::closed_cleanly() const noexcept { return state_->closed_cleanly; }

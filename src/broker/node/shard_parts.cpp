@@ -5,7 +5,7 @@
 #include "directory_watch.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/request.hpp"
-#include "entry/shard_state.hpp"
+#include "entry/shard_calls.hpp"
 #include "handlers/fetch_operation.hpp"
 #include "handlers/internal_topics.hpp"
 #include "handlers/schema_lookups.hpp"
@@ -68,12 +68,10 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
   if (id() != control_shard_id) return;
   markers = std::make_unique<transaction_markers>(*this);
   directories = std::make_unique<directory_watch>(*this, [this](std::size_t failed) {
-    for (std::uint32_t i = 0; i < shard_count(); ++i) {
-      env.post(shard_id{i}, [failed](broker::shard& s) {
-        s.state().partitions.directory_failed(failed);
-        s.state().reports.limit();
-      });
-    }
+    post_to_each_shard(*this, [failed](shard_state& s) {
+      s.partitions.directory_failed(failed);
+      s.reports.limit();
+    });
     // The other directories may have all their records, but the broker as a whole can't claim that any more.
     env.run_on_worker(
         work_class::bulk, [storage = options.server->storage] { storage->note_loss(); }, [] {});

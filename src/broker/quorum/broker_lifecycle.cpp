@@ -26,11 +26,6 @@ bool is_alone(const metadata::image& image, broker_id self) {
 
 }  // namespace
 
-broker_lifecycle::~broker_lifecycle() {
-  shard_.timers.cancel(again_);
-  shard_.timers.cancel(shutdown_limit_);
-}
-
 void broker_lifecycle::start(unique_function<void(result<void>)> ready) {
   JD_ASSERT(state_ == state::idle, static_cast<int>(state_));
   state_ = state::joining;
@@ -39,7 +34,7 @@ void broker_lifecycle::start(unique_function<void(result<void>)> ready) {
 
 void broker_lifecycle::controller_is(broker_id controller) {
   const bool has_moved = std::exchange(controller_, controller) != controller;
-  if (has_moved && state_ == state::shutting_down) limit_shutdown();
+  if (has_moved) shutdown_news_.wake_all();
   if (has_moved) completed_at_ = broker_id{};
   ask();
   complete_registration();
@@ -86,10 +81,17 @@ registration_request broker_lifecycle::registration() const {
 }
 
 void broker_lifecycle::ask() {
-  if (!wants_something() || controller_ == broker_id{} || !shard_.config().is_broker) return;
-  shard_.timers.cancel(again_);
-  again_ = shard_.timers.schedule(shard_.now.steady + ask_again_after, [this] { ask(); });
-  send_(controller_, next_request());
+  if (!wants_something() || !can_ask()) return;
+  asking_.cancel();
+  asking_.spawn(keep_asking());
+}
+
+// Doesn't wait for answers: only the image ends a wish, and a request may be lost without a sign.
+task<> broker_lifecycle::keep_asking() {
+  while (wants_something() && can_ask()) {
+    send_(controller_, next_request());
+    co_await pause(shard_, ask_again_after);
+  }
 }
 
 void broker_lifecycle::image_published(const metadata::image& image) {
@@ -105,7 +107,7 @@ void broker_lifecycle::image_published(const metadata::image& image) {
   JD_ASSERT(!epoch_ || self->epoch >= *epoch_, self->epoch.value(), epoch_->value());
   const bool is_new = epoch_ != self->epoch;
   epoch_ = self->epoch;
-  if (is_new) note_registered();
+  if (is_new) tasks_.spawn(note_registered(*epoch_));
   if (self->fenced) {
     if (std::exchange(state_, state::joining) == state::serving) {
       shard_.log(log_level::warning, "this broker was fenced, and asks to serve again");
@@ -117,7 +119,7 @@ void broker_lifecycle::image_published(const metadata::image& image) {
   }
   state_ = state::serving;
   is_left_out_ = self->shutting_down;
-  shard_.timers.cancel(again_);
+  asking_.cancel();
   ask();
   if (ready_) {
     std::exchange(ready_, nullptr)({});
@@ -155,55 +157,46 @@ void broker_lifecycle::compare_settings(const metadata::image& image) const {
   }
 }
 
-void broker_lifecycle::note_registered() {
-  const auto is_noted = std::make_shared<bool>(false);
-  shard_.env.run_on_worker(
-      work_class::bulk,
-      [storage = shard_.server().storage, epoch = *epoch_, is_noted] { *is_noted = storage->note_registered(epoch); },
-      [this, epoch = *epoch_, is_noted, alive = std::weak_ptr(alive_)] {
-        if (alive.expired() || !*is_noted) return;
-        noted_ = epoch;
-        completed_at_ = broker_id{};
-        complete_registration();
-      });
+task<> broker_lifecycle::note_registered(broker_epoch epoch) {
+  const auto directories = shard_.server().storage;
+  const bool is_noted =
+      co_await on_worker(shard_, work_class::bulk, [&] { return directories->note_registered(epoch); });
+  if (!is_noted) co_return;
+  noted_ = epoch;
+  completed_at_ = broker_id{};
+  complete_registration();
 }
 
 void broker_lifecycle::answered(const broker_answer& answer) {
   using protocol::error_code;
-  if (state_ == state::shutting_down && answer.error == error_code::none && answer.may_shut_down) end_shutdown();
+  if (state_ == state::shutting_down && answer.error == error_code::none && answer.may_shut_down) {
+    state_ = state::ended;
+    return shutdown_news_.wake_all();
+  }
   if (answer.error == error_code::none || answer.error == error_code::not_controller || !wants_something()) return;
-  if (std::exchange(told_why_, answer.why) != answer.why) {
+  if (refusals_.should_say(answer.why)) {
     shard_.log(log_level::warning, "the active controller refuses this broker, which asks again: " + answer.why);
   }
   // The active controller is this node, and its disk refuses: no other node can help.
   if (answer.error != error_code::kafka_storage_error || controller_ != shard_.node_id()) return;
-  shard_.timers.cancel(again_);
+  asking_.cancel();
   if (ready_) std::exchange(ready_, nullptr)(fail(errc::io, answer.why));
 }
 
-void broker_lifecycle::begin_shutdown(unique_function<void()> done) {
-  JD_ASSERT(!may_end_, static_cast<int>(state_));
-  may_end_ = std::move(done);
-  if (state_ != state::serving || is_alone(*shard_.image, shard_.node_id())) return end_shutdown();
-  state_ = state::shutting_down;
-  limit_shutdown();
+task<> broker_lifecycle::shut_down() {
+  JD_ASSERT(state_ != state::shutting_down);
+  const bool hands_over = state_ == state::serving && !is_alone(*shard_.image, shard_.node_id());
+  state_ = hands_over ? state::shutting_down : state::ended;
   ask();
-}
-
-void broker_lifecycle::limit_shutdown() {
-  shard_.timers.cancel(shutdown_limit_);
-  const auto most = controller_ == broker_id{} ? without_controller_at_most : shutdown_at_most;
-  shutdown_limit_ = shard_.timers.schedule(shard_.now.steady + most, [this] {
+  // Each new controller gets the whole time.
+  while (state_ == state::shutting_down) {
+    const auto most = controller_ == broker_id{} ? without_controller_at_most : shutdown_at_most;
+    const bool has_news = co_await shutdown_news_.wait_until(shard_, shard_.now.steady + most);
+    if (has_news) continue;
     shard_.log(log_level::warning, "the broker ends although it may still lead partitions: nobody has moved them");
-    end_shutdown();
-  });
-}
-
-void broker_lifecycle::end_shutdown() {
-  state_ = state::ended;
-  shard_.timers.cancel(again_);
-  shard_.timers.cancel(shutdown_limit_);
-  if (may_end_) std::exchange(may_end_, nullptr)();
+    state_ = state::ended;
+  }
+  asking_.cancel();
 }
 
 }  // namespace jackdaw::broker

@@ -5,16 +5,16 @@
 //
 //   start ---> registering --registered in the image--> unfencing --unfenced in the image--> serving
 //                                                           ^------ fenced in the image -------+
-//   serving --begin_shutdown--> shutting down --the controller says so, or it takes too long--> may end
+//   serving --shut_down--> shutting down --the controller says so, or it takes too long--> may end
 //   any --unregistered by an operator--> registering
 //   any --another process registered under this id--> failed
 #pragma once
 
 #include <optional>
-#include <string>
 
 #include "broker_requests.hpp"
-#include "context/shard_context.hpp"
+#include "context/waits.hpp"
+#include "jackdaw/base/say_once.hpp"
 
 namespace jackdaw::broker {
 
@@ -24,13 +24,12 @@ class broker_lifecycle {
   using send_function = unique_function<void(broker_id controller, const broker_request& request)>;
 
   broker_lifecycle(shard_context& control_shard, send_function send) : shard_(control_shard), send_(std::move(send)) {}
-  ~broker_lifecycle();
 
   // `ready` runs once: when every shard has an image in which this broker serves, or with the error that prevents that.
   void start(unique_function<void(result<void>)> ready);
-  // Other brokers take over this broker's partitions, if there are any; it goes on serving meanwhile. `done` runs when
-  // the broker may end.
-  void begin_shutdown(unique_function<void()> done);
+  // Other brokers take over this broker's partitions, if there are any; it goes on serving meanwhile. Ends when the
+  // broker may end.
+  task<> shut_down();
   // Which node is the active controller; -1: unknown. If it is this node, called only once it can decide.
   void controller_is(broker_id controller);
   // Requests that were sent before may be lost.
@@ -54,33 +53,33 @@ class broker_lifecycle {
  private:
   enum class state : std::uint8_t { idle, joining, serving, shutting_down, ended };
 
+  bool can_ask() const noexcept { return controller_ != broker_id{} && shard_.config().is_broker; }
   bool wants_something() const noexcept {
     return state_ == state::joining || state_ == state::shutting_down || (state_ == state::serving && is_left_out_);
   }
+  // Asks at once, and again and again while this broker wants something.
   void ask();
+  task<> keep_asking();
   broker_request next_request() const;
   registration_request registration() const;
   void complete_registration();
-  void limit_shutdown();
-  void end_shutdown();
-  void note_registered();
+  task<> note_registered(broker_epoch epoch);
   void register_again();
   void compare_settings(const metadata::image& image) const;
 
   shard_context& shard_;
   send_function send_;
   unique_function<void(result<void>)> ready_;
-  unique_function<void()> may_end_;
   broker_id controller_;
   broker_id completed_at_;  // the controller that was sent the registration again
   std::optional<broker_epoch> epoch_;
-  broker_epoch noted_;                                      // the epoch that the data directories tell
-  std::shared_ptr<char> alive_ = std::make_shared<char>();  // for what a worker has done when this is gone
+  broker_epoch noted_;  // the epoch that the data directories tell
   state state_ = state::idle;
   bool is_left_out_ = false;  // the state says that this broker is about to stop, because it was out of reach
-  std::string told_why_;      // the broker was refused, so that the log says it once
-  timer_queue::handle again_{};
-  timer_queue::handle shutdown_limit_{};
+  say_once refusals_;
+  wait_list shutdown_news_;  // the controller has moved, or lets this broker end
+  task_scope asking_{shard_.tasks};
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

@@ -7,6 +7,7 @@
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/silent_brokers.hpp"
 #include "jackdaw/controller/walks.hpp"
+#include "peer_calls.hpp"
 
 namespace jackdaw::broker {
 
@@ -20,9 +21,9 @@ cluster_member::cluster_member(shard_context& control_shard, cluster_state::publ
       quorum_(control_shard, *this),
       silence_(control_shard, quorum_, *this),
       snapshots_(control_shard, quorum_, state_),
-      lifecycle_(control_shard, [this](broker_id to, const broker_request& request) { ask_controller(to, request); }),
+      lifecycle_(control_shard,
+                 [this](broker_id to, const auto& request) { tasks_.spawn(ask_controller(to, request)); }),
       voter_registration_(control_shard, quorum_),
-      controlled_shutdown_(control_shard, quorum_, lifecycle_),
       pause_(
           control_shard, quorum_,
           [this](raft_index index, unique_function<void()> done) { when_published(index, std::move(done)); },
@@ -44,7 +45,7 @@ void cluster_member::start(unique_function<void(result<void>)> ready) {
   const bool is_broker = shard_.config().is_broker;
   if (is_broker) lifecycle_.start(std::exchange(ready, nullptr));
   state_.restore(std::move(restored->image), std::move(restored->parts));
-  tell_of_broken();
+  report_broken_records();
   quorum_.begin();
   silence_.begin();
   if (is_broker) return;
@@ -93,7 +94,7 @@ void cluster_member::take_up_roles() {
   roles_->coordinator->cluster_changed(state_.committed(), topics_effect::deleted);
   for (const broker_id id : silence_.just_silent()) roles_->watch.leave_out(id);
   lifecycle_.controller_is(shard_.node_id());
-  tell_where_controller_is();
+  announce_controller();
   voter_registration_.leader_changed();
 }
 
@@ -109,18 +110,18 @@ void cluster_member::give_up_roles(const error& why) {
   }
   gone->controller.abandon(why);
   gone->appends.abandon(why);
-  tell_where_controller_is();
+  announce_controller();
 }
 
-void cluster_member::tell_where_controller_is() {
+void cluster_member::announce_controller() {
   const auto* raft = quorum_.raft();
   controller_location at;
   if (raft != nullptr) at.id = raft->leader();
   at.is_here = roles_ != nullptr;
   if (at.id != broker_id{} && at.id != shard_.node_id()) at.elsewhere = quorum_.address_of(at.id);
-  if (at == told_) return;
-  told_ = at;
-  moved_(told_);
+  if (at == announced_controller_) return;
+  announced_controller_ = at;
+  moved_(announced_controller_);
 }
 
 // ---- what comes out of the quorum
@@ -141,9 +142,9 @@ void cluster_member::on_leadership(const raft::leadership& now) {
   if (!leads) {
     lifecycle_.controller_is(now.leader);
     voter_registration_.leader_changed();
-    controlled_shutdown_.leads_no_longer();
+    if (on_lead_lost_) (*on_lead_lost_)(true);
   }
-  tell_where_controller_is();
+  announce_controller();
 }
 
 result<void> cluster_member::on_committed(const std::vector<raft::entry>& entries) {
@@ -161,7 +162,7 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
   }
   const auto topics = state_.apply(committed);
   if (!topics) return topics.error();
-  tell_of_broken();
+  report_broken_records();
   const auto& last = entries.back();
   JD_ASSERT(state_.committed()->position().index == last.index, last.index.value());
   if (roles_) {
@@ -181,10 +182,10 @@ void cluster_member::on_installed(loaded_snapshot snapshot) {
   JD_ASSERT(!roles_);
   snapshots_.found(snapshot.size_bytes);
   state_.install(std::move(snapshot.image), std::move(snapshot.parts));
-  tell_of_broken();
+  report_broken_records();
 }
 
-void cluster_member::tell_of_broken() {
+void cluster_member::report_broken_records() {
   for (const auto& b : state_.groups().take_broken()) {
     shard_.log(
         log_level::error,
@@ -221,17 +222,15 @@ void cluster_member::when_published(raft_index index, unique_function<void()> do
 // ---- other nodes, and this broker's own way into the cluster
 
 // If no answer comes, broker_lifecycle asks again.
-void cluster_member::ask_controller(broker_id controller, broker_request request) {
+task<> cluster_member::ask_controller(broker_id controller, broker_request request) {
   if (auto* r = std::get_if<registration_request>(&request)) r->voter_directory = quorum_.directory_id();
   const auto answered = [this](const broker_answer& answer) { lifecycle_.answered(answer); };
-  if (controller == shard_.node_id()) return on_request(request, answered);
+  if (controller == shard_.node_id()) co_return on_request(request, answered);
   const auto to = quorum_.address_of(controller);
-  if (!to) return;
-  shard_.env.call_peer(*to, peer_lane::forward, encode(request),
-                       [request, answered, alive = std::weak_ptr(alive_)](const result<std::shared_ptr<buffer>>& came) {
-                         if (!came || alive.expired()) return;
-                         if (const auto answer = decode_answer(request, (*came)->view())) answered(*answer);
-                       });
+  if (!to) co_return;
+  const auto came = co_await call_peer(shard_, *to, peer_lane::forward, encode(request));
+  if (!came) co_return;
+  if (const auto answer = decode_answer(request, (*came)->view())) answered(*answer);
 }
 
 void cluster_member::on_request(const broker_request& request, answer_function done) {

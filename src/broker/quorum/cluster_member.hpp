@@ -5,7 +5,7 @@
 //   peer_addresses       where other nodes listen
 //   cluster_state        image and groups, as committed
 //   state_snapshots      when the state goes to the disk whole
-//   voter_registration             this node among the voters
+//   voter_registration   this node among the voters
 //   broker_lifecycle     how this broker comes to serve
 //   controlled_shutdown  what this node hands over before it ends
 //   peer_silence         which nodes have vanished, and whether this one may have
@@ -32,7 +32,7 @@
 #include "broker_watch.hpp"
 #include "cluster_clock.hpp"
 #include "cluster_state.hpp"
-#include "controlled_shutdown.hpp"
+#include "context/waits.hpp"
 #include "pause_recovery.hpp"
 #include "peer_silence.hpp"
 #include "quorum.hpp"
@@ -78,8 +78,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void call_registry(registry::rest_call call, bool is_for_newest, registry::right_check may,
                      registry_requests::answer_function done);
   // Before the end: other nodes get the lead of this node's partitions and of the quorum, if there are any; all work
-  // goes on meanwhile. `done` runs when they lead, or when that has taken too long.
-  void hand_over(unique_function<void()> done) { controlled_shutdown_.begin(std::move(done)); }
+  // goes on meanwhile. Ends when they lead, or when that has taken too long.
+  task<> hand_over();
   // At the end: answers the members that wait for others of their group, so that they don't hold up the stop.
   void end_coordinating();
   // The newest committed state, which may still be on its way to the shards.
@@ -88,6 +88,9 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   cluster_state& state() noexcept { return state_; }
   // `done` runs once every shard has the state as of this entry of the log, at once or later.
   void when_published(raft_index index, unique_function<void()> done);
+  task<> until_published(raft_index index) {
+    co_await wait_for([&](resumer<> done) { when_published(index, std::move(done)); });
+  }
   // The process has just stood still for so long: other brokers may have taken over partitions that this one led.
   void stood_still(duration pause);
   // Shard 0 has read no message for so long, so the silence of other nodes in that time says nothing about them.
@@ -170,7 +173,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void before_handover() override;
   void on_leadership(const raft::leadership& now) override;
   result<void> on_committed(const std::vector<raft::entry>& entries) override;
-  void tell_of_broken();
+  void report_broken_records();
   void report_invalid_records();
   // Whether that broker can read the schema registry's records, or there are none.
   bool reads_schemas(const controller::registration& who);
@@ -185,8 +188,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void take_up_roles();
   void give_up_roles(const error& why);
   void published(const metadata::image_ptr& image);
-  void tell_where_controller_is();
-  void ask_controller(broker_id controller, broker_request request);
+  void announce_controller();
+  task<> ask_controller(broker_id controller, broker_request request);
   void on(const registration_request& request, answer_function done);
   void on(const heartbeat_request& request, answer_function done);
   void shut_down(const heartbeat_request& request, answer_function done);
@@ -201,7 +204,6 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   state_snapshots snapshots_;
   broker_lifecycle lifecycle_;
   voter_registration voter_registration_;
-  controlled_shutdown controlled_shutdown_;
   pause_recovery pause_;
   registry_requests schema_reader_;
   registry_requests schema_checker_;  // for calls that bring a schema, which may take seconds to parse and compare
@@ -211,10 +213,11 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   moved_function moved_;
   active_coordinator::marker_function markers_;
   neighbour_functions neighbours_;
-  controller_location told_;
+  controller_location announced_controller_;
+  std::optional<first_of<bool>> on_lead_lost_;  // ends hand_over()
   raft_index published_;
   std::multimap<raft_index, unique_function<void()>> wait_for_publication_;
-  std::shared_ptr<char> alive_ = std::make_shared<char>();  // for answers that come when this is gone
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

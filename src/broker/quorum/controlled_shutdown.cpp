@@ -1,9 +1,7 @@
-#include "controlled_shutdown.hpp"
-
+// What a node does before it ends in order: other nodes get the lead of its partitions, then that of the quorum.
 #include <chrono>
-#include <utility>
 
-#include "jackdaw/base/assert.hpp"
+#include "cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -12,22 +10,13 @@ constexpr duration quorum_at_most = std::chrono::seconds(2);
 
 }  // namespace
 
-void controlled_shutdown::begin(unique_function<void()> done) {
-  if (!shard_.config().controlled_shutdown_enable) return hand_over_quorum(std::move(done));
-  lifecycle_.begin_shutdown([this, done = std::move(done)]() mutable { hand_over_quorum(std::move(done)); });
-}
-
-void controlled_shutdown::hand_over_quorum(unique_function<void()> done) {
-  JD_ASSERT(!done_, shard_.node_id().value());
-  if (!quorum_.hand_over()) return done();
-  done_ = std::move(done);
-  limit_ = shard_.timers.schedule(shard_.now.steady + quorum_at_most, [this] { end(); });
-  quorum_.pump();
-}
-
-void controlled_shutdown::end() {
-  shard_.timers.cancel(limit_);
-  if (done_) std::exchange(done_, nullptr)();
+task<> cluster_member::hand_over() {
+  if (shard_.config().controlled_shutdown_enable) co_await lifecycle_.shut_down();
+  if (!quorum_.hand_over()) co_return;
+  co_await wait_at_most<bool>(shard_, shard_.now.steady + quorum_at_most, [&](const first_of<bool>& done) {
+    on_lead_lost_ = done;
+    quorum_.pump();
+  });
 }
 
 }  // namespace jackdaw::broker

@@ -5,9 +5,8 @@
 #include <chrono>
 #include <utility>
 
-#include "jackdaw/base/assert.hpp"
-#include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/describe_quorum.hpp"
+#include "peer_calls.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -24,11 +23,7 @@ std::vector<std::byte> question() {
   auto& topic = asked.topics.emplace_back();
   topic.topic_name = "__cluster_metadata";
   topic.partitions.emplace_back().partition_index = partition_id{0};
-  protocol::request_header header;
-  header.api_version = describe_version;
-  auto frame = protocol::encode_request_frame(std::move(header), asked);
-  JD_ASSERT(frame);
-  return std::move(*frame);
+  return own_request_frame(describe_version, asked);
 }
 
 // The last committed entry. Nothing: the node that answered isn't the active controller.
@@ -44,11 +39,11 @@ std::optional<raft_index> committed_by(bytes_view answer) {
 }  // namespace
 
 void pause_recovery::begin(std::string why) {
-  ++number_;
+  tasks_.cancel();
   is_over_ = was_in_vain_ = false;
   began_ = shard_.now.steady;
   why_ = std::move(why);
-  ask();
+  tasks_.spawn(keep_asking());
 }
 
 void pause_recovery::when_over(unique_function<void()> done) {
@@ -56,41 +51,44 @@ void pause_recovery::when_over(unique_function<void()> done) {
   waiting_.push_back(std::move(done));
 }
 
-void pause_recovery::ask() {
-  shard_.timers.cancel(again_);
-  const auto* raft = quorum_.raft();
-  was_in_vain_ = raft == nullptr || shard_.now.steady >= began_ + pause_recovery_at_most;
-  if (was_in_vain_) return end();
-  // A leader that was replaced meanwhile hears of that, or hears from no majority, within an election timeout.
-  const bool is_confirmed =
-      raft->voters().voters.size() == 1 || shard_.now.steady > began_ + quorum_.election_timeout();
-  if (raft->is_leader() && is_confirmed) return committed_up_to(raft->commit_index());
-  again_ = shard_.timers.schedule(shard_.now.steady + next_question_after, [this] { ask(); });
-  if (raft->is_leader()) {
-    return confirm_([this, asked = number_](const result<void>& outcome) {
-      if (outcome && !is_over_ && asked == number_) end();
-    });
+// Questions run side by side, since a connection may be dead without a sign. The first answer that counts ends all.
+task<> pause_recovery::keep_asking() {
+  while (quorum_.raft() != nullptr && shard_.now.steady < began_ + pause_recovery_at_most) {
+    const auto& raft = *quorum_.raft();
+    // A leader that was replaced meanwhile hears of that, or hears from no majority, within an election timeout.
+    const bool is_confirmed =
+        raft.voters().voters.size() == 1 || shard_.now.steady > began_ + quorum_.election_timeout();
+    if (raft.is_leader() && is_confirmed) co_return tasks_.spawn(catch_up_to(raft.commit_index()));
+    if (raft.is_leader()) {
+      tasks_.spawn(confirm_own_lead());
+    } else if (const auto leader = quorum_.address_of(raft.leader())) {
+      tasks_.spawn(ask_leader(*leader));
+    }
+    co_await pause(shard_, next_question_after);
   }
-  if (const auto leader = quorum_.address_of(raft->leader())) ask(*leader);
+  was_in_vain_ = true;
+  end();
 }
 
-void pause_recovery::ask(const peer_address& leader) {
-  shard_.env.call_peer(
-      leader, peer_lane::forward, question(),
-      [this, asked = number_, alive = std::weak_ptr(alive_)](const result<std::shared_ptr<buffer>>& came) {
-        if (!came || alive.expired() || is_over_ || asked != number_) return;
-        if (const auto index = committed_by((*came)->view())) committed_up_to(*index);
-      });
+task<> pause_recovery::ask_leader(peer_address leader) {
+  const auto came = co_await call_peer(shard_, leader, peer_lane::forward, question());
+  if (!came) co_return;
+  const auto committed = committed_by((*came)->view());
+  if (committed) co_await catch_up_to(*committed);
 }
 
-void pause_recovery::committed_up_to(raft_index index) {
-  when_published_(index, [this, asked = number_] {
-    if (!is_over_ && asked == number_) end();
-  });
+task<> pause_recovery::confirm_own_lead() {
+  const auto outcome = co_await wait_for<result<void>>([&](resumer<result<void>> done) { confirm_(std::move(done)); });
+  if (outcome) end();
+}
+
+task<> pause_recovery::catch_up_to(raft_index committed) {
+  co_await wait_for([&](resumer<> done) { when_published_(committed, std::move(done)); });
+  end();
 }
 
 void pause_recovery::end() {
-  shard_.timers.cancel(again_);
+  tasks_.cancel();
   is_over_ = true;
   const auto ms = [](duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d).count(); };
   shard_.log(log_level::warning,

@@ -9,7 +9,6 @@
 //   begin --no active controller answers for some seconds--> over: clients do better with an older state than with none
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -31,9 +30,6 @@ class pause_recovery {
   pause_recovery(shard_context& control_shard, const quorum& q, when_published_function when_published,
                  confirm_function confirm)
       : shard_(control_shard), quorum_(q), when_published_(std::move(when_published)), confirm_(std::move(confirm)) {}
-  pause_recovery(const pause_recovery&) = delete;
-  pause_recovery& operator=(const pause_recovery&) = delete;
-  ~pause_recovery() { shard_.timers.cancel(again_); }
 
   // `why`: what has happened to this node.
   void begin(std::string why);
@@ -43,9 +39,10 @@ class pause_recovery {
   bool was_in_vain() const noexcept { return is_over_ && was_in_vain_; }
 
  private:
-  void ask();
-  void ask(const peer_address& leader);
-  void committed_up_to(raft_index index);
+  task<> keep_asking();
+  task<> ask_leader(peer_address leader);
+  task<> confirm_own_lead();
+  task<> catch_up_to(raft_index committed);
   void end();
 
   shard_context& shard_;
@@ -53,13 +50,11 @@ class pause_recovery {
   when_published_function when_published_;
   confirm_function confirm_;
   std::vector<unique_function<void()>> waiting_;
-  std::uint64_t number_ = 0;  // of the pause: answers to questions of an earlier one don't count
   bool is_over_ = true;
   bool was_in_vain_ = false;
   time_point began_{};
   std::string why_;
-  timer_queue::handle again_{};
-  std::shared_ptr<char> alive_ = std::make_shared<char>();  // for answers that come when this is gone
+  task_scope tasks_{shard_.tasks};  // of the latest pause: answers to questions of an earlier one don't count
 };
 
 }  // namespace jackdaw::broker

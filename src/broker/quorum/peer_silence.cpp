@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "context/waits.hpp"
 #include "jackdaw/protocol/frames.hpp"
 
 namespace jackdaw::broker {
@@ -40,14 +41,17 @@ std::set<broker_id> peer_silence::expected() const {
   return out;
 }
 
-void peer_silence::look_later(time_point when) {
-  due_ = when;
-  next_look_ = shard_.timers.schedule(when, [this] { look(); });
+task<> peer_silence::watch() {
+  auto due = shard_.now.steady;
+  while (true) {
+    co_await pause_until(shard_, due);
+    due = look(shard_.now.steady - due > late_look);
+  }
 }
 
-void peer_silence::look() {
+// Returns when to look again.
+time_point peer_silence::look(bool stood_still) {
   const auto now = shard_.now.steady;
-  const bool stood_still = now - due_ > late_look;
   const auto before = std::exchange(expected_, expected());
   for (const broker_id id : expected_) {
     if (stood_still || !before.contains(id)) peers_[id].heard = now;
@@ -61,7 +65,7 @@ void peer_silence::look() {
   }
   for (const broker_id id : quiet) suspect(id);
   judge_own_place();
-  look_later(next);
+  return next;
 }
 
 void peer_silence::heard(broker_id id) {
@@ -75,7 +79,7 @@ void peer_silence::host_answers(broker_id id) {
   if (!p.suspected && !p.silent) return;
   p.suspected.reset();
   p.silent.reset();
-  if (std::exchange(p.is_told, false)) out_.came_back(id);
+  if (std::exchange(p.is_reported, false)) out_.came_back(id);
   judge_own_place();
 }
 
@@ -95,26 +99,28 @@ void peer_silence::suspect(broker_id id) {
   p.suspected = shard_.now.steady;
   p.lacks_own_knock = true;
   p.lacks_witness = raft->is_leader() && !p.silent && ask_witnesses(id);
-  if (p.lacks_witness) wait_for_witness(id, shard_.now.steady, 1);
-  shard_.env.knock(*at, [this, id, asked = shard_.now.steady, alive = std::weak_ptr(alive_)](bool is_there) {
-    if (!alive.expired()) knocked(id, asked, is_there);
-  });
-  shard_.timers.schedule(shard_.now.steady + cut_off_after, [this, alive = std::weak_ptr(alive_)] {
-    if (!alive.expired()) judge_own_place();
-  });
-  // Who doesn't hear the active controller any more may be the one who is cut off.
+  if (p.lacks_witness) tasks_.spawn(wait_for_witness(id));
+  tasks_.spawn(check_host(id, *at));
+  tasks_.spawn(judge_own_place_later());
+  // A node that doesn't hear the active controller any more may itself be cut off.
   if (id != raft->leader()) return;
   for (const auto& v : raft->voters().voters) {
     if (v.id != shard_.node_id()) suspect(v.id);
   }
 }
 
-void peer_silence::knocked(broker_id id, time_point asked, bool is_there) {
+task<bool> peer_silence::knock(peer_address at) {
+  co_return co_await wait_for<bool>([&](resumer<bool> done) { shard_.env.knock(at, std::move(done)); });
+}
+
+task<> peer_silence::check_host(broker_id id, peer_address at) {
+  const auto suspected = shard_.now.steady;
+  const bool is_there = co_await knock(at);
   auto& p = peers_[id];
-  if (p.suspected != asked) return;  // it was heard meanwhile
+  if (p.suspected != suspected) co_return;  // it was heard meanwhile
   p.patience = std::min(2 * p.patience, longest_patience);
   p.lacks_own_knock = false;
-  if (is_there) return host_answers(id);
+  if (is_there) co_return host_answers(id);
   if (!p.lacks_witness) falls_silent(p);
 }
 
@@ -135,17 +141,18 @@ bool peer_silence::ask_witnesses(broker_id about) {
   others.insert(others.end(), expected_.begin(), expected_.lower_bound(about));
   for (const broker_id id : others) {
     if (peers_[id].silent) continue;
-    tell(id, &protocol::peer_message::do_you_reach, about);
+    send(id, &protocol::peer_message::do_you_reach, about);
     if (++asked == asked_at_most) break;
   }
   return asked != 0;
 }
 
-void peer_silence::wait_for_witness(broker_id about, time_point suspected, int tries_left) {
-  shard_.timers.schedule(shard_.now.steady + witnesses_answer_within, [=, this, alive = std::weak_ptr(alive_)] {
-    if (alive.expired() || peers_[about].suspected != suspected) return;
-    tries_left > 0 && ask_witnesses(about) ? wait_for_witness(about, suspected, tries_left - 1) : witness_misses(about);
-  });
+task<> peer_silence::wait_for_witness(broker_id about) {
+  const auto suspected = shard_.now.steady;
+  co_await pause(shard_, witnesses_answer_within);
+  if (peers_[about].suspected != suspected) co_return;
+  if (ask_witnesses(about)) co_await pause(shard_, witnesses_answer_within);
+  if (peers_[about].suspected == suspected) witness_misses(about);
 }
 
 void peer_silence::witness_reaches(broker_id about) {
@@ -159,18 +166,17 @@ void peer_silence::witness_misses(broker_id about) {
   if (p.suspected && !p.lacks_own_knock) falls_silent(p);
 }
 
-void peer_silence::asked(broker_id by, broker_id about) {
+task<> peer_silence::bear_witness(broker_id asker, broker_id about) {
   const auto at = quorum_.address_of(about);
-  if (!at || about == shard_.node_id()) return;
-  shard_.env.knock(*at, [this, by, about, asked = shard_.now.steady, alive = std::weak_ptr(alive_)](bool is_there) {
-    if (alive.expired()) return;
-    tell(by, is_there ? &protocol::peer_message::i_reach : &protocol::peer_message::i_miss, about);
-    // Whoever waits here for its answers needn't any longer.
-    if (!is_there && peers_[about].heard < asked) falls_silent(peers_[about]);
-  });
+  if (!at || about == shard_.node_id()) co_return;
+  const auto knocked = shard_.now.steady;
+  const bool is_there = co_await knock(*at);
+  send(asker, is_there ? &protocol::peer_message::i_reach : &protocol::peer_message::i_miss, about);
+  // Requests that wait here for that node's answers needn't any longer.
+  if (!is_there && peers_[about].heard < knocked) falls_silent(peers_[about]);
 }
 
-void peer_silence::tell(broker_id to, broker_id protocol::peer_message::*what, broker_id about) {
+void peer_silence::send(broker_id to, broker_id protocol::peer_message::*what, broker_id about) {
   const auto at = quorum_.address_of(to);
   if (!at) return;
   auto m = message_from(shard_.server().cluster_id, quorum_.own_address_for(to));
@@ -194,13 +200,18 @@ bool peer_silence::may_be_cut_off() const {
   return out_of_reach >= raft->voters().majority();
 }
 
+task<> peer_silence::judge_own_place_later() {
+  co_await pause(shard_, cut_off_after);
+  judge_own_place();
+}
+
 void peer_silence::judge_own_place() {
   const bool now = may_be_cut_off();
   if (std::exchange(is_cut_off_, now) != now) out_.cut_off(now);
   if (is_cut_off_) return;
   std::vector<broker_id> news;
   for (auto& [id, p] : peers_) {
-    if (p.silent && !std::exchange(p.is_told, true)) news.push_back(id);
+    if (p.silent && !std::exchange(p.is_reported, true)) news.push_back(id);
   }
   for (const broker_id id : news) out_.fell_silent(id);
 }

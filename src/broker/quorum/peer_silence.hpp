@@ -1,5 +1,5 @@
 // Which nodes have vanished: a machine without power, a cable that was pulled. No connection ends then, and nobody
-// refuses one. Whoever has something to say is heard every 100 ms: the active controller by all nodes, and all brokers
+// refuses one. Nodes are heard every 100 ms: the active controller by all nodes, and all brokers
 // by the active controller.
 //
 //   heard --nothing came for 300 ms--> suspected --its host answers, or another node reaches it--> heard
@@ -11,13 +11,12 @@
 // The host's kernel is asked, not the process: one that stands still, or waits for a processor or a disk, hasn't
 // vanished. Raft's timeouts and broker sessions are for that.
 //
-// A node that reaches the hosts of so few voters that the others could be a majority may itself be cut off. It says of
-// nobody that he is silent then, and mustn't answer clients by what it knows: others may lead its partitions.
+// A node that reaches the hosts of so few voters that the others could be a majority may itself be cut off. It calls no
+// node silent then, and mustn't answer clients by what it knows: others may lead its partitions.
 #pragma once
 
 #include <chrono>
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <vector>
@@ -46,18 +45,15 @@ class peer_silence {
   // All outlive this.
   peer_silence(shard_context& control_shard, const quorum& q, listener& out)
       : shard_(control_shard), quorum_(q), out_(out) {}
-  peer_silence(const peer_silence&) = delete;
-  peer_silence& operator=(const peer_silence&) = delete;
-  ~peer_silence() { shard_.timers.cancel(next_look_); }
 
   // Once the quorum is open.
-  void begin() { look_later(shard_.now.steady); }
+  void begin() { tasks_.spawn(watch()); }
   // A message of this node came, or a connection to it was made.
   void heard(broker_id id);
   // The transport has lost the connection, and the host doesn't answer.
   void suspect(broker_id id);
   // Another node asks whether this one reaches the host of `about`; or answers that question.
-  void asked(broker_id by, broker_id about);
+  void asked(broker_id by, broker_id about) { tasks_.spawn(bear_witness(by, about)); }
   void witness_reaches(broker_id about);
   void witness_misses(broker_id about);
 
@@ -74,19 +70,22 @@ class peer_silence {
     bool lacks_own_knock = false;  // of this suspicion
     bool lacks_witness = false;
     std::optional<time_point> silent{};  // since when
-    bool is_told = false;                // that it is silent
+    bool is_reported = false;            // that it is silent
   };
 
   std::set<broker_id> expected() const;
-  void look();
-  void look_later(time_point when);
+  task<> watch();
+  time_point look(bool stood_still);
   void host_answers(broker_id id);
-  void knocked(broker_id id, time_point asked, bool is_there);
+  task<bool> knock(peer_address at);
+  task<> check_host(broker_id id, peer_address at);
   void falls_silent(peer& p);
   bool ask_witnesses(broker_id about);
-  void wait_for_witness(broker_id about, time_point suspected, int tries_left);
-  void tell(broker_id to, broker_id protocol::peer_message::*what, broker_id about);
+  task<> wait_for_witness(broker_id about);
+  task<> bear_witness(broker_id asker, broker_id about);
+  void send(broker_id to, broker_id protocol::peer_message::*what, broker_id about);
   void judge_own_place();
+  task<> judge_own_place_later();
   bool may_be_cut_off() const;
 
   shard_context& shard_;
@@ -94,10 +93,8 @@ class peer_silence {
   listener& out_;
   std::map<broker_id, peer> peers_;
   std::set<broker_id> expected_;  // at the last look
-  time_point due_{};              // of the next look
   bool is_cut_off_ = false;
-  timer_queue::handle next_look_{};
-  std::shared_ptr<char> alive_ = std::make_shared<char>();  // for answers that come when this is gone
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

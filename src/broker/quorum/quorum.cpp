@@ -131,7 +131,7 @@ void quorum::on_message(const peer_address& from, bool is_authenticated, bytes_v
     // Such a message comes again and again: the log says it once.
     auto what = fmt::format("a message of the metadata quorum from node {} can't be read: {}", from.id.value(),
                             to_string(m.error()));
-    if (std::exchange(unreadable_, what) != what) shard_.log(log_level::warning, what);
+    if (unreadable_messages_.should_say(what)) shard_.log(log_level::warning, what);
     return;
   }
   const auto sender = judge_sender(from, is_authenticated, raft::disk_of(*m));
@@ -144,7 +144,7 @@ void quorum::on_message(const peer_address& from, bool is_authenticated, bytes_v
 }
 
 void quorum::tell_of_stranger(broker_id leader) {
-  if (std::exchange(stranger_, leader) == leader) return;
+  if (!strangers_.should_say(std::to_string(leader.value()))) return;
   const auto at = address_of(leader).value_or(peer_address{});
   shard_.log(
       log_level::error,
@@ -219,7 +219,7 @@ void quorum::perform(raft::ready r) {
   if (has_failed_) return;
   if (r.drop_before) drop_before(*r.drop_before);
   for (const auto& piece : r.snapshot_sends) transfer_.send(piece);
-  for (auto& piece : r.snapshot_pieces) transfer_.take(std::move(piece));
+  for (auto& piece : r.snapshot_pieces) transfer_.receive(std::move(piece));
 }
 
 std::vector<std::byte> quorum::to_frame(const raft::message& m, const peer_address& reply_to, bool is_stranger) const {

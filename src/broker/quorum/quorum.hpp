@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "context/shard_context.hpp"
+#include "jackdaw/base/say_once.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/raft/raft_node.hpp"
 #include "missing_votes.hpp"
@@ -154,8 +155,7 @@ class quorum {
   void sync_ended(std::uint64_t id, const raft_log::sync_job& job, const result<void>& outcome);
   void on_disk_trouble(const error& why);
   void retry();
-  void repair();
-  void repair_ended(const log::repair_job& job, const result<log::repair_job::outcome>& outcome);
+  task<> repair();
   void go_on_closing();
   // The node ends: it doesn't know what is durable, or can't apply committed entries.
   void fail(const error& why);
@@ -175,8 +175,8 @@ class quorum {
   time_point sync_began_{};
   std::optional<error> disk_trouble_;
   bool retry_due_ = false;
-  broker_id stranger_;      // the last node that was told to lead another log
-  std::string unreadable_;  // the log's last line about a message that can't be read
+  say_once strangers_;  // nodes that lead another log
+  say_once unreadable_messages_;
   node_claims claims_;
   bool knows_id_is_taken_ = false;
   missing_votes missing_;
@@ -184,6 +184,7 @@ class quorum {
   std::uint64_t bytes_since_snapshot_ = 0;
   unique_function<void(bool)> closing_;
   quorum_activity activity_;
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

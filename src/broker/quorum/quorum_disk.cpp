@@ -1,5 +1,6 @@
 // The quorum's disk: writes at once, syncs beside everything else. When it is full or fails, no entry is lost, no new
 // one is acknowledged, and the disk is tried again every second.
+#include "context/waits.hpp"
 #include "quorum.hpp"
 
 #include <fmt/format.h>
@@ -98,7 +99,7 @@ void quorum::retry() {
   if (!raft_ || !disk_trouble_ || closing_) return;
   // The end of the sync or repair that is under way tells more.
   if (syncing_) return on_disk_trouble(error(*disk_trouble_));
-  if (log_->needs_repair()) return repair();
+  if (log_->needs_repair()) return tasks_.spawn(repair());
   write(nullptr);
   if (persist_wanted_ != persist_taken_) return;
   disk_trouble_.reset();
@@ -106,25 +107,16 @@ void quorum::retry() {
   pump();
 }
 
-void quorum::repair() {
+task<> quorum::repair() {
   JD_ASSERT(!syncing_ && disk_trouble_, persist_done_, persist_wanted_);
   auto job = log_->prepare_repair();
-  if (!job) return on_disk_trouble(job.error());
+  if (!job) co_return on_disk_trouble(job.error());
   syncing_ = true;
-  struct attempt {
-    log::repair_job job;
-    result<log::repair_job::outcome> outcome = log::repair_job::outcome{};
-  };
-  auto a = std::make_shared<attempt>(attempt{std::move(*job)});
-  shard_.env.run_on_worker(
-      work_class::quorum, [a, &disk = shard_.disk()] { a->outcome = a->job.run(disk); },
-      [this, a] { repair_ended(a->job, a->outcome); });
-}
-
-void quorum::repair_ended(const log::repair_job& job, const result<log::repair_job::outcome>& outcome) {
+  const auto outcome =
+      co_await on_worker(shard_, work_class::quorum, [&job, &disk = shard_.disk()] { return job->run(disk); });
   JD_ASSERT(syncing_, persist_done_, persist_wanted_);
   syncing_ = false;
-  const result<void> repaired = outcome ? log_->repair_done(job, *outcome) : result<void>(outcome.error());
+  const result<void> repaired = outcome ? log_->repair_done(*job, *outcome) : result<void>(outcome.error());
   if (repaired) {
     retry();
   } else {

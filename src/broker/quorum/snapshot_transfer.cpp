@@ -1,6 +1,6 @@
 #include "snapshot_transfer.hpp"
 
-#include "jackdaw/base/assert.hpp"
+#include "context/waits.hpp"
 #include "quorum.hpp"
 
 namespace jackdaw::broker {
@@ -11,33 +11,21 @@ constexpr std::size_t piece_bytes = 1 << 20;
 
 }  // namespace
 
-void snapshot_transfer::ended() {
-  JD_ASSERT(on_workers_ > 0);
-  --on_workers_;
-  quorum_.go_on_closing();
+// A quorum that closes waits for these tasks.
+void snapshot_transfer::spawn(task<> work) {
+  tasks_.spawn(std::move(work), [this](bool has_finished) {
+    if (has_finished) quorum_.go_on_closing();
+  });
 }
 
-void snapshot_transfer::send(const raft::ready::snapshot_send& piece) {
-  struct attempt {
-    raft::ready::snapshot_send piece;
-    result<snapshot_bytes> outcome = snapshot_bytes{};
-  };
-  auto a = std::make_shared<attempt>(attempt{piece});
-  ++on_workers_;
-  shard_.env.run_on_worker(
-      work_class::quorum,
-      [a, directory = quorum_.directory(), &disk = shard_.disk()] {
-        a->outcome = read_snapshot_bytes(disk, directory, a->piece.snapshot.position, a->piece.at_byte, piece_bytes);
-      },
-      [this, a] {
-        const bool is_wanted = quorum_.is_open() && quorum_.raft()->is_leader();
-        if (is_wanted && a->outcome) {
-          quorum_.send(quorum_.raft()->snapshot_piece(a->piece, std::move(a->outcome->bytes), a->outcome->is_last));
-        } else if (is_wanted) {
-          quorum_.raft_->snapshot_refused(a->piece.snapshot.position, shard_.now.steady);
-        }
-        ended();
-      });
+task<> snapshot_transfer::read_and_send(raft::ready::snapshot_send piece) {
+  const auto directory = quorum_.directory();
+  auto read = co_await on_worker(shard_, work_class::quorum, [&, &disk = shard_.disk()] {
+    return read_snapshot_bytes(disk, directory, piece.snapshot.position, piece.at_byte, piece_bytes);
+  });
+  if (!quorum_.is_open() || !quorum_.raft()->is_leader()) co_return;
+  if (!read) co_return quorum_.raft_->snapshot_refused(piece.snapshot.position, shard_.now.steady);
+  quorum_.send(quorum_.raft()->snapshot_piece(piece, std::move(read->bytes), read->is_last));
 }
 
 // What can't be removed is after the next snapshot.
@@ -53,63 +41,36 @@ void snapshot_transfer::remove_old() {
       [] {});
 }
 
-void snapshot_transfer::take(raft::snapshot_request piece) {
-  struct attempt {
-    raft::snapshot_request piece;
-    result<void> outcome{};
-  };
-  auto a = std::make_shared<attempt>(attempt{std::move(piece)});
-  ++on_workers_;
-  shard_.env.run_on_worker(
-      work_class::quorum,
-      [a, directory = quorum_.directory(), &disk = shard_.disk()] {
-        a->outcome = keep_snapshot_bytes(disk, directory, a->piece.snapshot.position, a->piece.at_byte, a->piece.bytes);
-      },
-      [this, a] {
-        taken(a->piece, a->outcome);
-        ended();
-      });
-}
-
-void snapshot_transfer::taken(const raft::snapshot_request& piece, const result<void>& outcome) {
-  if (!quorum_.is_open()) return;
-  if (!outcome) {
-    shard_.log(log_level::error, "a snapshot of the metadata can't be received: " + to_string(outcome.error()));
-    quorum_.raft_->snapshot_refused(piece.snapshot.position, shard_.now.steady);
-  } else if (piece.last) {
-    return install(piece.snapshot);
+task<> snapshot_transfer::write_piece(raft::snapshot_request piece) {
+  const auto directory = quorum_.directory();
+  const auto position = piece.snapshot.position;
+  const auto written = co_await on_worker(shard_, work_class::quorum, [&, &disk = shard_.disk()] {
+    return keep_snapshot_bytes(disk, directory, position, piece.at_byte, piece.bytes);
+  });
+  if (!quorum_.is_open()) co_return;
+  if (written && piece.last) co_return spawn(install(position));
+  if (written) {
+    quorum_.raft_->snapshot_piece_written(position, piece.at_byte + piece.bytes.size(), shard_.now.steady);
   } else {
-    quorum_.raft_->snapshot_piece_written(piece.snapshot.position, piece.at_byte + piece.bytes.size(),
-                                          shard_.now.steady);
+    shard_.log(log_level::error, "a snapshot of the metadata can't be received: " + to_string(written.error()));
+    quorum_.raft_->snapshot_refused(position, shard_.now.steady);
   }
   quorum_.pump();
 }
 
 // The snapshot is durable, and has its name, before raft hears of it.
-void snapshot_transfer::install(const raft::snapshot_info& info) {
-  struct attempt {
-    raft::snapshot_info info;
-    result<loaded_snapshot> outcome = fail(errc::closed, "nobody loaded it");
-  };
-  auto a = std::make_shared<attempt>(attempt{info});
-  ++on_workers_;
-  shard_.env.run_on_worker(
-      work_class::quorum,
-      [a, directory = quorum_.directory(), &disk = shard_.disk()] {
-        a->outcome = finish_snapshot(disk, directory, a->info.position);
-      },
-      [this, a] {
-        if (!quorum_.is_open()) return ended();
-        if (a->outcome) {
-          quorum_.installed(std::move(*a->outcome));
-          remove_old();
-        } else {
-          shard_.log(log_level::error, "a snapshot of the metadata can't be used: " + to_string(a->outcome.error()));
-          quorum_.raft_->snapshot_refused(a->info.position, shard_.now.steady);
-          quorum_.pump();
-        }
-        ended();
-      });
+task<> snapshot_transfer::install(raft::log_position position) {
+  const auto directory = quorum_.directory();
+  auto loaded = co_await on_worker(shard_, work_class::quorum,
+                                   [&, &disk = shard_.disk()] { return finish_snapshot(disk, directory, position); });
+  if (!quorum_.is_open()) co_return;
+  if (loaded) {
+    quorum_.installed(std::move(*loaded));
+    co_return remove_old();
+  }
+  shard_.log(log_level::error, "a snapshot of the metadata can't be used: " + to_string(loaded.error()));
+  quorum_.raft_->snapshot_refused(position, shard_.now.steady);
+  quorum_.pump();
 }
 
 }  // namespace jackdaw::broker

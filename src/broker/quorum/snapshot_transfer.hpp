@@ -2,7 +2,7 @@
 // when this node is that follower. All of it on workers.
 #pragma once
 
-#include <cstddef>
+#include <utility>
 
 #include "context/shard_context.hpp"
 #include "jackdaw/raft/raft_node.hpp"
@@ -17,21 +17,22 @@ class snapshot_transfer {
   snapshot_transfer(shard_context& control_shard, quorum& of) : shard_(control_shard), quorum_(of) {}
 
   // Sends the piece at `piece.at_byte`. If it can't be read, raft asks again, or for the newest snapshot.
-  void send(const raft::ready::snapshot_send& piece);
+  void send(const raft::ready::snapshot_send& piece) { spawn(read_and_send(piece)); }
   // Keeps the piece; after the last one the snapshot becomes this node's state.
-  void take(raft::snapshot_request piece);
+  void receive(raft::snapshot_request piece) { spawn(write_piece(std::move(piece))); }
   // Removes the snapshots before the newest one, but for those that are being sent.
   void remove_old();
-  bool is_busy() const noexcept { return on_workers_ != 0; }
+  bool is_busy() const noexcept { return !tasks_.is_idle(); }
 
  private:
-  void taken(const raft::snapshot_request& piece, const result<void>& outcome);
-  void install(const raft::snapshot_info& info);
-  void ended();
+  void spawn(task<> work);
+  task<> read_and_send(raft::ready::snapshot_send piece);
+  task<> write_piece(raft::snapshot_request piece);
+  task<> install(raft::log_position position);
 
   shard_context& shard_;
   quorum& quorum_;
-  std::size_t on_workers_ = 0;
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

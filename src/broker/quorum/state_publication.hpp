@@ -22,13 +22,15 @@ class state_publication {
   void publish(cluster_state& state, cluster_state::delta_ptr change, unique_function<void()> applied);
 
  private:
-  void tell(const storage::reconciliation& outcome) const;
+  task<> compare_logs(cluster_state* state, metadata::image_ptr image);
+  void log_outcome(const storage::reconciliation& outcome) const;
 
   shard_context& shard_;
   cluster_state::publish_function to_shards_;
   bool are_logs_compared_ = false;  // or a worker does it
-  bool is_comparing_ = false;
-  std::vector<std::pair<cluster_state::delta_ptr, unique_function<void()>>> behind_;  // the comparison
+  // While the logs are compared: the change that lets this process serve, and those behind it.
+  std::vector<std::pair<cluster_state::delta_ptr, unique_function<void()>>> held_;
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "context/waits.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/time.hpp"
 #include "raft_snapshot.hpp"
@@ -18,44 +19,33 @@ void state_snapshots::found(std::uint64_t size_bytes) {
 
 void state_snapshots::more_applied() {
   const auto least = static_cast<std::uint64_t>(shard_.config().metadata_log_max_record_bytes_between_snapshots);
-  if (quorum_.bytes_since_snapshot() >= std::max(least, last_bytes_)) return take();
+  if (quorum_.bytes_since_snapshot() >= std::max(least, last_bytes_)) return tasks_.spawn(take_snapshot());
   const auto interval_ms = shard_.config().metadata_log_max_snapshot_interval_ms;
   if (interval_ms == 0 || is_due_) return;
   is_due_ = true;
   timer_ = shard_.timers.schedule(shard_.now.steady + duration_of_ms(interval_ms), [this] {
     is_due_ = false;
-    take();
+    tasks_.spawn(take_snapshot());
   });
 }
 
-void state_snapshots::take() {
+task<> state_snapshots::take_snapshot() {
   // While a snapshot is being written: its end looks again.
-  if (is_running_ || !quorum_.is_open()) return;
+  if (is_running_ || !quorum_.is_open()) co_return;
   is_running_ = true;
   quorum_.snapshot_begins();
   if (std::exchange(is_due_, false)) shard_.timers.cancel(timer_);
-  struct attempt {
-    metadata::image_ptr image;
-    state_parts parts;
-    raft::snapshot_info info;
-    result<std::uint64_t> outcome = std::uint64_t{0};
-  };
-  auto a = std::make_shared<attempt>();
-  a->image = state_.committed();
-  a->parts = state_.parts().share();
-  a->info.position = {a->image->position().index, a->image->position().term};
-  JD_ASSERT(a->info.position.index <= quorum_.raft()->commit_index(), a->info.position.index.value());
-  a->info.voters = quorum_.raft()->voters_at(a->info.position.index);
-  shard_.env.run_on_worker(
-      work_class::bulk,
-      [a, directory = quorum_.directory(), &disk = shard_.disk()] {
-        a->outcome = write_snapshot(disk, directory, *a->image, a->parts, a->info);
-      },
-      [this, a] { ended(a->info.position.index, a->outcome); });
-}
-
-void state_snapshots::ended(raft_index last, const result<std::uint64_t>& outcome) {
-  JD_ASSERT(is_running_, last.value());
+  const auto image = state_.committed();
+  const auto parts = state_.parts().share();
+  const auto last = image->position().index;
+  JD_ASSERT(last <= quorum_.raft()->commit_index(), last.value());
+  raft::snapshot_info info;
+  info.position = {last, image->position().term};
+  info.voters = quorum_.raft()->voters_at(last);
+  const auto directory = quorum_.directory();
+  auto& disk = shard_.disk();
+  const auto outcome = co_await on_worker(shard_, work_class::bulk,
+                                          [&] { return write_snapshot(disk, directory, *image, parts, info); });
   is_running_ = false;
   if (outcome) {
     last_bytes_ = *outcome;

@@ -25,8 +25,7 @@ class state_snapshots {
   void found(std::uint64_t size_bytes);
 
  private:
-  void take();
-  void ended(raft_index last, const result<std::uint64_t>& outcome);
+  task<> take_snapshot();
 
   shard_context& shard_;
   quorum& quorum_;
@@ -35,6 +34,7 @@ class state_snapshots {
   bool is_running_ = false;
   bool is_due_ = false;  // when timer_ says
   timer_queue::handle timer_{};
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker
