@@ -76,12 +76,12 @@ void handle_list_transactions(request_ptr r);
 void answer_own_transactions(request& r, bytes_view answer);  // as answer_own_groups()
 
 // offsets and partitions
-void handle_list_offsets(request_ptr r);
-void handle_offset_for_leader_epoch(request_ptr r);
-void handle_delete_records(request_ptr r);
-void handle_describe_producers(request_ptr r);
-void handle_describe_log_dirs(request_ptr r);
-void handle_alter_replica_log_dirs(request_ptr r);
+task<> handle_list_offsets(request_ptr r);
+task<> handle_offset_for_leader_epoch(request_ptr r);
+task<> handle_delete_records(request_ptr r);
+task<> handle_describe_producers(request_ptr r);
+task<> handle_describe_log_dirs(request_ptr r);
+task<> handle_alter_replica_log_dirs(request_ptr r);
 
 // topics and configs
 void handle_create_topics(request_ptr r);
@@ -100,7 +100,7 @@ void handle_describe_client_quotas(request_ptr r);
 void handle_alter_client_quotas(request_ptr r);
 
 // leaders and replicas of partitions; the cluster's features and brokers
-void handle_elect_leaders(request_ptr r);
+task<> handle_elect_leaders(request_ptr r);
 void handle_alter_partition_reassignments(request_ptr r);
 void handle_list_partition_reassignments(request_ptr r);
 void handle_update_features(request_ptr r);
@@ -132,7 +132,7 @@ void handle_allocate_producer_ids(request_ptr r);
 task<> handle_add_raft_voter(request_ptr r);
 task<> handle_remove_raft_voter(request_ptr r);
 task<> handle_update_raft_voter(request_ptr r);
-void handle_get_replica_log_info(request_ptr r);
+task<> handle_get_replica_log_info(request_ptr r);
 task<> handle_unregister_controller(request_ptr r);
 
 }  // namespace jackdaw::broker

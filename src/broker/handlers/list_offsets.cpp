@@ -198,9 +198,12 @@ task<> ask_new_leaders(const request& r, const list_offsets_request& asked, cons
   return when_all(std::move(parts));
 }
 
-task<> answer_list_offsets(shard_state& shard, request_ptr r) {
+}  // namespace
+
+task<> handle_list_offsets(request_ptr r) {
   list_offsets_request asked;
   if (!r->decode(asked)) co_return;
+  auto& shard = r->home();
   auto questions = offset_questions(*r, asked);
   co_await on_owners(shard, &questions.all, find_offset);
   const auto ordered = questions.by_topic();
@@ -216,9 +219,5 @@ task<> answer_list_offsets(shard_state& shard, request_ptr r) {
   }
   r->respond(response);
 }
-
-}  // namespace
-
-void handle_list_offsets(request_ptr r) { spawn_answer(answer_list_offsets, std::move(r)); }
 
 }  // namespace jackdaw::broker

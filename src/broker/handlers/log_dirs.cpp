@@ -142,9 +142,12 @@ void respond_with_sizes(request& r, const std::vector<size_question>& filled,
   r.respond(message);
 }
 
-task<> answer_describe_log_dirs(shard_state& shard, request_ptr r) {
+}  // namespace
+
+task<> handle_describe_log_dirs(request_ptr r) {
   describe_log_dirs_request asked;
   if (!r->decode(asked)) co_return;
+  auto& shard = r->home();
   const auto image = shard.image;  // the questions have views of its names
   auto questions = size_questions(*image, asked, shard.node_id());
   const bool wants_outlook = asked.topics && asks_for_addition(asked) && may_see_addition(*r);
@@ -157,6 +160,8 @@ task<> answer_describe_log_dirs(shard_state& shard, request_ptr r) {
 }
 
 // ---- AlterReplicaLogDirs
+
+namespace {
 
 using protocol::alter_replica_log_dirs_request;
 
@@ -190,9 +195,12 @@ std::vector<move_question> move_questions(const shard_state& shard, const alter_
   return out;
 }
 
-task<> answer_alter_replica_log_dirs(shard_state& shard, request_ptr r) {
+}  // namespace
+
+task<> handle_alter_replica_log_dirs(request_ptr r) {
   alter_replica_log_dirs_request asked;
   if (!r->decode(asked)) co_return;
+  auto& shard = r->home();
   auto questions = move_questions(shard, asked);
   // A partition that doesn't exist yet has no owner, so all shards are told which directory it gets.
   std::vector<move_question> future;
@@ -212,10 +220,5 @@ task<> answer_alter_replica_log_dirs(shard_state& shard, request_ptr r) {
   }
   r->respond(response);
 }
-
-}  // namespace
-
-void handle_describe_log_dirs(request_ptr r) { spawn_answer(answer_describe_log_dirs, std::move(r)); }
-void handle_alter_replica_log_dirs(request_ptr r) { spawn_answer(answer_alter_replica_log_dirs, std::move(r)); }
 
 }  // namespace jackdaw::broker

@@ -7,18 +7,11 @@
 #include <utility>
 #include <vector>
 
-#include "entry/request.hpp"
 #include "jackdaw/protocol/error_codes.hpp"
 #include "partitions/partition_store.hpp"
 #include "scatter.hpp"
 
 namespace jackdaw::broker {
-
-// The task runs up to its first wait inside this call.
-inline void spawn_answer(task<> (*answer)(shard_state&, request_ptr), request_ptr r) {
-  auto& shard = r->home();
-  shard.tasks.spawn(answer(shard, std::move(r)));
-}
 
 // What every item of such a request has. `error` starts as none; work leaves items alone that already failed.
 struct partition_question {

@@ -28,9 +28,12 @@ task<> find_epoch_end(shard_state& owner, epoch_question* q) {
   if (q->error == error_code::none) q->end = p->log->end_offset_for(q->epoch);
 }
 
-task<> answer_offset_for_leader_epoch(shard_state& shard, request_ptr r) {
+}  // namespace
+
+task<> handle_offset_for_leader_epoch(request_ptr r) {
   protocol::offset_for_leader_epoch_request asked;
   if (!r->decode(asked)) co_return;
+  auto& shard = r->home();
   std::vector<epoch_question> questions;
   protocol::for_each_partition(asked, [&](const named_partition& name, const auto& entry) {
     auto& q = questions.emplace_back(ask_partition<epoch_question>(*shard.image, name.topic, name.partition));
@@ -48,6 +51,8 @@ task<> answer_offset_for_leader_epoch(shard_state& shard, request_ptr r) {
 }
 
 // ---- DeleteRecords (KIP-107)
+
+namespace {
 
 struct delete_question : partition_question {
   offset before;
@@ -67,9 +72,12 @@ task<> delete_before(shard_state& owner, delete_question* q) {
   }
 }
 
-task<> answer_delete_records(shard_state& shard, request_ptr r) {
+}  // namespace
+
+task<> handle_delete_records(request_ptr r) {
   protocol::delete_records_request asked;
   if (!r->decode(asked)) co_return;
+  auto& shard = r->home();
   distinct_questions<delete_question> questions;
   protocol::for_each_partition(asked, [&](const named_partition& name, const auto& entry) {
     auto* q = questions.ask(*shard.image, name.topic, name.partition).first;
@@ -89,6 +97,8 @@ task<> answer_delete_records(shard_state& shard, request_ptr r) {
 
 // ---- DescribeProducers (KIP-664)
 
+namespace {
+
 struct producers_question : partition_question {
   std::vector<log::producer_description> producers;
 };
@@ -98,9 +108,12 @@ task<> list_producers(shard_state& owner, producers_question* q) {
   if (p != nullptr) q->producers = p->log->describe_producers();
 }
 
-task<> answer_describe_producers(shard_state& shard, request_ptr r) {
+}  // namespace
+
+task<> handle_describe_producers(request_ptr r) {
   protocol::describe_producers_request asked;
   if (!r->decode(asked)) co_return;
+  auto& shard = r->home();
   std::vector<producers_question> questions;
   protocol::for_each_partition(asked, [&](const named_partition& name, partition_id partition) {
     auto& q = questions.emplace_back(ask_partition<producers_question>(*shard.image, name.topic, partition));
@@ -125,11 +138,5 @@ task<> answer_describe_producers(shard_state& shard, request_ptr r) {
   });
   r->respond(response);
 }
-
-}  // namespace
-
-void handle_offset_for_leader_epoch(request_ptr r) { spawn_answer(answer_offset_for_leader_epoch, std::move(r)); }
-void handle_delete_records(request_ptr r) { spawn_answer(answer_delete_records, std::move(r)); }
-void handle_describe_producers(request_ptr r) { spawn_answer(answer_describe_producers, std::move(r)); }
 
 }  // namespace jackdaw::broker

@@ -78,22 +78,18 @@ std::vector<controller::partition_number> leaderless(const metadata::image& imag
 
 }  // namespace
 
-void handle_elect_leaders(request_ptr r) {
+task<> handle_elect_leaders(request_ptr r) {
   auto c = std::make_unique<election_change>();
   c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  if (!c->r->decode(c->asked)) co_return;
   auto& shard = c->r->home();
-  auto unknown = c->r->is_refused() ? std::vector<controller::partition_number>{} : leaderless(*shard.image, c->asked);
-  auto elect = [c = std::move(c)](controller::log_extents extents) mutable {
-    c->extents = std::move(extents);
-    run_change(
-        std::move(c),
-        [](election_change& it, const metadata::image& image, random_source&) {
-          return controller::elect_leaders(image, it.asked, it.config(), it.extents);
-        },
-        answer_elections);
-  };
-  shard.tasks.spawn(then_call(measure_logs(shard, std::move(unknown)), std::move(elect)));
+  if (!c->r->is_refused()) c->extents = co_await measure_logs(shard, leaderless(*shard.image, c->asked));
+  run_change(
+      std::move(c),
+      [](election_change& it, const metadata::image& image, random_source&) {
+        return controller::elect_leaders(image, it.asked, it.config(), it.extents);
+      },
+      answer_elections);
 }
 
 void handle_alter_partition_reassignments(request_ptr r) {

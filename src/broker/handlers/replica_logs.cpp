@@ -38,29 +38,6 @@ task<> measure_log(shard_state& owner, log_question* q) {
   q->extent = {p->log->epochs().latest().value_or(leader_epoch{}), p->log->log_end_offset()};
 }
 
-task<> answer_replica_log_info(shard_state& shard, request_ptr r) {
-  get_replica_log_info_request asked;
-  if (!r->decode(asked)) co_return;
-  get_replica_log_info_response response;
-  std::vector<log_question> questions;
-  protocol::for_each_partition(asked, [&](const protocol::named_partition& name, partition_id partition) {
-    response.has_more_data = questions.size() == measured_max;
-    if (response.has_more_data) return;
-    questions.emplace_back().topic_id = name.topic_id;
-    questions.back().partition = partition;
-  });
-  co_await on_owners(shard, &questions, measure_log);
-  response.broker_epoch = epoch_of_this_process(shard);
-  for (const auto& q : questions) {
-    auto& row = protocol::add_partition(response, q.topic_id, q.partition);
-    row.last_written_leader_epoch = q.extent.last;
-    row.current_leader_epoch = q.current;
-    row.log_end_offset = q.extent.end;
-    row.error_code = q.error;
-  }
-  r->respond(response);
-}
-
 // `found` is shared, because the answer may come when measure_logs() has stopped waiting.
 task<> ask_for_extents(shard_state& shard, broker_id replica, get_replica_log_info_request question,
                        std::shared_ptr<controller::log_extents> found) {
@@ -89,7 +66,29 @@ task<> measure_and_elect(shard_state& control_shard, std::vector<controller::par
 
 }  // namespace
 
-void handle_get_replica_log_info(request_ptr r) { spawn_answer(answer_replica_log_info, std::move(r)); }
+task<> handle_get_replica_log_info(request_ptr r) {
+  get_replica_log_info_request asked;
+  if (!r->decode(asked)) co_return;
+  auto& shard = r->home();
+  get_replica_log_info_response response;
+  std::vector<log_question> questions;
+  protocol::for_each_partition(asked, [&](const protocol::named_partition& name, partition_id partition) {
+    response.has_more_data = questions.size() == measured_max;
+    if (response.has_more_data) return;
+    questions.emplace_back().topic_id = name.topic_id;
+    questions.back().partition = partition;
+  });
+  co_await on_owners(shard, &questions, measure_log);
+  response.broker_epoch = epoch_of_this_process(shard);
+  for (const auto& q : questions) {
+    auto& row = protocol::add_partition(response, q.topic_id, q.partition);
+    row.last_written_leader_epoch = q.extent.last;
+    row.current_leader_epoch = q.current;
+    row.log_end_offset = q.extent.end;
+    row.error_code = q.error;
+  }
+  r->respond(response);
+}
 
 task<controller::log_extents> measure_logs(shard_state& shard, std::vector<controller::partition_number> partitions) {
   std::map<broker_id, get_replica_log_info_request> requests;
