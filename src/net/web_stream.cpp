@@ -9,6 +9,8 @@
 #include <cerrno>
 #include <cstring>
 
+#include "plain_io.hpp"
+
 namespace jackdaw::net {
 namespace {
 
@@ -38,12 +40,6 @@ result<unique_fd> socket_to(const std::string& host, const std::string& port, du
     why = errno == EINPROGRESS ? "it doesn't answer in time" : std::strerror(errno);
   }
   return fail(errc::unreachable, host + ':' + port + ": " + why);
-}
-
-io_result outcome_of_call(ssize_t done) noexcept {
-  if (done >= 0) return {io_result::state::some, 0, static_cast<std::size_t>(done)};
-  if (errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR) return {io_result::state::full};
-  return {io_result::state::failed, errno};
 }
 
 }  // namespace
@@ -86,20 +82,12 @@ result<std::unique_ptr<web_stream>> web_stream::connect(const std::string& host,
 }
 
 std::size_t web_stream::read(mutable_bytes into, boost::system::error_code& wrong) {
-  if (tls_) return finish([&] { return tls_->read(into); }, POLLIN, wrong);
-  const auto receive = [&] {
-    const auto got = ::recv(fd_.get(), into.data(), into.size(), 0);
-    return got == 0 ? io_result{io_result::state::end} : outcome_of_call(got);
-  };
-  return finish(receive, POLLIN, wrong);
+  return finish([&] { return tls_ ? tls_->read(into) : read_plain(fd_.get(), into); }, POLLIN, wrong);
 }
 
 std::size_t web_stream::write(std::span<iovec> parts, boost::system::error_code& wrong) {
-  if (tls_) return finish([&] { return tls_->write(parts, false); }, POLLOUT, wrong);
-  msghdr message{};
-  message.msg_iov = parts.data();
-  message.msg_iovlen = parts.size();
-  return finish([&] { return outcome_of_call(::sendmsg(fd_.get(), &message, MSG_NOSIGNAL)); }, POLLOUT, wrong);
+  return finish([&] { return tls_ ? tls_->write(parts, false) : write_plain(fd_.get(), parts, false); }, POLLOUT,
+                wrong);
 }
 
 bool web_stream::is_over() const noexcept {

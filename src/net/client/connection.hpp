@@ -16,7 +16,7 @@
 #include "asio_types.hpp"
 #include "byte_stream.hpp"
 #include "jackdaw/net/client.hpp"
-#include "jackdaw/security/sasl_client.hpp"
+#include "sasl_login.hpp"
 #include "tls/tls_session.hpp"
 
 namespace jackdaw::net {
@@ -81,10 +81,8 @@ class client_connection : public std::enable_shared_from_this<client_connection>
   void negotiate(std::int16_t version);
   void on_versions(result<raw_reply> reply);
   void log_in();
-  void send_token(std::string token);
-  void on_token(result<raw_reply> reply);
-  template <class Request>
-  result<std::vector<std::byte>> encode_login(const Request& body, std::int16_t version, correlation_id id) const;
+  void send_login_request();
+  error login_error(const login_refusal& refusal) const;
   void become_ready();
   void start_request(raw_request request, clock::time_point deadline);
   void transmit(raw_request request, std::int16_t version, clock::time_point deadline);
@@ -100,8 +98,8 @@ class client_connection : public std::enable_shared_from_this<client_connection>
   state state_ = state::connecting;
   error failure_;
   asio_socket socket_;
-  std::unique_ptr<tls_session> tls_;              // null: plain text
-  std::unique_ptr<security::sasl_client> login_;  // while it logs in
+  std::unique_ptr<tls_session> tls_;  // null: plain text
+  std::optional<sasl_login> login_;   // while it logs in
   std::vector<boost::asio::ip::tcp::endpoint> addresses_;
   std::size_t next_address_ = 0;
   clock::time_point connect_deadline_;

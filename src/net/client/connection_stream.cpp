@@ -1,12 +1,10 @@
 // What a client's connection reads and writes: plain bytes, or TLS.
 #include <openssl/x509_vfy.h>
-#include <sys/socket.h>
-#include <sys/uio.h>
 
-#include <cerrno>
 #include <cstring>
 
 #include "connection.hpp"
+#include "plain_io.hpp"
 
 namespace jackdaw::net {
 
@@ -38,23 +36,11 @@ void client_connection::greet() {
 }
 
 io_result client_connection::write_some(std::span<const iovec> pieces) {
-  if (tls_) return tls_->write(pieces, false);
-  msghdr message{};
-  message.msg_iov = const_cast<iovec*>(pieces.data());
-  message.msg_iovlen = pieces.size();
-  for (;;) {
-    const ssize_t n = ::sendmsg(socket_.native_handle(), &message, MSG_NOSIGNAL);
-    if (n >= 0) return {io_result::state::some, 0, static_cast<std::size_t>(n)};
-    if (errno != EINTR) return {errno == EAGAIN ? io_result::state::full : io_result::state::failed, errno};
-  }
+  return tls_ ? tls_->write(pieces, false) : write_plain(socket_.native_handle(), pieces, false);
 }
 
 io_result client_connection::read_into(mutable_bytes room) {
-  if (tls_) return tls_->read(room);
-  const ssize_t n = ::recv(socket_.native_handle(), room.data(), room.size(), 0);
-  if (n > 0) return {io_result::state::some, 0, static_cast<std::size_t>(n)};
-  if (n == 0) return {io_result::state::end};
-  return {errno == EAGAIN || errno == EINTR ? io_result::state::full : io_result::state::failed, errno};
+  return tls_ ? tls_->read(room) : read_plain(socket_.native_handle(), room);
 }
 
 error client_connection::broken(const io_result& outcome) const {
