@@ -13,6 +13,11 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/unique_function.hpp"
 
+// In a unity build GCC 12 takes each source for a header, and warns of every coroutine whose frame holds a lambda.
+#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wsubobject-linkage"
+#endif
+
 namespace jackdaw::broker {
 
 class task_scope;
