@@ -5,7 +5,7 @@
 
 namespace jackdaw::broker {
 
-log_lease::log_lease(hosted_partition& p, lease_kind kind) : truncations_(p.log->truncations()), kind_(kind) {
+log_lease::log_lease(hosted_partition& p, lease_kind use) : truncations_(p.log->truncations()), kind_(use) {
   auto& leases = p.leases;
   JD_ASSERT(leases.shard_writers_ != nullptr, p.name.topic, p.name.partition.value());
   if (leases.log_ == nullptr) leases.log_ = std::make_shared<leased_log>(leased_log{&p, leases.shard_writers_});
