@@ -22,6 +22,19 @@ class leased_logs : public log_moves {
     ADD_FAILURE() << "shard 1 got no partition";
     return {};
   }
+  // The directory `to` fails as soon as the copy of t-0 has its final name there.
+  void fail_after_final_name(test_broker& b, const std::string& to) {
+    b.disk->set_fault_hook([this, to](disk_operation what, const std::string& path) -> std::optional<errc> {
+      if (!path.starts_with(to) || (what != disk_operation::rename && what != disk_operation::sync_directory))
+        return std::nullopt;
+      if (is_renamed) return errc::io;
+      is_renamed = what == disk_operation::rename && path.find("t-0") != std::string::npos &&
+                   path.find('/', to.size() + 1) == std::string::npos;
+      return std::nullopt;
+    });
+  }
+
+  bool is_renamed = false;
 };
 
 TEST_F(leased_logs, a_deletion_waits_for_a_writing_lease_and_not_for_a_reading_one) {
@@ -92,16 +105,7 @@ TEST_F(leased_logs, a_close_does_not_release_appends_while_a_finished_copy_canno
   ASSERT_EQ(create_topic(b, "t"), error_code::none);
   fill(b, 3);
   const auto to = other(where(b, "t").now.directory);
-  // The target fails as soon as the copy has its final name.
-  bool is_renamed = false;
-  b.disk->set_fault_hook([&](disk_operation what, const std::string& path) -> std::optional<errc> {
-    if (!path.starts_with(to) || (what != disk_operation::rename && what != disk_operation::sync_directory))
-      return std::nullopt;
-    if (is_renamed) return errc::io;
-    is_renamed = what == disk_operation::rename && path.find("t-0") != std::string::npos &&
-                 path.find('/', to.size() + 1) == std::string::npos;
-    return std::nullopt;
-  });
+  fail_after_final_name(b, to);
   ASSERT_EQ(move(b, to, "t"), error_code::none);
   const auto sent = send_produce(b, b.connect(0), "t", 0, batch(b, {"late"}, {}));
   ASSERT_TRUE(is_renamed);
@@ -113,6 +117,20 @@ TEST_F(leased_logs, a_close_does_not_release_appends_while_a_finished_copy_canno
   b.crash(crash_kind::process);
   b.start();
   EXPECT_EQ(read_all(b, "t", 0), expected_);
+}
+
+TEST_F(leased_logs, a_copy_that_cannot_be_put_away_does_not_hold_up_the_deletion_of_its_topic) {
+  test_broker b(1, settings());
+  ASSERT_EQ(create_topic(b, "t"), error_code::none);
+  fill(b, 3);
+  const auto from = where(b, "t").now.directory;
+  fail_after_final_name(b, other(from));
+  ASSERT_EQ(move(b, other(from), "t"), error_code::none);
+  ASSERT_TRUE(is_renamed);
+  ASSERT_EQ(delete_topic(b, "t"), error_code::none);
+  b.advance(2000);
+  EXPECT_FALSE(b.disk->exists(from + "/t-0"));
+  b.disk->set_fault_hook(nullptr);
 }
 
 }  // namespace
