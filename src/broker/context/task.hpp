@@ -108,7 +108,7 @@ class [[nodiscard]] task {
 };
 
 // The callback that ends one wait, with a T. Called at most once, on the task's shard, at once or later. Until it is
-// called or destroyed the task's variables live, also in a cancelled task: whoever holds it may refer to them.
+// called or destroyed the task's variables live, also in a cancelled task: the resumer's holder may use them.
 template <class T = void>
 class resumer {
  public:

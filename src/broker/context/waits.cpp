@@ -16,6 +16,12 @@ task<> next_turn(shard_context& shard) {
   co_await wait_for([&](resumer<> done) { shard.env.post(shard.id(), std::move(done)); });
 }
 
+task<> wait_no_longer_than(shard_context& shard, duration limit, task<> work) {
+  co_await wait_at_most<bool>(shard, shard.now.steady + limit, [&](first_of<bool> done) {
+    shard.tasks.spawn(then_call(std::move(work), std::move(done)));
+  });
+}
+
 task<> wait_list::wait() {
   co_await wait_for<bool>([&](resumer<bool> done) { add(first_of<bool>(std::move(done))); });
 }

@@ -1,5 +1,5 @@
 // What a task (task.hpp) waits for on its own shard: a worker, a time, another part. entry/shard_calls.hpp has the
-// waits for other shards, entry/broker_calls.hpp those for other nodes.
+// waits for other shards, entry/broker_calls.hpp the waits for other nodes.
 #pragma once
 
 #include <memory>
@@ -84,6 +84,9 @@ template <class T, captures_by_reference Begin>
     begin(std::move(first));
   });
 }
+
+// Waits for `work`, but no longer than `limit`. The work goes on after that, so it owns what it uses.
+task<> wait_no_longer_than(shard_context& shard, duration limit, task<> work);
 
 // Tasks that wait for a change of some state. They look at the state again when they go on.
 class wait_list {

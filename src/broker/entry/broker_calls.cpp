@@ -35,6 +35,10 @@ void send_from_control_shard(shard_state& shard, broker_id to, std::vector<std::
 
 }  // namespace
 
+frame_function with_copy_of_frame(resumer<std::vector<std::byte>> done) {
+  return [done = std::move(done)](bytes_view frame) mutable { done(frame.begin(), frame.end()); };
+}
+
 void call_broker(shard_state& shard, broker_id to, std::int16_t version, const protocol::message_ref& message,
                  unique_function<void(bytes_view frame)> done) {
   const auto image = shard.metadata ? shard.metadata->committed() : shard.image;

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <vector>
 
 #include "jackdaw/base/ids.hpp"
@@ -25,17 +24,25 @@ struct decoded_answer {
   Response body;
 };
 
-// call_broker() for a task: gives nothing where that gives no frame, or one that can't be read. The views in `request`
+template <class Response>
+result<decoded_answer<Response>> decode_answer(std::vector<std::byte> frame, std::int16_t version) {
+  auto decoded = protocol::decode_response<Response>(frame, version);
+  if (!decoded) return decoded.error();
+  return decoded_answer<Response>{std::move(frame), std::move(decoded->body)};
+}
+
+// A callback that ends the wait with a copy of the frame: the view lives only during the call.
+unique_function<void(bytes_view frame)> with_copy_of_frame(resumer<std::vector<std::byte>> done);
+
+// call_broker() for a task: gives an error where that gives no frame, or one that can't be read. The views in `request`
 // live until the task has begun.
-template <class Request, class Answer = decoded_answer<typename Request::response>>
-task<std::optional<Answer>> ask_broker(shard_state& shard, broker_id to, std::int16_t version, Request request) {
+template <class Request, class Response = typename Request::response>
+task<result<decoded_answer<Response>>> ask_broker(shard_state& shard, broker_id to, std::int16_t version,
+                                                  Request request) {
   auto frame = co_await wait_for<std::vector<std::byte>>([&](auto done) {
-    call_broker(shard, to, version, protocol::message_ref::of(request),
-                [done = std::move(done)](bytes_view came) mutable { done(came.begin(), came.end()); });
+    call_broker(shard, to, version, protocol::message_ref::of(request), with_copy_of_frame(std::move(done)));
   });
-  auto decoded = protocol::decode_response<typename Request::response>(frame, version);
-  if (!decoded) co_return std::nullopt;
-  co_return Answer{std::move(frame), std::move(decoded->body)};
+  co_return decode_answer<Response>(std::move(frame), version);
 }
 
 }  // namespace jackdaw::broker

@@ -56,6 +56,18 @@ template <captures_by_reference Call>
   });
 }
 
+template <class T, class Begin>
+task<T> await_callback(shard_state& shard, const Begin* begin) {
+  co_return co_await wait_for<T>([&](resumer<T> done) { (*begin)(shard, std::move(done)); });
+}
+
+// wait_for() on shard 0: `begin(shard_state&, resumer<T>)` runs there, as a call of on_shard() does.
+template <class T, captures_by_reference Begin>
+task<T> wait_on_control_shard(shard_state& shard, Begin begin) {
+  co_return co_await on_shard(shard, control_shard_id,
+                              [&](shard_state& there) { return await_callback<T>(there, &begin); });
+}
+
 // on_shard() as a task, for when_all().
 template <captures_by_reference Call>
 task<value_of_call_t<Call>> task_on_shard(shard_context& shard, shard_id to, Call call) {
