@@ -66,10 +66,11 @@ def new_setting(name: str, default: str) -> None:
     insert('include/jackdaw/base/config_topic.hpp', r'struct topic_config \{.*?\n(?=\n  bool operator)',
            f'  {kind} {field} = {default};\n', f' {field} =')
     table = 'src/base/config/topic_keys.cpp'
+    others = 'a default of the broker' + ('.' if name.startswith('jackdaw.') else '; jackdaw. before a name that Kafka lacks.')
     later = [other for other in re.findall(r'\n    \{"([^"]+)"', text_of(table)) if other > name]
     insert(table, rf'\n(?=    \{{"{re.escape(later[0])}")' if later else r'topic_table\[\].*?\n(?=};)',
-           f'    {{"{name}", &topic_config::{field}, "{default}", any, cluster_wide, medium, honoured, "", "{MARK}: its effect."}},\n',
-           f'{{"{name}"')
+           f'    {{"{name}", &topic_config::{field}, "{default}", any, cluster_wide, medium, honoured, "", '
+           f'"{MARK}: its effect; {others}"}},\n', f'{{"{name}"')
 
 
 def new_metric(name: str, beside: str) -> None:
@@ -78,7 +79,8 @@ def new_metric(name: str, beside: str) -> None:
         sys.exit(f'dev new: there is no metric {beside}: include/jackdaw/metrics/table.hpp has their names')
     insert('include/jackdaw/metrics/table.hpp', rf'\n(?=  {beside},)', f'  {name},\n', f'\n  {name},')
     insert(tables[0], rf'\n(?=    \{{metric::{beside},)', f'    {{metric::{name}, counter, sum, "events", "", '
-           f'"{MARK}: what it counts; src/broker/metrics adds its value.", called(own("jackdaw_{name}_total"))}},\n', f'metric::{name},')
+           f'"{MARK}: what it counts; its labels; its value (docs/architecture.md).", called(own("jackdaw_{name}_total"))}},\n',
+           f'metric::{name},')
 
 
 def new_verb(noun: str, verb: str) -> None:
@@ -116,7 +118,7 @@ void add_{name}(command noun, context& ctx) {{
 
 KINDS = {'api': (new_api, 'name', 'key', 'a request and its handler'),
          'setting': (new_setting, 'name', 'default', 'a setting of topics that acts in the log'),
-         'metric': (new_metric, 'name', 'before', 'a metric, which is listed before another one'),
+         'metric': (new_metric, 'name', 'before', 'a metric, listed before the existing metric BEFORE, in the same table'),
          'verb': (new_verb, 'noun', 'verb', 'a verb of the command line')}
 
 
@@ -124,7 +126,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog='./dev new', description=__doc__)
     kinds = parser.add_subparsers(dest='kind', required=True)
     for kind, (_, first, second, meaning) in KINDS.items():
-        words = kinds.add_parser(kind, help=meaning)
+        words = kinds.add_parser(kind, help=meaning, description=meaning)
         words.add_argument('first', metavar=first.upper())
         words.add_argument('second', metavar=second.upper())
     given = parser.parse_args()

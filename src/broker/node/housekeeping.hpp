@@ -1,5 +1,5 @@
-// What time alone brings about on a shard: retention, expiry, checkpoints, and a look whether the disks are there
-// still.
+// The timers of a shard's periodic work: retention, expiry, checkpoints, and the check that the disks are still there.
+// Other parts do the work.
 #pragma once
 
 namespace jackdaw::broker {
