@@ -10,9 +10,6 @@
 
 namespace jackdaw::broker {
 
-// Kafka's value for "not asked for" in the place of a client's authorized operations.
-inline constexpr std::int32_t no_operations_asked = INT32_MIN;
-
 // Null when the broker has no such listener.
 inline const metadata::broker_endpoint* endpoint_of(const metadata::broker_registered& b, std::string_view listener) {
   for (const auto& e : b.endpoints) {

@@ -25,7 +25,6 @@ class file_budget {
   }
   // A sync that keep() asked for may have ended, so that the log's files can be closed.
   void synced() noexcept { waits_for_sync_ = false; }
-  std::size_t logs_with_files() const noexcept { return with_files_.size(); }
 
  private:
   bool release_one(hosted_partition& p);

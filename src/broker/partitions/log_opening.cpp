@@ -77,7 +77,6 @@ void opening_queue::begin_making(const partition_key& key) {
   const auto [at, added] = openings_.try_emplace(key);
   JD_ASSERT(added, key.partition.value());
   at->second.is_running = at->second.is_made = true;
-  ++making_;
 }
 
 std::optional<partition_key> opening_queue::pop(std::deque<partition_key>& from) {
@@ -104,7 +103,7 @@ opening_queue::ended opening_queue::finished(const partition_key& key) {
   auto node = openings_.extract(key);
   JD_ASSERT(node && node.mapped().is_running, key.partition.value());
   auto& o = node.mapped();
-  --(o.is_made ? making_ : running_);
+  if (!o.is_made) --running_;
   return {std::move(o.waiting), o.is_dropped, o.is_in_background};
 }
 

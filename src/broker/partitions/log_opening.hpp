@@ -54,8 +54,6 @@ class opening_queue {
   void set_running_max(std::size_t running_max) noexcept { running_max_ = running_max; }
   bool contains(const partition_key& key) const { return openings_.contains(key) || is_held_back(key); }
   bool is_empty() const noexcept { return openings_.empty(); }
-  // Openings under way, including logs that are being made.
-  std::size_t running() const noexcept { return running_ + making_; }
 
   // Another log still has the partition's name: its own isn't opened or made before let_in(), which returns the
   // callbacks that waited; nothing if the partition isn't held back.
@@ -100,7 +98,6 @@ class opening_queue {
 
   std::size_t running_max_;
   std::size_t running_ = 0;
-  std::size_t making_ = 0;
   std::unordered_map<partition_key, opening, partition_key_hash> openings_;
   std::unordered_map<partition_key, std::vector<opened_function>, partition_key_hash> held_back_;
   std::deque<partition_key> urgent_;

@@ -73,7 +73,6 @@ class partition_opener {
   void settings_changed();
 
   void close();
-  bool is_closed() const noexcept { return is_closed_; }
   // Waits until no worker opens or makes a log.
   task<> idle() { return opening_tasks_.idle(); }
   // No log is left that must be checked before it is used.
