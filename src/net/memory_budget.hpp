@@ -31,7 +31,6 @@ class memory_budget {
     is_busy_ = is_busy_ || bytes > busy_step_bytes || used_ > busy_bytes;
   }
   void give_back(std::size_t bytes) noexcept { used_ -= bytes; }
-  std::size_t used() const noexcept { return used_; }
   memory_use use() const noexcept { return {used_, limit_, refused_}; }
   // Whether so much was held, or taken at once, since this was set to false that the allocator keeps more than its
   // usual bit afterwards: what is held here is a small part of what a large request costs while it is worked on.

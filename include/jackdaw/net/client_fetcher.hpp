@@ -50,8 +50,6 @@ class client_fetcher {
 
   // All partitions were read up to their `until`.
   bool is_done() const noexcept;
-  // Every partition was read up to the end that the last answer told.
-  bool is_at_end() const noexcept;
   struct position {
     std::string topic;
     partition_id partition;

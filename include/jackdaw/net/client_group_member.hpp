@@ -96,7 +96,6 @@ class group_member {
   bool is_over() const noexcept { return state_ == state::over; }
   bool is_leader() const noexcept { return is_leader_; }
   const std::optional<error>& failure() const noexcept { return failure_; }
-  const std::string& member_id() const noexcept { return member_id_; }
   std::int32_t generation() const noexcept { return generation_; }
 
  private:

@@ -32,7 +32,6 @@ struct registry_answer {
 
 // error_code of what isn't there, as far as somebody looks at it.
 inline constexpr std::int32_t subject_is_unknown = 40401;
-inline constexpr std::int32_t schema_is_unknown = 40403;
 
 class registry_client {
  public:

@@ -61,12 +61,6 @@ bool client_fetcher::is_done() const noexcept {
   return std::all_of(sources_.begin(), sources_.end(), [](const auto& s) { return s->handed_out >= s->until; });
 }
 
-bool client_fetcher::is_at_end() const noexcept {
-  return std::all_of(sources_.begin(), sources_.end(), [](const auto& s) {
-    return s->handed_out >= s->until || (s->end.value() >= 0 && s->handed_out >= s->end);
-  });
-}
-
 std::vector<client_fetcher::position> client_fetcher::positions() const {
   std::vector<position> out;
   for (const auto& s : sources_) out.push_back({s->topic, s->partition, s->handed_out, s->end});

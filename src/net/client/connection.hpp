@@ -35,7 +35,6 @@ class client_connection : public std::enable_shared_from_this<client_connection>
   bool is_failed() const noexcept { return state_ == state::failed; }
   bool is_ready() const noexcept { return state_ == state::ready; }
   bool is_idle() const noexcept { return queued_.empty() && waiting_.empty() && out_.empty(); }
-  const error& failure() const noexcept { return failure_; }
 
   // Encodes and queues; nothing is written before flush().
   void send(raw_request request, clock::time_point now);
