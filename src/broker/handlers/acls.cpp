@@ -104,9 +104,8 @@ void handle_describe_acls(request_ptr r) {
 }
 
 void handle_create_acls(request_ptr r) {
-  auto c = std::make_unique<acl_creation>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked) || is_answered_without_authorizer(*c->r, c->asked)) return;
+  auto c = decode_change<acl_creation>(std::move(r));
+  if (!c || is_answered_without_authorizer(*c->r, c->asked)) return;
   run_change(
       std::move(c),
       [](acl_creation& it, const metadata::image& image, random_source&) {
@@ -116,9 +115,8 @@ void handle_create_acls(request_ptr r) {
 }
 
 void handle_delete_acls(request_ptr r) {
-  auto c = std::make_unique<acl_removal>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked) || is_answered_without_authorizer(*c->r, c->asked)) return;
+  auto c = decode_change<acl_removal>(std::move(r));
+  if (!c || is_answered_without_authorizer(*c->r, c->asked)) return;
   run_change(
       std::move(c),
       [](acl_removal& it, const metadata::image& image, random_source&) {

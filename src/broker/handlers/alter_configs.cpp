@@ -248,9 +248,8 @@ bool has_part_for_this_broker(const request& r) {
 
 void handle_alter_configs(request_ptr r) {
   guard_queues<protocol::alter_configs_request>(*r);
-  auto c = std::make_unique<alter_change>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<alter_change>(std::move(r));
+  if (!c) return;
   if (is_for_brokers(*c->r) && has_part_for_this_broker(*c->r)) {
     auto& shard = c->r->home();
     return shard.tasks.spawn(alter_here_and_rest(std::move(c->r), std::move(c->asked)));
@@ -265,9 +264,8 @@ void handle_alter_configs(request_ptr r) {
 
 void handle_incremental_alter_configs(request_ptr r) {
   guard_queues<protocol::incremental_alter_configs_request>(*r);
-  auto c = std::make_unique<increment_change>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<increment_change>(std::move(r));
+  if (!c) return;
   const auto& all = c->asked.resources;
   if (std::any_of(all.begin(), all.end(), is_logger) || (is_for_brokers(*c->r) && has_part_for_this_broker(*c->r))) {
     auto& shard = c->r->home();

@@ -105,9 +105,8 @@ class entity_filter {
 }  // namespace
 
 void handle_alter_client_quotas(request_ptr r) {
-  auto c = std::make_unique<quota_change>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<quota_change>(std::move(r));
+  if (!c) return;
   run_change(
       std::move(c),
       [](quota_change& it, const metadata::image& image, random_source&) {

@@ -2,6 +2,7 @@
 // its answer.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -44,6 +45,15 @@ struct mutating_change : change<Request, Reply> {
 
   std::string user;  // the request's sender; set before prepare() runs
 };
+
+// Null: the request can't be decoded, and request::decode has dealt with it.
+template <class Change>
+std::unique_ptr<Change> decode_change(request_ptr r) {
+  auto c = std::make_unique<Change>();
+  c->r = std::move(r);
+  if (!c->r->decode(c->asked)) return nullptr;
+  return c;
+}
 
 template <class Change>
 concept with_quota = requires(Change& c) { c.quota(); };

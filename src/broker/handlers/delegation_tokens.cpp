@@ -90,9 +90,8 @@ bool may_not_use_tokens(const request& r) {
 }
 
 void handle_create_delegation_token(request_ptr r) {
-  auto c = std::make_unique<token_creation>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<token_creation>(std::move(r));
+  if (!c) return;
   using response = protocol::create_delegation_token_response;
   if (const auto why = why_no_tokens(*c->r); why != error_code::none) return refuse_token<response>(*c->r, why);
   const auto& who = c->r->from().name;
@@ -120,9 +119,8 @@ void handle_create_delegation_token(request_ptr r) {
 }
 
 void handle_renew_delegation_token(request_ptr r) {
-  auto c = std::make_unique<token_renewal>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<token_renewal>(std::move(r));
+  if (!c) return;
   using response = protocol::renew_delegation_token_response;
   if (const auto why = why_no_tokens(*c->r); why != error_code::none) return refuse_token<response>(*c->r, why);
   auto id = id_of_token(c->r->home(), c->asked.hmac);
@@ -136,9 +134,8 @@ void handle_renew_delegation_token(request_ptr r) {
 }
 
 void handle_expire_delegation_token(request_ptr r) {
-  auto c = std::make_unique<token_expiry>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<token_expiry>(std::move(r));
+  if (!c) return;
   using response = protocol::expire_delegation_token_response;
   if (const auto why = why_no_tokens(*c->r); why != error_code::none) return refuse_token<response>(*c->r, why);
   auto id = id_of_token(c->r->home(), c->asked.hmac);

@@ -35,9 +35,8 @@ void answer_unregistered(unregister_change& c) {
 }  // namespace
 
 void handle_update_features(request_ptr r) {
-  auto c = std::make_unique<feature_change>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<feature_change>(std::move(r));
+  if (!c) return;
   run_change(
       std::move(c),
       [](feature_change& it, const metadata::image& image, random_source&) {
@@ -47,9 +46,8 @@ void handle_update_features(request_ptr r) {
 }
 
 void handle_unregister_broker(request_ptr r) {
-  auto c = std::make_unique<unregister_change>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<unregister_change>(std::move(r));
+  if (!c) return;
   run_change(
       std::move(c),
       [](unregister_change& it, const metadata::image& image, random_source&) {

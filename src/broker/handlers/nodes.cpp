@@ -68,9 +68,8 @@ using replica_assignment = change<protocol::assign_replicas_to_dirs_request, ass
 }  // namespace
 
 void handle_assign_replicas_to_dirs(request_ptr r) {
-  auto c = std::make_unique<replica_assignment>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<replica_assignment>(std::move(r));
+  if (!c) return;
   run_change(
       std::move(c),
       [](replica_assignment& it, const metadata::image& image, random_source&) {

@@ -79,9 +79,8 @@ void answer_allocation(allocation& c) {
 }  // namespace
 
 void handle_allocate_producer_ids(request_ptr r) {
-  auto c = std::make_unique<allocation>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<allocation>(std::move(r));
+  if (!c) return;
   run_change(
       std::move(c),
       [](allocation& it, const metadata::image& image, random_source&) {

@@ -79,9 +79,8 @@ std::vector<controller::partition_number> leaderless(const metadata::image& imag
 }  // namespace
 
 task<> handle_elect_leaders(request_ptr r) {
-  auto c = std::make_unique<election_change>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) co_return;
+  auto c = decode_change<election_change>(std::move(r));
+  if (!c) co_return;
   auto& shard = c->r->home();
   if (!c->r->is_refused()) c->extents = co_await measure_logs(shard, leaderless(*shard.image, c->asked));
   run_change(
@@ -93,9 +92,8 @@ task<> handle_elect_leaders(request_ptr r) {
 }
 
 void handle_alter_partition_reassignments(request_ptr r) {
-  auto c = std::make_unique<reassignment_change>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<reassignment_change>(std::move(r));
+  if (!c) return;
   run_change(
       std::move(c),
       [](reassignment_change& it, const metadata::image& image, random_source&) {

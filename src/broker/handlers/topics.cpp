@@ -99,9 +99,8 @@ void take_sizes_of_brokers(const shard_state& shard, protocol::create_topics_req
 
 void handle_create_topics(request_ptr r) {
   guard_queues<protocol::create_topics_request>(*r);
-  auto c = std::make_unique<create_change>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<create_change>(std::move(r));
+  if (!c) return;
   take_sizes_of_brokers(c->r->home(), c->asked);
   run_change(
       std::move(c),
@@ -112,9 +111,8 @@ void handle_create_topics(request_ptr r) {
 }
 
 void handle_delete_topics(request_ptr r) {
-  auto c = std::make_unique<delete_change>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<delete_change>(std::move(r));
+  if (!c) return;
   run_change(
       std::move(c),
       [](delete_change& it, const metadata::image& image, random_source&) {
@@ -124,9 +122,8 @@ void handle_delete_topics(request_ptr r) {
 }
 
 void handle_create_partitions(request_ptr r) {
-  auto c = std::make_unique<grow_change>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<grow_change>(std::move(r));
+  if (!c) return;
   run_change(
       std::move(c),
       [](grow_change& it, const metadata::image& image, random_source& random) {

@@ -82,9 +82,8 @@ void handle_describe_user_scram_credentials(request_ptr r) {
 }
 
 void handle_alter_user_scram_credentials(request_ptr r) {
-  auto c = std::make_unique<credential_change>();
-  c->r = std::move(r);
-  if (!c->r->decode(c->asked)) return;
+  auto c = decode_change<credential_change>(std::move(r));
+  if (!c) return;
   run_change(
       std::move(c),
       [](credential_change& it, const metadata::image& image, random_source&) {
