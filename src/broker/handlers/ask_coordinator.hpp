@@ -82,14 +82,13 @@ void ask_coordinator(request_ptr r, Ask ask, Reply reply) {
   });
 }
 
-// The same for transactions: `ask(transaction_requests&, waiter, now, effects)` decides, and the waiter gets the
-// answer.
-template <class Answer, class Ask, class Reply>
-void ask_of_transactions(request_ptr r, Ask ask, Reply reply) {
+// The same for one part of the core: `ask(part, waiter, now, effects)` decides, and the waiter gets the answer.
+template <auto part, class Answer, class Ask, class Reply>
+void ask_of(request_ptr r, Ask ask, Reply reply) {
   ask_coordinator<Answer>(
       std::move(r),
       [ask = std::move(ask)](active_coordinator& host, request&, auto done) mutable {
-        host.decide<Answer>(std::move(ask), std::move(done));
+        host.decide<Answer>(part, std::move(ask), std::move(done));
       },
       std::move(reply));
 }

@@ -93,15 +93,10 @@ void handle_consumer_group_heartbeat(request_ptr r) {
   protocol::consumer_group_heartbeat_request asked;
   if (!r->decode(asked)) return;
   auto core = to_core(*r, asked);
-  ask_coordinator<consumer_answer>(
+  ask_of<&coordinator::group_coordinator::consumer, consumer_answer>(
       std::move(r),
-      [core = std::move(core)](active_coordinator& host, request&, auto done) mutable {
-        host.decide<consumer_answer>(
-            &coordinator::group_coordinator::consumer,
-            [&core](coordinator::consumer_requests& groups, coordinator::waiter w, now_t now,
-                    coordinator::coordinator_effects& out) { groups.heartbeat(core, w, now, out); },
-            std::move(done));
-      },
+      [core = std::move(core)](coordinator::consumer_requests& groups, coordinator::waiter w, now_t now,
+                               auto& out) mutable { groups.heartbeat(core, w, now, out); },
       answer_heartbeat);
 }
 

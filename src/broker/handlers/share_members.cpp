@@ -61,16 +61,11 @@ void handle_share_group_heartbeat(request_ptr r) {
   core.client_host = client_host_of(*r);
   if (asked.subscribed_topic_names)
     core.topics.emplace(asked.subscribed_topic_names->begin(), asked.subscribed_topic_names->end());
-  ask_coordinator<share_answer>(
+  ask_of<&coordinator::group_coordinator::share, share_answer>(
       std::move(r),
-      [group = std::string(asked.group_id), core = std::move(core)](active_coordinator& groups, request&,
-                                                                    auto done) mutable {
-        groups.decide<share_answer>(
-            &coordinator::group_coordinator::share,
-            [&](coordinator::share_requests& shares, coordinator::waiter w, now_t now, auto& effects) {
-              shares.heartbeat(group, std::move(core), w, now, effects);
-            },
-            std::move(done));
+      [group = std::string(asked.group_id), core = std::move(core)](
+          coordinator::share_requests& shares, coordinator::waiter w, now_t now, auto& effects) mutable {
+        shares.heartbeat(group, std::move(core), w, now, effects);
       },
       [asked](request& it, const share_answer& a) { answer_beat(it, asked.member_id, a); });
 }

@@ -228,16 +228,11 @@ void handle_alter_share_group_offsets(request_ptr r) {
   partitions.find(asked, *image, false, [&offsets](const metadata::topic& topic, const auto& entry) {
     offsets.push_back({topic.id(), entry.partition_index, std::max(entry.start_offset, no_offset)});
   });
-  ask_coordinator<rows_answer>(
+  ask_of<&coordinator::group_coordinator::share, rows_answer>(
       std::move(r),
-      [group = std::string(asked.group_id), offsets = std::move(offsets)](active_coordinator& groups, request&,
-                                                                          auto done) mutable {
-        groups.decide<rows_answer>(
-            &coordinator::group_coordinator::share,
-            [&](coordinator::share_requests& shares, coordinator::waiter w, now_t now, auto& effects) {
-              shares.alter_offsets(group, offsets, w, now, effects);
-            },
-            std::move(done));
+      [group = std::string(asked.group_id), offsets = std::move(offsets)](
+          coordinator::share_requests& shares, coordinator::waiter w, now_t now, auto& effects) mutable {
+        shares.alter_offsets(group, offsets, w, now, effects);
       },
       [asked, image, partitions = std::move(partitions)](request& it, const rows_answer& a) {
         protocol::alter_share_group_offsets_response message;
@@ -265,16 +260,11 @@ void handle_delete_share_group_offsets(request_ptr r) {
   for (const auto& t : asked.topics) {
     if (const auto* topic = image->find_topic(t.topic_name)) topics.push_back(topic->id());
   }
-  ask_coordinator<rows_answer>(
+  ask_of<&coordinator::group_coordinator::share, rows_answer>(
       std::move(r),
-      [group = std::string(asked.group_id), topics = std::move(topics)](active_coordinator& groups, request&,
-                                                                        auto done) mutable {
-        groups.decide<rows_answer>(
-            &coordinator::group_coordinator::share,
-            [&](coordinator::share_requests& shares, coordinator::waiter w, now_t, auto& effects) {
-              shares.remove_offsets(group, topics, w, effects);
-            },
-            std::move(done));
+      [group = std::string(asked.group_id), topics = std::move(topics)](
+          coordinator::share_requests& shares, coordinator::waiter w, now_t, auto& effects) mutable {
+        shares.remove_offsets(group, topics, w, effects);
       },
       [asked, image](request& it, const rows_answer& a) {
         protocol::delete_share_group_offsets_response message;

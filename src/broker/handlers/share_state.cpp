@@ -26,16 +26,11 @@ void handle_read_share_group_state(request_ptr r) {
     to.partition = name.partition;
     to.leader_epoch = entry.leader_epoch;
   });
-  ask_coordinator<share_progress_answer>(
+  ask_of<&coordinator::group_coordinator::share, share_progress_answer>(
       std::move(r),
-      [group = std::string(asked.group_id), partitions = std::move(partitions)](active_coordinator& groups, request&,
-                                                                                auto done) mutable {
-        groups.decide<share_progress_answer>(
-            &coordinator::group_coordinator::share,
-            [&](coordinator::share_requests& shares, coordinator::waiter w, now_t, auto& effects) {
-              shares.begin_to_lead(group, partitions, w, effects);
-            },
-            std::move(done));
+      [group = std::string(asked.group_id), partitions = std::move(partitions)](
+          coordinator::share_requests& shares, coordinator::waiter w, now_t, auto& effects) mutable {
+        shares.begin_to_lead(group, partitions, w, effects);
       },
       [asked](request& it, const share_progress_answer& a) {
         protocol::read_share_group_state_response message;
@@ -93,16 +88,11 @@ void handle_write_share_group_state(request_ptr r) {
     are_valid = are_valid && copy_batches(entry, to);
   });
   if (!are_valid) return answer_written(*r, asked, {error_code::invalid_request, {}});
-  ask_coordinator<rows_answer>(
+  ask_of<&coordinator::group_coordinator::share, rows_answer>(
       std::move(r),
-      [group = std::string(asked.group_id), changes = std::move(changes)](active_coordinator& groups, request&,
-                                                                          auto done) mutable {
-        groups.decide<rows_answer>(
-            &coordinator::group_coordinator::share,
-            [&](coordinator::share_requests& shares, coordinator::waiter w, now_t, auto& effects) {
-              shares.write(group, std::move(changes), w, effects);
-            },
-            std::move(done));
+      [group = std::string(asked.group_id), changes = std::move(changes)](
+          coordinator::share_requests& shares, coordinator::waiter w, now_t, auto& effects) mutable {
+        shares.write(group, std::move(changes), w, effects);
       },
       [asked](request& it, const rows_answer& a) { answer_written(it, asked, a); });
 }

@@ -266,15 +266,11 @@ void handle_streams_group_heartbeat(request_ptr r) {
   if (asked.topology) {
     if (const auto wrong = take_topology(*asked.topology, core)) return answer_streams_heartbeat(*r, *wrong);
   }
-  ask_coordinator<streams_answer>(
+  ask_of<&coordinator::group_coordinator::streams, streams_answer>(
       std::move(r),
-      [group = std::string(asked.group_id), core = std::move(core)](active_coordinator& groups, request&,
-                                                                    auto done) mutable {
-        groups.decide<streams_answer>(
-            &coordinator::group_coordinator::streams,
-            [&](coordinator::streams_requests& streams, coordinator::waiter w, now_t now,
-                coordinator::coordinator_effects& out) { streams.heartbeat(group, std::move(core), w, now, out); },
-            std::move(done));
+      [group = std::string(asked.group_id), core = std::move(core)](
+          coordinator::streams_requests& streams, coordinator::waiter w, now_t now, auto& out) mutable {
+        streams.heartbeat(group, std::move(core), w, now, out);
       },
       answer_streams_heartbeat);
 }
@@ -290,16 +286,11 @@ void handle_streams_group_topology_description_update(request_ptr r) {
   asked.group_id = {};
   asked.member_id = {};
   metadata::streams_description description{asked.topology_epoch, protocol::encode_message(asked, r->version())};
-  ask_coordinator<coordinator::rows_answer>(
+  ask_of<&coordinator::group_coordinator::streams, coordinator::rows_answer>(
       std::move(r),
-      [group, member, description = std::move(description)](active_coordinator& groups, request&, auto done) mutable {
-        groups.decide<coordinator::rows_answer>(
-            &coordinator::group_coordinator::streams,
-            [&](coordinator::streams_requests& streams, coordinator::waiter w, now_t now,
-                coordinator::coordinator_effects& out) {
-              streams.describe_topology(group, member, std::move(description), w, now, out);
-            },
-            std::move(done));
+      [group, member, description = std::move(description)](coordinator::streams_requests& streams,
+                                                            coordinator::waiter w, now_t now, auto& out) mutable {
+        streams.describe_topology(group, member, std::move(description), w, now, out);
       },
       [](request& it, const coordinator::rows_answer& a) {
         protocol::streams_group_topology_description_update_response message;

@@ -199,7 +199,7 @@ void handle_add_offsets_to_txn(request_ptr r) {
   protocol::add_offsets_to_txn_request asked;
   if (!r->decode(asked)) return;
   producer_claim claim{std::string(asked.transactional_id), asked.producer_id, asked.producer_epoch};
-  ask_of_transactions<rows_answer>(
+  ask_of<&coordinator::group_coordinator::transactions, rows_answer>(
       std::move(r),
       [claim = std::move(claim), group = std::string(asked.group_id)](transaction_requests& core, waiter w, now_t now,
                                                                       coordinator_effects& out) {
@@ -261,7 +261,7 @@ void handle_txn_offset_commit(request_ptr r) {
   auto core = to_core(*r, work);
   if (core.offsets.empty()) return answer_offsets(*r, work, {});
   if (core.group.empty()) return answer_offsets(*r, work, {error_code::invalid_group_id, {}});
-  ask_of_transactions<rows_answer>(
+  ask_of<&coordinator::group_coordinator::transactions, rows_answer>(
       std::move(r),
       [core = std::move(core)](transaction_requests& decider, waiter w, now_t now, coordinator_effects& out) mutable {
         decider.commit_offsets(std::move(core), w, now, out);
@@ -287,7 +287,7 @@ void end_transaction(request_ptr r, const protocol::end_txn_request& asked, prod
   core.commit = asked.committed;
   core.version = r->version() >= end_version_new_epoch ? coordinator::epoch_per_transaction : std::int16_t{0};
   core.new_id = new_id;
-  ask_of_transactions<producer_answer>(
+  ask_of<&coordinator::group_coordinator::transactions, producer_answer>(
       std::move(r),
       [core = std::move(core)](transaction_requests& decider, waiter w, now_t now, coordinator_effects& out) mutable {
         decider.end(std::move(core), w, now, out);
