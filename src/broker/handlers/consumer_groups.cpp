@@ -223,13 +223,7 @@ void handle_consumer_group_describe(request_ptr r) {
           row.error_code = d.group.empty() ? error_code::invalid_group_id : error_code::group_id_not_found;
           row.error_message = it.keep("Group " + d.group + (d.is_there ? " is not a consumer group." : " not found."));
         }
-        if (found.error != error_code::none) {
-          for (const auto name : asked.group_ids) {
-            auto& row = message.groups.emplace_back();
-            row.group_id = name;
-            row.error_code = found.error;
-          }
-        }
+        add_failed_groups(message, asked.group_ids, found.error);
         it.respond(message);
       });
 }

@@ -192,13 +192,7 @@ void handle_describe_groups(request_ptr r) {
         for (const auto& d : found.groups) {
           fill(it, message.groups.emplace_back(), d, asked.include_authorized_operations, asks_for_addition(asked));
         }
-        if (found.error != error_code::none) {
-          for (const auto name : asked.groups) {
-            auto& row = message.groups.emplace_back();
-            row.group_id = name;
-            row.error_code = found.error;
-          }
-        }
+        add_failed_groups(message, asked.groups, found.error);
         it.respond(message);
       });
 }

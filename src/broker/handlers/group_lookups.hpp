@@ -36,4 +36,15 @@ void look_up_each(active_coordinator& host, Found found, std::vector<Name> names
       });
 }
 
+// A row with the error for each name, if the look-up failed as a whole.
+template <class Response, class Names>
+void add_failed_groups(Response& message, const Names& names, protocol::error_code why) {
+  if (why == protocol::error_code::none) return;
+  for (const auto name : names) {
+    auto& row = message.groups.emplace_back();
+    row.group_id = name;
+    row.error_code = why;
+  }
+}
+
 }  // namespace jackdaw::broker

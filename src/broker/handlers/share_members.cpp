@@ -138,11 +138,7 @@ void handle_share_group_describe(request_ptr r) {
           row.group_id = name;
           fill_share_row(it, *found.image, row, d, asked.include_authorized_operations);
         }
-        for (std::size_t i = 0; i < asked.group_ids.size() && found.error != error_code::none; ++i) {
-          auto& row = message.groups.emplace_back();
-          row.group_id = asked.group_ids[i];
-          row.error_code = found.error;
-        }
+        add_failed_groups(message, asked.group_ids, found.error);
         it.respond(message);
       });
 }

@@ -214,13 +214,7 @@ void handle_streams_group_describe(request_ptr r) {
       [asked](request& it, found_groups& found) {
         told_groups message;
         for (auto& g : found.groups) fill_streams_group(it, asked, g, message.groups.emplace_back());
-        if (found.error != error_code::none) {
-          for (const auto name : asked.group_ids) {
-            auto& row = message.groups.emplace_back();
-            row.group_id = name;
-            row.error_code = found.error;
-          }
-        }
+        add_failed_groups(message, asked.group_ids, found.error);
         it.respond(message);
       });
 }
