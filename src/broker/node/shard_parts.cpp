@@ -73,8 +73,7 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
       s.reports.limit();
     });
     // The other directories may have all their records, but the broker as a whole can't claim that any more.
-    env.run_on_worker(
-        work_class::bulk, [storage = options.server->storage] { storage->note_loss(); }, [] {});
+    note_loss();
   });
 }
 

@@ -151,8 +151,7 @@ void flush_rounds::failed(hosted_partition& p, const flush& f) {
   shard_.log(log_level::error, fmt::format("flush failed: {}", to_string(why)));
   p.log->flush_failed(f.job, why);
   progress_.note_disk_error(p, why.code);
-  shard_.env.run_on_worker(
-      work_class::bulk, [storage = shard_.server().storage] { storage->note_loss(); }, [] {});
+  shard_.note_loss();
   repair(p.key());
   if (auto* l = p.as_leading()) {
     progress_.refuse_waiting(*l, error_code::kafka_storage_error,

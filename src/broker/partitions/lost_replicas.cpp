@@ -112,8 +112,7 @@ void lost_replicas::lost_while_closed(hosted_partition& p) {
              log::directory_name(p.name) + " has lost records since it was used last, it ends at offset " +
                  std::to_string(p.log->log_end_offset().value()) + ": it is copied again from replicas that have them");
   // If this process ends before the controller has heard of the loss, the next one registers as after an unclean end.
-  shard_.env.run_on_worker(
-      work_class::bulk, [storage = shard_.options.server->storage] { storage->note_loss(); }, [] {});
+  shard_.note_loss();
 }
 
 void lost_replicas::follow(hosted_partition& p, const metadata::partition_state& state) {
