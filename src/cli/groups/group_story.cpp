@@ -5,6 +5,7 @@
 #include <map>
 #include <string_view>
 
+#include "assigned_groups.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/arguments.hpp"
 
@@ -45,13 +46,11 @@ std::string cause_text(std::string_view kind, bool is_many) {
   return std::string(kind);
 }
 
-std::string without_slash(std::string_view host) { return std::string(host.substr(host.starts_with('/') ? 1 : 0)); }
-
 std::string member_text(const rebalance_cause& c) {
   if (c.member_id.empty() && c.client_id.empty()) return {};
   if (c.client_id.empty()) return "member " + std::string(c.member_id);
   std::string text = "client " + std::string(c.client_id);
-  if (!c.client_host.empty()) text += " at " + without_slash(c.client_host);
+  if (!c.client_host.empty()) text += " at " + host_of(c.client_host);
   return text + " (" + std::string(c.member_id) + ")";
 }
 
@@ -154,7 +153,7 @@ void print(protocol::json_printer& out, const rebalance& r) {
     text("kind", c.kind);
     text("member", c.member_id);
     text("client", c.client_id);
-    text("host", without_slash(c.client_host));
+    text("host", host_of(c.client_host));
     text("reason", c.reason);
     out.end_object();
   }
