@@ -280,16 +280,16 @@ void handle_streams_group_heartbeat(request_ptr r) {
 void handle_streams_group_topology_description_update(request_ptr r) {
   protocol::streams_group_topology_description_update_request asked;
   if (!r->decode(asked)) return;
-  const std::string group(asked.group_id);
-  const std::string member(asked.member_id);
+  std::string group(asked.group_id);
+  std::string member(asked.member_id);
   // The stored description doesn't name the member that sent it: all members send the same.
   asked.group_id = {};
   asked.member_id = {};
   metadata::streams_description description{asked.topology_epoch, protocol::encode_message(asked, r->version())};
   ask_of<&coordinator::group_coordinator::streams, coordinator::rows_answer>(
       std::move(r),
-      [group, member, description = std::move(description)](coordinator::streams_requests& streams,
-                                                            coordinator::waiter w, now_t now, auto& out) mutable {
+      [group = std::move(group), member = std::move(member), description = std::move(description)](
+          coordinator::streams_requests& streams, coordinator::waiter w, now_t now, auto& out) mutable {
         streams.describe_topology(group, member, std::move(description), w, now, out);
       },
       [](request& it, const coordinator::rows_answer& a) {
