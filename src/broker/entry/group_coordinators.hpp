@@ -6,7 +6,6 @@
 
 #include <optional>
 #include <string_view>
-#include <vector>
 
 #include "context/shard_context.hpp"
 #include "jackdaw/base/ids.hpp"

@@ -2,7 +2,6 @@
 // fills the log nor hides the lines about other clients.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <string>

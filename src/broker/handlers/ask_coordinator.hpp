@@ -1,8 +1,6 @@
 // Requests for the group coordinator: asked on shard 0, answered at home.
 #pragma once
 
-#include <string>
-#include <string_view>
 #include <type_traits>
 #include <utility>
 

@@ -5,7 +5,6 @@
 #include <memory>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "entry/metadata_submit.hpp"
 #include "entry/shard_state.hpp"

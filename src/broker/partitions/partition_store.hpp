@@ -22,7 +22,6 @@
 //   log_cleaner        compaction
 #pragma once
 
-#include <map>
 #include <optional>
 
 #include "context/shard_context.hpp"

@@ -8,7 +8,6 @@
 // client that debugs, so brokers of any version answer, leading or not.
 #pragma once
 
-#include <cstdint>
 #include <vector>
 
 #include "context/shard_context.hpp"

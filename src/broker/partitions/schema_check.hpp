@@ -3,7 +3,6 @@
 // other records.
 #pragma once
 
-#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>

@@ -3,7 +3,6 @@
 // settings comes from the committed state. tests/tidy/coordinator.py keeps it so.
 #pragma once
 
-#include <cstddef>
 #include <source_location>
 #include <string>
 

@@ -6,7 +6,6 @@
 //                raft <--> snapshots of others: snapshot_transfer.*
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>

@@ -8,14 +8,11 @@
 // metadata log that it was made from, so that the next leader, which may be behind, doesn't take anything back.
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <memory>
-#include <vector>
 
 #include "context/partition_key.hpp"
 #include "context/shard_context.hpp"

@@ -8,7 +8,6 @@
 #include <list>
 #include <map>
 #include <optional>
-#include <string>
 #include <unordered_map>
 #include <utility>
 #include <vector>
