@@ -132,6 +132,7 @@ void decide_all(active_coordinator& host, std::vector<added_partitions> all, uni
       continue;
     }
     host.decide<rows_answer>(
+        &coordinator::group_coordinator::transactions,
         [&one](transaction_requests& core, waiter w, now_t now, coordinator_effects& out) {
           core.add(one.claim, one.version, one.partitions, w, now, out);
         },

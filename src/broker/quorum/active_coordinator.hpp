@@ -58,11 +58,6 @@ class active_coordinator {
     const auto w = waiting_.add(std::move(done));
     act(w, [&](coordinator::coordinator_effects& effects) { ask(core_.*part, w, host_.now(), effects); });
   }
-  // The same for transactions.
-  template <class Answer, class Ask>
-  void decide(Ask ask, unique_function<void(Answer)> done) {
-    decide(&coordinator::group_coordinator::transactions, std::move(ask), std::move(done));
-  }
   void markers_written(const std::string& transactional_id, producer_epoch epoch);
   const coordinator::transaction_requests& transactions() const noexcept { return core_.transactions; }
 
