@@ -29,7 +29,7 @@ class connection_acceptor::listener {
   listener(connection_acceptor& owner, std::uint16_t of, listener_use its_use)
       : number(of), use(its_use), owner_(owner), acceptor_(owner.home_.loop().context()) {}
 
-  boost::system::error_code take(unique_fd& fd) {
+  boost::system::error_code adopt_socket(unique_fd& fd) {
     boost::system::error_code error;
     acceptor_.assign(boost::asio::ip::tcp::v6(), fd.get(), error);
     if (!error) static_cast<void>(fd.release());
@@ -99,7 +99,7 @@ void connection_acceptor::open(std::vector<bound_listener> listeners) {
   for (std::size_t i = 0; i < listeners.size(); ++i) {
     for (auto& fd : listeners[i].sockets) {
       listeners_.push_back(std::make_unique<listener>(*this, static_cast<std::uint16_t>(i), listeners[i].use));
-      const auto error = listeners_.back()->take(fd);
+      const auto error = listeners_.back()->adopt_socket(fd);
       if (error) log_of(log_component::network)->error("A listener can't accept connections: {}", error.message());
     }
   }

@@ -69,7 +69,7 @@ class plain_stream final : public byte_stream {
  public:
   explicit plain_stream(asio_context& context) : socket_(context) {}
 
-  void take(unique_fd& fd, boost::system::error_code& error) { socket_.take(fd, error); }
+  void adopt_socket(unique_fd& fd, boost::system::error_code& error) { socket_.adopt_socket(fd, error); }
 
   io_result read(mutable_bytes into) override { return read_plain(socket_.fd(), into); }
   io_result write(std::span<const iovec> parts, bool more_follows) override {
@@ -98,7 +98,7 @@ std::string byte_stream::trouble(const io_result& outcome) const { return std::s
 std::unique_ptr<byte_stream> make_plain_stream(asio_context& context, unique_fd socket,
                                                boost::system::error_code& error) {
   auto stream = std::make_unique<plain_stream>(context);
-  stream->take(socket, error);
+  stream->adopt_socket(socket, error);
   return stream;
 }
 

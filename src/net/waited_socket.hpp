@@ -12,7 +12,7 @@ class waited_socket {
   explicit waited_socket(asio_context& context) : socket_(context) {}
 
   // `fd` is the caller's until there is no error.
-  void take(unique_fd& fd, boost::system::error_code& error) {
+  void adopt_socket(unique_fd& fd, boost::system::error_code& error) {
     // Asio asks only for the family, when it makes or binds a socket; this one is made and bound.
     socket_.assign(boost::asio::ip::tcp::v6(), fd.get(), error);
     if (!error) static_cast<void>(fd.release());

@@ -69,7 +69,8 @@ class client_fetcher {
   void send_fetch(broker_id to, std::vector<source*> sources);
   protocol::fetch_request make_request(const std::vector<source*>& sources, std::int16_t version) const;
   void on_reply(broker_id from, const std::vector<source*>& asked, result<raw_reply> reply);
-  void take(source& from, const protocol::fetch_response::partition_data& data, const std::shared_ptr<buffer>& frame);
+  void add_partition_data(source& from, const protocol::fetch_response::partition_data& data,
+                          const std::shared_ptr<buffer>& frame);
   void handle_error(source& from, protocol::error_code code);
   result<bool> hand_out(fetched& data, on_record& handler, std::size_t& count);
   result<bool> hand_out_batch(fetched& data, const protocol::batch_view& batch, on_record& handler, std::size_t& count);

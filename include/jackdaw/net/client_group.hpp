@@ -40,7 +40,7 @@ class client_group {
             client_lane lane = client_lane::group, std::chrono::milliseconds extra_time = {});
   void send_commit(const group_positions& positions);
   void find_coordinator();
-  void take(result<raw_reply> reply);
+  void handle_reply(result<raw_reply> reply);
   void take_coordinator(raw_reply reply);
   void assign();
   result<partition_counts> count_partitions();

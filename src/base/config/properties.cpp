@@ -18,20 +18,20 @@ class line_reader {
   bool next(std::string& line, int& number) {
     std::string_view natural;
     do {
-      if (!take(natural)) return false;
+      if (!read_line(natural)) return false;
     } while (natural.empty() || natural.front() == '#' || natural.front() == '!');
     number = taken_;
     line.clear();
     while (continues(natural)) {
       line.append(natural.substr(0, natural.size() - 1));
-      if (!take(natural)) return true;
+      if (!read_line(natural)) return true;
     }
     line.append(natural);
     return true;
   }
 
  private:
-  bool take(std::string_view& natural) {
+  bool read_line(std::string_view& natural) {
     if (rest_.empty()) return false;
     const auto end = rest_.find('\n');
     natural = rest_.substr(0, end);

@@ -128,7 +128,7 @@ void take_back(shard_state& shard, std::uint64_t id, read_job_ptr filled, shard_
   if (filled->session && shard.sessions.find_numbered(filled->session->fetch_id) == nullptr)
     post_unwatch(shard, owner, *filled->session);
   if (const auto found = shard.fetches.find(id); found != shard.fetches.end()) {
-    found->second->take(std::move(filled), owner);
+    found->second->on_read(std::move(filled), owner);
   } else if (filled->is_watched) {
     post_unwatch(shard, owner, {shard.id(), id});
   }
@@ -164,7 +164,7 @@ void post_unwatch(shard_state& shard, shard_id owner, fetch_key key) {
   shard.env.post(owner, [key](broker::shard& s) { s.state().partitions.unwatch(key); });
 }
 
-void fetch_operation::take(read_job_ptr filled, shard_id owner) {
+void fetch_operation::on_read(read_job_ptr filled, shard_id owner) {
   JD_ASSERT(jobs_left_ != 0 && filled->watcher.fetch_id == id_, owner.value(), filled->watcher.fetch_id, id_);
   if (filled->is_watched) watching_.push_back(owner);
   for (auto& item : filled->items) {

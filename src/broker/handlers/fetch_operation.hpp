@@ -27,7 +27,7 @@ class fetch_operation {
   static void start(request_ptr r);
 
   // A read came back from the owner of some of the partitions.
-  void take(read_job_ptr filled, shard_id owner);
+  void on_read(read_job_ptr filled, shard_id owner);
   // Bytes that arrived at a watched partition.
   void data_arrived(std::int64_t bytes);
   // The follower has sent its session's next fetch, which reads what this one waits for.

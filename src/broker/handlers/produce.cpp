@@ -191,7 +191,7 @@ class produce_operation {
     op->jobs_left_ = op->jobs_.size();
     for (auto& [owner, job] : std::exchange(op->jobs_, {})) {
       if (owner == shard.id()) {
-        job->done = [op](append_job_ptr filled) { take(op, std::move(filled)); };
+        job->done = [op](append_job_ptr filled) { on_appended(op, std::move(filled)); };
         shard.partitions.append(std::move(job));
       } else {
         post_job(shard, owner, std::move(job), op);
@@ -209,21 +209,21 @@ class produce_operation {
                      const paid_time paid(there.quotas, std::move(payer));
                      job->done = [op = std::move(op), to, &there](append_job_ptr filled) mutable {
                        there.env.post(to, [op = std::move(op), filled = std::move(filled)](broker::shard&) mutable {
-                         take(op, std::move(filled));
+                         on_appended(op, std::move(filled));
                        });
                      };
                      there.partitions.append(std::move(job));
                    });
   }
 
-  static void take(const ptr& op, append_job_ptr filled) {
+  static void on_appended(const ptr& op, append_job_ptr filled) {
     JD_ASSERT(op->jobs_left_ != 0, filled->items.size());
-    for (auto& item : filled->items) op->take(item);
+    for (auto& item : filled->items) op->on_appended(item);
     if (--op->jobs_left_ != 0) return;
     op->unverified_.empty() ? conclude(op) : verify(op);
   }
 
-  void take(append_item& item) {
+  void on_appended(append_item& item) {
     JD_ASSERT(item.answer_at < rows_.size(), item.answer_at, rows_.size());
     auto& row = *rows_[item.answer_at];
     JD_ASSERT(row.index == item.partition, row.index.value(), item.partition.value());

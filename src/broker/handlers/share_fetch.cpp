@@ -207,7 +207,7 @@ error_code code_for_member(error_code code) {
 
 }  // namespace
 
-void share_fetch::take(share_fetch_job_ptr filled) {
+void share_fetch::on_filled(share_fetch_job_ptr filled) {
   for (auto& item : filled->items) {
     if (!is_passing(item.error) && item.error != error_code::none)
       rows_[item.partition].error = code_for_member(item.error);
@@ -317,7 +317,7 @@ void share_fetch::take_back(shard_state& shard, share_fetch_job_ptr filled) {
     shard.shares->end_session(filled->who->session.fetch_id);
     for (auto& item : filled->items) item.acquired.clear();
   }
-  if (is_there) found->second->take(std::move(filled));
+  if (is_there) found->second->on_filled(std::move(filled));
 }
 
 void post_share_fetch(shard_state& shard, shard_id owner, share_fetch_job_ptr job) {

@@ -57,7 +57,7 @@ class share_fetch {
   void plan();
   void ask();
   void ask_next();
-  void take(share_fetch_job_ptr filled);
+  void on_filled(share_fetch_job_ptr filled);
   void asked_all();
   void wait();
   void answer_if_done();

@@ -250,7 +250,7 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   item.error = to_error_code(outcome.error);
   if (outcome.ok()) {
     if (item.transaction != transaction_part::none) verifications_.forget_refused(item);
-    return take(p, item, job, outcome, size);
+    return record_outcome(p, item, job, outcome, size);
   }
   is_failure(outcome.error) ? count_failure(p) : p.traffic->add<metric::produce_requests>();
   item.error_message = std::move(outcome.message);
@@ -292,8 +292,8 @@ bool partition_appends::is_refused_for_schemas(hosted_partition& p, append_item&
   return true;
 }
 
-void partition_appends::take(hosted_partition& p, append_item& item, const append_job& job,
-                             const log::append_outcome& outcome, std::int64_t size) {
+void partition_appends::record_outcome(hosted_partition& p, append_item& item, const append_job& job,
+                                       const log::append_outcome& outcome, std::int64_t size) {
   JD_ASSERT(!p.log->needs_repair(), p.name.topic, p.name.partition.value());
   item.base_offset = outcome.base_offset;
   item.log_append_time_ms = outcome.log_append_time.value;

@@ -57,8 +57,8 @@ class partition_appends {
   void log_failed_write(hosted_partition& p, const std::string& why);
   void hold(hosted_partition& p, append_item& item, log::append_options how);
   bool is_refused_for_schemas(hosted_partition& p, append_item& item);
-  void take(hosted_partition& p, append_item& item, const append_job& job, const log::append_outcome& outcome,
-            std::int64_t size);
+  void record_outcome(hosted_partition& p, append_item& item, const append_job& job, const log::append_outcome& outcome,
+                      std::int64_t size);
   void with_writable(const partition_key& key, opened_function then);
   void finish(append_job_ptr job);
 

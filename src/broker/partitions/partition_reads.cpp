@@ -52,7 +52,7 @@ void partition_reads::read(read_job_ptr job) {
         for (auto& s : w->slow) s.run();
       },
       [this, w]() {
-        for (auto& s : w->slow) take(w->job->items[s.item], *w->job, s);
+        for (auto& s : w->slow) apply_slow_read(w->job->items[s.item], *w->job, s);
         finish_read(std::move(w->job));
       });
 }
@@ -256,7 +256,7 @@ void partition_reads::found_damage(hosted_partition& p, read_item& item, offset 
   item.error = p.as_leading() != nullptr ? error_code::corrupt_message : error_code::not_leader_or_follower;
 }
 
-void partition_reads::take(read_item& item, const read_job& job, slow_item& read) {
+void partition_reads::apply_slow_read(read_item& item, const read_job& job, slow_item& read) {
   auto* p = table_.find({item.target.topic_id, item.target.partition});
   const bool may_read = p != nullptr && (p->as_leading() != nullptr || !job.only_from_leader);
   const bool is_current = may_read && !p->log->is_truncating() && p->log->truncations() == read.truncations;

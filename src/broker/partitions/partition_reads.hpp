@@ -58,7 +58,7 @@ class partition_reads {
   std::optional<slow_part> take_at_once(hosted_partition& p, read_item& item, const read_job& job,
                                         log::read_slice slice, std::uint32_t max_bytes, room& r);
   void read_when_open(read_job_ptr job);
-  void take(read_item& item, const read_job& job, slow_item& read);
+  void apply_slow_read(read_item& item, const read_job& job, slow_item& read);
   void name_aborted(hosted_partition& p, read_item& item, result<std::vector<log::aborted_transaction>> found);
   void refuse(hosted_partition& p, read_item& item, const error& why);
   void found_damage(hosted_partition& p, read_item& item, offset at);

@@ -118,10 +118,10 @@ void replica_fetcher::answered(broker_id leader, std::uint64_t life, follower_se
   shard_.timers.cancel(std::exchange(l.patience, {}));
   if (l.unanswered > 0) be_patient(l);
   if (!answer) return failed(l);
-  take(l, number, **answer);
+  apply_response(l, number, **answer);
 }
 
-void replica_fetcher::take(link& l, follower_session::request_number number, buffer& frame) {
+void replica_fetcher::apply_response(link& l, follower_session::request_number number, buffer& frame) {
   const auto response = protocol::decode_response<protocol::fetch_response>(frame.view(), fetch_version);
   if (!response) {
     shard_.log(log_level::error,

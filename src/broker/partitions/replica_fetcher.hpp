@@ -62,7 +62,7 @@ class replica_fetcher {
   void send(link& l);
   void answered(broker_id leader, std::uint64_t life, follower_session::request_number number,
                 const result<std::shared_ptr<buffer>>& answer);
-  void take(link& l, follower_session::request_number number, buffer& frame);
+  void apply_response(link& l, follower_session::request_number number, buffer& frame);
   void begin_anew(link& l);
   void failed(link& l);
   void be_patient(link& l);

@@ -24,7 +24,7 @@ struct sip_state {
       v2 = std::rotl(v2, 32);
     }
   }
-  void take(std::uint64_t word, int rounds) noexcept {
+  void absorb_word(std::uint64_t word, int rounds) noexcept {
     v3 ^= word;
     mix(rounds);
     v0 ^= word;
@@ -47,8 +47,8 @@ key_hash siphash128(const key_hash& secret, bytes_view bytes) noexcept {
               secret.low ^ 0x6c7967656e657261ULL, secret.high ^ 0x7465646279746573ULL};
   const std::byte* at = bytes.data();
   std::size_t left = bytes.size();
-  for (; left >= 8; at += 8, left -= 8) s.take(word_at(at, 8), Rounds);
-  s.take((left == 0 ? 0 : word_at(at, left)) | std::uint64_t{bytes.size()} << 56, Rounds);
+  for (; left >= 8; at += 8, left -= 8) s.absorb_word(word_at(at, 8), Rounds);
+  s.absorb_word((left == 0 ? 0 : word_at(at, left)) | std::uint64_t{bytes.size()} << 56, Rounds);
   s.v2 ^= 0xee;
   s.mix(LastRounds);
   const std::uint64_t low = s.folded();

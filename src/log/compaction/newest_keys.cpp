@@ -50,7 +50,7 @@ result<bool> newest_keys::go_on(disk& d, const std::string& directory, std::vect
     }
     read_bytes += batch->size_bytes();
     if (batch->last_offset() < from_ || batch->is_control() || transactions.is_aborted(*batch)) continue;
-    auto fits = take(*batch);
+    auto fits = add_keys(*batch);
     if (!fits) return fits.error();
     if (*fits) continue;
     // Not even the first segment fits whole: the map then ends before this batch.
@@ -64,7 +64,7 @@ result<bool> newest_keys::go_on(disk& d, const std::string& directory, std::vect
 }
 
 // Adds the keys of a batch. False if there is no room for all of them.
-result<bool> newest_keys::take(const protocol::batch_view& batch) {
+result<bool> newest_keys::add_keys(const protocol::batch_view& batch) {
   const auto records = unpacker_.open(batch);
   if (!records) return records.error();
   record_walk all(*records);

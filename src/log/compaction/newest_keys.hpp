@@ -32,7 +32,7 @@ class newest_keys {
 
  private:
   result<void> open_next(disk& d, const std::string& directory, segment& s);
-  result<bool> take(const protocol::batch_view& batch);
+  result<bool> add_keys(const protocol::batch_view& batch);
 
   offset from_;
   offset to_;

@@ -179,7 +179,8 @@ void client_fetcher::on_reply(broker_id from, const std::vector<source*>& asked,
         if (s->partition != data.partition_index) continue;
         const topic_metadata* known = via_.metadata().topic(s->topic);
         const bool by_id = answered->version > last_fetch_with_names;
-        if (by_id ? known != nullptr && topic.topic_id == known->id : topic.topic == s->topic) take(*s, data, frame);
+        if (by_id ? known != nullptr && topic.topic_id == known->id : topic.topic == s->topic)
+          add_partition_data(*s, data, frame);
       }
     }
   }
@@ -200,8 +201,8 @@ void client_fetcher::handle_error(source& from, error_code code) {
   }
 }
 
-void client_fetcher::take(source& from, const protocol::fetch_response::partition_data& data,
-                          const std::shared_ptr<buffer>& frame) {
+void client_fetcher::add_partition_data(source& from, const protocol::fetch_response::partition_data& data,
+                                        const std::shared_ptr<buffer>& frame) {
   if (data.error_code != error_code::none) return handle_error(from, data.error_code);
   from.missing_since.reset();
   from.end = options_.is_read_committed ? data.last_stable_offset : data.high_watermark;

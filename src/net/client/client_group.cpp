@@ -46,7 +46,7 @@ milliseconds client_group::wait(milliseconds most) const {
 }
 
 result<void> client_group::step(unique_function<group_positions()>& positions) {
-  if (reply_) take(*std::exchange(reply_, std::nullopt));
+  if (reply_) handle_reply(*std::exchange(reply_, std::nullopt));
   look_at_topics();
   while (!failure_) {
     const step_kind next = member_.next(client_clock::now());
@@ -127,7 +127,7 @@ void client_group::find_coordinator() {
       100, client_lane::ordinary);
 }
 
-void client_group::take(result<raw_reply> reply) {
+void client_group::handle_reply(result<raw_reply> reply) {
   const auto now = client_clock::now();
   const step_kind step = std::exchange(under_way_, step_kind::none);
   if (!reply) {

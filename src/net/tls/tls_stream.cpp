@@ -32,9 +32,9 @@ class tls_stream final : public byte_stream {
   tls_stream(asio_context& context, bool takes_plain_text) : socket_(context), takes_plain_text_(takes_plain_text) {}
 
   // Null `host`: this is the server's side.
-  void take(unique_fd& fd, std::shared_ptr<const tls_context> tls, const std::string* host,
-            boost::system::error_code& error) {
-    socket_.take(fd, error);
+  void adopt_socket(unique_fd& fd, std::shared_ptr<const tls_context> tls, const std::string* host,
+                    boost::system::error_code& error) {
+    socket_.adopt_socket(fd, error);
     if (error) return;
     session_ = host == nullptr ? tls_session::accept(std::move(tls), socket_.fd())
                                : tls_session::connect(std::move(tls), socket_.fd(), *host);
@@ -107,7 +107,7 @@ std::unique_ptr<byte_stream> make_tls_stream(asio_context& context, unique_fd so
                                              std::shared_ptr<const tls_context> tls, bool takes_plain_text,
                                              boost::system::error_code& error) {
   auto stream = std::make_unique<tls_stream>(context, takes_plain_text);
-  stream->take(socket, std::move(tls), nullptr, error);
+  stream->adopt_socket(socket, std::move(tls), nullptr, error);
   return stream;
 }
 
@@ -115,7 +115,7 @@ std::unique_ptr<byte_stream> make_tls_stream_to(asio_context& context, unique_fd
                                                 std::shared_ptr<const tls_context> tls, const std::string& host,
                                                 boost::system::error_code& error) {
   auto stream = std::make_unique<tls_stream>(context, false);
-  stream->take(socket, std::move(tls), &host, error);
+  stream->adopt_socket(socket, std::move(tls), &host, error);
   return stream;
 }
 

@@ -30,13 +30,13 @@ class collector {
  public:
   explicit collector(std::size_t points_max) : points_max_(points_max) {}
 
-  bool take(const otlp::MetricsData& data) {
+  bool add_points(const otlp::MetricsData& data) {
     for (const auto& resource : data.resource_metrics()) {
       labels shared;
       add(shared, resource.resource().attributes());
       for (const auto& scope : resource.scope_metrics()) {
         for (const auto& metric : scope.metrics()) {
-          if (!take(metric, shared)) return false;
+          if (!add_points(metric, shared)) return false;
         }
       }
     }
@@ -45,7 +45,7 @@ class collector {
   std::vector<pushed_metric> out;
 
  private:
-  bool take(const otlp::Metric& metric, const labels& shared) {
+  bool add_points(const otlp::Metric& metric, const labels& shared) {
     pushed_metric m;
     m.key.name = metric.name();
     const bool is_sum = metric.has_sum();
@@ -76,7 +76,7 @@ result<std::vector<pushed_metric>> decode_metrics(bytes_view payload, std::size_
   if (payload.size() > INT32_MAX || !data->ParseFromArray(payload.data(), static_cast<int>(payload.size())))
     return fail(errc::corrupt, "it is no OpenTelemetry metrics data");
   collector all(points_max);
-  if (!all.take(*data)) return fail(errc::too_large, fmt::format("it has more than {} data points", points_max));
+  if (!all.add_points(*data)) return fail(errc::too_large, fmt::format("it has more than {} data points", points_max));
   return std::move(all.out);
 }
 
