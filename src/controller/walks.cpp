@@ -22,12 +22,12 @@ class reconciling_walk {
   decision<walked<walk_cursor>> step(walk_cursor from) {
     if (!rules_.is_anybody_active()) return {};
     if (!from.leaders_are_done) {
-      if (const auto at = pass(from.at, true)) return go_on({false, *at});
+      if (const auto at = pass(from.at, true)) return continue_at({false, *at});
       from = {true, {}};
       // The second pass must see the changes of the first one.
-      if (!out_.records.empty()) return go_on(from);
+      if (!out_.records.empty()) return continue_at(from);
     }
-    if (const auto at = pass(from.at, false)) return go_on({true, *at});
+    if (const auto at = pass(from.at, false)) return continue_at({true, *at});
     return std::move(out_);
   }
 
@@ -43,7 +43,7 @@ class reconciling_walk {
         });
   }
 
-  decision<walked<walk_cursor>> go_on(const walk_cursor& at) {
+  decision<walked<walk_cursor>> continue_at(const walk_cursor& at) {
     out_.reply.next = at;
     return std::move(out_);
   }

@@ -21,7 +21,7 @@ class family_text {
   void write(const samples::sample& s) { write_series({}, s.labels, {}, s.value); }
   void write(const samples::times& t);
   // The head was written, with an earlier part of the series.
-  void go_on() noexcept { has_begun_ = true; }
+  void skip_head() noexcept { has_begun_ = true; }
   // Whether the name has all of the metric's labels, and so all of its series.
   bool has_all_labels() const noexcept;
 

@@ -99,7 +99,7 @@ class packed_writer {
       auto& p = pieces_[key];
       p.used_in = number_;
       if (const auto content = content_of(some); p.packed.empty() || p.content != content) {
-        if (at != 0) family.go_on();
+        if (at != 0) family.skip_head();
         for (const auto& s : some) family.write(s);
         p = {content, {}, checksum_of(text_), text_.size(), number_};
         deflater_.append(text_, p.packed);

@@ -42,7 +42,7 @@ class connection_acceptor::listener {
       end_wait();
       if (came == outcome::nobody) return wait();
     }
-    if (acceptor_.is_open()) owner_.go_on(*this);
+    if (acceptor_.is_open()) owner_.resume_accepting(*this);
   }
   // The listener stays until its owner goes: the wait that this cancels names it.
   void close() {
@@ -128,7 +128,7 @@ void connection_acceptor::accept_everywhere() {
   for (const auto& l : listeners_) l->accept_all();
 }
 
-void connection_acceptor::go_on(listener& l) {
+void connection_acceptor::resume_accepting(listener& l) {
   home_.run_at(shard_id{0}, [&l] { l.accept_all(); });
 }
 

@@ -54,7 +54,7 @@ class connection_acceptor {
   void make_room_for_broker();
   bool allow(line kind, std::uint64_t& left_out);
   // In the next batch.
-  void go_on(listener& l);
+  void resume_accepting(listener& l);
   void accept_everywhere();
   shard_id pick_shard();
 

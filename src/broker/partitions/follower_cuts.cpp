@@ -25,7 +25,7 @@ task<> follower_steps::cut(partition_key key, std::uint64_t role, replica::follo
   auto& p = *table_.find(key);
   if (must_wait(p, *f)) {
     f->core.failed(shard_.now.steady);
-    co_return go_on(p);
+    co_return resume_steps(p);
   }
   const log_lease lease(p, lease_kind::writing);
   auto job = prepare_cut(p, f->leader, step);
@@ -84,7 +84,7 @@ void follower_steps::on_cut(hosted_partition& p, std::uint64_t role, const resul
     return begin(p, leader);
   }
   note_progress(p, *f);
-  go_on(p);
+  resume_steps(p);
 }
 
 }  // namespace jackdaw::broker

@@ -41,7 +41,7 @@ void follower_steps::begin(hosted_partition& p, broker_id leader) {
   if (p.damaged_at && (*p.damaged_at < p.log->log_start_offset() || *p.damaged_at >= p.log->log_end_offset()))
     p.damaged_at.reset();
   if (p.damaged_at) p.as_following()->core.damaged_from(*p.damaged_at);
-  go_on(p);
+  resume_steps(p);
 }
 
 void follower_steps::end(hosted_partition& p) {
@@ -75,12 +75,12 @@ bool follower_steps::must_wait(hosted_partition& p, following& f) {
     auto* role = role_numbered(key, number);
     if (role == nullptr) return;
     role->waits_for_move = false;
-    go_on(*table_.find(key));
+    resume_steps(*table_.find(key));
   });
   return true;
 }
 
-void follower_steps::go_on(hosted_partition& p) {
+void follower_steps::resume_steps(hosted_partition& p) {
   auto* f = p.as_following();
   if (f == nullptr || is_closed_) return;
   if (must_wait(p, *f)) return fetcher_.leave(f->leader, p.key());
@@ -124,7 +124,7 @@ void follower_steps::pause(hosted_partition& p, following& f, time_point until) 
     auto* role = still == nullptr ? nullptr : still->as_following();
     if (role == nullptr) return;
     role->pause = {};
-    go_on(*still);
+    resume_steps(*still);
   });
 }
 
@@ -202,7 +202,7 @@ void follower_steps::on_fetched(const partition_key& key, const row& answer) {
     append(*p, *f, {const_cast<std::byte*>(records.data()), records.size()});
   }
   note_progress(*p, *f);
-  go_on(*p);
+  resume_steps(*p);
 }
 
 void follower_steps::append(hosted_partition& p, following& f, mutable_bytes records) {

@@ -43,7 +43,7 @@ class follower_steps {
   // The partition ceases to follow.
   void end(hosted_partition& p);
   // A step may have waited for this: records are synced, the log is repaired, or a copy has taken its place.
-  void go_on(hosted_partition& p);
+  void resume_steps(hosted_partition& p);
   void end_of_batch() { fetcher_.end_of_batch(); }
   std::optional<double> least_requests_per_second(time_point now) { return fetcher_.least_requests_per_second(now); }
 

@@ -36,7 +36,7 @@ partition_store::partition_store(shard_context& shard, partition_events& events)
       deletions_(shard, table_, progress_),
       reads_(shard, table_, files_, roles_, progress_, deletions_, throttle_, opener_),
       comparisons_(shard, table_, files_, roles_) {
-  progress_.when_follower_holds([this](hosted_partition& p) { steps_.go_on(p); });
+  progress_.when_follower_holds([this](hosted_partition& p) { steps_.resume_steps(p); });
   progress_.when_write_fails(
       [this](const partition_key& key, std::size_t directory) { unwritable_.write_failed(key, directory); });
 }

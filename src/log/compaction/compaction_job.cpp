@@ -46,7 +46,7 @@ compaction_job compaction_job::prepare(const partition_log& log, const cleanable
 }
 
 result<compaction_job::step> compaction_job::run(disk& d, std::uint64_t bytes_max) {
-  return round_->go_on(d, bytes_max);
+  return round_->run_slice(d, bytes_max);
 }
 
 bool compaction_job::put_into(partition_log& log) {

@@ -5,13 +5,13 @@
 
 namespace jackdaw::log {
 
-result<compaction_job::step> compaction_job::round::go_on(disk& d, std::uint64_t bytes_max) {
+result<compaction_job::step> compaction_job::round::run_slice(disk& d, std::uint64_t bytes_max) {
   JD_ASSERT(!ready, directory);
   if (!has_aborted) {
     if (auto read = read_aborted(d); !read) return read.error();
   }
   if (!judge) {
-    auto complete = keys.go_on(d, directory, sources, transactions, bytes_max, done.read_bytes);
+    auto complete = keys.run_slice(d, directory, sources, transactions, bytes_max, done.read_bytes);
     if (!complete) return complete.error();
     if (*complete) begin_rewriting();
     return step::more;
@@ -20,7 +20,7 @@ result<compaction_job::step> compaction_job::round::go_on(disk& d, std::uint64_t
     keys.release();
     return step::done;
   }
-  auto finished = rewrite->go_on(d, *judge, bytes_max, done);
+  auto finished = rewrite->run_slice(d, *judge, bytes_max, done);
   if (!finished) return finished.error();
   if (*finished) take_rewritten();
   return ready ? step::segment_ready : step::more;

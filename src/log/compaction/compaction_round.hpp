@@ -41,7 +41,7 @@ struct compaction_job::round {
   std::optional<offset> unfinished;  // base of a new segment that isn't in the log yet
   totals done;
 
-  result<step> go_on(disk& d, std::uint64_t bytes_max);
+  result<step> run_slice(disk& d, std::uint64_t bytes_max);
   result<void> read_aborted(disk& d);
   void begin_rewriting();
   bool begin_next_segment(disk& d);

@@ -28,9 +28,9 @@ result<void> newest_keys::open_next(disk& d, const std::string& directory, segme
   return reader_.open(d, directory, s, position);
 }
 
-result<bool> newest_keys::go_on(disk& d, const std::string& directory, std::vector<segment>& sources,
-                                const cleaned_transactions& transactions, std::uint64_t bytes_max,
-                                std::uint64_t& read_bytes) {
+result<bool> newest_keys::run_slice(disk& d, const std::string& directory, std::vector<segment>& sources,
+                                    const cleaned_transactions& transactions, std::uint64_t bytes_max,
+                                    std::uint64_t& read_bytes) {
   if (map_.memory_bytes() == 0) {
     map_ = offset_map(from_, limits_.map_bytes, limits_.load_factor, static_cast<std::uint64_t>(to_ - from_));
   }

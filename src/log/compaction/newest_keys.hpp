@@ -18,11 +18,11 @@ class newest_keys {
 
   // Reads on for about `bytes_max`; true when the map is complete up to end(). errc::too_large if not even the first
   // batch's keys fit.
-  result<bool> go_on(disk& d, const std::string& directory, std::vector<segment>& sources,
-                     const cleaned_transactions& transactions, std::uint64_t bytes_max, std::uint64_t& read_bytes);
+  result<bool> run_slice(disk& d, const std::string& directory, std::vector<segment>& sources,
+                         const cleaned_transactions& transactions, std::uint64_t bytes_max, std::uint64_t& read_bytes);
 
-  // Frees the map's memory, which go_on() allocates. That takes time, so a worker calls both, not the shard that owns
-  // this object.
+  // Frees the map's memory, which run_slice() allocates. That takes time, so a worker calls both, not the shard that
+  // owns this object.
   void release() noexcept { map_ = offset_map(); }
 
   // The map is complete for offsets below this: whole segments, if the keys of one fit.

@@ -20,8 +20,8 @@ result<void> segment_rewrite::begin_writing(disk& d) {
   return writer_->create(d);
 }
 
-result<bool> segment_rewrite::go_on(disk& d, retention_filter& judge, std::uint64_t bytes_max,
-                                    compaction_job::totals& totals) {
+result<bool> segment_rewrite::run_slice(disk& d, retention_filter& judge, std::uint64_t bytes_max,
+                                        compaction_job::totals& totals) {
   if (sources_.size() > 1 && !writer_) {
     if (auto begun = begin_writing(d); !begun) return begun.error();
   }

@@ -21,7 +21,7 @@ class segment_rewrite {
 
   std::span<segment> sources() const noexcept { return sources_; }
   // True at the end.
-  result<bool> go_on(disk& d, retention_filter& judge, std::uint64_t bytes_max, compaction_job::totals& totals);
+  result<bool> run_slice(disk& d, retention_filter& judge, std::uint64_t bytes_max, compaction_job::totals& totals);
   // After the end: whether there is a new segment.
   bool has_changed() const noexcept { return writer_ != nullptr; }
   segment take() { return writer_->take(); }
