@@ -139,7 +139,7 @@ void http_logins::check_on_worker(std::unique_ptr<attempt> a, asker from) {
         one.caller =
             one.given.by == security::http_credentials::scheme::token ? caller_by_token(one) : caller_by_password(one);
       },
-      [this, a = std::move(a)] { finish(*a); });
+      [this, a = std::move(a)] { finish_login(*a); });
 }
 
 std::optional<broker::outside_caller> http_logins::caller_by_token(attempt& a) const {
@@ -166,7 +166,7 @@ std::optional<broker::outside_caller> http_logins::caller_by_password(attempt& a
   return std::nullopt;
 }
 
-void http_logins::finish(attempt& a) {
+void http_logins::finish_login(attempt& a) {
   --being_checked_;
   under_way_.erase(a.digest);
   if (a.caller) {

@@ -37,7 +37,7 @@ class http_logins {
 
   bool is_busy() const noexcept;
   void check_on_worker(std::unique_ptr<attempt> a, asker from);
-  void finish(attempt& a);
+  void finish_login(attempt& a);
   void let_in(const attempt& a, asker& one);
   void refuse(attempt& a);
   // Run on a worker. Nothing if the credentials are wrong: then the attempt has the reason.

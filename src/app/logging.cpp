@@ -97,7 +97,7 @@ class component_loggers final : public broker::logger_control {
     return all_[static_cast<std::size_t>(component)];
   }
   // Writes the lines that wait. Later lines are dropped.
-  void finish() {
+  void drain_and_stop() {
     for (const auto& one : all_) one->set_level(spdlog::level::off);
     writer_.reset();
   }
@@ -156,7 +156,7 @@ std::shared_ptr<broker::logger_control> start_logging(const std::string& level, 
 }
 
 void end_logging() {
-  if (current) current->finish();
+  if (current) current->drain_and_stop();
 }
 
 void log_for_shard(broker::log_level level, broker::log_component component, const std::string& sentence) {

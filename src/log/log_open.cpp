@@ -164,7 +164,7 @@ result<void> log_opener::open_segments() {
   if (auto found = find_segments(); !found) return found;
   if (options.clean_shutdown) options.recovery_point = offset{INT64_MAX};
   if (auto recovered = recover_segments(); !recovered) return recovered;
-  return finish();
+  return finish_opening();
 }
 
 // Segments wholly below the recovery point are trusted; the last one is always walked, for its end.
@@ -218,7 +218,7 @@ void log_opener::remove_overtaken(std::size_t index) {
   }
 }
 
-result<void> log_opener::finish() {
+result<void> log_opener::finish_opening() {
   auto& s = state();
   log.log_end_ = s.last().end();
   log.log_start_ = std::max(options.log_start_offset, s.segments.front().base());

@@ -35,7 +35,7 @@ struct log_opener {
   result<void> cut(segment& s, std::uint64_t file_size, const segment_check& checked, bool is_last, bool continued);
   result<void> copy_aside(segment& s, std::uint64_t from, std::uint64_t to);
   result<void> put_aside_from(std::size_t index);
-  result<void> finish();
+  result<void> finish_opening();
   void note_loss();
   void say(const std::string& what);
 };

@@ -194,7 +194,7 @@ void connection::on_last_wait_gone() {
   if (is_orphan_ && !is_held()) delete this;
 }
 
-void connection::finish(reply_queue::ticket ticket, broker::reply answer) {
+void connection::complete_reply(reply_queue::ticket ticket, broker::reply answer) {
   auto& slot = replies_[ticket];
   JD_ASSERT(!slot.is_ready, ticket);
   if (answer.mute_for > duration::zero()) mute(answer.mute_for);

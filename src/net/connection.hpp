@@ -99,7 +99,7 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   bool may_start_request() const noexcept;
   bool may_read();
   void start(std::shared_ptr<buffer> frame);
-  void finish(reply_queue::ticket ticket, broker::reply answer);
+  void complete_reply(reply_queue::ticket ticket, broker::reply answer);
   // What was ready in earlier batches: their times are told once they have left.
   void look_for_late();
   void tell_late(reply_queue::ticket first);

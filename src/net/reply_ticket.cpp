@@ -12,7 +12,8 @@ reply_ticket::reply_ticket(connection& c, reply_queue::ticket t) noexcept : conn
 reply_ticket::~reply_ticket() {
   if (connection_ == nullptr) return;
   if (!connection_->is_closed_) {
-    connection_->finish(take_place(), broker::reply::close_connection("a request was dropped without an answer"));
+    connection_->complete_reply(take_place(),
+                                broker::reply::close_connection("a request was dropped without an answer"));
   }
   connection_->ticket_gone();
 }
@@ -23,7 +24,7 @@ void reply_ticket::let_pass() {
   if (connection_->is_closed_) return;
   // It still holds what it held.
   cost_ = std::exchange(connection_->replies_[ticket_].cost, 0);
-  connection_->finish(ticket_, broker::reply::nothing());
+  connection_->complete_reply(ticket_, broker::reply::nothing());
 }
 
 reply_queue::ticket reply_ticket::take_place() {
@@ -38,7 +39,7 @@ void reply_ticket::operator()(broker::reply answer) {
   if (answer.what == broker::reply::action::let_pass) return let_pass();
   const auto place = connection_->is_closed_ ? ticket_ : take_place();
   connection& c = *std::exchange(connection_, nullptr);
-  if (!c.is_closed_) c.finish(place, std::move(answer));
+  if (!c.is_closed_) c.complete_reply(place, std::move(answer));
   c.ticket_gone();
 }
 

@@ -142,12 +142,12 @@ void server::stop() {
 void server::shard_parted() {
   if (--parting_ != 0) return;
   for (const auto& shard : shards_) shard->run_here([s = shard.get()] { s->stop_reading(); });
-  stop_handlers_([this] { finish(); });
+  stop_handlers_([this] { stop_shards(); });
 }
 
-void server::finish() {
+void server::stop_shards() {
   for (const auto& shard : shards_) {
-    shard->run_here([s = shard.get(), grace = options_.stop_grace] { s->finish(grace); });
+    shard->run_here([s = shard.get(), grace = options_.stop_grace] { s->drain_and_stop(grace); });
   }
 }
 

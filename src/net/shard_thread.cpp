@@ -223,7 +223,7 @@ void shard_thread::end_parting() {
 
 void shard_thread::stop_reading() { connections_->stop_reading(); }
 
-void shard_thread::finish(duration grace) {
+void shard_thread::drain_and_stop(duration grace) {
   is_finishing_ = true;
   give_up_at_ = now_.steady + grace;
   // Only there to end the wait.

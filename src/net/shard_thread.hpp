@@ -50,7 +50,7 @@ class shard_thread final : public broker::environment, private batch_loop::user 
 
   // Any thread: runs `task` on this one.
   void run_here(unique_function<void()> task);
-  // Any thread; waits for the end that finish() began.
+  // Any thread; waits for the end that drain_and_stop() began.
   void join();
 
   // On this thread only.
@@ -70,7 +70,7 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   void stop_reading();
   // Once the handler has stopped: sends what is ready, for at most `grace`, closes all connections, waits for what
   // is still on workers, and ends the thread.
-  void finish(duration grace);
+  void drain_and_stop(duration grace);
 
   // broker::environment; read_clock is batch_loop::user's, too
   void post(shard_id to, unique_function<void(broker::shard&)> broker_message) override;

@@ -45,7 +45,7 @@ result<unique_fd> socket_to(const std::string& host, const std::string& port, du
 }  // namespace
 
 template <class Call>
-std::size_t web_stream::finish(const Call& call, short readiness, boost::system::error_code& wrong) {
+std::size_t web_stream::repeat_until_progress(const Call& call, short readiness, boost::system::error_code& wrong) {
   wrong = {};
   while (true) {
     const io_result outcome = call();
@@ -76,18 +76,18 @@ result<std::unique_ptr<web_stream>> web_stream::connect(const std::string& host,
   made->tls_ = tls_session::connect(std::move(tls), made->fd_.get(), host);
   if (!made->tls_) return fail(errc::unreachable, host + ": there is no memory for TLS");
   boost::system::error_code wrong;
-  made->finish([&] { return made->tls_->greet(); }, POLLIN, wrong);
+  made->repeat_until_progress([&] { return made->tls_->greet(); }, POLLIN, wrong);
   if (!wrong) return made;
   return fail(errc::unreachable, host + ':' + port + ": " + (made->reason_.empty() ? wrong.message() : made->reason_));
 }
 
 std::size_t web_stream::read(mutable_bytes into, boost::system::error_code& wrong) {
-  return finish([&] { return tls_ ? tls_->read(into) : read_plain(fd_.get(), into); }, POLLIN, wrong);
+  return repeat_until_progress([&] { return tls_ ? tls_->read(into) : read_plain(fd_.get(), into); }, POLLIN, wrong);
 }
 
 std::size_t web_stream::write(std::span<iovec> parts, boost::system::error_code& wrong) {
-  return finish([&] { return tls_ ? tls_->write(parts, false) : write_plain(fd_.get(), parts, false); }, POLLOUT,
-                wrong);
+  return repeat_until_progress([&] { return tls_ ? tls_->write(parts, false) : write_plain(fd_.get(), parts, false); },
+                               POLLOUT, wrong);
 }
 
 bool web_stream::is_over() const noexcept {

@@ -69,7 +69,7 @@ class web_stream {
   std::size_t write(std::span<iovec> parts, boost::system::error_code& wrong);
   // Repeats `call` until something moves.
   template <class Call>
-  std::size_t finish(const Call& call, short readiness, boost::system::error_code& wrong);
+  std::size_t repeat_until_progress(const Call& call, short readiness, boost::system::error_code& wrong);
 
   unique_fd fd_;
   duration patience_;

@@ -110,7 +110,7 @@ class client_producer {
   result<std::vector<std::byte>> encode(const produced& batches, std::int16_t version, correlation_id id) const;
   void on_reply(broker_id from, const produced& batches, result<raw_reply> reply);
   void on_silence(const produced& batches, const error& why);
-  void finish(const batch_ptr& done, const outcome& what);
+  void complete_batch(const batch_ptr& done, const outcome& what);
   void retry(const batch_ptr& failed, const error& why);
   void expire(client::clock::time_point now);
   void request_new_id();

@@ -71,7 +71,7 @@ class server {
  private:
   void open_listeners();
   void shard_parted();
-  void finish();
+  void stop_shards();
 
   server_options options_;
   std::vector<std::unique_ptr<shard_thread>> shards_;

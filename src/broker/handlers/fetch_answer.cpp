@@ -13,7 +13,7 @@ using protocol::error_code;
 void fetch_operation::answer_error(error_code code) {
   answer_.error_code = code;
   r_->respond(answer_);
-  finish();
+  finish_fetch();
 }
 
 // Whether the row would say what the client doesn't know.
@@ -116,7 +116,7 @@ void fetch_operation::answer_throttled() {
   }
   answer_.session_id = session_ ? session_->id() : 0;
   r_->respond(answer_);
-  finish();
+  finish_fetch();
 }
 
 // Charges the quota for the answer; is_over_quota() has decided before whether the client has to wait.
@@ -153,10 +153,10 @@ void fetch_operation::answer() {
   charge_answer();
   r_->respond(answer_, std::move(slices_));
   items_.clear();  // not before: the answer has views of their topics' names
-  finish();
+  finish_fetch();
 }
 
-void fetch_operation::finish() {
+void fetch_operation::finish_fetch() {
   stop_waiting();
   auto& shard = r_->home();
   if (auto* c = shard.find_connection(r_->connection())) std::erase(c->parked_fetches, id_);

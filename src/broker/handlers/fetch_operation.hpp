@@ -65,7 +65,7 @@ class fetch_operation {
   static bool is_news(const read_item& item, const fetch_session::entry& sent);
   bool leave_out(const read_item& item, fetch_session::entry& sent) const;
   void add_row(read_item& item);
-  void finish();  // destroys *this
+  void finish_fetch();  // destroys *this
 
   std::uint64_t id_;
   request_ptr r_;

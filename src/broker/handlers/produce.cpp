@@ -41,7 +41,7 @@ class produce_operation {
     } else {
       op->sort_by_owner();
     }
-    if (op->jobs_.empty()) return op->finish();
+    if (op->jobs_.empty()) return op->finish_produce();
     send_jobs(op);
   }
 
@@ -248,7 +248,7 @@ class produce_operation {
 
   static void conclude(const ptr& op) {
     auto& shard = op->r_->home();
-    if (op->asked_.acks == 0 || !is_leaving(*shard.image, shard.node_id())) return op->finish();
+    if (op->asked_.acks == 0 || !is_leaving(*shard.image, shard.node_id())) return op->finish_produce();
     auto* from = op->connection();
     if (from == nullptr || from->produces.is_first(op->turn_)) return pass_on(op);
     const auto turn = op->turn_;
@@ -260,7 +260,7 @@ class produce_operation {
     const auto from = op->r_->connection();
     const auto turn = op->turn_;
     auto relaying = relay_refused(shard, op->asked_, op->r_->version(), op->answer_, op->relayed_);
-    shard.tasks.spawn(then_call(std::move(relaying), [op] { op->finish(); }));
+    shard.tasks.spawn(then_call(std::move(relaying), [op] { op->finish_produce(); }));
     end_turn(shard, from, turn);
   }
 
@@ -294,7 +294,7 @@ class produce_operation {
     name_leader(answer_, row, *image_, item.topic_id, item.partition, from->info.listener);
   }
 
-  void finish() {
+  void finish_produce() {
     JD_ASSERT(jobs_left_ == 0 && jobs_.empty(), jobs_left_, jobs_.size());
     r_->charge(security::quota_kind::produce, static_cast<double>(r_->frame()->size()));
     answer();

@@ -282,7 +282,7 @@ void share_fetch::answer() {
   for (const auto& s : slices_) bytes += s.size;
   r_->charge(security::quota_kind::fetch, bytes);
   r_->respond(answer_, std::move(slices_));
-  finish();
+  finish_fetch();
 }
 
 void share_fetch::add_row(const partition_key& key, row& found) {
@@ -302,7 +302,7 @@ void share_fetch::add_row(const partition_key& key, row& found) {
     name_leader(answer_, to, *r_->home().image, key.topic_id, key.partition, from->info.listener);
 }
 
-void share_fetch::finish() {
+void share_fetch::finish_fetch() {
   stop_waiting();
   r_->home().shares->fetches.erase(id_);
 }

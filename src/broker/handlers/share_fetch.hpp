@@ -63,7 +63,7 @@ class share_fetch {
   void answer_if_done();
   void answer();
   void add_row(const partition_key& key, row& found);
-  void finish();  // destroys *this
+  void finish_fetch();  // destroys *this
   bool wants_records() const noexcept;
   bool has_session() const;
 

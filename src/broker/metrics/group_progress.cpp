@@ -66,7 +66,7 @@ class progress_writer {
     offsets_ = lag_ = oldest_ms_ = 0;
     position_ = {};
   }
-  void finish() {
+  void add_totals() {
     out_.add(metric::untold_offsets, untold_);
     paces_.forget_old(all_.now.steady);
   }
@@ -118,7 +118,7 @@ void group_progress::add_to(chosen_samples& out, const partition_ends& ends, met
     }
     writer.end_topic();
   }
-  writer.finish();
+  writer.add_totals();
 }
 
 }  // namespace jackdaw::broker

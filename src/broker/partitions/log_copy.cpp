@@ -61,7 +61,7 @@ result<void> log_copy::flush(log::disk& d) {
   return {};
 }
 
-result<void> log_copy::finish(log::disk& d, const std::string& source) {
+result<void> log_copy::sync_and_rename(log::disk& d, const std::string& source) {
   if (auto taken = log::take_handover(*log_, d, how_.now); !taken) return taken;
   if (auto flushed = flush(d); !flushed) return flushed;
   // Only the copy may have the marker. A power failure may have brought back that of an earlier move.

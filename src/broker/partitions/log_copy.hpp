@@ -1,6 +1,6 @@
 // A partition's log on its way into another data directory: the copy there, and how it becomes the log itself.
-// Made on the partition's shard; add() and finish() run on workers, one at a time, everything else while no worker
-// does.
+// Made on the partition's shard; add() and sync_and_rename() run on workers, one at a time, everything else while no
+// worker does.
 #pragma once
 
 #include <cstddef>
@@ -24,7 +24,7 @@ class log_copy {
   result<void> add(log::disk& d, log::read_outcome piece);
   // Syncs the copy, then renames its directory: after that a restart takes the copy for the partition's log. `source`
   // is the directory of the old log.
-  result<void> finish(log::disk& d, const std::string& source);
+  result<void> sync_and_rename(log::disk& d, const std::string& source);
   // Renames the copy's directory to `to`, since no partition will use it.
   result<void> undo(log::disk& d, const std::string& to);
 

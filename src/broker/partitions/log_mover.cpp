@@ -140,7 +140,7 @@ task<duration> log_mover::copy_piece(log_move* m) {
     auto done = piece ? storage->check_place(m->to) : result<void>(piece.error());
     if (done) done = m->copy->add(storage->disk(), std::move(*piece));
     if (done && handover) done = handover->put_into(storage->disk(), m->copy->directory());
-    if (done && handover) done = m->copy->finish(storage->disk(), source_directory);
+    if (done && handover) done = m->copy->sync_and_rename(storage->disk(), source_directory);
     return done;
   });
   m->next = m->copy->end();

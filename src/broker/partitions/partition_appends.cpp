@@ -72,7 +72,7 @@ void partition_appends::append(append_job_ptr job) {
       apart.push_back(i);
     }
   }
-  apart.empty() ? finish(std::move(job)) : append_apart(std::move(job), apart);
+  apart.empty() ? finish_job(std::move(job)) : append_apart(std::move(job), apart);
   for (const auto& first : verified) go_on_behind(first);
 }
 
@@ -108,7 +108,7 @@ void partition_appends::append_apart(append_job_ptr job, const std::vector<std::
   }
   std::vector<append_job_ptr> pieces;
   for (const auto i : places) pieces.push_back(cut({i}));
-  if (!appended.empty()) finish(cut(std::move(appended)));
+  if (!appended.empty()) finish_job(cut(std::move(appended)));
   for (auto& piece : pieces) append_piece(std::move(piece));
 }
 
@@ -127,7 +127,7 @@ void partition_appends::append_piece(append_job_ptr piece) {
     }
     if (item.check) return check_apart(std::move(piece));
     const auto first = as_verified(item);
-    finish(std::move(piece));
+    finish_job(std::move(piece));
     if (first) go_on_behind(*first);
   });
 }
@@ -144,7 +144,7 @@ void partition_appends::check_apart(append_job_ptr piece) {
     append_piece(std::move(piece));
     for (auto& go_on : behind) go_on();
   };
-  if (schemas) return schemas_.finish(std::move(schemas), std::move(done));
+  if (schemas) return schemas_.finish_check(std::move(schemas), std::move(done));
   shard_.env.run_on_worker(
       work_class::checks, [check] { check->run(); }, std::move(done));
 }
@@ -168,7 +168,7 @@ void partition_appends::go_on_behind(const verified_batch& first) {
       continue;
     }
     refuse(item, first.refusal, "the batch before it was refused");
-    finish(std::move(piece));
+    finish_job(std::move(piece));
   }
 }
 
@@ -183,7 +183,7 @@ void partition_appends::with_writable(const partition_key& key, opened_function 
   });
 }
 
-void partition_appends::finish(append_job_ptr job) {
+void partition_appends::finish_job(append_job_ptr job) {
   const bool waits = std::any_of(job->items.begin(), job->items.end(),
                                  [](const append_item& item) { return item.waits_for.value() >= 0; });
   if (waits) return progress_.wait(std::move(job));

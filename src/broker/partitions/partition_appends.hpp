@@ -60,7 +60,7 @@ class partition_appends {
   void record_outcome(hosted_partition& p, append_item& item, const append_job& job, const log::append_outcome& outcome,
                       std::int64_t size);
   void with_writable(const partition_key& key, opened_function then);
-  void finish(append_job_ptr job);
+  void finish_job(append_job_ptr job);
 
   shard_context& shard_;
   partition_table& table_;

@@ -62,7 +62,7 @@ std::shared_ptr<schema_check> schema_checks::begin(const hosted_partition& p, mu
                                         schema_check::place{topic_, p.name.partition}, rules_);
 }
 
-void schema_checks::finish(check_ptr check, unique_function<void()> done) {
+void schema_checks::finish_check(check_ptr check, unique_function<void()> done) {
   tasks_.spawn(then_call(decide(std::move(check)), std::move(done)));
 }
 

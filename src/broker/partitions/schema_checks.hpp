@@ -2,7 +2,8 @@
 // log takes it.
 //
 //   lets_pass()        most batches: judged where they are, by schemas that this shard knows
-//   begin(), finish()  batches that take longer: the registry is asked, a worker reads the records, refused ones go
+//   begin(), finish_check()  batches that take longer: the registry is asked, a worker reads the records, refused ones
+//   go
 //                      to the dead-letter queue; the partition takes no other batch meanwhile
 #pragma once
 
@@ -52,7 +53,7 @@ class schema_checks final : public log::batch_guard {
   std::shared_ptr<schema_check> begin(const hosted_partition& p, mutable_bytes records,
                                       const log::append_options& options);
   // `done` is called once `check` says whether the batch, or which part of it, may be appended.
-  void finish(std::shared_ptr<schema_check> check, unique_function<void()> done);
+  void finish_check(std::shared_ptr<schema_check> check, unique_function<void()> done);
 
  private:
   struct registry_wait {

@@ -49,7 +49,7 @@ class follower {
     thread_ = disk::start_essential_thread("reading the records back", [this] { follow(); });
   }
   // Waits for the last records to come, but not for ever.
-  const histogram& finish(std::uint64_t expected) {
+  const histogram& await_records(std::uint64_t expected) {
     const auto until = clock::now() + std::chrono::seconds(5);
     while (seen_.load() < expected && clock::now() < until && !failed_.load())
       std::this_thread::sleep_for(milliseconds(1));
@@ -165,7 +165,7 @@ void run(context& ctx, const latency_options& o) {
   out.add("records_per_second", static_cast<double>(sent) / elapsed);
   out.add_latencies(paced.latencies());
   if (reader) {
-    const histogram& seen = reader->finish(sent);
+    const histogram& seen = reader->await_records(sent);
     const auto ms = [&](double q) { return static_cast<double>(seen.quantile(q)) / 1000; };
     out.add("read", static_cast<std::int64_t>(seen.count()));
     out.add("end_to_end_p50", ms(0.5), "ms");

@@ -18,8 +18,8 @@ class record_outcomes {
   // `writer` isn't used after this object's end.
   record_outcomes(topic_writer& writer, on_outcome tell) : writer_(writer), tell_(std::move(tell)) {
     writer.producer().when_queued([this](partition_id p) { waiting_[p].push_back(std::move(next_)); });
-    writer.producer().when_delivered([this](const net::delivery& d) { finish(d, nullptr); });
-    writer.producer().when_failed([this](const net::delivery& d, const error& why) { finish(d, &why); });
+    writer.producer().when_delivered([this](const net::delivery& d) { on_batch_done(d, nullptr); });
+    writer.producer().when_failed([this](const net::delivery& d, const error& why) { on_batch_done(d, &why); });
   }
   record_outcomes(const record_outcomes&) = delete;
   record_outcomes& operator=(const record_outcomes&) = delete;
@@ -31,7 +31,7 @@ class record_outcomes {
 
  private:
   // The batches of a partition end in the order of their records.
-  void finish(const net::delivery& batch, const error* why) {
+  void on_batch_done(const net::delivery& batch, const error* why) {
     auto& notes = waiting_[batch.partition];
     for (std::int32_t n = 0; n < batch.records; ++n, notes.pop_front())
       tell_(notes.front(), batch.base_offset == no_offset ? no_offset : batch.base_offset + n, batch.partition, why);

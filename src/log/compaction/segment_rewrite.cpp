@@ -31,7 +31,7 @@ result<bool> segment_rewrite::run_slice(disk& d, retention_filter& judge, std::u
       continue;
     }
     if (next_ == sources_.size()) {
-      if (auto finished = finish(d, judge, totals); !finished) return finished.error();
+      if (auto finished = finish_segment(d, judge, totals); !finished) return finished.error();
       return true;
     }
     if (!reader_.is_open()) {
@@ -80,7 +80,7 @@ result<void> segment_rewrite::copy_what_stayed(disk& d, std::uint64_t& read_byte
   return writer_->add(d, batch_view(changed));
 }
 
-result<void> segment_rewrite::finish(disk& d, retention_filter& judge, compaction_job::totals& totals) {
+result<void> segment_rewrite::finish_segment(disk& d, retention_filter& judge, compaction_job::totals& totals) {
   auto aborted = judge.take_aborted();
   for (segment& s : sources_) s.release_files();
   if (!writer_) return {};
@@ -89,7 +89,7 @@ result<void> segment_rewrite::finish(disk& d, retention_filter& judge, compactio
   totals.written_bytes += writer_->size_bytes();
   for (const segment& s : sources_) totals.size_before_bytes += s.size_bytes();
   totals.size_after_bytes += writer_->size_bytes();
-  return writer_->finish(d, sources_.back().end(), std::move(aborted), has_txn_index);
+  return writer_->finish_segment(d, sources_.back().end(), std::move(aborted), has_txn_index);
 }
 
 }  // namespace jackdaw::log

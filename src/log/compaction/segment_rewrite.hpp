@@ -32,7 +32,7 @@ class segment_rewrite {
   result<void> begin_writing(disk& d);
   result<void> take_batch(disk& d, const batch_view& batch, batch_fate fate, bytes_view changed);
   result<void> copy_what_stayed(disk& d, std::uint64_t& read_bytes);
-  result<void> finish(disk& d, retention_filter& judge, compaction_job::totals& totals);
+  result<void> finish_segment(disk& d, retention_filter& judge, compaction_job::totals& totals);
 
   std::string directory_;
   std::span<segment> sources_;

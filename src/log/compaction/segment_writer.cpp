@@ -46,7 +46,8 @@ result<void> segment_writer::flush(disk& d) {
   return log.sync();
 }
 
-result<void> segment_writer::finish(disk& d, offset end, std::vector<aborted_transaction> aborted, bool has_txn_index) {
+result<void> segment_writer::finish_segment(disk& d, offset end, std::vector<aborted_transaction> aborted,
+                                            bool has_txn_index) {
   if (auto flushed = flush(d); !flushed) return flushed;
   if (auto finished = out_.finish_index(d, directory_); !finished) return finished;
   if (has_txn_index) {

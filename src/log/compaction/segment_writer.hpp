@@ -17,7 +17,7 @@ class segment_writer {
   // In the order of their offsets.
   result<void> add(disk& d, const protocol::batch_view& batch);
   // After that the segment is on the disk. With `has_txn_index` it gets a .txnindex, even an empty one.
-  result<void> finish(disk& d, offset end, std::vector<aborted_transaction> aborted, bool has_txn_index);
+  result<void> finish_segment(disk& d, offset end, std::vector<aborted_transaction> aborted, bool has_txn_index);
   segment take() noexcept { return std::move(out_); }
   std::uint64_t size_bytes() const noexcept { return out_.size_bytes(); }
 

@@ -45,7 +45,7 @@ struct swap_recovery {
   }
 
   result<void> undo(offset base) const;
-  result<void> finish(offset base) const;
+  result<void> finish_swap(offset base) const;
   result<void> remove_replaced(offset base, offset end) const;
 };
 
@@ -59,7 +59,7 @@ result<void> swap_recovery::undo(offset base) const {
 
 // The steps of segment_swap from the third on, each on the disk before the next one. Some may have been done before the
 // crash.
-result<void> swap_recovery::finish(offset base) const {
+result<void> swap_recovery::finish_swap(offset base) const {
   const auto name = [&](const char* suffix) { return segment_path(directory, base, suffix); };
   const auto end = end_of_segment(d, name(".log") + swap_suffix, base);
   if (!end) return end.error();
@@ -106,7 +106,7 @@ result<bool> settle_swaps(disk& d, const std::string& directory, const std::vect
     // If Kafka has cut one segment into several, the highest ones get their names first: while one of them is
     // unfinished the old segment is still there.
     const bool is_undone = !is_whole || (!unfinished.empty() && unfinished.front() <= base);
-    if (auto settled = is_undone ? here.undo(base) : here.finish(base); !settled) return settled.error();
+    if (auto settled = is_undone ? here.undo(base) : here.finish_swap(base); !settled) return settled.error();
   }
   if (auto synced = d.sync_directory(directory); !synced) return synced.error();
   return true;

@@ -168,12 +168,13 @@ void client_producer::on_reply(broker_id from, const produced& batches, result<r
   }
   if (!reply) return on_silence(batches, reply.error());
   if (options_.acks == 0) {
-    for (const auto& b : batches) finish(b, {});
+    for (const auto& b : batches) complete_batch(b, {});
     return;
   }
   auto answered = decode_answer<protocol::produce_response>(std::move(*reply));
   if (!answered) {
-    for (const auto& b : batches) finish(b, {error_code::unknown_server_error, answered.error().detail, no_offset});
+    for (const auto& b : batches)
+      complete_batch(b, {error_code::unknown_server_error, answered.error().detail, no_offset});
     return;
   }
   // Each batch finds its partition's answer: by name, or by id in the versions that have ids.
@@ -194,7 +195,7 @@ void client_producer::on_reply(broker_id from, const produced& batches, result<r
       if (wants_metadata_refresh(what.code)) via_.refresh_metadata_later();
       retry(b, fail(errc::busy, std::string(name_of(what.code)) + hint_for(what.code)));
     } else {
-      finish(b, what);
+      complete_batch(b, what);
     }
   }
 }
@@ -202,10 +203,11 @@ void client_producer::on_reply(broker_id from, const produced& batches, result<r
 void client_producer::on_silence(const produced& batches, const error& why) {
   via_.refresh_metadata_later();
   if (is_lasting(why)) is_refused_ = true;
-  for (const auto& b : batches) is_lasting(why) ? finish(b, {code_of(why), why.detail, no_offset}) : retry(b, why);
+  for (const auto& b : batches)
+    is_lasting(why) ? complete_batch(b, {code_of(why), why.detail, no_offset}) : retry(b, why);
 }
 
-void client_producer::finish(const batch_ptr& done, const outcome& what) {
+void client_producer::complete_batch(const batch_ptr& done, const outcome& what) {
   const delivery told{done->queue->topic->name, done->queue->id, what.base_offset, done->records,
                       done->bytes.size(),       done->created};
   remove(done);
@@ -235,7 +237,7 @@ void client_producer::retry(const batch_ptr& failed, const error& why) {
   // What follows a refused batch is out of order because of it: that says nothing.
   if (!last_retry_ || queue.sealed.front() == failed) last_retry_ = why;
   if (queue.sealed.front() == failed && failed->retries++ >= options_.retries_max)
-    finish(failed, {error_code::request_timed_out, "no retry is left, last: " + why.detail, no_offset});
+    complete_batch(failed, {error_code::request_timed_out, "no retry is left, last: " + why.detail, no_offset});
 }
 
 // What can't be delivered in time fails, oldest first; not while it is in flight, when nobody knows.
@@ -246,9 +248,10 @@ void client_producer::expire(client::clock::time_point now) {
              now > queue->sealed.front()->created + options_.delivery_timeout) {
         const batch_ptr late = queue->sealed.front();
         const std::string why = last_retry_ ? ", last: " + last_retry_->detail : "";
-        finish(late, {error_code::request_timed_out,
-                      "not delivered within " + std::to_string(options_.delivery_timeout.count() / 1000) + " s" + why,
-                      no_offset});
+        complete_batch(late,
+                       {error_code::request_timed_out,
+                        "not delivered within " + std::to_string(options_.delivery_timeout.count() / 1000) + " s" + why,
+                        no_offset});
       }
     }
   }
