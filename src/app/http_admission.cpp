@@ -24,8 +24,8 @@ http::response not_allowed(const broker::outside_caller& who, metadata::acl_oper
 }  // namespace
 
 void http_admission::serves(broker::node& node) {
-  home_ = shard_id{node.info().shard_count - 1};  // shard 0 has the quorum's work
-  logins_ = std::make_unique<http_logins>(node.info(), node.at(home_), host_.environment_of(home_));
+  shard_id_ = shard_id{node.info().shard_count - 1};  // shard 0 has the quorum's work
+  logins_ = std::make_unique<http_logins>(node.info(), node.at(shard_id_), host_.environment_of(shard_id_));
   node_ = &node;
 }
 
@@ -37,8 +37,8 @@ http::handler http_admission::for_callers(caller_handler answer) const {
     if (const auto* who = std::get_if<broker::outside_caller>(&greeting))
       return answer(*who, std::move(asked), std::move(respond));
     auto& given = std::get<security::http_credentials>(greeting);
-    host_.run_at(home_, [this, answer, given = std::move(given), asked = std::move(asked),
-                         respond = std::move(respond)]() mutable {
+    host_.run_at(shard_id_, [this, answer, given = std::move(given), asked = std::move(asked),
+                             respond = std::move(respond)]() mutable {
       auto address = asked.peer_address;
       logins_->check(std::move(given), std::move(address),
                      [answer = std::move(answer), asked = std::move(asked),
@@ -55,12 +55,12 @@ http::handler http_admission::for_callers_who_may(metadata::acl_operation what, 
                                                               http::responder respond) {
     auto* node = node_.load();
     if (node == nullptr) return respond(not_serving());
-    host_.run_at(
-        home_, [this, node, what, answer, who, asked = std::move(asked), respond = std::move(respond)]() mutable {
-          if (!broker::may(node->at(home_), who, what, metadata::resource_type::cluster, metadata::cluster_resource))
-            return respond(not_allowed(who, what));
-          answer(who, std::move(asked), std::move(respond));
-        });
+    host_.run_at(shard_id_, [this, node, what, answer, who, asked = std::move(asked),
+                             respond = std::move(respond)]() mutable {
+      if (!broker::may(node->at(shard_id_), who, what, metadata::resource_type::cluster, metadata::cluster_resource))
+        return respond(not_allowed(who, what));
+      answer(who, std::move(asked), std::move(respond));
+    });
   });
 }
 

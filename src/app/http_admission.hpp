@@ -39,8 +39,8 @@ class http_admission {
 
   const http_rules rules_;
   broker::node_host& host_;
-  shard_id home_{0};                     // where logins are checked
-  std::unique_ptr<http_logins> logins_;  // used on the thread of home_ only
+  shard_id shard_id_{0};                 // where logins are checked
+  std::unique_ptr<http_logins> logins_;  // used on the thread of shard_id_ only
   std::atomic<broker::node*> node_ = nullptr;
 };
 

@@ -27,7 +27,7 @@ constexpr duration pause_without_descriptors = std::chrono::milliseconds(100);
 class connection_acceptor::listener {
  public:
   listener(connection_acceptor& owner, std::uint16_t of, listener_use its_use)
-      : number(of), use(its_use), owner_(owner), acceptor_(owner.home_.loop().context()) {}
+      : number(of), use(its_use), owner_(owner), acceptor_(owner.shard_.loop().context()) {}
 
   boost::system::error_code adopt_socket(unique_fd& fd) {
     boost::system::error_code error;
@@ -52,7 +52,7 @@ class connection_acceptor::listener {
 
   // Of who comes, while no more may be accepted.
   duration waited() const {
-    return waited_ + (waits_since_ != time_point::max() ? owner_.home_.now().steady - waits_since_ : duration{});
+    return waited_ + (waits_since_ != time_point::max() ? owner_.shard_.now().steady - waits_since_ : duration{});
   }
 
   bool has_caller() const noexcept { return somebody_knocks_; }
@@ -64,7 +64,7 @@ class connection_acceptor::listener {
   void wait() {
     if (std::exchange(is_waiting_, true)) return;
     acceptor_.async_wait(asio_acceptor::wait_read, [this](const boost::system::error_code& error) {
-      owner_.home_.loop().enter();
+      owner_.shard_.loop().enter();
       is_waiting_ = false;
       if (error == boost::asio::error::operation_aborted) return;
       somebody_knocks_ = true;
@@ -74,12 +74,12 @@ class connection_acceptor::listener {
 
   void begin_wait() {
     if (!somebody_knocks_) return wait();  // to know from when on
-    waits_since_ = std::min(waits_since_, owner_.home_.now().steady);
+    waits_since_ = std::min(waits_since_, owner_.shard_.now().steady);
   }
   void end_wait() {
     somebody_knocks_ = false;
     if (waits_since_ == time_point::max()) return;
-    waited_ += owner_.home_.now().steady - std::exchange(waits_since_, time_point::max());
+    waited_ += owner_.shard_.now().steady - std::exchange(waits_since_, time_point::max());
   }
 
   connection_acceptor& owner_;
@@ -91,7 +91,7 @@ class connection_acceptor::listener {
 };
 
 connection_acceptor::connection_acceptor(shard_thread& home, std::size_t shard_count, const admission::limits& limits)
-    : home_(home), admission_(limits), load_(shard_count), clients_(shard_count) {}
+    : shard_(home), admission_(limits), load_(shard_count), clients_(shard_count) {}
 
 connection_acceptor::~connection_acceptor() = default;
 
@@ -114,7 +114,7 @@ void connection_acceptor::set_limits(const admission::limits& limits) {
   admission_.set_limits(limits);
   // Those who wait may be let in now.
   is_full_ = false;
-  if (std::exchange(is_paused_, false)) home_.timers().cancel(pause_end_);
+  if (std::exchange(is_paused_, false)) shard_.timers().cancel(pause_end_);
   accept_everywhere();
 }
 
@@ -129,7 +129,7 @@ void connection_acceptor::accept_everywhere() {
 }
 
 void connection_acceptor::resume_accepting(listener& l) {
-  home_.run_at(shard_id{0}, [&l] { l.accept_all(); });
+  shard_.run_at(shard_id{0}, [&l] { l.accept_all(); });
 }
 
 bool connection_acceptor::has_descriptor(const listener& at) {
@@ -145,8 +145,8 @@ bool connection_acceptor::has_descriptor(const listener& at) {
             admission_.open());
   }
   for (std::uint32_t i = 0; i < load_.size(); ++i)
-    home_.make_room(shard_id{i}, give_way_at_once, forgotten_after, "a new one needs its descriptor (ulimit -n)");
-  pause_until(home_.now().steady + pause_without_descriptors);
+    shard_.make_room(shard_id{i}, give_way_at_once, forgotten_after, "a new one needs its descriptor (ulimit -n)");
+  pause_until(shard_.now().steady + pause_without_descriptors);
   return false;
 }
 
@@ -154,8 +154,8 @@ bool connection_acceptor::has_descriptor(const listener& at) {
 void connection_acceptor::make_room_for_broker() {
   const auto fullest = std::max_element(clients_.begin(), clients_.end());
   if (*fullest == 0) return;
-  home_.make_room(shard_id{static_cast<std::uint32_t>(fullest - clients_.begin())}, 1, duration::zero(),
-                  "one at the listener for brokers needs its place (max.connections)");
+  shard_.make_room(shard_id{static_cast<std::uint32_t>(fullest - clients_.begin())}, 1, duration::zero(),
+                   "one at the listener for brokers needs its place (max.connections)");
 }
 
 bool connection_acceptor::may_accept(const listener& at) {
@@ -171,7 +171,7 @@ bool connection_acceptor::may_accept(const listener& at) {
     }
     return false;
   }
-  if (admission_.next_allowed() > home_.now().steady) {
+  if (admission_.next_allowed() > shard_.now().steady) {
     pause_until(admission_.next_allowed());
     return false;
   }
@@ -188,7 +188,7 @@ connection_acceptor::outcome connection_acceptor::accept_one(int listening, cons
   if (at.use == listener_use::controllers) {
     admission_.admit_always(socket.ip);
   } else {
-    const auto delay = admission_.delay_of(socket.ip, home_.now().steady);
+    const auto delay = admission_.delay_of(socket.ip, shard_.now().steady);
     if (delay > duration::zero()) {
       refuse_later(std::move(socket), delay);
       return outcome::more;
@@ -200,7 +200,7 @@ connection_acceptor::outcome connection_acceptor::accept_one(int listening, cons
   const shard_id to = pick_shard();
   ++load_[to.value()];
   if (at.use == listener_use::clients) ++clients_[to.value()];
-  home_.give_socket(to, std::move(socket));
+  shard_.give_socket(to, std::move(socket));
   return outcome::more;
 }
 
@@ -214,13 +214,13 @@ connection_acceptor::outcome connection_acceptor::on_accept_failed(int error) {
         ->error("New connections have to wait: {} ({} are open; raise the limit of open files, ulimit -n)",
                 std::strerror(error), admission_.open());
   }
-  pause_until(home_.now().steady + pause_without_descriptors);
+  pause_until(shard_.now().steady + pause_without_descriptors);
   return outcome::not_now;
 }
 
 bool connection_acceptor::admit(const accepted_socket& socket) {
   const bool is_of_broker = socket.use == listener_use::brokers;
-  if (is_of_broker ? admission_.admit_beside_rate(socket.ip) : admission_.admit(socket.ip, home_.now().steady))
+  if (is_of_broker ? admission_.admit_beside_rate(socket.ip) : admission_.admit(socket.ip, shard_.now().steady))
     return true;
   std::uint64_t left_out = 0;
   if (allow(line::too_many_of_ip, left_out)) {
@@ -244,11 +244,11 @@ void connection_acceptor::refuse_later(accepted_socket socket, duration delay) {
   if (refused_later_ == refused_later_max) return;
   ++refused_later_;
   auto fd = std::make_unique<unique_fd>(std::move(socket.fd));
-  home_.timers().schedule(home_.now().steady + delay, [this, fd = std::move(fd)] { --refused_later_; });
+  shard_.timers().schedule(shard_.now().steady + delay, [this, fd = std::move(fd)] { --refused_later_; });
 }
 
 bool connection_acceptor::allow(line kind, std::uint64_t& left_out) {
-  return limiter_.allow(static_cast<std::size_t>(kind), home_.now().steady, left_out);
+  return limiter_.allow(static_cast<std::size_t>(kind), shard_.now().steady, left_out);
 }
 
 shard_id connection_acceptor::pick_shard() {
@@ -270,8 +270,8 @@ void connection_acceptor::on_closed(shard_id shard, const ip_address& ip, listen
 }
 
 void connection_acceptor::pause_until(time_point when) {
-  if (std::exchange(is_paused_, true)) home_.timers().cancel(pause_end_);
-  pause_end_ = home_.timers().schedule(when, [this] {
+  if (std::exchange(is_paused_, true)) shard_.timers().cancel(pause_end_);
+  pause_end_ = shard_.timers().schedule(when, [this] {
     is_paused_ = false;
     accept_everywhere();
   });

@@ -58,7 +58,7 @@ class connection_acceptor {
   void accept_everywhere();
   shard_id pick_shard();
 
-  shard_thread& home_;
+  shard_thread& shard_;
   admission admission_;
   std::vector<std::uint32_t> load_;     // open connections by shard
   std::vector<std::uint32_t> clients_;  // of those, the ones at listeners for clients
