@@ -18,11 +18,11 @@ bool is_for_later(int error) { return error == EAGAIN || error == EWOULDBLOCK ||
 // No room for all of it: OpenSSL keeps the record until it is asked again.
 int gather(BIO* bio, socket_end& end, const char* data, int size) {
   const auto bytes = static_cast<std::size_t>(size);
-  if (bytes > end.gathering.size() - end.gathered) {
+  if (bytes > end.send_buffer.size() - end.gathered) {
     BIO_set_retry_write(bio);
     return -1;
   }
-  std::memcpy(end.gathering.data() + end.gathered, data, bytes);
+  std::memcpy(end.send_buffer.data() + end.gathered, data, bytes);
   end.gathered += bytes;
   return size;
 }
@@ -30,7 +30,7 @@ int gather(BIO* bio, socket_end& end, const char* data, int size) {
 int write_socket(BIO* bio, const char* data, int size) {
   BIO_clear_retry_flags(bio);
   auto& end = *static_cast<socket_end*>(BIO_get_data(bio));
-  if (!end.gathering.empty()) return gather(bio, end, data, size);
+  if (!end.send_buffer.empty()) return gather(bio, end, data, size);
   const iovec part{const_cast<char*>(data), static_cast<std::size_t>(size)};
   auto sent = send_rest(end);
   if (sent.what == io_result::state::some) sent = write_plain(end.fd, {&part, 1}, false);
@@ -109,13 +109,13 @@ io_result send_gathered(socket_end& end) {
   const std::size_t size = std::exchange(end.gathered, 0);
   if (size == 0) return {};
   JD_ASSERT(end.rest.empty(), end.rest.size());
-  const iovec part{end.gathering.data(), size};
+  const iovec part{end.send_buffer.data(), size};
   const auto sent = write_plain(end.fd, {&part, 1}, false);
   if (sent.what == io_result::state::failed || sent.bytes == size) return sent;
   // Who takes less than he is given is full.
   end.rest = buffer(size - sent.bytes);
   end.rest_at = 0;
-  std::memcpy(end.rest.data(), end.gathering.data() + sent.bytes, end.rest.size());
+  std::memcpy(end.rest.data(), end.send_buffer.data() + sent.bytes, end.rest.size());
   return {io_result::state::full};
 }
 

@@ -22,7 +22,7 @@ struct socket_end {
   std::size_t ahead_at = 0;
   std::size_t ahead_end = 0;
   // Where records wait for others, so that one call sends them. Empty: each is sent at once.
-  std::span<char> gathering = {};
+  std::span<char> send_buffer = {};
   std::size_t gathered = 0;
   // Records, or parts of them, that the socket had no room for: they go before all others.
   buffer rest = {};

@@ -221,10 +221,10 @@ io_result tls_session::write(std::span<const iovec> parts, bool more_follows) {
   if (state.what == io_result::state::some && !rest.is_done() && std::exchange(owes_a_byte_, false))
     rest.written(total = 1);
   while (state.what == io_result::state::some && !rest.is_done()) {
-    socket_.gathering = area;
+    socket_.send_buffer = area;
     const auto encrypted = encrypt(rest);
     state = send_gathered(socket_);
-    socket_.gathering = {};
+    socket_.send_buffer = {};
     total += encrypted.bytes;
     if (state.what == io_result::state::some) {
       state = encrypted;
