@@ -221,13 +221,13 @@ void add_quorum(const raft::raft_node& raft, chosen_samples& out) {
   out.add(metric::quorum_log_end, raft.last_index().value());
 }
 
-void add_quorum_activity(quorum_activity& did, time_point now, chosen_samples& out) {
-  did.messages.for_each([&out](metric m, std::uint64_t count) { out.add(m, count); });
-  out.add(metric::quorum_vote, did.voted_for.value());
-  out.add(metric::quorum_append_rate, did.appended.per_second(now));
-  out.add(metric::quorum_fetch_rate, did.fetched.per_second(now));
-  out.add(metric::quorum_commit_time, did.commit_ms(now));
-  out.add_times(metric::quorum_sync_time, did.syncs.read(now));
+void add_quorum_activity(quorum_activity& activity, time_point now, chosen_samples& out) {
+  activity.messages.for_each([&out](metric m, std::uint64_t count) { out.add(m, count); });
+  out.add(metric::quorum_vote, activity.voted_for.value());
+  out.add(metric::quorum_append_rate, activity.appended.per_second(now));
+  out.add(metric::quorum_fetch_rate, activity.fetched.per_second(now));
+  out.add(metric::quorum_commit_time, activity.commit_ms(now));
+  out.add_times(metric::quorum_sync_time, activity.syncs.read(now));
 }
 
 void add_brokers(const metadata::image& image, std::string_view listener, chosen_samples& out) {
