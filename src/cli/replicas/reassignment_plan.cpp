@@ -14,9 +14,9 @@ namespace {
 
 using state = plan_broker::state;
 
-std::vector<broker_id> without(const std::vector<broker_id>& all, const std::vector<broker_id>& those) {
+std::vector<broker_id> without(const std::vector<broker_id>& all, const std::vector<broker_id>& excluded) {
   std::vector<broker_id> out;
-  std::copy_if(all.begin(), all.end(), std::back_inserter(out), [&](broker_id b) { return !contains(those, b); });
+  std::copy_if(all.begin(), all.end(), std::back_inserter(out), [&](broker_id b) { return !contains(excluded, b); });
   return out;
 }
 
