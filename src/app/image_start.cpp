@@ -34,15 +34,15 @@ std::vector<image_user> scram_users(const broker_config& config, const image_use
 
 // The operator wrote the variable, so the first super user asks where ACLs count.
 broker::outside_caller creator_of_topics(const broker_config& config) {
-  broker::outside_caller who;
-  who.address = "127.0.0.1:0";
-  who.client_id = "KAFKA_CREATE_TOPICS";
+  broker::outside_caller identity;
+  identity.address = "127.0.0.1:0";
+  identity.client_id = "KAFKA_CREATE_TOPICS";
   const auto supers = security::parse_super_users(config.super_users);
-  if (supers.empty()) return who;
+  if (supers.empty()) return identity;
   const std::string& first = *supers.begin();
-  who.type = first.substr(0, first.find(':'));
-  who.name = first.substr(first.find(':') + 1);
-  return who;
+  identity.type = first.substr(0, first.find(':'));
+  identity.name = first.substr(first.find(':') + 1);
+  return identity;
 }
 
 protocol::create_topics_request request_for_topics(const std::vector<image_topic>& topics) {
@@ -121,11 +121,12 @@ result<void> write_first_users(const broker_config& config, const image_variable
   for (const auto& user : users) {
     for (const char* name : {"SCRAM-SHA-256", "SCRAM-SHA-512"}) {
       const auto mechanism = *security::scram_mechanism_named(name);
-      const metadata::scram_user who{user.name, mechanism};
-      std::erase_if(credentials, [&who](const auto& other) { return other.first == who; });
+      const metadata::scram_user identity{user.name, mechanism};
+      std::erase_if(credentials, [&identity](const auto& other) { return other.first == identity; });
       const auto salt = random_secret();
       const auto salted = security::salted_password_of(mechanism, user.password, salt, metadata::scram_iterations_min);
-      credentials.emplace_back(who, security::credential_of(mechanism, salted, salt, metadata::scram_iterations_min));
+      credentials.emplace_back(identity,
+                               security::credential_of(mechanism, salted, salt, metadata::scram_iterations_min));
     }
   }
   if (auto made = disk.create_directories(config.metadata_log_dir); !made) return made;

@@ -64,8 +64,8 @@ std::optional<std::string> why_not(const metadata::image& image, const asked_fea
   // An upgrade is measured by the stored level, so that scripts which ask for 4.3 go on working.
   const auto now =
       type == change_type::upgrade ? level_now(image, asked.feature) : finalized_level(image, asked.feature);
-  if (const auto who = level > now ? broker_without(image, asked.feature, level) : std::nullopt) {
-    return "broker " + std::to_string(who->value()) +
+  if (const auto lacking = level > now ? broker_without(image, asked.feature, level) : std::nullopt) {
+    return "broker " + std::to_string(lacking->value()) +
            " doesn't know it: start a later version of its program first, or unregister it if it is gone for good";
   }
   if (level >= now) return std::nullopt;

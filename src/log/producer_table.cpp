@@ -53,11 +53,12 @@ producer_table::verdict producer_table::check_data(const protocol::batch_view& b
   if (found == entries_.end()) return {};
   const producer_entry& entry = found->second;
   const producer_epoch epoch = batch.producer_epoch();
-  const std::string who = "producer " + number(batch.producer_id().value());
+  const std::string producer = "producer " + number(batch.producer_id().value());
   if (epoch < entry.epoch) {
-    return {append_error::invalid_producer_epoch,
-            who + " has epoch " + number(epoch.value()) + ", but " + number(entry.epoch.value()) + " was seen before",
-            nullptr};
+    return {
+        append_error::invalid_producer_epoch,
+        producer + " has epoch " + number(epoch.value()) + ", but " + number(entry.epoch.value()) + " was seen before",
+        nullptr};
   }
   if (epoch == entry.epoch) {
     if (const auto* known = entry.find(batch.base_sequence(), batch.last_sequence())) {
@@ -70,13 +71,13 @@ producer_table::verdict producer_table::check_data(const protocol::batch_view& b
                                                : follows(entry.last_sequence(), batch.base_sequence());
   if (!in_order) {
     return {append_error::out_of_order_sequence_number,
-            who + " of epoch " + number(epoch.value()) + " sent sequence " + number(batch.base_sequence()) +
+            producer + " of epoch " + number(epoch.value()) + " sent sequence " + number(batch.base_sequence()) +
                 (new_epoch ? " where a new epoch begins with 0"
                            : " where " + number(entry.last_sequence()) + " was the last"),
             nullptr};
   }
   if (entry.transaction_start != no_offset && !batch.is_transactional()) {
-    return {append_error::invalid_txn_state, who + " has a transaction open and wrote outside it", nullptr};
+    return {append_error::invalid_txn_state, producer + " has a transaction open and wrote outside it", nullptr};
   }
   return {};
 }
@@ -162,8 +163,8 @@ std::optional<aborted_transaction> producer_table::apply_marker(const transactio
 }
 
 std::optional<offset> producer_table::first_open_besides(producer_id id) const noexcept {
-  for (const auto& [start, who] : open_) {
-    if (who != id) return start;
+  for (const auto& [start, producer] : open_) {
+    if (producer != id) return start;
   }
   return std::nullopt;
 }

@@ -117,13 +117,13 @@ class http_client::connection {
 
  private:
   error failed(const web_address& server, const boost::system::error_code& wrong) const {
-    const std::string who = server.host + ':' + server.port + ": ";
-    if (!stream_->reason().empty()) return fail(errc::unreachable, who + stream_->reason());
+    const std::string prefix = server.host + ':' + server.port + ": ";
+    if (!stream_->reason().empty()) return fail(errc::unreachable, prefix + stream_->reason());
     if (wrong == beast_http::error::end_of_stream || wrong == beast_http::error::partial_message)
-      return fail(errc::unreachable, who + "its answer is cut off");
+      return fail(errc::unreachable, prefix + "its answer is cut off");
     const bool is_no_http = wrong.category() == beast_http::make_error_code(beast_http::error::bad_version).category();
-    return is_no_http ? fail(errc::corrupt, who + "what it answers isn't HTTP (" + wrong.message() + ")")
-                      : fail(errc::unreachable, who + wrong.message());
+    return is_no_http ? fail(errc::corrupt, prefix + "what it answers isn't HTTP (" + wrong.message() + ")")
+                      : fail(errc::unreachable, prefix + wrong.message());
   }
 
   std::unique_ptr<web_stream> stream_;

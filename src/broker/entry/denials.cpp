@@ -8,7 +8,8 @@
 
 namespace jackdaw::broker {
 
-void denials::tell(const caller& who, metadata::acl_operation what, metadata::resource_type on, std::string_view name) {
+void denials::tell(const caller& requester, metadata::acl_operation what, metadata::resource_type on,
+                   std::string_view name) {
   if (shard_.image->acls_made_by() != acls_) {
     acls_ = shard_.image->acls_made_by();
     logged_.clear();
@@ -16,21 +17,21 @@ void denials::tell(const caller& who, metadata::acl_operation what, metadata::re
   const auto operation = security::word_of(what);
   const auto type = security::word_of(on);
   name = shown_name(name);
-  const auto key = fmt::format("{} {} {} {}", who.name, operation, type, name);
-  const bool is_new = logged_.add(who.name, key);
+  const auto key = fmt::format("{} {} {} {}", requester.name, operation, type, name);
+  const bool is_new = logged_.add(requester.name, key);
   if (is_new && shard_.id() != control_shard_id) {
     // Shard 0 writes and counts it, so that a caller with connections on several shards gets one line.
-    return shard_.env.post(control_shard_id, [who, what, on, name = std::string(name)](broker::shard& s) {
-      s.state().denials.tell(who, what, on, name);
+    return shard_.env.post(control_shard_id, [requester, what, on, name = std::string(name)](broker::shard& s) {
+      s.state().denials.tell(requester, what, on, name);
     });
   }
   ++counts_[on];
   if (!is_new) return;
-  const auto user = word_for_shell(who.name);
+  const auto user = word_for_shell(requester.name);
   const auto what_on = fmt::format("{} {} {}", operation, type, word_for_shell(name));
   shard_.log(log_level::warning,
              fmt::format("{0} from {1} may not {2}: `jackdaw acl explain {0} {2}` says why, and what to add", user,
-                         who.host, what_on));
+                         requester.host, what_on));
 }
 
 }  // namespace jackdaw::broker

@@ -17,7 +17,7 @@ class denials {
  public:
   explicit denials(const shard_context& shard) noexcept : shard_(shard) {}
 
-  void tell(const caller& who, metadata::acl_operation what, metadata::resource_type on, std::string_view name);
+  void tell(const caller& requester, metadata::acl_operation what, metadata::resource_type on, std::string_view name);
   // How many refusals there were since the start, by the kind of resource.
   const std::map<metadata::resource_type, std::uint64_t>& counts() const noexcept { return counts_; }
 

@@ -56,8 +56,8 @@ const security::access_policy& policy_for(const request& r) noexcept {
 }
 
 bool is_allowed(const request& r, acl_operation what, resource_type on, std::string_view name) {
-  const auto& who = r.from();
-  if (who.may_do_everything) return true;
+  const auto& requester = r.from();
+  if (requester.may_do_everything) return true;
   const auto& shard = r.home();
   const auto acls = shard.image->acls_made_by();
   auto* c = r.client();
@@ -65,7 +65,7 @@ bool is_allowed(const request& r, acl_operation what, resource_type on, std::str
   if (remembers && c->rights) {
     if (const auto known = c->rights->find(acls, {what, on, name})) return *known;
   }
-  const bool is = security::decide(*shard.image, policy_for(r), asker_of(who), what, {on, name}).is_allowed;
+  const bool is = security::decide(*shard.image, policy_for(r), asker_of(requester), what, {on, name}).is_allowed;
   if (remembers) {
     if (!c->rights) c->rights = std::make_unique<known_rights>();
     c->rights->put(acls, {what, on, name}, is);
@@ -80,8 +80,9 @@ bool is_allowed_or_told(const request& r, acl_operation what, resource_type on, 
 }
 
 bool is_allowed_anywhere(const request& r, acl_operation what, resource_type on) {
-  const auto& who = r.from();
-  return who.may_do_everything || security::may_anywhere(*r.home().image, policy_for(r), asker_of(who), what, on);
+  const auto& requester = r.from();
+  return requester.may_do_everything ||
+         security::may_anywhere(*r.home().image, policy_for(r), asker_of(requester), what, on);
 }
 
 bool may_see_addition(const request& r, std::string_view name) {

@@ -94,15 +94,16 @@ void handle_create_delegation_token(request_ptr r) {
   if (!c) return;
   using response = protocol::create_delegation_token_response;
   if (const auto why = why_no_tokens(*c->r); why != error_code::none) return refuse_token<response>(*c->r, why);
-  const auto& who = c->r->from().name;
-  delegation_token wish{who, who, {}, {}, {}, {}};
+  const auto& requester = c->r->from().name;
+  delegation_token wish{requester, requester, {}, {}, {}, {}};
   const auto& asked = c->asked;
   if (!asked.owner_principal_name.value_or("").empty()) {
     // A token logs in as a user, never as a node of the cluster.
     if (asked.owner_principal_type.value_or("User") != "User")
       return refuse_token<response>(*c->r, error_code::invalid_principal_type);
     wish.owner = "User:" + std::string(*asked.owner_principal_name);
-    if (wish.owner != who && !is_allowed_or_told(*c->r, acl_operation::create_tokens, resource_type::user, wish.owner))
+    if (wish.owner != requester &&
+        !is_allowed_or_told(*c->r, acl_operation::create_tokens, resource_type::user, wish.owner))
       return refuse_token<response>(*c->r, error_code::delegation_token_authorization_failed);
   }
   for (const auto& renewer : asked.renewers) {
@@ -156,7 +157,7 @@ void handle_describe_delegation_token(request_ptr r) {
   if (message.error_code != error_code::none) return r->respond(message);
   const auto& shard = r->home();
   const auto image = shard.image;
-  const auto& who = r->from().name;
+  const auto& requester = r->from().name;
   // Kafka's tool names its own user as owner, and is told the tokens that this user may renew, too.
   std::set<std::string> named;
   if (asked.owners) {
@@ -168,7 +169,7 @@ void handle_describe_delegation_token(request_ptr r) {
            std::any_of(t.renewers.begin(), t.renewers.end(), [&named](const auto& one) { return named.contains(one); });
   };
   for (const auto& [id, token] : image->tokens()) {
-    const bool may_see = controller::is_renewer(*token, who) ||
+    const bool may_see = controller::is_renewer(*token, requester) ||
                          is_allowed(*r, acl_operation::describe, resource_type::delegation_token, id) ||
                          is_allowed(*r, acl_operation::describe_tokens, resource_type::user, token->owner);
     if (!is_asked_for(*token) || !may_see) continue;

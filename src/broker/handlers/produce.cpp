@@ -116,9 +116,9 @@ class produce_operation {
       for (const auto& part : topic.partition_data) {
         if (!is_transactional(part)) continue;
         const protocol::batch_view batch(bytes_view{part.records->data, part.records->size});
-        const std::pair who(batch.producer_id(), batch.producer_epoch());
-        if (first && *first != who) return true;
-        first = who;
+        const std::pair producer(batch.producer_id(), batch.producer_epoch());
+        if (first && *first != producer) return true;
+        first = producer;
       }
     }
     return false;

@@ -49,12 +49,12 @@ struct refused_right {
 registry::right_check check_for(const request& r, const std::shared_ptr<refused_right>& refused) {
   if (r.from().may_do_everything) return {};
   const auto& shard = r.home();
-  return [image = shard.image, policy = shard.access, who = r.shared_from(), refused](needed_right right,
-                                                                                      std::string_view topic) {
+  return [image = shard.image, policy = shard.access, requester = r.shared_from(), refused](needed_right right,
+                                                                                            std::string_view topic) {
     const auto on = topic.empty() ? resource_type::cluster : resource_type::topic;
     const auto what = operation_on(on, right);
     const auto name = topic.empty() ? std::string_view(metadata::cluster_resource) : topic;
-    if (security::decide(*image, policy, {who->name, who->host}, what, {on, name}).is_allowed) return true;
+    if (security::decide(*image, policy, {requester->name, requester->host}, what, {on, name}).is_allowed) return true;
     *refused = {what, on, std::string(name)};
     return false;
   };

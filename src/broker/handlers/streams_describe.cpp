@@ -21,7 +21,7 @@ using stored_description = protocol::streams_group_topology_description_update_r
 enum class description_status : std::int8_t { not_requested = 0, not_stored = 1, failed = 2, available = 3 };
 
 struct found_member {
-  std::shared_ptr<const metadata::streams_member> who;
+  std::shared_ptr<const metadata::streams_member> stored_member;
   coordinator::streams_group::copies copies{};
 };
 
@@ -107,7 +107,7 @@ void add_offsets(const coordinator::task_offsets& offsets, std::vector<told_grou
 }
 
 void add_member(const found_member& found, told_groups::described_group& to) {
-  const auto& m = *found.who;
+  const auto& m = *found.stored_member;
   auto& row = to.members.emplace_back();
   row.member_id = m.member_id;
   row.member_epoch = m.epoch;

@@ -34,9 +34,9 @@ bool pushed_metrics::add_some(const shard_state& shard, chosen_samples& out) {
   for (std::size_t i = 0; client != nullptr && at != client->metrics.end() && i < series_at_a_time;
        ++i, ++at, ++told_) {
     const auto& [key, kept] = *at;
-    const auto& who = client->client[static_cast<std::size_t>(controller::client_fact::client_id)];
+    const auto& client_id = client->client[static_cast<std::size_t>(controller::client_fact::client_id)];
     const auto& instance = client->client[static_cast<std::size_t>(controller::client_fact::client_instance_id)];
-    out.add(metric::client_metric, kept.value, out.keep({key.name, who, instance, text_of(key.labels)}));
+    out.add(metric::client_metric, kept.value, out.keep({key.name, client_id, instance, text_of(key.labels)}));
     last_ = key;
   }
   if (client == nullptr || at == client->metrics.end()) {

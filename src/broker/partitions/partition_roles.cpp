@@ -224,18 +224,18 @@ void partition_roles::replace_damaged(hosted_partition& p) {
 
 // ---- replicas
 
-error_code partition_roles::check_replica(const hosted_partition& p, const reader_identity& who,
+error_code partition_roles::check_replica(const hosted_partition& p, const reader_identity& reader,
                                           const fetch_target& target) const {
-  JD_ASSERT(p.as_leading() != nullptr && who.is_replica(), who.replica.value());
+  JD_ASSERT(p.as_leading() != nullptr && reader.is_replica(), reader.replica.value());
   const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
-  if (state == nullptr || !state->replicas.contains(who.replica)) {
+  if (state == nullptr || !state->replicas.contains(reader.replica)) {
     // The replica may know of a newer state than this broker: then it asks again.
     return target.current_leader_epoch.value() >= 0 ? error_code::unknown_leader_epoch
                                                     : error_code::not_leader_or_follower;
   }
   // A request that an earlier process of that broker sent doesn't count.
-  const auto* registered = shard_.image->find_broker(who.replica);
-  const bool is_stale = registered != nullptr && who.epoch.value() >= 0 && who.epoch < registered->epoch;
+  const auto* registered = shard_.image->find_broker(reader.replica);
+  const bool is_stale = registered != nullptr && reader.epoch.value() >= 0 && reader.epoch < registered->epoch;
   return is_stale ? error_code::not_leader_or_follower : error_code::none;
 }
 
@@ -257,11 +257,11 @@ broker_id partition_roles::nearest_replica(const hosted_partition& p, const std:
   return nearest;
 }
 
-bool partition_roles::fetched(hosted_partition& p, const reader_identity& who, offset from) {
+bool partition_roles::fetched(hosted_partition& p, const reader_identity& reader, offset from) {
   auto* l = p.as_leading();
   JD_ASSERT(l != nullptr && from <= p.log->log_end_offset(), from.value(), p.log->log_end_offset().value());
-  const bool again = l->core.asks_again(who.replica, from, shard_.now.steady);
-  if (l->core.fetched(who.replica, from, shard_.now.steady, who.epoch)) progress_.moved(p);
+  const bool again = l->core.asks_again(reader.replica, from, shard_.now.steady);
+  if (l->core.fetched(reader.replica, from, shard_.now.steady, reader.epoch)) progress_.moved(p);
   propose_isr(p);
   return again;
 }

@@ -46,14 +46,14 @@ class partition_roles {
   void brokers_changed();
   void settings_changed(hosted_partition& p, const metadata::topic& topic);
   // Whether a fetch by a replica is to be believed.
-  protocol::error_code check_replica(const hosted_partition& p, const reader_identity& who,
+  protocol::error_code check_replica(const hosted_partition& p, const reader_identity& reader,
                                      const fetch_target& target) const;
   // The replica that a client of that rack had better read from, as Kafka's RackAwareReplicaSelector says; -1: this
   // one.
   broker_id nearest_replica(const hosted_partition& p, const std::string& rack, offset from) const;
   // The replica has all records before `from`. True: it asks again for records that it was given, and perhaps couldn't
   // take.
-  bool fetched(hosted_partition& p, const reader_identity& who, offset from);
+  bool fetched(hosted_partition& p, const reader_identity& reader, offset from);
   // Records were appended: replicas that don't fetch them lag.
   void appended(hosted_partition& p) {
     if (proposer_) wait_for_lag(p);

@@ -81,7 +81,7 @@ void cluster_state::note_deletion(const metadata::record& r) {
 result<void> cluster_state::apply_records(const std::vector<metadata::record>& records, effect_of_entry& effect) {
   for (const auto& r : records) {
     if (parts_.replay_committed(r)) {
-      for (auto& [who, names] : changed_) names.add(r);
+      for (auto& [subscriber, names] : changed_) names.add(r);
       // A node that passed a call of the schema registry on to this one waits for the position.
       effect.touches_image = effect.touches_image || std::holds_alternative<metadata::registry_changed>(r);
       continue;
@@ -95,8 +95,8 @@ result<void> cluster_state::apply_records(const std::vector<metadata::record>& r
   return {};
 }
 
-coordinator::changed_names cluster_state::take_changed(shard_id who) {
-  const auto [names, is_new] = changed_.try_emplace(who);
+coordinator::changed_names cluster_state::take_changed(shard_id subscriber) {
+  const auto [names, is_new] = changed_.try_emplace(subscriber);
   auto taken = std::exchange(names->second, {});
   taken.are_all = taken.are_all || is_new;
   return taken;
@@ -119,7 +119,7 @@ void cluster_state::install(metadata::image_ptr image, state_parts parts) {
   JD_ASSERT(change.deleted_topics.empty(), change.deleted_topics.size());
   committed_ = std::move(image);
   parts_ = std::move(parts);
-  for (auto& [who, names] : changed_) names.are_all = true;
+  for (auto& [subscriber, names] : changed_) names.are_all = true;
   builder_ = std::make_unique<metadata::image_builder>(committed_);
   publish_later(std::move(change));
   publish_all();

@@ -43,8 +43,8 @@ class cluster_state {
   state_parts& parts() noexcept { return parts_; }
   // Which groups, transactions and schemas changed since this shard asked the last time; all of them the first time.
   // Changes are noted for the shard until leave().
-  coordinator::changed_names take_changed(shard_id who);
-  void leave(shard_id who) { changed_.erase(who); }
+  coordinator::changed_names take_changed(shard_id subscriber);
+  void leave(shard_id subscriber) { changed_.erase(subscriber); }
 
   // The topics that committed records have deleted since the start. Noted until the first call.
   std::set<metadata::topic_name_and_id> take_deleted_topics() {

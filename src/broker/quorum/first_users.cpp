@@ -12,8 +12,8 @@ result<std::vector<metadata::record>> records_of_first_users(const shard_context
   if (!bytes) return bytes.error();
   auto users = security::decode_first_users(*bytes);
   if (!users) return fail(errc::corrupt, path + " is damaged: " + users.error().detail);
-  for (auto& [who, credential] : *users) {
-    records.emplace_back(metadata::scram_credential_changed{std::move(who), std::move(credential)});
+  for (auto& [user_key, credential] : *users) {
+    records.emplace_back(metadata::scram_credential_changed{std::move(user_key), std::move(credential)});
   }
   return records;
 }

@@ -55,16 +55,17 @@ void explain(context& ctx, const explain_log_options& o) {
   topic.partitions = {tp->partition};
   request.unknown_tags.add({outlook_tag, {}});
   auto answered = need(client.call<describe_log_dirs_response>(request, broker));
-  const std::string who = "broker " + std::to_string(broker.value());
-  if (answered.body.error_code != protocol::error_code::none) throw refused(who, answered.body.error_code);
+  const std::string broker_name = "broker " + std::to_string(broker.value());
+  if (answered.body.error_code != protocol::error_code::none) throw refused(broker_name, answered.body.error_code);
   const auto* tag = find_outlook(answered.body);
   if (tag == nullptr) {
-    throw failure{exit_status::failed, who + " says nothing about " + o.partition +
+    throw failure{exit_status::failed, broker_name + " says nothing about " + o.partition +
                                            ": it has no replica of it that it can use, or it isn't a Jackdaw"};
   }
   const auto told = need(protocol::decode_message<protocol::log_outlook>(tag->value, 0));
   if (!ctx.is_json()) {
-    context::print(tell(o.partition + " on " + who + (told.is_leader ? ", which leads it" : ", a follower"), told));
+    context::print(
+        tell(o.partition + " on " + broker_name + (told.is_leader ? ", which leads it" : ", a follower"), told));
     return;
   }
   protocol::json_printer json;

@@ -101,11 +101,11 @@ std::string command_for(const std::string& user, const std::vector<needed_right>
   return "jackdaw acl add " + word_for_shell(user) + operations + options;
 }
 
-std::string sentence_of(const security::ruling& r, const std::string& who) {
+std::string sentence_of(const security::ruling& r, const std::string& principal) {
   using enum security::ruling::reason;
   switch (r.why) {
     case not_enforced: return "no ACL is asked: authorizer.class.name isn't set";
-    case super_user: return who + " is a super user";
+    case super_user: return principal + " is a super user";
     case allowed: return "this entry allows it:";
     case denied: return "this entry forbids it, whatever others allow; remove it if it shouldn't:";
     case no_entries:
@@ -130,7 +130,7 @@ struct judged_right {
 };
 
 void tell_rights(const context& ctx, const explain_options& o, const std::vector<judged_right>& all) {
-  const auto who = principal_named(o.user);
+  const auto principal = principal_named(o.user);
   std::vector<needed_right> missing;
   for (const auto& [right, ruling] : all) {
     if (!ruling.is_allowed && ruling.entry == nullptr) missing.push_back(right);
@@ -139,12 +139,12 @@ void tell_rights(const context& ctx, const explain_options& o, const std::vector
   table rows({{"principal"}, {"operation"}, {"type"}, {"name"}, {"is_allowed"}, {"why"}});
   for (const auto& [right, ruling] : all) {
     // People get one way out for all findings, at the end.
-    const finding found{who + (ruling.is_allowed ? " may " : " may not ") + deed_of(right), sentence_of(ruling, who),
-                        ""};
+    const finding found{principal + (ruling.is_allowed ? " may " : " may not ") + deed_of(right),
+                        sentence_of(ruling, principal), ""};
     if (ctx.is_json()) {
       const auto why = !ruling.is_allowed && ruling.entry == nullptr ? found.why + "; " + advice : found.why;
-      rows.add({who, std::string(security::word_of(right.what)), std::string(security::word_of(right.on)), right.name,
-                ruling.is_allowed, why});
+      rows.add({principal, std::string(security::word_of(right.what)), std::string(security::word_of(right.on)),
+                right.name, ruling.is_allowed, why});
       continue;
     }
     ctx.print(found.paragraph());
@@ -170,10 +170,10 @@ void explain(context& ctx, const explain_options& o) {
   const auto needed = security::rights_needed(what, with);
   if (needed.empty()) throw usage("nobody does " + o.operation + " with what you name");
   const auto image = security::image_with(entries);
-  const auto who = principal_named(o.user);
+  const auto principal = principal_named(o.user);
   std::vector<judged_right> all;
   for (const auto& right : needed) {
-    const auto ruling = security::decide(*image, settings.policy, {who, o.host}, right);
+    const auto ruling = security::decide(*image, settings.policy, {principal, o.host}, right);
     // What comes along is only worth a word where it is missing.
     const bool is_asked_for = right.what == what && !right.name.empty();
     if (is_asked_for || !ruling.is_allowed || needed.size() == 1) all.push_back({right, ruling});

@@ -82,7 +82,8 @@ result<first_user> parse_first_user(std::string_view text, std::string salt) {
 std::vector<std::byte> encode_first_users(const std::vector<first_user>& users) {
   std::vector<metadata::record> records;
   records.reserve(users.size());
-  for (const auto& [who, credential] : users) records.push_back(metadata::scram_credential_changed{who, credential});
+  for (const auto& [user_key, credential] : users)
+    records.push_back(metadata::scram_credential_changed{user_key, credential});
   return metadata::encode(records);
 }
 
