@@ -104,14 +104,14 @@ bool is_of(const acl& entry, const acl_place& place) noexcept {
 class verdict {
  public:
   verdict(const metadata::image::acl_set& all, const asker& who, acl_operation what) noexcept
-      : all_(all), who_(who), what_(what) {}
+      : all_(all), asker_(who), what_(what) {}
 
   void look_at(resource_type type, pattern_type pattern, std::string_view name) {
     const auto first = all_.lower_bound(acl_place{type, pattern, name});
     if (first == all_.end() || !is_of(first.key(), {type, pattern, name})) return;
     is_spoken_of_ = true;
-    look_at_principal({type, pattern, name, who_.principal});
-    if (who_.principal != everybody) look_at_principal({type, pattern, name, everybody});
+    look_at_principal({type, pattern, name, asker_.principal});
+    if (asker_.principal != everybody) look_at_principal({type, pattern, name, everybody});
   }
 
   // Every name that the resource's begins with and that has entries. Where none has, the next entry in order tells how
@@ -148,14 +148,14 @@ class verdict {
       if (!is_of(entry, place) || entry.principal != place.principal) return;
       if (!speaks_of(entry, what_)) continue;
       depends_on_host_ = depends_on_host_ || entry.host != any_name;
-      if (!is_host_in(entry.host, who_.host)) continue;
+      if (!is_host_in(entry.host, asker_.host)) continue;
       auto& found = entry.permission == acl_permission::deny ? denied_ : allowed_;
       if (found == nullptr) found = &entry;
     }
   }
 
   const metadata::image::acl_set& all_;
-  const asker& who_;
+  const asker& asker_;
   acl_operation what_;
   bool is_spoken_of_ = false;
   bool depends_on_host_ = false;

@@ -83,7 +83,7 @@ error_code share_fetch::open_session() {
     return error_code::share_session_not_found;
   } else if (asked_.share_session_epoch == share_session::epoch_final) {
     const auto number = session->number();
-    who_ = std::make_shared<const share_holder>(share_holder{member, {shard.id(), number}});
+    holder_ = std::make_shared<const share_holder>(share_holder{member, {shard.id(), number}});
     sessions.remove(group_, member);
     return error_code::none;
   } else if (asked_.share_session_epoch != session->next_epoch()) {
@@ -97,7 +97,7 @@ error_code share_fetch::open_session() {
   for (const auto& t : asked_.forgotten_topics_data) {
     for (const auto p : t.partitions) session->forget({t.topic_id, p});
   }
-  who_ = std::make_shared<const share_holder>(share_holder{member, {shard.id(), session->number()}});
+  holder_ = std::make_shared<const share_holder>(share_holder{member, {shard.id(), session->number()}});
   if (wants_records()) partitions_ = session->take_turns();
   return error_code::none;
 }
@@ -105,13 +105,13 @@ error_code share_fetch::open_session() {
 // Whether the session still exists: the member may end it by a later request, or begin another one by another
 // connection.
 bool share_fetch::has_session() const {
-  const auto* session = r_->home().shares->sessions.find(group_, who_->member_id);
-  return session != nullptr && session->number() == who_->session.fetch_id;
+  const auto* session = r_->home().shares->sessions.find(group_, holder_->member_id);
+  return session != nullptr && session->number() == holder_->session.fetch_id;
 }
 
 void share_fetch::hand_in_acks() {
   auto& shard = r_->home();
-  auto acks = acks_of(*shard.image, group_, who_->member_id, asked_.topics, asked_.is_renew_ack);
+  auto acks = acks_of(*shard.image, group_, holder_->member_id, asked_.topics, asked_.is_renew_ack);
   for (auto& a : acks) {
     const auto* topic = shard.image->find_topic(a.topic_id);
     if (topic != nullptr && !is_allowed_or_told(*r_, acl_operation::read, resource_type::topic, topic->name()))
@@ -135,7 +135,7 @@ void share_fetch::hand_in_acks() {
                              });
   }
   // The owners of partitions end the session after they got the acknowledgements.
-  if (asked_.share_session_epoch == share_session::epoch_final) shard.shares->end_session(who_->session.fetch_id);
+  if (asked_.share_session_epoch == share_session::epoch_final) shard.shares->end_session(holder_->session.fetch_id);
   if (are_acks_in_ && has_asked_) {
     shard.env.post(shard.id(), [&shard, id = id_](broker::shard&) {
       if (const auto found = shard.shares->fetches.find(id); found != shard.shares->fetches.end())
@@ -180,7 +180,7 @@ void share_fetch::ask_next() {
   auto& s = stops_[next_stop_++];
   auto job = std::make_unique<share_fetch_job>();
   job->group = group_;
-  job->who = who_;
+  job->who = holder_;
   job->items = std::move(s.items);
   job->max_records = records_left_;
   job->max_bytes = bytes_left_;

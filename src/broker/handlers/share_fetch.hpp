@@ -28,7 +28,7 @@ class share_fetch {
   static void take_back(shard_state& shard, share_fetch_job_ptr filled);
   connection_id connection() const noexcept { return r_->connection(); }
   // The number of the share session by which it acquires records; 0 before it is known.
-  std::uint64_t session() const noexcept { return who_ ? who_->session.fetch_id : 0; }
+  std::uint64_t session() const noexcept { return holder_ ? holder_->session.fetch_id : 0; }
 
   // There may be records where there were none, or the session has ended.
   void look_again();
@@ -73,7 +73,7 @@ class share_fetch {
   protocol::share_fetch_response answer_;
   std::vector<file_slice> slices_;  // in the order of the answer's rows
   std::string group_;
-  std::shared_ptr<const share_holder> who_;
+  std::shared_ptr<const share_holder> holder_;
   std::vector<partition_key> partitions_;  // in the order in which they have their turn
   std::map<partition_key, row> rows_;
   std::vector<stop> stops_;

@@ -39,11 +39,11 @@ class one_message_client final : public sasl_client {
 class scram_client final : public sasl_client {
  public:
   scram_client(scram_mechanism mechanism, sasl_identity who, std::string nonce)
-      : mechanism_(mechanism), who_(std::move(who)), nonce_(std::move(nonce)) {}
+      : mechanism_(mechanism), identity_(std::move(who)), nonce_(std::move(nonce)) {}
 
   result<std::string> answer(std::string_view challenge) override {
     if (first_.empty()) {
-      first_ = "n=" + escaped_name(who_.user) + ",r=" + nonce_ + (who_.is_delegated ? ",tokenauth=true" : "");
+      first_ = "n=" + escaped_name(identity_.user) + ",r=" + nonce_ + (identity_.is_delegated ? ",tokenauth=true" : "");
       return "n,," + first_;
     }
     return expected_.empty() ? prove(challenge) : check(challenge);
@@ -69,7 +69,7 @@ class scram_client final : public sasl_client {
     if (!is_number || iterations < 1 || iterations > most || !salt_bytes) return unexpected();
     const std::string without_proof = "c=biws,r=" + std::string(*nonce);
     const std::string said = first_ + ',' + std::string(challenge) + ',' + without_proof;
-    const auto salted = salted_password_of(mechanism_, who_.password, *salt_bytes, iterations);
+    const auto salted = salted_password_of(mechanism_, identity_.password, *salt_bytes, iterations);
     auto proof = hmac_of(mechanism_, salted, "Client Key");
     const auto signature = hmac_of(mechanism_, hash_of(mechanism_, proof), said);
     std::transform(proof.begin(), proof.end(), signature.begin(), proof.begin(),
@@ -88,7 +88,7 @@ class scram_client final : public sasl_client {
   }
 
   scram_mechanism mechanism_;
-  sasl_identity who_;
+  sasl_identity identity_;
   std::string nonce_;
   std::string first_;     // without the header of GS2
   std::string expected_;  // of the server, at last
