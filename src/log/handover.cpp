@@ -49,8 +49,8 @@ result<void> forget_handed_over(disk& d, const std::string& directory) {
 }
 
 offset handed_over_high_watermark(disk& d, const std::string& directory) {
-  const auto told = handed_over::read(d, directory);
-  return told && *told ? (*told)->high_watermark : offset{0};
+  const auto handed = handed_over::read(d, directory);
+  return handed && *handed ? (*handed)->high_watermark : offset{0};
 }
 
 // ---- handing over
@@ -58,9 +58,9 @@ offset handed_over_high_watermark(disk& d, const std::string& directory) {
 log_handover::log_handover(const partition_log& from, offset high_watermark) : epochs_(from.epochs().encode()) {
   const auto* s = log_upkeep::state_of(from);
   // The copy is synced up to its end, so that is its recovery point.
-  const handed_over told{from.log_start_offset(), from.log_end_offset(), high_watermark,
-                         s != nullptr ? s->cleaned_to : offset{0}};
-  offsets_ = told.encode();
+  const handed_over handed{from.log_start_offset(), from.log_end_offset(), high_watermark,
+                           s != nullptr ? s->cleaned_to : offset{0}};
+  offsets_ = handed.encode();
   snapshot_name_ = segment_path("", from.log_end_offset(), ".snapshot");
   if (s != nullptr) producers_ = s->producers.encode_snapshot();
 }
@@ -74,20 +74,20 @@ result<void> log_handover::put_into(disk& d, const std::string& directory) const
 }
 
 result<void> take_handover(partition_log& copy, disk& d, timestamp_ms now) {
-  const auto told = handed_over::read(d, copy.directory());
-  if (!told) return told.error();
+  const auto handed = handed_over::read(d, copy.directory());
+  if (!handed) return handed.error();
   const auto text = read_whole(d, path_in(copy.directory(), epochs_name));
   if (!text) return text.error();
   auto epochs = leader_epochs::decode(as_text(*text));
   if (!epochs) return epochs.error();
-  JD_ASSERT(told->has_value(), copy.directory());
-  const bool has_files = d.exists(segment_path(copy.directory(), (*told)->recovery_point, ".snapshot"));
-  return log_upkeep::take_handover(copy, **told, std::move(*epochs), has_files, now);
+  JD_ASSERT(handed->has_value(), copy.directory());
+  const bool has_files = d.exists(segment_path(copy.directory(), (*handed)->recovery_point, ".snapshot"));
+  return log_upkeep::take_handover(copy, **handed, std::move(*epochs), has_files, now);
 }
 
-result<void> log_upkeep::take_handover(partition_log& copy, const handed_over& told, leader_epochs epochs,
+result<void> log_upkeep::take_handover(partition_log& copy, const handed_over& handed, leader_epochs epochs,
                                        bool has_files, timestamp_ms now) {
-  const offset end = told.recovery_point;
+  const offset end = handed.recovery_point;
   JD_ASSERT(copy.log_end_ <= end, copy.log_end_.value(), end.value(), copy.directory_);
   copy.epochs_ = std::move(epochs);
   if (!has_files) return {};
@@ -100,9 +100,9 @@ result<void> log_upkeep::take_handover(partition_log& copy, const handed_over& t
   }
   state& s = *copy.state_;
   s.epochs_changed = ++s.sequence;
-  s.cleaned_to = told.cleaned_to;
+  s.cleaned_to = handed.cleaned_to;
   if (s.snapshots.empty() || s.snapshots.back() != end) s.snapshots.push_back(end);
-  if (copy.log_start_ < told.log_start) copy.start_moved(told.log_start);
+  if (copy.log_start_ < handed.log_start) copy.start_moved(handed.log_start);
   if (!has_gap || s.last().size_bytes() == 0) return {};
   s.last().set_end(end);
   return copy.roll(now);  // the new segment's name tells the next start where the log ends

@@ -74,9 +74,9 @@ result<void> log_opener::open() {
 // The checkpoints may be from before the log moved to this data directory.
 result<void> log_opener::take_handed_over() {
   if (!content.has_moved) return {};
-  const auto told = handed_over::read(d, log.directory_);
-  if (!told) return told.error();
-  const handed_over h = told->value_or(handed_over{});
+  const auto handed = handed_over::read(d, log.directory_);
+  if (!handed) return handed.error();
+  const handed_over h = handed->value_or(handed_over{});
   const bool is_known = options.recovery_point >= h.recovery_point && options.log_start_offset >= h.log_start &&
                         options.cleaned_to >= h.cleaned_to;
   if (is_known) content.leftovers.emplace_back(handed_over_name);

@@ -33,8 +33,8 @@ struct log_upkeep {
   static result<void> leave_unfinished(partition_log& log, offset end, const error& why);
 
   // handover.hpp
-  static result<void> take_handover(partition_log& copy, const handed_over& told, leader_epochs epochs, bool has_files,
-                                    timestamp_ms now);
+  static result<void> take_handover(partition_log& copy, const handed_over& handed, leader_epochs epochs,
+                                    bool has_files, timestamp_ms now);
   static void inherit(partition_log& copy, partition_log& log);
 };
 

@@ -235,9 +235,9 @@ io_result peer_connection::write(std::span<const iovec> parts) {
 }
 
 void peer_connection::end(int error, const std::string& why) {
-  user& told = *user_;
+  user& notified = *user_;
   user_ = nullptr;
-  told.on_end(error, why);
+  notified.on_end(error, why);
 }
 
 void peer_connection::close() noexcept {

@@ -30,7 +30,7 @@ std::string refusal_in(const buffer& frame);
 class peer_status_log {
  public:
   // Both outlive the object. The address may change.
-  peer_status_log(const broker::peer_address& node, told_refusals& told) noexcept : node_(node), told_(told) {}
+  peer_status_log(const broker::peer_address& node, told_refusals& logged) noexcept : node_(node), told_(logged) {}
 
   // One of the two nodes refuses the other, which only an operator can mend. `error`: 0 or EPROTO; EACCES if the other
   // node refuses this one; any other is no refusal. With TLS 1.3 a node hears of its refusal when its connection is

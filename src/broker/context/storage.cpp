@@ -14,8 +14,8 @@ namespace {
 
 result<std::string> id_of_new_cluster(const broker_config& config, random_source& random) {
   if (begins_alone(config)) return to_string(random_uuid(random));
-  const auto told = config.settings.find("jackdaw.cluster.id.of.new");
-  if (told != config.settings.end()) return told->second;
+  const auto configured = config.settings.find("jackdaw.cluster.id.of.new");
+  if (configured != config.settings.end()) return configured->second;
   return fail(errc::invalid_argument,
               "This node forms a cluster with others and has no cluster id yet: set the same CLUSTER_ID, or "
               "jackdaw.cluster.id, for each of them");

@@ -130,12 +130,12 @@ caller_ptr as_its_broker_says(const caller_ptr& here, const protocol::envelope_r
   static const security::access_policy open_without_acls{true, {}, true};
   const auto* tag = asked.unknown_tags.find(caller_tag);
   if (tag == nullptr) return here;  // from a broker of an older release
-  const auto told = protocol::decode_message<protocol::forwarded_caller>(tag->value, 0);
-  if (!told) return here;
+  const auto forwarded = protocol::decode_message<protocol::forwarded_caller>(tag->value, 0);
+  if (!forwarded) return here;
   auto made = *here;
-  bool is_exempt = told->is_super_user;
-  bool is_open = told->is_open_without_acls;
-  if (!told->has_authorizer) {
+  bool is_exempt = forwarded->is_super_user;
+  bool is_open = forwarded->is_open_without_acls;
+  if (!forwarded->has_authorizer) {
     // Such a broker would open what all others guard by ACLs. It may be the next one to be restarted with an
     // authorizer, so the settings of a node that has one count.
     const auto others = shard.has_authorizer() ? coordinator::acl_settings_of_brokers(*shard.image) : std::nullopt;

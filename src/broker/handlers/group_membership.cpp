@@ -156,13 +156,13 @@ bool spares_established(const protocol::leave_group_request& asked) {
 
 using leaving_member = protocol::leave_group_request::member_identity;
 
-void leave(active_coordinator& groups, const protocol::leave_group_request& asked, leave_answer& told,
+void leave(active_coordinator& groups, const protocol::leave_group_request& asked, leave_answer& response,
            const leaving_member& m) {
   const std::string group(asked.group_id);
   const bool stays = spares_established(asked) && is_established(groups, group, m.member_id);
-  told.rows.push_back(stays ? error_code::none
-                            : groups.leave(group, std::string(m.member_id), text_of(m.group_instance_id),
-                                           std::string(m.reason.value_or(""))));
+  response.rows.push_back(stays ? error_code::none
+                                : groups.leave(group, std::string(m.member_id), text_of(m.group_instance_id),
+                                               std::string(m.reason.value_or(""))));
 }
 
 // An error of the whole group is told once; before version 3 the only member's error is the answer's.
@@ -176,7 +176,7 @@ void leave(active_coordinator& groups, std::int16_t version, const protocol::lea
   } else {
     return look_up_each(
         groups, std::move(a), asked.members,
-        [&groups, asked](leave_answer& told, const leaving_member& m) { leave(groups, asked, told, m); },
+        [&groups, asked](leave_answer& response, const leaving_member& m) { leave(groups, asked, response, m); },
         std::move(done));
   }
   done(std::move(a));

@@ -49,9 +49,9 @@ struct committed_offsets {
 // Only one question may ask for all offsets of a group, so that repeated names can't make the answer grow.
 std::vector<error_code> refuse_repeated(const std::vector<group_question>& asked) {
   std::vector<error_code> errors;
-  std::set<std::string_view> told;
+  std::set<std::string_view> seen_groups;
   for (const auto& q : asked) {
-    const bool is_repeated = q.all && !told.insert(q.group).second;
+    const bool is_repeated = q.all && !seen_groups.insert(q.group).second;
     errors.push_back(is_repeated ? error_code::invalid_request : error_code::none);
   }
   return errors;

@@ -234,12 +234,12 @@ class produce_operation {
   // part.
   static void verify(const ptr& op) {
     verify_transaction(op->r_->home(), *op->asked_.transactional_id, op->r_->version(), op->unverified_,
-                       [op](const std::vector<error_code>& told) {
-                         JD_ASSERT(told.size() == op->unverified_.size(), told.size(), op->unverified_.size());
+                       [op](const std::vector<error_code>& verdicts) {
+                         JD_ASSERT(verdicts.size() == op->unverified_.size(), verdicts.size(), op->unverified_.size());
                          auto items = std::exchange(op->unverified_, {});
                          // Refused batches go back to their partitions, too: later batches wait behind them.
                          for (std::size_t i = 0; i < items.size(); ++i) {
-                           items[i].verdict = told[i];
+                           items[i].verdict = verdicts[i];
                            op->add_item(std::move(items[i]));
                          }
                          send_jobs(op);

@@ -126,18 +126,18 @@ void share_groups::write_progress(const std::string& group, std::vector<share_pa
   }
   ask_here(shard_, {}, write_version, protocol::message_ref::of(asked),
            [keys = std::move(keys), done = std::move(done)](bytes_view frame) mutable {
-             std::map<partition_key, error_code> told;
+             std::map<partition_key, error_code> code_by_partition;
              const auto answer =
                  protocol::decode_response<protocol::write_share_group_state_response>(frame, write_version);
              if (answer) {
                for (const auto& topic : answer->body.results) {
-                 for (const auto& p : topic.partitions) told[{topic.topic_id, p.partition}] = p.error_code;
+                 for (const auto& p : topic.partitions) code_by_partition[{topic.topic_id, p.partition}] = p.error_code;
                }
              }
              std::vector<error_code> codes;
              for (const auto& key : keys) {
-               const auto row = told.find(key);
-               codes.push_back(row == told.end() ? error_code::coordinator_not_available : row->second);
+               const auto row = code_by_partition.find(key);
+               codes.push_back(row == code_by_partition.end() ? error_code::coordinator_not_available : row->second);
              }
              done(std::move(codes));
            });

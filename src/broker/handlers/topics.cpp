@@ -85,8 +85,9 @@ void take_sizes_of_brokers(const shard_state& shard, protocol::create_topics_req
   if (shard.config().is_broker) return;
   const auto take = [&shard](auto& number, const std::string& key) {
     if (number != -1 || shard.config().settings.contains(key)) return;
-    const auto told = parse(*find_key(config_scope::broker, key), coordinator::setting_of_brokers(*shard.image, key));
-    if (told) number = static_cast<std::decay_t<decltype(number)>>(told->integer());
+    const auto configured =
+        parse(*find_key(config_scope::broker, key), coordinator::setting_of_brokers(*shard.image, key));
+    if (configured) number = static_cast<std::decay_t<decltype(number)>>(configured->integer());
   };
   for (auto& t : asked.topics) {
     if (!t.assignments.empty()) continue;

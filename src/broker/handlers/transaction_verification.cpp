@@ -20,16 +20,16 @@ constexpr std::int16_t produce_version_adds = 12;
 
 // If the coordinator can't answer, the producer is to send the batch again. Of the errors that make it do so, Kafka
 // takes NOT_ENOUGH_REPLICAS.
-error_code for_producer(error_code told, std::int16_t produce_version) {
-  switch (told) {
+error_code for_producer(error_code verdict, std::int16_t produce_version) {
+  switch (verdict) {
     case error_code::transaction_abortable:
-      return produce_version < produce_version_abortable ? error_code::invalid_txn_state : told;
+      return produce_version < produce_version_abortable ? error_code::invalid_txn_state : verdict;
     case error_code::none:
     case error_code::invalid_txn_state:
-    case error_code::invalid_producer_id_mapping: return told;
+    case error_code::invalid_producer_id_mapping: return verdict;
     case error_code::producer_fenced: return error_code::invalid_producer_epoch;
     case error_code::concurrent_transactions:
-      return produce_version < produce_version_adds ? error_code::not_enough_replicas : told;
+      return produce_version < produce_version_adds ? error_code::not_enough_replicas : verdict;
     default: return error_code::not_enough_replicas;
   }
 }
@@ -70,17 +70,17 @@ void verify_transaction(shard_state& shard, std::string_view transactional_id, s
     if (t.topics.empty() || t.topics.back().name != topic->name()) t.topics.emplace_back().name = topic->name();
     t.topics.back().partitions.push_back(item.partition);
   }
-  ask_here(
-      shard, {}, ask_version, protocol::message_ref::of(asked),
-      [names = std::move(names), produce_version, done = std::move(done)](bytes_view frame) mutable {
-        const auto rows = read_rows(frame);
-        std::vector<error_code> told;
-        for (const auto& name : names) {
-          const auto row = rows.find(name);
-          told.push_back(for_producer(row == rows.end() ? error_code::not_coordinator : row->second, produce_version));
-        }
-        done(told);
-      });
+  ask_here(shard, {}, ask_version, protocol::message_ref::of(asked),
+           [names = std::move(names), produce_version, done = std::move(done)](bytes_view frame) mutable {
+             const auto rows = read_rows(frame);
+             std::vector<error_code> verdict;
+             for (const auto& name : names) {
+               const auto row = rows.find(name);
+               verdict.push_back(
+                   for_producer(row == rows.end() ? error_code::not_coordinator : row->second, produce_version));
+             }
+             done(verdict);
+           });
 }
 
 }  // namespace jackdaw::broker

@@ -84,9 +84,9 @@ void add_requests(const shard_state& shard, chosen_samples& out) {
        {std::pair(fetch, "FetchConsumer"), {request_times::followers_fetch, "FetchFollower"}}) {
     const auto* api = times.find(row);
     if (api == nullptr) continue;
-    const told_api told(*api, now);
-    told.add_to(out, name);
-    all ? all->add(told) : static_cast<void>(all = told);
+    const told_api reported(*api, now);
+    reported.add_to(out, name);
+    all ? all->add(reported) : static_cast<void>(all = reported);
   }
   if (all) all->add_to(out, "Fetch");
   if (const auto* api = times.find(produce))
@@ -157,10 +157,10 @@ void add_quotas(shard_state& shard, chosen_samples& out) {
     if (k == kind::request) return names{metric::request_time_share, metric::request_throttle_time};
     return std::nullopt;
   };
-  std::size_t told = 0;
+  std::size_t reported = 0;
   shard.quotas.for_each_use([&](const quota_meter& meter, double rate) {
     const auto named = names_of(meter.kind);
-    if (!named || ++told > told_max) return;
+    if (!named || ++reported > told_max) return;
     const auto part = [&meter](const char* type) {
       const auto found = meter.entity.parts.find(type);
       return found != meter.entity.parts.end() && found->second ? std::string_view(*found->second) : std::string_view();

@@ -83,7 +83,8 @@ result<broker_answer> answer_to(const registration_request&, bytes_view frame) {
   if (!decoded) return decoded.error();
   const auto& body = decoded->body;
   std::string why(protocol::name_of(body.error_code));
-  if (const auto* told = body.unknown_tags.find(refusal_tag)) why += ": " + std::string(as_text(told->value));
+  if (const auto* reason_tag = body.unknown_tags.find(refusal_tag))
+    why += ": " + std::string(as_text(reason_tag->value));
   if (body.error_code == protocol::error_code::cluster_authorization_failed)
     why += ": it lacks CLUSTER_ACTION; add it to super.users of every node";
   return broker_answer{body.error_code, std::move(why), body.broker_epoch};

@@ -33,10 +33,10 @@ void cluster_clock::begin(std::optional<timestamp_ms> last_entry, now_t now) {
 }
 
 bool cluster_clock::heard(broker_id node, timestamp_ms theirs, now_t now) {
-  const clock told{theirs.value - ms_of(now.steady), now.steady};
-  const auto [known, is_new] = clocks_.try_emplace(node, told);
-  const auto before = std::exchange(known->second, told);
-  return is_new || std::abs(told.ahead_ms - before.ahead_ms) > may_differ_ms;
+  const clock reported{theirs.value - ms_of(now.steady), now.steady};
+  const auto [known, is_new] = clocks_.try_emplace(node, reported);
+  const auto before = std::exchange(known->second, reported);
+  return is_new || std::abs(reported.ahead_ms - before.ahead_ms) > may_differ_ms;
 }
 
 void cluster_clock::compare(const std::set<broker_id>& others, bool is_one_away, now_t now) {

@@ -45,9 +45,9 @@ class waiting_answers {
     auto done = std::exchange(places_[at].done, {});
     free_.push_back(at);
     std::visit(
-        [&]<class Answer>(unique_function<void(Answer)>& told) {
-          JD_ASSERT(told, w);  // or it was answered before
-          told(std::move(std::get<Answer>(a)));
+        [&]<class Answer>(unique_function<void(Answer)>& callback) {
+          JD_ASSERT(callback, w);  // or it was answered before
+          callback(std::move(std::get<Answer>(a)));
         },
         done);
   }

@@ -203,22 +203,22 @@ void share_partitions::write_due() {
   for (auto& [group, p] : by_group) {
     outside_.write_progress(
         group, std::move(p.changes),
-        [this, which = std::move(p.which)](const std::vector<error_code>& told) { written(which, told); });
+        [this, which = std::move(p.which)](const std::vector<error_code>& codes) { written(which, codes); });
   }
 }
 
 void share_partitions::written(const std::vector<std::pair<share_key, std::uint64_t>>& which,
-                               const std::vector<error_code>& told) {
-  JD_ASSERT(told.size() == which.size(), told.size(), which.size());
+                               const std::vector<error_code>& codes) {
+  JD_ASSERT(codes.size() == which.size(), codes.size(), which.size());
   for (std::size_t i = 0; i < which.size(); ++i) {
     const auto& [key, number] = which[i];
     const auto at = open_.find(key);
     if (at == open_.end() || at->second->number != number) continue;
     auto& s = *at->second;
-    const bool is_done = told[i] == error_code::none;
-    if (!is_done && (ends_it(told[i]) || !s.is_stored)) {
-      drop(at, {told[i], ends_it(told[i]) ? "the group's progress in this partition was changed by others"
-                                          : "the group's progress can't be stored now"});
+    const bool is_done = codes[i] == error_code::none;
+    if (!is_done && (ends_it(codes[i]) || !s.is_stored)) {
+      drop(at, {codes[i], ends_it(codes[i]) ? "the group's progress in this partition was changed by others"
+                                            : "the group's progress can't be stored now"});
       continue;
     }
     s.is_writing = false;

@@ -93,7 +93,7 @@ class share_partitions {
   void changed(const share_key& key, led_share& s);
   void write_later(const share_key& key, led_share& s);
   void written(const std::vector<std::pair<share_key, std::uint64_t>>& which,
-               const std::vector<protocol::error_code>& told);
+               const std::vector<protocol::error_code>& codes);
   void locks_over(const share_key& key);
   void write_due();
   void drop_idle();

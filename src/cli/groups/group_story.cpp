@@ -56,8 +56,8 @@ std::string member_text(const rebalance_cause& c) {
 
 std::string tell_causes(const rebalance& r) {
   std::string out;
-  const std::size_t told = std::min(r.causes.size(), causes_told);
-  for (std::size_t i = 0; i < told; ++i) {
+  const std::size_t shown_count = std::min(r.causes.size(), causes_told);
+  for (std::size_t i = 0; i < shown_count; ++i) {
     const rebalance_cause& c = r.causes[i];
     out += i == 0 ? "  because " : "  and     ";
     const std::string by = member_text(c);
@@ -66,7 +66,7 @@ std::string tell_causes(const rebalance& r) {
     out += '\n';
   }
   std::map<std::string_view, std::size_t> others;
-  for (std::size_t i = told; i < r.causes.size(); ++i) ++others[r.causes[i].kind];
+  for (std::size_t i = shown_count; i < r.causes.size(); ++i) ++others[r.causes[i].kind];
   for (const auto& [kind, count] : others) {
     out += "  and     " + std::to_string(count) + " more " + cause_text(kind, count != 1) + '\n';
   }

@@ -32,8 +32,8 @@ broker_id leader_of(net::client& client, const log::topic_partition& tp) {
                 log::directory_name(tp) + " has no leader now; name one of its replicas with --broker"};
 }
 
-const protocol::raw_tag* find_outlook(const describe_log_dirs_response& told) {
-  for (const auto& directory : told.results) {
+const protocol::raw_tag* find_outlook(const describe_log_dirs_response& reported) {
+  for (const auto& directory : reported.results) {
     for (const auto& topic : directory.topics) {
       for (const auto& p : topic.partitions)
         if (const auto* tag = p.unknown_tags.find(outlook_tag)) return tag;
@@ -62,10 +62,10 @@ void explain(context& ctx, const explain_log_options& o) {
     throw failure{exit_status::failed, broker_name + " says nothing about " + o.partition +
                                            ": it has no replica of it that it can use, or it isn't a Jackdaw"};
   }
-  const auto told = need(protocol::decode_message<protocol::log_outlook>(tag->value, 0));
+  const auto reported = need(protocol::decode_message<protocol::log_outlook>(tag->value, 0));
   if (!ctx.is_json()) {
-    context::print(
-        tell(o.partition + " on " + broker_name + (told.is_leader ? ", which leads it" : ", a follower"), told));
+    context::print(tell(o.partition + " on " + broker_name + (reported.is_leader ? ", which leads it" : ", a follower"),
+                        reported));
     return;
   }
   protocol::json_printer json;
@@ -74,7 +74,7 @@ void explain(context& ctx, const explain_log_options& o) {
   json.value(std::string_view(o.partition));
   json.key("broker");
   json.value(std::int64_t{broker.value()});
-  print(json, told);
+  print(json, reported);
   json.end_object();
   context::print(json);
 }

@@ -38,9 +38,9 @@ access_settings fetch_settings(context& ctx) {
   auto cluster = need(client.call<protocol::describe_cluster_response>(protocol::describe_cluster_request()));
   if (cluster.body.brokers.empty()) throw failure(exit_status::unreachable, "no broker serves at the moment");
   const resource broker{resource_type::broker, std::to_string(cluster.body.brokers.front().broker_id.value())};
-  auto told = describe_configs(ctx, broker, false);
+  auto response = describe_configs(ctx, broker, false);
   access_settings out;
-  for (const auto& c : told.body.results.front().configs) {
+  for (const auto& c : response.body.results.front().configs) {
     const auto value = c.value.value_or("");
     if (c.name == "authorizer.class.name") out.policy.is_enforced = !value.empty();
     if (c.name == "super.users") out.policy.super_users = security::parse_super_users(value);

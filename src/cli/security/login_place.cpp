@@ -39,9 +39,9 @@ client_login login_of(const listener_settings& settings) {
 }
 
 listener_settings settings_of(context& ctx, broker_id broker) {
-  const auto told = describe_configs(ctx, {resource_type::broker, std::to_string(broker.value())}, false);
+  const auto response = describe_configs(ctx, {resource_type::broker, std::to_string(broker.value())}, false);
   listener_settings settings;
-  for (const auto& c : told.body.results.front().configs) {
+  for (const auto& c : response.body.results.front().configs) {
     if (c.name == "advertised.listeners") settings.places = c.value.value_or("");
     if (c.name == "listeners" && settings.places.empty()) settings.places = c.value.value_or("");
     if (c.name == "listener.security.protocol.map") settings.protocols = c.value.value_or("");

@@ -208,14 +208,14 @@ void client_producer::on_silence(const produced& batches, const error& why) {
 }
 
 void client_producer::complete_batch(const batch_ptr& done, const outcome& what) {
-  const delivery told{done->queue->topic->name, done->queue->id, what.base_offset, done->records,
-                      done->bytes.size(),       done->created};
+  const delivery report{done->queue->topic->name, done->queue->id, what.base_offset, done->records,
+                        done->bytes.size(),       done->created};
   remove(done);
   // A duplicate was written by an earlier try whose answer got lost.
   if (what.code == error_code::none || what.code == error_code::duplicate_sequence_number) {
     done->queue->has_delivered = true;
     records_delivered_ += static_cast<std::uint64_t>(done->records);
-    if (delivered_) delivered_(told);
+    if (delivered_) delivered_(report);
     return;
   }
   records_failed_ += static_cast<std::uint64_t>(done->records);
@@ -225,7 +225,7 @@ void client_producer::complete_batch(const batch_ptr& done, const outcome& what)
                                                std::to_string(done->queue->id.value()) + ": " +
                                                std::string(name_of(what.code)) +
                                                (what.message.empty() ? "" : ", " + what.message) + hint_for(what.code));
-  if (failed_) failed_(told, why);
+  if (failed_) failed_(report, why);
   if (!first_failure_) first_failure_ = std::move(why);
 }
 
