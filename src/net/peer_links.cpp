@@ -83,7 +83,7 @@ void peer_links::take_turns() {
     link->is_in_turn_list_ = false;
     link->take_turn();
   }
-  for (auto& what : std::exchange(told_, {})) what();
+  for (auto& what : std::exchange(notifications_, {})) what();
 }
 
 void peer_links::flush() {
@@ -103,7 +103,7 @@ void peer_links::close() {
   if (std::exchange(is_closed_, true)) return;
   knocks_.clear();
   for (const auto& [key, link] : links_) link->close("this node stops");
-  for (auto& what : std::exchange(told_, {})) what();
+  for (auto& what : std::exchange(notifications_, {})) what();
 }
 
 std::size_t peer_links::held_bytes() const noexcept {

@@ -41,7 +41,7 @@ class peer_links {
   void knock(const broker::peer_address& to, peer_knock::done_function done);
 
   // What was left for this batch.
-  bool has_turns() const noexcept { return !turns_.empty() || !told_.empty(); }
+  bool has_turns() const noexcept { return !turns_.empty() || !notifications_.empty(); }
   void take_turns();
   // Puts what was queued on the sockets.
   void flush();
@@ -62,7 +62,7 @@ class peer_links {
   peer_reading reading() noexcept { return {options_.answer_bytes_max, scratch_.span()}; }
   void flush_later(peer_link& link);
   void take_turn_later(peer_link& link);
-  void tell_later(unique_function<void()> what) { told_.push_back(std::move(what)); }
+  void tell_later(unique_function<void()> what) { notifications_.push_back(std::move(what)); }
   void fail_later(answer_function done, error why);
   using presence_function = void (request_handler::*)(broker_id, now_t);
   void tell_presence_later(broker_id id, presence_function what);
@@ -84,7 +84,7 @@ class peer_links {
   std::vector<std::unique_ptr<peer_knock>> knocks_;  // under way
   std::vector<peer_link*> flushes_;
   std::vector<peer_link*> turns_;
-  std::vector<unique_function<void()>> told_;
+  std::vector<unique_function<void()>> notifications_;
   std::vector<std::unique_ptr<peer_connection>> closed_;  // until the batch ends
   bool is_closed_ = false;
 };

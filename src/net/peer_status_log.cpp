@@ -19,8 +19,8 @@ constexpr duration told_again_after = std::chrono::minutes(10);
 
 bool told_refusals::is_new(const std::string& why, time_point now) {
   const std::lock_guard lock(mutex_);
-  std::erase_if(told_, [now](const auto& one) { return one.second + told_again_after < now; });
-  return told_.emplace(why, now).second;
+  std::erase_if(reported_, [now](const auto& one) { return one.second + told_again_after < now; });
+  return reported_.emplace(why, now).second;
 }
 
 std::string refusal_in(const buffer& frame) {
@@ -35,7 +35,7 @@ void peer_status_log::add_refusal(int error, const std::string& why, bool was_up
   refusal_ = why;
   if (++refusals_ != refusals_until_told) return;
   is_missed_ = is_missed_ || !was_up;
-  if (error == EACCES && !told_.is_new(why, now)) return;
+  if (error == EACCES && !reported_.is_new(why, now)) return;
   log_of(log_component::nodes)
       ->warn("Node {} at {}:{} can be reached, but no connection comes about: {}", node_.id.value(), node_.host,
              node_.port, why);

@@ -21,7 +21,7 @@ class told_refusals {
 
  private:
   std::mutex mutex_;
-  std::map<std::string, time_point> told_;
+  std::map<std::string, time_point> reported_;
 };
 
 // What a frame says with broker::reply::refusal_id in front.
@@ -30,7 +30,7 @@ std::string refusal_in(const buffer& frame);
 class peer_status_log {
  public:
   // Both outlive the object. The address may change.
-  peer_status_log(const broker::peer_address& node, told_refusals& logged) noexcept : node_(node), told_(logged) {}
+  peer_status_log(const broker::peer_address& node, told_refusals& logged) noexcept : node_(node), reported_(logged) {}
 
   // One of the two nodes refuses the other, which only an operator can mend. `error`: 0 or EPROTO; EACCES if the other
   // node refuses this one; any other is no refusal. With TLS 1.3 a node hears of its refusal when its connection is
@@ -46,7 +46,7 @@ class peer_status_log {
 
  private:
   const broker::peer_address& node_;
-  told_refusals& told_;
+  told_refusals& reported_;
   bool is_missed_ = false;      // the log says that the node can't be reached
   std::string refusal_;         // why a connection was refused last
   std::uint32_t refusals_ = 0;  // in a row for that reason

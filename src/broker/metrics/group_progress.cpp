@@ -28,8 +28,8 @@ class progress_writer {
     if (leader != all_.self && !(all_.is_controller && leader.value() < 0)) return;
     if (topic_ != &topic) end_topic();
     topic_ = &topic;
-    const bool is_told = told_ < all_.told_max;
-    is_told ? ++told_ : ++untold_;
+    const bool is_told = reported_ < all_.told_max;
+    is_told ? ++reported_ : ++untold_;
     const auto labels = is_told ? out_.keep({group_, topic.name(), label_value(partition.value())}) : label_set{};
     if (is_told) out_.add(metric::committed_offset, at.next.value(), labels);
     offsets_ += at.next.value();
@@ -78,7 +78,7 @@ class progress_writer {
   chosen_samples& out_;
   std::string_view group_;
   const metadata::topic* topic_ = nullptr;
-  std::size_t told_ = 0;
+  std::size_t reported_ = 0;
   std::size_t untold_ = 0;
   // Sums of the topic.
   std::int64_t offsets_ = 0;

@@ -26,13 +26,13 @@ bool pushed_metrics::add_some(const shard_state& shard, chosen_samples& out) {
     clients_.emplace();
     shard.telemetry.for_each([this](const uuid& id, const client_metrics&) { clients_->push_back(id); });
   }
-  if (clients_->empty() || told_ >= series_max) return false;
+  if (clients_->empty() || reported_ >= series_max) return false;
   const auto* client = shard.telemetry.find(clients_->back());
   auto at = client == nullptr ? decltype(client->metrics.begin()){}
             : last_           ? client->metrics.upper_bound(*last_)
                               : client->metrics.begin();
   for (std::size_t i = 0; client != nullptr && at != client->metrics.end() && i < series_at_a_time;
-       ++i, ++at, ++told_) {
+       ++i, ++at, ++reported_) {
     const auto& [key, kept] = *at;
     const auto& client_id = client->client[static_cast<std::size_t>(controller::client_fact::client_id)];
     const auto& instance = client->client[static_cast<std::size_t>(controller::client_fact::client_instance_id)];

@@ -19,7 +19,7 @@ class pushed_metrics {
  private:
   std::optional<std::vector<uuid>> clients_;  // those left to look at; nothing: not begun yet
   std::optional<metric_key> last_;            // the last one that was added of the current client
-  std::size_t told_ = 0;
+  std::size_t reported_ = 0;
 };
 
 }  // namespace jackdaw::broker

@@ -98,8 +98,8 @@ registered_parts registered_reader::read(std::string_view topic, partition_id pa
     if (read_bytes.json) return std::move(read_bytes.json);
     const std::string name(name_of(part));
     const std::string kind = name + ' ' + read_bytes.kind;
-    if (std::find(told_.begin(), told_.end(), kind) == told_.end()) {
-      told_.push_back(kind);
+    if (std::find(warned_kinds_.begin(), warned_kinds_.end(), kind) == warned_kinds_.end()) {
+      warned_kinds_.push_back(kind);
       ctx_.note(std::string(topic) + ':' + std::to_string(partition.value()) + " offset " +
                 std::to_string(record.offset.value()) + ": the " + name + ' ' + read_bytes.why +
                 "; it is shown as it is, and so are others like it");

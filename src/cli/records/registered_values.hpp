@@ -57,7 +57,7 @@ class registered_reader {
   bool reads_keys_;
   bool reads_values_;
   std::map<protocol::schema_id, known_schema> schemas_;
-  std::vector<std::string> told_;
+  std::vector<std::string> warned_kinds_;
 };
 
 // Turns JSON into what records hold.
