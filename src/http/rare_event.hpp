@@ -10,13 +10,13 @@ class rare_event {
   // Whether the last time that this was true is ten seconds ago.
   bool is_worth_a_line() noexcept {
     const auto now = std::chrono::steady_clock::now();
-    if (was_told_ && now - told_at_ < std::chrono::seconds(10)) return false;
-    told_at_ = now;
+    if (was_told_ && now - logged_at_ < std::chrono::seconds(10)) return false;
+    logged_at_ = now;
     return was_told_ = true;
   }
 
  private:
-  std::chrono::steady_clock::time_point told_at_{};
+  std::chrono::steady_clock::time_point logged_at_{};
   bool was_told_ = false;
 };
 
