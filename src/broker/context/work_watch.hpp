@@ -32,13 +32,13 @@ class work_watch {
   // Called at the batch's end. Of many absences, one in a second is told.
   std::optional<absence> batch_ended(time_point now) noexcept {
     note(now);
-    if (now - began_ <= told_from || now < next_) return std::nullopt;
+    if (now - began_ <= reported_from || now < next_) return std::nullopt;
     next_ = now + std::chrono::seconds(1);
     return absence{now - began_, longest_, longest_took_};
   }
 
  private:
-  static constexpr duration told_from = std::chrono::milliseconds(100);
+  static constexpr duration reported_from = std::chrono::milliseconds(100);
 
   void note(time_point now) noexcept {
     if (now - since_ > longest_took_) {
