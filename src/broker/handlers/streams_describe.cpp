@@ -14,7 +14,7 @@ namespace {
 
 using metadata::task_role;
 using protocol::error_code;
-using told_groups = protocol::streams_group_describe_response;
+using describe_response = protocol::streams_group_describe_response;
 using stored_description = protocol::streams_group_topology_description_update_request;
 
 // Kafka's numbers for whether the answer has a description of the topology (KIP-1331).
@@ -65,7 +65,7 @@ found_group look_at(const active_coordinator& host, std::string_view name) {
 // ---- into the message
 
 void add_topics(const metadata::image& image, const std::vector<metadata::streams_topic>& topics,
-                std::vector<told_groups::topic_info>& to) {
+                std::vector<describe_response::topic_info>& to) {
   for (const auto& t : topics) {
     auto& row = to.emplace_back();
     row.name = t.name;
@@ -77,8 +77,8 @@ void add_topics(const metadata::image& image, const std::vector<metadata::stream
 }
 
 void add_topology(const metadata::image& image, const metadata::streams_topology& topology,
-                  told_groups::described_group& to) {
-  auto& t = to.topology.emplace(told_groups::topology_entry{});
+                  describe_response::described_group& to) {
+  auto& t = to.topology.emplace(describe_response::topology_entry{});
   t.epoch = topology.epoch;
   auto& rows = t.subtopologies.emplace();
   for (const auto& s : topology.subtopologies) {
@@ -91,7 +91,7 @@ void add_topology(const metadata::image& image, const metadata::streams_topology
   }
 }
 
-void add_tasks(const metadata::task_list& tasks, told_groups::assignment_entry& to) {
+void add_tasks(const metadata::task_list& tasks, describe_response::assignment_entry& to) {
   for (const auto& t : tasks) {
     auto& list = t.role == task_role::active    ? to.active_tasks
                  : t.role == task_role::standby ? to.standby_tasks
@@ -102,11 +102,11 @@ void add_tasks(const metadata::task_list& tasks, told_groups::assignment_entry& 
   }
 }
 
-void add_offsets(const coordinator::task_offsets& offsets, std::vector<told_groups::task_offset>& to) {
+void add_offsets(const coordinator::task_offsets& offsets, std::vector<describe_response::task_offset>& to) {
   for (const auto& o : offsets) to.push_back({o.task.subtopology, o.task.partition, offset{o.offset}, {}});
 }
 
-void add_member(const found_member& found, told_groups::described_group& to) {
+void add_member(const found_member& found, describe_response::described_group& to) {
   const auto& m = *found.stored_member;
   auto& row = to.members.emplace_back();
   row.member_id = m.member_id;
@@ -118,7 +118,7 @@ void add_member(const found_member& found, told_groups::described_group& to) {
   row.topology_epoch = m.topology_epoch;
   row.process_id = m.process_id;
   if (m.endpoint) {
-    auto& endpoint = row.user_endpoint.emplace(told_groups::endpoint{});
+    auto& endpoint = row.user_endpoint.emplace(describe_response::endpoint{});
     endpoint.host = m.endpoint->host;
     endpoint.port = m.endpoint->port;
   }
@@ -129,8 +129,8 @@ void add_member(const found_member& found, told_groups::described_group& to) {
   add_tasks(m.target, row.target_assignment);
 }
 
-told_groups::topology_description_node node_of(const stored_description::topology_description_node& n) {
-  told_groups::topology_description_node to;
+describe_response::topology_description_node node_of(const stored_description::topology_description_node& n) {
+  describe_response::topology_description_node to;
   to.name = n.name;
   to.node_type = n.node_type;
   to.source_topics = n.source_topics;
@@ -140,7 +140,7 @@ told_groups::topology_description_node node_of(const stored_description::topolog
   return to;
 }
 
-description_status add_description(found_group& found, told_groups::described_group& to) {
+description_status add_description(found_group& found, describe_response::described_group& to) {
   const auto& d = found.description;
   if (!d || d->message.empty() || !found.topology || d->topology_epoch != found.topology->epoch)
     return description_status::not_stored;
@@ -161,7 +161,7 @@ description_status add_description(found_group& found, told_groups::described_gr
   return description_status::available;
 }
 
-std::set<std::string_view> topics_of(const told_groups::topology_entry& topology) {
+std::set<std::string_view> topics_of(const describe_response::topology_entry& topology) {
   std::set<std::string_view> names;
   if (!topology.subtopologies) return names;
   for (const auto& s : *topology.subtopologies) {
@@ -175,7 +175,7 @@ std::set<std::string_view> topics_of(const told_groups::topology_entry& topology
 }
 
 void fill_streams_group(request& r, const protocol::streams_group_describe_request& asked, found_group& found,
-                        told_groups::described_group& row) {
+                        describe_response::described_group& row) {
   row.group_id = found.name;
   if (!found.is_streams) {
     row.error_code = found.name.empty() ? error_code::invalid_group_id : error_code::group_id_not_found;
@@ -212,7 +212,7 @@ void handle_streams_group_describe(request_ptr r) {
             std::move(done));
       },
       [asked](request& it, found_groups& found) {
-        told_groups message;
+        describe_response message;
         for (auto& g : found.groups) fill_streams_group(it, asked, g, message.groups.emplace_back());
         add_failed_groups(message, asked.group_ids, found.error);
         it.respond(message);
