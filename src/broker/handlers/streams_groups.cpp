@@ -19,7 +19,7 @@ using coordinator::streams_heartbeat;
 using metadata::task_role;
 using protocol::error_code;
 using asked_heartbeat = protocol::streams_group_heartbeat_request;
-using told_heartbeat = protocol::streams_group_heartbeat_response;
+using streams_response = protocol::streams_group_heartbeat_response;
 
 constexpr std::int16_t heartbeat_version_tells_offsets = 1;
 
@@ -149,8 +149,8 @@ streams_heartbeat core_heartbeat(const request& r, const asked_heartbeat& asked)
 // ---- the answer
 
 // Partitions of a subtopology follow each other.
-std::vector<told_heartbeat::task_ids> tasks_in_role(const metadata::task_list& tasks, task_role role) {
-  std::vector<told_heartbeat::task_ids> all;
+std::vector<streams_response::task_ids> tasks_in_role(const metadata::task_list& tasks, task_role role) {
+  std::vector<streams_response::task_ids> all;
   for (const auto& t : tasks) {
     if (t.role != role) continue;
     if (all.empty() || all.back().subtopology_id != t.id.subtopology)
@@ -160,8 +160,8 @@ std::vector<told_heartbeat::task_ids> tasks_in_role(const metadata::task_list& t
   return all;
 }
 
-std::vector<told_heartbeat::topic_partition> partitions_to_ask(const std::vector<coordinator::topic_share>& shares) {
-  std::vector<told_heartbeat::topic_partition> all;
+std::vector<streams_response::topic_partition> partitions_to_ask(const std::vector<coordinator::topic_share>& shares) {
+  std::vector<streams_response::topic_partition> all;
   for (const auto& s : shares) {
     auto& row = all.emplace_back();
     row.topic = s.topic;
@@ -170,7 +170,7 @@ std::vector<told_heartbeat::topic_partition> partitions_to_ask(const std::vector
   return all;
 }
 
-void add_status(request& r, const streams_answer& a, told_heartbeat& message) {
+void add_status(request& r, const streams_answer& a, streams_response& message) {
   auto& rows = message.status.emplace();
   for (const auto& s : a.status) {
     auto& row = rows.emplace_back();
@@ -184,7 +184,7 @@ void add_status(request& r, const streams_answer& a, told_heartbeat& message) {
 
 void answer_streams_heartbeat(request& r, const streams_answer& a) {
   if (!a.to_create.empty()) create_internal_topics(r, a.to_create);
-  told_heartbeat message;
+  streams_response message;
   message.error_code = a.error;
   if (!a.message.empty()) message.error_message = a.message;
   message.member_id = a.member_id;
