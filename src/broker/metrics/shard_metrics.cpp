@@ -37,12 +37,12 @@ void add_those_without(metrics::time_distribution& some, const metrics::time_dis
 }
 
 // The figures of an API as metrics show them.
-struct told_api {
+struct api_report {
   decltype(request_times::api::by_version) by_version{};
   error_counts errors;
   std::array<metrics::time_distribution, request_times::parts> times;
 
-  told_api(const request_times::api& api, time_point now) : by_version(api.by_version), errors(api.errors) {
+  api_report(const request_times::api& api, time_point now) : by_version(api.by_version), errors(api.errors) {
     times[request_times::total] = api.times[request_times::total].read(now);
     for (const auto& [part, m] : times_of_requests) {
       if (part == request_times::total) continue;
@@ -50,7 +50,7 @@ struct told_api {
       add_those_without(times[part], times[request_times::total]);
     }
   }
-  void add(const told_api& other) {
+  void add(const api_report& other) {
     for (std::size_t i = 0; i < by_version.size(); ++i) by_version[i] += other.by_version[i];
     errors += other.errors;
     for (std::size_t i = 0; i < times.size(); ++i) times[i].add(other.times[i]);
@@ -76,15 +76,15 @@ void add_requests(const shard_state& shard, chosen_samples& out) {
   for (std::size_t row = 0; row < request_times::api_keys; ++row) {
     const auto* api = times.find(row);
     const auto* known = api != nullptr ? protocol::find_api(static_cast<std::int16_t>(row)) : nullptr;
-    if (known != nullptr && row != fetch) told_api(*api, now).add_to(out, known->name);
+    if (known != nullptr && row != fetch) api_report(*api, now).add_to(out, known->name);
   }
   // Fetches are shown for consumers, for followers, and for both together.
-  std::optional<told_api> all;
+  std::optional<api_report> all;
   for (const auto& [row, name] :
        {std::pair(fetch, "FetchConsumer"), {request_times::followers_fetch, "FetchFollower"}}) {
     const auto* api = times.find(row);
     if (api == nullptr) continue;
-    const told_api reported(*api, now);
+    const api_report reported(*api, now);
     reported.add_to(out, name);
     all ? all->add(reported) : static_cast<void>(all = reported);
   }
