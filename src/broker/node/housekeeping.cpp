@@ -64,7 +64,7 @@ task<> remove_old_orphans(shard_state& control_shard) {
 
 // Shard 0 writes the high watermarks so long after the shards have told them: else a round's rows would wait for the
 // next one.
-constexpr duration told_within = std::chrono::milliseconds(100);
+constexpr duration reported_within = std::chrono::milliseconds(100);
 
 constexpr duration directories_watched_every = std::chrono::seconds(2);
 constexpr duration cleaners_counted_every = std::chrono::seconds(5);
@@ -118,7 +118,7 @@ void start_housekeeping(shard_state& s) {
   every(c.log_flush_offset_checkpoint_interval_ms, write_cleaned);
   if (c.log_cleaner_enable) repeat(s, cleaners_counted_every, cleaners_counted_every, begin_cleaner_turns);
   if (const auto period = duration_of_ms(c.replica_high_watermark_checkpoint_interval_ms); period > duration{})
-    repeat(s, period + told_within, period, write_high_watermarks);
+    repeat(s, period + reported_within, period, write_high_watermarks);
   after_each(setting<std::int64_t>(c, "delegation.token.expiry.check.interval.ms"), remove_expired_tokens);
   every(c.log_flush_start_offset_checkpoint_interval_ms, write_log_starts);
 }
