@@ -59,7 +59,7 @@ void lost_replicas::is_in(const partition_key& key, const metadata::partition_st
   const auto& id = shard_.storage().directory_id(directory);
   if (!metadata::has_to_name(*shard_.image, state, shard_.node_id(), id)) return;
   if (is_older_copy(state)) {
-    if (!std::exchange(told_of_older_, true)) {
+    if (!std::exchange(has_logged_older_, true)) {
       shard_.log(
           log_level::warning,
           "a partition waits for its newest log, which was in a data directory that isn't there; an older one is "

@@ -67,7 +67,7 @@ class lost_replicas {
   shard_context& shard_;
   partition_events& events_;
   std::unordered_set<partition_key, partition_key_hash> gone_;
-  bool told_of_older_ = false;
+  bool has_logged_older_ = false;
 };
 
 }  // namespace jackdaw::broker
