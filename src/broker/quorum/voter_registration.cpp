@@ -117,7 +117,7 @@ void voter_registration::compare_with_settings() {
   const auto& voters = raft->voters();
   const auto* self = voters.find(shard_.node_id());
   const bool votes = self != nullptr && self->directory == quorum_.directory_id();
-  if (votes && !config.is_controller && !std::exchange(told_of_role_, true)) {
+  if (votes && !config.is_controller && !std::exchange(has_logged_role_, true)) {
     shard_.log(log_level::warning,
                fmt::format("this node goes on voting on cluster state, though process.roles has no controller. Let a "
                            "controller vote instead: jackdaw quorum add-voter, then jackdaw quorum remove-voter {}",
@@ -126,7 +126,7 @@ void voter_registration::compare_with_settings() {
   const auto& named = config.controller_quorum_voters;
   const bool is_named =
       std::any_of(named.begin(), named.end(), [this](const auto& n) { return n.id == shard_.node_id(); });
-  if (self == nullptr && config.is_controller && is_named && !wish() && !std::exchange(told_of_role_, true)) {
+  if (self == nullptr && config.is_controller && is_named && !wish() && !std::exchange(has_logged_role_, true)) {
     shard_.log(
         log_level::warning,
         fmt::format("controller.quorum.voters names this node, but it doesn't vote: the voters of a cluster that "

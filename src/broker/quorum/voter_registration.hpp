@@ -48,7 +48,7 @@ class voter_registration {
   quorum& quorum_;
   timer_queue::handle again_{};
   bool names_voters_ = false;  // the settings, when they were last compared
-  bool told_of_role_ = false;
+  bool has_logged_role_ = false;
   unique_function<void()> settled_;
   time_point waits_since_{};
 };
