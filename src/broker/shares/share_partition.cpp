@@ -9,7 +9,7 @@ namespace jackdaw::broker {
 using metadata::share_batch;
 
 share_partition::share_partition(offset start, const std::vector<share_batch>& stored, const share_limits& limits)
-    : start_(start), end_(start), available_from_(start), told_start_(start) {
+    : start_(start), end_(start), available_from_(start), reported_start_(start) {
   for (const auto& b : stored) {
     JD_ASSERT(b.first >= end_ && b.last >= b.first, b.first.value(), end_.value());
     const auto count = [](offset first, offset last) { return static_cast<std::int32_t>(last - first + 1); };
@@ -26,7 +26,7 @@ share_partition::share_partition(offset start, const std::vector<share_batch>& s
 }
 
 void share_partition::begins() noexcept {
-  told_start_ = no_offset;
+  reported_start_ = no_offset;
   is_untouched_ = true;
 }
 
@@ -196,7 +196,7 @@ void share_partition::buried(const dead_records& d) {
 metadata::share_partition_change share_partition::take_changes() {
   JD_ASSERT(on_way_.empty());
   metadata::share_partition_change c;
-  c.start = told_start_ = start_;
+  c.start = reported_start_ = start_;
   is_untouched_ = is_untouched_ && changed_.empty();
   c.complete_count =
       is_untouched_ ? untouched : static_cast<std::int32_t>(std::min<std::int64_t>(complete_, INT32_MAX));
@@ -229,7 +229,7 @@ metadata::share_partition_change share_partition::take_changes() {
 void share_partition::changes_lost() {
   changed_.insert(changed_.end(), on_way_.begin(), on_way_.end());
   on_way_.clear();
-  told_start_ = no_offset;
+  reported_start_ = no_offset;
 }
 
 void share_partition::check() const {

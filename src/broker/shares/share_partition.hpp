@@ -123,7 +123,7 @@ class share_partition {
   // The records are in the dead-letter queue, or couldn't be written there.
   void buried(const dead_records& d);
 
-  bool has_changes() const noexcept { return !changed_.empty() || start_ != told_start_; }
+  bool has_changes() const noexcept { return !changed_.empty() || start_ != reported_start_; }
   // Start, count and batches of what changed since the last call; only one such change is on its way at a time.
   metadata::share_partition_change take_changes();
   void changes_stored() noexcept { on_way_.clear(); }
@@ -173,7 +173,7 @@ class share_partition {
   std::vector<dead_records> dead_;
   std::vector<range> changed_;
   std::vector<range> on_way_;
-  offset told_start_;
+  offset reported_start_;
   bool is_untouched_ = false;  // the group has made no progress yet
 };
 
