@@ -16,10 +16,10 @@ struct row {
   std::optional<offset> current;
   std::optional<offset> end;
   const group_member_description* member = nullptr;
-  std::optional<std::int64_t> told_lag{};  // of share groups: not all behind the start is left to do
+  std::optional<std::int64_t> reported_lag{};  // of share groups: not all behind the start is left to do
 
   std::optional<std::int64_t> lag() const {
-    if (told_lag) return told_lag;
+    if (reported_lag) return reported_lag;
     if (!current || !end) return std::nullopt;
     return std::max<std::int64_t>(0, *end - *current);
   }
@@ -33,7 +33,7 @@ rows_by_partition share_rows(coordinators& directory, const group_description& g
   for (const auto& [tp, p] : progress) {
     if (!is_selected(selection, tp) || p.start.value() < 0) continue;
     rows[tp].current = p.start;
-    if (p.lag >= 0) rows[tp].told_lag = p.lag;
+    if (p.lag >= 0) rows[tp].reported_lag = p.lag;
   }
   return rows;
 }
