@@ -13,13 +13,13 @@ namespace {
 // A node that stops during a handshake looks as if it refused this one, but does so only once.
 constexpr std::uint32_t refusals_until_told = 2;
 
-constexpr duration told_again_after = std::chrono::minutes(10);
+constexpr duration logged_again_after = std::chrono::minutes(10);
 
 }  // namespace
 
 bool told_refusals::is_new(const std::string& why, time_point now) {
   const std::lock_guard lock(mutex_);
-  std::erase_if(reported_, [now](const auto& one) { return one.second + told_again_after < now; });
+  std::erase_if(reported_, [now](const auto& one) { return one.second + logged_again_after < now; });
   return reported_.emplace(why, now).second;
 }
 
