@@ -25,7 +25,7 @@ Answer no_coordinator() {
 
 // An answer that only describes state: another coordinator can give it, and the client needn't hear of the change.
 template <class Answer>
-concept told_by_any_coordinator = requires { typename Answer::told_by_any_coordinator; };
+concept answered_by_any_coordinator = requires { typename Answer::answered_by_any_coordinator; };
 
 template <class Answer, class Reply>
 void give_reply(request_ptr r, Reply& reply, Answer& answer) {
@@ -49,7 +49,7 @@ void ask_coordinator(request_ptr r, Ask ask, Reply reply) {
     give_reply(std::move(it), answer_it, none);
   };
   static constexpr auto answer_by = [](request_ptr it, Reply& answer_it, Answer& answer) {
-    if constexpr (told_by_any_coordinator<Answer>) {
+    if constexpr (answered_by_any_coordinator<Answer>) {
       if (answer.error == protocol::error_code::not_coordinator) return nobody(std::move(it), answer_it);
     }
     give_reply(std::move(it), answer_it, answer);

@@ -75,7 +75,7 @@ void handle_share_group_heartbeat(request_ptr r) {
 namespace {
 
 struct described_shares {
-  using told_by_any_coordinator = void;
+  using answered_by_any_coordinator = void;
   error_code error = error_code::none;
   std::vector<std::pair<std::string, share_description>> groups;
   // The coordinator's image, which knows all topics of these groups: this shard's own may be older.
