@@ -50,7 +50,7 @@ struct group_progress {
   broker_id self;
   bool is_controller = false;
   now_t now;
-  std::size_t reported_max = 0;  // offsets with series of their own
+  std::size_t reported_rows_max = 0;  // offsets with series of their own
 
   // Without a high watermark, as of a log that wasn't opened yet, there is no lag.
   void add_to(chosen_samples& out, const partition_ends& ends, metrics::consumer_rates& paces) const;

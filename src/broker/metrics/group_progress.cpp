@@ -28,7 +28,7 @@ class progress_writer {
     if (leader != all_.self && !(all_.is_controller && leader.value() < 0)) return;
     if (topic_ != &topic) end_topic();
     topic_ = &topic;
-    const bool is_told = reported_ < all_.reported_max;
+    const bool is_told = reported_ < all_.reported_rows_max;
     is_told ? ++reported_ : ++untold_;
     const auto labels = is_told ? out_.keep({group_, topic.name(), label_value(partition.value())}) : label_set{};
     if (is_told) out_.add(metric::committed_offset, at.next.value(), labels);

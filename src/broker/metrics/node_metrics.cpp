@@ -40,7 +40,7 @@ group_progress progress_of_groups(shard_state& control_shard) {
   p.image = control_shard.image;
   p.self = control_shard.node_id();
   p.now = control_shard.now;
-  p.reported_max = static_cast<std::size_t>(control_shard.config().metrics_group_partitions_max);
+  p.reported_rows_max = static_cast<std::size_t>(control_shard.config().metrics_group_partitions_max);
   if (!control_shard.metadata) return p;
   p.groups = control_shard.metadata->state().groups().share();
   p.is_controller = control_shard.metadata->is_active_controller();

@@ -146,7 +146,7 @@ void add_network(const network_use& use, shard_id id, chosen_samples& out) {
 // Every shard knows what clients use on all of them.
 void add_quotas(shard_state& shard, chosen_samples& out) {
   using kind = security::quota_kind;
-  constexpr std::size_t reported_max = 1000;  // clients choose their ids
+  constexpr std::size_t reported_rows_max = 1000;  // clients choose their ids
   struct names {
     metric rate;
     metric wait;
@@ -160,7 +160,7 @@ void add_quotas(shard_state& shard, chosen_samples& out) {
   std::size_t reported = 0;
   shard.quotas.for_each_use([&](const quota_meter& meter, double rate) {
     const auto named = names_of(meter.kind);
-    if (!named || ++reported > reported_max) return;
+    if (!named || ++reported > reported_rows_max) return;
     const auto part = [&meter](const char* type) {
       const auto found = meter.entity.parts.find(type);
       return found != meter.entity.parts.end() && found->second ? std::string_view(*found->second) : std::string_view();
