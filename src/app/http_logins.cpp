@@ -23,9 +23,9 @@ struct http_logins::asker {
   outcome_function done;
   bool is_counted = false;  // among the wrong passwords of its address, until the password proves right
 
-  void let_in(broker::outside_caller who) {
-    who.address = std::move(address);
-    done(std::move(who));
+  void let_in(broker::outside_caller requester) {
+    requester.address = std::move(address);
+    done(std::move(requester));
   }
 };
 
@@ -43,10 +43,10 @@ struct http_logins::attempt {
 namespace {
 
 broker::outside_caller user_named(std::string name, std::string proof) {
-  broker::outside_caller who;
-  who.name = std::move(name);
-  who.proof = std::move(proof);
-  return who;
+  broker::outside_caller requester;
+  requester.name = std::move(name);
+  requester.proof = std::move(proof);
+  return requester;
 }
 
 http::response busy(int status, duration wait, std::string_view why) {

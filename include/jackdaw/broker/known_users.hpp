@@ -30,7 +30,7 @@ struct refused_login {
 void tell_refused_login(broker::shard& shard, const refused_login& login);
 
 // Whether the ACLs allow it; a refusal is told in the log.
-bool may(broker::shard& shard, const outside_caller& who, metadata::acl_operation what, metadata::resource_type type,
-         std::string_view name);
+bool may(broker::shard& shard, const outside_caller& requester, metadata::acl_operation what,
+         metadata::resource_type type, std::string_view name);
 
 }  // namespace jackdaw::broker

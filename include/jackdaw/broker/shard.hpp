@@ -66,11 +66,11 @@ class shard {
   // An answer that this shard gave in an earlier batch has left the node: for its times.
   void left_late(const late_answer& answer);
 
-  // Handles a request that a client could send, in the name of `who` and with that caller's rights, in a version that
-  // has all that `message` says. On this thread; `done` gets the answer there, at once or later, with the records of a
-  // fetch as slices of files. reply::action::close: the request isn't for clients, or this node isn't ready; `reason`
-  // says so. No quota is used.
-  void ask(const outside_caller& who, std::int16_t version, const protocol::message_ref& message, reply_sink done,
+  // Handles a request that a client could send, in the name of `requester` and with that caller's rights, in a version
+  // that has all that `message` says. On this thread; `done` gets the answer there, at once or later, with the records
+  // of a fetch as slices of files. reply::action::close: the request isn't for clients, or this node isn't ready;
+  // `reason` says so. No quota is used.
+  void ask(const outside_caller& requester, std::int16_t version, const protocol::message_ref& message, reply_sink done,
            now_t now);
 
   // Before each event that isn't one of the above (a posted message, a worker's completion): sets the shard's time.

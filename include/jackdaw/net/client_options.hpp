@@ -31,8 +31,8 @@ class tls_context;
 struct client_security {
   std::shared_ptr<const tls_context> tls = {};  // null: plain text
   std::string mechanism = {};                   // of SASL; empty: it doesn't log in
-  security::sasl_identity who = {};
-  // Asked at each login where an identity ends and gets a successor, as tokens do; empty: it is always `who`.
+  security::sasl_identity identity = {};
+  // Asked at each login where an identity ends and gets a successor, as tokens do; empty: it is always `identity`.
   std::function<security::sasl_identity()> latest_identity = {};
 };
 

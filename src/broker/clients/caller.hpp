@@ -21,7 +21,7 @@ struct principal {
   bool operator==(const principal&) const = default;
 };
 
-inline std::string to_string(const principal& who) { return who.type + ':' + who.name; }
+inline std::string to_string(const principal& identity) { return identity.type + ':' + identity.name; }
 
 // The type of nodes of the cluster when they ask by themselves, not for a client. Of all logins only that by
 // security::node_mechanism gives it.
@@ -32,9 +32,9 @@ inline constexpr std::string_view node_principal_type = "Node";
 inline constexpr std::string_view token_proof = "a delegation token";
 
 struct caller {
-  principal who;
-  std::string name = to_string(who);  // as ACLs have it
-  std::string host = {};              // the address, without a port
+  principal identity;
+  std::string name = to_string(identity);  // as ACLs have it
+  std::string host = {};                   // the address, without a port
   std::string proof = {};  // how the caller proved its name: "a certificate", a SASL mechanism; empty: not at all
   // No ACL is asked: ACLs are off, or this is a super user, or a node that asks for itself.
   bool may_do_everything = false;

@@ -52,11 +52,11 @@ std::string why_no_node(const shard_state& shard, const connection& c, time_poin
         "nodes log in on the listener {}, but {}: give it the same protocol in both nodes' "
         "listener.security.protocol.map",
         c.info.listener, why);
-  const security::asker who{c.from->name, c.from->host};
-  const bool is_allowed =
-      c.from->may_do_everything || security::decide(*shard.image, shard.access, who, acl_operation::cluster_action,
-                                                    {resource_type::cluster, metadata::cluster_resource})
-                                       .is_allowed;
+  const security::asker requester{c.from->name, c.from->host};
+  const bool is_allowed = c.from->may_do_everything ||
+                          security::decide(*shard.image, shard.access, requester, acl_operation::cluster_action,
+                                           {resource_type::cluster, metadata::cluster_resource})
+                              .is_allowed;
   if (is_allowed) return {};
   return fmt::format(
       "{} from {} speaks as a node of the cluster, which needs CLUSTER_ACTION: if it is one, add it to super.users of "

@@ -34,7 +34,7 @@ struct api_entry {
   // librdkafka takes a broker without Produce 0 for one older than 0.10 (observed with Apache Kafka 4, KIP-896).
   std::int16_t advertised_min;
   access_list needs;
-  audience who = audience::clients;
+  audience callers = audience::clients;
   answerer by = answerer::this_broker;
   // A second execution does no harm: the request may be sent again when its answer was lost.
   bool is_repeatable = false;
@@ -51,8 +51,8 @@ struct api_entry {
 
 // Whether requests of this kind are answered on the connection's listener.
 inline bool is_answered_on(const api_entry& entry, const connection& c) noexcept {
-  if (entry.who == audience::nodes) return c.is_for_nodes;
-  if (entry.who == audience::parts) return false;
+  if (entry.callers == audience::nodes) return c.is_for_nodes;
+  if (entry.callers == audience::parts) return false;
   return !c.is_for_controller || entry.is_for_controllers;
 }
 

@@ -26,10 +26,10 @@ constexpr std::uint32_t answer_tag = 10000;
 constexpr std::uint32_t caller_tag = 10000;
 
 // As Kafka's DefaultKafkaPrincipalBuilder writes it: a version, then the message.
-std::vector<std::byte> to_bytes(const principal& who) {
+std::vector<std::byte> to_bytes(const principal& identity) {
   protocol::default_principal message;
-  message.type = who.type;
-  message.name = who.name;
+  message.type = identity.type;
+  message.name = identity.name;
   std::vector<std::byte> bytes(sizeof(std::int16_t) + message.encoded_size(principal_version));
   protocol::writer out(bytes);
   out.fixed(principal_version);
@@ -53,10 +53,10 @@ std::vector<std::byte> to_envelope(const request& r) { return to_envelope(r, r.f
 std::vector<std::byte> to_envelope(const request& r, bytes_view instead) {
   const auto* client = r.client();
   JD_ASSERT(client != nullptr, r.connection().value());
-  const auto who = to_bytes(r.from().who);
+  const auto identity = to_bytes(r.from().identity);
   protocol::envelope_request message;
   message.request_data = instead;
-  message.request_principal = who;
+  message.request_principal = identity;
   message.client_host_address = as_bytes(client->info.peer_address);
   protocol::forwarded_caller caller;
   caller.has_authorizer = r.home().access.is_enforced;
@@ -143,19 +143,19 @@ caller_ptr as_its_broker_says(const caller_ptr& here, const protocol::envelope_r
     is_exempt = !others || std::ranges::binary_search(security::parse_super_users(others->super_users), made.name);
     is_open = others && others->is_open_without_acls;
   }
-  made.may_do_everything = is_exempt || made.who.type == node_principal_type;
+  made.may_do_everything = is_exempt || made.identity.type == node_principal_type;
   made.policy = is_open ? &open_without_acls : &with_acls;
   return std::make_shared<const caller>(std::move(made));
 }
 
 std::unique_ptr<connection> client_of(const shard_state& shard, const protocol::envelope_request& asked,
-                                      const connection& from, principal who, answerer by) {
+                                      const connection& from, principal identity, answerer by) {
   auto client = std::make_unique<connection>();
   const auto& address = asked.client_host_address;
   client->info.id = from.info.id;
   client->info.listener = from.info.listener;
   client->info.peer_address.assign(reinterpret_cast<const char*>(address.data()), address.size());
-  client->from = shard.caller_on(client->info, std::move(who), {});
+  client->from = shard.caller_on(client->info, std::move(identity), {});
   const bool is_open_here = !shard.access.is_enforced && shard.has_authorizer();
   if (by == answerer::coordinator || is_open_here) client->from = as_its_broker_says(client->from, asked, shard);
   return client;
@@ -169,9 +169,9 @@ void execute(const outer_ptr& outer, const protocol::envelope_request& asked, co
   auto header = protocol::decode_request_header(in);
   const auto* entry = header ? find_enveloped(shard, *header) : nullptr;
   if (entry == nullptr) return refuse_envelope(**outer, error_code::invalid_request);
-  const auto who = asked.request_principal ? to_principal(*asked.request_principal) : std::nullopt;
-  if (!who) return refuse_envelope(**outer, error_code::principal_deserialization_failure);
-  auto client = client_of(shard, asked, from, *who, entry->by);
+  const auto identity = asked.request_principal ? to_principal(*asked.request_principal) : std::nullopt;
+  if (!identity) return refuse_envelope(**outer, error_code::principal_deserialization_failure);
+  auto client = client_of(shard, asked, from, *identity, entry->by);
   const auto* api = protocol::find_api(header->api_key);
   const auto body_at = in.position();
   auto inner = std::make_unique<request>(shard, from.info.id, client->from, *api, std::move(*header), std::move(frame),

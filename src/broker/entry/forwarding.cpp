@@ -87,7 +87,7 @@ void withdraw_join(shard_state& shard, const request& r) {
 // about all groups are answered: this broker coordinates none by then. So is LeaveGroup, which a client wouldn't repeat
 // elsewhere.
 bool is_for_named_coordinator(const request& r, const api_entry& entry) {
-  return entry.by == answerer::coordinator && entry.who == audience::clients && entry.answer_own_part == nullptr &&
+  return entry.by == answerer::coordinator && entry.callers == audience::clients && entry.answer_own_part == nullptr &&
          entry.key != protocol::api_key::leave_group && r.came_directly();
 }
 

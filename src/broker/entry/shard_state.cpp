@@ -18,11 +18,12 @@ bool shard_state::has_authorizer() const {
   return has_authorizer_;
 }
 
-caller_ptr shard_state::caller_on(const connection_info& c, principal who, std::string proof) const {
-  caller made{std::move(who)};
+caller_ptr shard_state::caller_on(const connection_info& c, principal identity, std::string proof) const {
+  caller made{std::move(identity)};
   made.host = host_of(c.peer_address);
   made.proof = std::move(proof);
-  made.may_do_everything = !access.is_enforced || made.who.type == node_principal_type || access.is_super(made.name);
+  made.may_do_everything =
+      !access.is_enforced || made.identity.type == node_principal_type || access.is_super(made.name);
   return std::make_shared<const caller>(std::move(made));
 }
 

@@ -25,9 +25,9 @@ constexpr std::int16_t handshake_version_requests = 1;  // before: bare tokens f
 // all, and controllers have to log in to each other all the same.
 std::optional<metadata::scram_credential> credential_of_user(const shard_state& shard,
                                                              const security::login_policy& policy,
-                                                             const metadata::scram_user& who) {
-  const auto* known = shard.image->find_credential(who);
-  const auto own = policy.controllers.find(who);
+                                                             const metadata::scram_user& identity) {
+  const auto* known = shard.image->find_credential(identity);
+  const auto own = policy.controllers.find(identity);
   const bool is_state_known = shard.controller.id != broker_id{};
   if (own != policy.controllers.end() && (known == nullptr || !is_state_known)) return own->second;
   return known == nullptr ? std::optional<metadata::scram_credential>() : *known;
@@ -76,7 +76,7 @@ void log_refusal(shard_state& shard, const connection& c, const sasl_outcome& lo
 
 // The user that a client logged in as, and what ends the login.
 struct proven_login {
-  principal who;
+  principal identity;
   std::string proof;
   std::optional<std::int64_t> lasts_ms;  // nothing: only the listener's settings end the login
 };
@@ -99,7 +99,7 @@ std::optional<proven_login> proven_by(const shard_state& shard, const connection
 }
 
 void let_in(const shard_state& shard, connection& c, proven_login login) {
-  c.from = shard.caller_on(c.info, std::move(login.who), std::move(login.proof));
+  c.from = shard.caller_on(c.info, std::move(login.identity), std::move(login.proof));
   if (login.lasts_ms) c.login->end_within(*login.lasts_ms, shard.now.steady);
   c.quotas.reset();  // quotas and rights belong to the user
   c.rights.reset();
@@ -112,7 +112,7 @@ sasl_outcome step(const shard_state& shard, connection& c, bytes_view token) {
   auto outcome = c.login->step(as_text(token), shard.now.steady);
   if (outcome.what != sasl_outcome::state::done) return outcome;
   auto login = proven_by(shard, c, outcome);
-  if (login && (!was_in || login->who == c.from->who)) {
+  if (login && (!was_in || login->identity == c.from->identity)) {
     let_in(shard, c, *std::move(login));
     return outcome;
   }

@@ -180,7 +180,7 @@ void share_fetch::ask_next() {
   auto& s = stops_[next_stop_++];
   auto job = std::make_unique<share_fetch_job>();
   job->group = group_;
-  job->who = holder_;
+  job->holder = holder_;
   job->items = std::move(s.items);
   job->max_records = records_left_;
   job->max_bytes = bytes_left_;
@@ -314,7 +314,7 @@ void share_fetch::take_back(shard_state& shard, share_fetch_job_ptr filled) {
   const bool is_there = found != shard.shares->fetches.end();
   if (!is_there || !found->second->has_session()) {
     // The session has ended meanwhile, so no member has these records.
-    shard.shares->end_session(filled->who->session.fetch_id);
+    shard.shares->end_session(filled->holder->session.fetch_id);
     for (auto& item : filled->items) item.acquired.clear();
   }
   if (is_there) found->second->on_filled(std::move(filled));

@@ -32,7 +32,7 @@ outcome_of_change to_outcome(const voter_change& change, const error& why) {
     case errc::already_exists: return {error_code::duplicate_voter, why.detail};
     case errc::not_found: return {error_code::voter_not_found, why.detail};
     case errc::invalid_argument: {
-      const bool is_last_voter = what == voter_change::kind::remove && !change.who.directory.is_zero();
+      const bool is_last_voter = what == voter_change::kind::remove && !change.voter.directory.is_zero();
       return {is_last_voter ? error_code::voter_not_found : error_code::invalid_request, why.detail};
     }
     // Kafka's errors for a node that isn't caught up.

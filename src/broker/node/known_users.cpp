@@ -29,12 +29,12 @@ std::optional<outside_caller> holder_of_token(broker::shard& shard, const std::s
 
 void tell_refused_login(broker::shard& shard, const refused_login& login) { shard.state().refused_logins.tell(login); }
 
-bool may(broker::shard& shard, const outside_caller& who, metadata::acl_operation what, metadata::resource_type type,
-         std::string_view name) {
+bool may(broker::shard& shard, const outside_caller& requester, metadata::acl_operation what,
+         metadata::resource_type type, std::string_view name) {
   auto& state = shard.state();
   connection_info from;
-  from.peer_address = who.address;
-  const auto caller = state.caller_on(from, {who.type, who.name}, who.proof);
+  from.peer_address = requester.address;
+  const auto caller = state.caller_on(from, {requester.type, requester.name}, requester.proof);
   if (caller->may_do_everything) return true;
   const security::asker asks{caller->name, caller->host};
   if (security::decide(*state.image, state.access, asks, what, {type, name}).is_allowed) return true;

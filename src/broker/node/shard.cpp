@@ -104,11 +104,11 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   if (is_to_wait(*state_, *c, *entry, *header, frame->view().subspan(body_at))) {
     return state_->held.hold({id, std::move(frame), std::move(sink)});
   }
-  const bool is_timed = state_->quotas.are_set() && entry->who == audience::clients;
+  const bool is_timed = state_->quotas.are_set() && entry->callers == audience::clients;
   if (is_timed) state_->quotas.begin_request(*c, header->client_id.value_or(std::string_view{}));
   auto r = std::make_unique<request>(*state_, id, c->from, *api, std::move(*header), std::move(frame), body_at,
                                      std::move(sink));
-  if (entry->who == audience::nodes) r->skip_quotas();
+  if (entry->callers == audience::nodes) r->skip_quotas();
   if (is_refused) {
     c->login->refuse();
     r->refuse_with(protocol::error_code::illegal_sasl_state);
@@ -119,17 +119,18 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   if (is_timed) state_->quotas.end_request();
 }
 
-void shard::ask(const outside_caller& who, std::int16_t version, const protocol::message_ref& message, reply_sink done,
-                now_t now) {
+void shard::ask(const outside_caller& requester, std::int16_t version, const protocol::message_ref& message,
+                reply_sink done, now_t now) {
   set_now(now);
   const auto* entry = find_answered_api(message.api_key);
-  const bool may_ask = entry != nullptr && entry->who != audience::nodes && who.type != node_principal_type;
+  const bool may_ask = entry != nullptr && entry->callers != audience::nodes && requester.type != node_principal_type;
   if (!may_ask || version < entry->version_min || version > entry->version_max)
     return done(reply::close_connection(fmt::format("{} v{} is not answered to clients", message.name, version)));
   if (state_->held.is_first()) return done(reply::close_connection("this node isn't ready yet"));
   connection_info from;
-  from.peer_address = who.address;
-  const asker in_name_of{state_->caller_on(from, {who.type, who.name}, who.proof), who.client_id, who.address};
+  from.peer_address = requester.address;
+  const asker in_name_of{state_->caller_on(from, {requester.type, requester.name}, requester.proof),
+                         requester.client_id, requester.address};
   ask_for_all(*state_, in_name_of, version, message, std::move(done));
 }
 

@@ -48,7 +48,7 @@ void broker_lifecycle::complete_registration() {
   completed_at_ = controller_;
   auto r = registration();
   r.is_complement = true;
-  r.who.is_noted = noted_ == epoch_;
+  r.registration.is_noted = noted_ == epoch_;
   send_(controller_, std::move(r));
 }
 
@@ -64,19 +64,19 @@ broker_request broker_lifecycle::next_request() const {
 registration_request broker_lifecycle::registration() const {
   registration_request r;
   r.cluster_id = shard_.server().cluster_id;
-  r.who.id = shard_.node_id();
-  r.who.incarnation = shard_.server().incarnation;
-  r.who.previous_epoch = shard_.storage().kept_epoch().value_or(broker_epoch{});
-  r.who.kept_epoch = shard_.storage().kept_epoch_of_present().value_or(broker_epoch{});
-  r.who.noted_epoch = shard_.storage().noted_epoch();
-  r.who.directories = shard_.storage().usable_directories();
+  r.registration.id = shard_.node_id();
+  r.registration.incarnation = shard_.server().incarnation;
+  r.registration.previous_epoch = shard_.storage().kept_epoch().value_or(broker_epoch{});
+  r.registration.kept_epoch = shard_.storage().kept_epoch_of_present().value_or(broker_epoch{});
+  r.registration.noted_epoch = shard_.storage().noted_epoch();
+  r.registration.directories = shard_.storage().usable_directories();
   for (const auto& l : shard_.server().advertised_listeners) {
-    r.who.endpoints.push_back({l.name, l.host, l.port, static_cast<std::int16_t>(l.security)});
+    r.registration.endpoints.push_back({l.name, l.host, l.port, static_cast<std::int16_t>(l.security)});
   }
-  if (!shard_.config().rack.empty()) r.who.rack = shard_.config().rack;
-  r.who.features = controller::features_of_registration();
-  r.who.node_listener = shard_.config().inter_broker_listener;
-  r.who.coordinator_settings = coordinator::settings_to_register(shard_.config().settings);
+  if (!shard_.config().rack.empty()) r.registration.rack = shard_.config().rack;
+  r.registration.features = controller::features_of_registration();
+  r.registration.node_listener = shard_.config().inter_broker_listener;
+  r.registration.coordinator_settings = coordinator::settings_to_register(shard_.config().settings);
   return r;
 }
 

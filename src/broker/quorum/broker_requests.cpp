@@ -27,10 +27,10 @@ std::vector<std::byte> to_frame(const Message& message, std::int16_t version) {
 
 std::vector<std::byte> encode_one(const registration_request& r) {
   broker_registration_request message;
-  message.broker_id = r.who.id;
+  message.broker_id = r.registration.id;
   message.cluster_id = r.cluster_id;
-  message.incarnation_id = r.who.incarnation;
-  for (const auto& e : r.who.endpoints) {
+  message.incarnation_id = r.registration.incarnation;
+  for (const auto& e : r.registration.endpoints) {
     broker_registration_request::listener l;
     l.name = e.listener;
     l.host = e.host;
@@ -40,24 +40,24 @@ std::vector<std::byte> encode_one(const registration_request& r) {
   }
   // Set also for a broker without a rack: the field isn't null by itself, and an empty name would be a rack to clients.
   message.rack.reset();
-  if (r.who.rack) message.rack = *r.who.rack;
-  message.log_dirs = r.who.directories;
-  for (const auto& f : r.who.features) {
+  if (r.registration.rack) message.rack = *r.registration.rack;
+  message.log_dirs = r.registration.directories;
+  for (const auto& f : r.registration.features) {
     auto& feature = message.features.emplace_back();
     feature.name = f.name;
     feature.min_supported_version = f.min;
     feature.max_supported_version = f.max;
   }
-  message.previous_broker_epoch = r.who.previous_epoch.value();
+  message.previous_broker_epoch = r.registration.previous_epoch.value();
   protocol::broker_details details;
   details.is_complement = r.is_complement;
-  details.node_listener = r.who.node_listener;
+  details.node_listener = r.registration.node_listener;
   details.voter_directory = r.voter_directory;
-  details.kept_epoch = r.who.kept_epoch;
-  details.is_noted = r.who.is_noted;
-  details.noted_epoch = r.who.noted_epoch;
-  if (r.who.coordinator_settings) {
-    for (const auto& [name, value] : *r.who.coordinator_settings) {
+  details.kept_epoch = r.registration.kept_epoch;
+  details.is_noted = r.registration.is_noted;
+  details.noted_epoch = r.registration.noted_epoch;
+  if (r.registration.coordinator_settings) {
+    for (const auto& [name, value] : *r.registration.coordinator_settings) {
       auto& setting = details.settings.emplace_back();
       setting.name = name;
       setting.value = value;
@@ -103,27 +103,27 @@ result<broker_answer> answer_to(const heartbeat_request&, bytes_view frame) {
 registration_request from_message(const broker_registration_request& message) {
   registration_request r;
   r.cluster_id = message.cluster_id;
-  r.who.id = message.broker_id;
-  r.who.incarnation = message.incarnation_id;
+  r.registration.id = message.broker_id;
+  r.registration.incarnation = message.incarnation_id;
   for (const auto& l : message.listeners) {
-    r.who.endpoints.push_back({std::string(l.name), std::string(l.host), l.port, l.security_protocol});
+    r.registration.endpoints.push_back({std::string(l.name), std::string(l.host), l.port, l.security_protocol});
   }
-  if (message.rack) r.who.rack = std::string(*message.rack);
-  r.who.directories = message.log_dirs;
+  if (message.rack) r.registration.rack = std::string(*message.rack);
+  r.registration.directories = message.log_dirs;
   for (const auto& f : message.features)
-    r.who.features.push_back({std::string(f.name), f.min_supported_version, f.max_supported_version});
-  r.who.previous_epoch = broker_epoch{message.previous_broker_epoch};
+    r.registration.features.push_back({std::string(f.name), f.min_supported_version, f.max_supported_version});
+  r.registration.previous_epoch = broker_epoch{message.previous_broker_epoch};
   // An older program doesn't send them.
   const auto* tag = message.unknown_tags.find(details_tag);
   if (tag == nullptr) return r;
   if (const auto details = protocol::decode_message<protocol::broker_details>(tag->value, 0)) {
     r.is_complement = details->is_complement;
-    r.who.node_listener = details->node_listener;
+    r.registration.node_listener = details->node_listener;
     r.voter_directory = details->voter_directory;
-    r.who.kept_epoch = details->kept_epoch;
-    r.who.is_noted = details->is_noted;
-    r.who.noted_epoch = details->noted_epoch;
-    auto& settings = r.who.coordinator_settings.emplace();
+    r.registration.kept_epoch = details->kept_epoch;
+    r.registration.is_noted = details->is_noted;
+    r.registration.noted_epoch = details->noted_epoch;
+    auto& settings = r.registration.coordinator_settings.emplace();
     for (const auto& s : details->settings) settings.emplace(s.name, s.value);
   }
   return r;

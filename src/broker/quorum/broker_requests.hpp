@@ -20,7 +20,7 @@ namespace jackdaw::broker {
 
 // "I am here, under this incarnation."
 struct registration_request {
-  controller::registration who;
+  controller::registration registration;
   std::string cluster_id;
   // It only completes what the cluster knows of this very process, and registers nobody anew.
   bool is_complement = false;

@@ -19,8 +19,8 @@ constexpr duration again_after_refusal = std::chrono::milliseconds(100);
 // Longer than a broker takes to find a new leader of the metadata log.
 constexpr duration brokers_follow_within = std::chrono::seconds(3);
 
-bool listens_at(const controller::registration& who, const std::string& host, std::uint16_t port) {
-  return std::any_of(who.endpoints.begin(), who.endpoints.end(),
+bool listens_at(const controller::registration& registration, const std::string& host, std::uint16_t port) {
+  return std::any_of(registration.endpoints.begin(), registration.endpoints.end(),
                      [&](const auto& e) { return e.host == host && e.port == port; });
 }
 
@@ -82,20 +82,22 @@ time_point broker_watch::heard(broker_id id) const {
 }
 
 bool broker_watch::has_double(const metadata::image& image, const registration_request& request) const {
-  const auto* known = image.find_broker(request.who.id);
+  const auto* known = image.find_broker(request.registration.id);
   if (known == nullptr || known->fenced) return false;
-  if (request.who.id == shard_.node_id()) return request.who.incarnation != shard_.server().incarnation;
+  if (request.registration.id == shard_.node_id())
+    return request.registration.incarnation != shard_.server().incarnation;
   // A controller that has just begun, or stood still, may not have heard the registered broker yet.
-  const auto since = known_since_.find(request.who.id);
+  const auto since = known_since_.find(request.registration.id);
   const auto session = duration_of_ms(shard_.config().broker_session_timeout_ms);
-  const auto patience = has_other_disks(*known, request.who) ? session : std::min(session, brokers_follow_within);
+  const auto patience =
+      has_other_disks(*known, request.registration) ? session : std::min(session, brokers_follow_within);
   const bool is_early = (since != known_since_.end() && shard_.now.steady < since->second + patience) ||
                         shard_.now.steady < listens_since_ + answers_within;
-  if (is_early && !known->shutting_down && is_elsewhere(*known, request.who)) return true;
+  if (is_early && !known->shutting_down && is_elsewhere(*known, request.registration)) return true;
   const auto& followers = quorum_.raft()->followers();
-  const auto follower = followers.find(request.who.id);
+  const auto follower = followers.find(request.registration.id);
   if (follower == followers.end() || shard_.now.steady >= follower->second.heard + answers_within) return false;
-  if (quorum_.has_double(request.who.id) && is_elsewhere(*known, request.who)) return true;
+  if (quorum_.has_double(request.registration.id) && is_elsewhere(*known, request.registration)) return true;
   // A broker that was restarted follows with the disk by which it asks.
   return !request.voter_directory.is_zero() && !follower->second.directory.is_zero() &&
          follower->second.directory != request.voter_directory;

@@ -257,8 +257,8 @@ broker_answer to_answer(const controller::verdict& verdict, const result<void>& 
 }  // namespace
 
 void cluster_member::on(const registration_request& request, answer_function done) {
-  heard_of(request.who.id);
-  if (!reads_schemas(request.who)) {
+  heard_of(request.registration.id);
+  if (!reads_schemas(request.registration)) {
     return done(
         {protocol::error_code::unsupported_version,
          "Unable to register because the broker can't read the schema registry's records. Start a later version "
@@ -276,11 +276,11 @@ void cluster_member::on(const registration_request& request, answer_function don
           return records;
         }
         // The broker asked again before it saw that it is registered, or to say what an older controller left out.
-        const auto* known = image.find_broker(request.who.id);
-        if (known != nullptr && known->incarnation == request.who.incarnation) {
+        const auto* known = image.find_broker(request.registration.id);
+        if (known != nullptr && known->incarnation == request.registration.incarnation) {
           decided->epoch = known->epoch;
           auto more = *known;
-          if (controller::update_registration(more, request.who)) records.emplace_back(std::move(more));
+          if (controller::update_registration(more, request.registration)) records.emplace_back(std::move(more));
           return records;
         }
         if (request.is_complement) return records;  // another process has taken over its id
@@ -288,7 +288,7 @@ void cluster_member::on(const registration_request& request, answer_function don
           records = controller::records_of_new_cluster(request.cluster_id, config);
           records.insert(records.end(), users.begin(), users.end());
         }
-        auto made = controller::register_broker(image, request.who, epoch, watch.has_double(image, request));
+        auto made = controller::register_broker(image, request.registration, epoch, watch.has_double(image, request));
         *decided = std::move(made.reply);
         for (auto& r : made.records) records.push_back(std::move(r));
         return records;

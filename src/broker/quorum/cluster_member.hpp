@@ -176,7 +176,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void report_broken_records();
   void report_invalid_records();
   // Whether that broker can read the schema registry's records, or there are none.
-  bool reads_schemas(const controller::registration& who);
+  bool reads_schemas(const controller::registration& registration);
   void on_installed(loaded_snapshot snapshot) override;
   void on_synced(duration took) override;
 

@@ -21,9 +21,9 @@ void cluster_member::call_registry(registry::rest_call call, bool is_for_newest,
   roles_->schemas.ask(std::move(call), std::move(may), std::move(answer));
 }
 
-bool cluster_member::reads_schemas(const controller::registration& who) {
+bool cluster_member::reads_schemas(const controller::registration& registration) {
   metadata::broker_registered asked;
-  asked.features = who.features;
+  asked.features = registration.features;
   return state_.schemas().bytes() == 0 ||
          controller::supports(asked, controller::schemas_feature, controller::schemas_level);
 }

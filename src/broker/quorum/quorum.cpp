@@ -170,14 +170,14 @@ void quorum::pass_on(const peer_address& from, bool is_authenticated, raft::mess
 result<raft::log_position> quorum::change_voters(const voter_change& change) {
   if (!is_open()) return jackdaw::fail(errc::closed, "the broker is shutting down");
   const auto now = shard_.now.steady;
-  const auto* known = raft_->voters().find(change.who.id);
-  const bool is_other = known != nullptr && !known->directory.is_zero() && known->directory != change.who.directory;
-  if (change.what == voter_change::kind::remove && is_other && !change.who.directory.is_zero())
-    return jackdaw::fail(errc::not_found, fmt::format("voter {} has another directory id", change.who.id.value()));
+  const auto* known = raft_->voters().find(change.voter.id);
+  const bool is_other = known != nullptr && !known->directory.is_zero() && known->directory != change.voter.directory;
+  if (change.what == voter_change::kind::remove && is_other && !change.voter.directory.is_zero())
+    return jackdaw::fail(errc::not_found, fmt::format("voter {} has another directory id", change.voter.id.value()));
   switch (change.what) {
-    case voter_change::kind::add: return raft_->add_voter(change.who, now);
-    case voter_change::kind::remove: return raft_->remove_voter(change.who.id, now);
-    case voter_change::kind::update: return raft_->update_voter(change.who, now);
+    case voter_change::kind::add: return raft_->add_voter(change.voter, now);
+    case voter_change::kind::remove: return raft_->remove_voter(change.voter.id, now);
+    case voter_change::kind::update: return raft_->update_voter(change.voter, now);
   }
   JD_ASSERT(false, static_cast<int>(change.what));
 }

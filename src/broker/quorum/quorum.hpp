@@ -29,7 +29,7 @@ namespace jackdaw::broker {
 struct voter_change {
   enum class kind : std::uint8_t { add, remove, update };
   kind what = kind::add;
-  raft::voter who;  // of a voter to be removed only the id and the directory count
+  raft::voter voter;  // of a voter to be removed only the id and the directory count
 };
 
 // Shard 0's thread only.

@@ -160,7 +160,7 @@ void voter_registration::ask(const voter_change& change) {
   const bool adds = change.what == voter_change::kind::add;
   shard_.env.call_peer(
       *to, peer_lane::forward,
-      adds ? to_add_request(shard_.server(), change.who) : to_update_request(shard_.server(), change.who),
+      adds ? to_add_request(shard_.server(), change.voter) : to_update_request(shard_.server(), change.voter),
       [](const auto&) {});
 }
 

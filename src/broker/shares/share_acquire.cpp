@@ -136,7 +136,7 @@ void share_partition::take_again(taking& t, offset first, offset last) {
     alter(from, to, [&t](offset at, run& r) {
       r.now = state::acquired;
       ++r.delivery_count;
-      r.holder = t.asked.who;
+      r.holder = t.asked.holder;
       r.lock_ends = t.lock_ends;
       t.add(at, r.last, r.delivery_count);
     });
@@ -155,7 +155,7 @@ void share_partition::take_new(taking& t, offset last) {
   if (count == 0) return;
   const auto first = end_;
   end_ = first + count;
-  runs_.emplace_hint(runs_.end(), first, run{end_ - 1, state::acquired, 1, 0, t.asked.who, t.lock_ends});
+  runs_.emplace_hint(runs_.end(), first, run{end_ - 1, state::acquired, 1, 0, t.asked.holder, t.lock_ends});
   t.add(first, end_ - 1, 1);
   join(first, end_ - 1);
 }

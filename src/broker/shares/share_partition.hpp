@@ -54,7 +54,7 @@ struct log_batch {
 };
 
 struct share_take {
-  std::shared_ptr<const share_holder> who;
+  std::shared_ptr<const share_holder> holder;
   offset from;                   // where the log was read
   std::int64_t max_records = 0;  // reached by whole batches, unless it is strict
   bool is_strict = false;        // KIP-1206

@@ -34,7 +34,7 @@ struct share_fetch_item {
 // What a member asks of the partitions of one shard, in the order in which they are to be looked at.
 struct share_fetch_job {
   std::string group;
-  std::shared_ptr<const share_holder> who;
+  std::shared_ptr<const share_holder> holder;
   std::vector<share_fetch_item> items;
   std::int64_t max_records = 0;
   std::int64_t max_bytes = 0;

@@ -51,7 +51,7 @@ void share_partitions::read(share_fetch_job_ptr job) {
       item.error = error_code::not_leader_or_follower;
       continue;
     }
-    s->readers.insert(job->who->session);
+    s->readers.insert(job->holder->session);
     item.share_number = s->number;
     const auto& log = *store_.find_open(item.partition)->log;
     s->core.on_time(shard_.now.steady, limits);
@@ -129,10 +129,10 @@ void share_partitions::acquire(reading& r) {
     const share_key key{item.partition, job.group};
     auto* s = find(key);
     if (s == nullptr || s->number != item.share_number) continue;  // it was opened anew meanwhile
-    if (!s->readers.contains(job.who->session)) continue;          // the member's session ended during the read
+    if (!s->readers.contains(job.holder->session)) continue;       // the member's session ended during the read
     std::vector<log_batch> batches;
     for (const auto& b : **r.batches[i]) batches.push_back(b.batch);
-    const share_take take{job.who, from.target.fetch_offset, left, job.is_strict};
+    const share_take take{job.holder, from.target.fetch_offset, left, job.is_strict};
     item.acquired = s->core.acquire(batches, take, limits, shard_.now.steady);
     changed(key, *s);
     for (const auto& a : item.acquired) left -= a.last - a.first + 1;

@@ -104,7 +104,7 @@ result<registry_properties> read_registry(const std::string& path) {
   if (has_sasl(protocol_of(*all))) {
     net::client_security brokers;
     if (auto read = read_login(*all, brokers); !read) return read.error();
-    if (!brokers.who.user.empty()) out.broker_login = brokers.who.user + ':' + brokers.who.password;
+    if (!brokers.identity.user.empty()) out.broker_login = brokers.identity.user + ':' + brokers.identity.password;
   }
   const auto own = registry_tls_settings(*all);
   if (own.empty() && !out.are_brokers_secure) return out;

@@ -61,7 +61,7 @@ result<security::sasl_identity> read_token(const client_settings& all, const cli
 result<void> follow_token(const client_settings& all, const client_settings& options, net::client_security& to) {
   auto first = read_token(all, options);
   if (!first) return first.error();
-  to.who = *first;
+  to.identity = *first;
   to.latest_identity = [all, options, last = std::move(*first)]() mutable {
     // While somebody writes the file it may be empty, or gone: the last token may still do.
     if (auto newer = read_token(all, options)) last = std::move(*newer);
@@ -87,10 +87,10 @@ result<void> read_login(const client_settings& all, net::client_security& to) {
   if (!modules) return modules.error();
   const auto& options = modules->front().options;
   if (to.mechanism == security::oauth_mechanism) return follow_token(all, options, to);
-  to.who.user = setting_of(options, "username");
-  to.who.password = setting_of(options, "password");
-  to.who.is_delegated = boost::algorithm::iequals(setting_of(options, "tokenauth"), "true");
-  if (to.who.user.empty())
+  to.identity.user = setting_of(options, "username");
+  to.identity.password = setting_of(options, "password");
+  to.identity.is_delegated = boost::algorithm::iequals(setting_of(options, "tokenauth"), "true");
+  if (to.identity.user.empty())
     return fail(errc::invalid_argument, modules->front().name + R"( has no username="...", which says who logs in)");
   return {};
 }

@@ -9,8 +9,8 @@ namespace {
 // As the ACLs have it. Of certificates and tokens only the broker knows whose they are.
 std::string user_of(const net::client_security& login) {
   if (login.mechanism.empty()) return login.tls ? "USER" : "ANONYMOUS";
-  const bool is_token = login.mechanism == security::oauth_mechanism || login.who.is_delegated;
-  return is_token ? "USER" : word_for_shell(login.who.user);
+  const bool is_token = login.mechanism == security::oauth_mechanism || login.identity.is_delegated;
+  return is_token ? "USER" : word_for_shell(login.identity.user);
 }
 
 }  // namespace

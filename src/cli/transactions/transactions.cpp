@@ -59,10 +59,10 @@ void ask_for_producers(net::client& client, broker_id broker, const std::string&
         throw refused("topic '" + topic + "' partition " + std::to_string(p.partition_index.value()), p.error_code,
                       p.error_message);
       }
-      for (const auto& who : p.active_producers) {
-        out.push_back({{topic, p.partition_index, who.producer_id, who.producer_epoch, who.coordinator_epoch,
-                        who.current_txn_start_offset, who.last_timestamp},
-                       who.last_sequence});
+      for (const auto& active : p.active_producers) {
+        out.push_back({{topic, p.partition_index, active.producer_id, active.producer_epoch, active.coordinator_epoch,
+                        active.current_txn_start_offset, active.last_timestamp},
+                       active.last_sequence});
       }
     }
   }

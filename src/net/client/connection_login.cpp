@@ -8,7 +8,7 @@ namespace jackdaw::net {
 
 void client_connection::log_in() {
   const auto& as = options_.security;
-  login_.emplace(as.mechanism, as.mechanism, as.latest_identity ? as.latest_identity() : as.who);
+  login_.emplace(as.mechanism, as.mechanism, as.latest_identity ? as.latest_identity() : as.identity);
   if (const auto why = login_->obstacle()) return fail_with(*why);
   send_login_request();
 }
@@ -33,7 +33,7 @@ error client_connection::login_error(const login_refusal& refusal) const {
   if (refusal.what == cause::own_exchange) return refusal.why;
   if (refusal.what == cause::credentials)
     return fail(errc::invalid_argument,
-                to_string(at_) + " refuses the login of " + as.who.user + ": " + refusal.why.detail);
+                to_string(at_) + " refuses the login of " + as.identity.user + ": " + refusal.why.detail);
   if (login_->next_api() == protocol::api_key::sasl_authenticate)
     return unreachable("its answer to the login can't be read");
   return unreachable(fmt::format("nobody logs in there by {}{}{}", as.mechanism,

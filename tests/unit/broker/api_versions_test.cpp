@@ -37,7 +37,7 @@ TEST_F(api_versions, each_version_lists_the_whole_table) {
   for (const auto& row : broker::answered_apis()) {
     const bool is_about_telemetry =
         row.key == api_key::get_telemetry_subscriptions || row.key == api_key::push_telemetry;
-    if (row.who == broker::audience::clients && !is_about_telemetry) expected.push_back(row);
+    if (row.callers == broker::audience::clients && !is_about_telemetry) expected.push_back(row);
   }
   for (std::int16_t v = 0; v <= 5; ++v) {
     const auto answer = b.call<api_versions_response>(v, asked());

@@ -23,8 +23,8 @@ std::string made_table() {
       "| key | API | versions in the protocol | answered | by controllers, too |\n|---|---|---|---|---|\n";
   for (const auto& api : protocol::all_apis()) {
     const auto* row = broker::find_answered_api(static_cast<std::int16_t>(api.key));
-    if (row != nullptr && row->who == broker::audience::parts) continue;  // no client sees it
-    const bool is_for_nodes = row != nullptr && row->who == broker::audience::nodes;
+    if (row != nullptr && row->callers == broker::audience::parts) continue;  // no client sees it
+    const bool is_for_nodes = row != nullptr && row->callers == broker::audience::nodes;
     text += fmt::format(
         "| {} | {} | {} | {} | {} |\n", static_cast<int>(api.key), api.name, versions(api.version_min, api.version_max),
         row == nullptr ? "no" : versions(row->version_min, row->version_max) + (is_for_nodes ? " (other nodes)" : ""),

@@ -31,7 +31,7 @@ TEST_F(controller_listener, api_versions_lists_what_is_answered_there_and_the_re
   std::set<std::int16_t> told;
   for (const auto& row : a->body.api_keys) told.insert(row.api_key);
   for (const auto& row : broker::answered_apis()) {
-    const bool is_expected = row.is_for_controllers || row.who == broker::audience::nodes;
+    const bool is_expected = row.is_for_controllers || row.callers == broker::audience::nodes;
     EXPECT_EQ(told.count(static_cast<std::int16_t>(row.key)) != 0, is_expected) << static_cast<int>(row.key);
   }
   // As Kafka's controllers: what changes the cluster, and what nodes ask; nothing of records and groups.

@@ -165,9 +165,9 @@ TEST_P(failover, a_second_process_of_the_same_id_takes_over_and_the_first_one_en
   const auto twice = other_than(lead);
   broker::registration_request r;
   r.cluster_id = cluster.state(lead).server().cluster_id;
-  r.who.id = twice;
-  r.who.incarnation = uuid{77, 78};
-  r.who.features = controller::features_of_registration();
+  r.registration.id = twice;
+  r.registration.incarnation = uuid{77, 78};
+  r.registration.features = controller::features_of_registration();
   cluster.state(lead).metadata->on_request(r, [](const broker::broker_answer&) {});
   std::vector<std::string> failures;
   ASSERT_TRUE(cluster.run_until([&] { return !(failures = cluster.take_failures(twice)).empty(); }, seconds(5)));
@@ -181,12 +181,12 @@ TEST_P(failover, a_node_with_the_id_of_a_live_broker_is_refused) {
   const auto twice = other_than(lead);
   broker::registration_request r;
   r.cluster_id = cluster.state(lead).server().cluster_id;
-  r.who.incarnation = uuid{77, 78};
-  r.who.features = controller::features_of_registration();
+  r.registration.incarnation = uuid{77, 78};
+  r.registration.features = controller::features_of_registration();
   r.voter_directory = uuid{79, 80};
   const auto ask = [&](broker_id id) {
     protocol::error_code code = protocol::error_code::unknown_server_error;
-    r.who.id = id;
+    r.registration.id = id;
     cluster.state(lead).metadata->on_request(r, [&code](const broker::broker_answer& a) { code = a.error; });
     cluster.run_for(seconds(1));
     return code;
