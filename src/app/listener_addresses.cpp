@@ -54,7 +54,7 @@ endpoint_config quorum_endpoint_of(const broker_config& config, const std::vecto
   for (const auto& v : config.controller_quorum_voters) {
     if (v.id == config.node_id && config.is_controller) return {v.host, v.port};
   }
-  if (auto told = advertised_controller(config)) return std::move(*told);
+  if (auto address = advertised_controller(config)) return std::move(*address);
   if (!controllers.empty()) return {controllers.front().host, controllers.front().port};
   for (const auto& l : advertised) {
     if (l.name == config.inter_broker_listener) return {l.host, l.port};

@@ -86,9 +86,9 @@ class request {
     wait_for_time();
     if constexpr (requires { message.throttle_time_ms; }) {
       if (throttle_ms_ != 0) {
-        T told = message;
-        told.throttle_time_ms = throttle_ms_;
-        return encode(v, told, std::move(slices));
+        T throttled = message;
+        throttled.throttle_time_ms = throttle_ms_;
+        return encode(v, throttled, std::move(slices));
       }
     }
     encode(v, message, std::move(slices));

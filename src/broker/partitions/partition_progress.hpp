@@ -84,11 +84,11 @@ class partition_progress {
     bool end_moved = false;             // for replicas
     bool high_watermark_moved = false;  // for clients
   };
-  struct told {
+  struct wake_up {
     std::int64_t bytes = 0;
     std::vector<std::uint32_t> slots;
   };
-  using all_told = std::map<fetch_key, told>;
+  using all_told = std::map<fetch_key, wake_up>;
 
   void note_disk_error(std::size_t directory, errc code) {
     if (code != errc::no_space && code != errc::busy) events_.disk_erred(directory);

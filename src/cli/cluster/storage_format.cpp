@@ -67,7 +67,7 @@ std::vector<std::string> unformatted(log::disk& disk, const broker_config& confi
 
 // Where other controllers reach this one.
 endpoint_config own_endpoint(const broker_config& config) {
-  if (auto told = advertised_controller(config)) return std::move(*told);
+  if (auto address = advertised_controller(config)) return std::move(*address);
   const auto& listeners = config.controller_listeners.empty() ? config.listeners : config.controller_listeners;
   if (listeners.empty() || listeners.front().port == 0)
     throw refuse(
