@@ -249,7 +249,7 @@ void partition_progress::note_news(const hosted_partition& p, std::int64_t bytes
 }
 
 // Whether the watcher has heard of as many bytes as it wanted.
-bool partition_progress::tell(partition_watcher& w, const news& n, all_told& to) const {
+bool partition_progress::tell(partition_watcher& w, const news& n, wake_ups& to) const {
   const bool is_data = w.is_replica ? n.end_moved : n.high_watermark_moved;
   if (!w.is_session) {
     if (is_data) to[w.fetch].bytes += n.bytes;

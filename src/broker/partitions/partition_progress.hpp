@@ -88,13 +88,13 @@ class partition_progress {
     std::int64_t bytes = 0;
     std::vector<std::uint32_t> slots;
   };
-  using all_told = std::map<fetch_key, wake_up>;
+  using wake_ups = std::map<fetch_key, wake_up>;
 
   void note_disk_error(std::size_t directory, errc code) {
     if (code != errc::no_space && code != errc::busy) events_.disk_erred(directory);
   }
   void note_news(const hosted_partition& p, std::int64_t bytes, bool end_moved, bool high_watermark_moved);
-  bool tell(partition_watcher& w, const news& n, all_told& to) const;
+  bool tell(partition_watcher& w, const news& n, wake_ups& to) const;
   void forget_watcher(const partition_watcher& w, const partition_key& key);
   static void hide(hosted_partition& p, std::int64_t bytes);
   static std::int64_t show(hosted_partition& p, offset end);
@@ -109,7 +109,7 @@ class partition_progress {
   std::map<fetch_key, std::vector<partition_key>> watched_;
   std::map<fetch_key, std::unordered_set<partition_key, partition_key_hash>> watched_by_sessions_;
   std::vector<news> news_;
-  all_told to_wake_;
+  wake_ups to_wake_;
   unique_function<void(hosted_partition&)> follower_holds_;
   write_failed_function write_failed_;
   std::vector<partition_key> recovery_points_due_;
