@@ -43,8 +43,8 @@ void shard_state::update_wake() {
   auto next = timers.next();
   if (metadata) next = std::min(next, metadata->wake_at());
   if (const auto* coordinator = groups()) next = std::min(next, coordinator->wake_at());
-  if (next == told_wake_) return;
-  told_wake_ = next;
+  if (next == requested_wake_) return;
+  requested_wake_ = next;
   env.wake_at(next);
 }
 

@@ -74,7 +74,7 @@ class shard_state final : public shard_context, private partition_events {
   // Asks to be woken for the next timer, if that changed.
   void update_wake();
   // The wake-up that was asked for has come.
-  void told_wake() noexcept { told_wake_ = time_point::max(); }
+  void told_wake() noexcept { requested_wake_ = time_point::max(); }
   // Whether this broker is named to clients: it serves, or was lost so lately that it may be back at once. Kafka, too,
   // names a dead broker until its session is over; and librdkafka waits for ever for a coordinator that was once left
   // out.
@@ -131,7 +131,7 @@ class shard_state final : public shard_context, private partition_events {
   void note_settings(const metadata::delta& change);
   void note_subscriptions(const metadata::delta& change);
 
-  time_point told_wake_ = time_point::max();
+  time_point requested_wake_ = time_point::max();
   // has_authorizer() of these registrations.
   mutable metadata::image::broker_map asked_brokers_;
   mutable bool has_authorizer_ = false;
