@@ -74,7 +74,7 @@ class shard_state final : public shard_context, private partition_events {
   // Asks to be woken for the next timer, if that changed.
   void update_wake();
   // The wake-up that was asked for has come.
-  void told_wake() noexcept { requested_wake_ = time_point::max(); }
+  void forget_wake() noexcept { requested_wake_ = time_point::max(); }
   // Whether this broker is named to clients: it serves, or was lost so lately that it may be back at once. Kafka, too,
   // names a dead broker until its session is over; and librdkafka waits for ever for a coordinator that was once left
   // out.

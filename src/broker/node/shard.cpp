@@ -156,7 +156,7 @@ void shard::report_long_batch() {
 
 void shard::on_wake(now_t now) {
   set_now(now);
-  state_->told_wake();
+  state_->forget_wake();
   state_->timers.run_due(now.steady);
   if (auto* groups = state_->groups()) groups->on_wake();
   if (state_->metadata) state_->metadata->on_wake();
