@@ -58,7 +58,7 @@ class peer_links {
   batch_loop& loop() noexcept { return loop_; }
   timer_queue& timers() noexcept { return timers_; }
   peer_names& names() noexcept { return names_; }
-  told_refusals& refusals() const noexcept { return *options_.refusals; }
+  logged_refusals& refusals() const noexcept { return *options_.refusals; }
   peer_reading reading() noexcept { return {options_.answer_bytes_max, scratch_.span()}; }
   void flush_later(peer_link& link);
   void take_turn_later(peer_link& link);

@@ -17,7 +17,7 @@ constexpr duration logged_again_after = std::chrono::minutes(10);
 
 }  // namespace
 
-bool told_refusals::is_new(const std::string& why, time_point now) {
+bool logged_refusals::is_new(const std::string& why, time_point now) {
   const std::lock_guard lock(mutex_);
   std::erase_if(reported_, [now](const auto& one) { return one.second + logged_again_after < now; });
   return reported_.emplace(why, now).second;

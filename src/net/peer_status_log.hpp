@@ -14,7 +14,7 @@ namespace jackdaw::net {
 
 // Reasons for which other nodes have refused this one: several nodes have the same, on several lanes, and one line of
 // the log is enough. Shared by all shards.
-class told_refusals {
+class logged_refusals {
  public:
   // Whether the reason wasn't told in the last minutes. It counts as told now.
   bool is_new(const std::string& why, time_point now);
@@ -30,7 +30,8 @@ std::string refusal_in(const buffer& frame);
 class peer_status_log {
  public:
   // Both outlive the object. The address may change.
-  peer_status_log(const broker::peer_address& node, told_refusals& logged) noexcept : node_(node), reported_(logged) {}
+  peer_status_log(const broker::peer_address& node, logged_refusals& logged) noexcept
+      : node_(node), reported_(logged) {}
 
   // One of the two nodes refuses the other, which only an operator can mend. `error`: 0 or EPROTO; EACCES if the other
   // node refuses this one; any other is no refusal. With TLS 1.3 a node hears of its refusal when its connection is
@@ -46,7 +47,7 @@ class peer_status_log {
 
  private:
   const broker::peer_address& node_;
-  told_refusals& reported_;
+  logged_refusals& reported_;
   bool is_missed_ = false;      // the log says that the node can't be reached
   std::string refusal_;         // why a connection was refused last
   std::uint32_t refusals_ = 0;  // in a row for that reason

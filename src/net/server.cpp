@@ -46,7 +46,7 @@ admission::limits limits_of(const admission_options& o) {
 server::server(server_options options, disk::worker_pools& workers, clock_function clock)
     : options_(std::move(options)) {
   JD_ASSERT(options_.shards > 0);
-  options_.peers.refusals = std::make_shared<told_refusals>();
+  options_.peers.refusals = std::make_shared<logged_refusals>();
   for (std::uint32_t i = 0; i < options_.shards; ++i) {
     shards_.push_back(std::make_unique<shard_thread>(shard_id{i}, workers, options_.out, clock));
   }

@@ -15,7 +15,7 @@
 
 namespace jackdaw::net {
 
-class told_refusals;
+class logged_refusals;
 class tls_context;
 
 struct listener_options {
@@ -87,7 +87,7 @@ struct peer_options {
   peer_security brokers;      // where others listen for brokers
   peer_security controllers;  // where they listen for controllers
 
-  std::shared_ptr<told_refusals> refusals;  // the server's, for all its shards
+  std::shared_ptr<logged_refusals> refusals;  // the server's, for all its shards
 
   // Of each link, not sent yet: more than raft has under way to one follower. One frame may be larger.
   std::size_t queue_bytes_max = 64 * 1024 * 1024;
