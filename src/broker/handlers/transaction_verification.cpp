@@ -73,13 +73,13 @@ void verify_transaction(shard_state& shard, std::string_view transactional_id, s
   ask_here(shard, {}, ask_version, protocol::message_ref::of(asked),
            [names = std::move(names), produce_version, done = std::move(done)](bytes_view frame) mutable {
              const auto rows = read_rows(frame);
-             std::vector<error_code> verdict;
+             std::vector<error_code> verdicts;
              for (const auto& name : names) {
                const auto row = rows.find(name);
-               verdict.push_back(
+               verdicts.push_back(
                    for_producer(row == rows.end() ? error_code::not_coordinator : row->second, produce_version));
              }
-             done(verdict);
+             done(verdicts);
            });
 }
 
