@@ -15,10 +15,11 @@ http::response not_serving() {
   return http::error_response(503, "This node doesn't serve clients now: /readyz says why");
 }
 
-http::response not_allowed(const broker::outside_caller& who, metadata::acl_operation what) {
-  if (who.proof.empty()) return login_refusal("Nobody may do this without a login");
-  return http::error_response(403, fmt::format("{0}:{1} may not do this: `jackdaw acl add {3} {2} --cluster` lets him",
-                                               who.type, who.name, security::word_of(what), word_for_shell(who.name)));
+http::response not_allowed(const broker::outside_caller& requester, metadata::acl_operation what) {
+  if (requester.proof.empty()) return login_refusal("Nobody may do this without a login");
+  return http::error_response(
+      403, fmt::format("{0}:{1} may not do this: `jackdaw acl add {3} {2} --cluster` lets him", requester.type,
+                       requester.name, security::word_of(what), word_for_shell(requester.name)));
 }
 
 }  // namespace
@@ -34,8 +35,8 @@ http::handler http_admission::for_callers(caller_handler answer) const {
     if (node_.load() == nullptr) return respond(not_serving());
     auto greeting = greet(rules_, asked);
     if (auto* refusal = std::get_if<http::response>(&greeting)) return respond(std::move(*refusal));
-    if (const auto* who = std::get_if<broker::outside_caller>(&greeting))
-      return answer(*who, std::move(asked), std::move(respond));
+    if (const auto* requester = std::get_if<broker::outside_caller>(&greeting))
+      return answer(*requester, std::move(asked), std::move(respond));
     auto& given = std::get<security::http_credentials>(greeting);
     host_.run_at(shard_id_, [this, answer, given = std::move(given), asked = std::move(asked),
                              respond = std::move(respond)]() mutable {
@@ -51,15 +52,16 @@ http::handler http_admission::for_callers(caller_handler answer) const {
 }
 
 http::handler http_admission::for_callers_who_may(metadata::acl_operation what, caller_handler answer) const {
-  return for_callers([this, what, answer = std::move(answer)](const broker::outside_caller& who, http::request asked,
-                                                              http::responder respond) {
+  return for_callers([this, what, answer = std::move(answer)](const broker::outside_caller& requester,
+                                                              http::request asked, http::responder respond) {
     auto* node = node_.load();
     if (node == nullptr) return respond(not_serving());
-    host_.run_at(shard_id_, [this, node, what, answer, who, asked = std::move(asked),
+    host_.run_at(shard_id_, [this, node, what, answer, requester, asked = std::move(asked),
                              respond = std::move(respond)]() mutable {
-      if (!broker::may(node->at(shard_id_), who, what, metadata::resource_type::cluster, metadata::cluster_resource))
-        return respond(not_allowed(who, what));
-      answer(who, std::move(asked), std::move(respond));
+      if (!broker::may(node->at(shard_id_), requester, what, metadata::resource_type::cluster,
+                       metadata::cluster_resource))
+        return respond(not_allowed(requester, what));
+      answer(requester, std::move(asked), std::move(respond));
     });
   });
 }

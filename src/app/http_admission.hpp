@@ -18,7 +18,7 @@ class http_admission {
   // Answers a request of a caller who is let in. Runs on any thread, also on a shard's: work that takes more than some
   // microseconds belongs on a worker.
   using caller_handler =
-      std::function<void(const broker::outside_caller& who, http::request asked, http::responder respond)>;
+      std::function<void(const broker::outside_caller& requester, http::request asked, http::responder respond)>;
 
   // `host` runs the shards of the node that is given later, and outlives this.
   http_admission(http_rules rules, broker::node_host& host) : rules_(std::move(rules)), host_(host) {}

@@ -66,20 +66,20 @@ http_greeting greet(const http_rules& rules, const http::request& asked) {
       return login_refusal("The Authorization header is neither Basic, with a name and a password, nor Bearer");
     return std::move(*credentials);
   }
-  broker::outside_caller who;
-  who.address = asked.peer_address;
+  broker::outside_caller requester;
+  requester.address = asked.peer_address;
   if (!asked.certificate_subject.empty()) {
     const auto names = rules.certificates.find(asked.listener);
     const auto user = names == rules.certificates.end() ? asked.certificate_subject
                                                         : names->second.user_of(asked.certificate_subject);
     if (!user) return login_refusal("No rule of ssl.principal.mapping.rules fits " + asked.certificate_subject);
-    who.name = *user;
-    who.proof = "a certificate";
-    return who;
+    requester.name = *user;
+    requester.proof = "a certificate";
+    return requester;
   }
   if (rules.has_logins && !rules.allows_anonymous)
     return login_refusal("Log in with the name and the password of a user of this cluster");
-  return who;
+  return requester;
 }
 
 }  // namespace jackdaw::app

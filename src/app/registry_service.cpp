@@ -41,7 +41,7 @@ http::response response_of(const http::request& asked, const call_schema_registr
 }  // namespace
 
 struct registry_service::call {
-  broker::outside_caller who;
+  broker::outside_caller requester;
   http::request asked;
   http::responder respond;
   broker::registry_inquiry inquiry;
@@ -49,11 +49,11 @@ struct registry_service::call {
 
 http::handler registry_service::answers() {
   return admission_.for_callers(
-      [this](const broker::outside_caller& who, http::request asked, http::responder respond) {
+      [this](const broker::outside_caller& requester, http::request asked, http::responder respond) {
         constexpr auto name = registry::accepts_all_fields;
         if (const auto* value = asked.header(name)) asked.query.emplace_back(name, *value);
         const broker::registry_inquiry inquiry(asked.method);
-        ask(std::make_shared<call>(call{who, std::move(asked), std::move(respond), inquiry}));
+        ask(std::make_shared<call>(call{requester, std::move(asked), std::move(respond), inquiry}));
       });
 }
 
@@ -63,7 +63,8 @@ void registry_service::ask(const call_ptr& c) {
   host_.run_at(control_shard_id, [this, node, c] {
     const auto message = c->inquiry.message_of(c->asked);
     auto take = [this, c](const broker::reply& came) { answered(c, came); };
-    node->at(control_shard_id).ask(c->who, 0, protocol::message_ref::of(message), std::move(take), net::system_now());
+    node->at(control_shard_id)
+        .ask(c->requester, 0, protocol::message_ref::of(message), std::move(take), net::system_now());
   });
 }
 
