@@ -3,21 +3,19 @@
 
 #include <chrono>
 
+#include "jackdaw/base/say_once.hpp"
+
 namespace jackdaw::http {
 
 class rare_event {
  public:
-  // Whether the last time that this was true is ten seconds ago.
-  bool is_worth_a_line() noexcept {
-    const auto now = std::chrono::steady_clock::now();
-    if (was_logged_ && now - logged_at_ < std::chrono::seconds(10)) return false;
-    logged_at_ = now;
-    return was_logged_ = true;
+  // True at most once in ten seconds.
+  bool is_worth_a_line() {
+    return said_.should_say("", time_point{std::chrono::steady_clock::now().time_since_epoch()});
   }
 
  private:
-  std::chrono::steady_clock::time_point logged_at_{};
-  bool was_logged_ = false;
+  say_once said_{say_once_limits{.again_after = std::chrono::seconds(10)}};
 };
 
 }  // namespace jackdaw::http
