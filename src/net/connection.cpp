@@ -50,7 +50,7 @@ void connection::on_ready(readiness what) {
       break;
     case readiness::broken:
       waits_broken_ = false;
-      // Nobody is left who would wait for the quota's end.
+      // No client is left that would wait for the quota's end.
       if (is_muted()) end_after_flush("the peer is gone", false);
       break;
   }
@@ -229,7 +229,7 @@ void connection::count_left(reply_queue::ticket first_before) noexcept {
   if (left != 0) last_left_ = table_.now().steady;
 }
 
-// `first` was the first that could leave now: those behind it had their turn only when it had left.
+// `first` was the first that could leave now: the replies behind it had their turn only when it had left.
 void connection::tell_late(reply_queue::ticket first) {
   const auto now = table_.now().steady;
   for (const auto& late : std::exchange(table_.late_, {})) {

@@ -50,7 +50,7 @@ class connection_acceptor::listener {
     acceptor_.close(ignored);
   }
 
-  // Of who comes, while no more may be accepted.
+  // Of a connection that comes, while no more may be accepted.
   duration waited() const {
     return waited_ + (waits_since_ != time_point::max() ? owner_.shard_.now().steady - waits_since_ : duration{});
   }
@@ -112,7 +112,7 @@ void connection_acceptor::close() {
 
 void connection_acceptor::set_limits(const admission::limits& limits) {
   admission_.set_limits(limits);
-  // Those who wait may be let in now.
+  // Clients that wait may be let in now.
   is_full_ = false;
   if (std::exchange(is_paused_, false)) shard_.timers().cancel(pause_end_);
   accept_everywhere();
@@ -252,7 +252,7 @@ bool connection_acceptor::allow(line kind, std::uint64_t& left_out) {
 }
 
 shard_id connection_acceptor::pick_shard() {
-  // The next in turn among those with fewest.
+  // The next in turn among the shards with the fewest connections.
   std::size_t best = next_shard_;
   for (std::size_t i = 0; i < load_.size(); ++i) {
     const std::size_t candidate = (next_shard_ + i) % load_.size();

@@ -44,7 +44,7 @@ unique_fd peer_socket(int family) {
   return fd;
 }
 
-// What became of connect(): 0, EINPROGRESS while nobody knows, or what stands against it.
+// What became of connect(): 0, EINPROGRESS while the outcome is open, or what stands against it.
 int connect_outcome(int fd) {
   int error = 0;
   socklen_t size = sizeof error;
@@ -58,7 +58,7 @@ int connect_outcome(int fd) {
     return errno == ENOTCONN ? EINPROGRESS : errno;
   }
   ::getsockname(fd, reinterpret_cast<sockaddr*>(&here), &here_size);
-  // On one machine a socket may get the very port that it connects to, and then talks to itself: nobody listens there.
+  // On one machine a socket may get the very port that it connects to, and then talks to itself: no node listens there.
   const bool is_itself = here_size == there_size && std::memcmp(&here, &there, here_size) == 0;
   return is_itself ? ECONNREFUSED : 0;
 }

@@ -17,7 +17,7 @@ namespace jackdaw::net {
 namespace {
 constexpr duration calm_after = std::chrono::seconds(1);
 constexpr unsigned long timer_slack_ns = 1000;
-// Who is busier than this, or has more for another shard than this, wakes that one: two cores do more than one.
+// A shard that is busier than this, or has more for another shard than this, wakes that one: two cores beat one.
 constexpr double busy_share = 0.25;
 constexpr duration busy_window = std::chrono::milliseconds(50);
 constexpr std::size_t few_messages = 16;

@@ -9,7 +9,7 @@
 
 namespace jackdaw::broker {
 
-// Notes how the client has to log in on this listener, and who it is if a certificate says so.
+// Notes how the client has to log in on this listener, and its principal if a certificate says so.
 void meet_client(const shard_state& shard, connection& c) {
   c.from = shard.caller_on(c.info, {}, {});
   c.is_for_controller = use_of(shard.config(), c.info.listener) == listener_use::controllers;

@@ -1,4 +1,4 @@
-// AddRaftVoter, RemoveRaftVoter, UpdateRaftVoter (KIP-853): who votes in the metadata quorum. UnregisterController.
+// AddRaftVoter, RemoveRaftVoter, UpdateRaftVoter (KIP-853): the voters of the metadata quorum. UnregisterController.
 #include <fmt/format.h>
 
 #include <algorithm>

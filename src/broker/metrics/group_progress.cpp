@@ -46,7 +46,7 @@ class progress_writer {
     position_.partitions += (static_cast<std::uint64_t>(partition.value()) + 1) * 0x9e3779b97f4a7c15ULL;
     if (!is_behind) return;
     auto since = end->second->trail.time_of(unread);
-    if (since.value < 0) since = end->second->gap.last_record_at;  // a log that nobody has written to since the start
+    if (since.value < 0) since = end->second->gap.last_record_at;  // the log has had no append since the start
     oldest_ms_ = std::max<std::int64_t>(oldest_ms_, 1);            // 0 means that no record waits, also to the alerts
     if (since.value >= 0) oldest_ms_ = std::max(oldest_ms_, all_.now.wall.value - since.value);
   }

@@ -156,7 +156,7 @@ std::optional<partition_appends::verified_batch> partition_appends::as_verified(
   return verified_batch{verification_queue::key_of(item), batch.producer_epoch(), batch.base_sequence(), item.error};
 }
 
-// The batches go on in the order in which they came. If the first was refused, those with later sequences would be,
+// The batches go on in the order in which they came. If the first was refused, batches with later sequences would be,
 // too; but one with an earlier sequence may have been overtaken on its way from another leader.
 void partition_appends::go_on_behind(const verified_batch& first) {
   for (auto& piece : verifications_.end(first.key)) {

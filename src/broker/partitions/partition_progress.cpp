@@ -178,7 +178,7 @@ void partition_progress::answer(std::vector<ack_queue::waiter> ready) {
 
 void partition_progress::watch(read_job& job) {
   if (job.session) {
-    // These items have too few bytes. Those that were read to the end are watched already.
+    // These items have too few bytes. Items that were read to the end are watched already.
     for (const auto& item : job.items) {
       auto* p = item.is_watched ? nullptr : table_.find({item.target.topic_id, item.target.partition});
       if (p != nullptr) watch(*p, item, job);

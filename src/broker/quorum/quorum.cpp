@@ -233,8 +233,8 @@ std::vector<std::byte> quorum::to_frame(const raft::message& m, const peer_addre
   return protocol::encode_sized(message, peer_message_version);
 }
 
-// A node that was away while the voters changed may hear who leads, and not where: a controller apart from brokers
-// isn't registered. The other nodes pass its question on.
+// A node that was away while the voters changed may hear which node leads, and not where: a controller apart from
+// brokers isn't registered. The other nodes pass its question on.
 void quorum::ask_everybody(raft::message m) {
   std::set<broker_id> others;
   for (const auto& v : raft_->voters().voters) others.insert(v.id);

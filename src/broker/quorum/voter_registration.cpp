@@ -15,7 +15,7 @@ namespace {
 constexpr duration vote_again_after = std::chrono::seconds(1);
 constexpr duration settles_again_after = std::chrono::milliseconds(100);
 constexpr duration settles_within = std::chrono::seconds(5);
-// Other voters that are there have said by then whether they have a log; if nobody answers, the network may be late.
+// Other voters that are there have said by then whether they have a log; if no voter answers, the network may be late.
 constexpr duration voters_answer_within = std::chrono::seconds(1);
 constexpr duration nobody_answers_for = std::chrono::seconds(10);
 
@@ -83,7 +83,7 @@ bool voter_registration::is_settled() const {
          shard_.now.steady >= waits_since_ + (words.empty() ? nobody_answers_for : voters_answer_within);
 }
 
-// Where nobody leads, missing_votes tells why.
+// Where no voter leads, missing_votes tells why.
 void voter_registration::tell_of_waiting() {
   const bool is_late = waits_since_ != time_point{} && shard_.now.steady >= waits_since_ + settles_within;
   if (!is_late || quorum_.raft() == nullptr || quorum_.raft()->leader() == broker_id{}) return;

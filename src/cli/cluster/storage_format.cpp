@@ -17,7 +17,7 @@ namespace {
 failure refuse(std::string why) { return {exit_status::failed, std::move(why)}; }
 
 // Kafka's rules, in its order and words.
-// `is_begun`: the node has a metadata log, which says who votes.
+// `is_begun`: the node has a metadata log, which names the voters.
 void check_kind(const broker_config& config, const storage_wish& wish, bool is_begun) {
   const bool names_voters = wish.standalone || !wish.initial_controllers.empty();
   const int kinds =
@@ -38,7 +38,7 @@ void check_kind(const broker_config& config, const storage_wish& wish, bool is_b
   }
 }
 
-// Those that aren't formatted yet.
+// The directories that aren't formatted yet.
 std::vector<std::string> unformatted(log::disk& disk, const broker_config& config, const storage_wish& wish) {
   std::vector<std::string> out;
   std::optional<std::string> formatted;

@@ -125,7 +125,7 @@ class planner {
     }
   }
 
-  // Who stays keeps its place, who comes takes that of who goes.
+  // A replica that stays keeps its place; a new one takes the place of one that goes.
   std::vector<broker_id> in_order(std::size_t item) const {
     std::vector<broker_id> after;
     for (const std::size_t b : replicas_[item].on) after.push_back(brokers_[b].id);

@@ -1,4 +1,4 @@
-// How a client says who it is, before it asks for anything.
+// How a client logs in, before it asks for anything.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 

@@ -240,7 +240,7 @@ void client_producer::retry(const batch_ptr& failed, const error& why) {
     complete_batch(failed, {error_code::request_timed_out, "no retry is left, last: " + why.detail, no_offset});
 }
 
-// What can't be delivered in time fails, oldest first; not while it is in flight, when nobody knows.
+// What can't be delivered in time fails, oldest first; not while it is in flight, when its outcome is open.
 void client_producer::expire(client::clock::time_point now) {
   for (auto& topic : topics_) {
     for (auto& queue : topic->partitions) {

@@ -112,7 +112,7 @@ io_result send_gathered(socket_end& end) {
   const iovec part{end.send_buffer.data(), size};
   const auto sent = write_plain(end.fd, {&part, 1}, false);
   if (sent.what == io_result::state::failed || sent.bytes == size) return sent;
-  // Who takes less than he is given is full.
+  // A socket that takes less than it is given is full.
   end.rest = buffer(size - sent.bytes);
   end.rest_at = 0;
   std::memcpy(end.rest.data(), end.send_buffer.data() + sent.bytes, end.rest.size());

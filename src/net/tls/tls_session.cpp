@@ -214,7 +214,7 @@ io_result tls_session::read(mutable_bytes into) {
 
 io_result tls_session::write(std::span<const iovec> parts, bool more_follows) {
   if (kernel_encrypts_) return write_plain(socket_.fd, parts, more_follows);
-  thread_local record_area area;  // nobody needs it between two calls
+  thread_local record_area area;  // no session needs it between two calls
   parts_reader rest(parts);
   std::size_t total = 0;
   auto state = send_rest(socket_);
