@@ -94,6 +94,17 @@ TEST_F(tasks_of_a_shard, a_cancelled_task_keeps_its_variables_while_a_worker_use
   EXPECT_EQ(trace, "~a~w~p idle");
 }
 
+TEST_F(tasks_of_a_shard, cancelling_a_scope_cancels_the_scopes_below_it) {
+  task_scope child(*scope);
+  task_scope grandchild(child);
+  child.spawn(sleep_ms('a', 10));
+  grandchild.spawn(wait_for_kept('b'));
+  scope->cancel();
+  kept();
+  b.advance(20);
+  EXPECT_EQ(trace, "~a~b");
+}
+
 TEST_F(tasks_of_a_shard, a_task_may_outlive_its_scope_but_never_goes_on) {
   scope->spawn(wait_for_kept('a'), [this](bool) { trace += " ended"; });
   scope.reset();
