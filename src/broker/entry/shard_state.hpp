@@ -100,7 +100,8 @@ class shard_state final : public shard_context, private partition_events {
   producer_id_block producer_ids;
   std::unique_ptr<share_groups> shares;
   std::unique_ptr<internal_topics> internal;
-  held_requests held;  // until this node is ready for the first time
+  wait_list next_image;  // woken at the end of apply()
+  held_requests held;    // until this node is ready for the first time
   // Topics that clients named before they existed, and the tasks that wait for the controller's answer.
   std::map<std::string, wait_list> topics_in_creation;
   std::map<std::string, std::string> refused_topics;  // of streams applications; why the controller didn't create them

@@ -113,11 +113,20 @@ task<controller::log_extents> measure_logs(shard_state& shard, std::vector<contr
   co_return std::exchange(*found, {});
 }
 
-void elect_longest_logs(shard_state& control_shard) {
-  auto* watch = control_shard.metadata->watch();
-  if (watch == nullptr) return;
-  auto partitions = watch->partitions_to_measure(measured_max);
-  if (!partitions.empty()) control_shard.tasks.spawn(measure_and_elect(control_shard, std::move(partitions)));
+task<> elect_longest_logs(shard_state& control_shard) {
+  constexpr duration period = std::chrono::milliseconds(500);
+  const auto began = control_shard.now.steady;
+  while (true) {
+    co_await pause(control_shard, period - (control_shard.now.steady - began) % period);
+    auto* watch = control_shard.metadata->watch();
+    if (watch == nullptr) continue;
+    auto partitions = watch->partitions_to_measure(measured_max);
+    if (partitions.empty()) {
+      co_await control_shard.next_image.wait();  // so that an idle node sleeps
+    } else {
+      control_shard.tasks.spawn(measure_and_elect(control_shard, std::move(partitions)));
+    }
+  }
 }
 
 }  // namespace jackdaw::broker

@@ -13,8 +13,8 @@ namespace jackdaw::broker {
 // nothing while a broker of an older release is registered.
 task<controller::log_extents> measure_logs(shard_state& shard, std::vector<controller::partition_number> partitions);
 
-// On shard 0 of the active controller, again and again: looks for partitions that wait for their longest log, and has
-// it lead.
-void elect_longest_logs(shard_state& control_shard);
+// Runs on shard 0 for as long as the node does. While the node is the active controller, the task looks for partitions
+// that wait for their longest log, and has that log lead.
+task<> elect_longest_logs(shard_state& control_shard);
 
 }  // namespace jackdaw::broker

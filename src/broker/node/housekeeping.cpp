@@ -69,7 +69,6 @@ constexpr duration reported_within = std::chrono::milliseconds(100);
 constexpr duration directories_watched_every = std::chrono::seconds(2);
 constexpr duration cleaners_counted_every = std::chrono::seconds(5);
 constexpr duration orphans_looked_for_every = std::chrono::hours(1);
-constexpr duration leaders_looked_for_every = std::chrono::milliseconds(500);
 constexpr duration greeted_every = std::chrono::seconds(5);
 constexpr duration compared_every = std::chrono::seconds(5);
 
@@ -113,7 +112,7 @@ void start_housekeeping(shard_state& s) {
   repeat(s, greeted_every, greeted_every, [](shard_state& control_shard) { control_shard.metadata->compare_clocks(); });
   repeat(s, orphans_looked_for_every, orphans_looked_for_every,
          [](shard_state& control_shard) { control_shard.tasks.spawn(remove_old_orphans(control_shard)); });
-  repeat(s, leaders_looked_for_every, leaders_looked_for_every, elect_longest_logs);
+  s.tasks.spawn(elect_longest_logs(s));
   every(c.log_flush_offset_checkpoint_interval_ms, write_recovery_points);
   every(c.log_flush_offset_checkpoint_interval_ms, write_cleaned);
   if (c.log_cleaner_enable) repeat(s, cleaners_counted_every, cleaners_counted_every, begin_cleaner_turns);

@@ -97,6 +97,7 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
   }
   internal->writer.apply(*image);
   forwarding->leaders().look_again();
+  next_image.wake_all();
 }
 
 void shard_state::note_lost_brokers(const metadata::delta& change) {

@@ -41,11 +41,20 @@ std::set<broker_id> peer_silence::expected() const {
   return out;
 }
 
+// The image of a node that is let in names all brokers. A later broker or voter has to speak to the leader first.
+bool peer_silence::is_alone() const {
+  const auto* raft = quorum_.raft();
+  return peers_.empty() && raft != nullptr && raft->is_leader() && shard_.is_let_in(*shard_.image);
+}
+
 task<> peer_silence::watch() {
   auto due = shard_.now.steady;
   while (true) {
     co_await pause_until(shard_, due);
     due = look(shard_.now.steady - due > late_look);
+    if (!is_alone()) continue;
+    co_await first_peer_.wait();
+    due = shard_.now.steady;
   }
 }
 
@@ -71,6 +80,7 @@ time_point peer_silence::look(bool stood_still) {
 void peer_silence::heard(broker_id id) {
   peers_[id].patience = silent_after;
   host_answers(id);
+  first_peer_.wake_all();
 }
 
 void peer_silence::host_answers(broker_id id) {

@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "context/shard_context.hpp"
+#include "context/waits.hpp"
 #include "quorum.hpp"
 
 namespace jackdaw::broker {
@@ -74,6 +75,7 @@ class peer_silence {
   };
 
   std::set<broker_id> expected() const;
+  bool is_alone() const;
   task<> watch();
   time_point look(bool stood_still);
   void host_answers(broker_id id);
@@ -94,6 +96,7 @@ class peer_silence {
   std::map<broker_id, peer> peers_;
   std::set<broker_id> expected_;  // at the last look
   bool is_cut_off_ = false;
+  wait_list first_peer_;
   task_scope tasks_{shard_.tasks};
 };
 
