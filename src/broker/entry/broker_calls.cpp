@@ -2,6 +2,7 @@
 
 #include "own_requests.hpp"
 #include "quorum/cluster_member.hpp"
+#include "shard_calls.hpp"
 
 namespace jackdaw::broker {
 
@@ -19,17 +20,10 @@ void send_to_broker(shard_state& shard, const std::optional<peer_address>& to, s
 }
 
 // A controller that is no broker logs in with a password that the broker has sent, and shard 0 knows it.
-void send_from_control_shard(shard_state& shard, broker_id to, std::vector<std::byte> frame, frame_function done) {
-  shard.env.post(control_shard_id, [to, frame = std::move(frame), done = std::move(done),
-                                    back = shard.id()](broker::shard& s) mutable {
-    auto& control_shard = s.state();
-    const auto at = control_shard.metadata ? control_shard.metadata->address_of_broker(to) : std::nullopt;
-    send_to_broker(
-        control_shard, at, std::move(frame), [&control_shard, back, done = std::move(done)](bytes_view came) mutable {
-          std::vector<std::byte> answer(came.begin(), came.end());
-          control_shard.env.post(
-              back, [answer = std::move(answer), done = std::move(done)](broker::shard&) mutable { done(answer); });
-        });
+task<std::vector<std::byte>> send_from_control_shard(shard_state& shard, broker_id to, std::vector<std::byte> frame) {
+  co_return co_await wait_on_control_shard<std::vector<std::byte>>(shard, [&](shard_state& there, auto done) {
+    const auto at = there.metadata ? there.metadata->address_of_broker(to) : std::nullopt;
+    send_to_broker(there, at, std::move(frame), with_copy_of_frame(std::move(done)));
   });
 }
 
@@ -51,7 +45,8 @@ void call_broker(shard_state& shard, broker_id to, std::int16_t version, const p
   auto frame = protocol::encode_request_frame(std::move(header), message);
   if (!frame) return done({});
   if (is_broker) return send_to_broker(shard, shard.node_address_of(*broker), std::move(*frame), std::move(done));
-  if (!shard.metadata) return send_from_control_shard(shard, to, std::move(*frame), std::move(done));
+  if (!shard.metadata)
+    return shard.tasks.spawn(then_call(send_from_control_shard(shard, to, std::move(*frame)), std::move(done)));
   send_to_broker(shard, shard.metadata->address_of_broker(to), std::move(*frame), std::move(done));
 }
 
