@@ -200,8 +200,13 @@ task<bool> log_mover::undo(log_move* m) {
       remove_unused(shard_, std::vector<std::string>(1, trash));
       co_return true;
     }
-    // The deletion of the topic waits for this move's lease. A start doesn't use a copy whose topic id is gone.
-    if (shard_.image->find_topic(m->key.topic_id) == nullptr) co_return true;
+    // The deletion of the topic waits for this move's lease, and a later try could hit the log of a new topic of that
+    // name. A start doesn't use a copy whose topic id is gone.
+    if (shard_.image->find_topic(m->key.topic_id) == nullptr) {
+      shard_.log(log_level::error, fmt::format("{} of a deleted topic stays until the next start: {}",
+                                               m->copy->directory(), to_string(outcome.error())));
+      co_return true;
+    }
     if (is_closed_) break;
     shard_.log(log_level::error,
                fmt::format("cannot put {} away: {}", m->copy->directory(), to_string(outcome.error())));
