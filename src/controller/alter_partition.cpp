@@ -13,7 +13,7 @@ using metadata::partition_state;
 using protocol::alter_partition_request;
 using protocol::alter_partition_response;
 using protocol::error_code;
-using asked_partition = alter_partition_request::partition_data;
+using requested_partition = alter_partition_request::partition_data;
 
 // Kafka's numbers (KIP-704).
 constexpr std::int8_t recovered = 0;
@@ -37,7 +37,7 @@ class isr_changer {
   }
 
  private:
-  alter_partition_response::partition_data answer(const metadata::topic* topic, const asked_partition& asked) {
+  alter_partition_response::partition_data answer(const metadata::topic* topic, const requested_partition& asked) {
     alter_partition_response::partition_data row;
     row.partition_index = asked.partition_index;
     row.error_code = topic == nullptr ? error_code::unknown_topic_id : change(*topic, asked);
@@ -51,7 +51,7 @@ class isr_changer {
     return row;
   }
 
-  error_code change(const metadata::topic& topic, const asked_partition& asked) {
+  error_code change(const metadata::topic& topic, const requested_partition& asked) {
     if (!topic.has(asked.partition_index)) return error_code::unknown_topic_or_partition;
     const auto& state = newest(topic, asked.partition_index);
     const auto isr = isr_of(asked);
@@ -66,14 +66,14 @@ class isr_changer {
     return leads_on ? error_code::none : error_code::new_leader_elected;
   }
 
-  static std::vector<broker_id> isr_of(const asked_partition& asked) {
+  static std::vector<broker_id> isr_of(const requested_partition& asked) {
     if (asked.new_isr_with_epochs.empty()) return asked.new_isr;
     std::vector<broker_id> isr;
     for (const auto& b : asked.new_isr_with_epochs) isr.push_back(b.broker_id);
     return isr;
   }
 
-  error_code why_not(const partition_state& state, const asked_partition& asked,
+  error_code why_not(const partition_state& state, const requested_partition& asked,
                      const std::vector<broker_id>& isr) const {
     if (asked.leader_epoch > state.leader_epoch || asked.partition_epoch > state.partition_epoch.value())
       return error_code::not_controller;
@@ -96,12 +96,12 @@ class isr_changer {
   }
 
   // A leader that hasn't recovered has no follower in sync, and it recovers once.
-  static bool is_recovery_of(const partition_state& state, const asked_partition& asked, std::size_t in_sync) {
+  static bool is_recovery_of(const partition_state& state, const requested_partition& asked, std::size_t in_sync) {
     if (asked.leader_recovery_state == recovered) return true;
     return asked.leader_recovery_state == recovering && state.leader_recovering && in_sync == 1;
   }
 
-  bool are_eligible(const asked_partition& asked, const std::vector<broker_id>& isr) const {
+  bool are_eligible(const requested_partition& asked, const std::vector<broker_id>& isr) const {
     return std::all_of(isr.begin(), isr.end(), [this](broker_id id) { return is_eligible(id); }) &&
            std::all_of(asked.new_isr_with_epochs.begin(), asked.new_isr_with_epochs.end(), [this](const auto& b) {
              return b.broker_epoch == broker_epoch{} || b.broker_epoch == image_.find_broker(b.broker_id)->epoch;

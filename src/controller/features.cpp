@@ -23,9 +23,9 @@ constexpr feature_range supported[] = {{eligible_replicas_feature, 0, eligible_r
 // Kafka's numbers.
 enum class change_type : std::int8_t { upgrade = 1, safe_downgrade = 2, unsafe_downgrade = 3 };
 
-using asked_feature = protocol::update_features_request::feature_update_key;
+using requested_feature = protocol::update_features_request::feature_update_key;
 
-change_type type_of(const asked_feature& asked, std::int16_t version) {
+change_type type_of(const requested_feature& asked, std::int16_t version) {
   if (version == 0) return asked.allow_downgrade ? change_type::safe_downgrade : change_type::upgrade;
   return static_cast<change_type>(asked.upgrade_type);
 }
@@ -53,7 +53,7 @@ std::string range_text(const feature_range& range) {
 }
 
 // Why the level may not be set; nothing if it may.
-std::optional<std::string> why_not(const metadata::image& image, const asked_feature& asked, change_type type) {
+std::optional<std::string> why_not(const metadata::image& image, const requested_feature& asked, change_type type) {
   if (type < change_type::upgrade || type > change_type::unsafe_downgrade) return "the upgrade type is unknown";
   const auto level = asked.max_version_level;
   if (level < 0) return "a level is at least 0";

@@ -31,10 +31,10 @@ class reassigner {
   }
 
  private:
-  using asked_partition = protocol::alter_partition_reassignments_request::reassignable_partition;
+  using requested_partition = protocol::alter_partition_reassignments_request::reassignable_partition;
   using state_key = std::pair<uuid, partition_id>;
 
-  verdict change(std::string_view name, const asked_partition& asked) {
+  verdict change(std::string_view name, const requested_partition& asked) {
     const auto* topic = image_.find_topic(name);
     if (topic == nullptr) {
       return refuse(error_code::unknown_topic_or_partition, "Unable to find a topic named " + std::string(name) + ".");

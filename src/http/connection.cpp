@@ -134,7 +134,7 @@ void connection::ask_handler() {
   phase_ = phase::answering;
   table_.wait_for_handler(*this);
   deadline_.cancel();
-  asked_at_ = std::chrono::steady_clock::now();
+  requested_at_ = std::chrono::steady_clock::now();
   const std::string what = asked.method + " " + asked.path;
   try {
     rules_.answer(std::move(asked), table_.responder_to({id_, request_number_}));
@@ -151,7 +151,7 @@ void connection::take_answer(std::uint64_t request_number, response answer) {
 }
 
 void connection::hold_answer(response answer) {
-  deadline_.expires_at(asked_at_ + answer.held_for);
+  deadline_.expires_at(requested_at_ + answer.held_for);
   answer.held_for = {};
   deadline_.async_wait([self = shared_from_this(), number = request_number_, answer = std::move(answer)](
                            boost::system::error_code) mutable { self->take_answer(number, std::move(answer)); });

@@ -91,7 +91,7 @@ class connection : public std::enable_shared_from_this<connection>, public net::
   std::optional<request_parser> parser_;
   std::size_t body_bytes_ = 0;  // that the table counts
   checked_head head_;
-  std::chrono::steady_clock::time_point asked_at_;
+  std::chrono::steady_clock::time_point requested_at_;
   answer_text outgoing_;
   std::size_t answer_bytes_ = 0;  // that the table counts
   std::chrono::steady_clock::time_point answered_at_;

@@ -48,7 +48,7 @@ std::string aliased_subject(const std::string& scope, const metadata::registry_s
 }
 
 // In the order of names; with `aliases=true` also those of which only an alias is asked for.
-std::vector<found_subject> asked_subjects(const inquiry& q, std::string_view default_prefix) {
+std::vector<found_subject> requested_subjects(const inquiry& q, std::string_view default_prefix) {
   std::vector<found_subject> found;
   const auto add = [&](const std::string& name, const subject_entry& entry) {
     if (q.is_allowed(needed_right::read, name)) found.emplace_back(&name, &entry);
@@ -97,14 +97,14 @@ struct version_filter {
       if (name == "ruleType") rule_types.push_back(value);
     }
   }
-  bool has_asked_rule(const metadata::registered_schema& schema) const {
+  bool has_requested_rule(const metadata::registered_schema& schema) const {
     return std::any_of(rule_types.begin(), rule_types.end(), [&](auto type) { return has_rule(schema, type); });
   }
 };
 
 // Their numbers. Schemas are looked at only for their rules: a page far down in a listing passes all those before it.
-std::vector<std::int32_t> asked_versions(const registry_table& table, const version_filter& asked,
-                                         const found_subject& subject) {
+std::vector<std::int32_t> requested_versions(const registry_table& table, const version_filter& asked,
+                                             const found_subject& subject) {
   const auto& [name, entry] = subject;
   std::vector<std::int32_t> numbers;
   if (asked.latest_only) {
@@ -117,7 +117,7 @@ std::vector<std::int32_t> asked_versions(const registry_table& table, const vers
   if (asked.rule_types.empty()) return numbers;
   const std::string context = parse_subject(*name).context;
   std::erase_if(numbers, [&, versions = &entry->versions](std::int32_t version) {
-    return !asked.has_asked_rule(*table.find_schema(context, versions->find(version)->schema_id)->schema);
+    return !asked.has_requested_rule(*table.find_schema(context, versions->find(version)->schema_id)->schema);
   });
   return numbers;
 }
@@ -134,8 +134,8 @@ std::vector<listed_version> versions_on_page(const inquiry& q) {
   std::vector<listed_version> shown;
   std::size_t index = 0;
   // Unlike subjects, schemas are listed of the default context only, as in Confluent's registry.
-  for (const auto& subject : asked_subjects(q, "")) {
-    for (const std::int32_t version : asked_versions(q.table, filter, subject)) {
+  for (const auto& subject : requested_subjects(q, "")) {
+    for (const std::int32_t version : requested_versions(q.table, filter, subject)) {
       if (index >= end) return shown;
       if (index++ >= first) shown.push_back({subject.first, version});
     }
@@ -154,7 +154,7 @@ std::size_t bytes_of_names(const boost::json::array& names) {
 refusable<rest_decision> list_subjects(const inquiry& q) {
   const bool only_deleted = q.is_set("deletedOnly");
   const bool with_deleted = only_deleted || q.is_set("deleted");
-  auto subjects = asked_subjects(q, any_context);
+  auto subjects = requested_subjects(q, any_context);
   std::erase_if(subjects, [&](const found_subject& s) {
     const bool is_deleted = s.second->latest == 0;
     return s.second->highest == 0 || (is_deleted ? !with_deleted : only_deleted);

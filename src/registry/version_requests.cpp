@@ -25,7 +25,7 @@ refusable<found_version> read_found(const inquiry& q, bool with_deleted) {
 }
 
 // `?key=stage&value=live&key=…`
-std::vector<std::pair<std::string_view, std::string_view>> asked_properties(const inquiry& q) {
+std::vector<std::pair<std::string_view, std::string_view>> requested_properties(const inquiry& q) {
   std::vector<std::string_view> keys, values;
   for (const auto& [name, value] : q.call.query) {
     if (name == "key") keys.push_back(value);
@@ -91,7 +91,7 @@ refusable<rest_decision> get_latest_with_metadata(const inquiry& q) {
   const subject_name subject = q.subject();
   const bool with_deleted = q.is_set("deleted");
   if (!has_versions(q.table, subject, with_deleted)) return subject_not_found(subject.full());
-  const auto asked = asked_properties(q);
+  const auto asked = requested_properties(q);
   std::optional<found_version> latest;
   for (const auto& [version, stored] : q.table.find_subject(subject.full())->versions) {
     const auto here = find_version(q.table, subject, version, with_deleted);

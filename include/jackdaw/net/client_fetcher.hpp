@@ -80,7 +80,7 @@ class client_fetcher {
   client& via_;
   fetcher_options options_;
   std::vector<std::unique_ptr<source>> sources_;
-  std::map<std::int32_t, bool> asked_;  // by broker: a fetch is under way
+  std::map<std::int32_t, bool> is_fetching_;  // by broker: a fetch is under way
   std::deque<fetched> ready_;
   std::size_t ready_bytes_ = 0;
   protocol::record_reader reader_;

@@ -55,9 +55,10 @@ std::int32_t timeout_ms_of(const request& r, protocol::api_key key) {
 }
 
 duration longest_wait(const request& r, protocol::api_key key) {
-  const auto asked_ms = timeout_ms_of(r, key);
-  return asked_ms > 0 ? std::min<duration>(controller_wait_max, std::chrono::milliseconds(asked_ms))
-                      : controller_wait_max;
+  const auto requested_timeout_ms = timeout_ms_of(r, key);
+  return requested_timeout_ms > 0
+             ? std::min<duration>(controller_wait_max, std::chrono::milliseconds(requested_timeout_ms))
+             : controller_wait_max;
 }
 
 // A client whose JoinGroup is refused here may join through another broker as a new member (KafkaJS does): the other

@@ -11,8 +11,8 @@ namespace jackdaw::broker {
 active_coordinator* shard_state::groups() const noexcept { return metadata ? metadata->coordinator() : nullptr; }
 
 bool shard_state::has_authorizer() const {
-  if (!asked_brokers_.is_same(image->brokers())) {
-    asked_brokers_ = image->brokers();
+  if (!checked_brokers_.is_same(image->brokers())) {
+    checked_brokers_ = image->brokers();
     has_authorizer_ = !coordinator::setting_of_brokers(*image, "authorizer.class.name").empty();
   }
   return has_authorizer_;

@@ -134,7 +134,7 @@ class shard_state final : public shard_context, private partition_events {
 
   time_point requested_wake_ = time_point::max();
   // has_authorizer() of these registrations.
-  mutable metadata::image::broker_map asked_brokers_;
+  mutable metadata::image::broker_map checked_brokers_;
   mutable bool has_authorizer_ = false;
   std::map<broker_id, time_point> lost_since_;  // fenced brokers, as far as this shard saw it happen
   bool has_subscriptions_ = false;

@@ -19,7 +19,7 @@ namespace {
 using protocol::error_code;
 using alter_change = change<protocol::alter_configs_request, std::vector<controller::altered_resource>>;
 using increment_change = change<protocol::incremental_alter_configs_request, std::vector<controller::altered_resource>>;
-using asked_resource = protocol::incremental_alter_configs_request::alter_configs_resource;
+using requested_resource = protocol::incremental_alter_configs_request::alter_configs_resource;
 using replaced_resource = protocol::alter_configs_request::alter_configs_resource;
 
 template <class Response, class Change>
@@ -75,7 +75,7 @@ controller::verdict check_logger(const logger_control& control,
   }
 }
 
-bool is_logger(const asked_resource& resource) {
+bool is_logger(const requested_resource& resource) {
   return resource.resource_type == static_cast<std::int8_t>(metadata::config_resource::broker_logger);
 }
 
@@ -93,7 +93,7 @@ bool is_of_another_broker(std::int8_t type, std::string_view name, broker_id sel
   return broker_of(type, name).value_or(self) != self;
 }
 
-bool is_answered_here(const asked_resource& resource, broker_id self) {
+bool is_answered_here(const requested_resource& resource, broker_id self) {
   return is_logger(resource) || is_of_another_broker(resource.resource_type, resource.resource_name, self);
 }
 // AlterConfigs knows no loggers.
@@ -110,7 +110,7 @@ controller::verdict alter_here(const shard_state& shard, const replaced_resource
   return refuse_another(shard.node_id(), resource.resource_name);
 }
 
-controller::verdict alter_here(const shard_state& shard, const asked_resource& resource, bool validate_only) {
+controller::verdict alter_here(const shard_state& shard, const requested_resource& resource, bool validate_only) {
   if (resource.resource_name != std::to_string(shard.node_id().value()))
     return refuse_another(shard.node_id(), resource.resource_name);
   const auto& control = shard.options.server->loggers;

@@ -38,11 +38,11 @@ enum class match_type : std::int8_t { exact = 0, default_entity = 1, any = 2 };
 // Which entities a request asks for.
 class entity_filter {
  public:
-  explicit entity_filter(const describe_client_quotas_request& asked) : asked_(asked) {}
+  explicit entity_filter(const describe_client_quotas_request& asked) : request_(asked) {}
 
   controller::verdict check() const {
     std::vector<std::string_view> types;
-    for (const auto& c : asked_.components) {
+    for (const auto& c : request_.components) {
       if (auto v = check(c); !v.ok()) return v;
       if (has(types, c.entity_type))
         return controller::refuse(error_code::invalid_request, "Entity type " + std::string(c.entity_type) +
@@ -57,8 +57,8 @@ class entity_filter {
   }
 
   bool matches(const metadata::quota_entity& entity) const {
-    if (asked_.strict && entity.parts.size() != asked_.components.size()) return false;
-    return std::all_of(asked_.components.begin(), asked_.components.end(), [&entity](const auto& c) {
+    if (request_.strict && entity.parts.size() != request_.components.size()) return false;
+    return std::all_of(request_.components.begin(), request_.components.end(), [&entity](const auto& c) {
       const auto part = entity.parts.find(std::string(c.entity_type));
       if (part == entity.parts.end()) return false;
       switch (static_cast<match_type>(c.match_type)) {
@@ -99,7 +99,7 @@ class entity_filter {
     return invalid("Unknown match type " + std::to_string(c.match_type));
   }
 
-  const describe_client_quotas_request& asked_;
+  const describe_client_quotas_request& request_;
 };
 
 }  // namespace

@@ -26,7 +26,7 @@ using protocol::error_code;
 
 class configs_answer {
  public:
-  configs_answer(request& r, const describe_configs_request& asked) : r_(r), asked_(asked), image_(r.home().image) {
+  configs_answer(request& r, const describe_configs_request& asked) : r_(r), request_(asked), image_(r.home().image) {
     // A resource that is named more than once has one row, so that repeated names can't make the answer grow.
     std::set<std::pair<std::int8_t, std::string_view>> named;
     for (const auto& resource : asked.resources) {
@@ -156,7 +156,7 @@ class configs_answer {
       c.config_source = static_cast<std::int8_t>(config_source::dynamic_broker_logger);
       c.config_type = static_cast<std::int8_t>(config_type::string);
       c.documentation.reset();
-      if (asked_.include_documentation) c.documentation = help_for_logger(logger.name);
+      if (request_.include_documentation) c.documentation = help_for_logger(logger.name);
     }
   }
 
@@ -215,8 +215,8 @@ class configs_answer {
     constexpr std::int8_t unknown_type = 0;
     c.config_type = named.key == nullptr ? unknown_type : static_cast<std::int8_t>(named.key->type);
     c.documentation.reset();
-    if (asked_.include_documentation && named.key != nullptr) c.documentation = named.key->help;
-    if (!asked_.include_synonyms) return;
+    if (request_.include_documentation && named.key != nullptr) c.documentation = named.key->help;
+    if (!request_.include_synonyms) return;
     for (const auto& synonym : value.synonyms) {
       auto& s = c.synonyms.emplace_back();
       s.name = r_.keep(synonym.name);
@@ -239,7 +239,7 @@ class configs_answer {
   }
 
   request& r_;
-  const describe_configs_request& asked_;
+  const describe_configs_request& request_;
   metadata::image_ptr image_;
   describe_configs_response message_;
 };

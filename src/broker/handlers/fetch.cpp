@@ -15,7 +15,7 @@ void fetch_operation::start(request_ptr r) {
   auto& shard = r->home();
   const auto id = ++shard.last_fetch_id;
   auto& op = *shard.fetches.emplace(id, std::make_unique<fetch_operation>(id, std::move(r))).first->second;
-  if (!op.r_->decode(op.asked_)) {
+  if (!op.r_->decode(op.request_)) {
     shard.fetches.erase(id);
     return;
   }
@@ -28,10 +28,10 @@ void fetch_operation::begin() {
   if (!open_session()) return;
   limit_by_quota();
   // An answer can't hold more than its limit, so the fetch doesn't wait for more either.
-  min_bytes_ = std::min({asked_.min_bytes, asked_.max_bytes, r_->home().config().fetch_max_bytes});
-  if (session_ && asked_.max_wait_ms > 0) session_->want_bytes(min_bytes_);
+  min_bytes_ = std::min({request_.min_bytes, request_.max_bytes, r_->home().config().fetch_max_bytes});
+  if (session_ && request_.max_wait_ms > 0) session_->want_bytes(min_bytes_);
   collect_targets();
-  read(asked_.max_wait_ms > 0);
+  read(request_.max_wait_ms > 0);
 }
 
 // ---- reading and waiting
@@ -45,7 +45,7 @@ reader_identity reader_of(const protocol::fetch_request& asked, std::int16_t ver
 
 }  // namespace
 
-bool fetch_operation::is_replica() const { return reader_of(asked_, r_->version()).is_replica(); }
+bool fetch_operation::is_replica() const { return reader_of(request_, r_->version()).is_replica(); }
 
 // Asked for each read, so that a session stops reading a topic when its client loses the right. An unknown topic id has
 // no name to ask the ACLs about: every client hears that it is unknown.
@@ -57,7 +57,7 @@ bool fetch_operation::may_read(std::string_view topic) const {
 
 // `wants_id`: the client knows the topic by nothing but its id.
 error_code fetch_operation::why_not_read(const metadata::topic* topic, const fetch_target& target, bool wants_id) {
-  if (!is_isolation_level(asked_.isolation_level)) return error_code::invalid_request;
+  if (!is_isolation_level(request_.isolation_level)) return error_code::invalid_request;
   if (!may_read(topic != nullptr ? std::string_view(topic->name()) : std::string_view(target.topic_name))) {
     is_urgent_ = true;
     return error_code::topic_authorization_failed;
@@ -106,12 +106,12 @@ void fetch_operation::read(bool may_wait) {
 // Adds what the partitions' owner has to know besides the partitions.
 void fetch_operation::complete(read_job& job, bool may_wait) const {
   const auto& shard = r_->home();
-  job.max_bytes = std::min(asked_.max_bytes, shard.config().fetch_max_bytes);
-  job.reader = reader_of(asked_, r_->version());
-  job.read_committed = asked_.isolation_level == 1;
+  job.max_bytes = std::min(request_.max_bytes, shard.config().fetch_max_bytes);
+  job.reader = reader_of(request_, r_->version());
+  job.read_committed = request_.isolation_level == 1;
   job.only_from_leader = job.reader.is_replica() || (!job.reader.sees_all() && r_->version() < 11);
   if (!job.reader.sees_all() && r_->version() >= 11 && shard.config().replicas_serve_clients)
-    job.client_rack = asked_.rack_id;
+    job.client_rack = request_.rack_id;
   job.watch_below_bytes = may_wait ? min_bytes_ : 0;
   job.watcher = {shard.id(), id_};
   // A session that has ended meanwhile doesn't watch partitions: nothing would end the watch.
@@ -227,7 +227,7 @@ void fetch_operation::wait() {
   waiting_ = true;
   settle();
   waits_since_ = shard.now.steady;
-  duration longest = std::chrono::milliseconds(asked_.max_wait_ms);
+  duration longest = std::chrono::milliseconds(request_.max_wait_ms);
   if (try_again_after_ > duration::zero()) longest = std::min(longest, try_again_after_);
   timer_ = shard.timers.schedule(waits_since_ + longest, [this] {
     timer_ = {};
@@ -239,7 +239,8 @@ void fetch_operation::wait() {
 void fetch_operation::end_wait() {
   JD_ASSERT(waiting_, id_);
   waiting_ = false;  // a late timer is this broker's slowness, not time that the client asked for
-  r_->did_wait(std::min<duration>(r_->home().now.steady - waits_since_, std::chrono::milliseconds(asked_.max_wait_ms)));
+  r_->did_wait(
+      std::min<duration>(r_->home().now.steady - waits_since_, std::chrono::milliseconds(request_.max_wait_ms)));
 }
 
 void fetch_operation::data_arrived(std::int64_t bytes) {

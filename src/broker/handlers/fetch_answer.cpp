@@ -52,7 +52,7 @@ void fetch_operation::add_row(read_item& item) {
   row.diverging_epoch.end_offset = item.diverging_end_offset;
   row.preferred_read_replica = item.preferred_replica.value();
   row.aborted_transactions.reset();
-  if (asked_.isolation_level == 1 && item.error == error_code::none) {
+  if (request_.isolation_level == 1 && item.error == error_code::none) {
     auto& aborted = row.aborted_transactions.emplace();
     for (const auto& a : item.aborted) aborted.push_back({a.id, a.first_offset, {}});
   }
@@ -74,13 +74,13 @@ void fetch_operation::limit_by_quota() {
   auto* c = shard.find_connection(r_->connection());
   const auto portion = c != nullptr ? shard.quotas.portion_of(*c, r_->client_id(), security::quota_kind::fetch)
                                     : std::optional<double>();
-  if (!portion || *portion >= asked_.max_bytes) return;
-  asked_.max_bytes = static_cast<std::int32_t>(std::max(*portion, 1.0));
+  if (!portion || *portion >= request_.max_bytes) return;
+  request_.max_bytes = static_cast<std::int32_t>(std::max(*portion, 1.0));
 }
 
 // Makes what was read fit into the answer.
 void fetch_operation::trim() {
-  std::int64_t left = std::min(asked_.max_bytes, r_->home().config().fetch_max_bytes);
+  std::int64_t left = std::min(request_.max_bytes, r_->home().config().fetch_max_bytes);
   bool first = true;
   for (auto& item : items_) {
     if (item.records.size == 0) continue;

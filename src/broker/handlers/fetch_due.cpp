@@ -11,17 +11,17 @@ using protocol::error_code;
 bool fetch_operation::open_session() {
   auto& shard = r_->home();
   const bool by_id = r_->version() >= 13;
-  if (asked_.session_epoch == fetch_session::epoch_final || asked_.session_epoch == fetch_session::epoch_initial) {
-    if (asked_.session_id != 0) shard.sessions.remove(asked_.session_id);
-    if (asked_.session_epoch == fetch_session::epoch_final) return true;
+  if (request_.session_epoch == fetch_session::epoch_final || request_.session_epoch == fetch_session::epoch_initial) {
+    if (request_.session_id != 0) shard.sessions.remove(request_.session_id);
+    if (request_.session_epoch == fetch_session::epoch_final) return true;
     begin_session(by_id);
     return true;
   }
-  session_ = shard.sessions.find(asked_.session_id, shard.now.steady);
+  session_ = shard.sessions.find(request_.session_id, shard.now.steady);
   auto problem = error_code::none;
   if (!session_) {
     problem = error_code::fetch_session_id_not_found;
-  } else if (session_->next_epoch() != asked_.session_epoch) {
+  } else if (session_->next_epoch() != request_.session_epoch) {
     problem = error_code::invalid_fetch_session_epoch;
   } else if (session_->by_topic_id() != by_id) {
     problem = error_code::fetch_session_topic_id_error;
@@ -86,10 +86,10 @@ void post_forgotten(shard_state& shard, fetch_key session, const partition_key& 
 bool fetch_operation::update_session(fetch_session& session) {
   auto& shard = r_->home();
   const auto& image = *shard.image;
-  for (const auto& topic : asked_.topics) {
+  for (const auto& topic : request_.topics) {
     for (const auto& p : topic.partitions) session.put(target_of(image, topic, p));
   }
-  for (const auto& topic : asked_.forgotten_topics_data) {
+  for (const auto& topic : request_.forgotten_topics_data) {
     const auto* now = image.find_topic(topic.topic);  // a topic that is fetched by name may have been created anew
     for (const auto p : topic.partitions) {
       if (const auto was = session.forget(topic.topic_id, std::string(topic.topic), p))
@@ -120,7 +120,7 @@ void fetch_operation::collect_targets() {
     return;
   }
   const auto& image = *r_->home().image;
-  for (const auto& topic : asked_.topics) {
+  for (const auto& topic : request_.topics) {
     for (const auto& p : topic.partitions) items_.emplace_back().target = target_of(image, topic, p);
   }
 }

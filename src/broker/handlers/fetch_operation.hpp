@@ -69,7 +69,7 @@ class fetch_operation {
 
   std::uint64_t id_;
   request_ptr r_;
-  protocol::fetch_request asked_;
+  protocol::fetch_request request_;
   protocol::fetch_response answer_;
   std::vector<file_slice> slices_;  // in the order of the answer's rows
   std::shared_ptr<fetch_session> session_;

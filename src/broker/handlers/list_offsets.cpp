@@ -41,7 +41,7 @@ constexpr broker_id a_consumer{-1};
 constexpr broker_id debugging_consumer{-2};  // asks any replica, and sees up to the log's end
 
 struct offset_question : partition_question {
-  std::int64_t asked_timestamp = 0;
+  std::int64_t requested_timestamp = 0;
   leader_epoch current_leader_epoch;
   bool read_committed = false;
   bool to_log_end = false;
@@ -68,7 +68,7 @@ task<> search_by_time(shard_state& owner, hosted_partition* p, offset_question* 
     const offset end = visible_end(*p, *q);
     const bool was_end_unknown = is_end_unknown(*p, *q);
     const auto compactions_before = log::compactions(*p->log);
-    const timestamp_ms time{q->asked_timestamp};
+    const timestamp_ms time{q->requested_timestamp};
     auto lookup = time.value == max_timestamp ? p->log->find_max_timestamp(end) : p->log->find_timestamp(time, end);
     const auto outcome = co_await on_worker(owner, work_class::read, [&] { return lookup.run(); });
     p = owner.partitions.find_open({q->topic_id, q->partition});
@@ -97,7 +97,7 @@ task<> find_offset(shard_state& owner, offset_question* q) {
   if (p == nullptr) co_return;
   q->error = check_leader_epoch(q->current_leader_epoch, p->epoch);
   if (q->error != error_code::none) co_return;
-  switch (q->asked_timestamp) {
+  switch (q->requested_timestamp) {
     case latest:
       if (is_end_unknown(*p, *q)) {
         q->error = error_code::offset_not_available;
@@ -122,7 +122,7 @@ distinct_questions<offset_question> offset_questions(const request& r, const lis
   distinct_questions<offset_question> questions;
   protocol::for_each_partition(asked, [&](const protocol::named_partition& name, const auto& entry) {
     const auto [q, is_new] = questions.ask(*r.home().image, name.topic, name.partition);
-    q->asked_timestamp = entry.timestamp;
+    q->requested_timestamp = entry.timestamp;
     q->current_leader_epoch = entry.current_leader_epoch;
     q->read_committed = asked.isolation_level == 1;
     q->to_log_end = asked.replica_id == debugging_consumer;
@@ -185,7 +185,7 @@ task<> ask_new_leaders(const request& r, const list_offsets_request& asked, cons
     auto& relayed = by_leader[now->leader];
     auto& row = protocol::add_partition(relayed.request, q->topic, q->partition);
     row.current_leader_epoch = now->leader_epoch;
-    row.timestamp = q->asked_timestamp;
+    row.timestamp = q->requested_timestamp;
     relayed.questions.push_back(q);
   }
   std::vector<task<>> parts;

@@ -36,7 +36,7 @@ bool may_create(const request& r, std::string_view topic) {
 class metadata_answer {
  public:
   metadata_answer(const request& r, const metadata_request& asked, std::string_view listener)
-      : r_(r), image_(r.home().image), asked_(asked), listener_(listener), version_(r.version()) {
+      : r_(r), image_(r.home().image), request_(asked), listener_(listener), version_(r.version()) {
     const auto& shard = r.home();
     add_brokers(shard);
     message_.cluster_id = shard.options.server->cluster_id;
@@ -57,9 +57,9 @@ class metadata_answer {
 
   // A topic that is named more than once has one row. If the request has ids, its names are ignored.
   void add_asked() {
-    const bool by_id = has_ids(asked_);
+    const bool by_id = has_ids(request_);
     std::set<std::pair<uuid, std::string_view>> named;
-    for (const auto& t : *asked_.topics) {
+    for (const auto& t : *request_.topics) {
       if (by_id && t.topic_id.is_zero()) continue;
       const auto name = by_id ? std::string_view() : t.name.value_or("");
       if (!named.emplace(t.topic_id, name).second) continue;
@@ -79,7 +79,7 @@ class metadata_answer {
 
   void add_by_name(std::string_view name) {
     if (const auto* found = image_->find_topic(name)) return add(*found);
-    const bool is_denied = is_legal_topic_name(name) && wants_creation(r_, asked_) && !may_create(r_, name);
+    const bool is_denied = is_legal_topic_name(name) && wants_creation(r_, request_) && !may_create(r_, name);
     auto& row = add_error(!is_legal_topic_name(name) ? error_code::invalid_topic_exception
                           : is_denied                ? error_code::topic_authorization_failed
                                                      : error_code::unknown_topic_or_partition);
@@ -110,7 +110,7 @@ class metadata_answer {
     row.name = topic.name();
     row.topic_id = topic.id();
     row.is_internal = is_internal_topic(topic.name());
-    if (asked_.include_topic_authorized_operations)
+    if (request_.include_topic_authorized_operations)
       row.topic_authorized_operations = operations_on(r_, resource_type::topic, topic.name());
     row.partitions.reserve(static_cast<std::size_t>(topic.partition_count()));
     for (partition_id p{0}; p.value() < topic.partition_count(); p = partition_id{p.value() + 1}) {
@@ -138,7 +138,7 @@ class metadata_answer {
 
   const request& r_;
   metadata::image_ptr image_;
-  const metadata_request& asked_;
+  const metadata_request& request_;
   std::string_view listener_;
   std::int16_t version_;
   metadata_response message_;

@@ -28,12 +28,12 @@ class produce_operation {
   using ptr = std::shared_ptr<produce_operation>;
 
   static void start(const ptr& op) {
-    if (!op->r_->decode(op->asked_)) return;
+    if (!op->r_->decode(op->request_)) return;
     if (op->must_wait()) return op->r_->home().forwarding->leaders().wait(std::move(op->r_), handle_produce);
     op->make_rows();
     if (auto* from = op->connection()) op->turn_ = from->produces.begin();
-    const auto acks = op->asked_.acks;
-    if (!op->asked_.transactional_id && op->has_transactional_records()) {
+    const auto acks = op->request_.acks;
+    if (!op->request_.transactional_id && op->has_transactional_records()) {
       // A producer without a transactional id may not write to a transaction.
       op->fail_all(error_code::transactional_id_authorization_failed);
     } else if (acks != 0 && acks != 1 && acks != -1) {
@@ -63,8 +63,8 @@ class produce_operation {
 
   // A row of the answer for each partition, in the order asked.
   void make_rows() {
-    answer_.responses.reserve(asked_.topic_data.size());
-    for (const auto& topic : asked_.topic_data) {
+    answer_.responses.reserve(request_.topic_data.size());
+    for (const auto& topic : request_.topic_data) {
       auto& row = answer_.responses.emplace_back();
       row.name = topic.name;
       row.topic_id = topic.topic_id;
@@ -85,7 +85,7 @@ class produce_operation {
   bool has_lost_leader() const {
     const auto& lost = r_->home().forwarding->leaders();
     if (!lost.are_any()) return false;
-    return std::any_of(asked_.topic_data.begin(), asked_.topic_data.end(), [&](const auto& topic) {
+    return std::any_of(request_.topic_data.begin(), request_.topic_data.end(), [&](const auto& topic) {
       const auto* known = find(topic);
       return known != nullptr &&
              std::any_of(topic.partition_data.begin(), topic.partition_data.end(), [&](const auto& p) {
@@ -101,7 +101,7 @@ class produce_operation {
   }
 
   bool has_transactional_records() const {
-    for (const auto& topic : asked_.topic_data) {
+    for (const auto& topic : request_.topic_data) {
       for (const auto& part : topic.partition_data) {
         if (is_transactional(part)) return true;
       }
@@ -112,7 +112,7 @@ class produce_operation {
   // A transactional id belongs to one producer in one epoch: the coordinator wouldn't know of records of another one.
   bool has_records_of_two_producers() const {
     std::optional<std::pair<producer_id, producer_epoch>> first;
-    for (const auto& topic : asked_.topic_data) {
+    for (const auto& topic : request_.topic_data) {
       for (const auto& part : topic.partition_data) {
         if (!is_transactional(part)) continue;
         const protocol::batch_view batch(bytes_view{part.records->data, part.records->size});
@@ -134,8 +134,8 @@ class produce_operation {
 
   void sort_by_owner() {
     std::size_t at = 0;
-    const bool are_mixed = asked_.transactional_id && has_records_of_two_producers();
-    for (const auto& topic : asked_.topic_data) {
+    const bool are_mixed = request_.transactional_id && has_records_of_two_producers();
+    for (const auto& topic : request_.topic_data) {
       const bool by_id = r_->version() >= 13;
       const auto* known = find(topic);
       const bool is_internal = is_internal_topic(known != nullptr ? std::string_view(known->name()) : topic.name) ||
@@ -177,8 +177,8 @@ class produce_operation {
     if (!job) {
       job = std::make_unique<append_job>();
       job->frame = r_->frame();
-      job->wait_for_all = asked_.acks == -1;
-      job->timeout_ms = asked_.timeout_ms;
+      job->wait_for_all = request_.acks == -1;
+      job->timeout_ms = request_.timeout_ms;
       job->zstd_allowed = r_->version() >= 7;
       job->has_epoch_per_transaction = r_->version() >= 12;
     }
@@ -233,7 +233,7 @@ class produce_operation {
   // A batch that begins a transaction in its partition is appended once the coordinator knows that the partition takes
   // part.
   static void verify(const ptr& op) {
-    verify_transaction(op->r_->home(), *op->asked_.transactional_id, op->r_->version(), op->unverified_,
+    verify_transaction(op->r_->home(), *op->request_.transactional_id, op->r_->version(), op->unverified_,
                        [op](const std::vector<error_code>& verdicts) {
                          JD_ASSERT(verdicts.size() == op->unverified_.size(), verdicts.size(), op->unverified_.size());
                          auto items = std::exchange(op->unverified_, {});
@@ -248,7 +248,7 @@ class produce_operation {
 
   static void conclude(const ptr& op) {
     auto& shard = op->r_->home();
-    if (op->asked_.acks == 0 || !is_leaving(*shard.image, shard.node_id())) return op->finish_produce();
+    if (op->request_.acks == 0 || !is_leaving(*shard.image, shard.node_id())) return op->finish_produce();
     auto* from = op->connection();
     if (from == nullptr || from->produces.is_first(op->turn_)) return pass_on(op);
     const auto turn = op->turn_;
@@ -259,7 +259,7 @@ class produce_operation {
     auto& shard = op->r_->home();
     const auto from = op->r_->connection();
     const auto turn = op->turn_;
-    auto relaying = relay_refused(shard, op->asked_, op->r_->version(), op->answer_, op->relayed_);
+    auto relaying = relay_refused(shard, op->request_, op->r_->version(), op->answer_, op->relayed_);
     shard.tasks.spawn(then_call(std::move(relaying), [op] { op->finish_produce(); }));
     end_turn(shard, from, turn);
   }
@@ -302,7 +302,7 @@ class produce_operation {
   }
 
   void answer() {
-    if (asked_.acks != 0) return r_->respond(answer_);
+    if (request_.acks != 0) return r_->respond(answer_);
     for (const auto* row : rows_) {
       if (row->error_code == error_code::none) continue;
       // Without an answer, closing the connection is the only way to say that something went wrong.
@@ -313,7 +313,7 @@ class produce_operation {
   }
 
   request_ptr r_;
-  produce_request asked_;
+  produce_request request_;
   produce_response answer_;
   metadata::image_ptr image_;                     // the answer has views of it
   std::vector<std::shared_ptr<buffer>> relayed_;  // and of these frames

@@ -22,7 +22,7 @@ void share_fetch::start(request_ptr r) {
 
 // False: the request is answered.
 bool share_fetch::begin() {
-  if (!r_->decode(asked_)) return false;
+  if (!r_->decode(request_)) return false;
   auto wrong = check();
   if (wrong == error_code::none) wrong = open_session();
   if (wrong != error_code::none) {
@@ -32,9 +32,9 @@ bool share_fetch::begin() {
   }
   auto& shard = r_->home();
   answer_.acquisition_lock_timeout_ms = shard.shares->partitions.config_of(group_).record_lock_duration_ms;
-  records_left_ = asked_.max_records;
-  bytes_left_ = std::min(asked_.max_bytes, shard.config().fetch_max_bytes);
-  give_up_ = shard.now.steady + std::chrono::milliseconds(std::max(asked_.max_wait_ms, 0));
+  records_left_ = request_.max_records;
+  bytes_left_ = std::min(request_.max_bytes, shard.config().fetch_max_bytes);
+  give_up_ = shard.now.steady + std::chrono::milliseconds(std::max(request_.max_wait_ms, 0));
   has_asked_ = !wants_records();
   // Callbacks run after this function, so the object lives until its end.
   hand_in_acks();
@@ -46,33 +46,34 @@ bool share_fetch::begin() {
 }
 
 bool share_fetch::wants_records() const noexcept {
-  return !asked_.is_renew_ack && asked_.share_session_epoch != share_session::epoch_final;
+  return !request_.is_renew_ack && request_.share_session_epoch != share_session::epoch_final;
 }
 
 error_code share_fetch::check() const {
   if (!has_share_groups(*r_->home().image)) return error_code::unsupported_version;
-  if (asked_.group_id.value_or("").empty() || asked_.member_id.value_or("").empty()) return error_code::invalid_request;
+  if (request_.group_id.value_or("").empty() || request_.member_id.value_or("").empty())
+    return error_code::invalid_request;
   const bool asks_for_none =
-      asked_.max_records == 0 && asked_.max_bytes == 0 && asked_.min_bytes == 0 && asked_.max_wait_ms == 0;
-  if (asked_.is_renew_ack && !asks_for_none) return error_code::invalid_request;  // KIP-1222
-  if (wants_records() && asked_.max_records <= 0) return error_code::invalid_request;
+      request_.max_records == 0 && request_.max_bytes == 0 && request_.min_bytes == 0 && request_.max_wait_ms == 0;
+  if (request_.is_renew_ack && !asks_for_none) return error_code::invalid_request;  // KIP-1222
+  if (wants_records() && request_.max_records <= 0) return error_code::invalid_request;
   constexpr std::int8_t mode_max = 1;  // KIP-1206
-  if (asked_.share_acquire_mode < 0 || asked_.share_acquire_mode > mode_max) return error_code::invalid_request;
-  const bool has_acks = std::any_of(asked_.topics.begin(), asked_.topics.end(), [](const auto& t) {
+  if (request_.share_acquire_mode < 0 || request_.share_acquire_mode > mode_max) return error_code::invalid_request;
+  const bool has_acks = std::any_of(request_.topics.begin(), request_.topics.end(), [](const auto& t) {
     return std::any_of(t.partitions.begin(), t.partitions.end(),
                        [](const auto& p) { return !p.acknowledgement_batches.empty(); });
   });
-  const bool begins = asked_.share_session_epoch == share_session::epoch_initial;
+  const bool begins = request_.share_session_epoch == share_session::epoch_initial;
   return begins && has_acks ? error_code::invalid_request : error_code::none;
 }
 
 error_code share_fetch::open_session() {
   auto& shard = r_->home();
   auto& sessions = shard.shares->sessions;
-  group_ = *asked_.group_id;
-  const std::string member(*asked_.member_id);
+  group_ = *request_.group_id;
+  const std::string member(*request_.member_id);
   auto* session = sessions.find(group_, member);
-  if (asked_.share_session_epoch == share_session::epoch_initial) {
+  if (request_.share_session_epoch == share_session::epoch_initial) {
     if (session != nullptr && session->connection() != r_->connection()) {
       shard.shares->end_session(session->number());
       sessions.remove(group_, member);
@@ -81,20 +82,20 @@ error_code share_fetch::open_session() {
     if (session == nullptr) return error_code::share_session_limit_reached;
   } else if (session == nullptr) {
     return error_code::share_session_not_found;
-  } else if (asked_.share_session_epoch == share_session::epoch_final) {
+  } else if (request_.share_session_epoch == share_session::epoch_final) {
     const auto number = session->number();
     holder_ = std::make_shared<const share_holder>(share_holder{member, {shard.id(), number}});
     sessions.remove(group_, member);
     return error_code::none;
-  } else if (asked_.share_session_epoch != session->next_epoch()) {
+  } else if (request_.share_session_epoch != session->next_epoch()) {
     return error_code::invalid_share_session_epoch;
   } else {
     session->advance_epoch();
   }
-  for (const auto& t : asked_.topics) {
+  for (const auto& t : request_.topics) {
     for (const auto& p : t.partitions) session->add({t.topic_id, p.partition_index});
   }
-  for (const auto& t : asked_.forgotten_topics_data) {
+  for (const auto& t : request_.forgotten_topics_data) {
     for (const auto p : t.partitions) session->forget({t.topic_id, p});
   }
   holder_ = std::make_shared<const share_holder>(share_holder{member, {shard.id(), session->number()}});
@@ -111,7 +112,7 @@ bool share_fetch::has_session() const {
 
 void share_fetch::hand_in_acks() {
   auto& shard = r_->home();
-  auto acks = acks_of(*shard.image, group_, holder_->member_id, asked_.topics, asked_.is_renew_ack);
+  auto acks = acks_of(*shard.image, group_, holder_->member_id, request_.topics, request_.is_renew_ack);
   for (auto& a : acks) {
     const auto* topic = shard.image->find_topic(a.topic_id);
     if (topic != nullptr && !is_allowed_or_told(*r_, acl_operation::read, resource_type::topic, topic->name()))
@@ -135,7 +136,7 @@ void share_fetch::hand_in_acks() {
                              });
   }
   // The owners of partitions end the session after they got the acknowledgements.
-  if (asked_.share_session_epoch == share_session::epoch_final) shard.shares->end_session(holder_->session.fetch_id);
+  if (request_.share_session_epoch == share_session::epoch_final) shard.shares->end_session(holder_->session.fetch_id);
   if (are_acks_in_ && has_asked_) {
     shard.env.post(shard.id(), [&shard, id = id_](broker::shard&) {
       if (const auto found = shard.shares->fetches.find(id); found != shard.shares->fetches.end())
@@ -176,7 +177,7 @@ void share_fetch::ask() {
 
 void share_fetch::ask_next() {
   auto& shard = r_->home();
-  if (next_stop_ == stops_.size() || records_left_ <= 0 || bytes_left_ <= 0 || !has_session()) return asked_all();
+  if (next_stop_ == stops_.size() || records_left_ <= 0 || bytes_left_ <= 0 || !has_session()) return end_round();
   auto& s = stops_[next_stop_++];
   auto job = std::make_unique<share_fetch_job>();
   job->group = group_;
@@ -184,9 +185,9 @@ void share_fetch::ask_next() {
   job->items = std::move(s.items);
   job->max_records = records_left_;
   job->max_bytes = bytes_left_;
-  job->min_bytes = std::max(std::min<std::int64_t>(asked_.min_bytes, bytes_left_), std::int64_t{1});
-  job->is_strict = asked_.share_acquire_mode == 1;
-  job->may_wait = !is_last_round_ && shard.now.steady < give_up_ && records_left_ == asked_.max_records;
+  job->min_bytes = std::max(std::min<std::int64_t>(request_.min_bytes, bytes_left_), std::int64_t{1});
+  job->is_strict = request_.share_acquire_mode == 1;
+  job->may_wait = !is_last_round_ && shard.now.steady < give_up_ && records_left_ == request_.max_records;
   job->watcher = {shard.id(), id_};
   if (job->may_wait) watching_.push_back(s.owner);
   post_share_fetch(shard, s.owner, std::move(job));
@@ -221,10 +222,10 @@ void share_fetch::on_filled(share_fetch_job_ptr filled) {
   ask_next();
 }
 
-void share_fetch::asked_all() {
+void share_fetch::end_round() {
   auto& shard = r_->home();
   const bool has_news =
-      records_left_ != asked_.max_records || std::any_of(rows_.begin(), rows_.end(), [](const auto& r) {
+      records_left_ != request_.max_records || std::any_of(rows_.begin(), rows_.end(), [](const auto& r) {
         return r.second.error != error_code::none || r.second.ack_error != error_code::none;
       });
   if (!has_news && !is_last_round_ && shard.now.steady < give_up_ && has_session()) return wait();
@@ -274,7 +275,7 @@ void share_fetch::answer_if_done() {
 
 void share_fetch::answer() {
   // A new session hears of all its partitions, as with Apache Kafka.
-  if (asked_.share_session_epoch == share_session::epoch_initial) {
+  if (request_.share_session_epoch == share_session::epoch_initial) {
     for (const auto& key : partitions_) rows_[key];
   }
   for (auto& [key, found] : rows_) add_row(key, found);

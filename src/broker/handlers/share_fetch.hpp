@@ -58,7 +58,7 @@ class share_fetch {
   void ask();
   void ask_next();
   void on_filled(share_fetch_job_ptr filled);
-  void asked_all();
+  void end_round();
   void wait();
   void answer_if_done();
   void answer();
@@ -69,7 +69,7 @@ class share_fetch {
 
   std::uint64_t id_;
   request_ptr r_;
-  protocol::share_fetch_request asked_;
+  protocol::share_fetch_request request_;
   protocol::share_fetch_response answer_;
   std::vector<file_slice> slices_;  // in the order of the answer's rows
   std::string group_;

@@ -18,7 +18,7 @@ using coordinator::streams_answer;
 using coordinator::streams_heartbeat;
 using metadata::task_role;
 using protocol::error_code;
-using asked_heartbeat = protocol::streams_group_heartbeat_request;
+using streams_request = protocol::streams_group_heartbeat_request;
 using streams_response = protocol::streams_group_heartbeat_response;
 
 constexpr std::int16_t heartbeat_version_tells_offsets = 1;
@@ -30,14 +30,14 @@ std::vector<std::string> ascending_names(const std::vector<std::string_view>& na
   return all;
 }
 
-metadata::text_pairs ascending_pairs(const std::vector<asked_heartbeat::key_value>& pairs) {
+metadata::text_pairs ascending_pairs(const std::vector<streams_request::key_value>& pairs) {
   metadata::text_pairs all;
   for (const auto& p : pairs) all.emplace_back(p.key, p.value);
   std::sort(all.begin(), all.end());
   return all;
 }
 
-std::vector<metadata::streams_topic> own_topics_of(const std::vector<asked_heartbeat::topic_info>& topics) {
+std::vector<metadata::streams_topic> own_topics_of(const std::vector<streams_request::topic_info>& topics) {
   std::vector<metadata::streams_topic> all;
   for (const auto& t : topics) {
     all.push_back({std::string(t.name), t.partitions.value(), t.replication_factor, ascending_pairs(t.topic_configs)});
@@ -47,7 +47,7 @@ std::vector<metadata::streams_topic> own_topics_of(const std::vector<asked_heart
 }
 
 // The request names copartitioned topics by their places in the subtopology's lists. False if there is no such place.
-bool add_copartitioned(const asked_heartbeat::subtopology& from, metadata::streams_subtopology& to) {
+bool add_copartitioned(const streams_request::subtopology& from, metadata::streams_subtopology& to) {
   for (const auto& group : from.copartition_groups) {
     auto& names = to.copartitioned.emplace_back();
     for (const auto i : group.source_topics) {
@@ -74,7 +74,7 @@ bool are_legal(const metadata::streams_subtopology& s) {
 }
 
 // Returns the refusal if the topology can't be coordinated here.
-std::optional<streams_answer> take_topology(const asked_heartbeat::topology_entry& from, streams_heartbeat& to) {
+std::optional<streams_answer> take_topology(const streams_request::topology_entry& from, streams_heartbeat& to) {
   const auto wrong = [](error_code code, const std::string& id, const char* why) {
     return coordinator::refused_heartbeat(code, "Subtopology " + id + why);
   };
@@ -101,10 +101,10 @@ std::optional<streams_answer> take_topology(const asked_heartbeat::topology_entr
 }
 
 // The member's tasks, if it names them for all roles: else it may have more.
-std::optional<metadata::task_list> owned_tasks(const asked_heartbeat& asked) {
+std::optional<metadata::task_list> owned_tasks(const streams_request& asked) {
   if (!asked.active_tasks || !asked.standby_tasks || !asked.warmup_tasks) return std::nullopt;
   metadata::task_list all;
-  const auto add = [&all](const std::vector<asked_heartbeat::task_ids>& tasks, task_role role) {
+  const auto add = [&all](const std::vector<streams_request::task_ids>& tasks, task_role role) {
     for (const auto& t : tasks) {
       for (const auto p : t.partitions) all.push_back({{std::string(t.subtopology_id), p}, role, 0});
     }
@@ -117,14 +117,14 @@ std::optional<metadata::task_list> owned_tasks(const asked_heartbeat& asked) {
 }
 
 std::optional<coordinator::task_offsets> offsets_of(
-    const std::optional<std::vector<asked_heartbeat::task_offset>>& asked) {
+    const std::optional<std::vector<streams_request::task_offset>>& asked) {
   if (!asked) return std::nullopt;
   coordinator::task_offsets all;
   for (const auto& o : *asked) all.push_back({{std::string(o.subtopology_id), o.partition}, o.offset.value()});
   return all;
 }
 
-streams_heartbeat core_heartbeat(const request& r, const asked_heartbeat& asked) {
+streams_heartbeat core_heartbeat(const request& r, const streams_request& asked) {
   streams_heartbeat h;
   h.member_id = asked.member_id;
   h.member_epoch = asked.member_epoch;
@@ -218,7 +218,7 @@ void answer_streams_heartbeat(request& r, const streams_answer& a) {
   r.respond(message);
 }
 
-bool may_see_topics(const request& r, const asked_heartbeat::topology_entry& topology) {
+bool may_see_topics(const request& r, const streams_request::topology_entry& topology) {
   const auto may_see = [&r](std::string_view name) {
     return is_allowed_or_told(r, acl_operation::describe, resource_type::topic, name);
   };
@@ -244,7 +244,7 @@ bool serves_streams(const metadata::image& image) {
 }  // namespace
 
 void handle_streams_group_heartbeat(request_ptr r) {
-  asked_heartbeat asked;
+  streams_request asked;
   if (!r->decode(asked)) return;
   if (!serves_streams(*r->home().image))
     return answer_streams_heartbeat(

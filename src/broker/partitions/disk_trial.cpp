@@ -47,7 +47,7 @@ std::uint64_t end_of_last_segment(log::disk& d, const std::string& directory) {
 
 disk_verdict disk_trial::run(log::disk& d) const {
   // If a crash leaves this file, the next start removes it.
-  const auto path = directory + "/write-trial-" + std::to_string(asked_by.value()) + ".tmp";
+  const auto path = directory + "/write-trial-" + std::to_string(requester.value()) + ".tmp";
   const auto verdict = [&] {
     const auto f = d.open(path, log::open_mode::truncate);
     if (!f) return f.error().code == errc::busy ? disk_verdict::refuses_some : disk_verdict::refuses_all;

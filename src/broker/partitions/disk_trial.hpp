@@ -20,7 +20,7 @@ struct disk_trial {
   std::string directory;            // one of log.dirs
   std::string log;                  // the directory of a log there that was refused
   std::uint64_t segment_bytes = 0;  // the log's files get no larger
-  shard_id asked_by;                // each shard has a file of its own
+  shard_id requester;               // each shard has a file of its own
 
   disk_verdict run(log::disk& d) const;
 };

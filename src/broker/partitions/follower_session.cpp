@@ -8,7 +8,7 @@
 namespace jackdaw::broker {
 
 void follower_session::list(const partition_key& key, entry& e) {
-  e.asked_in = never;
+  e.requested_in = never;
   if (!std::exchange(e.is_listed, true)) news_.push_back(key);
 }
 
@@ -44,7 +44,7 @@ follower_session::request_number follower_session::next(protocol::fetch_request&
     e.is_listed = false;
     if (e.is_wanted) {
       e.is_known = true;
-      e.asked_in = number;
+      e.requested_in = number;
       wanted.push_back(key);
       continue;
     }
@@ -88,7 +88,7 @@ void follower_session::answered(std::int32_t session_id) {
 
 bool follower_session::is_awaited(const partition_key& key, request_number number) const noexcept {
   const auto found = entries_.find(key);
-  return found != entries_.end() && found->second.is_wanted && found->second.asked_in <= number;
+  return found != entries_.end() && found->second.is_wanted && found->second.requested_in <= number;
 }
 
 void follower_session::lost() {

@@ -59,9 +59,9 @@ class follower_session {
   struct entry {
     fetch_position at;
     bool is_wanted = false;
-    bool is_known = false;            // to the leader, perhaps with another position
-    bool is_listed = false;           // in news_
-    request_number asked_in = never;  // the request that named `at`
+    bool is_known = false;                // to the leader, perhaps with another position
+    bool is_listed = false;               // in news_
+    request_number requested_in = never;  // the request that named `at`
   };
   static constexpr request_number never = UINT64_MAX;
 

@@ -20,19 +20,19 @@ verification_queue::producer_key verification_queue::key_of(const append_item& i
 }
 
 bool verification_queue::must_wait(const append_item& item) const {
-  return !asked_.empty() && item.transaction == transaction_part::unverified && !item.verdict &&
-         asked_.contains(key_of(item));
+  return !in_flight_.empty() && item.transaction == transaction_part::unverified && !item.verdict &&
+         in_flight_.contains(key_of(item));
 }
 
 void verification_queue::wait(append_job_ptr piece) {
   JD_ASSERT(piece->items.size() == 1, piece->items.size());
-  const auto found = asked_.find(key_of(piece->items.front()));
-  JD_ASSERT(found != asked_.end(), piece->items.front().partition.value());
+  const auto found = in_flight_.find(key_of(piece->items.front()));
+  JD_ASSERT(found != in_flight_.end(), piece->items.front().partition.value());
   found->second.push_back(std::move(piece));
 }
 
 std::vector<append_job_ptr> verification_queue::end(const producer_key& key) {
-  auto found = asked_.extract(key);
+  auto found = in_flight_.extract(key);
   return found ? std::move(found.mapped()) : std::vector<append_job_ptr>();
 }
 

@@ -31,7 +31,7 @@ class verification_queue {
 
   // Whether the coordinator is being asked about an earlier batch of that producer.
   bool must_wait(const append_item& item) const;
-  void begin(const append_item& item) { asked_.try_emplace(key_of(item)); }
+  void begin(const append_item& item) { in_flight_.try_emplace(key_of(item)); }
   // `piece` has one item, for which must_wait is true.
   void wait(append_job_ptr piece);
   // The first batch was appended or refused. Gives the batches that waited behind it.
@@ -51,7 +51,7 @@ class verification_queue {
   };
   void forget_old(time_point now);
 
-  std::map<producer_key, std::vector<append_job_ptr>> asked_;
+  std::map<producer_key, std::vector<append_job_ptr>> in_flight_;
   std::map<producer_key, hole> refused_;
   std::size_t many_ = 1000;  // entries of refused_ at which old ones are removed
 };

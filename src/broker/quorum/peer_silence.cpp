@@ -16,7 +16,7 @@ constexpr duration longest_patience = std::chrono::seconds(2);
 constexpr duration late_look = milliseconds(100);
 // Sooner than the others can have found this node silent.
 constexpr duration cut_off_after = milliseconds(100);
-constexpr std::size_t asked_at_most = 5;
+constexpr std::size_t witnesses_max = 5;
 // A witness knocks for 200 ms. It is asked twice.
 constexpr duration witnesses_answer_within = milliseconds(300);
 // Longer than two elections take.
@@ -152,7 +152,7 @@ bool peer_silence::ask_witnesses(broker_id about) {
   for (const broker_id id : others) {
     if (peers_[id].silent) continue;
     send(id, &protocol::peer_message::do_you_reach, about);
-    if (++asked == asked_at_most) break;
+    if (++asked == witnesses_max) break;
   }
   return asked != 0;
 }

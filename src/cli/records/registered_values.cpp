@@ -58,17 +58,17 @@ registered_schema find_schema(registry_client& registry, std::int32_t id) {
 
 const registered_reader::known_schema& registered_reader::find(const protocol::schema_id& named) {
   const auto at = schemas_.find(named);
-  if (at != schemas_.end() && clock::now() < at->second.asked_again_at) return at->second;
+  if (at != schemas_.end() && clock::now() < at->second.retry_at) return at->second;
   if (schemas_.size() >= schemas_max) schemas_.clear();
   auto found = attempt([&] { return find_schema(registry_, find_id(registry_, named)); });
-  known_schema known{.asked_again_at = clock::time_point::max()};
+  known_schema known{.retry_at = clock::time_point::max()};
   if (found) {
     known.id = found->id;
     known.schema = std::move(found->schema);
   } else {
     known.why_not = std::move(found.error().text);
     known.is_unknown = found.error().status == exit_status::not_found;
-    if (found.error().status == exit_status::unreachable) known.asked_again_at = clock::now() + pause_after_silence;
+    if (found.error().status == exit_status::unreachable) known.retry_at = clock::now() + pause_after_silence;
   }
   return schemas_.insert_or_assign(named, std::move(known)).first->second;
 }

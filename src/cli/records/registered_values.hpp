@@ -39,8 +39,8 @@ class registered_reader {
     std::int32_t id = 0;
     schema::schema_ptr schema{};  // null: it can't be used
     std::string why_not{};
-    bool is_unknown = false;                               // to the registry
-    std::chrono::steady_clock::time_point asked_again_at;  // of one that nobody could say anything about
+    bool is_unknown = false;                         // to the registry
+    std::chrono::steady_clock::time_point retry_at;  // of one that nobody could say anything about
   };
 
   // JSON, or why the bytes stay as they are; `kind` is the same for all that have this reason.

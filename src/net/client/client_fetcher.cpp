@@ -94,7 +94,7 @@ void client_fetcher::send_fetches(client_clock::time_point now) {
     const partition_metadata* known = via_.metadata().partition(s->topic, s->partition);
     if (known == nullptr || known->leader.value() < 0) {
       look_for_leader(*s, now);
-    } else if (!asked_[known->leader.value()]) {
+    } else if (!is_fetching_[known->leader.value()]) {
       by_leader[known->leader.value()].push_back(s.get());
     }
   }
@@ -130,7 +130,7 @@ protocol::fetch_request client_fetcher::make_request(const std::vector<source*>&
 }
 
 void client_fetcher::send_fetch(broker_id to, std::vector<source*> sources) {
-  asked_[to.value()] = true;
+  is_fetching_[to.value()] = true;
   const bool has_ids = std::all_of(sources.begin(), sources.end(), [&](const source* s) {
     const topic_metadata* topic = via_.metadata().topic(s->topic);
     return topic != nullptr && !topic->id.is_zero();
@@ -153,7 +153,7 @@ void client_fetcher::send_fetch(broker_id to, std::vector<source*> sources) {
 }
 
 void client_fetcher::on_reply(broker_id from, const std::vector<source*>& asked, result<raw_reply> reply) {
-  asked_[from.value()] = false;
+  is_fetching_[from.value()] = false;
   for (source* s : asked) s->is_asked = false;
   if (!reply) {
     if (is_lasting(reply.error())) failure_ = reply.error();

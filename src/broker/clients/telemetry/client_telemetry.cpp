@@ -72,7 +72,7 @@ client_telemetry::subscription client_telemetry::get(const uuid& id, const contr
     return {error_code::throttling_quota_exceeded, 0, {{}, 0}};
   }
   i.got = now.steady;
-  i.asked_since_push = true;
+  i.has_subscribed_since_push = true;
   i.last_error = error_code::none;
   return {error_code::none, i.subscription, i.wanted};
 }
@@ -83,13 +83,13 @@ error_code client_telemetry::may_push(const protocol::push_telemetry_request& pu
   auto& i = known(push.client_instance_id, client, now);
   if (i.terminated) return error_code::invalid_request;
   // The first push after a new subscription comes at a random time within the interval.
-  const bool is_first = !i.pushed || i.asked_since_push;
+  const bool is_first = !i.pushed || i.has_subscribed_since_push;
   if (!push.terminating && !is_first && now.steady - *i.pushed < interval_of(i.wanted)) {
     i.last_error = error_code::throttling_quota_exceeded;
     return i.last_error;
   }
   i.pushed = now.steady;
-  i.asked_since_push = false;
+  i.has_subscribed_since_push = false;
   i.last_error = check_push(i, push, max_bytes);
   if (i.last_error == error_code::none) i.terminated = push.terminating;
   return i.last_error;

@@ -83,7 +83,7 @@ class client_telemetry {
     std::optional<time_point> got;
     std::optional<time_point> pushed;
     time_point heard{};
-    bool asked_since_push = false;
+    bool has_subscribed_since_push = false;
     bool terminated = false;
     protocol::error_code last_error = protocol::error_code::none;
   };
