@@ -90,8 +90,8 @@ void tell_of_socket_buffers(const broker_config& config) {
 }
 
 void tell_of_thread_limit() {
-  static std::atomic<bool> is_told = false;
-  if (is_told.exchange(true)) return;
+  static std::atomic<bool> has_warned = false;
+  if (has_warned.exchange(true)) return;
   spdlog::warn("The system refuses another worker thread, so this node goes on with those that it has: {}",
                disk::thread_limit_advice);
 }

@@ -29,8 +29,8 @@ request_parser::progress request_parser::parse(std::string& received) {
 
 request_parser::progress request_parser::parse_elements(std::string_view& unread) {
   while (true) {
-    if (is_header_done() && !has_told_head_) {
-      has_told_head_ = true;
+    if (is_header_done() && !has_reported_head_) {
+      has_reported_head_ = true;
       return progress::has_head;
     }
     if (is_done()) return progress::done;
@@ -81,7 +81,7 @@ void request_parser::on_request_impl(boost::beast::http::verb, text_view method,
 
 void request_parser::on_field_impl(boost::beast::http::field, text_view name, text_view value, error_code& wrong) {
   wrong = {};
-  if (has_told_head_) return;  // a trailer after a chunked body: nobody checked it
+  if (has_reported_head_) return;  // a trailer after a chunked body: nobody checked it
   std::string key(name.data(), name.size());
   for (char& c : key) c = lower_case(c);
   head_.headers.emplace_back(std::move(key), std::string(value.data(), value.size()));

@@ -70,7 +70,7 @@ class request_parser final : private boost::beast::http::basic_parser<true> {
   std::string body_;
   parse_failure failure_;
   std::size_t head_bytes_ = 0;
-  bool has_told_head_ = false;
+  bool has_reported_head_ = false;
 };
 
 }  // namespace jackdaw::http

@@ -33,10 +33,10 @@ result<peer_security> security_at(const peer_options& own, const broker::peer_ad
   const bool is_broker = is_of_lane ? broker::is_for_brokers(lane) : to.listener == peer_listener::brokers;
   peer_security how = is_broker ? own.brokers : own.controllers;
   // Controllers all have the protocol of this node's settings; a controller's settings needn't name that of brokers.
-  const bool is_told = is_broker && to.security_protocol != broker::unknown_protocol;
+  const bool is_protocol_known = is_broker && to.security_protocol != broker::unknown_protocol;
   const auto protocol = static_cast<security_protocol>(to.security_protocol);
-  const bool has_encryption = is_told ? has_tls(protocol) : how.tls != nullptr;
-  const bool has_login = is_told ? has_sasl(protocol) : !how.mechanism.empty();
+  const bool has_encryption = is_protocol_known ? has_tls(protocol) : how.tls != nullptr;
+  const bool has_login = is_protocol_known ? has_sasl(protocol) : !how.mechanism.empty();
   if (has_encryption && how.tls == nullptr)
     return no_way_in(
         "it speaks TLS with other nodes, and this node trusts no authority for that: set ssl.truststore.location, and "

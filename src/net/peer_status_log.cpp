@@ -11,7 +11,7 @@ namespace jackdaw::net {
 namespace {
 
 // A node that stops during a handshake looks as if it refused this one, but does so only once.
-constexpr std::uint32_t refusals_until_told = 2;
+constexpr std::uint32_t refusals_until_logged = 2;
 
 constexpr duration logged_again_after = std::chrono::minutes(10);
 
@@ -33,7 +33,7 @@ void peer_status_log::add_refusal(int error, const std::string& why, bool was_up
   if (error != 0 && error != EPROTO && error != EACCES) return;
   if (why != refusal_) refusals_ = 0;
   refusal_ = why;
-  if (++refusals_ != refusals_until_told) return;
+  if (++refusals_ != refusals_until_logged) return;
   is_missed_ = is_missed_ || !was_up;
   if (error == EACCES && !reported_.is_new(why, now)) return;
   log_of(log_component::nodes)

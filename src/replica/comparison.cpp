@@ -27,9 +27,9 @@ std::vector<remedy> settle(std::span<const version> versions, std::size_t leader
   };
   const auto right = std::find_if(versions.begin(), versions.end(), has_majority);
   if (right == versions.end()) {
-    const bool all_told = std::all_of(versions.begin(), versions.end(), [](const version& v) { return bool(v); });
+    const bool all_reported = std::all_of(versions.begin(), versions.end(), [](const version& v) { return bool(v); });
     const bool are_equal = std::equal(versions.begin() + 1, versions.end(), versions.begin());
-    if (all_told && !are_equal) std::fill(parts.begin(), parts.end(), remedy::ask_operator);
+    if (all_reported && !are_equal) std::fill(parts.begin(), parts.end(), remedy::ask_operator);
     return parts;
   }
   const bool leader_is_right = versions[leader] == *right;

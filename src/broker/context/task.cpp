@@ -27,12 +27,12 @@ void fiber::end() {
   const bool has_finished = !is_abandoned_ && outermost_.done();
   outermost_.destroy();
   auto ended = std::move(ended_);
-  const bool is_told = ended && !is_cancelled_;
+  const bool calls_back = ended && !is_cancelled_;
   std::vector<resumer<>> waiting;
   if (scope_ != nullptr) scope_->remove(*this);
   if (scope_ != nullptr && scope_->is_idle()) waiting.swap(scope_->waiting_for_idle_);
   delete this;
-  if (is_told) ended(has_finished);
+  if (calls_back) ended(has_finished);
   for (auto& go_on : waiting) go_on();
 }
 

@@ -55,7 +55,7 @@ void request::deliver(reply r) {
   // The connection may have gone while the request was away; its sink leads nowhere then.
   const auto* from = client();
   if (from == nullptr) return;
-  if (r.what != reply::action::close && !is_untold_) note_answer(*from, r);
+  if (r.what != reply::action::close && !skips_activity_) note_answer(*from, r);
   if (!last_words_.empty()) {
     r.what = reply::action::close;
     r.reason = last_words_;

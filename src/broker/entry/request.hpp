@@ -128,7 +128,7 @@ class request {
   // they forward.
   void skip_quotas() noexcept { is_exempt_ = true; }
   // `activity` doesn't count the request.
-  void skip_activity() noexcept { is_untold_ = true; }
+  void skip_activity() noexcept { skips_activity_ = true; }
   // A follower fetches by this request, not a client.
   void be_of_follower() noexcept { is_of_follower_ = true; }
 
@@ -186,9 +186,9 @@ class request {
       }
     }
     typename T::response answer;
-    const bool is_told = answer.set_error(why, version());
+    const bool has_error_field = answer.set_error(why, version());
     if constexpr (requires { answer.refuse(message, why); }) {
-      if (!is_told || is_of_cluster) answer.refuse(message, why);
+      if (!has_error_field || is_of_cluster) answer.refuse(message, why);
     }
     respond(answer);
     return false;
@@ -196,7 +196,7 @@ class request {
 
   template <class T>
   void encode(std::int16_t v, const T& message, std::vector<file_slice> slices) {
-    if (!is_untold_) {
+    if (!skips_activity_) {
       protocol::error_fields<T>::visit(message,
                                        [this](protocol::error_code e) { errors_.add(static_cast<std::int16_t>(e)); });
     }
@@ -243,7 +243,7 @@ class request {
   std::unique_ptr<broker::connection> spoken_for_;
   unique_function<void(std::unique_ptr<request>)> requeue_;
   bool is_exempt_ = false;
-  bool is_untold_ = false;
+  bool skips_activity_ = false;
   bool is_of_follower_ = false;
   bool is_refused_ = false;
   bool has_logged_in_ = false;

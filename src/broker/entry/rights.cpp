@@ -73,7 +73,7 @@ bool is_allowed(const request& r, acl_operation what, resource_type on, std::str
   return is;
 }
 
-bool is_allowed_or_told(const request& r, acl_operation what, resource_type on, std::string_view name) {
+bool authorize(const request& r, acl_operation what, resource_type on, std::string_view name) {
   if (is_allowed(r, what, on, name)) return true;
   r.home().denials.tell(r.from(), what, on, name);
   return false;
@@ -88,7 +88,7 @@ bool is_allowed_anywhere(const request& r, acl_operation what, resource_type on)
 bool may_see_addition(const request& r, std::string_view name) {
   const auto& needed = r.home().find_api(static_cast<std::int16_t>(r.api().key))->addition;
   JD_ASSERT(needed, r.api().name);
-  return is_allowed_or_told(r, needed->what, needed->on, name);
+  return authorize(r, needed->what, needed->on, name);
 }
 
 std::int32_t operations_on(const request& r, resource_type type, std::string_view name) {
@@ -103,7 +103,7 @@ name_rights::name_rights(const request& r) noexcept
     : r_(r), needs_(r.home().find_api(static_cast<std::int16_t>(r.api().key))->needs) {}
 
 error_code name_rights::ask(acl_operation what, resource_type on, std::string_view name) const {
-  return is_allowed_or_told(r_, what, on, name) ? error_code::none : refusal_of(on);
+  return authorize(r_, what, on, name) ? error_code::none : refusal_of(on);
 }
 
 error_code name_rights::ask(const access& needed, std::string_view name) const {

@@ -47,7 +47,7 @@ bool may_set(const request& r, std::string_view topic, std::string_view key, std
   if (key == queue_name_key ? value.empty() : !(has_queue && decides_refusals)) return true;
   const auto named = now.find(key);
   return (named != now.end() && named->second == value) ||
-         is_allowed_or_told(r, acl_operation::read, resource_type::topic, topic);
+         authorize(r, acl_operation::read, resource_type::topic, topic);
 }
 
 task<error_code> create_queue(shard_state& shard, std::string name) {

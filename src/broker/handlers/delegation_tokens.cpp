@@ -102,8 +102,7 @@ void handle_create_delegation_token(request_ptr r) {
     if (asked.owner_principal_type.value_or("User") != "User")
       return refuse_token<response>(*c->r, error_code::invalid_principal_type);
     wish.owner = "User:" + std::string(*asked.owner_principal_name);
-    if (wish.owner != requester &&
-        !is_allowed_or_told(*c->r, acl_operation::create_tokens, resource_type::user, wish.owner))
+    if (wish.owner != requester && !authorize(*c->r, acl_operation::create_tokens, resource_type::user, wish.owner))
       return refuse_token<response>(*c->r, error_code::delegation_token_authorization_failed);
   }
   for (const auto& renewer : asked.renewers) {

@@ -58,14 +58,13 @@ constexpr std::int16_t version_shares = 6;
 error_code why_denied(const request& r, std::int8_t kind, std::string_view key) {
   switch (static_cast<coordinator_kind>(kind)) {
     case coordinator_kind::group:
-      if (is_allowed_or_told(r, acl_operation::describe, resource_type::group, key)) break;
+      if (authorize(r, acl_operation::describe, resource_type::group, key)) break;
       return error_code::group_authorization_failed;
     case coordinator_kind::transaction:
-      if (is_allowed_or_told(r, acl_operation::describe, resource_type::transactional_id, key)) break;
+      if (authorize(r, acl_operation::describe, resource_type::transactional_id, key)) break;
       return error_code::transactional_id_authorization_failed;
     case coordinator_kind::share:
-      if (is_allowed_or_told(r, acl_operation::cluster_action, resource_type::cluster, metadata::cluster_resource))
-        break;
+      if (authorize(r, acl_operation::cluster_action, resource_type::cluster, metadata::cluster_resource)) break;
       return error_code::cluster_authorization_failed;
   }
   return error_code::none;

@@ -131,8 +131,7 @@ void add_history(request& r, described_row& row, const group_description& d) {
     return;
   // Which topics members read that have all left isn't known any more.
   const bool is_unknown = d.type != "classic" && d.topics.empty();
-  if (is_unknown && !is_allowed_or_told(r, acl_operation::describe, resource_type::cluster, metadata::cluster_resource))
-    return;
+  if (is_unknown && !authorize(r, acl_operation::describe, resource_type::cluster, metadata::cluster_resource)) return;
   const auto history = to_message(d.history);
   std::string bytes(history.encoded_size(0), '\0');
   const auto kept = r.keep(std::move(bytes));

@@ -40,7 +40,7 @@ inline void keep_first_of_each(std::vector<std::string_view>& names) {
 template <class Row>
 void hide_members(const request& r, Row& row, const std::set<std::string_view>& topics) {
   for (const auto name : topics) {
-    if (is_allowed_or_told(r, acl_operation::describe, resource_type::topic, name)) continue;
+    if (authorize(r, acl_operation::describe, resource_type::topic, name)) continue;
     row.members.clear();
     row.error_code = protocol::error_code::topic_authorization_failed;
     row.error_message = "The group reads topics that the ACLs don't show.";

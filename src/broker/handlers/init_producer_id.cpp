@@ -54,7 +54,7 @@ void handle_init_producer_id(request_ptr r) {
     return answer_ids(*r, {error_code::invalid_request});
   // A client that may write to any topic may also do so idempotently (KIP-679).
   if (!asked.transactional_id && !is_allowed_anywhere(*r, acl_operation::write, resource_type::topic) &&
-      !is_allowed_or_told(*r, acl_operation::idempotent_write, resource_type::cluster, metadata::cluster_resource))
+      !authorize(*r, acl_operation::idempotent_write, resource_type::cluster, metadata::cluster_resource))
     return answer_ids(*r, {error_code::cluster_authorization_failed});
   if (asked.transactional_id && !controller::serves_transactions(*r->home().image))
     return answer_ids(*r, {error_code::coordinator_not_available});

@@ -30,7 +30,7 @@ bool wants_creation(const request& r, const metadata_request& asked) {
 
 bool may_create(const request& r, std::string_view topic) {
   return is_allowed(r, acl_operation::create, resource_type::cluster, metadata::cluster_resource) ||
-         is_allowed_or_told(r, acl_operation::create, resource_type::topic, topic);
+         authorize(r, acl_operation::create, resource_type::topic, topic);
 }
 
 class metadata_answer {

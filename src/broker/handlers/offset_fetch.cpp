@@ -96,7 +96,7 @@ class row_writer {
     }
   }
   void add(std::string_view name, const std::vector<partition_id>& partitions) {
-    turn_to(name, is_allowed_or_told);
+    turn_to(name, authorize);
     for (const auto p : partitions) {
       const coordinator::offset_key_view key{name, p};
       const auto* o = group_ ? group_->offsets().find(key) : nullptr;

@@ -115,7 +115,7 @@ void share_fetch::hand_in_acks() {
   auto acks = acks_of(*shard.image, group_, holder_->member_id, request_.topics, request_.is_renew_ack);
   for (auto& a : acks) {
     const auto* topic = shard.image->find_topic(a.topic_id);
-    if (topic != nullptr && !is_allowed_or_told(*r_, acl_operation::read, resource_type::topic, topic->name()))
+    if (topic != nullptr && !authorize(*r_, acl_operation::read, resource_type::topic, topic->name()))
       a.error = error_code::topic_authorization_failed;
   }
   are_acks_in_ = acks.empty();
@@ -158,7 +158,7 @@ void share_fetch::plan() {
       rows_[key].error = topic == nullptr ? error_code::unknown_topic_id : error_code::unknown_topic_or_partition;
       continue;
     }
-    if (!is_allowed_or_told(*r_, acl_operation::read, resource_type::topic, topic->name())) {
+    if (!authorize(*r_, acl_operation::read, resource_type::topic, topic->name())) {
       rows_[key].error = error_code::topic_authorization_failed;
       continue;
     }

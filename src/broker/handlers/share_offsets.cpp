@@ -120,7 +120,7 @@ void answer_described(const offsets_description& d) {
       const auto* topic = image.find_topic(t.topic_name);
       auto& to = row.topics.emplace_back();
       to.topic_name = t.topic_name;
-      const bool may_see = is_allowed_or_told(*d.r, acl_operation::describe, resource_type::topic, t.topic_name);
+      const bool may_see = authorize(*d.r, acl_operation::describe, resource_type::topic, t.topic_name);
       if (topic != nullptr && may_see) to.topic_id = topic->id();
       for (const auto wanted : t.partitions) {
         // The group's partitions are sorted by topic id and number.

@@ -220,7 +220,7 @@ void answer_streams_heartbeat(request& r, const streams_answer& a) {
 
 bool may_see_topics(const request& r, const streams_request::topology_entry& topology) {
   const auto may_see = [&r](std::string_view name) {
-    return is_allowed_or_told(r, acl_operation::describe, resource_type::topic, name);
+    return authorize(r, acl_operation::describe, resource_type::topic, name);
   };
   const auto may_see_each = [&may_see](const auto& topics) {
     return std::all_of(topics.begin(), topics.end(), [&may_see](const auto& t) { return may_see(t.name); });

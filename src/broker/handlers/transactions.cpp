@@ -58,9 +58,8 @@ void add_named(const request& r, const Topics& topics, added_partitions& to) {
   for (const auto& t : topics) {
     const auto* topic = r.home().image->find_topic(t.name);
     // Clients send these versions, and may not write to internal topics.
-    const bool is_refused =
-        to.version == 0 &&
-        (is_internal_topic(t.name) || !is_allowed_or_told(r, acl_operation::write, resource_type::topic, t.name));
+    const bool is_refused = to.version == 0 && (is_internal_topic(t.name) ||
+                                                !authorize(r, acl_operation::write, resource_type::topic, t.name));
     for (const auto p : t.partitions) {
       const bool is_there = topic != nullptr && topic->has(p);
       to.rows.push_back(is_there ? error_code::none : error_code::unknown_topic_or_partition);
@@ -168,7 +167,7 @@ void handle_add_partitions_to_txn(request_ptr r) {
   if (!r->decode(asked)) return;
   // Only brokers send these versions.
   if (r->version() >= add_version_many &&
-      !is_allowed_or_told(*r, acl_operation::cluster_action, resource_type::cluster, metadata::cluster_resource)) {
+      !authorize(*r, acl_operation::cluster_action, resource_type::cluster, metadata::cluster_resource)) {
     add_partitions_to_txn_response message;
     message.error_code = error_code::cluster_authorization_failed;
     return r->respond(message);

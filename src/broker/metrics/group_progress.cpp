@@ -28,16 +28,16 @@ class progress_writer {
     if (leader != all_.self && !(all_.is_controller && leader.value() < 0)) return;
     if (topic_ != &topic) end_topic();
     topic_ = &topic;
-    const bool is_told = reported_ < all_.reported_rows_max;
-    is_told ? ++reported_ : ++untold_;
-    const auto labels = is_told ? out_.keep({group_, topic.name(), label_value(partition.value())}) : label_set{};
-    if (is_told) out_.add(metric::committed_offset, at.next.value(), labels);
+    const bool is_reported = reported_ < all_.reported_rows_max;
+    is_reported ? ++reported_ : ++unreported_;
+    const auto labels = is_reported ? out_.keep({group_, topic.name(), label_value(partition.value())}) : label_set{};
+    if (is_reported) out_.add(metric::committed_offset, at.next.value(), labels);
     offsets_ += at.next.value();
     const auto end = ends_.find({topic.id(), partition});
     if (end == ends_.end()) return;
     // A commit may be newer than the high watermark that is known here.
     const auto lag = std::max<std::int64_t>(end->second->high_watermark - at.next - at.done_beyond, 0);
-    if (is_told) out_.add(metric::lag, lag, labels);
+    if (is_reported) out_.add(metric::lag, lag, labels);
     lag_ += lag;
     position_.offsets += at.next.value();
     const auto unread = end->second->gap.skip(std::max(at.next, end->second->log_start));
@@ -67,7 +67,7 @@ class progress_writer {
     position_ = {};
   }
   void add_totals() {
-    out_.add(metric::untold_offsets, untold_);
+    out_.add(metric::untold_offsets, unreported_);
     paces_.forget_old(all_.now.steady);
   }
 
@@ -79,7 +79,7 @@ class progress_writer {
   std::string_view group_;
   const metadata::topic* topic_ = nullptr;
   std::size_t reported_ = 0;
-  std::size_t untold_ = 0;
+  std::size_t unreported_ = 0;
   // Sums of the topic.
   std::int64_t offsets_ = 0;
   std::int64_t lag_ = 0;

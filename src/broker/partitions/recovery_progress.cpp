@@ -14,10 +14,10 @@ constexpr auto say_every = std::chrono::seconds(5);
 }  // namespace
 
 std::optional<std::string> recovery_progress::begins(std::size_t logs, std::uint32_t shards, time_point now) {
-  if (shards_told_ == 0) began_ = last_said_ = now;
+  if (shards_reported_ == 0) began_ = last_said_ = now;
   logs_ += logs;
-  all_told_ = ++shards_told_ == shards;
-  if (!all_told_ || logs_ == 0) return std::nullopt;
+  has_all_reports_ = ++shards_reported_ == shards;
+  if (!has_all_reports_ || logs_ == 0) return std::nullopt;
   if (done_ == logs_) return say(now);
   return fmt::format("The last run did not end cleanly: checking {} behind {}", counted(logs_, "log"),
                      logs_ == 1 ? "its recovery point" : "their recovery points");
@@ -26,7 +26,7 @@ std::optional<std::string> recovery_progress::begins(std::size_t logs, std::uint
 std::optional<std::string> recovery_progress::recovered(std::uint64_t bytes_checked, time_point now) {
   ++done_;
   bytes_ += bytes_checked;
-  return all_told_ ? say(now) : std::nullopt;
+  return has_all_reports_ ? say(now) : std::nullopt;
 }
 
 std::optional<std::string> recovery_progress::say(time_point now) {

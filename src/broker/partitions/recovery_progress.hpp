@@ -21,8 +21,8 @@ class recovery_progress {
  private:
   std::optional<std::string> say(time_point now);
 
-  std::uint32_t shards_told_ = 0;
-  bool all_told_ = false;
+  std::uint32_t shards_reported_ = 0;
+  bool has_all_reports_ = false;
   std::size_t logs_ = 0;
   std::size_t done_ = 0;
   std::uint64_t bytes_ = 0;

@@ -34,14 +34,14 @@ bool replication_throttle::concerns(side s, const hosted_partition& p) {
 
 void replication_throttle::used(side s, std::int64_t bytes) {
   rate(s).used(bytes, shard_.now.steady);
-  untold_[static_cast<std::size_t>(s)] += bytes;
+  unreported_[static_cast<std::size_t>(s)] += bytes;
 }
 
 void replication_throttle::learn(side s, std::int64_t bytes) { rate(s).used(bytes, shard_.now.steady); }
 
 void replication_throttle::end_of_batch() {
   for (const auto s : {side::leader, side::follower}) {
-    const auto bytes = std::exchange(untold_[static_cast<std::size_t>(s)], 0);
+    const auto bytes = std::exchange(unreported_[static_cast<std::size_t>(s)], 0);
     if (bytes != 0 && shard_.shard_count() > 1) events_.throttled_bytes(s, bytes);
   }
 }

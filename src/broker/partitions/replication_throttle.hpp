@@ -43,7 +43,7 @@ class replication_throttle {
   partition_events& events_;
   topic_configs& configs_;
   std::array<security::replication_rate, 2> rates_;
-  std::array<std::int64_t, 2> untold_{};
+  std::array<std::int64_t, 2> unreported_{};
 };
 
 }  // namespace jackdaw::broker

@@ -23,7 +23,7 @@ std::optional<node_problem> disk_nearly_full(broker_id broker, const std::string
                                              std::int64_t usable_bytes) {
   if (total_bytes <= 0 || usable_bytes < 0) return std::nullopt;
   const double share = 1 - static_cast<double>(usable_bytes) / static_cast<double>(total_bytes);
-  if (share <= disk_share_told) return std::nullopt;
+  if (share <= disk_share_warning) return std::nullopt;
   return node_problem{
       "disk_nearly_full",
       {fmt::format("The disk of {} on broker {} is {:.0f}% full", directory, broker.value(), share * 100), "",

@@ -19,7 +19,7 @@ struct node_problem {
 };
 
 // From this share of its size on a disk is nearly full.
-inline constexpr double disk_share_told = 0.8;
+inline constexpr double disk_share_warning = 0.8;
 
 node_problem broker_down(broker_id broker);
 node_problem directory_failed(broker_id broker, const std::string& directory);

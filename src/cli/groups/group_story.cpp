@@ -16,7 +16,7 @@ namespace {
 using rebalance = protocol::group_history::rebalance;
 using rebalance_cause = protocol::group_history::cause;
 
-constexpr std::size_t causes_told = 5;  // one by one; the others are counted
+constexpr std::size_t causes_listed_max = 5;  // one by one; the others are counted
 
 struct wording {
   std::string_view kind;
@@ -56,7 +56,7 @@ std::string member_text(const rebalance_cause& c) {
 
 std::string tell_causes(const rebalance& r) {
   std::string out;
-  const std::size_t shown_count = std::min(r.causes.size(), causes_told);
+  const std::size_t shown_count = std::min(r.causes.size(), causes_listed_max);
   for (std::size_t i = 0; i < shown_count; ++i) {
     const rebalance_cause& c = r.causes[i];
     out += i == 0 ? "  because " : "  and     ";

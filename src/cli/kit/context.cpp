@@ -17,14 +17,14 @@ void wait_for_broker(net::client& client, std::chrono::milliseconds patience) {
   protocol::api_versions_request request;
   request.client_software_name = "jackdaw";
   request.client_software_version = client.options().software_version;
-  for (bool is_told = false;; is_told = true) {
+  for (bool has_warned = false;; has_warned = true) {
     const auto answered = client.call<protocol::api_versions_response>(request);
     if (answered) return;
     const failure why(answered.error());
     // A refused login or certificate stays refused.
     const bool may_come = answered.error().code == errc::closed || answered.error().code == errc::timed_out;
     if (!may_come || net::client::clock::now() >= until) throw failure(why);
-    if (!is_told) std::fprintf(stderr, "waiting for a broker: %s\n", answered.error().detail.c_str());
+    if (!has_warned) std::fprintf(stderr, "waiting for a broker: %s\n", answered.error().detail.c_str());
     std::this_thread::sleep_for(retry_pause);
   }
 }

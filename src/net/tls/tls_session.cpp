@@ -204,7 +204,7 @@ io_result tls_session::read(mutable_bytes into) {
     if (done != 1) {
       const auto outcome = after(done);
       // An end or an error is told at the next call: it stays.
-      has_untold_end_ = total != 0 && outcome.what != io_result::state::full;
+      has_unreported_end_ = total != 0 && outcome.what != io_result::state::full;
       return total != 0 ? io_result{io_result::state::some, 0, total} : outcome;
     }
     total += n;

@@ -38,7 +38,7 @@ class tls_session {
   // After `full`: it goes on when the socket is writable, whatever it was asked for.
   bool has_to_write() const noexcept { return has_to_write_; }
   // The last read() gave bytes, and the next one tells of the end or an error.
-  bool has_untold_end() const noexcept { return has_untold_end_; }
+  bool has_unreported_end() const noexcept { return has_unreported_end_; }
   // Why it failed, in words; empty: errno tells.
   const std::string& reason() const noexcept { return reason_; }
   // What is wrong with the peer's certificate: one of OpenSSL's X509_V_ numbers, X509_V_OK for nothing.
@@ -73,7 +73,7 @@ class tls_session {
   bool is_own_certificate_refused_ = false;
   bool is_certificate_missing_ = false;
   bool has_to_write_ = false;
-  bool has_untold_end_ = false;
+  bool has_unreported_end_ = false;
   bool kernel_encrypts_ = false;  // what is sent
   bool sends_files_ = false;
   bool needs_new_keys_ = false;  // the peer asked for them

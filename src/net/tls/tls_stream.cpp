@@ -70,7 +70,7 @@ class tls_stream final : public byte_stream {
 
   void wait(readiness what, stream_watcher& watcher) override {
     // An end that came with the last bytes is read already: the socket wouldn't become readable for it.
-    if (what == readiness::readable && (session_->has_to_write() || session_->has_untold_end()))
+    if (what == readiness::readable && (session_->has_to_write() || session_->has_unreported_end()))
       return socket_.wait_until_writable(what, watcher);
     socket_.wait(what, watcher);
   }

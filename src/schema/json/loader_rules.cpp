@@ -40,8 +40,8 @@ void loader::load_numbers(schema_node& node, schema_text& text) {
 
 void loader::load_strings(schema_node& node, schema_text& text) {
   // Formats are notes for people here; in older drafts they tell that a schema is about strings.
-  const bool is_told_by_format = !text.is_since(draft::draft_2019_09) && text.words.has("format");
-  if (!has_any(text.words, {"minLength", "maxLength", "pattern"}) && !is_told_by_format) return;
+  const bool is_implied_by_format = !text.is_since(draft::draft_2019_09) && text.words.has("format");
+  if (!has_any(text.words, {"minLength", "maxLength", "pattern"}) && !is_implied_by_format) return;
   auto rules = std::make_unique<string_rules>();
   rules->length = {text.words.count("minLength"), text.words.count("maxLength")};
   if (const std::string_view* expression = text.words.text("pattern")) rules->pattern = compile(text, *expression);
