@@ -106,6 +106,21 @@ TEST_P(growing_cluster, loses_nothing_and_goes_on_without_the_first_node) {
   EXPECT_TRUE(have_voters(3));
 }
 
+// A node that is alone doesn't look for silent peers, so its first peer has to wake that watch.
+TEST_P(growing_cluster, the_first_node_notices_a_later_one_that_vanishes) {
+  configure(false);
+  ASSERT_NO_FATAL_FAILURE(start(n1));
+  ASSERT_NO_FATAL_FAILURE(make_topic_of_one());
+  cluster.run_for(std::chrono::seconds(5));
+  for (const auto id : {n2, n3}) ASSERT_NO_FATAL_FAILURE(start(id));
+  ASSERT_NO_FATAL_FAILURE(reassign_to_all());
+  ASSERT_TRUE(cluster.run_until([&] { return has_isr(n1, {n1, n2, n3}); }));
+  elect(n2);
+  ASSERT_TRUE(cluster.run_until([&] { return leads(n2) && !leads(n1) && has_isr(n2, {n1, n2, n3}); }));
+  cluster.cut_off(n2);
+  EXPECT_TRUE(cluster.run_until([&] { return leads(n1) || leads(n3); }, std::chrono::seconds(1)));
+}
+
 TEST_P(growing_cluster, has_those_as_voters_that_are_added_and_no_others) {
   configure(false);
   for (const auto id : cluster.ids()) ASSERT_NO_FATAL_FAILURE(start(id));
