@@ -229,7 +229,7 @@ void connection::count_left(reply_queue::ticket first_before) noexcept {
   if (left != 0) last_left_ = table_.now().steady;
 }
 
-// `first` was the first that could leave now: the replies behind it had their turn only when it had left.
+// `first` is the ticket of the oldest reply in this write. The turn of a later reply came only with this write.
 void connection::tell_late(reply_queue::ticket first) {
   const auto now = table_.now().steady;
   for (const auto& late : std::exchange(table_.late_, {})) {
@@ -261,7 +261,7 @@ void connection::flush() {
   if (outcome == reply_writer::status::closed) return table_.close(*this, writer_.reason(), writer_.is_fault());
   if (is_ending_) return table_.close(*this, end_reason_, is_protocol_error_);
   if (!has_requests()) {
-    // One that isn't read now has no question open either, as far as anybody knows.
+    // A connection that isn't read counts as idle.
     const bool may_part = is_parting_ && (is_quiet_ || is_muted() || is_waiting);
     if (!is_reading_ || may_part) return table_.close(*this, "the server stops");
     if (is_parting_) {

@@ -14,7 +14,7 @@ namespace jackdaw::broker {
 task<controller::log_extents> measure_logs(shard_state& shard, std::vector<controller::partition_number> partitions);
 
 // Runs on shard 0 for as long as the node does. While the node is the active controller, the task looks for partitions
-// that wait for their longest log, and has that log lead.
+// that wait for an unclean election, and elects the replica with the longest log.
 task<> elect_longest_logs(shard_state& control_shard);
 
 }  // namespace jackdaw::broker
