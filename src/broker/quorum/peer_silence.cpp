@@ -42,9 +42,12 @@ std::set<broker_id> peer_silence::expected() const {
 }
 
 // The image of a node that is let in names all brokers. A later broker or voter has to speak to the leader first.
+// A fenced broker counts, too: with two brokers, a long sleep of this shard passes for a pause
+// (node/process_pause.hpp).
 bool peer_silence::is_alone() const {
   const auto* raft = quorum_.raft();
-  return peers_.empty() && raft != nullptr && raft->is_leader() && shard_.is_let_in(*shard_.image);
+  return peers_.empty() && raft != nullptr && raft->is_leader() && shard_.is_let_in(*shard_.image) &&
+         shard_.image->brokers().size() < 2;
 }
 
 task<> peer_silence::watch() {

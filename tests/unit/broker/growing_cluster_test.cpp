@@ -121,6 +121,17 @@ TEST_P(growing_cluster, the_first_node_notices_a_later_one_that_vanishes) {
   EXPECT_TRUE(cluster.run_until([&] { return leads(n1) || leads(n3); }, std::chrono::seconds(1)));
 }
 
+TEST_P(growing_cluster, the_first_node_takes_no_idle_time_for_a_pause_while_its_only_peer_is_away) {
+  configure(false);
+  for (const auto id : {n1, n2}) ASSERT_NO_FATAL_FAILURE(start(id));
+  for (const auto id : {n2, n1}) cluster.shut_down(id);
+  cluster.cut_off(n2);
+  ASSERT_NO_FATAL_FAILURE(start(n1));
+  cluster.run_for(std::chrono::seconds(20));
+  ASSERT_NE(cluster.state(n1).image->find_broker(n2), nullptr);
+  for (const auto& line : cluster.said(n1)) EXPECT_EQ(line.find("stood still"), std::string::npos) << line;
+}
+
 TEST_P(growing_cluster, has_those_as_voters_that_are_added_and_no_others) {
   configure(false);
   for (const auto id : cluster.ids()) ASSERT_NO_FATAL_FAILURE(start(id));
