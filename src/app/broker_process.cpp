@@ -1,7 +1,6 @@
 #include "broker_process.hpp"
 
 #include <fmt/format.h>
-#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -23,6 +22,7 @@
 #include "jackdaw/disk/posix_disk.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/disk/worker_pool.hpp"
+#include "jackdaw/net/log.hpp"
 #include "jackdaw/net/server.hpp"
 #include "key_fetcher.hpp"
 #include "listener_addresses.hpp"
@@ -268,28 +268,28 @@ void broker_process::parts::hand_over() {
 // The threads have ended, so their state may be looked at from here.
 void broker_process::parts::close_node() {
   if (const auto closed = node->close(); !closed) {
-    spdlog::error("The mark of a clean shutdown could not be written: {}", to_string(closed.error()));
+    net::server_log().error("The mark of a clean shutdown could not be written: {}", to_string(closed.error()));
   }
 }
 
 void broker_process::parts::log_start(const std::string& version, time_point started_at) const {
   const auto& made = node->info();
-  spdlog::info("Broker {} of cluster {} has {}, version {}: Transitioning from RECOVERY to RUNNING",
-               made.config.node_id.value(), made.cluster_id, counted(server.shard_count(), "shard"), version);
+  net::server_log().info("Broker {} of cluster {} has {}, version {}: Transitioning from RECOVERY to RUNNING",
+                         made.config.node_id.value(), made.cluster_id, counted(server.shard_count(), "shard"), version);
   if (!made.config.controller_listeners.empty()) {
-    spdlog::info("Controllers are reached on {}",
-                 listener_list(with_bound_ports(made.config, made.config.controller_listeners, server)));
+    net::server_log().info("Controllers are reached on {}",
+                           listener_list(with_bound_ports(made.config, made.config.controller_listeners, server)));
   }
   for (const auto& warning : {warning_of_open_listeners(made.config), warning_of_readable_passwords(made.config)}) {
-    if (!warning.empty()) spdlog::warn("{}", warning);
+    if (!warning.empty()) net::server_log().warn("{}", warning);
   }
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(net::system_now().steady - started_at);
   const auto clients = listener_list(with_bound_ports(made.config, made.config.listeners, server));
-  spdlog::info("Kafka Server started: {}{}, ready after {} ms",
-               clients.empty() ? "no clients are served" : "clients are served on ", clients, took.count());
+  net::server_log().info("Kafka Server started: {}{}, ready after {} ms",
+                         clients.empty() ? "no clients are served" : "clients are served on ", clients, took.count());
   // Testcontainers' modules wait for this line where they take Kafka to need ZooKeeper.
   if (std::getenv("KAFKA_ZOOKEEPER_CONNECT") != nullptr)
-    spdlog::info("[KafkaServer id={}] started", made.config.node_id.value());
+    net::server_log().info("[KafkaServer id={}] started", made.config.node_id.value());
 }
 
 broker_process::broker_process() = default;
@@ -310,7 +310,8 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
   if (!secured) return secured.error();
   for (const auto& p : secured->policies) {
     for (const auto& name : p.left_out)
-      spdlog::warn("Nobody can log in by {} on the listener {}: that mechanism isn't there yet", name, p.listener);
+      net::server_log().warn("Nobody can log in by {} on the listener {}: that mechanism isn't there yet", name,
+                             p.listener);
   }
   const auto of_image = read_image_variables(environment_variables(environ), disk::whole_file);
   if (!of_image) return of_image.error();

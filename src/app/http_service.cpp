@@ -1,11 +1,11 @@
 #include "http_service.hpp"
 
 #include <fmt/format.h>
-#include <spdlog/spdlog.h>
 
 #include <utility>
 
 #include "jackdaw/http/routes.hpp"
+#include "jackdaw/net/log.hpp"
 
 namespace jackdaw::app {
 namespace {
@@ -50,7 +50,7 @@ http_service::http_service(std::vector<http::listener_options> listeners, const 
 
 void http_service::start() {
   for (const auto& port : server_.start()) {
-    if (!port) spdlog::warn("No HTTP: {}", to_string(port.error()));
+    if (!port) net::server_log().warn("No HTTP: {}", to_string(port.error()));
   }
 }
 

@@ -1,12 +1,11 @@
 #include "image_start.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <future>
 #include <thread>
 
 #include "jackdaw/disk/posix_disk.hpp"
+#include "jackdaw/net/log.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
@@ -109,7 +108,8 @@ result<void> write_first_users(const broker_config& config, const image_variable
     return disk.exists(directory + "/__cluster_metadata-0");
   };
   if (has_log(config.metadata_log_dir) || std::ranges::any_of(config.log_dirs, has_log)) {
-    spdlog::info("The variables made SCRAM users only at the first start: `jackdaw user` changes and removes those");
+    net::server_log().info(
+        "The variables made SCRAM users only at the first start: `jackdaw user` changes and removes those");
     return {};
   }
   std::vector<security::first_user> credentials;
@@ -140,7 +140,7 @@ std::vector<image_topic> create_first_topics(broker::node_host& host, broker::no
   const auto response = ask_for_topics(host, node, topics);
   if (!response && !is_last_try) return topics;
   if (!response) {
-    spdlog::error("KAFKA_CREATE_TOPICS: topics aren't created: {}", response.error().detail);
+    net::server_log().error("KAFKA_CREATE_TOPICS: topics aren't created: {}", response.error().detail);
     return {};
   }
   std::vector<image_topic> waiting;
@@ -149,11 +149,11 @@ std::vector<image_topic> create_first_topics(broker::node_host& host, broker::no
     const bool may_pass = code == error_code::invalid_replication_factor || code == error_code::not_controller ||
                           code == error_code::request_timed_out;
     if (code == error_code::none) {
-      spdlog::info("KAFKA_CREATE_TOPICS: the topic {} is created", topic.name);
+      net::server_log().info("KAFKA_CREATE_TOPICS: the topic {} is created", topic.name);
     } else if (may_pass && !is_last_try) {
       std::ranges::copy_if(topics, std::back_inserter(waiting), [&](const auto& t) { return t.name == topic.name; });
     } else if (code != error_code::topic_already_exists) {
-      spdlog::error("KAFKA_CREATE_TOPICS: the topic {} isn't created: {}", topic.name, topic.message);
+      net::server_log().error("KAFKA_CREATE_TOPICS: the topic {} isn't created: {}", topic.name, topic.message);
     }
   }
   return waiting;
@@ -162,7 +162,7 @@ std::vector<image_topic> create_first_topics(broker::node_host& host, broker::no
 void await_first_topics(broker::node_host& host, broker::node& node, std::vector<image_topic> topics,
                         bool (*is_stop_wanted)()) {
   for (const auto& topic : topics)
-    spdlog::info("KAFKA_CREATE_TOPICS: the topic {} waits for further nodes", topic.name);
+    net::server_log().info("KAFKA_CREATE_TOPICS: the topic {} waits for further nodes", topic.name);
   const auto deadline = net::system_now().steady + std::chrono::minutes(5);
   while (!topics.empty() && (is_stop_wanted == nullptr || !is_stop_wanted())) {
     std::this_thread::sleep_for(std::chrono::milliseconds(200));

@@ -40,7 +40,7 @@ key_fetcher::key_fetcher(const std::vector<security::login_policy>& policies) {
     if (!p.serves(security::oauth_mechanism)) continue;
     if (p.tokens.keys_url.empty()) {
       net::log_of(net::log_component::security)
-          ->warn(
+          .warn(
               "The listener {} takes tokens that nobody signed: for tests only, until "
               "sasl.oauthbearer.jwks.endpoint.url names the keys of who issues them",
               p.listener);
@@ -86,11 +86,11 @@ void key_fetcher::fetch(issuer& of, clock::time_point now) {
   if (keys) {
     of.rules.source->put(std::move(*keys));
     if (std::exchange(of.is_known_bad, false))
-      net::log_of(net::log_component::security)->info("The keys at {} are there again", of.rules.keys_url);
+      net::log_of(net::log_component::security).info("The keys at {} are there again", of.rules.keys_url);
   } else if (!std::exchange(of.is_known_bad, true)) {
     net::log_of(net::log_component::security)
-        ->warn("The keys for OAUTHBEARER can't be had from {}: {}; {}", of.rules.keys_url, keys.error().detail,
-               source.keys() ? "those of before hold" : "nobody can log in by a token until they are there");
+        .warn("The keys for OAUTHBEARER can't be had from {}: {}; {}", of.rules.keys_url, keys.error().detail,
+              source.keys() ? "those of before hold" : "nobody can log in by a token until they are there");
   }
 }
 

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <iterator>
-
 #include "jackdaw/base/utf8.hpp"
 
 namespace jackdaw::app {
@@ -27,7 +25,7 @@ void append_message(std::string& out, std::string_view message, log_format forma
   const std::size_t end = out.size() + log_message_bytes_max;
   while (!message.empty()) {
     if (out.size() >= end) {
-      fmt::format_to(std::back_inserter(out), "... ({} of {} bytes left out)", message.size(), whole_size);
+      out += fmt::format("... ({} of {} bytes left out)", message.size(), whole_size);
       return;
     }
     const std::size_t size = utf8_character_size(message);
@@ -36,7 +34,7 @@ void append_message(std::string& out, std::string_view message, log_format forma
     if (size == 0) {
       out += utf8_replacement;
     } else if (character[0] == '\0' || control_code(character) != 0) {
-      fmt::format_to(std::back_inserter(out), "\\u{:04x}", control_code(character));
+      out += fmt::format("\\u{:04x}", control_code(character));
     } else {
       if (format == log_format::json && (character == "\"" || character == "\\")) out += '\\';
       out += character;

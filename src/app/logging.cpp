@@ -160,7 +160,7 @@ void end_logging() {
 }
 
 void log_for_shard(broker::log_level level, broker::log_component component, const std::string& sentence) {
-  logger_of(component).log(level_of(level), "{}", sentence);
+  logger_of(component).log(level_of(level), spdlog::string_view_t(sentence));
 }
 
 bool is_logged(broker::log_level level, broker::log_component component) {

@@ -1,7 +1,6 @@
 #include "machine_fit.hpp"
 
 #include <fmt/format.h>
-#include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <atomic>
@@ -13,6 +12,7 @@
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "jackdaw/disk/threads.hpp"
+#include "jackdaw/net/log.hpp"
 #include "process.hpp"
 
 namespace jackdaw::app {
@@ -30,7 +30,8 @@ void take_latin_1_spelling(std::string& directory) {
   }
   std::error_code ignored;
   if (!is_utf8(directory) || latin_1 == directory || !std::filesystem::is_directory(latin_1, ignored)) return;
-  spdlog::warn("The directory {} exists with a name in Latin-1, which is used; rename it to have UTF-8", directory);
+  net::server_log().warn("The directory {} exists with a name in Latin-1, which is used; rename it to have UTF-8",
+                         directory);
   directory = std::move(latin_1);
 }
 
@@ -50,8 +51,8 @@ result<std::size_t> choose_shard_count(const broker_config& config, std::size_t 
                                         counted(available, "thread"), other_threads + 1, disk::thread_limit_advice));
   }
   const auto shards = (available - other_threads + 1) / 2;  // the other half is for more workers
-  spdlog::warn("The system allows this process {} more, so it has {} instead of {}: {}", counted(available, "thread"),
-               counted(shards, "shard"), wanted, disk::thread_limit_advice);
+  net::server_log().warn("The system allows this process {} more, so it has {} instead of {}: {}",
+                         counted(available, "thread"), counted(shards, "shard"), wanted, disk::thread_limit_advice);
   return shards;
 }
 
@@ -73,7 +74,8 @@ void fit_memory_budgets(broker_config& config, std::size_t shards) {
   if (!lowered.empty()) fit("jackdaw.memory.connection.bytes", config.memory_connection_bytes, of_shard / 4);
   fit("jackdaw.memory.fetch.sessions.bytes", config.memory_fetch_sessions_bytes, std::max(all / 8, 16 * mib));
   if (!lowered.empty())
-    spdlog::info("This process may use {} MiB of memory, so it takes {}", all / mib, fmt::join(lowered, ", "));
+    net::server_log().info("This process may use {} MiB of memory, so it takes {}", all / mib,
+                           fmt::join(lowered, ", "));
 }
 
 int socket_buffer_bytes(std::int32_t configured) { return configured == example_buffer_bytes ? -1 : configured; }
@@ -85,15 +87,16 @@ void tell_of_socket_buffers(const broker_config& config) {
     if (bytes == example_buffer_bytes && config.settings.contains(key)) keys.emplace_back(key);
   }
   if (keys.empty()) return;
-  spdlog::info("{}: {}, as in Kafka's example, counts as unset, and the system sizes the buffers. Other sizes are kept",
-               fmt::join(keys, " and "), example_buffer_bytes);
+  net::server_log().info(
+      "{}: {}, as in Kafka's example, counts as unset, and the system sizes the buffers. Other sizes are kept",
+      fmt::join(keys, " and "), example_buffer_bytes);
 }
 
 void tell_of_thread_limit() {
   static std::atomic<bool> has_warned = false;
   if (has_warned.exchange(true)) return;
-  spdlog::warn("The system refuses another worker thread, so this node goes on with those that it has: {}",
-               disk::thread_limit_advice);
+  net::server_log().warn("The system refuses another worker thread, so this node goes on with those that it has: {}",
+                         disk::thread_limit_advice);
 }
 
 }  // namespace jackdaw::app

@@ -1,6 +1,5 @@
 // jackdawd: reads its configuration, runs a broker until it is told to stop.
 #include <fmt/format.h>
-#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 #include <cstdio>
@@ -11,6 +10,7 @@
 #include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/disk/threads.hpp"
 #include "jackdaw/disk/whole_file.hpp"
+#include "jackdaw/net/log.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "logging.hpp"
 #include "process.hpp"
@@ -45,24 +45,24 @@ int serve(loaded_config loaded, time_point started_at) {
   } catch (const std::system_error& refused) {
     return complain(fmt::format("no thread for the log ({}): {}", refused.what(), disk::thread_limit_advice));
   }
-  for (const auto& warning : loaded.warnings) spdlog::warn("{}", warning);
+  for (const auto& warning : loaded.warnings) net::server_log().warn("{}", warning);
   notify_service_manager(service_state::starting);
   auto process = broker_process::start(std::move(loaded.config), JACKDAW_VERSION, std::move(loggers), started_at,
                                        is_stop_signal_pending);
   if (!process && process.error().code == errc::closed && is_stop_signal_pending()) {
-    spdlog::info("Stopped: {}", process.error().detail);
+    net::server_log().info("Stopped: {}", process.error().detail);
     return 0;
   }
   if (!process) {
-    spdlog::error("{}", process.error().detail);
+    net::server_log().error("{}", process.error().detail);
     return 1;
   }
   notify_service_manager(service_state::ready);
-  spdlog::info("Stopping because of {}; a second signal ends it at once", wait_for_stop_signal());
+  net::server_log().info("Stopping because of {}; a second signal ends it at once", wait_for_stop_signal());
   notify_service_manager(service_state::stopping);
   (*process)->stop();
   process->reset();
-  spdlog::info("Stopped");
+  net::server_log().info("Stopped");
   return 0;
 }
 

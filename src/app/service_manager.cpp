@@ -1,6 +1,6 @@
 #include "service_manager.hpp"
+#include "jackdaw/net/log.hpp"
 
-#include <spdlog/spdlog.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -52,7 +52,7 @@ void notify_service_manager(service_state state) {
   const char* const socket_name = std::getenv("NOTIFY_SOCKET");
   if (socket_name == nullptr || *socket_name == '\0') return;
   if (const int failure = send_notification(socket_name, notification_of(state)); failure != 0) {
-    spdlog::warn(
+    net::server_log().warn(
         "systemd can't be told this node's state at NOTIFY_SOCKET={}: {}. Outside of a unit, unset the variable",
         socket_name, std::generic_category().message(failure));
   }

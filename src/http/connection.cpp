@@ -140,7 +140,7 @@ void connection::ask_handler() {
     rules_.answer(std::move(asked), table_.responder_to({id_, request_number_}));
   } catch (const std::exception& unforeseen) {  // it dropped its responder, so the client hears of it, too
     net::log_of(net::log_component::http)
-        ->error("HTTP listener {}: {} failed: {}", rules_.name, what, unforeseen.what());
+        .error("HTTP listener {}: {} failed: {}", rules_.name, what, unforeseen.what());
   }
 }
 

@@ -100,7 +100,7 @@ void connection_acceptor::open(std::vector<bound_listener> listeners) {
     for (auto& fd : listeners[i].sockets) {
       listeners_.push_back(std::make_unique<listener>(*this, static_cast<std::uint16_t>(i), listeners[i].use));
       const auto error = listeners_.back()->adopt_socket(fd);
-      if (error) log_of(log_component::network)->error("A listener can't accept connections: {}", error.message());
+      if (error) log_of(log_component::network).error("A listener can't accept connections: {}", error.message());
     }
   }
   accept_everywhere();
@@ -139,7 +139,7 @@ bool connection_acceptor::has_descriptor(const listener& at) {
   std::uint64_t left_out = 0;
   if (allow(line::full, left_out)) {
     log_of(log_component::network)
-        ->warn(
+        .warn(
             "{} connections are open, and logs need the other descriptors: new ones wait until some close or are idle. "
             "Raise the limit of open files (ulimit -n)",
             admission_.open());
@@ -167,7 +167,7 @@ bool connection_acceptor::may_accept(const listener& at) {
   if (!admission_.has_room()) {
     if (!std::exchange(is_full_, true) && allow(line::full, left_out)) {
       log_of(log_component::network)
-          ->warn("{} connections are open (max.connections): new ones wait until some close", admission_.open());
+          .warn("{} connections are open (max.connections): new ones wait until some close", admission_.open());
     }
     return false;
   }
@@ -211,8 +211,8 @@ connection_acceptor::outcome connection_acceptor::on_accept_failed(int error) {
   std::uint64_t left_out = 0;
   if (allow(line::accept_failed, left_out)) {
     log_of(log_component::network)
-        ->error("New connections have to wait: {} ({} are open; raise the limit of open files, ulimit -n)",
-                std::strerror(error), admission_.open());
+        .error("New connections have to wait: {} ({} are open; raise the limit of open files, ulimit -n)",
+               std::strerror(error), admission_.open());
   }
   pause_until(shard_.now().steady + pause_without_descriptors);
   return outcome::not_now;
@@ -225,8 +225,8 @@ bool connection_acceptor::admit(const accepted_socket& socket) {
   std::uint64_t left_out = 0;
   if (allow(line::too_many_of_ip, left_out)) {
     log_of(log_component::network)
-        ->warn("Connection from {} refused: its address has {} open (max.connections.per.ip); {} others refused",
-               socket.peer, admission_.limit_of(socket.ip), left_out);
+        .warn("Connection from {} refused: its address has {} open (max.connections.per.ip); {} others refused",
+              socket.peer, admission_.limit_of(socket.ip), left_out);
   }
   return false;
 }
@@ -236,7 +236,7 @@ void connection_acceptor::refuse_later(accepted_socket socket, duration delay) {
   std::uint64_t left_out = 0;
   if (allow(line::too_fast_of_ip, left_out)) {
     log_of(log_component::network)
-        ->warn(
+        .warn(
             "Connection from {} refused: its address opens more than {} per second (connection_creation_rate); "
             "{} others refused",
             socket.peer, admission_.rate_of(socket.ip), left_out);

@@ -47,9 +47,9 @@ void connection_table::tell(line kind, const std::string& sentence, std::size_t 
   if (!limiter_.allow(static_cast<std::size_t>(kind), now_.steady, left_out, what)) return;
   const auto level = kind == line::idle ? spdlog::level::info : spdlog::level::warn;
   if (left_out == 0) {
-    log_of(log_component::network)->log(level, "{}", sentence);
+    log_of(log_component::network).write(level, "{}", sentence);
   } else {
-    log_of(log_component::network)->log(level, "{} (and {} more such lines left out)", sentence, left_out);
+    log_of(log_component::network).write(level, "{} (and {} more such lines left out)", sentence, left_out);
   }
 }
 
@@ -68,7 +68,7 @@ void connection_table::adopt(accepted_socket socket) {
   }
   const bool is_stranger = listener.tls != nullptr || listener.has_login;
   auto c = std::make_unique<connection>(*this, id, std::move(socket), std::move(stream), is_stranger);
-  log_of(log_component::network)->debug("Connection {} from {} on {}", id.value(), c->socket().peer, listener.name);
+  log_of(log_component::network).debug("Connection {} from {} on {}", id.value(), c->socket().peer, listener.name);
   if (!listener.tls) c->greet();
   c->place_in_table_ = static_cast<std::uint32_t>(open_.size());
   touch(*c);
@@ -134,7 +134,7 @@ void connection_table::close(connection& c, const std::string& why, bool is_prot
   if (is_protocol_error) {
     tell_fault(c, why);
   } else {
-    log_of(log_component::network)->debug("Connection {} from {} closed: {}", c.id().value(), c.socket().peer, why);
+    log_of(log_component::network).debug("Connection {} from {} closed: {}", c.id().value(), c.socket().peer, why);
   }
   c.unmute();
   timers_.cancel(c.stranger_end_);

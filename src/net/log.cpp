@@ -6,9 +6,11 @@
 
 namespace jackdaw::net {
 
-std::shared_ptr<spdlog::logger> log_of(log_component component) {
-  auto own = spdlog::get(std::string(name_of(component)));
-  return own ? own : spdlog::default_logger();
+void component_log::write_formatted(spdlog::level::level_enum level, fmt::string_view format,
+                                    fmt::format_args values) const {
+  auto logger = spdlog::get(std::string(name_of(component_)));
+  if (!logger) logger = spdlog::default_logger();
+  if (logger->should_log(level)) logger->log(level, spdlog::string_view_t(fmt::vformat(format, values)));
 }
 
 }  // namespace jackdaw::net

@@ -140,7 +140,7 @@ void peer_link::on_end(int error, const std::string& why) {
   if (stage_ == stage::connecting) return connect_failed(error, why);
   JD_ASSERT(stage_ == stage::up, static_cast<int>(stage_));
   log_of(log_component::nodes)
-      ->debug("The connection to node {} at {}:{} ended: {}", to_.id.value(), to_.host, to_.port, why);
+      .debug("The connection to node {} at {}:{} ended: {}", to_.id.value(), to_.host, to_.port, why);
   const bool lasted = table_.now() - connected_at_ >= short_life;
   short_lives_ = lasted ? 0 : short_lives_ + 1;
   if (lasted) status_log_.reset_refusals();

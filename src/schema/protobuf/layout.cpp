@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <iterator>
 
 namespace jackdaw::schema::proto {
 
@@ -53,7 +52,7 @@ std::string quoted(std::string_view value) {
       text += '\\';
       text += letters[found];
     } else if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) {
-      fmt::format_to(std::back_inserter(text), "\\{:03o}", static_cast<unsigned>(c));
+      text += fmt::format("\\{:03o}", static_cast<unsigned>(c));
     } else {
       text += c;
     }

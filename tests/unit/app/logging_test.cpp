@@ -111,9 +111,9 @@ TEST(logging, root_is_the_level_of_components_that_have_none_of_their_own) {
 TEST(logging, a_changed_level_counts_from_the_next_line_on) {
   ::testing::internal::CaptureStdout();
   const auto loggers = start_logging("warn", "text", this_node);
-  net::log_of(broker::log_component::http)->info("one");
+  net::log_of(broker::log_component::http).info("one");
   EXPECT_TRUE(loggers->set_level("http", "DEBUG"));
-  net::log_of(broker::log_component::http)->debug("two");
+  net::log_of(broker::log_component::http).debug("two");
   spdlog::info("three");
   end_logging();
   const auto lines = lines_of(::testing::internal::GetCapturedStdout());
