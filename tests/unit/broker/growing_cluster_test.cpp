@@ -125,6 +125,7 @@ TEST_P(growing_cluster, the_first_node_takes_no_idle_time_for_a_pause_while_its_
   configure(false);
   for (const auto id : {n1, n2}) ASSERT_NO_FATAL_FAILURE(start(id));
   for (const auto id : {n2, n1}) cluster.shut_down(id);
+  cluster.run_for(std::chrono::seconds(1));  // so that no message of n2 is still under way
   cluster.cut_off(n2);
   ASSERT_NO_FATAL_FAILURE(start(n1));
   cluster.run_for(std::chrono::seconds(20));
