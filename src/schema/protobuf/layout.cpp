@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-
 namespace jackdaw::schema::proto {
 
 void layout::add(std::string_view text) {
