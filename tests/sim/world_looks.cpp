@@ -121,7 +121,12 @@ bool world::can_vote_without(const sim_node& n) const {
     return other.is_serving() && !other.disks().has_lost_metadata_log() &&
            raft_of(other)->role() != raft::node_role::observer;
   };
-  if (!n.roles().is_controller) return true;
+  // A node that has lost the role of a controller goes on voting until it is removed from the quorum.
+  const auto counts_n_as_voter = [&](const auto& known_to) {
+    const auto* raft = raft_of(*known_to);
+    return raft != nullptr && raft->voters().find(n.id()) != nullptr;
+  };
+  if (!n.roles().is_controller && std::none_of(nodes_.begin(), nodes_.end(), counts_n_as_voter)) return true;
   // A controller that doesn't vote yet may be about to be added, with the disk that it loses.
   return std::all_of(nodes_.begin(), nodes_.end(), [&](const auto& known_to) {
     const auto* raft = raft_of(*known_to);
