@@ -1,5 +1,5 @@
-// Produce or OffsetCommit requests of one shape, as many at once as asked, and how long each took. One thread, one
-// epoll.
+// Produce or OffsetCommit requests of one shape, as many at once as asked, and how long each took: until its answer, or
+// until a consumer has its records. One thread, one epoll.
 #include <fmt/format.h>
 #include <sys/epoll.h>
 #include <sys/timerfd.h>
@@ -14,6 +14,7 @@
 #include "commit_template.hpp"
 #include "connection.hpp"
 #include "request_template.hpp"
+#include "topic_reader.hpp"
 
 namespace jackdaw::bench {
 namespace {
@@ -24,6 +25,7 @@ struct options {
   int port = 9092;
   produce_shape shape;
   bool commits = false;
+  bool reads = false;
   std::int32_t partitions = 6;
   int connections = 1;
   int in_flight = 1;
@@ -32,6 +34,7 @@ struct options {
 };
 
 struct lane {
+  std::int32_t partition = 0;
   std::unique_ptr<connection> socket;
   std::vector<std::byte> frame;
   std::int32_t next_id = 0;
@@ -48,11 +51,16 @@ class load {
     } while (!all_led(one_frame(first), o.partitions));
     for (int i = 0; i < o.connections; ++i) {
       lane& added = lanes_.emplace_back();
+      added.partition = i % o.partitions;
       added.socket = std::make_unique<connection>(o.port);
       added.frame = o.commits ? first_commit(*added.socket, i) : first_produce(i);
       until_accepted(added);
       watch(added.socket->descriptor(), static_cast<std::uint64_t>(i));
     }
+    if (!o.reads) return;
+    reader_ = std::make_unique<topic_reader>(o.port, o.shape.topic, o.partitions);
+    unread_.resize(static_cast<std::size_t>(o.partitions));
+    watch(reader_->descriptor(), reader_event());
   }
 
   void run() {
@@ -70,6 +78,10 @@ class load {
   }
 
  private:
+  // What epoll tells beside the numbers of the lanes.
+  std::uint64_t timer_event() const noexcept { return lanes_.size(); }
+  std::uint64_t reader_event() const noexcept { return lanes_.size() + 1; }
+
   std::vector<std::byte> first_produce(int number) const {
     produce_shape shape = options_.shape;
     shape.partition = number % options_.partitions;
@@ -125,7 +137,7 @@ class load {
     spec.it_interval.tv_nsec = interval.count() % 1'000'000'000;
     spec.it_value = spec.it_interval;
     ::timerfd_settime(timer, 0, &spec, nullptr);
-    watch(timer, lanes_.size());
+    watch(timer, timer_event());
     auto due = start + interval;
     std::size_t turn = 0;
     while (due < end_) {
@@ -144,6 +156,10 @@ class load {
     set_correlation_id(on.frame, on.next_id++);
     on.due.push_back(due);
     ++outstanding_;
+    if (reader_) {
+      unread_[static_cast<std::size_t>(on.partition)].push_back(due);
+      ++outstanding_;
+    }
     on.socket->send(on.frame);
   }
 
@@ -152,8 +168,21 @@ class load {
     const int count = ::epoll_wait(epoll_, events, 64, -1);
     for (int i = 0; i < count; ++i) {
       if (events[i].data.u64 < lanes_.size()) answers(lanes_[events[i].data.u64]);
+      if (events[i].data.u64 == reader_event()) deliveries();
     }
   }
+
+  void deliveries() {
+    for (const std::int32_t partition : reader_->receive()) {
+      auto& due = unread_[static_cast<std::size_t>(partition)];
+      if (due.empty()) give_up("somebody else writes to the topic");
+      note_time(clock::now() - due.front());
+      due.pop_front();
+      --outstanding_;
+    }
+  }
+
+  void note_time(clock::duration took) { took_us_.push_back(std::chrono::duration<float, std::micro>(took).count()); }
 
   void answers(lane& on) {
     on.socket->receive();
@@ -163,7 +192,7 @@ class load {
       const auto expected = on.next_id - static_cast<std::int32_t>(on.due.size());
       if (outcome.correlation_id != expected) give_up("answers out of order");
       const auto now = clock::now();
-      took_us_.push_back(std::chrono::duration<float, std::micro>(now - on.due.front()).count());
+      if (!reader_) note_time(now - on.due.front());
       on.due.pop_front();
       --outstanding_;
       if (options_.rate == 0 && now < end_) request(on, now);
@@ -188,6 +217,8 @@ class load {
   options options_;
   int epoll_;
   std::vector<lane> lanes_;
+  std::unique_ptr<topic_reader> reader_;
+  std::vector<std::deque<clock::time_point>> unread_;  // by partition: when each batch was due that the reader lacks
   clock::time_point end_;
   std::uint64_t outstanding_ = 0;
   std::vector<float> took_us_;
@@ -202,6 +233,8 @@ int main(int argc, char** argv) {
   app.add_option("--port", o.port)->required();
   app.add_option("--topic", o.shape.topic)->required();
   app.add_flag("--commits", o.commits, "OffsetCommit instead of Produce, each connection for a group of its own");
+  app.add_flag("--read", o.reads, "a consumer reads the topic, and times end when it has the records")
+      ->excludes("--commits");
   app.add_option("--partitions", o.partitions,
                  "of the topic; connection i writes to, or commits, partition i modulo this");
   app.add_option("--records", o.shape.records, "in each request");

@@ -1,0 +1,67 @@
+#include "topic_reader.hpp"
+
+#include "jackdaw/protocol/record_batch.hpp"
+#include "request_template.hpp"
+
+namespace jackdaw::bench {
+namespace {
+
+constexpr std::int16_t fetch_version = 12;  // the newest that names topics
+constexpr std::int32_t usual_wait_ms = 500;
+
+}  // namespace
+
+topic_reader::topic_reader(int port, std::string topic, std::int32_t partitions)
+    : socket_(port), topic_(std::move(topic)) {
+  request_.min_bytes = 1;
+  auto& wanted = request_.topics.emplace_back();
+  wanted.topic = topic_;
+  for (std::int32_t i = 0; i < partitions; ++i) {
+    auto& partition = wanted.partitions.emplace_back();
+    partition.partition = partition_id{i};
+    partition.partition_max_bytes = 1024 * 1024;
+  }
+  do {
+    fetch(0);
+    while (!take_answer()) {
+    }
+  } while (!delivered_.empty());
+  fetch(usual_wait_ms);
+}
+
+const std::vector<std::int32_t>& topic_reader::receive() {
+  if (take_answer()) fetch(usual_wait_ms);
+  return delivered_;
+}
+
+void topic_reader::fetch(std::int32_t max_wait_ms) {
+  request_.max_wait_ms = max_wait_ms;
+  socket_.send(frame_of(request_, fetch_version));
+}
+
+bool topic_reader::take_answer() {
+  delivered_.clear();
+  socket_.receive();
+  const bytes_view frame = socket_.next_frame();
+  if (frame.empty()) return false;
+  const auto response = protocol::decode_response<protocol::fetch_response>(frame, fetch_version);
+  if (!response) give_up(to_string(response.error()));
+  request_outcome outcome;
+  outcome.note(response->body.error_code);
+  for (const auto& topic : response->body.responses) {
+    for (const auto& row : topic.partitions) {
+      outcome.note(row.error_code);
+      if (!row.records) continue;
+      auto& wanted = request_.topics.front().partitions.at(static_cast<std::size_t>(row.partition_index.value()));
+      protocol::batch_iterator batches({row.records->data, row.records->size});
+      while (const auto batch = batches.next().value()) {
+        wanted.fetch_offset = batch->next_offset();
+        delivered_.push_back(row.partition_index.value());
+      }
+    }
+  }
+  if (!outcome.error.empty()) give_up(outcome.error);
+  return true;
+}
+
+}  // namespace jackdaw::bench
