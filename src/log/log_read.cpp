@@ -22,7 +22,11 @@ result<read_outcome> partition_log::read(offset from, std::uint32_t max_bytes, o
   if (from >= last.base()) {
     if (const auto start = state_->tail.find(from - last.base()); start && last.has_log_file()) {
       out.slice = read_tail(last, *start, max_bytes, upper_bound, min_one_batch);
-      return out;
+      // The tail knows where its batches lie, not that they are still in memory: they may be large, or days old. Only
+      // the newest batch goes unchecked: a reader that keeps up asks for it right after its append.
+      const bool is_newest = state_->tail.next_boundary(*start, last.size_bytes()) == last.size_bytes();
+      if (is_newest || out.slice.empty() || out.slice.file->is_cached(out.slice.position, out.slice.size_bytes))
+        return out;
     }
   }
   return read_segments(state_->segment_of(from), from, max_bytes, upper_bound, min_one_batch);

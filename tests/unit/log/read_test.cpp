@@ -108,6 +108,15 @@ TEST_F(read_test, what_is_not_in_memory_becomes_a_job) {
   EXPECT_FALSE(was_cold) << "the end is known";
 }
 
+TEST_F(read_test, batches_near_the_end_may_have_left_memory_too) {
+  for (int i = 0; i < 5; ++i) put(2, "a");
+  EXPECT_THAT(records_in(bytes_of(read(4))), SizeIs(6));
+  EXPECT_FALSE(was_cold);
+  disk.set_cached(false);
+  EXPECT_THAT(records_in(bytes_of(read(4))), SizeIs(6));
+  EXPECT_TRUE(was_cold);
+}
+
 TEST_F(read_test, what_comes_from_the_disk_is_checked_and_ends_before_damage) {
   put(2, "a");
   const auto size = disk.file_size(first_log_path()).value();
