@@ -14,14 +14,15 @@ using plain::skip_nullable;
 using plain::take_varint;
 using plain::zigzag_decoded;
 
-bool skip_headers(cursor& at, cursor end, std::uint64_t raw_count) noexcept {
+// The headers have to end at `end`.
+bool are_headers(cursor at, cursor end, std::uint64_t raw_count) noexcept {
   const std::int64_t count = zigzag_decoded(raw_count);
   if (count < 0 || count > end - at) return false;
   for (std::int64_t i = 0; i < count; ++i) {
     std::int64_t size = 0;
     if (!skip_nullable(at, end, size) || size < 0 || !skip_nullable(at, end, size)) return false;
   }
-  return true;
+  return at == end;
 }
 
 struct limits {
@@ -42,7 +43,7 @@ inline bool scan_record(cursor at, cursor end, std::int64_t index, bool key_requ
   if (!skip_nullable(at, end, size) || (key_required && size < 0)) return false;
   if (!skip_nullable(at, end, size)) return false;
   if (!take_varint(at, end, raw)) return false;
-  return (raw == 0 || skip_headers(at, end, raw)) && at == end;
+  return raw == 0 ? at == end : are_headers(at, end, raw);
 }
 
 }  // namespace
