@@ -2,9 +2,14 @@
 import os
 
 from .code import Code
-from .descriptions import FIXED, NO_LIMIT, VARIABLE, upper_camel
+from .descriptions import FIXED, NO_LIMIT, VARIABLE, Field, upper_camel
 from .printing import Printing
 from .rights import Rights
+
+
+def size_function(f: Field) -> str:
+    """The C++ function that tells the encoded size of a field, or an element, of a variable size."""
+    return "codec_calls::size_of_string" if f.type == "string" else f"{f.type}_size"
 
 
 class Emitter(Printing):
@@ -74,7 +79,7 @@ class Emitter(Printing):
         c = Code()
         c.add(f"// Made from {os.path.basename(self.d.path)} by generate.py.")
         c.add(f'#include "jackdaw/protocol/messages/{self.d.name}.hpp"')
-        c.add('\n#include "jackdaw/protocol/json_printer.hpp"\n')
+        c.add('\n#include "codec_calls.hpp"\n')
         c.add("namespace jackdaw::protocol {\n")
         for message in self.d.messages:
             for struct in list(message.structs.values()) + [message]:
@@ -104,7 +109,9 @@ class Emitter(Printing):
         self.open_function(c, f"void {scope}::decode(reader& in, std::int16_t v)")
         for f in self.plain_fields(struct):
             c.guarded(f.versions.condition(self.d.versions), lambda f=f: self.decode_field(c, f))
-        if self.has_tags:
+        if self.has_tags and not self.tagged(struct):
+            c.add("if (flexible_) codec_calls::read_tag_section(in, unknown_tags);")
+        elif self.has_tags:
             c.open("if (flexible_)")
             c.add("std::int64_t previous_ = -1;")
             c.add("const std::uint32_t tag_count_ = in.uvarint();")
@@ -119,7 +126,7 @@ class Emitter(Printing):
                 c.add("in.expect_consumed(start_, header_.size);")
                 c.add("continue;")
                 c.close()
-            c.add("in.keep_tag(unknown_tags, header_.tag, header_.size);")
+            c.add("codec_calls::keep_tag(in, unknown_tags, header_);")
             c.close()
             c.close()
         c.close()
@@ -214,9 +221,11 @@ class Emitter(Printing):
         c.add("std::size_t size_ = 0;")
         for f in self.plain_fields(struct):
             c.guarded(f.versions.condition(self.d.versions), lambda f=f: self.size_field(c, f))
-        if self.has_tags:
+        if self.has_tags and not self.tagged(struct):
+            c.add("if (flexible_) size_ += codec_calls::tag_section_size(unknown_tags);")
+        elif self.has_tags:
             c.open("if (flexible_)")
-            c.add("[[maybe_unused]] std::size_t count_ = unknown_tags.all().size();")
+            c.add("std::size_t count_ = 0;")
             for f in self.tagged(struct):
                 condition = f.versions.condition(self.d.versions)
                 c.open(f"if ({condition + ' && ' if condition else ''}!({self.default_test(f)}))")
@@ -225,7 +234,7 @@ class Emitter(Printing):
                 self.size_field(c, f)
                 c.add(f"size_ = before_ + tag_size({f.tag}, size_ - before_);")
                 c.close()
-            c.add("size_ += uvarint_size(count_) + kept_tags_size(unknown_tags);")
+            c.add("size_ += codec_calls::kept_section_size(unknown_tags, count_);")
             c.close()
         c.add("return size_;")
         c.close()
@@ -240,7 +249,7 @@ class Emitter(Printing):
                 elif f.is_struct():
                     c.add(f"for (const auto& item_ : {list_name}) size_ += item_.encoded_size(v);")
                 else:
-                    c.add(f"for (const auto& item_ : {list_name}) size_ += {f.type}_size(item_, flexible_);")
+                    c.add(f"for (const auto& item_ : {list_name}) size_ += {size_function(f)}(item_, flexible_);")
             if f.nullable:
                 c.open(f"if ({f.name})")
                 present(f"(*{f.name})")
@@ -261,9 +270,11 @@ class Emitter(Printing):
         elif f.type in FIXED:
             c.add(f"size_ += {FIXED[f.type][1]};")
         else:
-            c.add(f"size_ += {f.type}_size({f.name}, {f.compact});")
+            c.add(f"size_ += {size_function(f)}({f.name}, {f.compact});")
 
     def write_call(self, f, value, nullable=False):
+        if f.type == "string":
+            return f"codec_calls::write_{'nullable_' if nullable else ''}string(out, {value}, {f.compact});"
         if f.type in VARIABLE:
             return f"out.{'nullable_' if nullable else ''}{f.type}({value}, {f.compact});"
         if f.type in ("boolean", "float64", "uuid"):
@@ -278,18 +289,20 @@ class Emitter(Printing):
         self.open_function(c, f"void {scope}::encode(writer& out, std::int16_t v) const")
         for f in self.plain_fields(struct):
             c.guarded(f.versions.condition(self.d.versions), lambda f=f: self.encode_field(c, f))
-        if self.has_tags:
+        if self.has_tags and not self.tagged(struct):
+            c.add("if (flexible_) codec_calls::write_tag_section(out, unknown_tags);")
+        elif self.has_tags:
             c.open("if (flexible_)")
-            c.add("[[maybe_unused]] std::size_t count_ = unknown_tags.all().size();")
+            c.add("std::size_t count_ = unknown_tags.all().size();")
             for f in self.tagged(struct):
                 condition = f.versions.condition(self.d.versions)
                 c.add(f"const bool has_{f.name} = {condition + ' && ' if condition else ''}!({self.default_test(f)});")
                 c.add(f"if (has_{f.name}) ++count_;")
             c.add("out.uvarint(count_);")
-            c.add("[[maybe_unused]] std::uint64_t from_ = 0;")
+            c.add("std::uint64_t from_ = 0;")
             for f in self.tagged(struct):
                 c.open(f"if (has_{f.name})")
-                c.add(f"out.kept_tags(unknown_tags, from_, {f.tag});")
+                c.add(f"codec_calls::write_kept_tags(out, unknown_tags, from_, {f.tag});")
                 c.add(f"from_ = {f.tag + 1};")
                 c.add(f"out.uvarint({f.tag});")
                 c.add("std::size_t size_ = 0;")
@@ -297,7 +310,7 @@ class Emitter(Printing):
                 c.add("out.uvarint(size_);")
                 self.encode_field(c, f)
                 c.close()
-            c.add("out.kept_tags(unknown_tags, from_, UINT64_MAX);")
+            c.add("codec_calls::write_kept_tags(out, unknown_tags, from_, UINT64_MAX);")
             c.close()
         c.close()
         c.add("")

@@ -16,18 +16,21 @@ class Printing:
         c.add("")
 
     def print_field(self, c, f):
+        if not (f.is_array or f.is_struct() or f.nullable):
+            c.add(f'codec_calls::print_field(out, "{f.json}", {f.name});')
+            return
         c.add(f'out.key("{f.json}");')
         if f.is_array:
             def body(list_name):
                 c.add("out.begin_array();")
-                call = "item.print(out, v);" if f.is_struct() else "out.value(item);"
+                call = "item.print(out, v);" if f.is_struct() else "codec_calls::print_value(out, item);"
                 c.add(f"for (const auto& item : {list_name}) {call}")
                 c.add("out.end_array();")
             self.print_nullable(c, f, body)
         elif f.is_struct():
             self.print_nullable(c, f, lambda name: c.add(f"{name}.print(out, v);"))
         else:
-            self.print_nullable(c, f, lambda name: c.add(f"out.value({name});"))
+            self.print_nullable(c, f, lambda name: c.add(f"codec_calls::print_value(out, {name});"))
 
     def print_nullable(self, c, f, body):
         if not f.nullable:
