@@ -1,4 +1,6 @@
 """What is measured. A scenario takes one server through one round and returns its figures."""
+import argparse
+import concurrent.futures
 import dataclasses
 import os
 import time
@@ -6,9 +8,11 @@ from typing import Callable
 
 import encryption
 import loads
+from servers import Server
 
 PARTITIONS = 6
 MANY_PARTITIONS = 100
+HISTORY_RECORDS = 2_000_000   # of 1 KiB
 PLAIN = {'num.partitions': PARTITIONS}
 SYNCED = {**PLAIN, 'log.flush.interval.messages': 1}
 TLS = {**PLAIN, 'tls': True}
@@ -106,6 +110,32 @@ def latency(server, turn, options):
     return {'p50': said['p50_ms'], 'p99': said['p99_ms'], 'cpu': cpu_s / said['seconds'] * 100}
 
 
+def written_and_read(server: Server, topic: str, seconds: float) -> dict[str, float]:
+    """Times are from when a record was due at its producer until the consumer has it. Each partition has a producer."""
+    said, cpu_s = with_cpu(server, lambda: loads.requests(
+        server, topic, '--read', partitions=PARTITIONS, connections=PARTITIONS, rate=2000, acks=-1, seconds=seconds))
+    return {'p50': said['p50_ms'], 'p99': said['p99_ms'], 'cpu': cpu_s / said['seconds'] * 100}
+
+
+def end_to_end(server: Server, turn: int, options: argparse.Namespace) -> dict[str, float]:
+    topic = f'end-to-end-{turn}'
+    with_topic(server, topic)
+    return written_and_read(server, topic, options.seconds)
+
+
+def history(server: Server, turn: int, options: argparse.Namespace) -> dict[str, float]:
+    if turn == 0:
+        with_topic(server, 'history')
+        loads.produce(server, 'history', HISTORY_RECORDS, size=1024)
+    topic = f'beside-history-{turn}'
+    with_topic(server, topic)
+    server.drop_from_page_cache('history')
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        reading = pool.submit(loads.consume, server, 'history', HISTORY_RECORDS, PARTITIONS)
+        said = loads.requests(server, topic, partitions=PARTITIONS, connections=PARTITIONS, rate=2000, acks=-1, seconds=options.seconds)
+        return {'p99': said['p99_ms'], 'longest': said['max_ms'], 'rate': reading.result()}
+
+
 def in_flight(server, turn, options):
     topic = f'in-flight-{turn}'
     with_topic(server, topic)
@@ -189,10 +219,10 @@ SHARED = {'rate': Figure('records/s', 'high'), 'cpu': Figure('us CPU / record', 
           'p50': Figure('ms from produce to delivery', 'low'), 'p99': Figure('ms from produce to delivery', 'low')}
 BOTH = {'kafka': PLAIN, 'jackdaw': PLAIN}
 SCENARIOS = {
-    'produce': Scenario('100-byte records, 6 partitions, acks=1', produce('produce'), produced(0.45, 1.2)),
+    'produce': Scenario('100-byte records, 6 partitions, acks=1', produce('produce'), produced(0.25, 1.2)),
     'produce-lz4': Scenario('the same, lz4', produce('produce-lz4', 'lz4'), produced(0.65, 1.2)),
     'consume': Scenario('the same records read back', consume, {
-        'cpu': Figure('s CPU / million records', 'low', 0.5), 'rate': Figure('records/s', 'high')}, BOTH),
+        'cpu': Figure('s CPU / million records', 'low', 0.5), 'rate': Figure('records/s', 'high', 1.4)}, BOTH),
     'tls': Scenario('records of 100 bytes and of 1 KiB over TLS 1.3, written and read back', tls, {
         'produce-100': Figure('s CPU / million records', 'low', 1 / 3), 'consume-100': Figure('s CPU / million records', 'low', 1 / 3),
         'produce-1024': Figure('s CPU / GB', 'low', 1 / 3), 'consume-1024': Figure('s CPU / GB', 'low', 1 / 3),
@@ -204,6 +234,10 @@ SCENARIOS = {
         'rate': Figure('requests/s', 'high', 1.5), 'cpu': Figure('us CPU / request', 'low', 0.5), 'p99': Figure('ms', 'low')}),
     'latency': Scenario('2,000 single records a second, acks=all', latency, {
         'p50': Figure('ms', 'low'), 'p99': Figure('ms', 'low', 1 / 3), 'cpu': Figure('% of a core', 'low')}),
+    'end-to-end': Scenario('2,000 single records a second, written and read at once', end_to_end, {
+        'p50': Figure('ms', 'low', 0.5), 'p99': Figure('ms', 'low'), 'cpu': Figure('% of a core', 'low', 0.2)}, BOTH),
+    'history': Scenario('2,000 single records a second, while a consumer reads 2 GB from the disk', history, {
+        'p99': Figure('ms', 'low'), 'longest': Figure('ms', 'low'), 'rate': Figure('records/s read', 'high')}, BOTH),
     'synced': Scenario('acks=1, 6 partitions; Jackdaw syncs each record before its acknowledgement, Kafka never does', produce('synced'), {
         'rate': Figure('records/s', 'high', 1.0), 'cpu': Figure('s CPU / million records', 'low')},
         {'kafka': PLAIN, 'jackdaw': SYNCED}),
@@ -212,9 +246,9 @@ SCENARIOS = {
         'rate': Figure('records/s, 100 a request', 'high')}, {'kafka': SYNCED, 'jackdaw': SYNCED}),
     'commits': Scenario('32 groups commit one offset at a time; on the disk before the answer in Jackdaw, not so in Kafka', commits, {
         'rate': Figure('commits/s', 'high', 2.0), 'cpu': Figure('us CPU / commit', 'low', 1 / 3),
-        'p50': Figure('ms', 'low'), 'p99': Figure('ms', 'low')}, BOTH),
+        'p50': Figure('ms', 'low'), 'p99': Figure('ms', 'low', 0.7)}, BOTH),
     'transactions': Scenario('16 producers commit one record to one partition, again and again; alone: a single producer', transactions, {
-        'rate': Figure('transactions/s', 'high', 5.0), 'cpu': Figure('us CPU / transaction', 'low', 1 / 5),
+        'rate': Figure('transactions/s', 'high', 10.0), 'cpu': Figure('us CPU / transaction', 'low', 0.1),
         'p50': Figure('ms', 'low'), 'p99': Figure('ms', 'low'), 'alone': Figure('transactions/s', 'high', 5.0)}, BOTH),
     'rebalance': Scenario('how long a partition stands still while 50 cooperative members, 100 partitions, restart in turn',
                           rebalance('classic'), stops(1.0), BOTH),

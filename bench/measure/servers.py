@@ -38,7 +38,7 @@ def peer_folder(script):
 
 class Server:
     """`settings` are key=value, Kafka's keys for both; `tls` adds a listener with TLS. After start(): port, tls_port if there
-    is one, pid, startup_ms."""
+    is one, pid, startup_ms, data."""
     name = ''
     tls_port = None
 
@@ -65,6 +65,13 @@ class Server:
     def client(self):
         return kafka.Client(self.port)
 
+    def drop_from_page_cache(self, topic: str) -> None:
+        """The topic's next reader has to wait for the disk."""
+        os.sync()
+        for segment in self.data.rglob(f'{topic}-*/*.log'):
+            with segment.open('rb') as file:
+                os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
 
 class Jackdaw(Server):
     name = 'jackdaw'
@@ -75,7 +82,7 @@ class Jackdaw(Server):
         settings = self.with_listeners(settings, port)
         self.broker = broker.Broker([f'{key}={value}' for key, value in settings.items()], program=self.program, port=port)
         self.broker.start()
-        self.port, self.pid = self.broker.port, self.broker.process.pid
+        self.port, self.pid, self.data = self.broker.port, self.broker.process.pid, self.broker.data
         self.startup_ms = 1000 * self.broker.startup_s
 
     def stop(self):
@@ -94,6 +101,7 @@ class Kafka(Server):
 
     def __init__(self):
         self.peer, self.home = peer_folder('kafka1')
+        self.data = self.home / 'data1'
 
     def kafka1(self, *arguments):
         return subprocess.run([self.peer / 'kafka1', *arguments], env={**os.environ, 'PEER_HOME': str(self.home)},
@@ -112,7 +120,7 @@ class Kafka(Server):
 
     def stop(self):
         self.kafka1('stop')
-        shutil.rmtree(self.home / 'data1', ignore_errors=True)
+        shutil.rmtree(self.data, ignore_errors=True)
 
 
 class Floor(Server):
