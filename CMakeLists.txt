@@ -43,6 +43,8 @@ find_package(Snappy REQUIRED)
 find_package(OpenSSL REQUIRED)
 
 # One library per module, and what it may link: the same arrows that tests/tidy reads.
+# Ninja begins in the order of these lines, so the longest unit stands first: as the last it would leave other cores idle.
+jackdaw_folder(broker handlers   LINKS jackdaw_registry jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_shares jackdaw_broker_views jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
 jackdaw_module(base        LINKS Boost::headers PkgConfig::ISAL fmt::fmt)
 jackdaw_module(metrics     LINKS jackdaw_base PkgConfig::ZLIB)
 jackdaw_module(protocol    LINKS jackdaw_base PkgConfig::ZSTD PkgConfig::LZ4 PkgConfig::ZLIB Snappy::snappy)
@@ -67,15 +69,15 @@ jackdaw_folder(broker quorum     LINKS jackdaw_broker_context jackdaw_controller
 jackdaw_folder(broker shares     LINKS jackdaw_broker_partitions jackdaw_broker_context jackdaw_log jackdaw_metadata jackdaw_protocol)
 jackdaw_folder(broker views      LINKS jackdaw_registry jackdaw_broker_partitions jackdaw_broker_context jackdaw_coordinator jackdaw_log jackdaw_metadata jackdaw_protocol fmt::fmt)
 jackdaw_folder(broker entry      LINKS jackdaw_broker_quorum jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
-jackdaw_folder(broker handlers   LINKS jackdaw_registry jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_shares jackdaw_broker_views jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
 jackdaw_folder(broker metrics    LINKS jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context)
 jackdaw_folder(broker node       LINKS jackdaw_broker_metrics jackdaw_broker_handlers jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
 jackdaw_divided_module(broker context partitions clients quorum shares views entry handlers metrics node)
 jackdaw_module(disk        LINKS jackdaw_log Threads::Threads)
-jackdaw_module(net         LINKS jackdaw_broker jackdaw_disk Threads::Threads spdlog::spdlog OpenSSL::SSL ASIO)
+jackdaw_module(net         LINKS jackdaw_broker jackdaw_disk Threads::Threads spdlog::spdlog OpenSSL::SSL WITHOUT client)
+jackdaw_library(net_client net/client net LINKS jackdaw_net ASIO)  # apart, so that jackdawd is built without it
 jackdaw_module(http        LINKS jackdaw_net Threads::Threads spdlog::spdlog OpenSSL::SSL PkgConfig::ZLIB ASIO)
 jackdaw_module(app         LINKS jackdaw_http jackdaw_metrics jackdaw_net jackdaw_disk jackdaw_broker spdlog::spdlog)
-jackdaw_module(cli         LINKS jackdaw_net jackdaw_disk jackdaw_security jackdaw_schema jackdaw_protocol CLI11::CLI11 Boost::json PkgConfig::RE2)
+jackdaw_module(cli         LINKS jackdaw_net_client jackdaw_net jackdaw_disk jackdaw_security jackdaw_schema jackdaw_protocol CLI11::CLI11 Boost::json PkgConfig::RE2)
 jackdaw_tools()
 # No hot path of the broker is in it: what the optimizer would gain is less than the time it takes.
 target_compile_options(jackdaw_cli PRIVATE $<$<CONFIG:Release>:-Og>)

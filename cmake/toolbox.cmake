@@ -59,7 +59,8 @@ function(jackdaw_units TARGET)
   set_target_properties(${TARGET} PROPERTIES UNITY_BUILD_MODE GROUP)
 endfunction()
 
-# jackdaw_module(NAME LINKS libs... [PROTO file]): the library jackdaw_NAME from src/NAME/*.cpp, main.cpp left out.
+# jackdaw_module(NAME LINKS libs... [PROTO file] [WITHOUT folder]): the library jackdaw_NAME from src/NAME/*.cpp,
+# main.cpp left out.
 # The word ASIO among LINKS gives the module the precompiled Asio header.
 function(jackdaw_module NAME)
   jackdaw_library(${NAME} ${NAME} ${NAME} ${ARGN})
@@ -85,9 +86,12 @@ endfunction()
 
 # The library jackdaw_NAME of the sources below src/SOURCES, which find private headers from src/PRIVATE on.
 function(jackdaw_library NAME SOURCES PRIVATE)
-  cmake_parse_arguments(ARG "" "PROTO" "LINKS" ${ARGN})
+  cmake_parse_arguments(ARG "" "PROTO;WITHOUT" "LINKS" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/src/${SOURCES}/*.cpp)
   list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
+  if(ARG_WITHOUT)
+    list(FILTER sources EXCLUDE REGEX "/src/${SOURCES}/${ARG_WITHOUT}/")
+  endif()
   if(NOT sources AND NOT ARG_PROTO)
     add_library(jackdaw_${NAME} INTERFACE)
     set(kind INTERFACE)

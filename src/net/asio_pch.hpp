@@ -1,4 +1,4 @@
-// Precompiled for net, whose sources include these.
+// Precompiled for the libraries whose sources include these.
 #pragma once
 
 #include <spdlog/spdlog.h>

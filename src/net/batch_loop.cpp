@@ -1,83 +1,113 @@
 #include "batch_loop.hpp"
 
+#include <pthread.h>
 #include <sys/eventfd.h>
+#include <sys/timerfd.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <boost/asio/buffer.hpp>
-#include <boost/asio/post.hpp>
 #include <cerrno>
-#include <cstdint>
-#include <utility>
 
 #include "jackdaw/base/assert.hpp"
 
 namespace jackdaw::net {
 
+namespace {
+// The guests follow these two, in their order.
+enum : poller::source { wakes_source, timer_source, first_guest_source };
+}  // namespace
+
+// Edge-triggered, each write to the eventfd and each expiry of the timer is an event, and neither has to be read.
 batch_loop::batch_loop(user& of)
     : user_(of),
-      context_(one_thread_runs_it),
-      wakes_(context_, ::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)),
-      timer_(context_) {
-  listen_for_wakes();
+      wakes_(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)),
+      timer_(::timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC)) {
+  const bool is_watched = wakes_ && timer_ && poller_.watch(wakes_.get(), EPOLLIN | EPOLLET, wakes_source) &&
+                          poller_.watch(timer_.get(), EPOLLIN | EPOLLET, timer_source);
+  JD_ASSERT(is_watched, errno);
+}
+
+void batch_loop::set_host(batch_loop& host, const parking_limits& limits) {
+  host_ = &host;
+  name_at_host_ = first_guest_source + static_cast<poller::source>(host.guests_.size());
+  host.guests_.push_back(this);
+  parking_.emplace(limits);
 }
 
 void batch_loop::run() {
-  enter();
-  context_.run();
-  // It was stopped by another's batch, while this thread waited for its turn: the batch that it began then has no end.
-  if (std::exchange(is_in_batch_, false)) turn_.unlock();
+  thread_ = std::this_thread::get_id();
+  if (clockid_t clock{}; ::pthread_getcpuclockid(::pthread_self(), &clock) == 0) cpu_clock_ = clock;
+  poller::events found;
+  for (bool may_sleep = false;; poller_.look(found, may_sleep)) {
+    wakeups_.fetch_add(1, std::memory_order_relaxed);
+    bool has_work = !may_sleep || found.has_sockets();
+    found.for_each_source([&](poller::source name) { has_work = has_work || name < first_guest_source; });
+    if (has_work) may_sleep = run_own_batch(found);
+    found.for_each_source([&](poller::source name) {
+      if (name >= first_guest_source) guests_[name - first_guest_source]->run_batch_as_guest();
+    });
+    if (may_sleep && host_ != nullptr) park_while_it_pays();
+    if (is_stopped_) return;
+  }
 }
 
-// Not by posting: Asio holds a lock while it wakes its thread, which then waits for that.
+void batch_loop::stop() {
+  is_stopped_ = true;
+  wake();
+  end_parking();
+  for (auto* guest : guests_) guest->end_parking();
+}
+
 void batch_loop::wake() {
   const std::uint64_t one = 1;
-  const auto written = ::write(wakes_.native_handle(), &one, sizeof one);
-  // A count that is full wakes all the same.
-  JD_ASSERT(written == sizeof one || errno == EAGAIN, errno);
+  const auto written = ::write(wakes_.get(), &one, sizeof one);
+  JD_ASSERT(written == sizeof one, errno);
 }
 
-void batch_loop::listen_for_wakes() {
-  wakes_.async_read_some(boost::asio::buffer(woken_), [this](const boost::system::error_code& outcome, std::size_t) {
-    if (outcome == boost::asio::error::operation_aborted) return;
-    enter();
-    listen_for_wakes();
+bool batch_loop::run_batch(const poller::events& found) {
+  if (is_stopped_) return true;
+  found.for_each_source([this](poller::source name) {
+    if (name == timer_source) timer_set_for_ = time_point::max();
   });
+  user_.begin_batch();
+  poller_.tell_watchers(found);
+  return sleep_until(user_.end_batch());
 }
 
-void batch_loop::begin() {
+bool batch_loop::run_own_batch(const poller::events& found) {
   if (!turn_.try_lock()) {
     is_turn_wanted_.store(true, std::memory_order_relaxed);
     turn_.lock();
     is_turn_wanted_.store(false, std::memory_order_relaxed);
   }
-  is_in_batch_ = true;
-  user_.begin_batch();
-}
-
-void batch_loop::post_end() {
-  if (std::exchange(is_end_posted_, true)) return;
-  boost::asio::post(context_.get_executor(), [this] { end(); });
-}
-
-void batch_loop::end() {
-  JD_ASSERT(is_end_posted_);
-  is_end_posted_ = false;
-  // One that follows another at once has had no event so far.
-  if (!is_in_batch_) begin();
-  const bool sleeps = sleep_until(user_.end_batch());
-  is_in_batch_ = false;
-  turn_.unlock();
-  if (!sleeps) post_end();
+  const std::lock_guard turn(turn_, std::adopt_lock);
+  return run_batch(found);
 }
 
 bool batch_loop::run_batch_elsewhere() {
-  if (is_turn_wanted_.load(std::memory_order_relaxed) || !turn_.try_lock()) return false;
-  user_.begin_batch();
-  const bool sleeps = sleep_until(user_.end_batch());
+  if (!try_turn()) return false;
+  static const poller::events none{};
+  const bool may_sleep = run_batch(none);
   turn_.unlock();
-  if (!sleeps) wake();
+  if (!may_sleep) wake();
   return true;
+}
+
+// Without the turn nothing is lost: the host's next look finds this loop's set ready again.
+void batch_loop::run_batch_as_guest() {
+  if (!try_turn()) return std::this_thread::yield();
+  wakeups_.fetch_add(1, std::memory_order_relaxed);
+  poller::events found;
+  // The event that tells this loop's own thread of the stop has to stay in the set.
+  if (!is_stopped_) poller_.look(found, false);
+  const bool may_sleep = run_batch(found);
+  turn_.unlock();
+  if (!may_sleep) wake();
+}
+
+bool batch_loop::is_run_by_this_thread() const noexcept {
+  const batch_loop& runner = is_parked_.load(std::memory_order_relaxed) ? *host_ : *this;
+  return runner.thread_.load(std::memory_order_relaxed) == std::this_thread::get_id();
 }
 
 // Setting a timer is a system call, and most waits are over before their time: one that was set too early is left, and
@@ -85,15 +115,13 @@ bool batch_loop::run_batch_elsewhere() {
 bool batch_loop::sleep_until(time_point when) {
   if (when == time_point::min()) return false;
   if (when >= timer_set_for_) return true;
-  const duration left = when - user_.read_clock();
+  const std::chrono::nanoseconds left = std::min<duration>(when - user_.read_clock(), std::chrono::hours(24));
   if (left <= duration::zero()) return false;
   timer_set_for_ = when;
-  timer_.expires_after(std::min<duration>(left, std::chrono::hours(24)));
-  timer_.async_wait([this](const boost::system::error_code& outcome) {
-    if (outcome == boost::asio::error::operation_aborted) return;
-    enter();
-    timer_set_for_ = time_point::max();
-  });
+  itimerspec expiry{};
+  expiry.it_value = {left.count() / std::nano::den, left.count() % std::nano::den};
+  const int outcome = ::timerfd_settime(timer_.get(), 0, &expiry, nullptr);
+  JD_ASSERT(outcome == 0, errno);
   return true;
 }
 

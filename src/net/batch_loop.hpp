@@ -1,25 +1,31 @@
-// One shard's io_context, worked in batches: all that is ready, then once what follows from it.
+// One shard's event loop, worked in batches: all that is ready, then once what follows from it.
 #pragma once
 
-#include <array>
+#include <time.h>
+
 #include <atomic>
-#include <boost/asio/posix/basic_stream_descriptor.hpp>
-#include <cstddef>
+#include <condition_variable>
 #include <cstdint>
 #include <mutex>
+#include <optional>
+#include <thread>
+#include <vector>
 
-#include "asio_types.hpp"
 #include "jackdaw/base/time.hpp"
+#include "parking.hpp"
+#include "poller.hpp"
 
 namespace jackdaw::net {
 
-//   asleep --something happens: begin_batch--> in a batch --the rest that was ready; end_batch--> asleep
-//                                                   ^------------ end_batch said: at once ----------+
-// A batch is what one look at the sockets found. Its end is a handler behind them in Asio's own queue, so a busy shard
-// looks once for each batch, without waiting, and sleeps only when a look has found nothing.
+//   asleep --something happens: begin_batch--> in a batch --the sockets that were ready; end_batch--> asleep
+//                                                   ^------------- end_batch said: at once -------------+
+// A batch is what one look at the sockets found, and that look is the loop's only system call.
 //
 // While its thread sleeps, another may do a batch in its place: waking a thread costs more than most work that it is
 // woken for. One of them has the turn at a time; only the loop's own thread ever waits for it.
+//
+// Under little load a loop that has a host parks its thread (parking.hpp). Its epoll set is then a member of the
+// host's, and the host's thread does its batches.
 class batch_loop {
  public:
   class user {
@@ -37,43 +43,65 @@ class batch_loop {
 
   explicit batch_loop(user& of);
 
-  asio_context& context() noexcept { return context_; }
+  poller& sockets() noexcept { return poller_; }
+  // Before either loop runs. Neither loop is destroyed while the other runs.
+  void set_host(batch_loop& host, const parking_limits& limits = {});
 
   // Until stop(), on this thread; begins with a batch.
   void run();
-  void stop() { context_.stop(); }
-  // By every handler of a socket, before anything else.
-  void enter() {
-    if (is_in_batch_) return;
-    begin();
-    post_end();
-  }
-  // Any thread: a batch begins, unless one is under way that hasn't come to its end.
+  // In a batch, which is the last.
+  void stop();
+  // Any thread: a batch begins, after the one that may be under way.
   void wake();
   // Another thread: does a batch here and now, unless one is under way or the loop's own thread wants to begin one.
   // Never waits. False: nothing was done, and the loop has to be woken.
   [[nodiscard]] bool run_batch_elsewhere();
+  // Any thread: whether wake() would only wake the calling thread.
+  bool is_run_by_this_thread() const noexcept;
 
  private:
-  void listen_for_wakes();
-  void begin();
-  void post_end();
-  void end();
+  // With the turn. False: the next batch is due at once.
+  bool run_batch(const poller::events& found);
+  bool run_own_batch(const poller::events& found);
+  // By the host's thread.
+  void run_batch_as_guest();
+  bool try_turn() { return !is_turn_wanted_.load(std::memory_order_relaxed) && turn_.try_lock(); }
   // False when it is that time already.
   bool sleep_until(time_point when);
 
+  // batch_loop_parking.cpp
+  void park_while_it_pays();
+  // False: the host has taken another guest just now, whose load doesn't show yet.
+  bool admit_guest(time_point now, duration apart) noexcept;
+  thread_usage usage() const noexcept;
+  // False once this loop or its host has stopped.
+  bool sleep_parked();
+  void end_parking();
+
   user& user_;
-  asio_context context_;
-  boost::asio::posix::basic_stream_descriptor<asio_context::executor_type> wakes_;  // an eventfd
-  std::array<std::byte, sizeof(std::uint64_t)> woken_;
-  asio_timer timer_;
-  // Who has the turn may touch what is the user's, and the timer.
+  poller poller_;
+  unique_fd wakes_;  // an eventfd
+  unique_fd timer_;  // a timerfd
+  // Who has the turn may touch what is the user's, the sockets and the timer.
   std::mutex turn_;
   std::atomic<bool> is_turn_wanted_{false};
   time_point timer_set_for_ = time_point::max();
-  // Of the loop's own thread.
-  bool is_in_batch_ = false;
-  bool is_end_posted_ = false;
+  std::atomic<bool> is_stopped_{false};
+
+  std::atomic<std::thread::id> thread_{};
+  std::atomic<clockid_t> cpu_clock_{CLOCK_MONOTONIC};  // of thread_; until it runs, a clock that shows a busy thread
+  std::atomic<std::uint64_t> wakeups_{0};
+
+  // As a host.
+  std::vector<batch_loop*> guests_;
+  std::atomic<time_point> next_admission_{};
+  // As a guest.
+  batch_loop* host_ = nullptr;
+  poller::source name_at_host_ = 0;
+  std::optional<parking> parking_;
+  std::atomic<bool> is_parked_{false};
+  std::mutex parked_;
+  std::condition_variable parking_ends_;
 };
 
 }  // namespace jackdaw::net

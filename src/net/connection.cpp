@@ -25,8 +25,7 @@ std::size_t cost_of(const broker::reply& answer) noexcept {
 
 connection::connection(connection_table& table, broker::connection_id id, accepted_socket from,
                        std::unique_ptr<byte_stream> stream, bool is_stranger)
-    : stream_watcher(&table.loop_),
-      table_(table),
+    : table_(table),
       id_(id),
       socket_(std::move(from)),
       stream_(std::move(stream)),
@@ -187,10 +186,6 @@ void connection::start(std::shared_ptr<buffer> frame) {
 
 void connection::ticket_gone() {
   --tickets_;
-  if (is_orphan_ && !is_held()) delete this;
-}
-
-void connection::on_last_wait_gone() {
   if (is_orphan_ && !is_held()) delete this;
 }
 

@@ -47,7 +47,7 @@ class reply_ticket {
 // Reads on while earlier requests wait, until it holds as much as it may; then reading stops, which costs nothing:
 // no system call, and the peer's kernel makes the peer wait. The same holds while it is muted for a quota, but for one
 // timer. Never closes itself inside a call from the handler. Once closed it lives until the batch is over and the last
-// ticket and the last wait for its stream are gone.
+// ticket is gone.
 class connection final : public stream_watcher, public idle_hook, public budget_hook {
  public:
   // A stranger is known to the handler from the end of its greeting on.
@@ -105,8 +105,7 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   void tell_late(reply_queue::ticket first);
   void count_left(reply_queue::ticket first_before) noexcept;
   void ticket_gone();
-  void on_last_wait_gone() override;
-  bool is_held() const noexcept { return tickets_ != 0 || has_waits(); }
+  bool is_held() const noexcept { return tickets_ != 0; }
   // Unless it waits already. Only when nothing is known to be there: what is left of a turn is read without an event.
   void wait_until_readable();
   // The stream's end or break, while nothing is read from it.
@@ -133,7 +132,7 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   time_point last_left_{};        // the batch in which the last answer left
   std::uint32_t place_in_table_ = 0;
   std::uint32_t tickets_ = 0;  // not dropped yet; a step of the handshake has one, too
-  bool is_orphan_ = false;     // out of the table: goes with its last ticket and its last wait
+  bool is_orphan_ = false;     // out of the table: goes with its last ticket
   bool is_reading_ = true;
   bool is_greeted_ = false;
   bool has_begun_handshake_ = false;

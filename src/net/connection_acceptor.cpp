@@ -24,31 +24,24 @@ constexpr duration pause_without_descriptors = std::chrono::milliseconds(100);
 }  // namespace
 
 // One listening socket.
-class connection_acceptor::listener {
+class connection_acceptor::listener final : stream_watcher {
  public:
   listener(connection_acceptor& owner, std::uint16_t of, listener_use its_use)
-      : number(of), use(its_use), owner_(owner), acceptor_(owner.shard_.loop().context()) {}
+      : number(of), use(its_use), owner_(owner), socket_(owner.shard_.loop().sockets()) {}
 
-  boost::system::error_code adopt_socket(unique_fd& fd) {
-    boost::system::error_code error;
-    acceptor_.assign(boost::asio::ip::tcp::v6(), fd.get(), error);
-    if (!error) static_cast<void>(fd.release());
-    return error;
-  }
+  // Returns 0, or an errno.
+  int adopt(unique_fd socket) { return socket_.adopt(std::move(socket)); }
   void accept_all() {
-    for (int i = 0; acceptor_.is_open() && i < turn; ++i) {
-      const auto came = owner_.accept_one(acceptor_.native_handle(), *this);
+    for (int i = 0; socket_.is_open() && i < turn; ++i) {
+      const auto came = owner_.accept_one(socket_.fd(), *this);
       if (came == outcome::not_now) return begin_wait();
       end_wait();
       if (came == outcome::nobody) return wait();
     }
-    if (acceptor_.is_open()) owner_.resume_accepting(*this);
+    if (socket_.is_open()) owner_.resume_accepting(*this);
   }
-  // The listener stays until its owner goes: the wait that this cancels names it.
-  void close() {
-    boost::system::error_code ignored;
-    acceptor_.close(ignored);
-  }
+  // The listener stays until its owner goes: a timer may name it.
+  void close() { socket_.close(); }
 
   // Of a connection that comes, while no more may be accepted.
   duration waited() const {
@@ -61,15 +54,10 @@ class connection_acceptor::listener {
   const listener_use use;
 
  private:
-  void wait() {
-    if (std::exchange(is_waiting_, true)) return;
-    acceptor_.async_wait(asio_acceptor::wait_read, [this](const boost::system::error_code& error) {
-      owner_.shard_.loop().enter();
-      is_waiting_ = false;
-      if (error == boost::asio::error::operation_aborted) return;
-      somebody_knocks_ = true;
-      accept_all();
-    });
+  void wait() { socket_.wait(readiness::readable, *this); }
+  void on_ready(readiness) override {
+    somebody_knocks_ = true;
+    accept_all();
   }
 
   void begin_wait() {
@@ -83,8 +71,7 @@ class connection_acceptor::listener {
   }
 
   connection_acceptor& owner_;
-  asio_acceptor acceptor_;
-  bool is_waiting_ = false;
+  waited_socket socket_;
   bool somebody_knocks_ = false;
   time_point waits_since_ = time_point::max();
   duration waited_{};
@@ -99,8 +86,9 @@ void connection_acceptor::open(std::vector<bound_listener> listeners) {
   for (std::size_t i = 0; i < listeners.size(); ++i) {
     for (auto& fd : listeners[i].sockets) {
       listeners_.push_back(std::make_unique<listener>(*this, static_cast<std::uint16_t>(i), listeners[i].use));
-      const auto error = listeners_.back()->adopt_socket(fd);
-      if (error) log_of(log_component::network).error("A listener can't accept connections: {}", error.message());
+      const int error = listeners_.back()->adopt(std::move(fd));
+      if (error != 0)
+        log_of(log_component::network).error("A listener can't accept connections: {}", std::strerror(error));
     }
   }
   accept_everywhere();

@@ -1,6 +1,7 @@
 #include "connection_table.hpp"
 
 #include <algorithm>
+#include <cstring>
 
 #include "jackdaw/broker/known_users.hpp"
 #include "jackdaw/net/log.hpp"
@@ -18,12 +19,12 @@ duration idle_grain(const connection_options& options) {
 
 }  // namespace
 
-connection_table::connection_table(identity self, const connection_options& options, batch_loop& loop,
+connection_table::connection_table(identity self, const connection_options& options, poller& sockets,
                                    timer_queue& timers, request_handler& handler, closed_sink on_closed,
                                    handshake_queue::run_function run_on_worker)
     : self_(std::move(self)),
       options_(options),
-      loop_(loop),
+      sockets_(sockets),
       timers_(timers),
       handler_(handler),
       on_closed_(std::move(on_closed)),
@@ -56,14 +57,14 @@ void connection_table::tell(line kind, const std::string& sentence, std::size_t 
 void connection_table::adopt(accepted_socket socket) {
   if (!is_reading_) return on_closed_(socket);
   const broker::connection_id id{opened_++ * self_.shard_count + self_.shard.value()};
-  boost::system::error_code error;
+  int error = 0;
   const auto& listener = self_.listeners[socket.listener];
-  auto stream = listener.tls ? make_tls_stream(loop_.context(), std::move(socket.fd), listener.tls,
-                                               listener.takes_plain_text, error)
-                             : make_plain_stream(loop_.context(), std::move(socket.fd), error);
-  if (error) {
+  auto stream = listener.tls
+                    ? make_tls_stream(sockets_, std::move(socket.fd), listener.tls, listener.takes_plain_text, error)
+                    : make_plain_stream(sockets_, std::move(socket.fd), error);
+  if (error != 0) {
     tell(line::failed,
-         fmt::format("Connection from {} refused: can't wait for its socket: {}", socket.peer, error.message()));
+         fmt::format("Connection from {} refused: can't wait for its socket: {}", socket.peer, std::strerror(error)));
     return on_closed_(socket);
   }
   const bool is_stranger = listener.tls != nullptr || listener.has_login;
@@ -109,7 +110,7 @@ void connection_table::destroy_ended() noexcept {
   std::erase_if(turns_, [](const connection* c) { return c->is_closed_; });
   std::erase_if(flushes_, [](const connection* c) { return c->is_closed_; });
   for (auto& c : closed_) {
-    // What the handler still holds of it may be dropped much later; its waits end soon.
+    // What the handler still holds of it may be dropped much later.
     if (c->is_held()) c.release()->is_orphan_ = true;
   }
   closed_.clear();

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "batch_loop.hpp"
 #include "connection.hpp"
 #include "handshake_queue.hpp"
 #include "jackdaw/base/timer_queue.hpp"
@@ -15,6 +14,7 @@
 #include "jackdaw/net/request_handler.hpp"
 #include "log_limiter.hpp"
 #include "memory_budgets.hpp"
+#include "poller.hpp"
 
 namespace jackdaw::net {
 
@@ -29,7 +29,7 @@ class connection_table {
   // Hears of each connection that closed.
   using closed_sink = unique_function<void(const accepted_socket&)>;
 
-  connection_table(identity self, const connection_options& options, batch_loop& loop, timer_queue& timers,
+  connection_table(identity self, const connection_options& options, poller& sockets, timer_queue& timers,
                    request_handler& handler, closed_sink on_closed, handshake_queue::run_function run_on_worker);
   ~connection_table();
 
@@ -97,7 +97,7 @@ class connection_table {
 
   identity self_;
   connection_options options_;
-  batch_loop& loop_;
+  poller& sockets_;
   timer_queue& timers_;
   request_handler& handler_;
   closed_sink on_closed_;

@@ -65,14 +65,14 @@ int connect_outcome(int fd) {
 
 }  // namespace
 
-std::unique_ptr<peer_connection> peer_connection::open(batch_loop& loop, const peer_reading& reading, user& of,
+std::unique_ptr<peer_connection> peer_connection::open(poller& sockets, const peer_reading& reading, user& of,
                                                        const peer_place& place, int& error) {
-  std::unique_ptr<peer_connection> made(new peer_connection(loop, reading, of));
-  if (!made->connect(loop.context(), place, error)) return nullptr;
+  std::unique_ptr<peer_connection> made(new peer_connection(reading, of));
+  if (!made->connect(sockets, place, error)) return nullptr;
   return made;
 }
 
-bool peer_connection::connect(asio_context& context, const peer_place& place, int& error) {
+bool peer_connection::connect(poller& sockets, const peer_place& place, int& error) {
   sockaddr_storage to{};
   const socklen_t size = socket_address_of(place.ip, place.port, to);
   unique_fd fd = peer_socket(to.ss_family);
@@ -82,11 +82,9 @@ bool peer_connection::connect(asio_context& context, const peer_place& place, in
   }
   socket_ = fd.get();
   security_ = place.security;
-  boost::system::error_code refused;
-  stream_ = security_->tls ? make_tls_stream_to(context, std::move(fd), security_->tls, *place.host, refused)
-                           : make_plain_stream(context, std::move(fd), refused);
-  error = refused.value();
-  if (refused) return false;
+  stream_ = security_->tls ? make_tls_stream_to(sockets, std::move(fd), security_->tls, *place.host, error)
+                           : make_plain_stream(sockets, std::move(fd), error);
+  if (error != 0) return false;
   wait(readiness::writable, waits_writable_);
   return true;
 }
@@ -243,10 +241,6 @@ void peer_connection::end(int error, const std::string& why) {
 void peer_connection::close() noexcept {
   user_ = nullptr;
   stream_.reset();
-}
-
-void bury_peer_connection(std::unique_ptr<peer_connection> closed) noexcept {
-  if (closed->has_waits()) closed.release()->is_orphan_ = true;
 }
 
 }  // namespace jackdaw::net

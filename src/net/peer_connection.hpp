@@ -31,7 +31,7 @@ struct peer_place {
 
 //   connecting --the socket is writable--> greeting --TLS, if wanted--> logging in --SASL, if wanted--> up
 //       \-------------------------------------\--------------------------\---end, break, close()------\--> closed
-// Once closed it lives until the batch is over and its last wait is gone.
+// Once closed it lives until the batch is over.
 class peer_connection final : public stream_watcher {
  public:
   class user {
@@ -53,7 +53,7 @@ class peer_connection final : public stream_watcher {
   };
 
   // Begins to connect. Null: it failed at once, and `error` is why.
-  static std::unique_ptr<peer_connection> open(batch_loop& loop, const peer_reading& reading, user& of,
+  static std::unique_ptr<peer_connection> open(poller& sockets, const peer_reading& reading, user& of,
                                                const peer_place& place, int& error);
 
   void on_ready(readiness what) override;
@@ -65,21 +65,16 @@ class peer_connection final : public stream_watcher {
   duration login_lasts() const noexcept { return login_lasts_; }
   // Logs in anew, between two frames. Nothing may be written until on_writable; answers go on coming.
   void renew_login();
-  // Its user hears nothing more. Hand it to bury_peer_connection.
+  // Its user hears nothing more. It is destroyed at the end of the batch: it may be among the callers.
   void close() noexcept;
   std::size_t held_bytes() const noexcept { return reader_.held_bytes(); }
 
  private:
-  friend void bury_peer_connection(std::unique_ptr<peer_connection> closed) noexcept;
+  peer_connection(const peer_reading& reading, user& of)
+      : reading_(reading), user_(&of), reader_(reading.answer_bytes_max) {}
 
-  peer_connection(batch_loop& loop, const peer_reading& reading, user& of)
-      : stream_watcher(&loop), reading_(reading), user_(&of), reader_(reading.answer_bytes_max) {}
-
-  void on_last_wait_gone() override {
-    if (is_orphan_) delete this;
-  }
   enum class stage : std::uint8_t { connecting, greeting, logging_in, up };
-  bool connect(asio_context& context, const peer_place& place, int& error);
+  bool connect(poller& sockets, const peer_place& place, int& error);
   void finish_connecting();
   void greet();
   void log_in();
@@ -105,10 +100,6 @@ class peer_connection final : public stream_watcher {
   bool is_readable_ = false;
   bool waits_readable_ = false;
   bool waits_writable_ = false;
-  bool is_orphan_ = false;  // goes with its last wait
 };
-
-// At the end of a batch, when no event names it any more.
-void bury_peer_connection(std::unique_ptr<peer_connection> closed) noexcept;
 
 }  // namespace jackdaw::net

@@ -35,8 +35,8 @@ void peer_knock::try_once() {
   --tries_left_;
   for (const auto& ip : addresses_) {
     int error = 0;
-    auto made =
-        peer_connection::open(table_.loop(), table_.reading(), *this, {ip, port_, nullptr, &nothing_to_show_}, error);
+    auto made = peer_connection::open(table_.sockets(), table_.reading(), *this,
+                                      {ip, port_, nullptr, &nothing_to_show_}, error);
     if (!made && !is_no_answer(error)) return end(true);
     if (made) tries_.push_back(std::move(made));
   }

@@ -71,7 +71,7 @@ void peer_link::connect_to_next() {
   const auto& ip = addresses_[next_address_++];
   int error = 0;
   connection_ =
-      peer_connection::open(table_.loop(), table_.reading(), *this, {ip, to_.port, &to_.host, &security_}, error);
+      peer_connection::open(table_.sockets(), table_.reading(), *this, {ip, to_.port, &to_.host, &security_}, error);
   if (connection_) return watch_attempt(answer_patience);
   failed_connect_ = error;
   table_.take_turn_later(*this);

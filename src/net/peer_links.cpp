@@ -9,9 +9,9 @@ namespace {
 constexpr std::size_t peer_scratch_bytes = 64 * 1024;
 }  // namespace
 
-peer_links::peer_links(const peer_options& options, batch_loop& loop, timer_queue& timers, request_handler& handler,
+peer_links::peer_links(const peer_options& options, poller& sockets, timer_queue& timers, request_handler& handler,
                        peer_names::run_function run_on_worker)
-    : options_(options), loop_(loop), timers_(timers), handler_(handler), names_(std::move(run_on_worker)) {}
+    : options_(options), sockets_(sockets), timers_(timers), handler_(handler), names_(std::move(run_on_worker)) {}
 
 peer_links::~peer_links() {
   knocks_.clear();
@@ -94,10 +94,7 @@ void peer_links::flush() {
   flushes_.clear();
 }
 
-void peer_links::destroy_ended() noexcept {
-  for (auto& c : closed_) bury_peer_connection(std::move(c));
-  closed_.clear();
-}
+void peer_links::destroy_ended() noexcept { closed_.clear(); }
 
 void peer_links::close() {
   if (std::exchange(is_closed_, true)) return;

@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "batch_loop.hpp"
 #include "jackdaw/base/buffer.hpp"
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/broker/environment.hpp"
@@ -16,6 +15,7 @@
 #include "peer_knock.hpp"
 #include "peer_link.hpp"
 #include "peer_names.hpp"
+#include "poller.hpp"
 
 namespace jackdaw::net {
 
@@ -24,7 +24,7 @@ class peer_links {
  public:
   using answer_function = broker::environment::answer_function;
 
-  peer_links(const peer_options& options, batch_loop& loop, timer_queue& timers, request_handler& handler,
+  peer_links(const peer_options& options, poller& sockets, timer_queue& timers, request_handler& handler,
              peer_names::run_function run_on_worker);
   ~peer_links();
 
@@ -55,7 +55,7 @@ class peer_links {
   // For links.
   const peer_options& options() const noexcept { return options_; }
   time_point now() const noexcept { return now_.steady; }
-  batch_loop& loop() noexcept { return loop_; }
+  poller& sockets() noexcept { return sockets_; }
   timer_queue& timers() noexcept { return timers_; }
   peer_names& names() noexcept { return names_; }
   logged_refusals& refusals() const noexcept { return *options_.refusals; }
@@ -74,7 +74,7 @@ class peer_links {
   peer_link& link_to(const broker::peer_address& to, broker::peer_lane lane);
 
   peer_options options_;
-  batch_loop& loop_;
+  poller& sockets_;
   timer_queue& timers_;
   request_handler& handler_;
   peer_names names_;

@@ -5,7 +5,7 @@
 #include <cstring>
 
 #include "plain_io.hpp"
-#include "waited_socket.hpp"
+#include "poller.hpp"
 
 namespace jackdaw::net {
 
@@ -67,9 +67,9 @@ namespace {
 
 class plain_stream final : public byte_stream {
  public:
-  explicit plain_stream(asio_context& context) : socket_(context) {}
+  explicit plain_stream(poller& sockets) : socket_(sockets) {}
 
-  void adopt_socket(unique_fd& fd, boost::system::error_code& error) { socket_.adopt_socket(fd, error); }
+  int adopt(unique_fd socket) { return socket_.adopt(std::move(socket)); }
 
   io_result read(mutable_bytes into) override { return read_plain(socket_.fd(), into); }
   io_result write(std::span<const iovec> parts, bool more_follows) override {
@@ -95,10 +95,9 @@ class plain_stream final : public byte_stream {
 
 std::string byte_stream::trouble(const io_result& outcome) const { return std::strerror(outcome.error); }
 
-std::unique_ptr<byte_stream> make_plain_stream(asio_context& context, unique_fd socket,
-                                               boost::system::error_code& error) {
-  auto stream = std::make_unique<plain_stream>(context);
-  stream->adopt_socket(socket, error);
+std::unique_ptr<byte_stream> make_plain_stream(poller& sockets, unique_fd socket, int& error) {
+  auto stream = std::make_unique<plain_stream>(sockets);
+  error = stream->adopt(std::move(socket));
   return stream;
 }
 

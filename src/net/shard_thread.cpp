@@ -46,6 +46,7 @@ shard_thread::~shard_thread() {
 void shard_thread::introduce(std::vector<shard_thread*> everybody) {
   everybody_ = std::move(everybody);
   outboxes_.resize(everybody_.size());
+  if (this != everybody_.front()) loop_.set_host(everybody_.front()->loop_);
 }
 
 void shard_thread::serve(request_handler& handler, const connection_options& options, const peer_options& peers,
@@ -54,9 +55,9 @@ void shard_thread::serve(request_handler& handler, const connection_options& opt
   handler_ = &handler;
   connections_ = std::make_unique<connection_table>(
       connection_table::identity{id_, static_cast<std::uint32_t>(everybody_.size()), std::move(listeners)}, options,
-      loop_, timers_, handler, std::move(on_closed),
+      loop_.sockets(), timers_, handler, std::move(on_closed),
       [this](auto work, auto done) { run_on_worker(broker::work_class::logins, std::move(work), std::move(done)); });
-  peers_ = std::make_unique<peer_links>(peers, loop_, timers_, handler, [this](auto work, auto done) {
+  peers_ = std::make_unique<peer_links>(peers, loop_.sockets(), timers_, handler, [this](auto work, auto done) {
     run_on_worker(broker::work_class::bulk, std::move(work), std::move(done));
   });
 }
@@ -182,7 +183,8 @@ bool shard_thread::send_messages() {
 }
 
 bool shard_thread::takes_turn_of(shard_thread& receiver, std::size_t messages) {
-  return messages <= few_messages && load_.share() < busy_share && receiver.loop_.run_batch_elsewhere();
+  const bool has_time = messages <= few_messages && load_.share() < busy_share;
+  return (has_time || receiver.loop_.is_run_by_this_thread()) && receiver.loop_.run_batch_elsewhere();
 }
 
 bool shard_thread::is_finished() { return is_finishing_ && on_workers_ == 0 && connections_->size() == 0; }

@@ -29,8 +29,8 @@ class peer_links;
 // shards, then answers to clients. An idle thread sleeps without a timer.
 //
 // A little work for a shard that sleeps is done by the shard that has it for it, a whole batch of the other's, unless
-// the one that has it is busy itself: a few microseconds of work aren't worth waking a thread. So "on this thread"
-// means on the thread that has this shard's turn (batch_loop).
+// the one that has it is busy itself: a few microseconds of work aren't worth waking a thread. Under little load shard
+// 0's thread does all batches. So "on this thread" means on the thread that has this shard's turn (batch_loop).
 class shard_thread final : public broker::environment, private batch_loop::user {
  public:
   // `workers` outlives it.

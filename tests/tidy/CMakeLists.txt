@@ -37,7 +37,7 @@ foreach(module base metrics protocol log raft replica schema metadata registry c
 endforeach()
 
 foreach(library base metrics protocol log raft replica schema metadata registry controller coordinator security broker_context broker_partitions
-    broker_clients broker_quorum broker_entry broker_handlers broker_metrics broker_node disk net http app cli)
+    broker_clients broker_quorum broker_entry broker_handlers broker_metrics broker_node disk net net_client http app cli)
   get_target_property(kind jackdaw_${library} TYPE)
   if(kind STREQUAL "STATIC_LIBRARY")
     add_executable(tidy_link_${library} ${CMAKE_CURRENT_BINARY_DIR}/link.cpp)

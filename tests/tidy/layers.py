@@ -105,7 +105,8 @@ def check_links(tree, table):
             continue
         for linked in re.findall(r'\bjackdaw_(\w+)', rest):
             inside = linked.replace('_', '/', 1)
-            if linked in table.modules[module] or (kind == 'folder' and inside in table.folders[name]):
+            whole = linked if inside in table.folders else inside.split('/')[0]   # net_client is a part of net
+            if whole in table.modules[module] or (kind == 'folder' and inside in table.folders[name]):
                 continue
             yield path, line, f"'{name}' links jackdaw_{linked}, which it may not include"
 

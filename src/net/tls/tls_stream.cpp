@@ -5,8 +5,8 @@
 #include <cerrno>
 
 #include "plain_io.hpp"
+#include "poller.hpp"
 #include "tls_session.hpp"
-#include "waited_socket.hpp"
 
 namespace jackdaw::net {
 
@@ -29,16 +29,14 @@ std::string way_out_of(long fault_of_certificate) {
 
 class tls_stream final : public byte_stream {
  public:
-  tls_stream(asio_context& context, bool takes_plain_text) : socket_(context), takes_plain_text_(takes_plain_text) {}
+  tls_stream(poller& sockets, bool takes_plain_text) : socket_(sockets), takes_plain_text_(takes_plain_text) {}
 
-  // Null `host`: this is the server's side.
-  void adopt_socket(unique_fd& fd, std::shared_ptr<const tls_context> tls, const std::string* host,
-                    boost::system::error_code& error) {
-    socket_.adopt_socket(fd, error);
-    if (error) return;
+  // Null `host`: this is the server's side. Returns 0, or an errno.
+  int adopt(unique_fd socket, std::shared_ptr<const tls_context> tls, const std::string* host) {
+    if (const int error = socket_.adopt(std::move(socket)); error != 0) return error;
     session_ = host == nullptr ? tls_session::accept(std::move(tls), socket_.fd())
                                : tls_session::connect(std::move(tls), socket_.fd(), *host);
-    if (!session_) error.assign(ENOMEM, boost::system::generic_category());
+    return session_ ? 0 : ENOMEM;
   }
 
   bool has_handshake() const noexcept override { return true; }
@@ -71,7 +69,7 @@ class tls_stream final : public byte_stream {
   void wait(readiness what, stream_watcher& watcher) override {
     // An end that came with the last bytes is read already: the socket wouldn't become readable for it.
     if (what == readiness::readable && (session_->has_to_write() || session_->has_unreported_end()))
-      return socket_.wait_until_writable(what, watcher);
+      return socket_.wait_until(readiness::writable, what, watcher);
     socket_.wait(what, watcher);
   }
 
@@ -103,19 +101,18 @@ class tls_stream final : public byte_stream {
 
 }  // namespace
 
-std::unique_ptr<byte_stream> make_tls_stream(asio_context& context, unique_fd socket,
-                                             std::shared_ptr<const tls_context> tls, bool takes_plain_text,
-                                             boost::system::error_code& error) {
-  auto stream = std::make_unique<tls_stream>(context, takes_plain_text);
-  stream->adopt_socket(socket, std::move(tls), nullptr, error);
+std::unique_ptr<byte_stream> make_tls_stream(poller& sockets, unique_fd socket, std::shared_ptr<const tls_context> tls,
+                                             bool takes_plain_text, int& error) {
+  auto stream = std::make_unique<tls_stream>(sockets, takes_plain_text);
+  error = stream->adopt(std::move(socket), std::move(tls), nullptr);
   return stream;
 }
 
-std::unique_ptr<byte_stream> make_tls_stream_to(asio_context& context, unique_fd socket,
+std::unique_ptr<byte_stream> make_tls_stream_to(poller& sockets, unique_fd socket,
                                                 std::shared_ptr<const tls_context> tls, const std::string& host,
-                                                boost::system::error_code& error) {
-  auto stream = std::make_unique<tls_stream>(context, false);
-  stream->adopt_socket(socket, std::move(tls), &host, error);
+                                                int& error) {
+  auto stream = std::make_unique<tls_stream>(sockets, false);
+  error = stream->adopt(std::move(socket), std::move(tls), &host);
   return stream;
 }
 

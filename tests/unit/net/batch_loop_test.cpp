@@ -1,69 +1,16 @@
-// The loop of a shard, and the stream that it waits for.
+// The loop of a shard.
 #include "batch_loop.hpp"
 
-#include <gtest/gtest.h>
-#include <sys/socket.h>
-
-#include <atomic>
-#include <cerrno>
-#include <functional>
-#include <string>
 #include <thread>
 #include <utility>
 
-#include "byte_stream.hpp"
-#include "jackdaw/net/outlets.hpp"
+#include "loop_support.hpp"
 
-namespace jackdaw::net {
+namespace jackdaw::net::loop_support {
 namespace {
 
 using std::chrono::hours;
 using std::chrono::milliseconds;
-
-class counting_user final : public batch_loop::user {
- public:
-  void begin_batch() override { ++begun; }
-  time_point end_batch() override {
-    ++ended;
-    return then();
-  }
-  time_point read_clock() const override { return system_now().steady; }
-
-  std::function<time_point()> then;
-  std::atomic<int> begun{0};
-  std::atomic<int> ended{0};
-};
-
-// What a stream tells, in order.
-class listener final : public stream_watcher {
- public:
-  explicit listener(batch_loop* loop = nullptr) : stream_watcher(loop) {}
-  void on_ready(readiness what) override {
-    heard += what == readiness::readable ? 'r' : what == readiness::writable ? 'w' : 'b';
-  }
-  bool is_waited_for() const { return has_waits(); }
-  std::string heard;
-
- private:
-  void on_last_wait_gone() override { heard += '.'; }
-};
-
-class connected {
- public:
-  explicit connected(asio_context& context) {
-    int fds[2];
-    EXPECT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, fds), 0);
-    boost::system::error_code error;
-    stream = make_plain_stream(context, unique_fd(fds[0]), error);
-    EXPECT_FALSE(error) << error.message();
-    peer.reset(fds[1]);
-  }
-  void say(std::string_view what) {
-    EXPECT_EQ(::send(peer.get(), what.data(), what.size(), MSG_NOSIGNAL), static_cast<ssize_t>(what.size()));
-  }
-  std::unique_ptr<byte_stream> stream;
-  unique_fd peer;
-};
 
 TEST(batch_loop, goes_on_at_once_when_told_to) {
   counting_user user;
@@ -81,9 +28,9 @@ TEST(batch_loop, goes_on_at_once_when_told_to) {
 TEST(batch_loop, what_is_ready_together_is_one_batch) {
   counting_user user;
   batch_loop loop(user);
-  listener heard(&loop);
-  connected a(loop.context());
-  connected b(loop.context());
+  recording_watcher heard;
+  connected a(loop.sockets());
+  connected b(loop.sockets());
   a.stream->wait(readiness::readable, heard);
   b.stream->wait(readiness::readable, heard);
   a.say("x");
@@ -93,7 +40,7 @@ TEST(batch_loop, what_is_ready_together_is_one_batch) {
     return time_point::max();
   };
   loop.run();
-  EXPECT_EQ(heard.heard, "rr.");
+  EXPECT_EQ(heard.heard, "rr");
   EXPECT_EQ(user.ended, 2) << "the one that it begins with, and one for both";
 }
 
@@ -204,16 +151,15 @@ TEST(batch_loop, no_event_is_lost_between_the_threads_that_do_its_batches) {
   constexpr int rounds = 3000;
   counting_user user;
   batch_loop loop(user);
-  listener heard(&loop);
-  connected c(loop.context());
+  recording_watcher heard;
+  connected c(loop.sockets());
   int read = 0;  // of whoever has the turn
   bool is_inside = false;
   std::atomic<int> seen{0};
   user.then = [&] {
     EXPECT_FALSE(std::exchange(is_inside, true));
-    std::byte room[16];
-    for (io_result m; (m = c.stream->read(room)).what == io_result::state::some;) read += static_cast<int>(m.bytes);
-    if (!heard.is_waited_for()) c.stream->wait(readiness::readable, heard);
+    read += c.drain();
+    c.stream->wait(readiness::readable, heard);
     seen = read;
     if (read == rounds) loop.stop();
     is_inside = false;
@@ -233,85 +179,7 @@ TEST(batch_loop, no_event_is_lost_between_the_threads_that_do_its_batches) {
   is_over = true;
   helper.join();
   EXPECT_EQ(seen, rounds);
-  // The wait that is left ends before its watcher does.
-  user.then = [] { return time_point::max(); };
-  c.stream.reset();
-  loop.context().restart();
-  loop.context().poll();
-  EXPECT_FALSE(heard.is_waited_for());
-}
-
-TEST(plain_stream, tells_bytes_nothing_the_end_and_a_break_apart) {
-  asio_context context;
-  connected c(context);
-  std::byte room[16];
-  EXPECT_EQ(c.stream->read(room).what, io_result::state::full);
-  c.say("hello");
-  const auto got = c.stream->read(room);
-  EXPECT_EQ(got.what, io_result::state::some);
-  EXPECT_EQ(got.bytes, 5u);
-  c.peer.reset();
-  EXPECT_EQ(c.stream->read(room).what, io_result::state::end);
-  const iovec part{room, sizeof room};
-  const auto broken = c.stream->write({&part, 1}, false);
-  EXPECT_EQ(broken.what, io_result::state::failed);
-  EXPECT_EQ(broken.error, EPIPE);
-}
-
-TEST(plain_stream, a_full_one_is_writable_once_the_peer_has_read) {
-  asio_context context;
-  connected c(context);
-  listener heard;
-  std::string block(64 * 1024, 'x');
-  const iovec part{block.data(), block.size()};
-  std::size_t sent = 0;
-  for (io_result m; (m = c.stream->write({&part, 1}, false)).what == io_result::state::some;) sent += m.bytes;
-  c.stream->wait(readiness::writable, heard);
-  context.poll();
-  EXPECT_EQ(heard.heard, "");
-  while (sent > 0) {
-    const auto n = ::recv(c.peer.get(), block.data(), block.size(), 0);
-    ASSERT_GT(n, 0);
-    sent -= static_cast<std::size_t>(n);
-  }
-  context.restart();
-  context.run();
-  EXPECT_EQ(heard.heard, "w.");
-}
-
-TEST(plain_stream, bytes_that_came_before_the_wait_end_it) {
-  asio_context context;
-  connected c(context);
-  listener heard;
-  c.say("early");
-  c.stream->wait(readiness::readable, heard);
-  context.run();
-  EXPECT_EQ(heard.heard, "r.");
-  // Nobody has read them: the next wait ends at once, too.
-  c.stream->wait(readiness::readable, heard);
-  context.restart();
-  context.run();
-  EXPECT_EQ(heard.heard, "r.r.");
-}
-
-TEST(plain_stream, its_end_cancels_its_waits_without_a_word) {
-  listener heard;
-  {
-    asio_context context;
-    connected c(context);
-    c.stream->wait(readiness::readable, heard);
-    c.stream->wait(readiness::broken, heard);
-    EXPECT_TRUE(heard.is_waited_for());
-    c.stream.reset();
-    EXPECT_TRUE(heard.is_waited_for()) << "until the context has come to it";
-    context.run();
-    EXPECT_FALSE(heard.is_waited_for());
-    EXPECT_EQ(heard.heard, ".");
-    connected last(context);
-    last.stream->wait(readiness::readable, heard);
-  }
-  EXPECT_EQ(heard.heard, "..") << "so does the end of the context";
 }
 
 }  // namespace
-}  // namespace jackdaw::net
+}  // namespace jackdaw::net::loop_support

@@ -1,0 +1,52 @@
+// A loop's thread while its host does its batches.
+#include "batch_loop.hpp"
+
+namespace jackdaw::net {
+
+namespace {
+
+// Zero for the CPU clock of a thread that has ended.
+duration time_on(clockid_t clock) noexcept {
+  timespec now{};
+  ::clock_gettime(clock, &now);
+  return std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
+}
+
+}  // namespace
+
+void batch_loop::park_while_it_pays() {
+  if (!parking_->is_due(time_point(time_on(CLOCK_MONOTONIC)))) return;
+  const auto now = usage();
+  if (!parking_->should_park(now) || !host_->admit_guest(now.at, 2 * parking_->limits().period)) return;
+  if (!host_->poller_.watch(poller_.fd(), EPOLLIN, name_at_host_)) return;
+  is_parked_.store(true, std::memory_order_relaxed);
+  while (sleep_parked() && parking_->should_stay_parked(usage())) {
+  }
+  is_parked_.store(false, std::memory_order_relaxed);
+  host_->poller_.unwatch(poller_.fd());
+}
+
+bool batch_loop::admit_guest(time_point now, duration apart) noexcept {
+  auto next = next_admission_.load(std::memory_order_relaxed);
+  return now >= next && next_admission_.compare_exchange_strong(next, now + apart, std::memory_order_relaxed);
+}
+
+thread_usage batch_loop::usage() const noexcept {
+  return {.at = time_point(time_on(CLOCK_MONOTONIC)),
+          .own_cpu = time_on(cpu_clock_),
+          .host_cpu = time_on(host_->cpu_clock_),
+          .own_wakeups = wakeups_.load(std::memory_order_relaxed),
+          .host_wakeups = host_->wakeups_.load(std::memory_order_relaxed)};
+}
+
+bool batch_loop::sleep_parked() {
+  std::unique_lock lock(parked_);
+  return !parking_ends_.wait_for(lock, parking_->limits().period, [this] { return is_stopped_ || host_->is_stopped_; });
+}
+
+void batch_loop::end_parking() {
+  const std::lock_guard lock(parked_);
+  parking_ends_.notify_one();
+}
+
+}  // namespace jackdaw::net

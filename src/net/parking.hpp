@@ -1,0 +1,79 @@
+// Whether a shard's thread had better park, and leave its shard to the thread of the first one: the host.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <utility>
+
+#include "jackdaw/base/time.hpp"
+
+namespace jackdaw::net {
+
+struct parking_limits {
+  // A parked thread looks so often how its host does. A host that hangs holds the shard up for two periods at most.
+  duration period = std::chrono::milliseconds(25);
+  // In a period. With fewer wake-ups to save, the looks would cost more than parking gains.
+  std::uint64_t wakeups_min = 4;
+  // Shares of a core: of both threads before, and of the host afterwards.
+  double parks_below = 0.85;
+  double returns_above = 0.85;
+  // A thread that has returned doesn't park for so long.
+  duration pause = std::chrono::milliseconds(250);
+};
+
+// Counters that only grow.
+struct thread_usage {
+  time_point at;
+  duration own_cpu{};
+  duration host_cpu{};
+  std::uint64_t own_wakeups = 0;  // of the shard, whichever of the two threads they cost
+  std::uint64_t host_wakeups = 0;
+};
+
+// Two threads that each do a little wake each other, meet at the shards' turns, and find their caches cold: one thread
+// does the same work for a third less. Pure.
+class parking {
+ public:
+  explicit parking(const parking_limits& limits) noexcept : limits_(limits) {}
+
+  const parking_limits& limits() const noexcept { return limits_; }
+  // Whether a thread that isn't parked has a decision to make.
+  bool is_due(time_point now) const noexcept { return now >= next_decision_; }
+
+  // A host that didn't wake either hangs, or has no work to share.
+  bool should_park(const thread_usage& now) noexcept {
+    const auto since = measure(now);
+    next_decision_ = now.at + limits_.period;
+    return since.own_wakeups >= wakeups_min() && since.host_wakeups >= wakeups_min() / 2 &&
+           since.own_cpu + since.host_cpu < limits_.parks_below;
+  }
+
+  // A shard without wake-ups is idle, or its host hangs.
+  bool should_stay_parked(const thread_usage& now) noexcept {
+    const auto since = measure(now);
+    next_decision_ = now.at + limits_.pause;
+    return since.own_wakeups >= wakeups_min() / 4 && since.host_cpu <= limits_.returns_above;
+  }
+
+ private:
+  // Shares of a core, and wake-ups for each period.
+  struct rates {
+    double own_cpu, host_cpu, own_wakeups, host_wakeups;
+  };
+
+  rates measure(const thread_usage& now) noexcept {
+    const auto before = std::exchange(last_, now);
+    const std::chrono::duration<double> passed = now.at - before.at;
+    const double periods = passed / limits_.period;
+    return {(now.own_cpu - before.own_cpu) / passed, (now.host_cpu - before.host_cpu) / passed,
+            static_cast<double>(now.own_wakeups - before.own_wakeups) / periods,
+            static_cast<double>(now.host_wakeups - before.host_wakeups) / periods};
+  }
+  double wakeups_min() const noexcept { return static_cast<double>(limits_.wakeups_min); }
+
+  parking_limits limits_;
+  thread_usage last_{};
+  time_point next_decision_{};
+};
+
+}  // namespace jackdaw::net

@@ -1,0 +1,168 @@
+// When a shard's thread parks, and that its shard is served all the same.
+#include "parking.hpp"
+
+#include <thread>
+
+#include "loop_support.hpp"
+
+namespace jackdaw::net::loop_support {
+namespace {
+
+// Periods of simulated time, each with its own load.
+class periods {
+ public:
+  periods() { policy.should_park(usage_); }
+
+  const thread_usage& pass(double own_cpu, double host_cpu, std::uint64_t own_wakeups, std::uint64_t host_wakeups) {
+    const auto period = policy.limits().period;
+    usage_.at += period;
+    usage_.own_cpu += std::chrono::duration_cast<duration>(own_cpu * period);
+    usage_.host_cpu += std::chrono::duration_cast<duration>(host_cpu * period);
+    usage_.own_wakeups += own_wakeups;
+    usage_.host_wakeups += host_wakeups;
+    return usage_;
+  }
+
+  parking policy{parking_limits{}};
+
+ private:
+  thread_usage usage_{.at = time_point(std::chrono::hours(1))};
+};
+
+TEST(parking, pays_while_both_threads_wake_often_and_one_core_has_room_for_both) {
+  periods p;
+  EXPECT_TRUE(p.policy.should_park(p.pass(0.2, 0.2, 50, 50)));
+  EXPECT_FALSE(p.policy.should_park(p.pass(0.5, 0.5, 50, 50))) << "too much work";
+  EXPECT_FALSE(p.policy.should_park(p.pass(0.01, 0.2, 1, 50))) << "nothing to save";
+  EXPECT_FALSE(p.policy.should_park(p.pass(0.2, 0, 50, 0))) << "the host may hang";
+}
+
+TEST(parking, ends_when_the_host_is_busy_or_hangs_and_does_not_begin_again_at_once) {
+  periods p;
+  EXPECT_TRUE(p.policy.should_stay_parked(p.pass(0, 0.6, 50, 100)));
+  EXPECT_FALSE(p.policy.should_stay_parked(p.pass(0, 0.95, 50, 100)));
+  const auto last = p.pass(0, 0, 0, 0);
+  EXPECT_FALSE(p.policy.should_stay_parked(last));
+  EXPECT_FALSE(p.policy.is_due(last.at + p.policy.limits().period));
+  EXPECT_TRUE(p.policy.is_due(last.at + p.policy.limits().pause));
+}
+
+// A loop on a thread of its own, with a socket whose bytes it counts.
+class running_loop {
+ public:
+  running_loop() {
+    user_.then = [this] {
+      while (hangs) std::this_thread::yield();
+      const int bytes = socket_.drain();
+      if (bytes != 0) was_read_at_home = std::this_thread::get_id() == home_;
+      read_ += bytes;
+      socket_.stream->wait(readiness::readable, watcher_);
+      if (ends_) loop.stop();
+      return time_point::max();
+    };
+  }
+  ~running_loop() { end(); }
+
+  void start() {
+    thread_ = std::thread([this] {
+      home_ = std::this_thread::get_id();
+      loop.run();
+    });
+  }
+  void end() {
+    ends_ = true;
+    loop.wake();
+    if (thread_.joinable()) thread_.join();
+  }
+  // Returns once the loop has read a byte.
+  void ping() {
+    socket_.say("x");
+    for (++said_; read_ < said_;) std::this_thread::yield();
+  }
+
+ private:
+  counting_user user_;
+
+ public:
+  batch_loop loop{user_};
+  std::atomic<bool> hangs{false};
+  std::atomic<bool> was_read_at_home{true};
+
+ private:
+  recording_watcher watcher_;
+  connected socket_{loop.sockets()};
+  int said_ = 0;
+  std::atomic<int> read_{0};
+  std::atomic<bool> ends_{false};
+  std::thread::id home_;
+  std::thread thread_;
+};
+
+// The limits leave nothing to the machine's speed: a test that fails doesn't end.
+class parked_loop_test : public ::testing::Test {
+ protected:
+  void start(const parking_limits& limits) {
+    guest.loop.set_host(host.loop, limits);
+    host.start();
+    guest.start();
+  }
+  void park() {
+    do {
+      host.ping();
+      guest.ping();
+    } while (guest.was_read_at_home);
+  }
+  void TearDown() override {
+    host.end();
+    guest.end();
+  }
+
+  static constexpr parking_limits always{.period = std::chrono::milliseconds(2),
+                                         .wakeups_min = 0,
+                                         .parks_below = 100,
+                                         .returns_above = 100,
+                                         .pause = std::chrono::milliseconds(2)};
+  running_loop host;
+  running_loop guest;
+};
+
+TEST_F(parked_loop_test, no_event_is_lost_while_the_thread_parks_and_returns) {
+  auto limits = always;
+  limits.returns_above = 0;
+  start(limits);
+  for (int round = 0; round < 20; ++round) {
+    park();
+    while (!guest.was_read_at_home) guest.ping();
+  }
+}
+
+TEST_F(parked_loop_test, a_host_that_hangs_loses_its_guest) {
+  auto limits = always;
+  limits.period = std::chrono::milliseconds(50);
+  limits.wakeups_min = 1;
+  start(limits);
+  park();
+  host.hangs = true;
+  host.loop.wake();
+  while (!guest.was_read_at_home) guest.ping();
+  host.hangs = false;
+}
+
+TEST_F(parked_loop_test, a_guest_goes_on_after_its_host_has_stopped) {
+  start(always);
+  park();
+  host.end();
+  guest.ping();
+  EXPECT_TRUE(guest.was_read_at_home);
+}
+
+TEST_F(parked_loop_test, a_host_goes_on_after_it_has_stopped_its_guest) {
+  start(always);
+  park();
+  guest.end();
+  host.ping();
+  EXPECT_TRUE(host.was_read_at_home);
+}
+
+}  // namespace
+}  // namespace jackdaw::net::loop_support
