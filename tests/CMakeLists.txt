@@ -39,6 +39,7 @@ endforeach()
 # Its `client` is net's. The other tests of unit_net call their own so.
 set_source_files_properties(unit/net/client_test.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_link_libraries(unit_net PRIVATE jackdaw_net_client)
+target_link_libraries(unit_app PRIVATE jackdaw_net_client)
 target_link_libraries(unit_controller PRIVATE jackdaw_older_formats)
 target_link_libraries(unit_cli PRIVATE jackdaw_http jackdaw_registry)  # a registry to ask
 
