@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <thread>
 
 #include "jackdaw/base/assert.hpp"
 
@@ -35,7 +36,6 @@ void batch_loop::set_host(batch_loop& host, const parking_limits& limits) {
 }
 
 void batch_loop::run() {
-  thread_ = std::this_thread::get_id();
   if (clockid_t clock{}; ::pthread_getcpuclockid(::pthread_self(), &clock) == 0) cpu_clock_ = clock;
   poller::events found;
   for (bool may_sleep = false;; poller_.look(found, may_sleep)) {
@@ -44,7 +44,7 @@ void batch_loop::run() {
     found.for_each_source([&](poller::source name) { has_work = has_work || name < first_guest_source; });
     if (has_work) may_sleep = run_own_batch(found);
     found.for_each_source([&](poller::source name) {
-      if (name >= first_guest_source) guests_[name - first_guest_source]->run_batch_as_guest();
+      if (name >= first_guest_source) run_batch_of(*guests_[name - first_guest_source]);
     });
     if (may_sleep && host_ != nullptr) park_while_it_pays();
     if (is_stopped_) return;
@@ -93,8 +93,14 @@ bool batch_loop::run_batch_elsewhere() {
   return true;
 }
 
-// Without the turn nothing is lost: the host's next look finds this loop's set ready again.
-void batch_loop::run_batch_as_guest() {
+void batch_loop::run_batch_of(batch_loop& guest) {
+  serves_.store(&guest, std::memory_order_relaxed);
+  guest.look_and_run_batch();
+  serves_.store(nullptr, std::memory_order_relaxed);
+}
+
+// Without the turn nothing is lost: the caller's next look finds this loop's set ready again.
+void batch_loop::look_and_run_batch() {
   if (!try_turn()) return std::this_thread::yield();
   wakeups_.fetch_add(1, std::memory_order_relaxed);
   poller::events found;
@@ -103,11 +109,6 @@ void batch_loop::run_batch_as_guest() {
   const bool may_sleep = run_batch(found);
   turn_.unlock();
   if (!may_sleep) wake();
-}
-
-bool batch_loop::is_run_by_this_thread() const noexcept {
-  const batch_loop& runner = is_parked_.load(std::memory_order_relaxed) ? *host_ : *this;
-  return runner.thread_.load(std::memory_order_relaxed) == std::this_thread::get_id();
 }
 
 // Setting a timer is a system call, and most waits are over before their time: one that was set too early is left, and

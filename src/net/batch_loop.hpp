@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <mutex>
 #include <optional>
-#include <thread>
+
 #include <vector>
 
 #include "jackdaw/base/time.hpp"
@@ -25,7 +25,8 @@ namespace jackdaw::net {
 // woken for. One of them has the turn at a time; only the loop's own thread ever waits for it.
 //
 // Under little load a loop that has a host parks its thread (parking.hpp). Its epoll set is then a member of the
-// host's, and the host's thread does its batches.
+// host's, and the host's thread does its batches. Whichever of the two loops has a batch that takes long, the guest's
+// thread serves the other.
 class batch_loop {
  public:
   class user {
@@ -56,15 +57,14 @@ class batch_loop {
   // Another thread: does a batch here and now, unless one is under way or the loop's own thread wants to begin one.
   // Never waits. False: nothing was done, and the loop has to be woken.
   [[nodiscard]] bool run_batch_elsewhere();
-  // Any thread: whether wake() would only wake the calling thread.
-  bool is_run_by_this_thread() const noexcept;
 
  private:
   // With the turn. False: the next batch is due at once.
   bool run_batch(const poller::events& found);
   bool run_own_batch(const poller::events& found);
-  // By the host's thread.
-  void run_batch_as_guest();
+  // By the host's thread for a guest, or by a guest's thread for its host. Never waits for the turn.
+  void look_and_run_batch();
+  void run_batch_of(batch_loop& guest);
   bool try_turn() { return !is_turn_wanted_.load(std::memory_order_relaxed) && turn_.try_lock(); }
   // False when it is that time already.
   bool sleep_until(time_point when);
@@ -76,6 +76,7 @@ class batch_loop {
   thread_usage usage() const noexcept;
   // False once this loop or its host has stopped.
   bool sleep_parked();
+  void stand_in_for_host();
   void end_parking();
 
   user& user_;
@@ -88,18 +89,19 @@ class batch_loop {
   time_point timer_set_for_ = time_point::max();
   std::atomic<bool> is_stopped_{false};
 
-  std::atomic<std::thread::id> thread_{};
-  std::atomic<clockid_t> cpu_clock_{CLOCK_MONOTONIC};  // of thread_; until it runs, a clock that shows a busy thread
+  std::atomic<clockid_t> cpu_clock_{
+      CLOCK_MONOTONIC};  // of its thread; until that runs, a clock that shows a busy thread
   std::atomic<std::uint64_t> wakeups_{0};
 
   // As a host.
   std::vector<batch_loop*> guests_;
   std::atomic<time_point> next_admission_{};
+  std::atomic<const batch_loop*> serves_{nullptr};  // the guest in whose batch its thread is
   // As a guest.
   batch_loop* host_ = nullptr;
   poller::source name_at_host_ = 0;
   std::optional<parking> parking_;
-  std::atomic<bool> is_parked_{false};
+
   std::mutex parked_;
   std::condition_variable parking_ends_;
 };

@@ -1,4 +1,6 @@
 // A loop's thread while its host does its batches.
+#include <poll.h>
+
 #include "batch_loop.hpp"
 
 namespace jackdaw::net {
@@ -19,11 +21,21 @@ void batch_loop::park_while_it_pays() {
   const auto now = usage();
   if (!parking_->should_park(now) || !host_->admit_guest(now.at, 2 * parking_->limits().period)) return;
   if (!host_->poller_.watch(poller_.fd(), EPOLLIN, name_at_host_)) return;
-  is_parked_.store(true, std::memory_order_relaxed);
+
   while (sleep_parked() && parking_->should_stay_parked(usage())) {
   }
-  is_parked_.store(false, std::memory_order_relaxed);
   host_->poller_.unwatch(poller_.fd());
+  stand_in_for_host();
+}
+
+// This thread could only wait for the turn that the host's thread has. The host's own shard has the quorum, whose
+// heartbeats must not wait for a slow write of another shard.
+void batch_loop::stand_in_for_host() {
+  constexpr int look_again_ms = 1;
+  while (host_->serves_.load(std::memory_order_relaxed) == this && !host_->is_stopped_) {
+    pollfd events_of_host{host_->poller_.fd(), POLLIN, 0};
+    if (::poll(&events_of_host, 1, look_again_ms) > 0) host_->look_and_run_batch();
+  }
 }
 
 bool batch_loop::admit_guest(time_point now, duration apart) noexcept {

@@ -183,8 +183,7 @@ bool shard_thread::send_messages() {
 }
 
 bool shard_thread::takes_turn_of(shard_thread& receiver, std::size_t messages) {
-  const bool has_time = messages <= few_messages && load_.share() < busy_share;
-  return (has_time || receiver.loop_.is_run_by_this_thread()) && receiver.loop_.run_batch_elsewhere();
+  return messages <= few_messages && load_.share() < busy_share && receiver.loop_.run_batch_elsewhere();
 }
 
 bool shard_thread::is_finished() { return is_finishing_ && on_workers_ == 0 && connections_->size() == 0; }

@@ -52,6 +52,7 @@ class running_loop {
  public:
   running_loop() {
     user_.then = [this] {
+      if (hangs_away_from_home && std::this_thread::get_id() != home_) hangs = true;
       while (hangs) std::this_thread::yield();
       const int bytes = socket_.drain();
       if (bytes != 0) was_read_at_home = std::this_thread::get_id() == home_;
@@ -86,6 +87,7 @@ class running_loop {
  public:
   batch_loop loop{user_};
   std::atomic<bool> hangs{false};
+  std::atomic<bool> hangs_away_from_home{false};
   std::atomic<bool> was_read_at_home{true};
 
  private:
@@ -146,6 +148,22 @@ TEST_F(parked_loop_test, a_host_that_hangs_loses_its_guest) {
   host.loop.wake();
   while (!guest.was_read_at_home) guest.ping();
   host.hangs = false;
+}
+
+TEST_F(parked_loop_test, a_host_is_served_while_its_thread_hangs_in_a_batch_of_its_guest) {
+  auto limits = always;
+  limits.period = std::chrono::milliseconds(50);
+  limits.wakeups_min = 1;
+  start(limits);
+  guest.hangs_away_from_home = true;
+  while (!guest.hangs) {
+    host.ping();
+    guest.loop.wake();
+  }
+  host.ping();
+  EXPECT_FALSE(host.was_read_at_home);
+  guest.hangs_away_from_home = guest.hangs = false;
+  guest.ping();
 }
 
 TEST_F(parked_loop_test, a_guest_goes_on_after_its_host_has_stopped) {
