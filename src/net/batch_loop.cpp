@@ -1,12 +1,12 @@
 #include "batch_loop.hpp"
 
-#include <pthread.h>
 #include <sys/eventfd.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <cstring>
 #include <thread>
 
 #include "jackdaw/base/assert.hpp"
@@ -25,7 +25,7 @@ batch_loop::batch_loop(user& of)
       timer_(::timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC)) {
   const bool is_watched = wakes_ && timer_ && poller_.watch(wakes_.get(), EPOLLIN | EPOLLET, wakes_source) &&
                           poller_.watch(timer_.get(), EPOLLIN | EPOLLET, timer_source);
-  JD_ASSERT(is_watched, errno);
+  JD_ASSERT(is_watched, "a shard needs three descriptors:", std::strerror(errno));
 }
 
 void batch_loop::set_host(batch_loop& host, const parking_limits& limits) {
@@ -36,9 +36,9 @@ void batch_loop::set_host(batch_loop& host, const parking_limits& limits) {
 }
 
 void batch_loop::run() {
-  if (clockid_t clock{}; ::pthread_getcpuclockid(::pthread_self(), &clock) == 0) cpu_clock_ = clock;
   poller::events found;
   for (bool may_sleep = false;; poller_.look(found, may_sleep)) {
+    awake_.woke(steady_now());
     wakeups_.fetch_add(1, std::memory_order_relaxed);
     bool has_work = !may_sleep || found.has_sockets();
     found.for_each_source([&](poller::source name) { has_work = has_work || name < first_guest_source; });
@@ -46,7 +46,9 @@ void batch_loop::run() {
     found.for_each_source([&](poller::source name) {
       if (name >= first_guest_source) run_batch_of(*guests_[name - first_guest_source]);
     });
-    if (may_sleep && host_ != nullptr) park_while_it_pays();
+    const time_point now = steady_now();
+    awake_.falls_asleep(now);
+    if (may_sleep && host_ != nullptr) park_while_it_pays(now);
     if (is_stopped_) return;
   }
 }

@@ -1,8 +1,6 @@
 // One shard's event loop, worked in batches: all that is ready, then once what follows from it.
 #pragma once
 
-#include <time.h>
-
 #include <atomic>
 #include <condition_variable>
 #include <cstdint>
@@ -12,6 +10,7 @@
 #include <vector>
 
 #include "jackdaw/base/time.hpp"
+#include "load_meter.hpp"
 #include "parking.hpp"
 #include "poller.hpp"
 
@@ -70,7 +69,9 @@ class batch_loop {
   bool sleep_until(time_point when);
 
   // batch_loop_parking.cpp
-  void park_while_it_pays();
+  // The system's, whatever clock the user has.
+  static time_point steady_now() noexcept;
+  void park_while_it_pays(time_point now);
   // False: the host has taken another guest just now, whose load doesn't show yet.
   bool admit_guest(time_point now, duration apart) noexcept;
   thread_usage usage() const noexcept;
@@ -89,8 +90,7 @@ class batch_loop {
   time_point timer_set_for_ = time_point::max();
   std::atomic<bool> is_stopped_{false};
 
-  std::atomic<clockid_t> cpu_clock_{
-      CLOCK_MONOTONIC};  // of its thread; until that runs, a clock that shows a busy thread
+  awake_time awake_;  // of its thread
   std::atomic<std::uint64_t> wakeups_{0};
 
   // As a host.

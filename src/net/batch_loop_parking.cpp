@@ -5,21 +5,11 @@
 
 namespace jackdaw::net {
 
-namespace {
+time_point batch_loop::steady_now() noexcept { return time_point(std::chrono::steady_clock::now().time_since_epoch()); }
 
-// Zero for the CPU clock of a thread that has ended.
-duration time_on(clockid_t clock) noexcept {
-  timespec now{};
-  ::clock_gettime(clock, &now);
-  return std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
-}
-
-}  // namespace
-
-void batch_loop::park_while_it_pays() {
-  if (!parking_->is_due(time_point(time_on(CLOCK_MONOTONIC)))) return;
-  const auto now = usage();
-  if (!parking_->should_park(now) || !host_->admit_guest(now.at, 2 * parking_->limits().period)) return;
+void batch_loop::park_while_it_pays(time_point now) {
+  if (!parking_->is_due(now) || !parking_->should_park(usage())) return;
+  if (!host_->admit_guest(now, 2 * parking_->limits().period)) return;
   if (!host_->poller_.watch(poller_.fd(), EPOLLIN, name_at_host_)) return;
 
   while (sleep_parked() && parking_->should_stay_parked(usage())) {
@@ -44,9 +34,10 @@ bool batch_loop::admit_guest(time_point now, duration apart) noexcept {
 }
 
 thread_usage batch_loop::usage() const noexcept {
-  return {.at = time_point(time_on(CLOCK_MONOTONIC)),
-          .own_cpu = time_on(cpu_clock_),
-          .host_cpu = time_on(host_->cpu_clock_),
+  const time_point now = steady_now();
+  return {.at = now,
+          .own_busy = awake_.until(now),
+          .host_busy = host_->awake_.until(now),
           .own_wakeups = wakeups_.load(std::memory_order_relaxed),
           .host_wakeups = host_->wakeups_.load(std::memory_order_relaxed)};
 }

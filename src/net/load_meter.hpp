@@ -1,6 +1,8 @@
 // How busy a shard was in the last moments.
 #pragma once
 
+#include <atomic>
+
 #include "jackdaw/base/time.hpp"
 
 namespace jackdaw::net {
@@ -35,6 +37,24 @@ class load_meter {
   double busy_ns_ = 0;
   double all_ns_ = 0;
   time_point at_ = time_point::min();
+};
+
+// How long a thread has been awake altogether. That thread notes its waking and its falling asleep, in turn; any thread
+// may read.
+class awake_time {
+ public:
+  void woke(time_point now) noexcept { total_.store(total_.load(relaxed) - now.time_since_epoch(), relaxed); }
+  void falls_asleep(time_point now) noexcept { total_.store(until(now), relaxed); }
+  duration until(time_point now) const noexcept {
+    const duration total = total_.load(relaxed);
+    return total < duration::zero() ? total + now.time_since_epoch() : total;
+  }
+
+ private:
+  static constexpr auto relaxed = std::memory_order_relaxed;
+  // One word, so that a reader sees no half change: while the thread is awake it is less the time of waking, and so
+  // negative.
+  std::atomic<duration> total_{};
 };
 
 }  // namespace jackdaw::net

@@ -10,11 +10,11 @@
 namespace jackdaw::net {
 
 struct parking_limits {
-  // A parked thread looks so often how its host does. A host that hangs holds the shard up for two periods at most.
+  // A parked thread looks so often how its host does. It notices a host that hangs within two periods.
   duration period = std::chrono::milliseconds(25);
   // In a period. With fewer wake-ups to save, the looks would cost more than parking gains.
   std::uint64_t wakeups_min = 4;
-  // Shares of a core: of both threads before, and of the host afterwards.
+  // Shares of the time in which a thread is busy: of both threads before, and of the host afterwards.
   double parks_below = 0.85;
   double returns_above = 0.85;
   // A thread that has returned doesn't park for so long.
@@ -24,8 +24,9 @@ struct parking_limits {
 // Counters that only grow.
 struct thread_usage {
   time_point at;
-  duration own_cpu{};
-  duration host_cpu{};
+  // Outside epoll_wait. Not CPU time: a thread that waits for a slow disk, or for a core, has no room for guests.
+  duration own_busy{};
+  duration host_busy{};
   std::uint64_t own_wakeups = 0;  // of the shard, whichever of the two threads they cost
   std::uint64_t host_wakeups = 0;
 };
@@ -45,27 +46,27 @@ class parking {
     const auto since = measure(now);
     next_decision_ = now.at + limits_.period;
     return since.own_wakeups >= wakeups_min() && since.host_wakeups >= wakeups_min() / 2 &&
-           since.own_cpu + since.host_cpu < limits_.parks_below;
+           since.own_busy + since.host_busy < limits_.parks_below;
   }
 
   // A shard without wake-ups is idle, or its host hangs.
   bool should_stay_parked(const thread_usage& now) noexcept {
     const auto since = measure(now);
     next_decision_ = now.at + limits_.pause;
-    return since.own_wakeups >= wakeups_min() / 4 && since.host_cpu <= limits_.returns_above;
+    return since.own_wakeups >= wakeups_min() / 4 && since.host_busy <= limits_.returns_above;
   }
 
  private:
-  // Shares of a core, and wake-ups for each period.
+  // Shares of the time, and wake-ups for each period.
   struct rates {
-    double own_cpu, host_cpu, own_wakeups, host_wakeups;
+    double own_busy, host_busy, own_wakeups, host_wakeups;
   };
 
   rates measure(const thread_usage& now) noexcept {
     const auto before = std::exchange(last_, now);
     const std::chrono::duration<double> passed = now.at - before.at;
     const double periods = passed / limits_.period;
-    return {(now.own_cpu - before.own_cpu) / passed, (now.host_cpu - before.host_cpu) / passed,
+    return {(now.own_busy - before.own_busy) / passed, (now.host_busy - before.host_busy) / passed,
             static_cast<double>(now.own_wakeups - before.own_wakeups) / periods,
             static_cast<double>(now.host_wakeups - before.host_wakeups) / periods};
   }

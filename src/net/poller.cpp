@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstring>
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
@@ -28,7 +29,9 @@ bool control(int epoll, int operation, int fd, std::uint32_t interest, std::uint
 
 bool poller::events::has_sockets() const noexcept { return std::ranges::any_of(all(), is_of_socket); }
 
-poller::poller() : epoll_(::epoll_create1(EPOLL_CLOEXEC)) { JD_ASSERT(epoll_, errno); }
+poller::poller() : epoll_(::epoll_create1(EPOLL_CLOEXEC)) {
+  JD_ASSERT(epoll_, "no descriptor for epoll:", std::strerror(errno));
+}
 
 bool poller::watch(int fd, std::uint32_t interest, source name) noexcept {
   return control(epoll_.get(), EPOLL_CTL_ADD, fd, interest, name);

@@ -13,11 +13,11 @@ class periods {
  public:
   periods() { policy.should_park(usage_); }
 
-  const thread_usage& pass(double own_cpu, double host_cpu, std::uint64_t own_wakeups, std::uint64_t host_wakeups) {
+  const thread_usage& pass(double own_busy, double host_busy, std::uint64_t own_wakeups, std::uint64_t host_wakeups) {
     const auto period = policy.limits().period;
     usage_.at += period;
-    usage_.own_cpu += std::chrono::duration_cast<duration>(own_cpu * period);
-    usage_.host_cpu += std::chrono::duration_cast<duration>(host_cpu * period);
+    usage_.own_busy += std::chrono::duration_cast<duration>(own_busy * period);
+    usage_.host_busy += std::chrono::duration_cast<duration>(host_busy * period);
     usage_.own_wakeups += own_wakeups;
     usage_.host_wakeups += host_wakeups;
     return usage_;
@@ -45,6 +45,17 @@ TEST(parking, ends_when_the_host_is_busy_or_hangs_and_does_not_begin_again_at_on
   EXPECT_FALSE(p.policy.should_stay_parked(last));
   EXPECT_FALSE(p.policy.is_due(last.at + p.policy.limits().period));
   EXPECT_TRUE(p.policy.is_due(last.at + p.policy.limits().pause));
+}
+
+TEST(awake_time, counts_a_stretch_that_has_not_ended) {
+  using std::chrono::seconds;
+  awake_time awake;
+  const time_point start(seconds(100));
+  awake.woke(start);
+  awake.falls_asleep(start + seconds(2));
+  EXPECT_EQ(awake.until(start + seconds(10)), seconds(2));
+  awake.woke(start + seconds(10));
+  EXPECT_EQ(awake.until(start + seconds(15)), seconds(7));
 }
 
 // A loop on a thread of its own, with a socket whose bytes it counts.
