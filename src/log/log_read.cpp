@@ -29,7 +29,9 @@ result<read_outcome> partition_log::read(offset from, std::uint32_t max_bytes, o
         return out;
     }
   }
-  return read_segments(state_->segment_of(from), from, max_bytes, upper_bound, min_one_batch);
+  auto found = read_segments(state_->segment_of(from), from, max_bytes, upper_bound, min_one_batch);
+  if (found && found->cold) found->slice = std::move(out.slice);
+  return found;
 }
 
 // The batch tail must remember `start` and everything behind it.

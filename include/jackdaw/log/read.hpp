@@ -59,7 +59,7 @@ class cold_read {
   std::uint32_t truncations_;
 };
 
-// Either a slice or a job.
+// A slice or a job. Beside a job, a slice that isn't empty only tells how much the job will find.
 struct read_outcome {
   read_slice slice;
   std::optional<cold_read> cold;

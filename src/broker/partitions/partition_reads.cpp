@@ -193,7 +193,12 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(hosted_parti
   }
   if (p.damaged_at && from < *p.damaged_at) bound = std::min(bound, *p.damaged_at);
   const auto max_bytes = static_cast<std::uint32_t>(std::clamp<std::int64_t>(r.left, 0, allowed(p, item, job)));
-  if (item.throttled_for > duration::zero() || (max_bytes == 0 && !r.is_first)) return std::nullopt;
+  if (item.throttled_for > duration::zero()) return std::nullopt;
+  if (max_bytes == 0 && !r.is_first) {
+    // The room may be gone only by what workers were granted. Waiting wouldn't bring these records into the answer.
+    item.available_bytes = std::max(item.target.max_bytes, 0);
+    return std::nullopt;
+  }
   files_.use(p);
   auto outcome = item.is_doubted ? p.log->read_checked(from, max_bytes, bound, r.is_first)
                                  : p.log->read(from, max_bytes, bound, r.is_first);
@@ -202,9 +207,10 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(hosted_parti
     return std::nullopt;
   }
   if (outcome->cold) {
-    // How much the worker will read isn't known yet: the limit counts.
+    // Unless the log knows how much the worker will read, the limit counts.
+    const auto& foreseen = outcome->slice;
     item.available_bytes = max_bytes;
-    r = {r.left - max_bytes, false};
+    r = {r.left - (foreseen.empty() || foreseen.more ? max_bytes : foreseen.size_bytes), false};
     slow_part slow{std::move(outcome->cold)};
     if (job.read_committed) slow.aborted = p.log->find_aborted(from);
     return slow;

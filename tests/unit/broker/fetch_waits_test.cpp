@@ -90,6 +90,21 @@ TEST_F(fetch_waits, history_that_a_worker_reads_counts_up_to_the_limit_too) {
   EXPECT_EQ(values_of(b.decode<fetch_response>(answer, fetch_version)).size(), 2U);
 }
 
+TEST_F(fetch_waits, small_partitions_that_a_worker_reads_neither_crowd_each_other_out_nor_make_it_wait) {
+  for (const int batches : {3, 70}) {  // the log remembers where the last 64 lie
+    test_broker b(1);
+    ASSERT_EQ(create_topic(b, "t", 2), error_code::none);
+    for (int i = 0; i < 2 * batches; ++i) produce(b, "t", i % 2, {std::string(100, 'x')});
+    b.disk->set_cached(false);
+    auto asked = fetch_request("t", 0, 0, max_wait_ms, 300 * batches);
+    asked.max_bytes = asked.topics[0].partitions[0].partition_max_bytes = 1 << 20;
+    add_partition(asked, "t", 1);
+    const auto answer = ask(b, asked);
+    ASSERT_TRUE(answer->arrived) << batches;
+    EXPECT_EQ(values_of(b.decode<fetch_response>(answer, fetch_version)).size(), batches == 3 ? 6U : 70U);
+  }
+}
+
 TEST_F(fetch_waits, less_than_the_limit_is_waited_for) {
   test_broker b;
   fill(b, 1, 3000);
