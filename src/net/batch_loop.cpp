@@ -38,7 +38,7 @@ void batch_loop::set_host(batch_loop& host, const parking_limits& limits) {
 void batch_loop::run() {
   poller::events found;
   for (bool may_sleep = false;; poller_.look(found, may_sleep)) {
-    awake_.woke(steady_now());
+    awake_.woke(user_.read_clock());
     wakeups_.fetch_add(1, std::memory_order_relaxed);
     bool has_work = !may_sleep || found.has_sockets();
     found.for_each_source([&](poller::source name) { has_work = has_work || name < first_guest_source; });
@@ -46,7 +46,7 @@ void batch_loop::run() {
     found.for_each_source([&](poller::source name) {
       if (name >= first_guest_source) run_batch_of(*guests_[name - first_guest_source]);
     });
-    const time_point now = steady_now();
+    const time_point now = user_.read_clock();
     awake_.falls_asleep(now);
     if (may_sleep && host_ != nullptr) park_while_it_pays(now);
     if (is_stopped_) return;

@@ -34,7 +34,7 @@ class batch_loop {
     // Returns until when the loop may sleep: time_point::min() not at all, time_point::max() as long as nothing
     // happens.
     virtual time_point end_batch() = 0;
-    // The present, for the length of a sleep.
+    // The present, for the length of a sleep and for how busy a thread is. Any thread.
     virtual time_point read_clock() const = 0;
 
    protected:
@@ -69,8 +69,6 @@ class batch_loop {
   bool sleep_until(time_point when);
 
   // batch_loop_parking.cpp
-  // The system's, whatever clock the user has.
-  static time_point steady_now() noexcept;
   void park_while_it_pays(time_point now);
   // False: the host has taken another guest just now, whose load doesn't show yet.
   bool admit_guest(time_point now, duration apart) noexcept;

@@ -5,8 +5,6 @@
 
 namespace jackdaw::net {
 
-time_point batch_loop::steady_now() noexcept { return time_point(std::chrono::steady_clock::now().time_since_epoch()); }
-
 void batch_loop::park_while_it_pays(time_point now) {
   if (!parking_->is_due(now) || !parking_->should_park(usage())) return;
   if (!host_->admit_guest(now, 2 * parking_->limits().period)) return;
@@ -34,7 +32,7 @@ bool batch_loop::admit_guest(time_point now, duration apart) noexcept {
 }
 
 thread_usage batch_loop::usage() const noexcept {
-  const time_point now = steady_now();
+  const time_point now = user_.read_clock();
   return {.at = now,
           .own_busy = awake_.until(now),
           .host_busy = host_->awake_.until(now),
