@@ -176,6 +176,8 @@ TEST(turns, a_connection_is_closed_from_elsewhere_while_its_shard_sleeps) {
     // The next pair begins at shard 0 again.
     at_0.close();
     ASSERT_TRUE(shards.handler(0).saw.wait([&](const auto& s) { return s.closed == i + 1; }));
+    // The acceptor hears of a closed connection by a message, later than the handler.
+    for (const std::uint32_t shard : {1, 0, 0}) shards.server().run(shard, [] {});
   }
 }
 
