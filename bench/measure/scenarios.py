@@ -13,6 +13,7 @@ from servers import Server
 PARTITIONS = 6
 MANY_PARTITIONS = 100
 HISTORY_RECORDS = 2_000_000   # of 1 KiB
+HISTORY_SECONDS = 8           # of writing: until the reader has come to the newest batches
 PLAIN = {'num.partitions': PARTITIONS}
 SYNCED = {**PLAIN, 'log.flush.interval.messages': 1}
 TLS = {**PLAIN, 'tls': True}
@@ -132,7 +133,7 @@ def history(server: Server, turn: int, options: argparse.Namespace) -> dict[str,
     server.drop_from_page_cache('history')
     with concurrent.futures.ThreadPoolExecutor() as pool:
         reading = pool.submit(loads.consume, server, 'history', HISTORY_RECORDS, PARTITIONS)
-        said = loads.requests(server, topic, partitions=PARTITIONS, connections=PARTITIONS, rate=2000, acks=-1, seconds=options.seconds)
+        said = loads.requests(server, topic, partitions=PARTITIONS, connections=PARTITIONS, rate=2000, acks=-1, seconds=HISTORY_SECONDS)
         return {'p99': said['p99_ms'], 'longest': said['max_ms'], 'rate': reading.result()}
 
 
