@@ -43,8 +43,6 @@ find_package(Snappy REQUIRED)
 find_package(OpenSSL REQUIRED)
 
 # One library per module, and what it may link: the same arrows that tests/tidy reads.
-# Ninja begins in the order of these lines, so the longest unit stands first: as the last it would leave other cores idle.
-jackdaw_folder(broker handlers   LINKS jackdaw_registry jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_shares jackdaw_broker_views jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
 jackdaw_module(base        LINKS Boost::headers PkgConfig::ISAL fmt::fmt)
 jackdaw_module(metrics     LINKS jackdaw_base PkgConfig::ZLIB)
 jackdaw_module(protocol    LINKS jackdaw_base PkgConfig::ZSTD PkgConfig::LZ4 PkgConfig::ZLIB Snappy::snappy)
@@ -69,6 +67,7 @@ jackdaw_folder(broker quorum     LINKS jackdaw_broker_context jackdaw_controller
 jackdaw_folder(broker shares     LINKS jackdaw_broker_partitions jackdaw_broker_context jackdaw_log jackdaw_metadata jackdaw_protocol)
 jackdaw_folder(broker views      LINKS jackdaw_registry jackdaw_broker_partitions jackdaw_broker_context jackdaw_coordinator jackdaw_log jackdaw_metadata jackdaw_protocol fmt::fmt)
 jackdaw_folder(broker entry      LINKS jackdaw_broker_quorum jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
+jackdaw_folder(broker handlers   LINKS jackdaw_registry jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_shares jackdaw_broker_views jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
 jackdaw_folder(broker metrics    LINKS jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context)
 jackdaw_folder(broker node       LINKS jackdaw_broker_metrics jackdaw_broker_handlers jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
 jackdaw_divided_module(broker context partitions clients quorum shares views entry handlers metrics node)
