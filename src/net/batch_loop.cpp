@@ -14,7 +14,7 @@
 namespace jackdaw::net {
 
 namespace {
-// The guests follow these two, in their order.
+// The guests' sources follow those of the eventfd and the timer, in the order of guests_.
 enum : poller::source { wakes_source, timer_source, first_guest_source };
 }  // namespace
 

@@ -82,7 +82,7 @@ class batch_loop {
   poller poller_;
   unique_fd wakes_;  // an eventfd
   unique_fd timer_;  // a timerfd
-  // Who has the turn may touch what is the user's, the sockets and the timer.
+  // The thread that has the turn may touch the user's state, the sockets and the timer.
   std::mutex turn_;
   std::atomic<bool> is_turn_wanted_{false};
   time_point timer_set_for_ = time_point::max();

@@ -31,7 +31,7 @@ struct thread_usage {
   std::uint64_t host_wakeups = 0;
 };
 
-// Two threads that each do a little wake each other, meet at the shards' turns, and find their caches cold: one thread
+// Two shard threads with little work wake each other, compete for turns, and find their caches cold: one thread
 // does the same work for a third less. Pure.
 class parking {
  public:

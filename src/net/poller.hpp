@@ -19,7 +19,7 @@ enum class readiness : std::uint8_t {
   broken,    // an error, or both directions are closed: for who doesn't read now
 };
 
-// Who waits for a socket, and outlives that socket. Called in the turn of the socket's loop.
+// A connection or listener that waits for its socket, and outlives it. Called in the turn of the socket's loop.
 class stream_watcher {
  public:
   // The call may come late: after the socket's bytes were read for another reason.
@@ -92,7 +92,7 @@ class poller {
 // already; closing the socket drops its waits.
 //
 // The set is level-triggered, and a socket's interest stays when its wait ends. So the usual course, a read and the
-// next wait in the same batch, needs no epoll_ctl. Only an event that nobody waits for takes the interest away.
+// next wait in the same batch, needs no epoll_ctl. Only an event without a watcher takes the interest away.
 class waited_socket {
  public:
   explicit waited_socket(poller& set) noexcept : poller_(set) {}
