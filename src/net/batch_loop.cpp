@@ -89,9 +89,7 @@ bool batch_loop::run_own_batch(const poller::events& found) {
 bool batch_loop::run_batch_elsewhere() {
   if (!try_turn()) return false;
   static const poller::events none{};
-  const bool may_sleep = run_batch(none);
-  turn_.unlock();
-  if (!may_sleep) wake();
+  run_batch_and_return_turn(none);
   return true;
 }
 
@@ -108,6 +106,10 @@ void batch_loop::look_and_run_batch() {
   poller::events found;
   // The event that tells this loop's own thread of the stop has to stay in the set.
   if (!is_stopped_) poller_.look(found, false);
+  run_batch_and_return_turn(found);
+}
+
+void batch_loop::run_batch_and_return_turn(const poller::events& found) {
   const bool may_sleep = run_batch(found);
   turn_.unlock();
   if (!may_sleep) wake();

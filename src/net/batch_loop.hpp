@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <mutex>
 #include <optional>
-
 #include <vector>
 
 #include "jackdaw/base/time.hpp"
@@ -64,6 +63,8 @@ class batch_loop {
   // By the host's thread for a guest, or by a guest's thread for its host. Never waits for the turn.
   void look_and_run_batch();
   void run_batch_of(batch_loop& guest);
+  // With a turn from try_turn(). A next batch that is due at once is left to the loop's own thread, or to its host.
+  void run_batch_and_return_turn(const poller::events& found);
   bool try_turn() { return !is_turn_wanted_.load(std::memory_order_relaxed) && turn_.try_lock(); }
   // False when it is that time already.
   bool sleep_until(time_point when);

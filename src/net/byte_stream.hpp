@@ -62,7 +62,7 @@ class byte_stream {
   virtual bool sends_files() const noexcept = 0;
   // Only if it can. `some` with 0 bytes: the file ends before `position`. After `unsupported` sends_files() says so.
   virtual io_result write_file(int file, std::uint64_t position, std::size_t bytes) = 0;
-  // At most one wait for each kind at a time. The stream's end drops its waits.
+  // A wait replaces an open one of the same kind. The stream's end drops its waits.
   virtual void wait(readiness what, stream_watcher& watcher) = 0;
   // Why the last call failed, for people.
   virtual std::string trouble(const io_result& outcome) const;

@@ -39,7 +39,6 @@ void connection::on_ready(readiness what) {
   if (is_closed_) return;
   switch (what) {
     case readiness::readable:
-      waits_readable_ = false;
       is_readable_ = true;
       read();
       break;
@@ -48,19 +47,10 @@ void connection::on_ready(readiness what) {
       table_.flush_later(*this);
       break;
     case readiness::broken:
-      waits_broken_ = false;
       // No client is left that would wait for the quota's end.
       if (is_muted()) end_after_flush("the peer is gone", false);
       break;
   }
-}
-
-void connection::wait_until_readable() {
-  if (!std::exchange(waits_readable_, true)) stream_->wait(readiness::readable, *this);
-}
-
-void connection::wait_until_broken() {
-  if (!std::exchange(waits_broken_, true)) stream_->wait(readiness::broken, *this);
 }
 
 void connection::mute(duration wait) {
@@ -68,7 +58,7 @@ void connection::mute(duration wait) {
   if (until <= muted_until_) return;
   if (is_muted()) table_.timers_.cancel(mute_end_);
   muted_until_ = until;
-  wait_until_broken();
+  stream_->wait(readiness::broken, *this);
   mute_end_ = table_.timers_.schedule(until, [this] {
     unmute();
     table_.touch(*this);  // from here on it's the peer's turn

@@ -106,10 +106,8 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   void count_left(reply_queue::ticket first_before) noexcept;
   void ticket_gone();
   bool is_held() const noexcept { return tickets_ != 0; }
-  // Unless it waits already. Only when nothing is known to be there: what is left of a turn is read without an event.
-  void wait_until_readable();
-  // The stream's end or break, while nothing is read from it.
-  void wait_until_broken();
+  // Only when nothing is known to be there: what is left of a turn is read without an event.
+  void wait_until_readable() { stream_->wait(readiness::readable, *this); }
   // Makes what is held for a part of this connection, so far `charged`, `bytes`.
   void charge(std::size_t& charged, std::size_t bytes) noexcept;
   void end_after_flush(std::string why, bool is_protocol_error);
@@ -144,8 +142,6 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   bool is_parting_ = false;
   bool is_blocked_ = false;  // the socket takes no more for now
   bool is_paused_ = false;   // by its own limits
-  bool waits_readable_ = false;
-  bool waits_broken_ = false;
   bool is_in_flush_list_ = false;
   bool is_in_turn_list_ = false;
   bool is_closed_ = false;

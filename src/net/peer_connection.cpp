@@ -85,23 +85,15 @@ bool peer_connection::connect(poller& sockets, const peer_place& place, int& err
   stream_ = security_->tls ? make_tls_stream_to(sockets, std::move(fd), security_->tls, *place.host, error)
                            : make_plain_stream(sockets, std::move(fd), error);
   if (error != 0) return false;
-  wait(readiness::writable, waits_writable_);
+  wait(readiness::writable);
   return true;
-}
-
-void peer_connection::wait(readiness what, bool& is_waiting) {
-  if (!std::exchange(is_waiting, true)) stream_->wait(what, *this);
 }
 
 void peer_connection::on_ready(readiness what) {
   if (user_ == nullptr) return;
   switch (what) {
-    case readiness::readable:
-      waits_readable_ = false;
-      is_readable_ = true;
-      return stage_ == stage::greeting ? greet() : read();
+    case readiness::readable: is_readable_ = true; return stage_ == stage::greeting ? greet() : read();
     case readiness::writable:
-      waits_writable_ = false;
       if (stage_ == stage::connecting) return finish_connecting();
       if (login_) return write_login();
       if (stage_ == stage::up) user_->on_writable();
@@ -112,7 +104,7 @@ void peer_connection::on_ready(readiness what) {
 
 void peer_connection::finish_connecting() {
   const int outcome = connect_outcome(socket_);
-  if (outcome == EINPROGRESS) return wait(readiness::writable, waits_writable_);
+  if (outcome == EINPROGRESS) return wait(readiness::writable);
   if (outcome != 0) return end(outcome, std::strerror(outcome));
   stage_ = stage::greeting;
   user_->on_reached();
@@ -123,8 +115,7 @@ void peer_connection::greet() {
   const auto outcome = stream_->greet();
   is_readable_ = false;  // the other side speaks when it is asked
   if (outcome.what == io_result::state::some) return security_->mechanism.empty() ? become_up() : log_in();
-  if (outcome.what == io_result::state::full && !stream_->has_refused())
-    return wait(readiness::readable, waits_readable_);
+  if (outcome.what == io_result::state::full && !stream_->has_refused()) return wait(readiness::readable);
   if (outcome.what == io_result::state::end || outcome.error == ECONNRESET)
     return end(0, "it closed the connection during the TLS handshake; if it listens without TLS, " +
                       std::string(same_protocol));
@@ -144,7 +135,7 @@ void peer_connection::renew_login() {
   JD_ASSERT(first.has_value(), security_->mechanism);  // the first login began by the same frame
   unsent_login_ = std::move(*first);
   // The caller is in the middle of a flush, and must not hear of an end now.
-  wait(readiness::writable, waits_writable_);
+  wait(readiness::writable);
 }
 
 void peer_connection::send_login(const result<std::vector<std::byte>>& frame) {
@@ -159,8 +150,8 @@ void peer_connection::write_login() {
   const auto outcome = stream_->write({&part, 1}, false);
   if (outcome.what == io_result::state::failed) return end(outcome.error, "the login can't be sent");
   unsent_login_.erase(unsent_login_.begin(), unsent_login_.begin() + static_cast<std::ptrdiff_t>(outcome.bytes));
-  if (!unsent_login_.empty()) wait(readiness::writable, waits_writable_);
-  if (!is_readable_) wait(readiness::readable, waits_readable_);
+  if (!unsent_login_.empty()) wait(readiness::writable);
+  if (!is_readable_) wait(readiness::readable);
 }
 
 void peer_connection::go_on_logging_in(bytes_view answer) {
@@ -179,7 +170,7 @@ bool peer_connection::is_for_login(const buffer& frame) const noexcept {
 
 void peer_connection::become_up() {
   stage_ = stage::up;
-  if (!is_readable_) wait(readiness::readable, waits_readable_);
+  if (!is_readable_) wait(readiness::readable);
   user_->on_connected();
 }
 
@@ -203,7 +194,7 @@ void peer_connection::read() {
   }
   if (user_ == nullptr) return;
   reader_.leave_scratch();
-  if (!is_readable_) wait(readiness::readable, waits_readable_);
+  if (!is_readable_) wait(readiness::readable);
 }
 
 // False once it is closed.
@@ -228,7 +219,7 @@ bool peer_connection::hand_over_answers() {
 
 io_result peer_connection::write(std::span<const iovec> parts) {
   const auto outcome = stream_->write(parts, false);
-  if (outcome.what == io_result::state::full) wait(readiness::writable, waits_writable_);
+  if (outcome.what == io_result::state::full) wait(readiness::writable);
   return outcome;
 }
 

@@ -84,7 +84,7 @@ class peer_connection final : public stream_watcher {
   bool is_for_login(const buffer& frame) const noexcept;
   void become_up();
   bool hand_over_answers();
-  void wait(readiness what, bool& is_waiting);
+  void wait(readiness what) { stream_->wait(what, *this); }
   void end(int error, const std::string& why);
 
   peer_reading reading_;
@@ -98,8 +98,6 @@ class peer_connection final : public stream_watcher {
   std::vector<std::byte> unsent_login_;
   duration login_lasts_{};
   bool is_readable_ = false;
-  bool waits_readable_ = false;
-  bool waits_writable_ = false;
 };
 
 }  // namespace jackdaw::net

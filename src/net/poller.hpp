@@ -106,7 +106,7 @@ class waited_socket {
   bool is_open() const noexcept { return static_cast<bool>(fd_); }
   int fd() const noexcept { return fd_.get(); }
 
-  // At most one wait for each `what` at a time. Has no effect on a closed socket.
+  // A wait replaces an open one for the same `what`. Has no effect on a closed socket.
   void wait(readiness what, stream_watcher& watcher) { wait_until(what, what, watcher); }
   // Tells the watcher `what` once the socket is `needed`: a TLS stream may have to write before it can read.
   void wait_until(readiness needed, readiness what, stream_watcher& watcher);

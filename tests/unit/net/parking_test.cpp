@@ -1,6 +1,8 @@
 // When a shard's thread parks, and that its shard is served all the same.
 #include "parking.hpp"
 
+#include <unistd.h>
+
 #include <thread>
 
 #include "loop_support.hpp"
@@ -111,9 +113,11 @@ class running_loop {
   std::thread thread_;
 };
 
-// The limits leave nothing to the machine's speed: a test that fails doesn't end.
+// The limits leave nothing to the machine's speed. A lost event is a wait without an end, which the alarm turns into
+// the end of the program.
 class parked_loop_test : public ::testing::Test {
  protected:
+  void SetUp() override { ::alarm(patience_s); }
   void start(const parking_limits& limits) {
     guest.loop.set_host(host.loop, limits);
     host.start();
@@ -128,8 +132,10 @@ class parked_loop_test : public ::testing::Test {
   void TearDown() override {
     host.end();
     guest.end();
+    ::alarm(0);
   }
 
+  static constexpr unsigned patience_s = 120;
   static constexpr parking_limits always{.period = std::chrono::milliseconds(2),
                                          .wakeups_min = 0,
                                          .parks_below = 100,

@@ -53,6 +53,18 @@ TEST(plain_stream, a_full_one_is_writable_once_the_peer_has_read) {
   EXPECT_EQ(heard.heard, "w");
 }
 
+TEST(poller, two_waits_of_one_kind_are_one) {
+  poller sockets;
+  connected c(sockets);
+  recording_watcher heard;
+  c.stream->wait(readiness::readable, heard);
+  c.stream->wait(readiness::readable, heard);
+  c.say("x");
+  look_once(sockets);
+  look_once(sockets);
+  EXPECT_EQ(heard.heard, "r");
+}
+
 TEST(poller, bytes_that_came_before_the_wait_end_it) {
   poller sockets;
   connected c(sockets);
