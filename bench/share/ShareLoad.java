@@ -1,7 +1,9 @@
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
@@ -61,7 +63,6 @@ public class ShareLoad {
           while (done.get() < records && System.nanoTime() < until) {
             for (var record : consumer.poll(WAIT)) {
               long now = System.nanoTime();
-              long delivered = System.currentTimeMillis();
               if (!reads) everybodyReads.countDown();
               reads = true;
               consumer.acknowledge(record, AcknowledgeType.ACCEPT);
@@ -69,7 +70,7 @@ public class ShareLoad {
               if (rate > 0 && record.key() == null) continue;
               first.compareAndSet(0, now);
               int number = done.getAndIncrement();
-              if (number < records) latencies[number] = delivered - record.timestamp();
+              if (rate > 0 && number < records) latencies[number] = now - ByteBuffer.wrap(record.value()).getLong();
               last.accumulateAndGet(System.nanoTime(), Math::max);
             }
           }
@@ -78,11 +79,18 @@ public class ShareLoad {
     }
     threads.forEach(Thread::start);
     if (rate > 0) produce(common, topic, records, rate, everybodyReads);
-    for (Thread t : threads) t.join();
+    for (Thread t : threads) awaitEnd(t);
     long[] sorted = LongStream.of(latencies).limit(Math.min(records, done.get())).sorted().toArray();
     double seconds = (last.get() - first.get()) / 1e9;
-    System.out.printf("{\"records\": %d, \"records_per_s\": %.1f, \"p50_ms\": %d, \"p99_ms\": %d}%n", done.get(), done.get() / seconds,
-        sorted[sorted.length / 2], sorted[sorted.length * 99 / 100]);
+    System.out.printf(Locale.ROOT,"{\"records\": %d, \"records_per_s\": %.1f, \"p50_ms\": %.3f, \"p99_ms\": %.3f}%n",
+        done.get(), done.get() / seconds, sorted[sorted.length / 2] / 1e6, sorted[sorted.length * 99 / 100] / 1e6);
+  }
+
+  private static void awaitEnd(Thread consumer) throws InterruptedException {
+    consumer.join(GIVE_UP_NS / 1_000_000 + 10 * WAIT.toMillis());
+    if (!consumer.isAlive()) return;
+    System.err.println("ShareLoad: a consumer hangs in " + Arrays.toString(consumer.getStackTrace()) + "; run the round again");
+    System.exit(1);
   }
 
   private static void produce(Properties common, String topic, int records, double rate, CountDownLatch everybodyReads) {
@@ -98,6 +106,8 @@ public class ShareLoad {
         due += (long) (1e9 / rate);
         while (System.nanoTime() < due) LockSupport.parkNanos(due - System.nanoTime());
         boolean counts = everybodyReads.getCount() == 0;
+        // A record's own timestamp has whole milliseconds, a quarter of the latency.
+        ByteBuffer.wrap(value).putLong(System.nanoTime());
         producer.send(new ProducerRecord<>(topic, counts ? COUNTS : null, value));
         if (counts) left--;
       }
