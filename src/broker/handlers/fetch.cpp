@@ -205,13 +205,15 @@ void fetch_operation::note(const read_item& item) {
 
 bool fetch_operation::must_answer_now() const { return !may_wait_ || is_urgent_ || available_bytes_ >= min_bytes_; }
 
+bool fetch_operation::has_enough_arrived() const { return available_bytes_ + arrived_bytes_ >= min_bytes_; }
+
 void fetch_operation::round_done() {
   if (is_superseded_) {
     items_.clear();
     return answer();
   }
   if (must_answer_now()) return answer();
-  if (enough_arrived_) return read_again();
+  if (has_enough_arrived()) return read_again();
   wait();
 }
 
@@ -245,11 +247,7 @@ void fetch_operation::end_wait() {
 
 void fetch_operation::data_arrived(std::int64_t bytes) {
   arrived_bytes_ += bytes;
-  if (available_bytes_ + arrived_bytes_ < min_bytes_ || !may_wait_) return;
-  if (!waiting_) {
-    enough_arrived_ = true;
-    return;
-  }
+  if (!waiting_ || !has_enough_arrived()) return;  // round_done() asks again when the last read is back
   end_wait();
   r_->home().timers.cancel(timer_);
   timer_ = {};

@@ -53,6 +53,7 @@ class fetch_operation {
   void note(const read_item& item);
   void round_done();
   bool must_answer_now() const;
+  bool has_enough_arrived() const;
   void wait();
   void end_wait();
   void limit_by_quota();
@@ -87,7 +88,6 @@ class fetch_operation {
   bool may_wait_ = false;
   bool waiting_ = false;
   time_point waits_since_;
-  bool enough_arrived_ = false;  // while a read was still out
   bool is_superseded_ = false;
 };
 

@@ -40,12 +40,18 @@ void partition_reads::read(read_job_ptr job) {
     p->traffic->add<metrics::metric::fetch_requests>();
     if (auto part = read_one(*p, item, *job, r)) slow.push_back({i, std::move(*part), p->log->truncations()});
   }
-  if (slow.empty()) return finish_read(std::move(job));
+  if (slow.empty()) return finish_read(std::move(job), false);
+  read_on_worker(std::move(job), std::move(slow));
+}
+
+void partition_reads::read_on_worker(read_job_ptr job, std::vector<slow_item> slow) {
   struct worker_state {
     read_job_ptr job;
     std::vector<slow_item> slow;
+    std::vector<offset> ends;
   };
-  auto w = std::make_shared<worker_state>(worker_state{std::move(job), std::move(slow)});
+  auto ends = readable_ends(*job);
+  auto w = std::make_shared<worker_state>(worker_state{std::move(job), std::move(slow), std::move(ends)});
   shard_.env.run_on_worker(
       work_class::read,
       [w] {
@@ -53,7 +59,8 @@ void partition_reads::read(read_job_ptr job) {
       },
       [this, w]() {
         for (auto& s : w->slow) apply_slow_read(w->job->items[s.item], *w->job, s);
-        finish_read(std::move(w->job));
+        const bool has_missed_news = readable_ends(*w->job) != w->ends;
+        finish_read(std::move(w->job), has_missed_news);
       });
 }
 
@@ -117,9 +124,9 @@ bool is_lost(const hosted_partition& p, const read_item& item, const read_job& j
 }
 
 // A replica reads records that aren't committed yet: they become so when the replicas have them.
-offset bound_of(const hosted_partition& p, const read_item& item, const read_job& job) {
+offset bound_of(const hosted_partition& p, const read_job& job) {
   if (job.reader.sees_all()) return p.log->log_end_offset();
-  return job.read_committed ? item.last_stable_offset : item.high_watermark;
+  return job.read_committed ? p.log->last_stable_offset(p.high_watermark()) : p.high_watermark();
 }
 
 }  // namespace
@@ -129,6 +136,18 @@ error_code partition_reads::admit(const hosted_partition& p, const fetch_target&
   if (!is_leader && (job.only_from_leader || !p.is_following())) return error_code::not_leader_or_follower;
   const auto problem = check_epoch(target.current_leader_epoch, p.epoch);
   return problem == error_code::none && job.reader.is_replica() ? roles_.check_replica(p, job.reader, target) : problem;
+}
+
+// For each item the offset up to which its reader may read now; no_offset: it may not read here.
+std::vector<offset> partition_reads::readable_ends(const read_job& job) const {
+  std::vector<offset> ends;
+  ends.reserve(job.items.size());
+  for (const auto& item : job.items) {
+    const auto* p = table_.find({item.target.topic_id, item.target.partition});
+    const bool may_read = p != nullptr && !p->log->is_truncating() && admit(*p, item.target, job) == error_code::none;
+    ends.push_back(may_read ? bound_of(*p, job) : no_offset);
+  }
+  return ends;
 }
 
 // False: there is nothing to read, and the item says why.
@@ -181,7 +200,7 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(hosted_parti
   item.error = admit(p, item.target, job);
   if (item.error != error_code::none || !find_place(p, item, job)) return std::nullopt;
   const offset from = item.target.fetch_offset;
-  offset bound = bound_of(p, item, job);
+  offset bound = bound_of(p, job);
   if (from >= bound) {
     item.is_watched = job.session.has_value();
     if (item.is_watched) progress_.watch(p, item, job);
@@ -289,14 +308,21 @@ void partition_reads::apply_slow_read(read_item& item, const read_job& job, slow
   }
 }
 
-void partition_reads::finish_read(read_job_ptr job) {
+void partition_reads::finish_read(read_job_ptr job, bool has_missed_news) {
   std::int64_t total = 0;
   bool failed = false;
   for (const auto& item : job->items) {
     total += item.available_bytes;
     failed = failed || item.error != error_code::none || item.diverging_end_offset.value() >= 0;
   }
-  if (!failed && total < job->watch_below_bytes) progress_.watch(*job);
+  if (!failed && total < job->watch_below_bytes) {
+    // A watch tells only of what comes after it. An answer now lets the reader ask for what came before.
+    if (has_missed_news) {
+      job->items.front().available_bytes = job->watch_below_bytes;
+    } else {
+      progress_.watch(*job);
+    }
+  }
   auto done = std::move(job->done);
   done(std::move(job));
 }

@@ -1,5 +1,6 @@
 // How long a fetch waits, and for what: min.bytes, limits, partitions that nobody has.
 #include "broker_fixture.hpp"
+#include "entry/shard_state.hpp"
 
 namespace jackdaw::testing {
 namespace {
@@ -103,6 +104,46 @@ TEST_F(fetch_waits, small_partitions_that_a_worker_reads_neither_crowd_each_othe
     ASSERT_TRUE(answer->arrived) << batches;
     EXPECT_EQ(values_of(b.decode<fetch_response>(answer, fetch_version)).size(), batches == 3 ? 6U : 70U);
   }
+}
+
+TEST_F(fetch_waits, records_that_come_while_a_worker_reads_end_the_wait) {
+  for (const std::int32_t session_epoch : {-1, 0}) {
+    for (const std::int32_t written_to : {0, 1}) {
+      test_broker b(1);
+      fill(b, 3, 100);
+      produce(b, "t", 1, {"opens the log"});
+      b.disk->set_cached(false);
+      b.hold_workers(0);
+      auto asked = fetch_request("t", 0, 0, max_wait_ms, 5000);
+      asked.session_epoch = session_epoch;
+      add_partition(asked, "t", 1);
+      asked.topics[1].partitions[0].fetch_offset = offset{1};
+      const auto answer = ask(b, asked);
+      produce(b, "t", written_to, {std::string(5000, 'x')});
+      b.release_workers();
+      ASSERT_TRUE(answer->arrived) << session_epoch << ' ' << written_to;
+      EXPECT_GE(values_of(b.decode<fetch_response>(answer, fetch_version)).size(), 3U);
+    }
+  }
+}
+
+TEST_F(fetch_waits, records_that_come_to_one_shard_count_with_those_that_another_is_still_reading) {
+  constexpr std::int32_t partitions = 16;
+  test_broker b;
+  ASSERT_EQ(create_topic(b, "t", partitions), error_code::none);
+  std::int32_t of_shard[2]{};
+  const auto topic = topic_id_of(b, "t");
+  for (std::int32_t p = 0; p < partitions; ++p) of_shard[b.state(0).owner_of(topic, partition_id{p}).value()] = p;
+  for (int i = 0; i < 3; ++i) produce(b, "t", of_shard[0], {std::string(1000, 'x')});
+  b.disk->set_cached(false);
+  b.hold_workers(0);
+  auto asked = fetch_request("t", of_shard[0], 0, max_wait_ms, 5000);
+  add_partition(asked, "t", of_shard[1]);
+  const auto answer = ask(b, asked);
+  produce(b, "t", of_shard[1], {std::string(3000, 'x')});
+  b.release_workers();
+  ASSERT_TRUE(answer->arrived);
+  EXPECT_EQ(values_of(b.decode<fetch_response>(answer, fetch_version)).size(), 4U);
 }
 
 TEST_F(fetch_waits, less_than_the_limit_is_waited_for) {
