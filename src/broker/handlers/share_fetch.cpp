@@ -310,7 +310,7 @@ void share_fetch::finish_fetch() {
 
 // ---- between shards
 
-void share_fetch::take_back(shard_state& shard, share_fetch_job_ptr filled) {
+void share_fetch::take_back(shard_state& shard, share_fetch_job_ptr filled, shard_id owner) {
   const auto found = shard.shares->fetches.find(filled->watcher.fetch_id);
   const bool is_there = found != shard.shares->fetches.end();
   if (!is_there || !found->second->has_session()) {
@@ -318,7 +318,9 @@ void share_fetch::take_back(shard_state& shard, share_fetch_job_ptr filled) {
     shard.shares->end_session(filled->holder->session.fetch_id);
     for (auto& item : filled->items) item.acquired.clear();
   }
-  if (is_there) found->second->on_filled(std::move(filled));
+  if (is_there) return found->second->on_filled(std::move(filled));
+  // The owner may have begun to watch after the fetch's end told it not to.
+  if (filled->may_wait) post_unwatch_shares(shard, owner, filled->watcher.fetch_id);
 }
 
 void post_share_fetch(shard_state& shard, shard_id owner, share_fetch_job_ptr job) {
@@ -326,8 +328,8 @@ void post_share_fetch(shard_state& shard, shard_id owner, share_fetch_job_ptr jo
   shard.env.post(owner, [job = std::move(job), to](broker::shard& s) mutable {
     auto& there = s.state();
     job->done = [&there, to](share_fetch_job_ptr filled) {
-      there.env.post(to, [filled = std::move(filled)](broker::shard& back) mutable {
-        share_fetch::take_back(back.state(), std::move(filled));
+      there.env.post(to, [filled = std::move(filled), owner = there.id()](broker::shard& back) mutable {
+        share_fetch::take_back(back.state(), std::move(filled), owner);
       });
     };
     there.shares->partitions.fetch(std::move(job));

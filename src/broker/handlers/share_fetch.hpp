@@ -25,7 +25,7 @@ class share_fetch {
 
   static void start(request_ptr r);
   // Takes an owner's answer to the fetch that asked, if that still exists.
-  static void take_back(shard_state& shard, share_fetch_job_ptr filled);
+  static void take_back(shard_state& shard, share_fetch_job_ptr filled, shard_id owner);
   connection_id connection() const noexcept { return r_->connection(); }
   // The number of the share session by which it acquires records; 0 before it is known.
   std::uint64_t session() const noexcept { return holder_ ? holder_->session.fetch_id : 0; }

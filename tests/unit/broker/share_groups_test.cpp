@@ -1,6 +1,7 @@
 // Share groups (KIP-932) on one node, as their members see them.
 #include <gmock/gmock.h>
 
+#include "entry/shard_state.hpp"
 #include "jackdaw/protocol/messages/share_group_describe.hpp"
 #include "share_fixture.hpp"
 
@@ -119,6 +120,26 @@ TEST_F(share_groups, a_fetch_whose_session_ends_is_answered_and_acquires_nothing
   EXPECT_EQ(told(b.decode<protocol::share_fetch_response>(waiting, share_version)), "");
   write(b, 5);
   EXPECT_EQ(fetch(b, "m", 1), "0-4:1");
+}
+
+TEST_F(share_groups, a_fetch_whose_connection_ends_during_a_read_leaves_no_watcher) {
+  join(b);
+  EXPECT_EQ(fetch(b, "m", 0), "");
+  for (int i = 0; i < 2; ++i) write(b, 5);  // the newest batch alone would need no worker
+  b.disk->set_cached(false);
+  for (const std::uint32_t shard : {0U, 1U}) b.hold_workers(shard);
+  auto asked = fetch_of(b, "n", 0);
+  asked.max_wait_ms = 500;
+  asked.min_bytes = 100'000;
+  const auto other = b.connect(1);
+  b.send(other, share_version, asked);
+  b.run();
+  ASSERT_GT(b.waiting_jobs(0) + b.waiting_jobs(1), 0U) << "the log is being read";
+  b.disconnect(other);
+  b.release_workers();
+  const broker::partition_key key{asked.topics[0].topic_id, partition_id{0}};
+  auto& owner = b.state(b.state(0).owner_of(key.topic_id, key.partition).value());
+  EXPECT_TRUE(owner.partitions.find_open(key)->watchers.empty());
 }
 
 TEST_F(share_groups, a_session_that_is_replaced_during_a_read_acquires_nothing) {
