@@ -1,23 +1,13 @@
 // Reading: from memory near the end, by the indexes elsewhere, by a job where a read would wait for the disk.
 #include <algorithm>
 
+#include "cache_probes.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "log_state.hpp"
 #include "lookup.hpp"
 #include "txn_index.hpp"
 
 namespace jackdaw::log {
-
-namespace {
-
-// Pages leave the cache oldest first, and reading ahead brings them back in order: the ends tell of the middle. Probing
-// all of a slice would add a twentieth to what a reader costs.
-bool has_cached_ends(const read_slice& slice) {
-  return slice.empty() ||
-         (slice.file->is_cached(slice.position, 1) && slice.file->is_cached(slice.position + slice.size_bytes - 1, 1));
-}
-
-}  // namespace
 
 result<read_outcome> partition_log::read(offset from, std::uint32_t max_bytes, offset upper_bound, bool min_one_batch) {
   if (away_) return fail(errc::busy, directory_ + " is being truncated");
@@ -36,7 +26,8 @@ result<read_outcome> partition_log::read(offset from, std::uint32_t max_bytes, o
       // The tail knows where its batches lie, not that they are still in memory: they may be large, or days old. Only
       // the newest batch goes unchecked: a reader that keeps up asks for it right after its append.
       const bool is_newest = state_->tail.next_boundary(*start, last.size_bytes()) == last.size_bytes();
-      if (is_newest || has_cached_ends(out.slice)) return out;
+      if (is_newest || out.slice.empty() || seems_cached(*out.slice.file, out.slice.position, out.slice.size_bytes))
+        return out;
     }
   }
   auto found = read_segments(state_->segment_of(from), from, max_bytes, upper_bound, min_one_batch);

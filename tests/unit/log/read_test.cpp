@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include "cache_probes.hpp"
 #include "log_fixture.hpp"
 
 namespace jackdaw::log {
@@ -115,6 +116,20 @@ TEST_F(read_test, batches_near_the_end_may_have_left_memory_too) {
   disk.set_cached(false);
   EXPECT_THAT(records_in(bytes_of(read(4))), SizeIs(6));
   EXPECT_TRUE(was_cold);
+}
+
+TEST(cache_probes, warm_ends_do_not_hide_a_cold_middle) {
+  struct file_with_gap {
+    std::uint64_t cold_from, cold_to;
+    bool is_cached(std::uint64_t at, std::uint64_t) const { return at < cold_from || at >= cold_to; }
+  };
+  constexpr std::uint64_t mib = 1 << 20;
+  const file_with_gap file{3 * mib + 1, 4 * mib + 1};
+  EXPECT_FALSE(seems_cached(file, 0, 10 * mib));
+  EXPECT_FALSE(seems_cached(file, 3 * mib, 2));
+  EXPECT_FALSE(seems_cached(file, 4 * mib, 2));
+  EXPECT_TRUE(seems_cached(file, 0, 3 * mib + 1));
+  EXPECT_TRUE(seems_cached(file, 4 * mib + 1, 6 * mib));
 }
 
 TEST_F(read_test, what_comes_from_the_disk_is_checked_and_ends_before_damage) {
