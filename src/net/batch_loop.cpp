@@ -93,20 +93,23 @@ bool batch_loop::run_batch_elsewhere() {
   return true;
 }
 
+// The guest's thread may have returned since the look. It clears is_parked_ and then reads serves_: either it stands in
+// for this thread, or this thread leaves the batch to it.
 void batch_loop::run_batch_of(batch_loop& guest) {
-  serves_.store(&guest, std::memory_order_relaxed);
-  guest.look_and_run_batch();
+  serves_ = &guest;
+  if (guest.is_parked_ && !guest.look_and_run_batch()) std::this_thread::yield();
   serves_.store(nullptr, std::memory_order_relaxed);
 }
 
 // Without the turn nothing is lost: the caller's next look finds this loop's set ready again.
-void batch_loop::look_and_run_batch() {
-  if (!try_turn()) return std::this_thread::yield();
+bool batch_loop::look_and_run_batch() {
+  if (!try_turn()) return false;
   wakeups_.fetch_add(1, std::memory_order_relaxed);
   poller::events found;
   // The event that tells this loop's own thread of the stop has to stay in the set.
   if (!is_stopped_) poller_.look(found, false);
   run_batch_and_return_turn(found);
+  return true;
 }
 
 void batch_loop::run_batch_and_return_turn(const poller::events& found) {

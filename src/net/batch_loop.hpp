@@ -60,8 +60,8 @@ class batch_loop {
   // With the turn. False: the next batch is due at once.
   bool run_batch(const poller::events& found);
   bool run_own_batch(const poller::events& found);
-  // By the host's thread for a guest, or by a guest's thread for its host. Never waits for the turn.
-  void look_and_run_batch();
+  // By the host's thread for a guest, or by a guest's thread for its host. False: another thread has the turn.
+  bool look_and_run_batch();
   void run_batch_of(batch_loop& guest);
   // With a turn from try_turn(). A next batch that is due at once is left to the loop's own thread, or to its host.
   void run_batch_and_return_turn(const poller::events& found);
@@ -100,6 +100,7 @@ class batch_loop {
   batch_loop* host_ = nullptr;
   poller::source name_at_host_ = 0;
   std::optional<parking> parking_;
+  std::atomic<bool> is_parked_{false};
 
   std::mutex parked_;
   std::condition_variable parking_ends_;

@@ -1,6 +1,8 @@
 // A loop's thread while its host does its batches.
 #include <poll.h>
 
+#include <thread>
+
 #include "batch_loop.hpp"
 
 namespace jackdaw::net {
@@ -8,11 +10,13 @@ namespace jackdaw::net {
 void batch_loop::park_while_it_pays(time_point now) {
   if (!parking_->is_due(now) || !parking_->should_park(usage())) return;
   if (!host_->admit_guest(now, 2 * parking_->limits().period)) return;
-  if (!host_->poller_.watch(poller_.fd(), EPOLLIN, name_at_host_)) return;
-
-  while (sleep_parked() && parking_->should_stay_parked(usage())) {
+  is_parked_ = true;
+  if (host_->poller_.watch(poller_.fd(), EPOLLIN, name_at_host_)) {
+    while (sleep_parked() && parking_->should_stay_parked(usage())) {
+    }
+    host_->poller_.unwatch(poller_.fd());
   }
-  host_->poller_.unwatch(poller_.fd());
+  is_parked_ = false;
   stand_in_for_host();
 }
 
@@ -20,9 +24,11 @@ void batch_loop::park_while_it_pays(time_point now) {
 // heartbeats must not wait for a slow write of another shard.
 void batch_loop::stand_in_for_host() {
   constexpr int look_again_ms = 1;
-  while (host_->serves_.load(std::memory_order_relaxed) == this && !host_->is_stopped_) {
+  while (host_->serves_ == this && !host_->is_stopped_) {
     pollfd events_of_host{host_->poller_.fd(), POLLIN, 0};
-    if (::poll(&events_of_host, 1, look_again_ms) > 0) host_->look_and_run_batch();
+    // The batch that hangs may have taken the host's turn, too.
+    if (::poll(&events_of_host, 1, look_again_ms) > 0 && !host_->look_and_run_batch())
+      std::this_thread::sleep_for(std::chrono::milliseconds(look_again_ms));
   }
 }
 
@@ -37,7 +43,8 @@ thread_usage batch_loop::usage() const noexcept {
           .own_busy = awake_.until(now),
           .host_busy = host_->awake_.until(now),
           .own_wakeups = wakeups_.load(std::memory_order_relaxed),
-          .host_wakeups = host_->wakeups_.load(std::memory_order_relaxed)};
+          .host_wakeups = host_->wakeups_.load(std::memory_order_relaxed),
+          .own_sockets = poller_.socket_count()};
 }
 
 bool batch_loop::sleep_parked() {

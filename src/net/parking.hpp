@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <utility>
 
@@ -19,9 +20,11 @@ struct parking_limits {
   double returns_above = 0.85;
   // A thread that has returned doesn't park for so long.
   duration pause = std::chrono::milliseconds(250);
+  // Parking makes the kernel walk through the shard's sockets, 0.5 us each, while neither shard is served.
+  std::size_t sockets_max = 2000;
 };
 
-// Counters that only grow.
+// Times and wake-ups only grow.
 struct thread_usage {
   time_point at;
   // Outside epoll_wait. Not CPU time: a thread that waits for a slow disk, or for a core, has no room for guests.
@@ -29,6 +32,7 @@ struct thread_usage {
   duration host_busy{};
   std::uint64_t own_wakeups = 0;  // of the shard, whichever of the two threads they cost
   std::uint64_t host_wakeups = 0;
+  std::size_t own_sockets = 0;
 };
 
 // Two shard threads with little work wake each other, compete for turns, and find their caches cold: one thread
@@ -46,7 +50,7 @@ class parking {
     const auto since = measure(now);
     next_decision_ = now.at + limits_.period;
     return since.own_wakeups >= wakeups_min() && since.host_wakeups >= wakeups_min() / 2 &&
-           since.own_busy + since.host_busy < limits_.parks_below;
+           since.own_busy + since.host_busy < limits_.parks_below && now.own_sockets <= limits_.sockets_max;
   }
 
   // A shard without wake-ups is idle, or its host hangs.

@@ -77,6 +77,7 @@ std::uint64_t poller::add(waited_socket& socket) {
   const std::uint32_t number = free_slots_.back();
   free_slots_.pop_back();
   slots_[number].socket = &socket;
+  socket_count_.fetch_add(1, std::memory_order_relaxed);
   return std::uint64_t{slots_[number].generation} << 32 | number;
 }
 
@@ -84,6 +85,7 @@ void poller::remove(std::uint64_t key) {
   const auto number = static_cast<std::uint32_t>(key);
   slots_[number] = {nullptr, std::max<std::uint32_t>(slots_[number].generation + 1, 1)};
   free_slots_.push_back(number);
+  socket_count_.fetch_sub(1, std::memory_order_relaxed);
 }
 
 waited_socket* poller::find(std::uint64_t key) const noexcept {

@@ -4,6 +4,7 @@
 #include <sys/epoll.h>
 
 #include <array>
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -64,6 +65,8 @@ class poller {
   // Reports `name` as epoll(7) has it for the bits of `interest`. False: the system has no room for another watch.
   [[nodiscard]] bool watch(int fd, std::uint32_t interest, source name) noexcept;
   void unwatch(int fd) noexcept;
+  // Any thread.
+  std::size_t socket_count() const noexcept { return socket_count_.load(std::memory_order_relaxed); }
 
   // With `may_sleep` it returns once there is an event or a signal.
   void look(events& into, bool may_sleep) noexcept;
@@ -86,6 +89,7 @@ class poller {
   unique_fd epoll_;
   std::vector<slot> slots_;
   std::vector<std::uint32_t> free_slots_;
+  std::atomic<std::size_t> socket_count_{0};
 };
 
 // A socket that doesn't block, and the waits for it. A wait ends once, and at the next look if the socket is ready

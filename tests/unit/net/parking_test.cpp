@@ -3,6 +3,7 @@
 
 #include <unistd.h>
 
+#include <fstream>
 #include <thread>
 
 #include "loop_support.hpp"
@@ -66,6 +67,7 @@ class running_loop {
   running_loop() {
     user_.then = [this] {
       if (hangs_away_from_home && std::this_thread::get_id() != home_) hangs = true;
+      if (hangs_in_thread == std::this_thread::get_id()) hangs = true;
       while (hangs) std::this_thread::yield();
       const int bytes = socket_.drain();
       if (bytes != 0) was_read_at_home = std::this_thread::get_id() == home_;
@@ -80,6 +82,7 @@ class running_loop {
   void start() {
     thread_ = std::thread([this] {
       home_ = std::this_thread::get_id();
+      task_id_ = ::gettid();
       loop.run();
     });
   }
@@ -87,6 +90,15 @@ class running_loop {
     ends_ = true;
     loop.wake();
     if (thread_.joinable()) thread_.join();
+  }
+  // How often its thread has gone to sleep.
+  long sleeps() const {
+    std::ifstream status("/proc/self/task/" + std::to_string(task_id_) + "/status");
+    long count = 0;
+    for (std::string word; status >> word;) {
+      if (word == "voluntary_ctxt_switches:") status >> count;
+    }
+    return count;
   }
   // Returns once the loop has read a byte.
   void ping() {
@@ -101,6 +113,7 @@ class running_loop {
   batch_loop loop{user_};
   std::atomic<bool> hangs{false};
   std::atomic<bool> hangs_away_from_home{false};
+  std::atomic<std::thread::id> hangs_in_thread{};
   std::atomic<bool> was_read_at_home{true};
 
  private:
@@ -110,6 +123,7 @@ class running_loop {
   std::atomic<int> read_{0};
   std::atomic<bool> ends_{false};
   std::thread::id home_;
+  std::atomic<pid_t> task_id_{0};
   std::thread thread_;
 };
 
@@ -128,6 +142,17 @@ class parked_loop_test : public ::testing::Test {
       host.ping();
       guest.ping();
     } while (guest.was_read_at_home);
+  }
+  void hang_host_in_batch_of_guest() {
+    auto limits = always;
+    limits.period = std::chrono::milliseconds(50);
+    limits.wakeups_min = 1;
+    start(limits);
+    guest.hangs_away_from_home = true;
+    while (!guest.hangs) {
+      host.ping();
+      guest.loop.wake();
+    }
   }
   void TearDown() override {
     host.end();
@@ -168,18 +193,41 @@ TEST_F(parked_loop_test, a_host_that_hangs_loses_its_guest) {
 }
 
 TEST_F(parked_loop_test, a_host_is_served_while_its_thread_hangs_in_a_batch_of_its_guest) {
-  auto limits = always;
-  limits.period = std::chrono::milliseconds(50);
-  limits.wakeups_min = 1;
-  start(limits);
-  guest.hangs_away_from_home = true;
-  while (!guest.hangs) {
-    host.ping();
-    guest.loop.wake();
-  }
+  hang_host_in_batch_of_guest();
   host.ping();
   EXPECT_FALSE(host.was_read_at_home);
   guest.hangs_away_from_home = guest.hangs = false;
+  guest.ping();
+}
+
+TEST_F(parked_loop_test, a_loop_with_too_many_sockets_does_not_park) {
+  auto limits = always;
+  limits.sockets_max = 0;
+  start(limits);
+  for (int round = 0; round < 30; ++round) {
+    std::this_thread::sleep_for(limits.period);
+    host.ping();
+    guest.ping();
+    ASSERT_TRUE(guest.was_read_at_home);
+  }
+}
+
+TEST_F(parked_loop_test, a_thread_that_stands_in_does_not_spin_while_the_turn_of_the_host_is_taken) {
+  hang_host_in_batch_of_guest();
+  host.ping();
+  std::thread taker([this] {
+    host.hangs_in_thread = std::this_thread::get_id();
+    while (!host.loop.run_batch_elsewhere()) std::this_thread::yield();
+  });
+  while (!host.hangs) std::this_thread::yield();
+  host.loop.wake();
+  // A thread that spins never gives its core up of its own accord.
+  for (const auto before = guest.sleeps(); guest.sleeps() < before + 20;) std::this_thread::yield();
+  host.hangs_in_thread = std::thread::id();
+  host.hangs = false;
+  taker.join();
+  guest.hangs_away_from_home = guest.hangs = false;
+  host.ping();
   guest.ping();
 }
 

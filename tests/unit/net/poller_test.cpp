@@ -53,6 +53,15 @@ TEST(plain_stream, a_full_one_is_writable_once_the_peer_has_read) {
   EXPECT_EQ(heard.heard, "w");
 }
 
+TEST(poller, counts_the_sockets_that_are_open) {
+  poller sockets;
+  connected first(sockets);
+  connected second(sockets);
+  EXPECT_EQ(sockets.socket_count(), 2U);
+  first.stream.reset();
+  EXPECT_EQ(sockets.socket_count(), 1U);
+}
+
 TEST(poller, two_waits_of_one_kind_are_one) {
   poller sockets;
   connected c(sockets);
