@@ -35,6 +35,16 @@ void take_latin_1_spelling(std::string& directory) {
   directory = std::move(latin_1);
 }
 
+// The event loops get half of the descriptors at most: logs and connections need the others.
+std::size_t fit_to_open_files(std::size_t shards) {
+  constexpr std::size_t descriptors_of_shard = 3;
+  const auto most = std::max<std::size_t>(open_files_max() / 2 / descriptors_of_shard, 1);
+  if (shards <= most) return shards;
+  net::server_log().warn("This process may open {} files, so it has {} instead of {}: raise the limit (ulimit -n)",
+                         open_files_max(), counted(most, "shard"), shards);
+  return most;
+}
+
 }  // namespace
 
 void find_directories_in_latin_1(broker_config& config) {
@@ -43,7 +53,7 @@ void find_directories_in_latin_1(broker_config& config) {
 }
 
 result<std::size_t> choose_shard_count(const broker_config& config, std::size_t other_threads) {
-  const auto wanted = config.shards > 0 ? static_cast<std::size_t>(config.shards) : usable_cores();
+  const auto wanted = fit_to_open_files(config.shards > 0 ? static_cast<std::size_t>(config.shards) : usable_cores());
   const auto available = disk::available_threads(other_threads + wanted);
   if (available == other_threads + wanted) return wanted;
   if (available <= other_threads) {

@@ -9,8 +9,8 @@
 
 namespace jackdaw::app {
 
-// The number of shards: as configured, or one for each core; fewer if the limit of threads leaves no room for them
-// beside `other_threads`. errc::busy if it leaves room for none.
+// The number of shards: as configured, or one for each core; fewer if the limit of open files leaves no room for them,
+// or that of threads beside `other_threads`. errc::busy if there is no thread for any.
 result<std::size_t> choose_shard_count(const broker_config& config, std::size_t other_threads);
 
 // Lowers the memory budgets that aren't set, if they are too large for the memory that the process may use.

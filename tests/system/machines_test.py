@@ -97,6 +97,16 @@ class Machines(unittest.TestCase):
         self.assertIn('1 shard instead of 16', broker.output())
         self.assertEqual(broker.output().count('goes on with those that it has'), 1, broker.output())
 
+    def test_more_shards_than_the_limit_of_open_files_allows_become_fewer(self) -> None:
+        broker = self.broker('jackdaw.shards=128')
+        broker.command = ('prlimit', '--nofile=256')
+        with broker.start().client() as client:
+            client.create_topic('t', 4)
+            client.send_produce('t', 3, kafka.record_batch([b'v']))
+            self.assertEqual(client.produce_answer()[1], kafka.NONE)
+        self.assertEqual(broker.stop(), 0, broker.output())
+        self.assertIn('42 shards instead of 128', broker.output())
+
     def test_too_few_threads_for_a_start_are_named(self) -> None:
         for limit in ('1', '2', '9'):
             status, output = self.broker(OTHER_THREADS=limit).refusal()
