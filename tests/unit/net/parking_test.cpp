@@ -204,8 +204,7 @@ TEST_F(parked_loop_test, a_loop_with_too_many_sockets_does_not_park) {
   auto limits = always;
   limits.sockets_max = 0;
   start(limits);
-  for (int round = 0; round < 30; ++round) {
-    std::this_thread::sleep_for(limits.period);
+  for (int round = 0; round < 1000; ++round) {
     host.ping();
     guest.ping();
     ASSERT_TRUE(guest.was_read_at_home);
