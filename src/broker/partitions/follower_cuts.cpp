@@ -64,6 +64,7 @@ void follower_steps::on_cut(hosted_partition& p, std::uint64_t role, const resul
   }
   p.committed_before = std::min(p.committed_before, p.log->log_end_offset());
   p.unseen.clear();
+  p.unstable.clear();
   p.unflushed.unflushed_messages = std::max<std::int64_t>(0, p.log->log_end_offset() - p.log->recovery_point());
   progress_.note_checkpoints(p);
   if (p.log->wants_flush()) needs_.flush(p);

@@ -26,16 +26,19 @@
 #include "offset_trail.hpp"
 #include "partition_activity.hpp"
 #include "partition_jobs.hpp"
+#include "pending_bytes.hpp"
 
 namespace jackdaw::broker {
 
 // A fetch, or a fetch session, that is told of new records in a partition: a replica's when the log's end moves, a
-// client's when the high watermark does. A fetch is told as long as it waits; a session until it heard of
-// `wanted_bytes`, and anew when it has read to the end.
+// client's when the high watermark does, or the last stable offset if it reads committed records. A fetch is told as
+// long as it waits; a session until it heard of `wanted_bytes`, and anew when it has read to the end.
 struct partition_watcher {
   fetch_key fetch;
   bool is_replica = false;
+  bool read_committed = false;
   bool is_session = false;
+  bool is_due = false;     // the session was told that it has to read the partition again
   std::uint32_t slot = 0;  // the partition's place in the session
   std::int64_t wanted_bytes = 0;
 };
@@ -111,8 +114,9 @@ struct hosted_partition {
   leader_epoch epoch;       // the leader epoch of the role
   offset committed_before;  // the high watermark as it was known when this broker didn't lead
 
-  // Bytes that were appended and that clients don't see yet, by the offset behind them.
-  std::vector<std::pair<offset, std::int64_t>> unseen;
+  pending_bytes unseen;               // above the high watermark
+  pending_bytes unstable;             // between the last stable offset and the high watermark
+  offset counted_stable = no_offset;  // the last stable offset when the high watermark last moved
 
   log::flush_state unflushed;
   offset must_sync_to;         // an append below it is held by this broker only once it is synced

@@ -123,7 +123,8 @@ struct read_job {
   bool only_from_leader = true;  // replicas, and clients that know nothing of reading from followers
   std::string client_rack;       // empty: the client needs no preferred replica
   // When less than this is available in the items together and none fails, the owner tells the fetch on its home shard
-  // of data that arrives later, until the home shard calls unwatch(). 0: never.
+  // of data that arrives later, until the home shard calls unwatch(); a read that needs a worker is watched in any
+  // case. 0: never.
   std::int64_t watch_below_bytes = 0;
   fetch_key watcher;
   bool is_watched = false;  // set by the owner

@@ -13,8 +13,18 @@ using protocol::error_code;
 
 namespace {
 
-// So many appends are told apart; beyond that, the last ones become one.
-constexpr std::size_t unseen_max = 1024;
+// The high watermark has passed `bytes` more. Returns how many bytes are new to readers of committed records: at least
+// one if the last stable offset has moved, since a restart forgets the bytes of open transactions.
+std::int64_t count_stable(hosted_partition& p, std::int64_t bytes) {
+  const auto visible = p.high_watermark();
+  const auto stable = p.log->last_stable_offset(visible);
+  const bool has_moved = std::exchange(p.counted_stable, stable) != stable;
+  if (stable < visible || !p.unstable.empty()) {
+    p.unstable.add(visible, bytes);
+    bytes = p.unstable.take(stable);
+  }
+  return std::max<std::int64_t>(bytes, has_moved ? 1 : 0);
+}
 
 }  // namespace
 
@@ -26,12 +36,11 @@ void partition_progress::appended(hosted_partition& p, std::int64_t bytes, bool 
   if (moved_up && l.core.high_watermark() == end && p.unseen.empty()) {
     // The usual case: one replica, and no earlier records that clients don't see yet.
     p.log->high_watermark_moved(end);
-    note_high_watermark(p);
-    note_news(p, bytes, true, true);
+    note_visible(p, bytes, true);
     return release(p, l);
   }
-  note_news(p, bytes, true, false);
-  hide(p, bytes);
+  note_news(p, {.key = p.key(), .bytes = bytes, .end_moved = true});
+  p.unseen.add(end, bytes);
   if (moved_up) moved(p);
 }
 
@@ -56,33 +65,21 @@ void partition_progress::became_visible(hosted_partition& p, leading& l) {
   const auto end = l.core.high_watermark();
   JD_ASSERT(end <= p.log->log_end_offset(), end.value(), p.log->log_end_offset().value());
   p.log->high_watermark_moved(end);
+  note_visible(p, p.unseen.take(end), false);
+}
+
+void partition_progress::note_visible(hosted_partition& p, std::int64_t bytes, bool end_moved) {
   note_high_watermark(p);
-  note_news(p, show(p, end), false, true);
+  // One byte at least: records that the log had when it was opened were never counted.
+  note_news(p, {p.key(), std::max<std::int64_t>(bytes, 1), end_moved, true, count_stable(p, bytes)});
 }
 
-void partition_progress::hide(hosted_partition& p, std::int64_t bytes) {
-  const auto end = p.log->log_end_offset();
-  if (p.unseen.size() < unseen_max) {
-    p.unseen.emplace_back(end, bytes);
-  } else {
-    p.unseen.back() = {end, p.unseen.back().second + bytes};
-  }
+void partition_progress::follower_appended(hosted_partition& p, std::int64_t bytes) {
+  p.unseen.add(p.log->log_end_offset(), bytes);
 }
-
-// Clients see the records before `end`. Returns how many bytes are new to them.
-std::int64_t partition_progress::show(hosted_partition& p, offset end) {
-  const auto hidden = std::find_if(p.unseen.begin(), p.unseen.end(), [end](const auto& u) { return u.first > end; });
-  std::int64_t bytes = 0;
-  for (auto at = p.unseen.begin(); at != hidden; ++at) bytes += at->second;
-  p.unseen.erase(p.unseen.begin(), hidden);
-  return bytes;
-}
-
-void partition_progress::follower_appended(hosted_partition& p, std::int64_t bytes) { hide(p, bytes); }
 
 void partition_progress::follower_committed(hosted_partition& p) {
-  note_high_watermark(p);
-  note_news(p, show(p, p.high_watermark()), false, true);
+  note_visible(p, p.unseen.take(p.high_watermark()), false);
 }
 
 // ---- appends that wait
@@ -176,6 +173,21 @@ void partition_progress::answer(std::vector<ack_queue::waiter> ready) {
 
 // ---- fetches that wait
 
+namespace {
+
+partition_watcher watcher_of(const read_job& job) {
+  return {.fetch = job.session.value_or(job.watcher),
+          .is_replica = job.reader.is_replica(),
+          .read_committed = job.read_committed && !job.reader.sees_all(),
+          .is_session = job.session.has_value()};
+}
+
+auto find_watcher(hosted_partition& p, fetch_key fetch) {
+  return std::find_if(p.watchers.begin(), p.watchers.end(), [fetch](const auto& w) { return w.fetch == fetch; });
+}
+
+}  // namespace
+
 void partition_progress::watch(read_job& job) {
   if (job.session) {
     // These items have too few bytes. Items that were read to the end are watched already.
@@ -187,22 +199,23 @@ void partition_progress::watch(read_job& job) {
   }
   job.is_watched = true;
   auto& watched = watched_[job.watcher];
+  const bool has_read_before = !watched.empty();  // a share fetch reads on past records that aren't for members
   for (const auto& item : job.items) {
     const partition_key key{item.target.topic_id, item.target.partition};
     auto* p = table_.find(key);
-    if (p == nullptr) continue;
-    p->watchers.push_back({.fetch = job.watcher, .is_replica = job.reader.is_replica()});
+    if (p == nullptr || (has_read_before && find_watcher(*p, job.watcher) != p->watchers.end())) continue;
+    p->watchers.push_back(watcher_of(job));
     watched.push_back(key);
   }
 }
 
 void partition_progress::watch(hosted_partition& p, const read_item& item, const read_job& job) {
   JD_ASSERT(job.session, p.name.topic, p.name.partition.value());
-  const partition_watcher w{*job.session, job.reader.is_replica(), true, item.slot,
-                            std::max<std::int64_t>(job.session_min_bytes, 1)};
+  auto w = watcher_of(job);
+  w.slot = item.slot;
+  w.wanted_bytes = std::max<std::int64_t>(job.session_min_bytes, 1);
   if (watched_by_sessions_[w.fetch].insert(p.key()).second) return p.watchers.push_back(w);
-  const auto known = std::find_if(p.watchers.begin(), p.watchers.end(),
-                                  [&w](const partition_watcher& other) { return other.fetch == w.fetch; });
+  const auto known = find_watcher(p, w.fetch);
   if (known == p.watchers.end()) return p.watchers.push_back(w);
   *known = w;
 }
@@ -243,22 +256,23 @@ void partition_progress::wake_watchers(hosted_partition& p) {
   });
 }
 
-void partition_progress::note_news(const hosted_partition& p, std::int64_t bytes, bool end_moved,
-                                   bool high_watermark_moved) {
-  if (!p.watchers.empty()) news_.push_back({p.key(), bytes, end_moved, high_watermark_moved});
+void partition_progress::note_news(const hosted_partition& p, const news& n) {
+  if (!p.watchers.empty()) news_.push_back(n);
 }
 
 // Whether the watcher has heard of as many bytes as it wanted.
 bool partition_progress::tell(partition_watcher& w, const news& n, wake_ups& to) const {
   const bool is_data = w.is_replica ? n.end_moved : n.high_watermark_moved;
+  const auto readable = !is_data ? 0 : w.read_committed ? n.stable_bytes : n.bytes;
   if (!w.is_session) {
-    if (is_data) to[w.fetch].bytes += n.bytes;
+    if (readable > 0) to[w.fetch].bytes += readable;
     return false;
   }
   if (!is_data && !w.is_replica && n.end_moved) return false;  // clients don't see these records yet
   // Where clients read from followers, the followers need the new high watermark at once.
   const bool is_urgent = w.is_replica && n.high_watermark_moved && shard_.config().replicas_serve_clients;
-  const auto bytes = is_urgent ? INT32_MAX : is_data ? n.bytes : 0;
+  const auto bytes = is_urgent ? INT32_MAX : readable;
+  if (std::exchange(w.is_due, true) && bytes == 0) return false;
   auto& t = to[w.fetch];
   t.bytes += bytes;
   t.slots.push_back(w.slot);
@@ -294,7 +308,7 @@ void partition_progress::recovery_point_moved(hosted_partition& p) {
 }
 
 void partition_progress::note_checkpoints(hosted_partition& p) {
-  note_news(p, 0, false, false);
+  note_news(p, {.key = p.key()});
   checkpoint_row row{p.directory,       p.name, p.topic_id, p.log->recovery_point(), p.log->log_start_offset(),
                      p.high_watermark()};
   if (p.log->config().cleanup_compact) row.cleaned_to = log::cleaned_to(*p.log);

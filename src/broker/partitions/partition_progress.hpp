@@ -49,6 +49,8 @@ class partition_progress {
   void unwatch(fetch_key session, const partition_key& key);
   // Ends the wait of the partition's watchers: they learn of its new state when they read again.
   void wake_watchers(hosted_partition& p);
+  // Ends the wait of one fetch, which then reads again.
+  void wake(fetch_key fetch) { to_wake_[fetch].bytes = INT32_MAX; }
   // After a batch of events: tells the watchers which data came.
   void tell_watchers();
 
@@ -83,6 +85,7 @@ class partition_progress {
     std::int64_t bytes = 0;
     bool end_moved = false;             // for replicas
     bool high_watermark_moved = false;  // for clients
+    std::int64_t stable_bytes = 0;      // for clients that read committed records
   };
   struct wake_up {
     std::int64_t bytes = 0;
@@ -93,11 +96,10 @@ class partition_progress {
   void note_disk_error(std::size_t directory, errc code) {
     if (code != errc::no_space && code != errc::busy) events_.disk_erred(directory);
   }
-  void note_news(const hosted_partition& p, std::int64_t bytes, bool end_moved, bool high_watermark_moved);
+  void note_news(const hosted_partition& p, const news& n);
+  void note_visible(hosted_partition& p, std::int64_t bytes, bool end_moved);
   bool tell(partition_watcher& w, const news& n, wake_ups& to) const;
   void forget_watcher(const partition_watcher& w, const partition_key& key);
-  static void hide(hosted_partition& p, std::int64_t bytes);
-  static std::int64_t show(hosted_partition& p, offset end);
   void became_visible(hosted_partition& p, leading& l);
   void release(hosted_partition& p, leading& l);
   void timed_out(const std::shared_ptr<waiting_append>& append);

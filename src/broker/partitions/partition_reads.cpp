@@ -40,7 +40,7 @@ void partition_reads::read(read_job_ptr job) {
     p->traffic->add<metrics::metric::fetch_requests>();
     if (auto part = read_one(*p, item, *job, r)) slow.push_back({i, std::move(*part), p->log->truncations()});
   }
-  if (slow.empty()) return finish_read(std::move(job), false);
+  if (slow.empty()) return finish_read(std::move(job));
   read_on_worker(std::move(job), std::move(slow));
 }
 
@@ -48,19 +48,22 @@ void partition_reads::read_on_worker(read_job_ptr job, std::vector<slow_item> sl
   struct worker_state {
     read_job_ptr job;
     std::vector<slow_item> slow;
-    std::vector<offset> ends;
   };
-  auto ends = readable_ends(*job);
-  auto w = std::make_shared<worker_state>(worker_state{std::move(job), std::move(slow), std::move(ends)});
+  // A watch tells only of what comes after it, so it can't wait for the worker's count of bytes.
+  if (job->watch_below_bytes > 0) progress_.watch(*job);
+  auto w = std::make_shared<worker_state>(worker_state{std::move(job), std::move(slow)});
   shard_.env.run_on_worker(
       work_class::read,
       [w] {
         for (auto& s : w->slow) s.run();
       },
       [this, w]() {
-        for (auto& s : w->slow) apply_slow_read(w->job->items[s.item], *w->job, s);
-        const bool has_missed_news = readable_ends(*w->job) != w->ends;
-        finish_read(std::move(w->job), has_missed_news);
+        for (auto& s : w->slow) {
+          const bool is_current = apply_slow_read(w->job->items[s.item], *w->job, s);
+          if (!is_current && w->job->watch_below_bytes > 0) progress_.wake(w->job->watcher);
+        }
+        auto done = std::move(w->job->done);
+        done(std::move(w->job));
       });
 }
 
@@ -136,18 +139,6 @@ error_code partition_reads::admit(const hosted_partition& p, const fetch_target&
   if (!is_leader && (job.only_from_leader || !p.is_following())) return error_code::not_leader_or_follower;
   const auto problem = check_epoch(target.current_leader_epoch, p.epoch);
   return problem == error_code::none && job.reader.is_replica() ? roles_.check_replica(p, job.reader, target) : problem;
-}
-
-// For each item the offset up to which its reader may read now; no_offset: it may not read here.
-std::vector<offset> partition_reads::readable_ends(const read_job& job) const {
-  std::vector<offset> ends;
-  ends.reserve(job.items.size());
-  for (const auto& item : job.items) {
-    const auto* p = table_.find({item.target.topic_id, item.target.partition});
-    const bool may_read = p != nullptr && !p->log->is_truncating() && admit(*p, item.target, job) == error_code::none;
-    ends.push_back(may_read ? bound_of(*p, job) : no_offset);
-  }
-  return ends;
 }
 
 // False: there is nothing to read, and the item says why.
@@ -281,7 +272,8 @@ void partition_reads::found_damage(hosted_partition& p, read_item& item, offset 
   item.error = p.as_leading() != nullptr ? error_code::corrupt_message : error_code::not_leader_or_follower;
 }
 
-void partition_reads::apply_slow_read(read_item& item, const read_job& job, slow_item& read) {
+// False: the log was cut or compacted during the read, whose records are dropped.
+bool partition_reads::apply_slow_read(read_item& item, const read_job& job, slow_item& read) {
   auto* p = table_.find({item.target.topic_id, item.target.partition});
   const bool may_read = p != nullptr && (p->as_leading() != nullptr || !job.only_from_leader);
   const bool is_current = may_read && !p->log->is_truncating() && p->log->truncations() == read.truncations;
@@ -293,7 +285,7 @@ void partition_reads::apply_slow_read(read_item& item, const read_job& job, slow
   if (!may_read) {
     item.error = error_code::not_leader_or_follower;
   } else if (!is_current) {
-    return;  // the records may have been cut meanwhile; the reader asks for them again
+    return false;
   } else if (!read.slice) {
     refuse(*p, item, read.slice.error());
   } else {
@@ -302,27 +294,23 @@ void partition_reads::apply_slow_read(read_item& item, const read_job& job, slow
       take_slice(item, std::move(*read.slice), limit);
       count(*p, item, job);
     }
-    if (item.records.size == 0 || !read.read.aborted) return;
-    if (!p->log->is_current(*read.read.aborted)) read.aborted = fail(errc::busy, "the log was compacted meanwhile");
+    if (item.records.size == 0 || !read.read.aborted) return true;
+    const bool is_compacted = !p->log->is_current(*read.read.aborted);
+    if (is_compacted) read.aborted = fail(errc::busy, "the log was compacted meanwhile");
     name_aborted(*p, item, std::move(read.aborted));
+    return !is_compacted;
   }
+  return true;
 }
 
-void partition_reads::finish_read(read_job_ptr job, bool has_missed_news) {
+void partition_reads::finish_read(read_job_ptr job) {
   std::int64_t total = 0;
   bool failed = false;
   for (const auto& item : job->items) {
     total += item.available_bytes;
     failed = failed || item.error != error_code::none || item.diverging_end_offset.value() >= 0;
   }
-  if (!failed && total < job->watch_below_bytes) {
-    // A watch tells only of what comes after it. An answer now lets the reader ask for what came before.
-    if (has_missed_news) {
-      job->items.front().available_bytes = job->watch_below_bytes;
-    } else {
-      progress_.watch(*job);
-    }
-  }
+  if (!failed && total < job->watch_below_bytes) progress_.watch(*job);
   auto done = std::move(job->done);
   done(std::move(job));
 }

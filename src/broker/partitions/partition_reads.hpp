@@ -59,13 +59,11 @@ class partition_reads {
                                         log::read_slice slice, std::uint32_t max_bytes, room& r);
   void read_when_open(read_job_ptr job);
   void read_on_worker(read_job_ptr job, std::vector<slow_item> slow);
-  std::vector<offset> readable_ends(const read_job& job) const;
-  void apply_slow_read(read_item& item, const read_job& job, slow_item& read);
+  bool apply_slow_read(read_item& item, const read_job& job, slow_item& read);
   void name_aborted(hosted_partition& p, read_item& item, result<std::vector<log::aborted_transaction>> found);
   void refuse(hosted_partition& p, read_item& item, const error& why);
   void found_damage(hosted_partition& p, read_item& item, offset at);
-  // `has_missed_news`: a partition changed while a worker read, and no watcher heard of it.
-  void finish_read(read_job_ptr job, bool has_missed_news);
+  void finish_read(read_job_ptr job);
 
   shard_context& shard_;
   partition_table& table_;

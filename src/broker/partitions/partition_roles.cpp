@@ -132,6 +132,7 @@ void partition_roles::lead(hosted_partition& p, const metadata::topic& topic, co
   p.epoch = state.leader_epoch;
   p.log->assign_epoch(state.leader_epoch, start.log_end);
   p.log->high_watermark_moved(p.high_watermark());
+  p.counted_stable = p.log->last_stable_offset(p.high_watermark());
   note_sync(p);
   progress_.wake_watchers(p);  // fetches of an earlier epoch
   if (p.high_watermark() > known) progress_.moved(p);
@@ -163,6 +164,7 @@ void partition_roles::log_was_repaired(hosted_partition& p, offset end_before) {
   p.must_sync_to = offset{0};
   p.committed_before = std::min(p.committed_before, end);
   p.unseen.clear();
+  p.unstable.clear();
   if (end < end_before) {
     shard_.log(log_level::error, log::directory_name(p.name) + " lost its records from offset " +
                                      std::to_string(end.value()) + " to " + std::to_string(end_before.value() - 1) +

@@ -57,6 +57,27 @@ class compaction : public broker_test {
   }
 };
 
+TEST_F(compaction, a_read_that_a_compaction_overtakes_is_done_again_at_once) {
+  for (const std::int32_t session_epoch : {-1, 0}) {
+    test_broker b;
+    create(b);
+    for (int i = 0; i < 3; ++i) write(b, {{"a", std::to_string(i)}});
+    b.advance(2000);
+    write(b, {{"b", "new segment"}});
+    b.disk->set_cached(false);
+    b.hold_reads();
+    auto asked = fetch_request("t", 0, 0, 2 * check_ms);
+    asked.isolation_level = 1;
+    asked.session_epoch = session_epoch;
+    const auto answer = b.send(b.connect(1), fetch_version, asked);
+    wait(b);
+    ASSERT_FALSE(answer->arrived);
+    b.release_workers();
+    ASSERT_TRUE(answer->arrived);
+    EXPECT_EQ(values_of(b.decode<protocol::fetch_response>(answer, fetch_version)).at(0), "2:2");
+  }
+}
+
 TEST_F(compaction, of_each_key_the_newest_value_is_left_and_a_restart_knows) {
   test_broker b;
   create(b);

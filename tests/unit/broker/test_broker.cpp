@@ -18,8 +18,9 @@ struct test_broker::test_environment final : broker::environment {
   void post(shard_id to, unique_function<void(broker::shard&)> message) override {
     owner.environments_[to.value()]->inbox.push_back(std::move(message));
   }
-  void run_on_worker(broker::work_class, unique_function<void()> work, unique_function<void()> done) override {
-    jobs.emplace_back(std::move(work), std::move(done));
+  void run_on_worker(broker::work_class kind, unique_function<void()> work, unique_function<void()> done) override {
+    auto& to = reads_held && kind == broker::work_class::read ? held_reads : jobs;
+    to.emplace_back(std::move(work), std::move(done));
   }
   void wake_at(time_point when) override { wake = when; }
   // Every look at it takes this long: what is measured is the number of looks.
@@ -44,7 +45,9 @@ struct test_broker::test_environment final : broker::environment {
   shard_id id;
   std::deque<unique_function<void(broker::shard&)>> inbox;
   std::deque<std::pair<unique_function<void()>, unique_function<void()>>> jobs;
+  decltype(jobs) held_reads;
   bool workers_held = false;
+  bool reads_held = false;
   time_point wake = time_point::max();
 };
 
@@ -102,7 +105,10 @@ void test_broker::set_loggers(std::shared_ptr<broker::logger_control> loggers) {
 }
 
 void test_broker::release_workers() {
-  for (auto& e : environments_) e->workers_held = false;
+  for (auto& e : environments_) {
+    e->workers_held = e->reads_held = false;
+    for (auto& job : std::exchange(e->held_reads, {})) e->jobs.push_back(std::move(job));
+  }
   run();
 }
 
@@ -243,6 +249,10 @@ broker::shard& test_broker::shard_of(broker::connection_id id) {
 }
 
 void test_broker::hold_workers(std::uint32_t shard) { environments_[shard]->workers_held = true; }
+
+void test_broker::hold_reads() {
+  for (auto& e : environments_) e->reads_held = true;
+}
 
 std::uint64_t test_broker::work_side_by_side(std::uint32_t shard) {
   std::uint64_t longest = 0;

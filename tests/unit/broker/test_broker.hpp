@@ -40,6 +40,8 @@ class test_broker final : broker::node_host {
 
   // What the workers of this shard are given waits until they are released.
   void hold_workers(std::uint32_t shard);
+  // The same for reads alone, on all shards.
+  void hold_reads();
   void release_workers();
   std::size_t waiting_jobs(std::uint32_t shard) const;
   // They do what they were given by now, all at the same time, and are held again: so many syncs of files the busiest
