@@ -35,10 +35,11 @@ void take_latin_1_spelling(std::string& directory) {
   directory = std::move(latin_1);
 }
 
-// The event loops get half of the descriptors at most: logs and connections need the others.
+// Connections and logs have seven eighths of the descriptors. The rest has to do for each shard's event loop (3) and
+// its links to the two other nodes of a usual cluster (4).
 std::size_t fit_to_open_files(std::size_t shards) {
-  constexpr std::size_t descriptors_of_shard = 3;
-  const auto most = std::max<std::size_t>(open_files_max() / 2 / descriptors_of_shard, 1);
+  constexpr std::size_t limit_for_shard = 64;
+  const auto most = std::max<std::size_t>(open_files_max() / limit_for_shard, 1);
   if (shards <= most) return shards;
   net::server_log().warn("This process may open {} files, so it has {} instead of {}: raise the limit (ulimit -n)",
                          open_files_max(), counted(most, "shard"), shards);

@@ -101,11 +101,14 @@ class Machines(unittest.TestCase):
         broker = self.broker('jackdaw.shards=128')
         broker.command = ('prlimit', '--nofile=256')
         with broker.start().client() as client:
-            client.create_topic('t', 4)
-            client.send_produce('t', 3, kafka.record_batch([b'v']))
-            self.assertEqual(client.produce_answer()[1], kafka.NONE)
+            client.create_topic('t', 60)
+            for _ in range(100):  # nearly all that the connections' half admits
+                self.enterContext(broker.client())
+            for partition in range(60):
+                client.send_produce('t', partition, kafka.record_batch([b'v']))
+                self.assertEqual(client.produce_answer()[1], kafka.NONE, partition)
         self.assertEqual(broker.stop(), 0, broker.output())
-        self.assertIn('42 shards instead of 128', broker.output())
+        self.assertIn('4 shards instead of 128', broker.output())
 
     def test_too_few_threads_for_a_start_are_named(self) -> None:
         for limit in ('1', '2', '9'):

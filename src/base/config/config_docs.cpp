@@ -56,7 +56,7 @@ systemd) when it starts. Its log says what it lowers.
 |---|---|
 | processor | one shard for each core of the quota, rounded up, unless `jackdaw.shards` is set |
 | memory | budgets that aren't set are lowered: `jackdaw.memory.shard.bytes` to a quarter of the limit for all shards together and `jackdaw.memory.fetch.sessions.bytes` to an eighth, each to 16 MiB at least; `jackdaw.memory.connection.bytes` to a quarter of a shard's |
-| open files (`ulimit -Hn`) | each shard needs three, and all shards get half of the limit at most: with a low limit there are fewer |
+| open files (`ulimit -Hn`) | one shard for each 64 files at most, even if `jackdaw.shards` asks for more |
 | threads (`TasksMax`, `ulimit -u`) | a node needs 15. With a low limit it has fewer shards and workers, and goes on |
 
 ## While the server runs
