@@ -62,9 +62,7 @@ void follower_steps::on_cut(hosted_partition& p, std::uint64_t role, const resul
                fmt::format("cutting {} failed: {}", log::directory_name(p.name), to_string(outcome.error())));
     if (outcome.error().code != errc::corrupt) progress_.write_failed(p.key(), p.directory, outcome.error().code);
   }
-  p.committed_before = std::min(p.committed_before, p.log->log_end_offset());
-  p.unseen.clear();
-  p.unstable.clear();
+  p.log_was_replayed();
   p.unflushed.unflushed_messages = std::max<std::int64_t>(0, p.log->log_end_offset() - p.log->recovery_point());
   progress_.note_checkpoints(p);
   if (p.log->wants_flush()) needs_.flush(p);

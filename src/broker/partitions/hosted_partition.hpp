@@ -7,6 +7,7 @@
 // The role follows the cluster's state (partition_roles), nothing else.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -163,6 +164,16 @@ struct hosted_partition {
   offset high_watermark() const noexcept {
     const auto* l = as_leading();
     return l != nullptr ? l->core.high_watermark() : committed_before;
+  }
+  // After the log was opened, cut or repaired. It has replayed its batches, and takes no transaction among them for
+  // replicated until it hears the high watermark, which may not move again for long.
+  void log_was_replayed() {
+    const auto end = log->log_end_offset();
+    committed_before = std::min(committed_before, end);
+    log->high_watermark_moved(std::min(high_watermark(), end));
+    unseen.clear();
+    unstable.clear();
+    counted_stable = log->last_stable_offset(high_watermark());
   }
 };
 

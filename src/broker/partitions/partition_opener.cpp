@@ -279,6 +279,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   p.unflushed.last_flush = shard_.now.wall;
   // Only committed records are deleted, so the log start is a lower bound, whichever of the two checkpoints is older.
   p.committed_before = std::max(std::min(o.high_watermark, p.log->log_end_offset()), p.log->log_start_offset());
+  p.log_was_replayed();
   progress_.recovery_point_moved(p);
   // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
   if (o.has_vanished && !shard_.storage().kept_epoch_of_present()) lost_.lost_records(p);

@@ -162,9 +162,7 @@ void partition_roles::settings_changed(hosted_partition& p, const metadata::topi
 void partition_roles::log_was_repaired(hosted_partition& p, offset end_before) {
   const auto end = p.log->log_end_offset();
   p.must_sync_to = offset{0};
-  p.committed_before = std::min(p.committed_before, end);
-  p.unseen.clear();
-  p.unstable.clear();
+  p.log_was_replayed();
   if (end < end_before) {
     shard_.log(log_level::error, log::directory_name(p.name) + " lost its records from offset " +
                                      std::to_string(end.value()) + " to " + std::to_string(end_before.value() - 1) +

@@ -87,16 +87,28 @@ class replicated_transactions : public replication_test {
     return aborted && aborted->size() == (commit ? 0U : 1U);
   }
 
-  // Dies once the end is decided.
-  void end_and_kill(broker_id dies, bool commit) {
+  // A transaction in partition 0, whose end all replicas know.
+  void commit_one() {
     ASSERT_NO_FATAL_FAILURE(begin());
-    for (std::int32_t p = 0; p < 2; ++p) ASSERT_NO_FATAL_FAILURE(write_to(p));
+    ASSERT_NO_FATAL_FAILURE(write_to(0));
+    ASSERT_EQ(ask<protocol::end_txn_response>(leaders[0], 5, ending(true)).error_code, error_code::none);
+    ASSERT_TRUE(cluster.run_until([&] { return all_have(offset{2}); }));
+  }
+  offset stable_at(broker_id id) { return at(id)->log->last_stable_offset(high_watermark_at(id)); }
+  protocol::end_txn_request ending(bool commit) const {
     protocol::end_txn_request asked;
     asked.transactional_id = "tx";
     asked.producer_id = who.id;
     asked.producer_epoch = who.epoch;
     asked.committed = commit;
-    const auto answer = client.send<protocol::end_txn_response>(leaders[1], 0, 5, asked);
+    return asked;
+  }
+
+  // Dies once the end is decided.
+  void end_and_kill(broker_id dies, bool commit) {
+    ASSERT_NO_FATAL_FAILURE(begin());
+    for (std::int32_t p = 0; p < 2; ++p) ASSERT_NO_FATAL_FAILURE(write_to(p));
+    const auto answer = client.send<protocol::end_txn_response>(leaders[1], 0, 5, ending(commit));
     const auto decided = commit ? transaction_state::prepare_commit : transaction_state::prepare_abort;
     ASSERT_TRUE(cluster.run_until([&] { return state_of_transaction() == decided; }));
     kill(dies);
@@ -113,6 +125,26 @@ class replicated_transactions : public replication_test {
 TEST_P(replicated_transactions, are_ended_by_the_next_coordinator) { end_and_kill(coordinator, GetParam() % 2 == 0); }
 
 TEST_P(replicated_transactions, are_ended_at_the_next_leader) { end_and_kill(leaders[0], GetParam() % 2 == 0); }
+
+TEST_P(replicated_transactions, stay_stable_at_a_follower_that_replays_its_log_after_a_crash) {
+  ASSERT_NO_FATAL_FAILURE(commit_one());
+  cluster.run_for(std::chrono::seconds(10));  // for the checkpoint of the high watermark
+  kill(leaders[1]);
+  cluster.start(leaders[1]);
+  ASSERT_TRUE(cluster.run_until([&] { return cluster.is_ready(leaders[1]) && all_have(offset{2}); }));
+  EXPECT_EQ(stable_at(leaders[1]), offset{2});
+}
+
+TEST_P(replicated_transactions, stay_stable_at_a_follower_whose_log_is_cut) {
+  ASSERT_NO_FATAL_FAILURE(commit_one());
+  cluster.cut_off(leaders[0]);
+  ASSERT_EQ(write(leaders[0], "no other replica gets it", 1).error_code, error_code::none);
+  elect(leaders[1]);
+  ASSERT_TRUE(cluster.run_until([&] { return leads(leaders[1]); }));
+  cluster.cut_off(leaders[0], false);
+  ASSERT_TRUE(cluster.run_until([&] { return all_have(offset{2}); }));
+  EXPECT_EQ(stable_at(leaders[0]), offset{2});
+}
 
 INSTANTIATE_TEST_SUITE_P(seeds, replicated_transactions, ::testing::Range(std::uint64_t{1}, replication_seeds() + 1));
 
