@@ -68,6 +68,11 @@ void fetch_session::want_bytes(std::int64_t bytes) {
   for (slot s = 0; s < places_.size(); ++s) set_due(s);
 }
 
+void fetch_session::want_committed(bool read_committed) {
+  if (std::exchange(read_committed_, read_committed) == read_committed) return;
+  for (slot s = 0; s < places_.size(); ++s) set_due(s);
+}
+
 std::vector<fetch_session::slot> fetch_session::take_due() {
   auto out = std::exchange(due_, {});
   std::erase_if(out, [this](slot s) {

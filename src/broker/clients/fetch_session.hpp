@@ -68,6 +68,8 @@ class fetch_session {
   // The session's fetches wait for so many bytes. Owners of partitions know the most that was ever wanted; when it
   // grows they have to hear of it, so all partitions are due.
   void want_bytes(std::int64_t bytes);
+  // Owners of partitions also know which records the session waits for: when that changes, all partitions are due.
+  void want_committed(bool read_committed);
   std::int64_t wanted_bytes() const noexcept { return wanted_bytes_; }
   // Returns the partitions that are due, in their order. They aren't due afterwards.
   std::vector<slot> take_due();
@@ -101,6 +103,7 @@ class fetch_session {
   bool by_topic_id_;
   std::uint64_t number_;
   std::int32_t next_epoch_ = 1;
+  bool read_committed_ = false;
   std::int64_t wanted_bytes_ = 1;
   std::size_t bytes_ = sizeof(fetch_session);
   std::vector<place> places_;

@@ -30,6 +30,7 @@ void fetch_operation::begin() {
   // An answer can't hold more than its limit, so the fetch doesn't wait for more either.
   min_bytes_ = std::min({request_.min_bytes, request_.max_bytes, r_->home().config().fetch_max_bytes});
   if (session_ && request_.max_wait_ms > 0) session_->want_bytes(min_bytes_);
+  if (session_) session_->want_committed(request_.isolation_level == 1);
   collect_targets();
   read(request_.max_wait_ms > 0);
 }

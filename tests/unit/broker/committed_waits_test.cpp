@@ -69,6 +69,26 @@ TEST_P(committed_waits, few_bytes_that_come_while_a_worker_looks_for_aborts_do_n
   EXPECT_GT(bytes_of(answer), 5000U);
 }
 
+using committed_sessions = transactions;
+
+TEST_F(committed_sessions, a_session_that_turns_to_uncommitted_records_hears_of_them) {
+  const auto p = init();
+  auto first = fetch_request("t", 0, 0);
+  first.isolation_level = 1;
+  first.session_epoch = 0;
+  protocol::fetch_request asked;
+  const auto reader = b.connect(1);  // the producer's requests must not wait behind the fetch
+  asked.session_id = b.decode<protocol::fetch_response>(b.send(reader, fetch_version, first), fetch_version).session_id;
+  asked.session_epoch = 1;
+  asked.max_wait_ms = 500;
+  asked.min_bytes = 1;
+  const auto answer = b.send(reader, fetch_version, asked);
+  EXPECT_FALSE(answer->arrived);
+  ASSERT_EQ(write(p, 0, "open"), error_code::none);
+  ASSERT_TRUE(answer->arrived);
+  EXPECT_EQ(values_of(b.decode<protocol::fetch_response>(answer, fetch_version)).size(), 1U);
+}
+
 INSTANTIATE_TEST_SUITE_P(session_epoch, committed_waits, ::testing::Values(-1, 0));
 
 }  // namespace
