@@ -65,11 +65,14 @@ void fetch_session::set_due(slot at) {
 void fetch_session::want_bytes(std::int64_t bytes) {
   if (bytes <= wanted_bytes_) return;
   wanted_bytes_ = bytes;
-  for (slot s = 0; s < places_.size(); ++s) set_due(s);
+  set_all_due();
 }
 
 void fetch_session::want_committed(bool read_committed) {
-  if (std::exchange(read_committed_, read_committed) == read_committed) return;
+  if (std::exchange(read_committed_, read_committed) != read_committed) set_all_due();
+}
+
+void fetch_session::set_all_due() {
   for (slot s = 0; s < places_.size(); ++s) set_due(s);
 }
 

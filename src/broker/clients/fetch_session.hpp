@@ -76,6 +76,8 @@ class fetch_session {
   const entry& at(slot s) const { return places_[s].value; }
 
  private:
+  void set_all_due();
+
   struct key {
     uuid topic_id;
     std::string topic_name;  // only when fetched by name

@@ -53,7 +53,7 @@ struct offset_question : partition_question {
 
 offset visible_end(const hosted_partition& p, const offset_question& q) {
   if (q.to_log_end) return p.log->log_end_offset();
-  return q.read_committed ? p.log->last_stable_offset(p.high_watermark()) : p.high_watermark();
+  return q.read_committed ? p.last_stable_offset() : p.high_watermark();
 }
 
 // After a change of leader the end is unknown until the high watermark has reached the start of the new epoch: a client

@@ -23,7 +23,7 @@ outlook_message known_of(const shard_state& owner, const hosted_partition& p) {
   m.log_start_offset = p.log->log_start_offset().value();
   m.log_end_offset = p.log->log_end_offset().value();
   m.high_watermark = p.high_watermark().value();
-  m.last_stable_offset = p.log->last_stable_offset(p.high_watermark()).value();
+  m.last_stable_offset = p.last_stable_offset().value();
   m.size_bytes = static_cast<std::int64_t>(p.log->size_bytes());
   m.segment_count = static_cast<std::int32_t>(p.log->segment_count());
   m.segment_bytes = config.segment_bytes;

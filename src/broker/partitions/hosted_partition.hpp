@@ -165,15 +165,16 @@ struct hosted_partition {
     const auto* l = as_leading();
     return l != nullptr ? l->core.high_watermark() : committed_before;
   }
-  // After the log was opened, cut or repaired. It has replayed its batches, and takes no transaction among them for
-  // replicated until it hears the high watermark, which may not move again for long.
+  offset last_stable_offset() const noexcept { return log->last_stable_offset(high_watermark()); }
+  // After the log was opened, cut or repaired. The log counts no replayed transaction as replicated until it is told
+  // the high watermark, which may not move again for long.
   void log_was_replayed() {
     const auto end = log->log_end_offset();
     committed_before = std::min(committed_before, end);
     log->high_watermark_moved(std::min(high_watermark(), end));
     unseen.clear();
     unstable.clear();
-    counted_stable = log->last_stable_offset(high_watermark());
+    counted_stable = last_stable_offset();
   }
 };
 

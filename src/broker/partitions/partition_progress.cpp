@@ -17,7 +17,7 @@ namespace {
 // one if the last stable offset has moved, since a restart forgets the bytes of open transactions.
 std::int64_t count_stable(hosted_partition& p, std::int64_t bytes) {
   const auto visible = p.high_watermark();
-  const auto stable = p.log->last_stable_offset(visible);
+  const auto stable = p.last_stable_offset();
   const bool has_moved = std::exchange(p.counted_stable, stable) != stable;
   if (stable < visible || !p.unstable.empty()) {
     p.unstable.add(visible, bytes);

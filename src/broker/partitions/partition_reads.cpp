@@ -129,7 +129,7 @@ bool is_lost(const hosted_partition& p, const read_item& item, const read_job& j
 // A replica reads records that aren't committed yet: they become so when the replicas have them.
 offset bound_of(const hosted_partition& p, const read_job& job) {
   if (job.reader.sees_all()) return p.log->log_end_offset();
-  return job.read_committed ? p.log->last_stable_offset(p.high_watermark()) : p.high_watermark();
+  return job.read_committed ? p.last_stable_offset() : p.high_watermark();
 }
 
 }  // namespace

@@ -132,7 +132,7 @@ void partition_roles::lead(hosted_partition& p, const metadata::topic& topic, co
   p.epoch = state.leader_epoch;
   p.log->assign_epoch(state.leader_epoch, start.log_end);
   p.log->high_watermark_moved(p.high_watermark());
-  p.counted_stable = p.log->last_stable_offset(p.high_watermark());
+  p.counted_stable = p.last_stable_offset();
   note_sync(p);
   progress_.wake_watchers(p);  // fetches of an earlier epoch
   if (p.high_watermark() > known) progress_.moved(p);

@@ -12,7 +12,7 @@ namespace jackdaw::broker {
 
 class pending_bytes {
  public:
-  // `bytes` more, which end before the offset `end`.
+  // An append of `bytes`, whose records lie before the offset `end`.
   void add(offset end, std::int64_t bytes) {
     if (entries_.size() < entries_max) {
       entries_.emplace_back(end, bytes);
@@ -20,7 +20,7 @@ class pending_bytes {
       entries_.back() = {end, entries_.back().second + bytes};
     }
   }
-  // Removes the entries that lie wholly before `end`, and returns their bytes.
+  // Forgets the appends whose records all lie before the offset `end`, and returns the bytes of these appends.
   std::int64_t take(offset end) {
     const auto kept = std::find_if(entries_.begin(), entries_.end(), [end](const auto& e) { return e.first > end; });
     std::int64_t bytes = 0;

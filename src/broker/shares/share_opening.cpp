@@ -55,7 +55,7 @@ task<error_code> share_partitions::find_start(share_key key, leader_epoch epoch,
   const auto* p = store_.find_open(key.partition);
   if (p == nullptr || p->as_leading() == nullptr || p->epoch != epoch) co_return error_code::not_leader_or_follower;
   const auto config = config_of(key.group);
-  const offset end = config.read_committed ? p->log->last_stable_offset(p->high_watermark()) : p->high_watermark();
+  const offset end = config.read_committed ? p->last_stable_offset() : p->high_watermark();
   *start = config.start.where == share_start::kind::earliest ? p->log->log_start_offset() : end;
   if (config.start.where != share_start::kind::since) co_return error_code::none;
   auto lookup = p->log->find_timestamp(subtract_ms(shard_.now.wall, config.start.age_ms), end);
