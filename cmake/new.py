@@ -24,7 +24,7 @@ def insert(path: str | pathlib.Path, after: str, text: str, absent: str) -> None
     old = text_of(path)
     if absent in old:
         sys.exit(f'dev new: {path} has {absent.strip()} already: choose another name')
-    found = re.search(after, old, re.DOTALL) or sys.exit(f'dev new: {path} has no place for it: see docs/architecture.md')
+    found = re.search(after, old, re.DOTALL) or sys.exit(f'dev new: {path} has no place for it: see docs/development/architecture.md')
     changed[pathlib.Path(path)] = old[:found.end()] + text + old[found.end():]
 
 
@@ -33,7 +33,7 @@ def new_api(name: str, key: str) -> None:
             if (match := re.search(r'^api (\w+) (\d+)', path.read_text(), re.MULTILINE))}
     if not key.isdigit() or int(key) in keys.values():
         sys.exit(f'dev new: {key} is no free key of an api')
-    create(f'src/protocol/messages/{name}.msg', f'# {MARK}: what it is for; docs/formats/messages.md has the notation.\napi {name} {key}\n'
+    create(f'src/protocol/messages/{name}.msg', f'# {MARK}: what it is for; docs/development/formats/messages.md has the notation.\napi {name} {key}\n'
            'versions 0\nflexible 0\n\nrequest\n  timeout_ms: int32\n\n'
            'response\n  throttle_time_ms: int32\n  error_code: int16 as error_code\n')
     create(f'src/broker/handlers/{name}.cpp', f'''#include "jackdaw/protocol/messages/{name}.hpp"
@@ -79,7 +79,7 @@ def new_metric(name: str, beside: str) -> None:
         sys.exit(f'dev new: there is no metric {beside}: include/jackdaw/metrics/table.hpp has their names')
     insert('include/jackdaw/metrics/table.hpp', rf'\n(?=  {beside},)', f'  {name},\n', f'\n  {name},')
     insert(tables[0], rf'\n(?=    \{{metric::{beside},)', f'    {{metric::{name}, counter, sum, "events", "", '
-           f'"{MARK}: what it counts; its labels; its value (docs/architecture.md).", called(own("jackdaw_{name}_total"))}},\n',
+           f'"{MARK}: what it counts; its labels; its value (docs/development/architecture.md).", called(own("jackdaw_{name}_total"))}},\n',
            f'metric::{name},')
 
 
@@ -87,7 +87,7 @@ def new_verb(noun: str, verb: str) -> None:
     definition = rf'void add_{noun}(?:_noun)?\(command app, context& ctx\) \{{\n  const command noun = add_noun'
     sources = [path for path in pathlib.Path('src/cli').glob('*/*.cpp') if re.search(definition, path.read_text())]
     if not sources:
-        sys.exit(f'dev new: jackdaw has no noun {noun} with verbs: docs/architecture.md says how one is added')
+        sys.exit(f'dev new: jackdaw has no noun {noun} with verbs: docs/development/architecture.md says how one is added')
     name = f'{noun}_{verb.replace("-", "_")}'
     create(sources[0].with_name(f'{name}.cpp'), f'''// jackdaw {noun} {verb}
 #include "kit/verbs.hpp"

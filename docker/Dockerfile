@@ -1,4 +1,4 @@
-# The server, its command line, and the scripts and paths of Kafka's images (docs/containers.md):
+# The server, its command line, and the scripts and paths of Kafka's images (docs/install/containers.md):
 #     docker build -f docker/Dockerfile -t jackdaw .
 # With BuildKit, which keeps what was compiled for the next build (before Docker 23: DOCKER_BUILDKIT=1). For another
 # processor add --platform linux/arm64 or linux/amd64: no step runs a program of that platform, so it needs no emulator.

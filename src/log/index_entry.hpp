@@ -1,4 +1,4 @@
-// Entries of a segment's sparse indexes, in Kafka's layout (docs/formats/log.md).
+// Entries of a segment's sparse indexes, in Kafka's layout (docs/development/formats/log.md).
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // The words in which the table of metrics is written.
 //
 // A row: id, kind, how shards' values are merged, unit, labels, help, names. In the order of `metric`. After a change
-// run the test unit_metrics with JACKDAW_WRITE_DOCS=1 to write docs/metrics.md anew.
+// run the test unit_metrics with JACKDAW_WRITE_DOCS=1 to write docs/reference/metrics.md anew.
 #pragma once
 
 #include "jackdaw/metrics/table.hpp"

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes C++ structs and codecs from the message descriptions (docs/formats/messages.md tells the notation).
+"""Makes C++ structs and codecs from the message descriptions (docs/development/formats/messages.md tells the notation).
 
 usage: generate.py OUT_DIR ERRORS.txt MESSAGE.msg...
 Writes OUT_DIR/jackdaw/protocol/messages/NAME.hpp and OUT_DIR/NAME.cpp for each description, and apis.hpp,

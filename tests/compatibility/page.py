@@ -1,11 +1,11 @@
-"""The table of docs/compatibility.md that has the answers to wrong input which differ from Kafka's, made of the records."""
+"""The table of docs/reference/compatibility.md that has the answers to wrong input which differ from Kafka's, made of the records."""
 import re
 
 import codec
 import records
 import verdict
 
-PAGE = verdict.HERE.parents[1] / 'docs' / 'compatibility.md'
+PAGE = verdict.HERE.parents[1] / 'docs' / 'reference' / 'compatibility.md'
 BEGIN, END = '<!-- made by tests/compatibility/answers_test.py -->\n', '<!-- end of the answers -->\n'
 
 

@@ -1,4 +1,4 @@
-# The simulator (docs/simulator.md): a library, and a program that runs scenarios with seeds.
+# The simulator (docs/development/simulator.md): a library, and a program that runs scenarios with seeds.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
 add_library(jackdaw_sim STATIC ${sources})

@@ -1,4 +1,4 @@
-// jackdaw-sim: scenarios with seeds (docs/simulator.md).
+// jackdaw-sim: scenarios with seeds (docs/development/simulator.md).
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>

@@ -1,4 +1,4 @@
-// A scenario: what clients do, what goes wrong, how long. Text, one thing a line (docs/simulator.md):
+// A scenario: what clients do, what goes wrong, how long. Text, one thing a line (docs/development/simulator.md):
 //
 //   nodes 3
 //   time 20s

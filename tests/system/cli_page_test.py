@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The table of verbs in docs/cli.md says what `--help` says. JACKDAW_WRITE_DOCS=1 writes it anew."""
+"""The table of verbs in docs/reference/cli.md says what `--help` says. JACKDAW_WRITE_DOCS=1 writes it anew."""
 import os
 import pathlib
 import re
@@ -8,7 +8,7 @@ import unittest
 
 from broker import BIN
 
-PAGE = pathlib.Path(__file__).resolve().parents[2] / 'docs' / 'cli.md'
+PAGE = pathlib.Path(__file__).resolve().parents[2] / 'docs' / 'reference' / 'cli.md'
 BEGIN, END = '<!-- made by tests/system/cli_page_test.py -->\n', '<!-- end of the verbs -->\n'
 
 

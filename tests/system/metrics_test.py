@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Figures that are true: lag in seconds, and the label values and states that docs/metrics.md promises."""
+"""Figures that are true: lag in seconds, and the label values and states that docs/reference/metrics.md promises."""
 import os
 import re
 import signal
@@ -20,7 +20,7 @@ LAG_SECONDS = 'jackdaw_consumergroup_lag_seconds'
 
 def promised_values() -> dict[str, tuple[str, set[str], bool]]:
     """By metric: its label, the label's values, and whether an active controller has all of them."""
-    rows = re.findall(r'^\| `(\w+)` \|[^|]*\| (\w+)[^|:]*: ([^|]*)\|', (ROOT / 'docs/metrics.md').read_text(), re.M)
+    rows = re.findall(r'^\| `(\w+)` \|[^|]*\| (\w+)[^|:]*: ([^|]*)\|', (ROOT / 'docs/reference/metrics.md').read_text(), re.M)
     return {name: (label, set(re.findall('`(.*?)`', values)), values.startswith('`')) for name, label, values in rows}
 
 

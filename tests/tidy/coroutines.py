@@ -1,4 +1,4 @@
-"""Forms of coroutines that dangle, or that GCC 12 compiles wrongly. docs/internals.md gives the reasons."""
+"""Forms of coroutines that dangle, or that GCC 12 compiles wrongly. docs/development/internals.md gives the reasons."""
 import re
 from collections.abc import Iterator
 

@@ -7,7 +7,7 @@ from typing import Any
 from tree import Tree
 
 FOLDER = 'config/monitoring/'
-METRICS = 'docs/metrics.md'
+METRICS = 'docs/reference/metrics.md'
 RUNBOOK = 'docs/operations.md'
 ROW = re.compile(r'^\| `(\w+)` \|.*', re.M)
 LATER = '*Not measured yet.*'

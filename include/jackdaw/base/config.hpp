@@ -1,5 +1,5 @@
 // The table of configuration keys: one row per key, read by parser, error texts, --help, docs and DescribeConfigs.
-// Rows live in src/base/config/*_keys.cpp; docs/configuration.md is made from them.
+// Rows live in src/base/config/*_keys.cpp; docs/reference/configuration.md is made from them.
 #pragma once
 
 #include <cstdint>

@@ -84,7 +84,7 @@ class group_history {
   time_point began_{};
 };
 
-// As docs/formats/group_history.md has it: "session_over".
+// As docs/development/formats/group_history.md has it: "session_over".
 const char* name_of(cause_kind kind) noexcept;
 
 }  // namespace jackdaw::coordinator

@@ -1,5 +1,5 @@
 // Compaction: of each key the newest record stays (cleanup.policy=compact), as Apache Kafka does it.
-// docs/formats/log.md says which records go and which stay.
+// docs/development/formats/log.md says which records go and which stay.
 //
 //   log_survey survey(log, high_watermark, now);          // what there is to clean, and what holds it back
 //   if (survey.needs_disk()) on a worker: survey.run(disk);

@@ -1,7 +1,7 @@
 // The log of one partition: segments, indexes, producers' state, leader epochs, in Kafka's layout
-// (docs/formats/log.md). Owned by one shard and called on its thread only; synchronous over a disk. Slow work is handed
-// out as a job that any thread may run: cold_read, timestamp_lookup, flush_job, repair_job, removal, and compaction
-// (compaction.hpp).
+// (docs/development/formats/log.md). Owned by one shard and called on its thread only; synchronous over a disk. Slow
+// work is handed out as a job that any thread may run: cold_read, timestamp_lookup, flush_job, repair_job, removal, and
+// compaction (compaction.hpp).
 //
 // A partition without data has no open files and takes a few hundred bytes; its first append makes the first segment.
 //

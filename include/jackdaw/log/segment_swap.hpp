@@ -1,5 +1,5 @@
 // Puts a compacted segment in place of the segments that it was made of. The files are renamed in such an order that
-// after a crash the next start can finish or undo the swap (docs/formats/log.md).
+// after a crash the next start can finish or undo the swap (docs/development/formats/log.md).
 #pragma once
 
 #include <string>

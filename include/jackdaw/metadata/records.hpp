@@ -235,7 +235,7 @@ using record =
 // Records that were decided together, shared by later decisions, the log and the replay. Never null or empty.
 using record_batch = std::shared_ptr<const std::vector<record>>;
 
-// The payload of one raft entry, or of one piece of a snapshot (docs/formats/metadata.md).
+// The payload of one raft entry, or of one piece of a snapshot (docs/development/formats/metadata.md).
 std::vector<std::byte> encode(std::span<const record> records);
 std::vector<std::byte> encode_batches(std::span<const record_batch> batches);
 

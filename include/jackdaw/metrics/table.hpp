@@ -1,6 +1,6 @@
 // The table of metrics: one row for each, read by the writer of Prometheus' formats, the documentation and the tests.
-// Rows live in src/metrics/*_rows.cpp; docs/metrics.md is made from them. Whoever needs a new figure adds it to
-// `metric`, writes its row, and counts at one place.
+// Rows live in src/metrics/*_rows.cpp; docs/reference/metrics.md is made from them. Whoever needs a new figure adds it
+// to `metric`, writes its row, and counts at one place.
 //
 // Monitoring that was made for Apache Kafka asks for the names that its exporters give: a metric has all of its names
 // at once, and each is a family of its own in what is written.

@@ -1,6 +1,6 @@
 // The resources that a request names, for the check of its sender's rights. Message descriptions mark such fields, and
 // the generator makes functions from them that check the names, take refused rows out of a request, and answer these
-// (docs/formats/messages.md).
+// (docs/development/formats/messages.md).
 #pragma once
 
 #include <cstdint>

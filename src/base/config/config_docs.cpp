@@ -41,7 +41,7 @@ sets for a service (`KAFKA_SERVICE_HOST`, `KAFKA_PORT=tcp://…`, `KAFKA_PORT_90
 id. When only `KAFKA_ADVERTISED_LISTENERS` is set, the server listens on those ports on all interfaces.
 
 Jackdaw's own image sets `JACKDAW_CONTAINER`. The server then also takes what the start scripts of Kafka's images take:
-mounted files, `_FILE` variables, key stores, users and first topics. [Containers](containers.md) lists them.
+mounted files, `_FILE` variables, key stores, users and first topics. [Containers](../install/containers.md) lists them.
 
 A value may stand elsewhere: `${file:PATH:KEY}`, `${directory:PATH:FILE}` or `${env:NAME}`, with `config.providers=file`
 and `config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider`, or `DirectoryConfigProvider`

@@ -1,4 +1,4 @@
-// docs/configuration.md, made from the table of keys.
+// docs/reference/configuration.md, made from the table of keys.
 #pragma once
 
 #include <string>

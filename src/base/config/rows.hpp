@@ -3,7 +3,7 @@
 // A row: name, type or field (fields.hpp), default, check, how it changes, importance, effect, note, help
 // [, synonyms [, internal]].
 // Values are Kafka's unless the note says otherwise. Sorted by name. After a change run the test with
-// JACKDAW_WRITE_DOCS=1 to write docs/configuration.md anew.
+// JACKDAW_WRITE_DOCS=1 to write docs/reference/configuration.md anew.
 #pragma once
 
 #include <span>

@@ -82,7 +82,7 @@ void settings::add_unknown(const config_setting& setting, bool unknown_is_error)
   if (const auto near = nearest_key(config_scope::broker, setting.key)) {
     text += "; did you mean " + std::string(*near) + "?";
   } else {
-    text += "; docs/configuration.md lists all keys";
+    text += "; docs/reference/configuration.md lists all keys";
   }
   (unknown_is_error ? problems_ : unknown_).push_back(std::move(text));
 }

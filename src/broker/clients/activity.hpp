@@ -1,4 +1,4 @@
-// What a shard does, as `jackdaw top` shows it (docs/formats/activity.md).
+// What a shard does, as `jackdaw top` shows it (docs/development/formats/activity.md).
 #pragma once
 
 #include <array>

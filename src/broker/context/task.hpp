@@ -1,5 +1,6 @@
 // Sequences that wait, written as coroutines. A task stays on the shard that began it, and is resumed by a callback: of
-// the environment, a timer, or another part of the shard. docs/internals.md has the rules, which tests/tidy checks.
+// the environment, a timer, or another part of the shard. docs/development/internals.md has the rules, which tests/tidy
+// checks.
 #pragma once
 
 #include <coroutine>

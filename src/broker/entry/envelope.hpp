@@ -1,5 +1,5 @@
 // A client's request on its way from the broker that got it to the active controller, and the answer on its way back:
-// Kafka's Envelope (KIP-590), with more beside the answer (docs/formats/forwarding.md).
+// Kafka's Envelope (KIP-590), with more beside the answer (docs/development/formats/forwarding.md).
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,8 @@ std::vector<std::byte> to_envelope(const request& r);
 // The same with another request (`instead`, without its frame's size) by the same client.
 std::vector<std::byte> to_envelope(const request& r, bytes_view instead);
 
-// The tag of a LeaveGroup request that spares members that have been part of a generation (docs/formats/forwarding.md).
+// The tag of a LeaveGroup request that spares members that have been part of a generation
+// (docs/development/formats/forwarding.md).
 inline constexpr std::uint32_t only_newcomers_tag = 10000;
 
 struct enveloped_answer {

@@ -1,4 +1,4 @@
-// What this broker did and does, for `jackdaw top`: docs/formats/activity.md.
+// What this broker did and does, for `jackdaw top`: docs/development/formats/activity.md.
 #pragma once
 
 #include "clients/activity.hpp"

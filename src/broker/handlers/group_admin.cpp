@@ -124,8 +124,8 @@ protocol::group_history to_message(const std::vector<coordinator::rebalance_repo
 
 using described_row = protocol::describe_groups_response::described_group;
 
-// docs/formats/group_history.md. It names members, which the newer protocols hide from a caller who may not see their
-// topics.
+// docs/development/formats/group_history.md. It names members, which the newer protocols hide from a caller who may not
+// see their topics.
 void add_history(request& r, described_row& row, const group_description& d) {
   if (!std::all_of(d.topics.begin(), d.topics.end(), [&r](const auto& topic) { return may_see_addition(r, topic); }))
     return;

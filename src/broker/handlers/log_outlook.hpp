@@ -1,4 +1,4 @@
-// What time will do to a partition's log, for `jackdaw log explain` (docs/formats/log_outlook.md).
+// What time will do to a partition's log, for `jackdaw log explain` (docs/development/formats/log_outlook.md).
 #pragma once
 
 #include <string>

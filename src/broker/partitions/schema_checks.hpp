@@ -1,4 +1,4 @@
-// Holds the records that clients write against the schemas that topics ask for (docs/schema_registry.md), before the
+// Holds the records that clients write against the schemas that topics ask for (docs/schema-registry.md), before the
 // log takes it.
 //
 //   lets_pass()        most batches: judged where they are, by schemas that this shard knows

@@ -1,5 +1,5 @@
 // Raft's persistent state on the disk: the log as a partition log (`__cluster_metadata-0`), term and vote in
-// `quorum-state`, snapshots of the cluster state beside them. docs/formats/metadata.md tells the bytes.
+// `quorum-state`, snapshots of the cluster state beside them. docs/development/formats/metadata.md tells the bytes.
 //
 // Entry i is one batch with one record at offset i - 1; the batch's leader epoch is the entry's term.
 #pragma once

@@ -1,5 +1,5 @@
 // Snapshots of the cluster state: files `<entries>-<term>.checkpoint` in the metadata log's directory, named as
-// Kafka names them, holding record batches. docs/formats/metadata.md tells the bytes.
+// Kafka names them, holding record batches. docs/development/formats/metadata.md tells the bytes.
 #pragma once
 
 #include <cstdint>

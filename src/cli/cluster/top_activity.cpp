@@ -14,7 +14,7 @@ namespace {
 using std::chrono::milliseconds;
 using clock = net::client::clock;
 
-// docs/formats/activity.md
+// docs/development/formats/activity.md
 constexpr std::uint32_t activity_tag = 10000;
 
 broker_activity to_sample(const protocol::broker_activity& m) {

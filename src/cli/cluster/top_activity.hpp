@@ -6,8 +6,8 @@
 
 namespace jackdaw::cli {
 
-// Asks all brokers of `sample` at once. Those that don't know the question (docs/formats/activity.md), or don't answer,
-// stay as they are.
+// Asks all brokers of `sample` at once. Those that don't know the question (docs/development/formats/activity.md), or
+// don't answer, stay as they are.
 void ask_activity(net::client& client, top_sample& sample);
 
 }  // namespace jackdaw::cli

@@ -13,7 +13,7 @@ using protocol::error_code;
 
 namespace {
 
-// docs/formats/group_history.md
+// docs/development/formats/group_history.md
 constexpr std::uint32_t history_tag = 10000;
 
 struct explain_group_options {

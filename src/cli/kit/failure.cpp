@@ -37,7 +37,7 @@ const char* advice(error_code code) {
     case error_code::topic_already_exists: return "use another name, or --if-not-exists";
     case error_code::invalid_replication_factor:
       return "there must be that many live brokers, see: jackdaw cluster describe";
-    case error_code::invalid_config: return "docs/configuration.md lists the keys and their allowed values";
+    case error_code::invalid_config: return "docs/reference/configuration.md lists the keys and their allowed values";
     case error_code::topic_authorization_failed:
     case error_code::cluster_authorization_failed:
     case error_code::group_authorization_failed: return "this user lacks the right";

@@ -11,7 +11,7 @@ namespace {
 
 using protocol::describe_log_dirs_response;
 
-// docs/formats/log_outlook.md
+// docs/development/formats/log_outlook.md
 constexpr std::uint32_t outlook_tag = 10000;
 
 struct explain_log_options {

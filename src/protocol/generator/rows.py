@@ -1,11 +1,11 @@
-"""Loops over the rows of messages that list partitions by topic (docs/formats/messages.md, "Rows")."""
+"""Loops over the rows of messages that list partitions by topic (docs/development/formats/messages.md, "Rows")."""
 from dataclasses import dataclass
 
 from .code import Code
 from .descriptions import Description, Field, Message
 
 PREAMBLE = """\
-// Made by generate.py from all descriptions. docs/formats/messages.md ("Rows") describes the functions.
+// Made by generate.py from all descriptions. docs/development/formats/messages.md ("Rows") describes the functions.
 #pragma once
 
 #include <concepts>

@@ -1,5 +1,5 @@
 # Jackdaw's own: what a broker did and does. In tagged field 10000 of a DescribeCluster answer, for a request whose own
-# tagged field 10000 is there (and empty). docs/formats/activity.md
+# tagged field 10000 is there (and empty). docs/development/formats/activity.md
 data broker_activity
 versions 0
 flexible 0

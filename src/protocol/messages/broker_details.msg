@@ -1,5 +1,5 @@
 # Jackdaw's own: what a broker says of itself beside Kafka's fields, in tagged field 10000 of a BrokerRegistration.
-# docs/formats/forwarding.md
+# docs/development/formats/forwarding.md
 data broker_details
 versions 0
 flexible 0

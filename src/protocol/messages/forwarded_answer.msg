@@ -1,5 +1,5 @@
 # Jackdaw's own: what the active controller says beside an answer, in tagged field 10000 of an Envelope's answer.
-# docs/formats/forwarding.md
+# docs/development/formats/forwarding.md
 data forwarded_answer
 versions 0
 flexible 0

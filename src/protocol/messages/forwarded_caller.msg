@@ -1,5 +1,5 @@
 # Jackdaw's own: what the broker that passes a request on knows of its client's rights, in tagged field 10000 of an
-# Envelope. docs/formats/forwarding.md
+# Envelope. docs/development/formats/forwarding.md
 data forwarded_caller
 versions 0
 flexible 0

@@ -1,5 +1,5 @@
 # Jackdaw's own: why a group rebalanced. In tagged field 10000 of a DescribeGroups answer's group, for a request whose
-# own tagged field 10000 is there (and empty). docs/formats/group_history.md
+# own tagged field 10000 is there (and empty). docs/development/formats/group_history.md
 data group_history
 versions 0
 flexible 0

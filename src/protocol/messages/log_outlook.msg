@@ -1,6 +1,6 @@
 # Jackdaw's own: what time will do to a partition's log, and what holds it back. In tagged field 10000 of a partition's
 # row of a DescribeLogDirs answer, for a request whose own tagged field 10000 is there (and empty).
-# docs/formats/log_outlook.md
+# docs/development/formats/log_outlook.md
 data log_outlook
 versions 0
 flexible 0

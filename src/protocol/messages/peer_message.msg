@@ -1,5 +1,5 @@
 # Jackdaw's own: what shards 0 of two nodes tell each other for the metadata quorum. A frame on any listener that begins
-# with this key, which no api of Kafka has; nobody answers it. docs/formats/metadata.md
+# with this key, which no api of Kafka has; nobody answers it. docs/development/formats/metadata.md
 data peer_message
 versions 0
 flexible 0

@@ -41,7 +41,7 @@ inline void retain(partition_log& log, testing::sim_disk& disk, offset high_wate
   if (random.one_in(2)) remove_files(log, disk);
 }
 
-// docs/formats/log.md says what a partition's directory holds; here there is nothing else.
+// docs/development/formats/log.md says what a partition's directory holds; here there is nothing else.
 inline void check_files(partition_log& log, testing::sim_disk& disk, const std::string& directory) {
   remove_files(log, disk);
   RC_ASSERT(!log.has_removable_files());

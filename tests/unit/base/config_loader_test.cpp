@@ -121,8 +121,8 @@ TEST(config_loader, an_unknown_key_names_its_line_and_the_nearest_key) {
       warnings(file("node.id=1\n\nlog.segmet.bytes=1\n")),
       std::vector<std::string>{"server.properties:3: unknown key log.segmet.bytes; did you mean log.segment.bytes?"});
   EXPECT_EQ(warnings(file("completely.different.thing=1\n")),
-            std::vector<std::string>{
-                "server.properties:1: unknown key completely.different.thing; docs/configuration.md lists all keys"});
+            std::vector<std::string>{"server.properties:1: unknown key completely.different.thing; "
+                                     "docs/reference/configuration.md lists all keys"});
 }
 
 TEST(config_loader, an_unknown_override_is_an_error) {

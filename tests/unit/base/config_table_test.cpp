@@ -98,12 +98,12 @@ TEST(config_table, units_come_from_names) {
 }
 
 TEST(config_docs, the_page_is_made_from_the_table) {
-  const std::string path = JACKDAW_SOURCE_DIR "/docs/configuration.md";
+  const std::string path = JACKDAW_SOURCE_DIR "/docs/reference/configuration.md";
   const std::string page = configuration_page();
   if (std::getenv("JACKDAW_WRITE_DOCS") != nullptr) std::ofstream(path) << page;
   std::ostringstream file;
   file << std::ifstream(path).rdbuf();
-  EXPECT_TRUE(file.str() == page) << "docs/configuration.md differs from the tables in src/base/config: run "
+  EXPECT_TRUE(file.str() == page) << "docs/reference/configuration.md differs from the tables in src/base/config: run "
                                      "JACKDAW_WRITE_DOCS=1 build/release/bin/unit_base";
 }
 

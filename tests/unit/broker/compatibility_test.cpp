@@ -1,4 +1,4 @@
-// docs/compatibility.md says what api_table.cpp does.
+// docs/reference/compatibility.md says what api_table.cpp does.
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
@@ -34,7 +34,7 @@ std::string made_table() {
 }
 
 TEST(compatibility, the_page_lists_what_the_api_table_answers) {
-  const std::string path = std::string(JACKDAW_SOURCE_DIR) + "/docs/compatibility.md";
+  const std::string path = std::string(JACKDAW_SOURCE_DIR) + "/docs/reference/compatibility.md";
   std::ostringstream file;
   file << std::ifstream(path).rdbuf();
   std::string page = file.str();
@@ -49,7 +49,7 @@ TEST(compatibility, the_page_lists_what_the_api_table_answers) {
     std::ofstream(path) << page;
     return;
   }
-  EXPECT_TRUE(same) << "docs/compatibility.md differs from src/broker/handlers/api_table.cpp: run "
+  EXPECT_TRUE(same) << "docs/reference/compatibility.md differs from src/broker/handlers/api_table.cpp: run "
                        "JACKDAW_WRITE_DOCS=1 build/release/bin/unit_broker --gtest_filter='compatibility.*'";
 }
 

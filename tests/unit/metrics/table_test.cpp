@@ -151,12 +151,12 @@ TEST(metrics_table, no_name_is_given_to_kafka_that_it_does_not_have) {
 }
 
 TEST(metrics_docs, the_page_is_made_from_the_table) {
-  const std::string path = JACKDAW_SOURCE_DIR "/docs/metrics.md";
+  const std::string path = JACKDAW_SOURCE_DIR "/docs/reference/metrics.md";
   const std::string page = metrics_page();
   if (std::getenv("JACKDAW_WRITE_DOCS") != nullptr) std::ofstream(path) << page;
   std::ostringstream file;
   file << std::ifstream(path).rdbuf();
-  EXPECT_TRUE(file.str() == page) << "docs/metrics.md differs from the tables in src/metrics: run "
+  EXPECT_TRUE(file.str() == page) << "docs/reference/metrics.md differs from the tables in src/metrics: run "
                                      "JACKDAW_WRITE_DOCS=1 build/release/bin/unit_metrics";
 }
 
