@@ -1,17 +1,17 @@
-# Alert rules for Jackdaw. Summaries say what `jackdaw cluster explain` says; `command` is what tells more, and
-# docs/operations.md what to do. What a node says of the whole cluster is the same on each: hence max there, and sum for
-# what each says of itself.
+# Prometheus alert rules for Jackdaw. The `command` annotation suggests a diagnostic command, and
+# docs/operations/monitoring.md is the runbook. Every node reports the same value for cluster-wide metrics, so those are
+# aggregated with max, and per-node metrics with sum.
 groups:
   - name: jackdaw-cluster
     rules:
       - alert: JackdawNoController
-        # For a moment while the next one is elected.
+        # The count is briefly 0 during an election.
         expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) != 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} active controllers, not 1"
-          description: No topic, leader or committed offset changes without one. It takes a majority of the voters.
+          summary: "{{ $value }} active controllers, expected 1"
+          description: Topic changes, leader elections and offset commits require a majority of the voters.
           command: jackdaw quorum describe
 
       - alert: JackdawPartitionsWithoutLeader
@@ -19,8 +19,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} partition{{ if ne $value 1.0 }}s{{ end }} without leader"
-          description: Nobody can read or write them.
+          summary: "{{ $value }} partition{{ if ne $value 1.0 }}s{{ end }} offline (no leader)"
+          description: Clients cannot produce to or consume from these partitions.
           command: jackdaw cluster explain
 
       - alert: JackdawPartitionsBelowMinInSync
@@ -29,7 +29,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} partition{{ if ne $value 1.0 }}s{{ end }} below min.insync.replicas"
-          description: Writes with acks=all are refused.
+          description: Writes with acks=all are rejected.
           command: jackdaw cluster explain
 
       - alert: JackdawPartitionsUnderReplicated
@@ -38,7 +38,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} partition{{ if ne $value 1.0 }}s{{ end }} under-replicated"
-          description: A replica is missing or behind. Records are safe as long as the others stay.
+          description: A replica is offline or lagging. The remaining in-sync replicas have all committed records.
           command: jackdaw cluster explain
 
       - alert: JackdawPartitionsNotLedByPreferred
@@ -47,25 +47,25 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "{{ $value }} partition{{ if ne $value 1.0 }}s{{ end }} not led by the preferred replica"
-          description: Some brokers have more work than they should.
+          description: Leadership is unevenly distributed across brokers.
           command: jackdaw cluster explain
 
       - alert: JackdawReplicasFallBehind
-        # One that dies is no such replica: the alerts above tell of it.
+        # Broker failures are not counted here; the alerts above cover them.
         expr: sum by (job) (increase(kafka_server_replicamanager_isrshrinks_total[15m])) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Replicas fall behind their leaders again and again
-          description: A disk, a network or a broker is too slow for what is written.
+          summary: The ISR shrinks repeatedly
+          description: A disk, network or broker cannot keep up with the produce rate.
           command: jackdaw top
 
       - alert: JackdawUncleanElection
         expr: sum by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[15m])) > 0
         labels: {severity: critical}
         annotations:
-          summary: A replica that wasn't in sync was elected leader
-          description: Records that were acknowledged may be lost.
+          summary: Unclean leader election
+          description: An out-of-sync replica became leader. Acknowledged records may be lost.
           command: jackdaw topic describe
 
   - name: jackdaw-node
@@ -76,23 +76,23 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Broker {{ $labels.instance }} is down"
-          description: It ended, has been starting for a while, or Prometheus can't read its HTTP port.
+          description: The process exited or is still starting, or Prometheus cannot scrape its HTTP port.
           command: jackdaw cluster explain
 
       - alert: JackdawDirectoryFailed
         expr: kafka_log_logmanager_offlinelogdirectorycount > 0
         labels: {severity: critical}
         annotations:
-          summary: "A data directory on {{ $labels.instance }} has failed"
-          description: Its replicas are offline; others lead.
+          summary: "A log directory on {{ $labels.instance }} has failed"
+          description: Its replicas are offline. Leadership moves to other in-sync replicas, if any.
           command: jackdaw cluster explain
 
       - alert: JackdawSyncFails
         expr: increase(jackdaw_log_flush_failures_total[15m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "A disk on {{ $labels.instance }} fails to keep what was written"
-          description: Logs on it refuse writes until they were checked.
+          summary: "A disk on {{ $labels.instance }} failed an fsync"
+          description: The affected logs reject writes until the broker has verified them.
           command: jackdaw cluster explain
 
       - alert: JackdawDiskNearlyFull
@@ -102,7 +102,7 @@ groups:
         annotations:
           summary: >-
             The disk of {{ $labels.directory }} on {{ $labels.instance }} is {{ $value | humanizePercentage }} full
-          description: A full disk refuses writes.
+          description: The broker rejects writes when the disk is full.
           command: jackdaw cluster log-dirs
 
       - alert: JackdawDiskFull
@@ -112,7 +112,7 @@ groups:
         annotations:
           summary: >-
             The disk of {{ $labels.directory }} on {{ $labels.instance }} is {{ $value | humanizePercentage }} full
-          description: A full disk refuses writes.
+          description: The broker rejects writes when the disk is full.
           command: jackdaw cluster log-dirs
 
       - alert: JackdawLogsNotCompacted
@@ -120,8 +120,8 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} log{{ if ne $value 1.0 }}s{{ end }} on {{ $labels.instance }} can't be compacted"
-          description: They grow without end.
+          summary: "{{ $value }} log{{ if ne $value 1.0 }}s{{ end }} on {{ $labels.instance }} cannot be compacted"
+          description: These logs keep growing until the cause is fixed.
           command: jackdaw log explain
 
       - alert: JackdawCertificateEnds
@@ -129,19 +129,19 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            The certificate of the listener {{ $labels.listener }} on {{ $labels.instance }}
-            {{ if lt $value 0.0 }}has ended{{ else }}ends in {{ $value | humanizeDuration }}{{ end }}
-          description: Clients that check it can't connect afterwards. A new file is taken up within seconds.
+            The TLS certificate of listener {{ $labels.listener }} on {{ $labels.instance }}
+            {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}
+          description: Clients reject an expired certificate. Replace the file; it is reloaded within seconds.
           command: jackdaw cluster explain
 
       - alert: JackdawProduceSlow
-        # Not for Fetch, whose time has the wait for records in it.
+        # Fetch is excluded because its latency includes waiting for new records.
         expr: kafka_network_requestmetrics_totaltimems{request="Produce", quantile="0.99"} > 500
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }}: one produce request in a hundred takes over {{ $value | humanize }} ms"
-          description: The disk, a follower, or the processor is too slow.
+          summary: "{{ $labels.instance }}: p99 produce latency is {{ $value | humanize }} ms"
+          description: Check disk latency, follower lag and CPU usage.
           command: jackdaw top
 
       - alert: JackdawProduceFailures
@@ -149,8 +149,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses {{ $value | humanize }} batches a second"
-          description: For what is in them, for too few replicas in sync, or for a fault of the disk.
+          summary: "{{ $labels.instance }} rejects {{ $value | humanize }} batches per second"
+          description: Possible causes are invalid records, too few in-sync replicas and disk errors.
           command: jackdaw cluster explain
 
       - alert: JackdawBusy
@@ -159,7 +159,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is idle only {{ $value | humanizePercentage }} of the time"
-          description: It needs more cores, or fewer leaders.
+          description: Add CPU cores or move partition leaders to other brokers.
           command: jackdaw top
 
       - alert: JackdawMemoryShort
@@ -167,8 +167,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} lets requests wait or refuses them for lack of memory for {{ $labels.kind }}"
-          description: The table "Memory" in docs/operations.md names the settings.
+          summary: "{{ $labels.instance }} has exhausted its memory budget for {{ $labels.kind }}"
+          description: Requests are delayed or rejected. See docs/operations/resource-limits.md.
           command: jackdaw top
 
       - alert: JackdawFilesShort
@@ -176,8 +176,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of the files open that it may"
-          description: New connections have to wait when all are. Raise the hard limit (ulimit -Hn, LimitNOFILE).
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors in use"
+          description: New connections block at the limit. Raise the hard limit (ulimit -Hn, LimitNOFILE).
           command: jackdaw top
 
       - alert: JackdawLoginsRefused
@@ -186,8 +186,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            {{ $value | humanize }} logins a second are refused by {{ $labels.listener }} on {{ $labels.instance }}
-          description: An application has an old password, or somebody tries some. The node's log names addresses.
+            {{ $value | humanize }} authentication failures per second on {{ $labels.listener }} on {{ $labels.instance }}
+          description: Outdated credentials or password guessing. The server log lists the client addresses.
           command: jackdaw user list
 
   - name: jackdaw-consumers
@@ -201,7 +201,7 @@ groups:
           command: "jackdaw group offsets {{ $labels.consumergroup }}"
 
       - alert: JackdawConsumerStandsStill
-        # Lag in records also counts markers of transactions and expired records; lag in seconds doesn't.
+        # Lag in records also counts transaction markers and expired records; lag in seconds doesn't.
         expr: |
           max by (job, consumergroup, topic) (kafka_consumergroup_lag_sum) > 0
             unless max by (job, consumergroup, topic) (jackdaw_consumergroup_lag_seconds) == 0
@@ -211,13 +211,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            {{ $labels.consumergroup }} has {{ $value | humanize }} records to read on {{ $labels.topic }}
-            and commits nothing
+            {{ $labels.consumergroup }} has {{ $value | humanize }} records of lag on {{ $labels.topic }}
+            and is not committing offsets
           command: "jackdaw group explain {{ $labels.consumergroup }}"
 
       - alert: JackdawDeadLetters
-        # Names as Jackdaw's queues (dlq.orders), Connect's (orders-dlq) and Spring's (orders.DLT) have them.
-        # A topic has no series before its first record, so nothing increases then: hence the second half.
+        # Matches the conventions of Jackdaw (dlq.orders), Kafka Connect (orders-dlq) and Spring (orders.DLT).
+        # A topic has no series before its first record, so the second clause detects new series.
         expr: |
           sum by (job, topic) (
             increase(kafka_server_brokertopicmetrics_messagesin_total{topic=~"(?i)dl[qt][._-].+|.+[._-]dl[qt]"}[15m])
@@ -228,5 +228,5 @@ groups:
           ) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanize }} records went to {{ $labels.topic }}"
+          summary: "{{ $value | humanize }} dead-letter records were written to {{ $labels.topic }}"
           command: "jackdaw consume {{ $labels.topic }} --from-beginning"

@@ -65,8 +65,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: jackdaw}
             exp_annotations:
-              summary: 0 active controllers, not 1
-              description: No topic, leader or committed offset changes without one. It takes a majority of the voters.
+              summary: 0 active controllers, expected 1
+              description: Topic changes, leader elections and offset commits require a majority of the voters.
               command: jackdaw quorum describe
       - {eval_time: 15m, alertname: JackdawNoController, exp_alerts: []}
       - eval_time: 25m
@@ -74,8 +74,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: jackdaw}
             exp_annotations:
-              summary: 2 active controllers, not 1
-              description: No topic, leader or committed offset changes without one. It takes a majority of the voters.
+              summary: 2 active controllers, expected 1
+              description: Topic changes, leader elections and offset commits require a majority of the voters.
               command: jackdaw quorum describe
 
   - name: a node dies, and each node tells of the cluster
@@ -106,15 +106,15 @@ tests:
           - exp_labels: {severity: critical, job: jackdaw, instance: c}
             exp_annotations:
               summary: Broker c is down
-              description: It ended, has been starting for a while, or Prometheus can't read its HTTP port.
+              description: The process exited or is still starting, or Prometheus cannot scrape its HTTP port.
               command: jackdaw cluster explain
       - eval_time: 20m
         alertname: JackdawPartitionsWithoutLeader
         exp_alerts:
           - exp_labels: {severity: critical, job: jackdaw}
             exp_annotations:
-              summary: 1 partition without leader
-              description: Nobody can read or write them.
+              summary: 1 partition offline (no leader)
+              description: Clients cannot produce to or consume from these partitions.
               command: jackdaw cluster explain
       - eval_time: 20m
         alertname: JackdawPartitionsBelowMinInSync
@@ -122,7 +122,7 @@ tests:
           - exp_labels: {severity: critical, job: jackdaw}
             exp_annotations:
               summary: 2 partitions below min.insync.replicas
-              description: Writes with acks=all are refused.
+              description: Writes with acks=all are rejected.
               command: jackdaw cluster explain
       - {eval_time: 14m, alertname: JackdawPartitionsUnderReplicated, exp_alerts: []}
       - eval_time: 20m
@@ -131,7 +131,7 @@ tests:
           - exp_labels: {severity: warning, job: jackdaw}
             exp_annotations:
               summary: 6 partitions under-replicated
-              description: A replica is missing or behind. Records are safe as long as the others stay.
+              description: A replica is offline or lagging. The remaining in-sync replicas have all committed records.
               command: jackdaw cluster explain
       - {eval_time: 60m, alertname: JackdawPartitionsNotLedByPreferred, exp_alerts: []}
       - eval_time: 80m
@@ -140,7 +140,7 @@ tests:
           - exp_labels: {severity: info, job: jackdaw}
             exp_annotations:
               summary: 3 partitions not led by the preferred replica
-              description: Some brokers have more work than they should.
+              description: Leadership is unevenly distributed across brokers.
               command: jackdaw cluster explain
 
   - name: replicas that fall behind, and one that leads without having been in sync
@@ -156,8 +156,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: jackdaw}
             exp_annotations:
-              summary: Replicas fall behind their leaders again and again
-              description: A disk, a network or a broker is too slow for what is written.
+              summary: The ISR shrinks repeatedly
+              description: A disk, network or broker cannot keep up with the produce rate.
               command: jackdaw top
       - {eval_time: 19m, alertname: JackdawUncleanElection, exp_alerts: []}
       - eval_time: 25m
@@ -165,8 +165,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: jackdaw}
             exp_annotations:
-              summary: A replica that wasn't in sync was elected leader
-              description: Records that were acknowledged may be lost.
+              summary: Unclean leader election
+              description: An out-of-sync replica became leader. Acknowledged records may be lost.
               command: jackdaw topic describe
       - {eval_time: 45m, alertname: JackdawUncleanElection, exp_alerts: []}
 
@@ -187,24 +187,24 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: jackdaw, instance: a}
             exp_annotations:
-              summary: A disk on a fails to keep what was written
-              description: Logs on it refuse writes until they were checked.
+              summary: A disk on a failed an fsync
+              description: The affected logs reject writes until the broker has verified them.
               command: jackdaw cluster explain
       - eval_time: 20m
         alertname: JackdawLogsNotCompacted
         exp_alerts:
           - exp_labels: {severity: warning, job: jackdaw, instance: a}
             exp_annotations:
-              summary: 1 log on a can't be compacted
-              description: They grow without end.
+              summary: 1 log on a cannot be compacted
+              description: These logs keep growing until the cause is fixed.
               command: jackdaw log explain
       - eval_time: 10m
         alertname: JackdawDirectoryFailed
         exp_alerts:
           - exp_labels: {severity: critical, job: jackdaw, instance: a}
             exp_annotations:
-              summary: A data directory on a has failed
-              description: Its replicas are offline; others lead.
+              summary: A log directory on a has failed
+              description: Its replicas are offline. Leadership moves to other in-sync replicas, if any.
               command: jackdaw cluster explain
       - eval_time: 10m
         alertname: JackdawDiskNearlyFull
@@ -212,7 +212,7 @@ tests:
           - exp_labels: {severity: warning, job: jackdaw, instance: a, directory: /data}
             exp_annotations:
               summary: The disk of /data on a is 85% full
-              description: A full disk refuses writes.
+              description: The broker rejects writes when the disk is full.
               command: jackdaw cluster log-dirs
       - {eval_time: 10m, alertname: JackdawDiskFull, exp_alerts: []}
       - eval_time: 30m
@@ -221,15 +221,15 @@ tests:
           - exp_labels: {severity: critical, job: jackdaw, instance: a, directory: /data}
             exp_annotations:
               summary: The disk of /data on a is 98% full
-              description: A full disk refuses writes.
+              description: The broker rejects writes when the disk is full.
               command: jackdaw cluster log-dirs
       - eval_time: 10m
         alertname: JackdawCertificateEnds
         exp_alerts:
           - exp_labels: {severity: warning, job: jackdaw, instance: a, listener: TLS}
             exp_annotations:
-              summary: The certificate of the listener TLS on a ends in 10d 0h 0m 0s
-              description: Clients that check it can't connect afterwards. A new file is taken up within seconds.
+              summary: The TLS certificate of listener TLS on a expires in 10d 0h 0m 0s
+              description: Clients reject an expired certificate. Replace the file; it is reloaded within seconds.
               command: jackdaw cluster explain
 
   - name: a node that is slow or short of something
@@ -254,24 +254,24 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: jackdaw, instance: a, listener: CLIENTS}
             exp_annotations:
-              summary: 3 logins a second are refused by CLIENTS on a
-              description: An application has an old password, or somebody tries some. The node's log names addresses.
+              summary: 3 authentication failures per second on CLIENTS on a
+              description: Outdated credentials or password guessing. The server log lists the client addresses.
               command: jackdaw user list
       - eval_time: 20m
         alertname: JackdawProduceSlow
         exp_alerts:
           - exp_labels: {severity: warning, instance: a, request: Produce, quantile: '0.99'}
             exp_annotations:
-              summary: 'a: one produce request in a hundred takes over 800 ms'
-              description: The disk, a follower, or the processor is too slow.
+              summary: 'a: p99 produce latency is 800 ms'
+              description: Check disk latency, follower lag and CPU usage.
               command: jackdaw top
       - eval_time: 20m
         alertname: JackdawProduceFailures
         exp_alerts:
           - exp_labels: {severity: warning, job: jackdaw, instance: a}
             exp_annotations:
-              summary: a refuses 2 batches a second
-              description: For what is in them, for too few replicas in sync, or for a fault of the disk.
+              summary: a rejects 2 batches per second
+              description: Possible causes are invalid records, too few in-sync replicas and disk errors.
               command: jackdaw cluster explain
       - eval_time: 20m
         alertname: JackdawBusy
@@ -279,23 +279,23 @@ tests:
           - exp_labels: {severity: warning, job: jackdaw, instance: a}
             exp_annotations:
               summary: a is idle only 5% of the time
-              description: It needs more cores, or fewer leaders.
+              description: Add CPU cores or move partition leaders to other brokers.
               command: jackdaw top
       - eval_time: 20m
         alertname: JackdawMemoryShort
         exp_alerts:
           - exp_labels: {severity: warning, job: jackdaw, instance: a, kind: connections}
             exp_annotations:
-              summary: a lets requests wait or refuses them for lack of memory for connections
-              description: The table "Memory" in docs/operations.md names the settings.
+              summary: a has exhausted its memory budget for connections
+              description: Requests are delayed or rejected. See docs/operations/resource-limits.md.
               command: jackdaw top
       - eval_time: 20m
         alertname: JackdawFilesShort
         exp_alerts:
           - exp_labels: {severity: warning, job: jackdaw, instance: a}
             exp_annotations:
-              summary: a has 95% of the files open that it may
-              description: New connections have to wait when all are. Raise the hard limit (ulimit -Hn, LimitNOFILE).
+              summary: a has 95% of its file descriptors in use
+              description: New connections block at the limit. Raise the hard limit (ulimit -Hn, LimitNOFILE).
               command: jackdaw top
 
   - name: consumers behind, one that stands still, and dead letters
@@ -325,7 +325,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: jackdaw, consumergroup: g, topic: t}
             exp_annotations:
-              summary: g has 20k records to read on t and commits nothing
+              summary: g has 20k records of lag on t and is not committing offsets
               command: jackdaw group explain g
       - {eval_time: 49m, alertname: JackdawDeadLetters, exp_alerts: []}
       - eval_time: 52m
@@ -333,11 +333,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: jackdaw, topic: orders.dlq}
             exp_annotations:
-              summary: 10 records went to orders.dlq
+              summary: 10 dead-letter records were written to orders.dlq
               command: jackdaw consume orders.dlq --from-beginning
           - exp_labels: {severity: warning, job: jackdaw, topic: new-dlt}
             exp_annotations:
-              summary: 3 records went to new-dlt
+              summary: 3 dead-letter records were written to new-dlt
               command: jackdaw consume new-dlt --from-beginning
 
   - name: a group behind a transaction's marker is quiet, and Jackdaw's own queues are not
@@ -362,9 +362,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: jackdaw, topic: dlq.orders}
             exp_annotations:
-              summary: 10 records went to dlq.orders
+              summary: 10 dead-letter records were written to dlq.orders
               command: jackdaw consume dlq.orders --from-beginning
           - exp_labels: {severity: warning, job: jackdaw, topic: orders.DLT}
             exp_annotations:
-              summary: 3 records went to orders.DLT
+              summary: 3 dead-letter records were written to orders.DLT
               command: jackdaw consume orders.DLT --from-beginning

@@ -6,35 +6,41 @@ namespace jackdaw::metrics {
 namespace {
 
 constexpr const char* introduction =
-    R"(<!-- Made from the tables in src/metrics by the test unit_metrics; JACKDAW_WRITE_DOCS=1 writes it anew. -->
+    R"(<!-- Generated from src/metrics. To update, run unit_metrics with JACKDAW_WRITE_DOCS=1. -->
 # Metrics
 
-`/metrics` on the HTTP port answers Prometheus in its text format, or in OpenMetrics 1.0 if `Accept` prefers that.
-`/metrics?name[]=kafka_brokers&name[]=kafka_log_log_size` gives only the families named, and costs no more than they do.
+Each node serves `/metrics` on its HTTP port in the Prometheus text format, or in OpenMetrics 1.0 if the `Accept` header
+prefers it. `/metrics?name[]=kafka_brokers&name[]=kafka_log_log_size` computes and returns only the listed families.
+See [Monitoring](../operations/monitoring.md) for scrape setup and alerts.
 
-| what grows | series | how to have less |
+## Cardinality
+
+| Source | Series | How to reduce them |
 |---|---|---|
-| with partitions | 14 each | `jackdaw.metrics.excludes` leaves out families by the beginnings of their names: `kafka_topic_partition_,kafka_log_log_` |
-| with groups x partitions that they read | 2 each, of at most 50,000 a node | `jackdaw.metrics.group.partitions.max`; 0 leaves the sums of each topic |
-| with groups x topics | 5 each | `jackdaw.metrics.excludes=kafka_consumergroup_,jackdaw_consumergroup_` |
-| with what clients push of their own metrics | at most 10,000 a shard | the subscription's `metrics`, or `jackdaw.metrics.excludes=jackdaw_client_metric` |
-| with clients that have a quota | 2 for each quota, of at most 1,000 a shard | |
+| Partitions | 14 each | Exclude families by name prefix: `jackdaw.metrics.excludes=kafka_topic_partition_,kafka_log_log_` |
+| Groups x partitions consumed | 2 each, for up to 50,000 per node | Lower `jackdaw.metrics.group.partitions.max`; 0 keeps only per-topic totals |
+| Groups x topics | 5 each | `jackdaw.metrics.excludes=kafka_consumergroup_,jackdaw_consumergroup_` |
+| Metrics pushed by clients | Up to 10,000 per shard | Narrow the subscription's `metrics`, or set `jackdaw.metrics.excludes=jackdaw_client_metric` |
+| Clients with a quota | 2 per quota, for up to 1,000 per shard | |
 
-Boards and alert rules for Apache Kafka ask for names that depend on who exported them. Jackdaw answers to all of these at
-once, and needs no agent beside it:
+## Names and types
 
-| | whose names they are |
+The metric names in Kafka dashboards and alert rules depend on the exporter. Jackdaw exports the names of all the
+following conventions, without an agent. One value can therefore have several names: do not sum by name prefix.
+
+| Convention | Origin |
 |---|---|
-| J | Prometheus' JMX agent with the rules for Kafka, and those of Strimzi |
-| C | the same agent with Confluent's rules, which Grafana's Kafka integration shares |
+| J | The Prometheus JMX exporter with its Kafka rules or Strimzi's |
+| C | The JMX exporter with Confluent's rules, also used by Grafana's Kafka integration |
 | E | kafka_exporter |
-| A | articles; no exporter has them |
-| own | Jackdaw's: Kafka has no such figure |
+| A | Names used in articles but by no exporter |
+| own | Jackdaw only; Kafka has no equivalent |
 
-So don't add up all names that begin alike. A counter only grows, and begins at 0 when the process does. Where a dialect
-calls a counter by a name that doesn't end in `_total`, its type is `untyped`: `rate()` works all the same. A summary has
-the quantiles 0.5, 0.75, 0.95, 0.98, 0.99 and 0.999 of the last five minutes, 3.2 % off at most, and since the start
-`_count` and `_sum`. Without anything to measure in these minutes its quantiles are 0. A histogram counts since the start.
+- Counters and histograms start at 0 when the process starts. A counter whose name does not end in `_total` is exported
+  as `untyped`; `rate()` still works.
+- Summaries report the quantiles 0.5, 0.75, 0.95, 0.98, 0.99 and 0.999 over the last five minutes, with an error of at
+  most 3.2%. The quantiles are 0 if there were no samples. `_count` and `_sum` cover the lifetime of the process.
+- In the tables, ″ marks an alias of the metric above it.
 )";
 
 std::string_view word_of(metric_kind kind) noexcept {
@@ -102,7 +108,7 @@ void add_rows(std::string& page, const metric_row& row) {
       page.append(word_of(row.kind)).append(", ").append(row.unit == "1" ? "0 or 1" : row.unit);
       page.append(" | ").append(row.help).append(" |\n");
     } else {
-      page.append(name.is_on_request ? "″ | ″ Only if it is asked for by name. |\n" : "″ | ″ |\n");
+      page.append(name.is_on_request ? "″ | ″ Exported only when requested by name. |\n" : "″ | ″ |\n");
     }
   }
 }
@@ -114,7 +120,7 @@ std::string metrics_page() {
   for (const auto& section : sections()) {
     page.append("\n## ").append(section.title).append("\n\n");
     if (!section.remarks.empty()) page.append(section.remarks).append("\n\n");
-    page += "| name | of | labels | kind, unit | what it says |\n|---|---|---|---|---|\n";
+    page += "| Name | Convention | Labels | Type, unit | Description |\n|---|---|---|---|---|\n";
     for (const auto& row : section.rows) add_rows(page, row);
   }
   return page;

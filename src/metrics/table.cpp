@@ -7,24 +7,22 @@ namespace jackdaw::metrics {
 namespace {
 
 constexpr std::string_view topic_remarks =
-    "Each topic that had some has a series, and the broker has one without `topic`, which has deleted topics, too: a "
-    "sum "
-    "over the name counts everything twice. Filter by `topic!=\"\"` or `topic=\"\"`.";
+    "Each topic with traffic has a series. The series without a `topic` label is the broker total, including "
+    "deleted topics. Filter by `topic!=\"\"` or `topic=\"\"`; an unfiltered sum counts traffic twice.";
 constexpr std::string_view request_remarks =
-    "`request` is the API's name. Fetches have three: `FetchConsumer` and `FetchFollower` add up to `Fetch`. A fetch "
-    "waits until there are records, so its times say little; alert on those of `Produce`. A Produce that waits counts "
-    "once for each partition in the purgatory.";
+    "The `request` label is the API name. `Fetch` is the total of `FetchConsumer` and `FetchFollower`. Fetch "
+    "latency includes waiting for new records, so alert on `Produce` latency instead. The purgatory size counts a"
+    " waiting produce request once per partition.";
 constexpr std::string_view partition_remarks =
-    "The first three are of each replica. The others come from the broker that leads the partition, and from the "
-    "active "
-    "controller if nobody does: so each partition has one of them in the whole cluster.";
+    "Every replica reports the first three metrics. The partition leader reports the others, or the active "
+    "controller if the partition is offline, so the cluster has one series per partition.";
 constexpr std::string_view group_remarks =
-    "A node tells of offsets and lag in the partitions that it leads, also in the sums: add up the nodes, and take "
-    "`max` of seconds. Lag in records counts offsets, as Kafka does: behind a transaction's marker it stays 1 for a "
-    "group that has read everything. Alert on lag in seconds, which is 0 there from the second scrape on. Members and "
-    "numbers of groups come from the active controller.";
+    "Each broker reports offsets, lag and their sums for the partitions that it leads. Aggregate across nodes "
+    "with `sum`, or with `max` for metrics in seconds. As in Kafka, lag in records counts offsets, so a trailing "
+    "transaction marker leaves a caught-up group with a lag of 1. Alert on lag in seconds, which is 0 in that "
+    "case from the second scrape on. The active controller reports member and group counts.";
 constexpr std::string_view cluster_remarks =
-    "What is said of the whole cluster is the same on each node: take `max`, not `sum`.";
+    "Every node reports the same value for cluster-wide metrics. Aggregate them with `max`, not `sum`.";
 
 std::array<const metric_row*, metric_count> rows_by_id() noexcept {
   std::array<const metric_row*, metric_count> all{};
@@ -38,14 +36,14 @@ std::array<const metric_row*, metric_count> rows_by_id() noexcept {
 
 std::span<const metric_section> sections() noexcept {
   static const metric_section all[] = {
-      {"Traffic of topics", topic_remarks, rows::topic_rows()},
+      {"Topic traffic", topic_remarks, rows::topic_rows()},
       {"Requests", request_remarks, rows::request_rows()},
       {"Connections and quotas", "", rows::connection_rows()},
       {"Partitions", partition_remarks, rows::partition_rows()},
       {"Consumer groups", group_remarks, rows::group_rows()},
-      {"Replicas and disks of a broker", "", rows::replica_rows()},
-      {"The cluster and its quorum", cluster_remarks, rows::cluster_rows()},
-      {"The process", "", rows::process_rows()},
+      {"Replication and storage", "", rows::replica_rows()},
+      {"Cluster and metadata quorum", cluster_remarks, rows::cluster_rows()},
+      {"Process", "", rows::process_rows()},
   };
   return all;
 }

@@ -8,7 +8,7 @@ from tree import Tree
 
 FOLDER = 'config/monitoring/'
 METRICS = 'docs/reference/metrics.md'
-RUNBOOK = 'docs/operations.md'
+RUNBOOK = 'docs/operations/monitoring.md'
 ROW = re.compile(r'^\| `(\w+)` \|.*', re.M)
 LATER = '*Not measured yet.*'
 PROMETHEUS = {'up', 'ALERTS'}   # which it makes itself

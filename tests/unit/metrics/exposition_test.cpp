@@ -27,22 +27,22 @@ samples small_broker() {
 }
 
 constexpr const char* small_broker_text =
-    R"(# HELP kafka_server_brokertopicmetrics_messagesin_total Records that producers had appended.
+    R"(# HELP kafka_server_brokertopicmetrics_messagesin_total Records appended by producers.
 # TYPE kafka_server_brokertopicmetrics_messagesin_total counter
 kafka_server_brokertopicmetrics_messagesin_total 7
 kafka_server_brokertopicmetrics_messagesin_total{topic="orders"} 5
-# HELP kafka_server_brokertopicmetrics_messagesinpersec Records that producers had appended.
+# HELP kafka_server_brokertopicmetrics_messagesinpersec Records appended by producers.
 # TYPE kafka_server_brokertopicmetrics_messagesinpersec untyped
 kafka_server_brokertopicmetrics_messagesinpersec 7
 kafka_server_brokertopicmetrics_messagesinpersec{topic="orders"} 5
-# HELP kafka_messages_produced_total Records that producers had appended.
+# HELP kafka_messages_produced_total Records appended by producers.
 # TYPE kafka_messages_produced_total counter
 kafka_messages_produced_total 7
-# HELP kafka_topic_messages_in_total Records that producers had appended.
+# HELP kafka_topic_messages_in_total Records appended by producers.
 # TYPE kafka_topic_messages_in_total counter
 kafka_topic_messages_in_total 7
 kafka_topic_messages_in_total{topic="orders"} 5
-# HELP kafka_network_requestmetrics_totaltimems Time from a request's last byte in until its answer was sent.
+# HELP kafka_network_requestmetrics_totaltimems Time from receiving the last byte of a request to sending its response.
 # TYPE kafka_network_requestmetrics_totaltimems summary
 kafka_network_requestmetrics_totaltimems{request="Produce",quantile="0.5"} 0.005
 kafka_network_requestmetrics_totaltimems{request="Produce",quantile="0.75"} 0.009
@@ -52,31 +52,31 @@ kafka_network_requestmetrics_totaltimems{request="Produce",quantile="0.99"} 0.00
 kafka_network_requestmetrics_totaltimems{request="Produce",quantile="0.999"} 0.009
 kafka_network_requestmetrics_totaltimems_sum{request="Produce"} 2.5
 kafka_network_requestmetrics_totaltimems_count{request="Produce"} 3
-# HELP kafka_server_delayedoperationpurgatory_purgatorysize Requests that wait for something to happen: Produce for replicas, Fetch for records.
+# HELP kafka_server_delayedoperationpurgatory_purgatorysize Requests in purgatory: Produce waiting for replication, Fetch waiting for records.
 # TYPE kafka_server_delayedoperationpurgatory_purgatorysize gauge
 kafka_server_delayedoperationpurgatory_purgatorysize{delayedOperation="Fetch",delayedoperation="Fetch"} 1
-# HELP kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent Share of the last minute in which the shards had nothing to do, from 0 to 1.
+# HELP kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent Fraction of the last minute that the shards were idle, from 0 to 1.
 # TYPE kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent gauge
 kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent 0.985
-# HELP kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_oneminuterate Share of the last minute in which the shards had nothing to do, from 0 to 1.
+# HELP kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_oneminuterate Fraction of the last minute that the shards were idle, from 0 to 1.
 # TYPE kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_oneminuterate gauge
 kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_oneminuterate 0.985
-# HELP kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total Share of the last minute in which the shards had nothing to do, from 0 to 1.
+# HELP kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total Fraction of the last minute that the shards were idle, from 0 to 1.
 # TYPE kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total untyped
 kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total 0.985
-# HELP kafka_log_log_logendoffset Offset that this replica gives to the next record.
+# HELP kafka_log_log_logendoffset Log end offset: the offset of the next record appended to this replica.
 # TYPE kafka_log_log_logendoffset gauge
 kafka_log_log_logendoffset{topic="orders",partition="0"} 5
-# HELP kafka_cluster_partition_underreplicated Whether a replica isn't in sync.
+# HELP kafka_cluster_partition_underreplicated 1 if the partition is under-replicated.
 # TYPE kafka_cluster_partition_underreplicated gauge
 kafka_cluster_partition_underreplicated{topic="orders",partition="0"} 0
-# HELP kafka_topic_partition_under_replicated_partition Whether a replica isn't in sync.
+# HELP kafka_topic_partition_under_replicated_partition 1 if the partition is under-replicated.
 # TYPE kafka_topic_partition_under_replicated_partition gauge
 kafka_topic_partition_under_replicated_partition{topic="orders",partition="0"} 0
 # HELP kafka_consumergroup_lag_sum Sum of the group's lag in the topic's partitions.
 # TYPE kafka_consumergroup_lag_sum gauge
 kafka_consumergroup_lag_sum{consumergroup="the \"A\" team",group="the \"A\" team",topic="orders"} 2
-# HELP process_cpu_seconds_total Processor time that the process used.
+# HELP process_cpu_seconds_total CPU time used by the process.
 # TYPE process_cpu_seconds_total counter
 process_cpu_seconds_total 12.25
 )";
@@ -90,11 +90,11 @@ TEST(exposition, open_metrics_differs_in_families_of_counters_and_in_its_end) {
                                         "kafka_server_brokertopicmetrics_messagesinpersec",
                                         "kafka_consumergroup_lag_sum"};
   EXPECT_EQ(write(small_broker(), exposition_format::open_metrics, name_choice(chosen)),
-            R"(# HELP kafka_server_brokertopicmetrics_messagesin Records that producers had appended.
+            R"(# HELP kafka_server_brokertopicmetrics_messagesin Records appended by producers.
 # TYPE kafka_server_brokertopicmetrics_messagesin counter
 kafka_server_brokertopicmetrics_messagesin_total 7
 kafka_server_brokertopicmetrics_messagesin_total{topic="orders"} 5
-# HELP kafka_server_brokertopicmetrics_messagesinpersec Records that producers had appended.
+# HELP kafka_server_brokertopicmetrics_messagesinpersec Records appended by producers.
 # TYPE kafka_server_brokertopicmetrics_messagesinpersec unknown
 kafka_server_brokertopicmetrics_messagesinpersec 7
 kafka_server_brokertopicmetrics_messagesinpersec{topic="orders"} 5
