@@ -31,7 +31,7 @@ verdict check(const creation& c) {
   const auto wrong = [](std::string why) { return refuse(error_code::invalid_request, std::move(why)); };
   if (!is_in(c.resource_type, resource_type::topic, resource_type::user)) return wrong("Invalid resource type");
   if (!is_in(c.resource_pattern_type, pattern_type::literal, pattern_type::prefixed))
-    return wrong("Invalid pattern type: it is LITERAL or PREFIXED");
+    return wrong("Invalid pattern type: expected LITERAL or PREFIXED");
   if (!is_in(c.operation, acl_operation::all, acl_operation::two_phase_commit)) return wrong("Invalid operation type");
   if (!is_in(c.permission_type, acl_permission::deny, acl_permission::allow)) return wrong("Invalid permission type");
   if (c.resource_name.empty()) return wrong("Resource name should not be empty");
@@ -96,7 +96,7 @@ decision<std::vector<created_acl>> create_acls(const metadata::image& image,
     if (older) {
       out.reply.push_back({refuse(error_code::unsupported_version,
                                   "broker " + std::to_string(older->value()) +
-                                      " runs an older version, which doesn't know ACLs: update it first")});
+                                      " runs an older version that does not support ACLs: upgrade it first")});
       continue;
     }
     out.reply.push_back({check(c)});
@@ -116,7 +116,7 @@ decision<std::vector<deleted_acls>> delete_acls(const metadata::image& image,
     auto& row = out.reply.emplace_back();
     const auto filter = filter_of(f);
     if (!filter) {
-      row.outcome = refuse(error_code::invalid_request, "The filter has a number that isn't known");
+      row.outcome = refuse(error_code::invalid_request, "The ACL filter contains an unknown enum value");
       continue;
     }
     row.entries = find_acls(image, *filter);

@@ -73,8 +73,9 @@ decision<verdict> unfence_broker(const metadata::image& image, const broker_conf
   out.reply = check_epoch(broker, id, epoch);
   if (!out.reply.ok() || !broker->fenced) return out;
   if (broker->shutting_down) {
-    out.reply = refuse(error_code::invalid_request, "Broker " + std::to_string(id.value()) +
-                                                        " shuts down: it serves again when it has registered anew.");
+    out.reply = refuse(error_code::invalid_request,
+                       "Broker " + std::to_string(id.value()) +
+                           " is in controlled shutdown and must register again before it can be unfenced.");
     return out;
   }
   out.records = unfencing(image, config, id).decide(epoch);

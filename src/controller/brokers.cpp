@@ -79,10 +79,11 @@ namespace {
 // State without a feature level that the broker's program can't read. Null: there is none.
 const char* what_it_cannot_read(const metadata::image& image, const metadata::broker_registered& broker) {
   const bool has_rights = !image.acls().empty() || !image.tokens().empty();
-  if (has_rights && !supports(broker, credentials_feature, acls_level)) return "the cluster's ACLs and tokens";
+  if (has_rights && !supports(broker, credentials_feature, acls_level))
+    return "the cluster's ACLs and delegation tokens";
   const bool has_credentials = !image.credentials().empty();
   return has_credentials && !supports(broker, credentials_feature, credentials_level)
-             ? "the credentials of the cluster's users"
+             ? "the cluster's SCRAM credentials"
              : nullptr;
 }
 
@@ -106,11 +107,11 @@ verdict why_not_this_process(const metadata::broker_registered* before, const re
                   "self-resolve once the heartbeat manager expires the broker's session.");
   }
   if (!has_older_disks(before, request)) return {};
-  return refuse(
-      error_code::stale_broker_epoch,
-      "Its data directories are an older copy of those that broker " + std::to_string(request.id.value()) +
-          " had last: mount the disk that has them. If that is lost for good, remove the file .lock from each "
-          "data directory to go on with the copy.");
+  return refuse(error_code::stale_broker_epoch,
+                "Stale data directories: they are an older copy of those that broker " +
+                    std::to_string(request.id.value()) +
+                    " last used. Mount the disk with the current data. If that disk is permanently lost, remove the "
+                    "file .lock from each data directory to continue with the copy.");
 }
 
 }  // namespace
@@ -137,16 +138,15 @@ decision<registered> register_broker(const metadata::image& image, const registr
   if (names_directories) record.missing_directories = missing_directories(image, before, request);
   for (const auto& [feature, level] : image.features()) {
     if (supports(record, feature, level)) continue;
-    out.reply.outcome =
-        refuse(error_code::unsupported_version,
-               "Unable to register because the broker does not support finalized version " + std::to_string(level) +
-                   " of " + feature + ". Start a later version of its program.");
+    out.reply.outcome = refuse(error_code::unsupported_version,
+                               "Unable to register because the broker does not support finalized version " +
+                                   std::to_string(level) + " of " + feature + ". Upgrade the broker.");
     return out;
   }
   if (const char* unread = what_it_cannot_read(image, record); unread != nullptr) {
     out.reply.outcome =
-        refuse(error_code::unsupported_version, std::string("Unable to register because the broker can't read ") +
-                                                    unread + ". Start a later version of its program.");
+        refuse(error_code::unsupported_version,
+               std::string("Unable to register because the broker can't read ") + unread + ". Upgrade the broker.");
     return out;
   }
   out.reply.epoch = epoch;
@@ -186,7 +186,7 @@ decision<producer_ids> next_producer_ids(const metadata::image& image, broker_id
   const producer_id first = image.next_producer_id();
   JD_ASSERT(first >= producer_id{0}, first.value());
   if (first.value() > std::numeric_limits<std::int64_t>::max() - producer_ids_per_block) {
-    out.reply.outcome = refuse(error_code::unknown_server_error, "All producer ids have been given out.");
+    out.reply.outcome = refuse(error_code::unknown_server_error, "Producer IDs are exhausted.");
     return out;
   }
   out.reply.first = first;

@@ -16,9 +16,9 @@ verdict check_shape(const resource_edits& r) {
   for (const config_edit& e : r.edits) {
     if (!keys.insert(e.key).second) return refuse(error_code::invalid_request, "Error due to duplicate config keys");
     if (static_cast<std::int8_t>(e.kind) < 0 || e.kind > edit_kind::subtract)
-      return refuse(error_code::invalid_request,
-                    "Unknown config operation " + std::to_string(static_cast<int>(e.kind)) + ": allowed are 0 (set), " +
-                        "1 (delete), 2 (append), 3 (subtract)");
+      return refuse(error_code::invalid_request, "Unknown config operation " +
+                                                     std::to_string(static_cast<int>(e.kind)) + ": expected 0 (set), " +
+                                                     "1 (delete), 2 (append), 3 (subtract)");
     if (e.kind != edit_kind::remove && !e.value) nulls += (nulls.empty() ? "" : ",") + std::string(e.key);
   }
   if (!nulls.empty()) return refuse(error_code::invalid_request, "Null value not supported for : " + nulls);

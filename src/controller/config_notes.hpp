@@ -11,14 +11,14 @@
 namespace jackdaw::controller {
 
 inline std::string note_on_unknown(const std::string& name) {
-  std::string note = name + " has no effect: no such setting is known here";
+  std::string note = name + " has no effect: unknown setting";
   if (const auto near = nearest_key(config_scope::broker, name))
     note.append("; did you mean ").append(*near).append("?");
   return note;
 }
 
 inline constexpr const char* read_at_start =
-    " has no effect here: a node reads it from its own server.properties when it starts";
+    " has no effect as a dynamic config: each node reads it from its server.properties at startup";
 // Changed keys and certificates take effect while a node runs, changed login settings only at its next start.
 inline bool waits_for_start(std::string_view name) {
   const auto key = key_without_listener(name);

@@ -32,7 +32,7 @@ verdict check(const metadata::image& image, const std::string& user, const wish&
   if (w.upsertion->iterations < metadata::scram_iterations_min) return unacceptable("Too few iterations");
   if (w.upsertion->iterations > metadata::scram_iterations_max) return unacceptable("Too many iterations");
   if (w.upsertion->salt.empty() || w.upsertion->salted_password.empty())
-    return unacceptable("Neither the salt nor the password may be empty");
+    return unacceptable("Salt and salted password must not be empty");
   return {};
 }
 
@@ -52,7 +52,7 @@ decision<std::vector<altered_user>> alter_scram_credentials(const metadata::imag
     if (older) {
       row.outcome = refuse(error_code::unsupported_version,
                            "broker " + std::to_string(older->value()) +
-                               " runs an older version, which doesn't know credentials: update it first");
+                               " runs an older version that does not support SCRAM credentials: upgrade it first");
     } else {
       row.outcome = check(image, user, all.front());
       if (row.outcome.ok() && all.size() > 1) {

@@ -79,13 +79,14 @@ class elector {
     const auto silent = known == extents_.end() ? broker_id{} : first_silent(rules_, state, known->second);
     if (silent != broker_id{}) {
       return refuse(error_code::eligible_leaders_not_available,
-                    "Broker " + std::to_string(silent.value()) +
-                        " hasn't said in time how many of the records it has: ask again, or once it is fenced.");
+                    "Timed out waiting for broker " + std::to_string(silent.value()) +
+                        " to report its log end offset. Retry now, or after the broker is fenced.");
     }
     auto next =
         in_line(rules_, topic, state, leader_choice::unclean, known == extents_.end() ? nullptr : &known->second);
     if (!next || next->leader == broker_id{})
-      return refuse(error_code::eligible_leaders_not_available, "No replica of the partition can lead it now.");
+      return refuse(error_code::eligible_leaders_not_available,
+                    "No replica of the partition is available to become leader.");
     lead(topic, p, std::move(*next));
     return {};
   }

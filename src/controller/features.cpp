@@ -56,31 +56,32 @@ std::string range_text(const feature_range& range) {
 std::optional<std::string> why_not(const metadata::image& image, const requested_feature& asked, change_type type) {
   if (type < change_type::upgrade || type > change_type::unsafe_downgrade) return "the upgrade type is unknown";
   const auto level = asked.max_version_level;
-  if (level < 0) return "a level is at least 0";
+  if (level < 0) return "the level must not be negative";
   const auto* range = std::find_if(std::begin(supported), std::end(supported),
                                    [&asked](const feature_range& f) { return f.name == asked.feature; });
-  if (range == std::end(supported)) return "there is no such feature here";
+  if (range == std::end(supported)) return "unknown feature";
   if (level < range->min || level > range->max) return range_text(*range);
   // An upgrade is measured by the stored level, so that scripts which ask for 4.3 go on working.
   const auto now =
       type == change_type::upgrade ? level_now(image, asked.feature) : finalized_level(image, asked.feature);
   if (const auto lacking = level > now ? broker_without(image, asked.feature, level) : std::nullopt) {
     return "broker " + std::to_string(lacking->value()) +
-           " doesn't know it: start a later version of its program first, or unregister it if it is gone for good";
+           " does not support it: upgrade the broker first, or unregister it if it was permanently removed";
   }
   if (level >= now) return std::nullopt;
   if (type == change_type::upgrade)
-    return "it is " + std::to_string(now) + ", and only a safe or unsafe downgrade may lower it";
+    return "the current level is " + std::to_string(now) + ", and lowering it requires a safe or unsafe downgrade";
   if (asked.feature == eligible_replicas_feature) return std::nullopt;  // walks remove the eligible replicas
   if (asked.feature == transactions_feature) {
     // Producers can go back to the older protocol; but with level 0 no coordinator would end the stored transactions.
-    return level > 0 ? std::nullopt : std::optional<std::string>("a cluster that has transactions keeps at least 1");
+    return level > 0 ? std::nullopt
+                     : std::optional<std::string>("the level must stay at 1 or higher once transactions are enabled");
   }
   // Members are told that the feature is off, and the groups' replicated state stays as it is.
   if (asked.feature == groups_feature || asked.feature == share_groups_feature || asked.feature == streams_feature)
     return std::nullopt;
   // Records that were written at this level may not be readable at a lower one.
-  return "it is " + std::to_string(now) + ", and this feature can't be downgraded";
+  return "the current level is " + std::to_string(now) + ", and this feature can't be downgraded";
 }
 
 constexpr const char* min_insync_key = "min.insync.replicas";

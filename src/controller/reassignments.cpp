@@ -56,8 +56,9 @@ class reassigner {
     const auto replicas = without(state.replicas, state.adding_replicas);
     const bool loses_records = leaves_records_behind(state, replicas);
     if (loses_records && !rules_.demands_of(topic).allows_unclean_election) {
-      return refuse(error_code::invalid_replica_assignment,
-                    "None of the brokers that held the partition before is in sync, so going back would lose records.");
+      return refuse(
+          error_code::invalid_replica_assignment,
+          "Cannot cancel the reassignment: none of the original replicas is in the ISR, so records would be lost.");
     }
     auto next = state;
     next.replicas = replicas;
@@ -75,8 +76,8 @@ class reassigner {
     JD_ASSERT(!current.empty(), p.value(), state.partition_epoch.value());
     if (!may_change_factor_ && wanted.size() != current.size()) {
       return refuse(error_code::invalid_replication_factor,
-                    "The partition has " + std::to_string(current.size()) + " replica(s), the request names " +
-                        std::to_string(wanted.size()) + ", and it forbids to change their number.");
+                    "The request does not allow changing the replication factor from " +
+                        std::to_string(current.size()) + " to " + std::to_string(wanted.size()) + ".");
     }
     const metadata::broker_list target{std::span<const broker_id>(wanted)};
     auto next = state;
@@ -88,7 +89,7 @@ class reassigner {
     // Replicas that an earlier reassignment was adding, and that this one doesn't want, leave the ISR.
     next.isr = without(state.isr, without(state.replicas, next.replicas));
     if (leaves_records_behind(state, next.replicas)) {
-      return refuse(error_code::invalid_replica_assignment, "None of the named brokers is in sync with the partition.");
+      return refuse(error_code::invalid_replica_assignment, "None of the target replicas is in the partition's ISR.");
     }
     decide_state(topic, p, state, std::move(next));
     return {};

@@ -31,8 +31,8 @@ error system_error(int code, const char* what, const std::string& path) {
     std::error_code unknown;
     const auto whole = std::filesystem::absolute(path, unknown);
     return fail(errc::io, std::string("cannot ") + what + ' ' + (unknown ? path : whole.lexically_normal().string()) +
-                              ": user " + std::to_string(::geteuid()) +
-                              ", who runs this, isn't allowed to; make that user its owner (chown)");
+                              ": permission denied for user " + std::to_string(::geteuid()) +
+                              "; make that user the owner (chown)");
   }
   return fail(code_of(code), std::string("cannot ") + what + ' ' + path + ": " + std::generic_category().message(code));
 }

@@ -43,7 +43,8 @@ std::thread start_essential_thread(std::string_view purpose, const std::function
       return std::thread(body);
     } catch (const std::system_error& refused) {
       if (attempt == attempts) {
-        const auto line = fmt::format("No thread for {} ({}): {}\n", purpose, refused.what(), thread_limit_advice);
+        const auto line =
+            fmt::format("Failed to start a thread for {} ({}): {}\n", purpose, refused.what(), thread_limit_advice);
         std::fputs(line.c_str(), stderr);
         std::_Exit(1);
       }

@@ -13,8 +13,8 @@ result<std::string> whole_file(const std::string& path) {
   const bool is_absent = !in && (errno == ENOENT || errno == ENOTDIR);
   std::ostringstream text;
   if (in && text << in.rdbuf()) return text.str();
-  if (is_absent) return fail(errc::not_found, "the file " + path + " can't be read");
-  return fail(errc::io, "the file " + path + " can't be read: it is empty, a directory, or not for this user");
+  if (is_absent) return fail(errc::not_found, "cannot read file " + path);
+  return fail(errc::io, "cannot read file " + path + ": it is empty, is a directory, or permission is denied");
 }
 
 result<std::string> text_file(const std::string& path) {

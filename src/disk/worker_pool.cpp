@@ -12,7 +12,7 @@ namespace jackdaw::disk {
 
 worker_pool::worker_pool(options o) : options_(o) {
   JD_ASSERT(o.threads_max > 0 && o.niceness >= 0, o.niceness);
-  threads_.push_back(start_essential_thread("work on disks", [this] { loop(); }));
+  threads_.push_back(start_essential_thread("disk I/O", [this] { loop(); }));
 }
 
 worker_pool::~worker_pool() { stop(); }

@@ -14,7 +14,9 @@ class owed_answer {
   owed_answer(owed_answer&&) noexcept = default;  // leaves a null `inbox_`, which owes nothing
   owed_answer& operator=(owed_answer&&) = delete;
   ~owed_answer() {
-    if (inbox_) inbox_->put(to_, error_response(500, "The server has no answer to this request: see its log"));
+    if (inbox_)
+      inbox_->put(to_,
+                  error_response(500, "Internal server error: the request produced no response. See the server log"));
   }
 
   void operator()(response answer) {

@@ -58,14 +58,13 @@ bool is_loopback_host(std::string_view host) {
 
 std::optional<response> refuse_origin(const browser_rules& rules, const std::string& host, const request& asked) {
   if (!is_own_host(rules, host, asked))
-    return error_response(
-        421,
-        "This listener is for this machine alone, and '" + host +
-            "' may mean another: ask for localhost or 127.0.0.1, or add a proxy's name to jackdaw.http.host.names");
+    return error_response(421,
+                          "Host not allowed: this listener accepts only local host names, not '" + host +
+                              "'. Use localhost or 127.0.0.1, or add the proxy's host name to jackdaw.http.host.names");
   const auto* origin = asked.header("origin");
   if (origin == nullptr || is_own_origin(rules, host, *origin)) return std::nullopt;
-  return error_response(403, "Pages from " + *origin +
-                                 " may not use this server, only its own may, and those of jackdaw.http.host.names");
+  return error_response(403, "Cross-origin request denied: " + *origin +
+                                 " is neither this server's origin nor listed in jackdaw.http.host.names");
 }
 
 }  // namespace jackdaw::http

@@ -83,7 +83,7 @@ void connection::parse_request() {
 // False: it is refused.
 bool connection::hold_body(std::size_t bytes) {
   if (table_.count_body(bytes, std::exchange(body_bytes_, bytes))) return true;
-  send_answer(error_response(503, "The server receives too much at once: try again"), false);
+  send_answer(error_response(503, "Server busy: too much request data is in flight. Retry later"), false);
   return false;
 }
 
@@ -116,7 +116,7 @@ bool connection::unpack_body() {
   auto unpacked = table_.packer().unpack(body, table_.limits().body_bytes_max);
   if (!unpacked) {
     const int status = unpacked.error().code == errc::too_large ? 413 : 400;
-    send_answer(error_response(status, "The request's body can't be unpacked: " + unpacked.error().detail),
+    send_answer(error_response(status, "Cannot decompress the request body: " + unpacked.error().detail),
                 parser_->wants_to_stay());
     return false;
   }
@@ -140,7 +140,7 @@ void connection::ask_handler() {
     rules_.answer(std::move(asked), table_.responder_to({id_, request_number_}));
   } catch (const std::exception& unforeseen) {  // it dropped its responder, so the client hears of it, too
     net::log_of(net::log_component::http)
-        .error("HTTP listener {}: {} failed: {}", rules_.name, what, unforeseen.what());
+        .error("HTTP request failed (listener={} request={}): {}", rules_.name, what, unforeseen.what());
   }
 }
 
@@ -166,7 +166,7 @@ void connection::send_answer(response answer, bool stays_open) {
   const auto now = std::chrono::system_clock::now();
   outgoing_ = write_answer(std::move(answer), head_.terms, stays_open_, now, table_.packer());
   if (!hold_outgoing()) {
-    auto refusal = error_response(503, "Other clients haven't taken their large answers yet: try again");
+    auto refusal = error_response(503, "Server busy: too much response data is waiting for other clients. Retry later");
     let_go_of_outgoing();
     outgoing_ = write_answer(std::move(refusal), head_.terms, stays_open_, now, table_.packer());
   }
@@ -251,7 +251,7 @@ void connection::on_deadline() {
   // The read that is under way would take the client's end from whoever waits for it then.
   boost::system::error_code wrong;
   stream_->socket().cancel(wrong);
-  send_answer(error_response(408, "The request didn't come in time"), false);
+  send_answer(error_response(408, "Timed out waiting for the request"), false);
 }
 
 }  // namespace jackdaw::http

@@ -32,8 +32,10 @@ bool connection_table::make_room() {
   }
   if (refusal_.is_worth_a_line())
     net::log_of(net::log_component::http)
-        .warn("HTTP: {} connections wait for answers, which is the most there may be: refusing new ones",
-              connections_.size());
+        .warn(
+            "HTTP connection limit reached: rejecting new connections because all open ones are waiting for responses "
+            "(connections={})",
+            connections_.size());
   return false;
 }
 

@@ -14,22 +14,23 @@ std::optional<response> refuse_host(const request_head& head) {
   const auto hosts =
       std::count_if(head.headers.begin(), head.headers.end(), [](const auto& h) { return h.first == "host"; });
   if (hosts == 1 || (hosts == 0 && head.version == 10)) return std::nullopt;
-  return error_response(400, "A request has one Host header, this one has " + std::to_string(hosts));
+  return error_response(400, "Expected exactly one Host header, but found " + std::to_string(hosts));
 }
 
 std::optional<response> refuse_form(const request& asked, checked_head& out) {
   // "gzip, chunked" would have to be unpacked on the way, and without "chunked" nobody knows where the body ends.
   const auto* transfer = asked.header("transfer-encoding");
   if (transfer != nullptr && !equal_ignoring_case(*transfer, "chunked"))
-    return error_response(501, "Transfer-Encoding can only be chunked, not " + *transfer);
+    return error_response(501, "Unsupported Transfer-Encoding: expected chunked, but found " + *transfer);
   if (const auto* encoding = asked.header("content-encoding")) {
     out.has_packed_body = is_gzip(*encoding);
     if (!out.has_packed_body && !equal_ignoring_case(*encoding, "identity"))
-      return error_response(415, "Content-Encoding can be gzip or identity, not " + *encoding);
+      return error_response(415, "Unsupported Content-Encoding: expected gzip or identity, but found " + *encoding);
   }
   if (const auto* expected = asked.header("expect")) {
     out.awaits_continue = equal_ignoring_case(*expected, "100-continue");
-    if (!out.awaits_continue) return error_response(417, "Expect can only be 100-continue, not " + *expected);
+    if (!out.awaits_continue)
+      return error_response(417, "Unsupported Expect header: expected 100-continue, but found " + *expected);
   }
   return std::nullopt;
 }
@@ -50,7 +51,7 @@ checked_head check_head(request_head head, const browser_rules& rules) {
   checked_head out;
   out.answer = refuse_host(head);
   auto to = parse_target(head.target);
-  if (!to && !out.answer) out.answer = error_response(400, "The request's target can't be read: " + head.target);
+  if (!to && !out.answer) out.answer = error_response(400, "Invalid request target: " + head.target);
   auto& asked = out.asked;
   asked.method = std::move(head.method);
   asked.headers = std::move(head.headers);

@@ -11,16 +11,19 @@ namespace ip = boost::asio::ip;
 using socket_error = boost::system::error_code;
 
 const char* way_out(const socket_error& why) {
-  if (why == boost::asio::error::address_in_use) return "; another program has this port: stop it or choose another";
-  if (why == boost::asio::error::access_denied) return "; ports below 1024 need a privilege: choose a higher one";
-  if (why == boost::system::errc::address_not_available) return "; no interface here has this address";
+  if (why == boost::asio::error::address_in_use)
+    return "; stop the process that is using this port, or choose another port";
+  if (why == boost::asio::error::access_denied)
+    return "; ports below 1024 require CAP_NET_BIND_SERVICE: choose a higher port";
+  if (why == boost::system::errc::address_not_available) return "; no local network interface has this address";
   return "";
 }
 
 error about(const listener_options& options, const socket_error& why) {
   const auto code = why == boost::asio::error::address_in_use ? errc::busy : errc::io;
-  return fail(code, "HTTP listener " + options.name + " at " + (options.host.empty() ? "*" : options.host) + ":" +
-                        std::to_string(options.port) + ": " + why.message() + way_out(why));
+  return fail(code, "Failed to bind HTTP listener " + options.name + " to " +
+                        (options.host.empty() ? "*" : options.host) + ":" + std::to_string(options.port) + ": " +
+                        why.message() + way_out(why));
 }
 
 std::vector<ip::address> addresses_of(asio_context& context, std::string host, socket_error& why) {

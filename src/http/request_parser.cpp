@@ -59,11 +59,11 @@ std::optional<request_parser::progress> request_parser::parse_element(std::strin
 request_parser::progress request_parser::fail_with(const error_code& why) {
   using boost::beast::http::error;
   if (why == error::header_limit)
-    return fail_with(431, "The request's head is larger than " + std::to_string(limits_.header_bytes_max) + " bytes");
+    return fail_with(431, "Request headers exceed the limit of " + std::to_string(limits_.header_bytes_max) + " bytes");
   if (why == error::body_limit)
-    return fail_with(413, "The request's body is larger than " + std::to_string(limits_.body_bytes_max) + " bytes");
-  if (why == error::bad_version) return fail_with(505, "Only HTTP/1.0 and HTTP/1.1 are spoken here");
-  return fail_with(400, "This is no HTTP request: " + why.message());
+    return fail_with(413, "Request body exceeds the limit of " + std::to_string(limits_.body_bytes_max) + " bytes");
+  if (why == error::bad_version) return fail_with(505, "Unsupported HTTP version: use HTTP/1.0 or HTTP/1.1");
+  return fail_with(400, "Malformed HTTP request: " + why.message());
 }
 
 request_parser::progress request_parser::fail_with(int status, std::string message) {

@@ -29,8 +29,9 @@ void routes::operator()(request asked, responder respond) const {
     }
     return candidate.answer(std::move(asked), std::move(respond));
   }
-  if (methods.empty()) return respond(error_response(404, "There is nothing at " + asked.path));
-  auto refusal = error_response(405, asked.path + " doesn't take " + asked.method + ", only " + methods);
+  if (methods.empty()) return respond(error_response(404, "Not found: " + asked.path));
+  auto refusal =
+      error_response(405, asked.path + " does not support " + asked.method + "; allowed methods: " + methods);
   refusal.headers.emplace_back("Allow", methods);
   respond(std::move(refusal));
 }

@@ -64,7 +64,8 @@ void server::state::accept_next(const listener_rules& rules, asio_acceptor& sock
 // There are no more descriptors, most likely: to try again at once would only keep the processor busy.
 void server::state::accept_later(const listener_rules& rules, asio_acceptor& socket, const std::string& why) {
   if (failure.is_worth_a_line())
-    net::log_of(net::log_component::http).warn("HTTP listener {} can't take a connection: {}", rules.name, why);
+    net::log_of(net::log_component::http)
+        .warn("Failed to accept an HTTP connection (listener={}): {}", rules.name, why);
   const auto pause = std::make_shared<asio_timer>(context, accept_pause);
   pause->async_wait([this, &rules, &socket, pause](auto) {
     if (socket.is_open()) accept_next(rules, socket);

@@ -45,21 +45,22 @@ protocol::record_rules rules_for(const log_config& config, timestamp_ms now) noe
 // The one batch of a produce request, as far as its shape goes.
 std::optional<batch_view> only_batch(bytes_view records, append_outcome& out) {
   if (records.size() < protocol::batch_peek_bytes) {
-    return refuse(out, append_error::invalid_record, "exactly one record batch is expected; there is none");
+    return refuse(out, append_error::invalid_record, "expected exactly one record batch, but found none");
   }
   auto size = protocol::peek_batch_size(records);
   if (!size) return refuse(out, append_error::corrupt_message, size.error().detail);
   if (*size > records.size()) {
-    return refuse(out, append_error::invalid_record, "the record batch is cut off before its end");
+    return refuse(out, append_error::invalid_record, "the record batch is truncated");
   }
   const auto magic = load_be<std::int8_t>(records.data() + protocol::batch_field::magic);
   if (magic != protocol::batch_magic) {
-    return refuse(out, append_error::invalid_record, "records of magic 2 are expected, not " + std::to_string(magic));
+    return refuse(out, append_error::invalid_record,
+                  "expected records with magic 2, but found magic " + std::to_string(magic));
   }
   if (*size < records.size()) {
     if (auto sound = protocol::validate(batch_view(records.first(*size))); !sound)
       return refuse(out, append_error::corrupt_message, sound.error().detail);
-    return refuse(out, append_error::invalid_record, "exactly one record batch is expected; there are more bytes");
+    return refuse(out, append_error::invalid_record, "expected exactly one record batch, but found trailing bytes");
   }
   return batch_view(records);
 }
@@ -67,10 +68,10 @@ std::optional<batch_view> only_batch(bytes_view records, append_outcome& out) {
 bool check_header(const batch_view& batch, const append_options& options, const log_config& config,
                   append_outcome& out) {
   if (batch.compressed_by() == protocol::codec::zstd && !options.zstd_allowed) {
-    refuse(out, append_error::unsupported_compression_type, "zstd needs Produce version 7 or later");
+    refuse(out, append_error::unsupported_compression_type, "zstd requires Produce version 7 or later");
   } else if (batch.base_offset() != offset{0}) {
     refuse(out, append_error::invalid_record,
-           "a new batch has base offset 0, not " + std::to_string(batch.base_offset().value()));
+           "a produced batch must have base offset 0, not " + std::to_string(batch.base_offset().value()));
   } else if (batch.size_bytes() > static_cast<std::size_t>(std::max(config.max_message_bytes, 0))) {
     refuse(out, append_error::message_too_large,
            "the record batch has " + std::to_string(batch.size_bytes()) + " bytes; max.message.bytes is " +
@@ -82,8 +83,8 @@ bool check_header(const batch_view& batch, const append_options& options, const 
 }
 
 std::string describe(const protocol::bad_record& bad, const protocol::record_rules& rules) {
-  if (bad.fault == protocol::record_fault::no_key) return "a compacted topic takes no record without a key";
-  return "timestamp " + std::to_string(bad.timestamp.value) + " is out of range: it must lie from " +
+  if (bad.fault == protocol::record_fault::no_key) return "a compacted topic does not accept a record without a key";
+  return "timestamp " + std::to_string(bad.timestamp.value) + " is out of range: expected " +
          std::to_string(rules.earliest.value) + " to " + std::to_string(rules.latest.value);
 }
 
@@ -95,7 +96,7 @@ void refuse_records(const std::vector<protocol::bad_record>& bad, const protocol
     refuse(out, append_error::invalid_timestamp, "One or more records have been rejected due to invalid timestamp");
     return;
   }
-  std::string message = counted(bad.size(), "record") + " refused:";
+  std::string message = counted(bad.size(), "record") + " rejected:";
   for (std::size_t i = 0; i < std::min(bad.size(), records_named); ++i) {
     message += " record " + std::to_string(bad[i].index) + ": " + out.record_errors[i].message + ';';
   }
@@ -197,8 +198,8 @@ bool apply_compression(mutable_bytes& bytes, bool counts_up, const log_config& c
   }
   if (packed->size_bytes() > static_cast<std::size_t>(std::max(config.max_message_bytes, 0))) {
     refuse(out, append_error::message_too_large,
-           "packed by compression.type=" + std::string(protocol::name_of(wanted.type)) + " the record batch has " +
-               std::to_string(packed->size_bytes()) + " bytes; max.message.bytes is " +
+           "after recompression with compression.type=" + std::string(protocol::name_of(wanted.type)) +
+               " the record batch has " + std::to_string(packed->size_bytes()) + " bytes; max.message.bytes is " +
                std::to_string(config.max_message_bytes));
     return false;
   }
@@ -221,8 +222,9 @@ std::optional<valid_batches> validate_client_batch(mutable_bytes records, const 
   const bool append_time = config.message_timestamp_log_append_time;
   // Where the topic wants the records' own times, Kafka accepts a batch with LogAppendTime as if it had CreateTime.
   if (append_time && batch->timestamp_type() == timestamp_type::log_append_time) {
-    return refuse(out, append_error::invalid_timestamp,
-                  "producers may not set the timestamp type to LogAppendTime; the topic decides it");
+    return refuse(
+        out, append_error::invalid_timestamp,
+        "producers cannot set the timestamp type to LogAppendTime; the topic's message.timestamp.type controls it");
   }
   const protocol::record_rules rules = rules_for(config, options.now);
   const auto checked = check_records(*batch, rules, unpacked_bytes_max, scratch, out);
@@ -255,18 +257,18 @@ std::optional<valid_batches> validate_trusted_batches(mutable_bytes records, con
       return refuse(out, append_error::corrupt_message, sound.error().detail);
     }
     if (batch.last_offset_delta() < 0) {
-      return refuse(out, append_error::corrupt_message, "a batch whose last offset lies before its first");
+      return refuse(out, append_error::corrupt_message, "the batch's last offset is below its base offset");
     }
     if (keeps_offsets(options.origin)) {
       if (batch.base_offset() < next) {
-        return refuse(out, append_error::unexpected_offset, "batches whose offsets don't rise");
+        return refuse(out, append_error::unexpected_offset, "batch offsets are not increasing");
       }
       next = batch.next_offset();
     }
     ++valid.batches;
     valid.records += batch.record_count();
   }
-  if (valid.batches == 0) return refuse(out, append_error::invalid_record, "there is no whole record batch");
+  if (valid.batches == 0) return refuse(out, append_error::invalid_record, "no complete record batch found");
   valid.bytes = records.first(batches.position());
   return valid;
 }

@@ -63,7 +63,7 @@ result<protocol::batch_view> whole_batch(file& f, const header_scanner& headers,
   buffer.resize(headers.size_bytes());
   auto got = f.read_at(buffer, headers.position());
   if (!got) return got.error();
-  if (*got != buffer.size()) return fail(errc::corrupt, "a segment is shorter than it was");
+  if (*got != buffer.size()) return fail(errc::corrupt, "a segment was truncated unexpectedly");
   return protocol::batch_view(buffer);
 }
 

@@ -19,7 +19,7 @@ result<void> copy_slice(const read_slice& from, file& to, std::uint64_t position
   std::vector<std::byte> bytes(from.size_bytes);
   auto got = from.file->read_at(bytes, from.position);
   if (!got) return got.error();
-  if (*got != bytes.size()) return fail(errc::corrupt, "a segment ends early");
+  if (*got != bytes.size()) return fail(errc::corrupt, "unexpected end of segment");
   const bytes_view parts[] = {bytes};
   return to.write_at(parts, position);
 }

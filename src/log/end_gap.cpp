@@ -38,7 +38,7 @@ class gap_search {
       const auto step = headers.next();
       if (!step) return step.error();
       if (*step == scan_step::end) break;
-      if (*step != scan_step::found) return fail(errc::corrupt, "a segment is damaged");
+      if (*step != scan_step::found) return fail(errc::corrupt, "a segment is corrupt");
       if (headers.header().last_offset() < gap_.to) positions.push_back(headers.position());
     }
     for (auto at = positions.rbegin(); at != positions.rend() && !is_over(); ++at, ++batches_) {
@@ -51,7 +51,7 @@ class gap_search {
     header_scanner headers(f, position, until, wait_mode::may_wait);
     const auto step = headers.next();
     if (!step) return step.error();
-    if (*step != scan_step::found) return fail(errc::corrupt, "a segment has changed");
+    if (*step != scan_step::found) return fail(errc::corrupt, "a segment changed unexpectedly");
     const auto& header = headers.header();
     gap_.from = header.base_offset();
     if (header.record_count() == 0) return {};

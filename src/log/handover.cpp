@@ -38,7 +38,7 @@ result<std::optional<handed_over>> handed_over::read(disk& d, const std::string&
     is_sound = is_sound && number && *number >= 0;
     value = offset{number.value_or(0)};
   }
-  if (!is_sound) return fail(errc::corrupt, path_in(directory, handed_over_name) + " is damaged");
+  if (!is_sound) return fail(errc::corrupt, path_in(directory, handed_over_name) + " is corrupt");
   return std::optional{handed_over{values[0], values[1], values[2], values[3]}};
 }
 

@@ -78,7 +78,7 @@ std::string leader_epochs::encode() const {
 
 result<leader_epochs> leader_epochs::decode(std::string_view text) {
   text_lines lines(text);
-  const auto damaged = [&] { return fail(errc::corrupt, "leader-epoch-checkpoint is damaged"); };
+  const auto damaged = [&] { return fail(errc::corrupt, "leader-epoch-checkpoint is corrupt"); };
   if (lines.next() != "0") return damaged();
   const auto count = lines.next_number();
   if (!count || *count < 0) return damaged();

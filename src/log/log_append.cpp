@@ -117,8 +117,8 @@ bool partition_log::admit(mutable_bytes bytes, const append_options& options, ap
     const bool is_empty = size_bytes_ == 0 && log_start_ == log_end_;
     if (is_empty && first.last_offset() >= log_end_ && options.origin == append_origin::replication) return true;
     refuse(out, append_error::unexpected_offset,
-           "batches from offset " + std::to_string(first.base_offset().value()) +
-               " on don't continue a log that ends at " + std::to_string(log_end_.value()));
+           "unexpected append offset: the batches start at " + std::to_string(first.base_offset().value()) +
+               ", but the log end offset is " + std::to_string(log_end_.value()));
     return false;
   }
   if (!state_ || state_->producers.empty()) return true;

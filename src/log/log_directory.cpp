@@ -123,8 +123,8 @@ result<std::unique_ptr<log_directory>> log_directory::open(disk& d, std::string 
   std::unique_ptr<log_directory> dir(new log_directory(d, std::move(path)));
   auto lock = d.lock(dir->path_ + lock_name);
   if (!lock && lock.error().code == errc::busy) {
-    return fail(errc::busy, "another process uses the data directory " + dir->path_ +
-                                ": stop it, or give this broker a log.dirs of its own");
+    return fail(errc::busy, "another process is using the data directory " + dir->path_ +
+                                ": stop that process, or set log.dirs to a different directory");
   }
   if (!lock) return lock.error();
   dir->lock_ = std::move(*lock);
@@ -158,11 +158,11 @@ result<void> log_directory::check_writes() const {
 
 result<void> log_directory::check() const {
   const auto gone = [this](const std::string& what) {
-    return fail(errc::io, "the data directory " + path_ + " was removed or replaced while the broker uses it: " + what);
+    return fail(errc::io, "the data directory " + path_ + " was removed or replaced while in use: " + what);
   };
   const auto lock = disk_.identify(path_ + lock_name);
   if (!lock) return gone(lock.error().detail);
-  if (*lock != lock_identity_) return gone(path_ + lock_name + " is another file than at start");
+  if (*lock != lock_identity_) return gone(path_ + lock_name + " has been replaced since startup");
   if (const auto meta = disk_.identify(path_ + meta_name); !meta) return gone(meta.error().detail);
   return {};
 }
@@ -200,7 +200,7 @@ result<void> log_directory::load_meta(meta_properties expected, uuid new_directo
   bool is_complete = false;
   if (content) {
     auto found = meta_properties::decode(as_text(*content));
-    if (!found) return fail(errc::corrupt, file + " is damaged: " + found.error().detail);
+    if (!found) return fail(errc::corrupt, file + " is corrupt: " + found.error().detail);
     if (found->cluster_id != expected.cluster_id && !expected.cluster_id.empty()) {
       return not_ours(path_, "cluster", found->cluster_id, "cluster " + expected.cluster_id);
     }

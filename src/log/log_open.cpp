@@ -12,8 +12,8 @@ namespace jackdaw::log {
 void log_opener::note_loss() {
   if (log.log_end_ >= synced_end) return;
   report.damaged_below_recovery_point = true;
-  say("it ends at offset " + std::to_string(log.log_end_.value()) + ", and went on to " +
-      std::to_string(synced_end.value()));
+  say("records are missing: the log end offset is " + std::to_string(log.log_end_.value()) +
+      ", but the recovery point is " + std::to_string(synced_end.value()));
 }
 
 void log_opener::say(const std::string& what) {
@@ -121,7 +121,7 @@ result<void> log_opener::load_epochs() {
   if (decoded) {
     log.epochs_ = noted_epochs = std::move(*decoded);
   } else {
-    say("leader-epoch-checkpoint was damaged and is ignored");
+    say("ignored the corrupt leader-epoch-checkpoint");
   }
   return {};
 }
@@ -241,7 +241,7 @@ result<void> log_opener::finish_opening() {
   if (auto loaded = log.reload_producers(options.now, rebuild_from); !loaded) return loaded;
   if (log.log_start_ > log.log_end_) {
     const offset start = log.log_start_;
-    say("all records lie below the log's start " + std::to_string(start.value()));
+    say("all records are below the log start offset " + std::to_string(start.value()));
     if (auto emptied = log.truncate_fully_and_start_at(start); !emptied) return emptied;
   }
   log.drop_snapshots_below(s.segments.front().base());
@@ -252,7 +252,7 @@ result<void> log_opener::finish_opening() {
     s.synced = s.sequence;
     log.recovery_point_ = log.log_end_;
   }
-  if (content.has_failed_sync) s.suspect = fail(errc::io, log.directory_ + ": a sync failed in an earlier run");
+  if (content.has_failed_sync) s.suspect = fail(errc::io, log.directory_ + ": fsync failed in a previous run");
   note_loss();
   log.release_files();
   log.check();

@@ -51,7 +51,7 @@ result<void> partition_log::replay_producers(offset from, timestamp_ms now, offs
       auto step = headers.next();
       if (!step) return step.error();
       if (*step == scan_step::end) break;
-      if (*step != scan_step::found) return fail(errc::corrupt, directory_ + ": a segment is damaged");
+      if (*step != scan_step::found) return fail(errc::corrupt, directory_ + ": a segment is corrupt");
       const auto& header = headers.header();
       if (header.last_offset() < from || !header.has_producer_id()) continue;
       if (!header.is_control()) {

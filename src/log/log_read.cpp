@@ -12,7 +12,7 @@ namespace jackdaw::log {
 result<read_outcome> partition_log::read(offset from, std::uint32_t max_bytes, offset upper_bound, bool min_one_batch) {
   if (away_) return fail(errc::busy, directory_ + " is being truncated");
   if (from < log_start_ || from > log_end_) {
-    return fail(errc::out_of_range, "offset " + std::to_string(from.value()) + " is outside " +
+    return fail(errc::out_of_range, "offset " + std::to_string(from.value()) + " is outside the range " +
                                         std::to_string(log_start_.value()) + " to " + std::to_string(log_end_.value()));
   }
   upper_bound = std::min(upper_bound, log_end_);
@@ -180,7 +180,8 @@ result<std::vector<aborted_transaction>> aborted_lookup::run(offset upper_bound)
     const auto path = segment_path(directory_, i.base, ".txnindex");
     auto entries = i.known ? result<std::vector<aborted_transaction>>(*i.known) : read_txn_index(*disk_, path);
     if (!entries) return entries.error();
-    if (!i.known && entries->empty() && !disk_->exists(path)) return fail(errc::busy, path + " was deleted meanwhile");
+    if (!i.known && entries->empty() && !disk_->exists(path))
+      return fail(errc::busy, path + " was deleted concurrently");
     for (const auto& one : *entries) {
       if (add(one)) return found;
     }

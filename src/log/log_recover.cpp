@@ -33,8 +33,8 @@ result<bool> log_opener::recover(std::size_t index) {
     if (auto done = cut(s, file_size, *checked, is_last, continued); !done) return done.error();
     if (!continued) return false;
   } else if (gap) {
-    say("segment " + std::to_string(limit.value()) + " doesn't continue the one before, which ends at offset " +
-        std::to_string(s.end().value()));
+    say("offset gap: segment " + std::to_string(limit.value()) +
+        " is not contiguous with the previous segment, which ends at offset " + std::to_string(s.end().value()));
     return false;
   }
   if (!is_last) {
@@ -69,10 +69,10 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
                             std::to_string(checked.valid_bytes) + " (offset " + std::to_string(s.end().value()) + ")";
   if (s.end() < options.recovery_point && !options.clean_shutdown) report.damaged_below_recovery_point = true;
   if (damaged) {
-    say("damage in " + where + ": " + checked.damage + "; what follows was put aside");
+    say("corrupt data in " + where + ": " + checked.damage + "; the rest of the log was quarantined");
     if (auto copied = copy_aside(s, checked.valid_bytes, file_size); !copied) return copied;
   } else {
-    say("the torn end of " + where + " was cut: " + checked.damage);
+    say("truncated an incomplete write in " + where + ": " + checked.damage);
     report.bytes_cut += file_size - checked.valid_bytes;
   }
   return cut_at(**f, checked.valid_bytes);

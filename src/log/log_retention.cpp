@@ -123,7 +123,7 @@ bool partition_log::has_removable_files() const noexcept { return state_ && (!st
 result<void> partition_log::move_log_start(offset start) {
   if (away_) return fail(errc::busy, directory_ + " is being truncated");
   if (start > log_end_) {
-    return fail(errc::out_of_range, "offset " + std::to_string(start.value()) + " lies beyond the log's end " +
+    return fail(errc::out_of_range, "offset " + std::to_string(start.value()) + " is beyond the log end offset " +
                                         std::to_string(log_end_.value()));
   }
   if (start > log_start_) start_moved(start);

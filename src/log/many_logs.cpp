@@ -35,7 +35,7 @@ result<bool> close_below_parent(disk& d, partition_log& log) {
 
 std::vector<result<std::unique_ptr<partition_log>>> create_logs(disk& d, std::vector<open_options> wanted) {
   std::vector<result<std::unique_ptr<partition_log>>> made;
-  for (std::size_t i = 0; i < wanted.size(); ++i) made.emplace_back(fail(errc::closed, "not made yet"));
+  for (std::size_t i = 0; i < wanted.size(); ++i) made.emplace_back(fail(errc::closed, "not created yet"));
   d.do_together(wanted.size(), [&](std::size_t i) {
     wanted[i].is_new = true;
     const std::string directory = wanted[i].directory;

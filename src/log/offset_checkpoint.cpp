@@ -99,7 +99,7 @@ result<offset_checkpoint> offset_checkpoint::load(disk& d, std::string path, boo
   auto content = read_whole(d, out.path_);
   if (!content && content.error().code == errc::not_found) return out;
   if (!content) return content.error();
-  if (!decode(as_text(*content), *out.table_)) return fail(errc::corrupt, out.path_ + " is damaged");
+  if (!decode(as_text(*content), *out.table_)) return fail(errc::corrupt, out.path_ + " is corrupt");
   auto topics = read_whole(d, out.path_ + std::string(topics_suffix));
   if (!topics && topics.error().code == errc::not_found) return out;
   if (!topics) return topics.error();

@@ -48,7 +48,7 @@ std::vector<std::byte> producer_table::encode_snapshot() const {
 result<void> producer_table::decode_snapshot(bytes_view file, timestamp_ms now, std::int64_t expiration_ms) {
   clear();
   protocol::reader r(file);
-  const auto damaged = [] { return fail(errc::corrupt, "the producer snapshot is damaged"); };
+  const auto damaged = [] { return fail(errc::corrupt, "the producer snapshot is corrupt"); };
   const auto version = r.fixed<std::int16_t>();
   const auto crc = r.fixed<std::uint32_t>();
   if (!r.ok() || version != snapshot_version || crc != crc32c(file.subspan(crc_covers_from))) return damaged();

@@ -57,7 +57,7 @@ producer_table::verdict producer_table::check_data(const protocol::batch_view& b
   if (epoch < entry.epoch) {
     return {
         append_error::invalid_producer_epoch,
-        producer + " has epoch " + number(epoch.value()) + ", but " + number(entry.epoch.value()) + " was seen before",
+        producer + " has epoch " + number(epoch.value()) + ", but the current epoch is " + number(entry.epoch.value()),
         nullptr};
   }
   if (epoch == entry.epoch) {
@@ -71,13 +71,14 @@ producer_table::verdict producer_table::check_data(const protocol::batch_view& b
                                                : follows(entry.last_sequence(), batch.base_sequence());
   if (!in_order) {
     return {append_error::out_of_order_sequence_number,
-            producer + " of epoch " + number(epoch.value()) + " sent sequence " + number(batch.base_sequence()) +
-                (new_epoch ? " where a new epoch begins with 0"
-                           : " where " + number(entry.last_sequence()) + " was the last"),
+            producer + " with epoch " + number(epoch.value()) + " sent sequence " + number(batch.base_sequence()) +
+                (new_epoch ? ", but a new epoch must start at sequence 0"
+                           : ", but the last sequence was " + number(entry.last_sequence())),
             nullptr};
   }
   if (entry.transaction_start != no_offset && !batch.is_transactional()) {
-    return {append_error::invalid_txn_state, producer + " has a transaction open and wrote outside it", nullptr};
+    return {append_error::invalid_txn_state, producer + " sent a non-transactional batch during an open transaction",
+            nullptr};
   }
   return {};
 }
@@ -89,19 +90,20 @@ producer_table::verdict producer_table::check_marker(const transaction_marker& m
   if (marker.epoch < entry.epoch) {
     return {append_error::invalid_producer_epoch,
             "marker for producer " + number(marker.id.value()) + " has epoch " + number(marker.epoch.value()) +
-                ", but " + number(entry.epoch.value()) + " was seen before",
+                ", but the current epoch is " + number(entry.epoch.value()),
             nullptr};
   }
   if (must_rise && marker.epoch == entry.epoch && entry.transaction_start != no_offset) {
     return {append_error::invalid_producer_epoch,
             "marker for producer " + number(marker.id.value()) + " has epoch " + number(marker.epoch.value()) +
-                ", which is that of the transaction that is open: it ended the one before",
+                ", the same as the open transaction: the marker belongs to the previous transaction",
             nullptr};
   }
   if (marker.coordinator_epoch < entry.coordinator_epoch) {
     return {append_error::transaction_coordinator_fenced,
-            "marker for producer " + number(marker.id.value()) + " comes from coordinator epoch " +
-                number(marker.coordinator_epoch) + ", but " + number(entry.coordinator_epoch) + " was seen before",
+            "marker for producer " + number(marker.id.value()) + " has coordinator epoch " +
+                number(marker.coordinator_epoch) + ", but the current coordinator epoch is " +
+                number(entry.coordinator_epoch),
             nullptr};
   }
   return {};

@@ -68,16 +68,16 @@ constexpr std::int64_t segment_offsets_max = std::numeric_limits<std::int32_t>::
 std::string why_not_next(const protocol::batch_view& batch, offset next, offset limit, const leader_epochs& epochs) {
   if (auto sound = protocol::validate(batch); !sound) return sound.error().detail;
   if (batch.base_offset() < next || batch.last_offset_delta() < 0) {
-    return "a batch at offset " + std::to_string(batch.base_offset().value()) + " where " +
-           std::to_string(next.value()) + " or later is expected";
+    return "found a batch at offset " + std::to_string(batch.base_offset().value()) + ", expected " +
+           std::to_string(next.value()) + " or higher";
   }
   // Checksums don't cover the base offset.
-  if (batch.last_offset() - next > segment_offsets_max) return "an offset that no segment reaches";
-  if (batch.last_offset() >= limit) return "offsets that belong to the next segment";
+  if (batch.last_offset() - next > segment_offsets_max) return "offset exceeds the range of a segment";
+  if (batch.last_offset() >= limit) return "offsets overlap the next segment";
   // Batches of an earlier leader may still lie behind the end of a truncated file.
   if (const auto latest = epochs.latest(); latest && batch.leader_epoch() < *latest) {
-    return "a batch of leader epoch " + std::to_string(batch.leader_epoch().value()) + " behind one of " +
-           std::to_string(latest->value());
+    return "a batch with leader epoch " + std::to_string(batch.leader_epoch().value()) +
+           " follows a batch with leader epoch " + std::to_string(latest->value());
   }
   return {};
 }
@@ -154,7 +154,7 @@ result<uuid> decode_partition_metadata(std::string_view text) {
     constexpr std::string_view key = "topic_id: ";
     if (line.starts_with(key)) id = parse_uuid(line.substr(key.size()));
   }
-  if (!id) return fail(errc::corrupt, "partition.metadata names no topic id");
+  if (!id) return fail(errc::corrupt, "partition.metadata contains no topic ID");
   return *id;
 }
 
@@ -171,7 +171,7 @@ result<segment_check> check_segment(disk& d, const std::string& directory, segme
     const std::uint64_t at = s.size_bytes();
     if (*step == scan_step::end) return segment_check{at, {}};
     if (*step == scan_step::incomplete) return segment_check{at, "the last batch is incomplete"};
-    if (*step == scan_step::damaged) return segment_check{at, "no batch of magic 2 begins here"};
+    if (*step == scan_step::damaged) return segment_check{at, "invalid batch header (expected magic 2)"};
     const auto& batch = batches.batch();
     // The checkpoint's epochs from here on may be of lost batches: the batches tell the epochs.
     if (first) epochs.truncate_from_end(batch.base_offset());

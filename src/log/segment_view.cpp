@@ -28,7 +28,7 @@ result<bool> read_entries(file& f, mutable_bytes into, std::uint64_t position, w
     got = f.read_at(into, position);
   }
   if (!got) return got.error();
-  if (*got != into.size()) return fail(errc::corrupt, "an index is shorter than it was");
+  if (*got != into.size()) return fail(errc::corrupt, "an index was truncated unexpectedly");
   return true;
 }
 
@@ -166,7 +166,7 @@ result<std::optional<batch_place>> find_batch(const segment_view& s, offset targ
       case scan_step::incomplete:
       case scan_step::damaged:
         return fail(errc::corrupt, "the segment with base offset " + std::to_string(s.base.value()) +
-                                       " is damaged at position " + std::to_string(headers.next_position()));
+                                       " is corrupt at position " + std::to_string(headers.next_position()));
     }
   }
 }

@@ -37,7 +37,7 @@ bool has_gone(const error& why, const candidates& all) {
   return why.code == errc::not_found && all.d.exists(all.directory);
 }
 
-error damaged_segment(const candidates& all) { return fail(errc::corrupt, all.directory + ": a segment is damaged"); }
+error damaged_segment(const candidates& all) { return fail(errc::corrupt, all.directory + ": a segment is corrupt"); }
 
 // Calls `stop` with each record of the batch that may be seen, until it says so.
 template <class Stop>

@@ -7,10 +7,12 @@
 namespace jackdaw::metadata {
 namespace {
 
-error unknown_topic(const uuid& id) { return fail(errc::corrupt, "a record of the unknown topic id " + to_string(id)); }
+error unknown_topic(const uuid& id) {
+  return fail(errc::corrupt, "record refers to unknown topic ID " + to_string(id));
+}
 
 error unknown_broker(broker_id id) {
-  return fail(errc::corrupt, "a record of the unknown broker " + std::to_string(id.value()));
+  return fail(errc::corrupt, "record refers to unknown broker " + std::to_string(id.value()));
 }
 
 }  // namespace
@@ -50,7 +52,7 @@ topic* image_builder::mutable_topic(const uuid& id) {
 
 result<void> image_builder::on(const cluster_created& r) {
   if (!next_.cluster_id_.empty() && next_.cluster_id_ != r.cluster_id) {
-    return fail(errc::corrupt, "a second cluster id, " + r.cluster_id + " after " + next_.cluster_id_);
+    return fail(errc::corrupt, "conflicting cluster IDs: " + r.cluster_id + " after " + next_.cluster_id_);
   }
   next_.cluster_id_ = r.cluster_id;
   return {};
@@ -68,7 +70,7 @@ result<void> image_builder::on(const feature_level_set& r) {
 
 result<void> image_builder::on(const topic_created& r) {
   if (next_.find_topic(r.name) || next_.find_topic(r.id)) {
-    return fail(errc::corrupt, "topic " + r.name + " with id " + to_string(r.id) + " is created a second time");
+    return fail(errc::corrupt, "duplicate creation of topic " + r.name + " with ID " + to_string(r.id));
   }
   next_.names_.set(edit_, r.name, r.id);
   next_.topics_.set(edit_, r.id, topic_ptr(new topic(edit_, r.name, r.id)));
@@ -101,7 +103,8 @@ result<void> image_builder::on(const partition_created& r) {
   if (!old) return unknown_topic(r.topic);
   if (r.partition.value() != old->partition_count()) {
     return fail(errc::corrupt, "partition " + std::to_string(r.partition.value()) + " of topic " + old->name() +
-                                   " is created when it has " + std::to_string(old->partition_count()));
+                                   " was created out of order: the partition count is " +
+                                   std::to_string(old->partition_count()));
   }
   topic* grown = mutable_topic(r.topic);
   grown->append(r.state);
@@ -115,8 +118,9 @@ result<void> image_builder::on(const partition_changed& r) {
   const topic* old = next_.find_topic(r.topic);
   if (!old) return unknown_topic(r.topic);
   if (!old->has(r.partition)) {
-    return fail(errc::corrupt, "a change of partition " + std::to_string(r.partition.value()) + " of topic " +
-                                   old->name() + ", which has " + std::to_string(old->partition_count()));
+    return fail(errc::corrupt, "record changes unknown partition " + std::to_string(r.partition.value()) +
+                                   " of topic " + old->name() + ": the partition count is " +
+                                   std::to_string(old->partition_count()));
   }
   mutable_topic(r.topic)->replace(r.partition, r.state);
   changes_.partitions.insert({r.topic, r.partition});
@@ -166,8 +170,8 @@ result<void> image_builder::on(const broker_removed& r) {
 
 result<void> image_builder::on(const producer_ids_allocated& r) {
   if (r.next < next_.next_producer_id_) {
-    return fail(errc::corrupt, "producer ids up to " + std::to_string(r.next.value()) +
-                                   " are allocated after those up to " +
+    return fail(errc::corrupt, "producer ID blocks are out of order: IDs up to " + std::to_string(r.next.value()) +
+                                   " were allocated after IDs up to " +
                                    std::to_string(next_.next_producer_id_.value()));
   }
   next_.next_producer_id_ = r.next;

@@ -48,7 +48,7 @@ result<std::vector<record>> decode(bytes_view bytes) {
   auto* payload = google::protobuf::Arena::CreateMessage<wire::Payload>(&arena);
   if (bytes.size() > static_cast<std::size_t>(std::numeric_limits<int>::max()) ||
       !payload->ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
-    return fail(errc::corrupt, "metadata records that don't parse, " + std::to_string(bytes.size()) + " bytes");
+    return fail(errc::corrupt, "cannot parse metadata records of " + std::to_string(bytes.size()) + " bytes");
   }
   std::vector<record> out;
   out.reserve(static_cast<std::size_t>(payload->records_size()));

@@ -27,13 +27,14 @@ result<void> check(const wire::ConfigChanged& config) {
     case config_resource::client_metrics:
     case config_resource::group: return {};
   }
-  return fail(errc::unsupported, "a config of the unknown resource type " + std::to_string(config.type()));
+  return fail(errc::unsupported, "unknown config resource type " + std::to_string(config.type()));
 }
 
 result<void> check(const wire::BrokerRegistered& broker) {
   for (const auto& e : broker.endpoints()) {
     if (e.port() > UINT16_MAX)
-      return fail(errc::corrupt, "broker " + std::to_string(broker.id()) + " with port " + std::to_string(e.port()));
+      return fail(errc::corrupt,
+                  "broker " + std::to_string(broker.id()) + " has invalid port " + std::to_string(e.port()));
   }
   return {};
 }
@@ -41,7 +42,7 @@ result<void> check(const wire::BrokerRegistered& broker) {
 result<void> check(const wire::ScramCredentialChanged& credential) {
   const auto mechanism = static_cast<scram_mechanism>(credential.mechanism());
   if (mechanism == scram_mechanism::sha_256 || mechanism == scram_mechanism::sha_512) return {};
-  return fail(errc::unsupported, "a credential of the unknown mechanism " + std::to_string(credential.mechanism()));
+  return fail(errc::unsupported, "unknown SCRAM mechanism " + std::to_string(credential.mechanism()));
 }
 
 // An unknown number is an error, and never ignored: an entry that denies access must not get lost.
@@ -52,16 +53,17 @@ result<void> check(const wire::AclChanged& entry) {
       is_between(entry.operation(), acl_operation::all, acl_operation::two_phase_commit)) {
     return {};
   }
-  return fail(errc::unsupported, "an access control entry of unknown numbers for " + entry.principal());
+  return fail(errc::unsupported, "unknown enum value in an ACL for " + entry.principal());
 }
 
 result<void> check(const wire::TransactionStored& t) {
   if (is_between(t.state(), transaction_state::empty, transaction_state::complete_abort)) return {};
-  return fail(errc::corrupt, "transactional id '" + t.transactional_id() + "' in state " + std::to_string(t.state()));
+  return fail(errc::corrupt,
+              "transactional ID '" + t.transactional_id() + "' has unknown state " + std::to_string(t.state()));
 }
 
 error unknown_member_state(const std::string& member_id, std::int32_t state) {
-  return fail(errc::corrupt, "member " + member_id + " in the unknown state " + std::to_string(state));
+  return fail(errc::corrupt, "member " + member_id + " has unknown state " + std::to_string(state));
 }
 
 result<void> check(const wire::ConsumerGroupChange& change) {
@@ -91,11 +93,9 @@ bool are_share_batches(const google::protobuf::RepeatedField<std::int64_t>& numb
 result<void> check(const wire::ShareGroupChange& change) {
   for (const auto& p : change.partitions()) {
     if (!is_between(p.kind(), share_partition_change::kind::written, share_partition_change::kind::gone)) {
-      return fail(errc::corrupt,
-                  "a change of a share group's partition of the unknown kind " + std::to_string(p.kind()));
+      return fail(errc::corrupt, "unknown share-partition change type " + std::to_string(p.kind()));
     }
-    if (!are_share_batches(p.batches()))
-      return fail(errc::corrupt, "batches of a share group's partition that can't be");
+    if (!are_share_batches(p.batches())) return fail(errc::corrupt, "invalid share-partition state batches");
   }
   return {};
 }
@@ -107,7 +107,7 @@ result<void> check(const wire::StreamsGroupChange& change) {
     for (const auto* tasks : {&m.assigned(), &m.to_revoke(), &m.target()}) {
       for (const auto& t : *tasks) {
         if (!is_between(t.role(), task_role::active, task_role::warmup))
-          return fail(errc::corrupt, "task " + t.subtopology() + " in the unknown role " + std::to_string(t.role()));
+          return fail(errc::corrupt, "task " + t.subtopology() + " has unknown role " + std::to_string(t.role()));
       }
     }
   }
@@ -121,24 +121,25 @@ result<void> check(const wire::GroupChanged& change) {
     case wire::GroupChanged::kStreams: return check(change.streams());
     case wire::GroupChanged::KIND_NOT_SET: break;
   }
-  return fail(errc::unsupported, "group " + change.group() + " is of a kind that this program doesn't know");
+  return fail(errc::unsupported, "group " + change.group() + " has a group type that this version does not support");
 }
 
 result<void> check(const wire::RegistryChange& change) {
   if (change.kind_case() != wire::RegistryChange::KIND_NOT_SET) return {};
-  return fail(errc::unsupported, "a change of the schema registry of a kind that this program doesn't know");
+  return fail(errc::unsupported, "this version does not support the schema registry record type");
 }
 
 }  // namespace
 
 result<void> check_record(const wire::Record& message) {
   if (message.min_version() > format_version) {
-    return fail(errc::unsupported, "a record of format version " + std::to_string(message.min_version()) +
-                                       ", this program knows up to " + std::to_string(format_version));
+    return fail(errc::unsupported, "unsupported metadata record format version " +
+                                       std::to_string(message.min_version()) + ": the highest supported version is " +
+                                       std::to_string(format_version));
   }
   switch (message.kind_case()) {
     case wire::Record::KIND_NOT_SET:
-      return fail(errc::unsupported, "a record of a kind that this program doesn't know");
+      return fail(errc::unsupported, "this version does not support the metadata record type");
     case wire::Record::kConfigChanged: return check(message.config_changed());
     case wire::Record::kBrokerRegistered: return check(message.broker_registered());
     case wire::Record::kScramCredentialChanged: return check(message.scram_credential_changed());

@@ -25,7 +25,7 @@ batch_loop::batch_loop(user& of)
       timer_(::timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC)) {
   const bool is_watched = wakes_ && timer_ && poller_.watch(wakes_.get(), EPOLLIN | EPOLLET, wakes_source) &&
                           poller_.watch(timer_.get(), EPOLLIN | EPOLLET, timer_source);
-  JD_ASSERT(is_watched, "a shard needs three descriptors:", std::strerror(errno));
+  JD_ASSERT(is_watched, "a shard needs three file descriptors:", std::strerror(errno));
 }
 
 void batch_loop::set_host(batch_loop& host, const parking_limits& limits) {

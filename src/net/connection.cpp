@@ -48,7 +48,7 @@ void connection::on_ready(readiness what) {
       break;
     case readiness::broken:
       // No client is left that would wait for the quota's end.
-      if (is_muted()) end_after_flush("the peer is gone", false);
+      if (is_muted()) end_after_flush("the peer disconnected", false);
       break;
   }
 }
@@ -97,7 +97,7 @@ void connection::read() {
       continue;
     }
     is_readable_ = false;
-    if (got.what == io_result::state::end) end_after_flush("the peer closed it", false);
+    if (got.what == io_result::state::end) end_after_flush("closed by the peer", false);
     if (got.what == io_result::state::failed) end_after_flush(stream_->trouble(got), false);
   }
   table_.received_bytes_ += turn;
@@ -134,8 +134,8 @@ bool connection::start_requests() {
       case frame_reader::status::need_more: return true;
       case frame_reader::status::bad_size:
         end_after_flush(
-            fmt::format("it sent a request of {} bytes; allowed are 1 to {}", reader_.claimed(),
-                        is_stranger_ ? fmt::format("{} before it has logged in (sasl.server.max.receive.size)",
+            fmt::format("invalid request size of {} bytes; expected 1 to {}", reader_.claimed(),
+                        is_stranger_ ? fmt::format("{} before authentication (sasl.server.max.receive.size)",
                                                    table_.options().stranger_frame_bytes)
                                      : fmt::format("{} (socket.request.max.bytes)", table_.options().max_frame_bytes)),
             true);
@@ -227,7 +227,8 @@ void connection::tell_late(reply_queue::ticket first) {
 void connection::flush() {
   if (is_closed_) return;
   if (is_in_handshake_queue_) {
-    if (is_ending_ || is_parting_ || !is_reading_) table_.close(*this, is_ending_ ? end_reason_ : "the server stops");
+    if (is_ending_ || is_parting_ || !is_reading_)
+      table_.close(*this, is_ending_ ? end_reason_ : "the server is shutting down");
     return;
   }
   std::size_t sent = 0;
@@ -248,7 +249,7 @@ void connection::flush() {
   if (!has_requests()) {
     // A connection that isn't read counts as idle.
     const bool may_part = is_parting_ && (is_quiet_ || is_muted() || is_waiting);
-    if (!is_reading_ || may_part) return table_.close(*this, "the server stops");
+    if (!is_reading_ || may_part) return table_.close(*this, "the server is shutting down");
     if (is_parting_) {
       is_readable_ = true;  // perhaps: what has come since is taken before it closes
       table_.take_turn_later(*this);

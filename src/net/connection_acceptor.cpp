@@ -88,7 +88,7 @@ void connection_acceptor::open(std::vector<bound_listener> listeners) {
       listeners_.push_back(std::make_unique<listener>(*this, static_cast<std::uint16_t>(i), listeners[i].use));
       const int error = listeners_.back()->adopt(std::move(fd));
       if (error != 0)
-        log_of(log_component::network).error("A listener can't accept connections: {}", std::strerror(error));
+        log_of(log_component::network).error("Listener failed to accept connections: {}", std::strerror(error));
     }
   }
   accept_everywhere();
@@ -128,12 +128,14 @@ bool connection_acceptor::has_descriptor(const listener& at) {
   if (allow(line::full, left_out)) {
     log_of(log_component::network)
         .warn(
-            "{} connections are open, and logs need the other descriptors: new ones wait until some close or are idle. "
-            "Raise the limit of open files (ulimit -n)",
+            "File descriptor limit for connections reached: new connections wait until others close or become idle "
+            "(connections={}). The remaining file descriptors are reserved for logs. Raise the open file limit (ulimit "
+            "-n)",
             admission_.open());
   }
   for (std::uint32_t i = 0; i < load_.size(); ++i)
-    shard_.make_room(shard_id{i}, give_way_at_once, forgotten_after, "a new one needs its descriptor (ulimit -n)");
+    shard_.make_room(shard_id{i}, give_way_at_once, forgotten_after,
+                     "a new connection needs its file descriptor (ulimit -n)");
   pause_until(shard_.now().steady + pause_without_descriptors);
   return false;
 }
@@ -143,7 +145,7 @@ void connection_acceptor::make_room_for_broker() {
   const auto fullest = std::max_element(clients_.begin(), clients_.end());
   if (*fullest == 0) return;
   shard_.make_room(shard_id{static_cast<std::uint32_t>(fullest - clients_.begin())}, 1, duration::zero(),
-                   "one at the listener for brokers needs its place (max.connections)");
+                   "an inter-broker connection needs its slot (max.connections)");
 }
 
 bool connection_acceptor::may_accept(const listener& at) {
@@ -155,7 +157,10 @@ bool connection_acceptor::may_accept(const listener& at) {
   if (!admission_.has_room()) {
     if (!std::exchange(is_full_, true) && allow(line::full, left_out)) {
       log_of(log_component::network)
-          .warn("{} connections are open (max.connections): new ones wait until some close", admission_.open());
+          .warn(
+              "Connection limit reached: new connections wait until others close (connections={} "
+              "setting=max.connections)",
+              admission_.open());
     }
     return false;
   }
@@ -199,7 +204,7 @@ connection_acceptor::outcome connection_acceptor::on_accept_failed(int error) {
   std::uint64_t left_out = 0;
   if (allow(line::accept_failed, left_out)) {
     log_of(log_component::network)
-        .error("New connections have to wait: {} ({} are open; raise the limit of open files, ulimit -n)",
+        .error("Failed to accept new connections: {} (connections={}). Raise the open file limit (ulimit -n)",
                std::strerror(error), admission_.open());
   }
   pause_until(shard_.now().steady + pause_without_descriptors);
@@ -213,8 +218,8 @@ bool connection_acceptor::admit(const accepted_socket& socket) {
   std::uint64_t left_out = 0;
   if (allow(line::too_many_of_ip, left_out)) {
     log_of(log_component::network)
-        .warn("Connection from {} refused: its address has {} open (max.connections.per.ip); {} others refused",
-              socket.peer, admission_.limit_of(socket.ip), left_out);
+        .warn("Connection rejected: max.connections.per.ip reached (client={} limit={} suppressed={})", socket.peer,
+              admission_.limit_of(socket.ip), left_out);
   }
   return false;
 }
@@ -224,10 +229,8 @@ void connection_acceptor::refuse_later(accepted_socket socket, duration delay) {
   std::uint64_t left_out = 0;
   if (allow(line::too_fast_of_ip, left_out)) {
     log_of(log_component::network)
-        .warn(
-            "Connection from {} refused: its address opens more than {} per second (connection_creation_rate); "
-            "{} others refused",
-            socket.peer, admission_.rate_of(socket.ip), left_out);
+        .warn("Connection rejected: connection_creation_rate exceeded (client={} limit={} suppressed={})", socket.peer,
+              admission_.rate_of(socket.ip), left_out);
   }
   if (refused_later_ == refused_later_max) return;
   ++refused_later_;

@@ -11,7 +11,7 @@ namespace jackdaw::net {
 void connection::wait_for_name() {
   const auto patience = table_.options().stranger_patience;
   stranger_end_ = table_.timers_.schedule(table_.now().steady + patience, [this, patience] {
-    end_after_flush(fmt::format("it didn't say who it is within {} s",
+    end_after_flush(fmt::format("authentication timed out after {} s",
                                 std::chrono::duration_cast<std::chrono::seconds>(patience).count()),
                     true);
   });
@@ -47,7 +47,7 @@ bool connection::take_greeting(const io_result& outcome) {
   if (outcome.what != io_result::state::some) {
     is_readable_ = false;
     const bool is_end = outcome.what == io_result::state::end;
-    end_after_flush(is_end ? "the peer closed it" : stream_->trouble(outcome), !is_end);
+    end_after_flush(is_end ? "closed by the peer" : stream_->trouble(outcome), !is_end);
     return false;
   }
   is_greeted_ = true;

@@ -50,7 +50,7 @@ void connection_table::tell(line kind, const std::string& sentence, std::size_t 
   if (left_out == 0) {
     log_of(log_component::network).write(level, "{}", sentence);
   } else {
-    log_of(log_component::network).write(level, "{} (and {} more such lines left out)", sentence, left_out);
+    log_of(log_component::network).write(level, "{} ({} similar messages suppressed)", sentence, left_out);
   }
 }
 
@@ -64,12 +64,13 @@ void connection_table::adopt(accepted_socket socket) {
                     : make_plain_stream(sockets_, std::move(socket.fd), error);
   if (error != 0) {
     tell(line::failed,
-         fmt::format("Connection from {} refused: can't wait for its socket: {}", socket.peer, std::strerror(error)));
+         fmt::format("Connection rejected: cannot poll the socket (client={}): {}", socket.peer, std::strerror(error)));
     return on_closed_(socket);
   }
   const bool is_stranger = listener.tls != nullptr || listener.has_login;
   auto c = std::make_unique<connection>(*this, id, std::move(socket), std::move(stream), is_stranger);
-  log_of(log_component::network).debug("Connection {} from {} on {}", id.value(), c->socket().peer, listener.name);
+  log_of(log_component::network)
+      .debug("Connection accepted (connection={} client={} listener={})", id.value(), c->socket().peer, listener.name);
   if (!listener.tls) c->greet();
   c->place_in_table_ = static_cast<std::uint32_t>(open_.size());
   touch(*c);
@@ -135,7 +136,8 @@ void connection_table::close(connection& c, const std::string& why, bool is_prot
   if (is_protocol_error) {
     tell_fault(c, why);
   } else {
-    log_of(log_component::network).debug("Connection {} from {} closed: {}", c.id().value(), c.socket().peer, why);
+    log_of(log_component::network)
+        .debug("Connection closed (connection={} client={}): {}", c.id().value(), c.socket().peer, why);
   }
   c.unmute();
   timers_.cancel(c.stranger_end_);
@@ -159,8 +161,9 @@ void connection_table::close(connection& c, const std::string& why, bool is_prot
 void connection_table::tell_fault(const connection& c, const std::string& why) {
   const auto& listener = self_.listeners[c.socket().listener].name;
   if (const auto refused = c.stream_->certificate_refusal())
-    return handler_.login_refused({listener, "a certificate", c.socket().peer, refused->subject, refused->why}, now_);
-  tell(line::protocol_error, fmt::format("Connection from {} on {} closed: {}", c.socket().peer, listener, why),
+    return handler_.login_refused({listener, "mTLS", c.socket().peer, refused->subject, refused->why}, now_);
+  tell(line::protocol_error,
+       fmt::format("Connection closed after an error (client={} listener={}): {}", c.socket().peer, listener, why),
        std::hash<std::string>{}(listener + why));
 }
 
@@ -184,8 +187,7 @@ void connection_table::close_idle() {
       continue;
     }
     const auto idle_ms = std::chrono::duration_cast<std::chrono::milliseconds>(now_.steady - hook->touched).count();
-    tell(line::idle, fmt::format("Connection from {} closed: nothing happened on it for {} ms "
-                                 "(connections.max.idle.ms)",
+    tell(line::idle, fmt::format("Idle connection closed: connections.max.idle.ms exceeded (client={} idle_ms={})",
                                  c.socket().peer, idle_ms));
     close(c, "idle");
   }
@@ -202,9 +204,8 @@ void connection_table::make_room(std::size_t count, duration idle_for, std::stri
     if (idle_for == duration::zero() ? c.socket().use == listener_use::clients : is_forgotten) chosen.push_back(&c);
   }
   for (connection* c : chosen) {
-    tell(line::gave_way,
-         fmt::format("Connection from {} closed: it was idle for longest, and {}", c->socket().peer, why));
-    close(*c, "it gives way");
+    tell(line::gave_way, fmt::format("Longest-idle connection closed (client={}): {}", c->socket().peer, why));
+    close(*c, "evicted for a new connection");
   }
 }
 
@@ -225,10 +226,11 @@ void connection_table::close_stalled() {
     if (is_still && c->budget_->has_waiting() && c->waits_for_peer()) stalled.push_back(c.get());
   }
   for (connection* c : stalled) {
-    tell(line::stalled, fmt::format("Connection from {} closed: it held {} bytes without moving while others waited "
-                                    "for memory",
-                                    c->socket().peer, c->held_bytes()));
-    close(*c, "stalled while memory is short");
+    tell(line::stalled,
+         fmt::format(
+             "Stalled connection closed: it held memory that other connections were waiting for (client={} bytes={})",
+             c->socket().peer, c->held_bytes()));
+    close(*c, "stalled under memory pressure");
   }
 }
 

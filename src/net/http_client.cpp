@@ -69,14 +69,14 @@ result<web_address> parse_web_address(std::string_view url) {
   web_address out;
   out.is_secure = url.starts_with("https://");
   if (!out.is_secure && !url.starts_with("http://"))
-    return fail(errc::invalid_argument, "a URL begins with http:// or https://");
+    return fail(errc::invalid_argument, "the URL must start with http:// or https://");
   url.remove_prefix(url.find("://") + 3);
   const auto path = std::min(url.find_first_of("/?"), url.size());
   if (path != url.size()) out.path = (url[path] == '?' ? "/" : "") + std::string(url.substr(path));
   std::string_view place = url.substr(0, path);
   if (const auto at = place.rfind('@'); at != std::string_view::npos) {
     auto login = without_escapes(place.substr(0, at));
-    if (!login) return fail(errc::invalid_argument, "the URL's user or password has a % that must be written as %25");
+    if (!login) return fail(errc::invalid_argument, "a % in the URL's user name or password must be encoded as %25");
     out.login = std::move(*login);
     place.remove_prefix(at + 1);
   }
@@ -85,7 +85,7 @@ result<web_address> parse_web_address(std::string_view url) {
   out.host = place.substr(0, has_port ? colon : place.size());
   out.port = has_port ? std::string(place.substr(colon + 1)) : out.is_secure ? "443" : "80";
   if (out.host.size() > 1 && out.host.front() == '[') out.host = out.host.substr(1, out.host.size() - 2);
-  if (out.host.empty()) return fail(errc::invalid_argument, "the URL names no host");
+  if (out.host.empty()) return fail(errc::invalid_argument, "the URL has no host");
   return out;
 }
 
@@ -107,8 +107,7 @@ class http_client::connection {
     parser.skip(question.method == "HEAD");
     beast_http::read(*stream_, unread_, parser, wrong);
     if (wrong == beast_http::error::body_limit)
-      return fail(errc::too_large,
-                  server.host + ": its answer has more than " + std::to_string(body_bytes_max) + " bytes");
+      return fail(errc::too_large, server.host + ": the response exceeds " + std::to_string(body_bytes_max) + " bytes");
     if (wrong) return failed(server, wrong);
     stays_open_ = parser.keep_alive();
     return http_answer{static_cast<int>(parser.get().result_int()), std::move(parser.get().body()),
@@ -120,9 +119,9 @@ class http_client::connection {
     const std::string prefix = server.host + ':' + server.port + ": ";
     if (!stream_->reason().empty()) return fail(errc::unreachable, prefix + stream_->reason());
     if (wrong == beast_http::error::end_of_stream || wrong == beast_http::error::partial_message)
-      return fail(errc::unreachable, prefix + "its answer is cut off");
+      return fail(errc::unreachable, prefix + "the response is truncated");
     const bool is_no_http = wrong.category() == beast_http::make_error_code(beast_http::error::bad_version).category();
-    return is_no_http ? fail(errc::corrupt, prefix + "what it answers isn't HTTP (" + wrong.message() + ")")
+    return is_no_http ? fail(errc::corrupt, prefix + "invalid HTTP response (" + wrong.message() + ")")
                       : fail(errc::unreachable, prefix + wrong.message());
   }
 

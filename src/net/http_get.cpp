@@ -17,7 +17,7 @@ result<web_address> redirected(web_address from, const std::string& location) {
   }
   auto to = parse_web_address(location);
   if (to && from.is_secure && !to->is_secure)
-    return fail(errc::invalid_argument, from.host + " redirects to a place without https");
+    return fail(errc::invalid_argument, from.host + " redirects to a non-HTTPS URL");
   return to;
 }
 
@@ -27,14 +27,14 @@ result<std::string> http_get(const std::string& url, const http_get_options& opt
   constexpr std::string_view local = "file://";
   if (url.starts_with(local)) return disk::whole_file(url.substr(local.size()));
   auto address = parse_web_address(url);
-  if (!address) return fail(errc::invalid_argument, address.error().detail + "; or with file://");
+  if (!address) return fail(errc::invalid_argument, address.error().detail + "; file:// URLs are also supported");
   for (int redirections = 0; address; ++redirections) {
     const http_question question{.target = address->path, .headers = {{"Accept", "application/json, */*"}}};
     auto answer = http_client(*address, options).ask(question);
     if (!answer) return answer.error();
     if (answer->status == 200) return std::move(answer->body);
     if (answer->status / 100 != 3 || answer->location.empty() || redirections == redirections_max)
-      return fail(errc::not_found, address->host + " answers " + std::to_string(answer->status));
+      return fail(errc::not_found, address->host + " returned HTTP status " + std::to_string(answer->status));
     address = redirected(std::move(*address), answer->location);
   }
   return address.error();

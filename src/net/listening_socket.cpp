@@ -28,7 +28,7 @@ result<addresses> look_up(const std::string& host) {
   hints.ai_flags = AI_PASSIVE;
   addrinfo* found = nullptr;
   const int rc = ::getaddrinfo(host.c_str(), nullptr, &hints, &found);
-  if (rc != 0) return fail(errc::not_found, "host '" + host + "' has no address: " + ::gai_strerror(rc));
+  if (rc != 0) return fail(errc::not_found, "cannot resolve host '" + host + "': " + ::gai_strerror(rc));
   return addresses(found);
 }
 
@@ -69,9 +69,10 @@ result<void> bind_one(address at, bool all_families, const socket_options& optio
   unique_fd fd = open_socket(at, options, all_families);
   if (!fd || ::bind(fd.get(), reinterpret_cast<const sockaddr*>(&at.storage), at.size) != 0) {
     const int error = errno;
-    const char* const advice = error == EADDRINUSE ? "; another program has this port: stop it or change listeners="
-                               : error == EACCES   ? "; ports below 1024 need a privilege: choose a higher one"
-                               : error == EADDRNOTAVAIL ? "; no interface here has this address"
+    const char* const advice = error == EADDRINUSE ? "; stop the process that is using this port, or change listeners="
+                               : error == EACCES
+                                   ? "; ports below 1024 require CAP_NET_BIND_SERVICE: choose a higher port"
+                               : error == EADDRNOTAVAIL ? "; no local network interface has this address"
                                                         : "";
     return fail(error == EADDRINUSE ? errc::busy : errc::io, std::strerror(error) + std::string(advice));
   }
@@ -84,7 +85,8 @@ result<void> bind_one(address at, bool all_families, const socket_options& optio
 }
 
 error about(const listener_options& l, const error& e) {
-  return fail(e.code, "Listener " + l.name + "://" + l.host + ":" + std::to_string(l.port) + ": " + e.detail);
+  return fail(e.code,
+              "Failed to bind listener " + l.name + "://" + l.host + ":" + std::to_string(l.port) + ": " + e.detail);
 }
 
 result<bound_listener> bind_all_interfaces(const listener_options& listener, const socket_options& options) {

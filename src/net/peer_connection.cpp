@@ -25,7 +25,7 @@ constexpr int keepalive_idle_s = 5;
 constexpr int keepalive_probes = 5;  // one each second
 
 constexpr std::string_view same_protocol =
-    "give that listener the same protocol in both nodes' listener.security.protocol.map";
+    "set the same protocol for that listener in both nodes' listener.security.protocol.map";
 
 // A server that speaks TLS answers plain text with an alert (RFC 8446, 5.1 and 6), which is read as a size.
 constexpr bool is_tls_alert(std::int32_t size) noexcept { return size >> 16 == 0x1503; }
@@ -117,10 +117,10 @@ void peer_connection::greet() {
   if (outcome.what == io_result::state::some) return security_->mechanism.empty() ? become_up() : log_in();
   if (outcome.what == io_result::state::full && !stream_->has_refused()) return wait(readiness::readable);
   if (outcome.what == io_result::state::end || outcome.error == ECONNRESET)
-    return end(0, "it closed the connection during the TLS handshake; if it listens without TLS, " +
+    return end(0, "the peer closed the connection during the TLS handshake; if its listener does not use TLS, " +
                       std::string(same_protocol));
   const auto refused = stream_->certificate_refusal();
-  end(0, refused ? "its certificate is refused: " + refused->why : stream_->trouble(outcome));
+  end(0, refused ? "the peer's certificate was rejected: " + refused->why : stream_->trouble(outcome));
 }
 
 void peer_connection::log_in() {
@@ -148,7 +148,7 @@ void peer_connection::write_login() {
   if (unsent_login_.empty()) return;
   iovec part{unsent_login_.data(), unsent_login_.size()};
   const auto outcome = stream_->write({&part, 1}, false);
-  if (outcome.what == io_result::state::failed) return end(outcome.error, "the login can't be sent");
+  if (outcome.what == io_result::state::failed) return end(outcome.error, "failed to send the authentication request");
   unsent_login_.erase(unsent_login_.begin(), unsent_login_.begin() + static_cast<std::ptrdiff_t>(outcome.bytes));
   if (!unsent_login_.empty()) wait(readiness::writable);
   if (!is_readable_) wait(readiness::readable);
@@ -185,7 +185,7 @@ void peer_connection::read() {
     const std::size_t asked = std::min(space.size(), peer_turn_bytes - read_bytes);
     const auto got = stream_->read(space.first(asked));
     is_readable_ = got.what == io_result::state::some && got.bytes == asked;
-    if (got.what == io_result::state::end) return end(0, "the other node closed the connection");
+    if (got.what == io_result::state::end) return end(0, "the peer closed the connection");
     if (got.what == io_result::state::failed) return end(got.error, stream_->trouble(got));
     if (got.what == io_result::state::full) break;
     read_bytes += got.bytes;
@@ -208,8 +208,8 @@ bool peer_connection::hand_over_answers() {
       case frame_reader::status::need_more: return true;
       case frame_reader::status::bad_size:
         end(EPROTO, is_tls_alert(reader_.claimed())
-                        ? "it speaks TLS, and this node doesn't: " + std::string(same_protocol)
-                        : "it sent an answer of " + std::to_string(reader_.claimed()) + " bytes; allowed are 1 to " +
+                        ? "the peer uses TLS, but this node does not: " + std::string(same_protocol)
+                        : "invalid response size of " + std::to_string(reader_.claimed()) + " bytes; expected 1 to " +
                               std::to_string(reading_.answer_bytes_max));
         break;
     }

@@ -15,11 +15,11 @@ using broker::peer_listener;
 
 std::string why_no_login(const peer_security& own) {
   if (own.login_setting.empty())
-    return "nodes log in there, and this one has no password for that yet: the broker sends one when it reaches this "
-           "node";
+    return "the peer requires authentication, but this node has no password for it yet: the broker sends one when it "
+           "connects to this node";
   return fmt::format(
-      "nodes log in there by {} ({}), and this one has no name and password for that: add "
-      "username=\"...\" password=\"...\" to {}",
+      "the peer requires {} authentication ({}), but this node has no credentials: add username=\"...\" "
+      "password=\"...\" to {}",
       own.mechanism, own.mechanism_setting, own.login_setting);
 }
 
@@ -39,8 +39,8 @@ result<peer_security> security_at(const peer_options& own, const broker::peer_ad
   const bool has_login = is_protocol_known ? has_sasl(protocol) : !how.mechanism.empty();
   if (has_encryption && how.tls == nullptr)
     return no_way_in(
-        "it speaks TLS with other nodes, and this node trusts no authority for that: set ssl.truststore.location, and "
-        "ssl.keystore.location if brokers ask for a certificate");
+        "the peer requires TLS, but this node has no trusted certificate authority (CA): set ssl.truststore.location, "
+        "and ssl.keystore.location if brokers require client certificates");
   if (was_refused && how.tls_once_refused != nullptr) how.tls = how.tls_once_refused;
   if (!has_encryption) how.tls = nullptr;
   if (!has_login) {
@@ -59,7 +59,8 @@ result<peer_security> security_at(const peer_options& own, const broker::peer_ad
   }
   if (!to.is_proven)
     return no_way_in(
-        "only its own messages name that address, so this node shows no password there: run the same version on both");
+        "the address is unverified (only the peer itself reported it), so this node does not send credentials to it: "
+        "run the same version on both nodes");
   if (how.user.empty()) return no_way_in(why_no_login(how));
   return how;
 }

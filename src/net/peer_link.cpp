@@ -54,9 +54,10 @@ void peer_link::call(const broker::peer_address& to, std::vector<std::byte> fram
   use_address(to);
   used_at_ = table_.now();
   if (!may_queue(frame.size())) {
-    return table_.fail_later(std::move(done), fail(errc::unreachable, fmt::format("node {} at {}:{} can't be reached, "
-                                                                                  "or takes nothing more",
-                                                                                  to_.id.value(), to_.host, to_.port)));
+    return table_.fail_later(
+        std::move(done),
+        fail(errc::unreachable, fmt::format("node {} at {}:{} is unreachable, or its request queue is full",
+                                            to_.id.value(), to_.host, to_.port)));
   }
   last_correlation_id_ = last_correlation_id_ == INT32_MAX ? 1 : last_correlation_id_ + 1;
   store_be(frame.data() + correlation_id_at, last_correlation_id_);
@@ -72,7 +73,7 @@ void peer_link::use_address(const broker::peer_address& to) {
   is_login_old_ = true;
   // Another way to log in there is for the next connection: on this one calls wait for their answers.
   if (is_same_place && stage_ == stage::up) return;
-  close("the node has another address now");
+  close("the node's address changed");
   addresses_.clear();
   presence_ = presence::unknown;
   failures_ = short_lives_ = 0;
@@ -80,7 +81,7 @@ void peer_link::use_address(const broker::peer_address& to) {
 }
 
 void peer_link::renew() {
-  if (stage_ == stage::up) close("the connection was given up");
+  if (stage_ == stage::up) close("the connection was closed in order to reconnect");
 }
 
 void peer_link::flush() {
@@ -140,7 +141,7 @@ void peer_link::on_answer(std::shared_ptr<buffer> frame) {
   const auto given_end = calls_.begin() + static_cast<std::ptrdiff_t>(calls_given_);
   const auto found = std::find_if(calls_.begin(), given_end, [id](const auto& c) { return c.correlation_id == id; });
   if (id == broker::reply::refusal_id) return on_end(EACCES, refusal_in(*frame));
-  if (found == given_end) return on_end(0, fmt::format("it answered a request that it wasn't sent ({})", id));
+  if (found == given_end) return on_end(0, fmt::format("received a response with unexpected correlation ID {}", id));
   auto done = std::move(found->done);
   calls_.erase(found);
   --calls_given_;

@@ -55,7 +55,7 @@ void peer_link::addresses_found(const result<std::vector<ip_address>>& found) {
   stage_ = stage::connecting;
   if (!found || found->empty()) {
     is_known_dead_ = false;
-    return attempt_failed(found ? "its name has no address" : found.error().detail);
+    return attempt_failed(found ? "cannot resolve the host name" : found.error().detail);
   }
   addresses_ = *found;
   next_address_ = addresses_.size();
@@ -108,7 +108,7 @@ void peer_link::attempt_is_late(time_point due, duration patience) {
   // An address that never worked may be the wrong one of several.
   const bool is_telling = presence_ == presence::up || addresses_.size() == 1;
   if (patience != answer_patience) return connect_failed(ETIMEDOUT, std::strerror(ETIMEDOUT));
-  if (is_telling && is_known_dead_) report_peer_down("it doesn't answer", false);
+  if (is_telling && is_known_dead_) report_peer_down("timed out waiting for a response", false);
   watch_attempt(connect_patience - answer_patience);
 }
 
@@ -140,7 +140,7 @@ void peer_link::on_end(int error, const std::string& why) {
   if (stage_ == stage::connecting) return connect_failed(error, why);
   JD_ASSERT(stage_ == stage::up, static_cast<int>(stage_));
   log_of(log_component::nodes)
-      .debug("The connection to node {} at {}:{} ended: {}", to_.id.value(), to_.host, to_.port, why);
+      .debug("Connection to node closed (node={} address={}:{}): {}", to_.id.value(), to_.host, to_.port, why);
   const bool lasted = table_.now() - connected_at_ >= short_life;
   short_lives_ = lasted ? 0 : short_lives_ + 1;
   if (lasted) status_log_.reset_refusals();

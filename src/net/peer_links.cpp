@@ -99,7 +99,7 @@ void peer_links::destroy_ended() noexcept { closed_.clear(); }
 void peer_links::close() {
   if (std::exchange(is_closed_, true)) return;
   knocks_.clear();
-  for (const auto& [key, link] : links_) link->close("this node stops");
+  for (const auto& [key, link] : links_) link->close("this node is shutting down");
   for (auto& what : std::exchange(notifications_, {})) what();
 }
 

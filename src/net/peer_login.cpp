@@ -23,15 +23,16 @@ result<std::vector<std::byte>> peer_login::next(bytes_view answer) {
   if (!refusal) return login_.is_over() ? std::vector<std::byte>{} : begin();
   if (refusal->what == cause::no_logins)
     return fail(errc::invalid_argument,
-                "nobody logs in there, and this node means to: give that listener the same protocol in both nodes' "
-                "listener.security.protocol.map");
+                "this node uses SASL, but the peer's listener does not: set the same protocol for that listener in "
+                "both nodes' listener.security.protocol.map");
   if (refusal->what == cause::mechanism)
     return fail(errc::invalid_argument,
-                fmt::format("nobody logs in there by {}, but by {}: see {}, and sasl.enabled.mechanisms there",
+                fmt::format("SASL mechanism {} is not enabled on the peer, which accepts {}: check {}, and "
+                            "sasl.enabled.mechanisms on the peer",
                             as_.mechanism, fmt::join(refusal->mechanisms, " or "), as_.mechanism_setting));
   if (refusal->what != cause::credentials) return refusal->why;
-  auto why = fmt::format("it refuses the login of {} by {}: {}", as_.user, as_.mechanism, refusal->why.detail);
-  if (!as_.login_setting.empty()) why += fmt::format(". The name and the password are those of {}", as_.login_setting);
+  auto why = fmt::format("authentication failed for user {} with {}: {}", as_.user, as_.mechanism, refusal->why.detail);
+  if (!as_.login_setting.empty()) why += fmt::format(". The credentials come from {}", as_.login_setting);
   return fail(errc::invalid_argument, std::move(why));
 }
 

@@ -26,7 +26,7 @@ bool logged_refusals::is_new(const std::string& why, time_point now) {
 std::string refusal_in(const buffer& frame) {
   constexpr std::size_t chars_max = 1000;
   const auto text = as_text(frame.view().subspan(sizeof(broker::reply::refusal_id)));
-  return "it refuses this node: " + std::string(text.substr(0, chars_max));
+  return "the peer rejected this node: " + std::string(text.substr(0, chars_max));
 }
 
 void peer_status_log::add_refusal(int error, const std::string& why, bool was_up, time_point now) {
@@ -37,27 +37,27 @@ void peer_status_log::add_refusal(int error, const std::string& why, bool was_up
   is_missed_ = is_missed_ || !was_up;
   if (error == EACCES && !reported_.is_new(why, now)) return;
   log_of(log_component::nodes)
-      .warn("Node {} at {}:{} can be reached, but no connection comes about: {}", node_.id.value(), node_.host,
-            node_.port, why);
+      .warn("Handshake with node failed (node={} address={}:{}): {}", node_.id.value(), node_.host, node_.port, why);
 }
 
 void peer_status_log::add_absence(const std::string& why) {
   if (std::exchange(is_missed_, true)) return;
   log_of(log_component::nodes)
-      .warn("Node {} at {}:{} isn't there yet: {}; it is tried again and again", node_.id.value(), node_.host,
-            node_.port, why);
+      .warn("Node not reachable yet (node={} address={}:{}): {}; retrying", node_.id.value(), node_.host, node_.port,
+            why);
 }
 
 void peer_status_log::add_loss(const std::string& why, bool was_up) {
   is_missed_ = is_missed_ || was_up;
   log_of(log_component::nodes)
-      .write(was_up ? spdlog::level::warn : spdlog::level::debug, "Node {} at {}:{} is taken for dead: {}",
+      .write(was_up ? spdlog::level::warn : spdlog::level::debug, "Node unreachable (node={} address={}:{}): {}",
              node_.id.value(), node_.host, node_.port, why);
 }
 
 void peer_status_log::add_return() {
   if (std::exchange(is_missed_, false))
-    log_of(log_component::nodes).info("Node {} at {}:{} is there", node_.id.value(), node_.host, node_.port);
+    log_of(log_component::nodes)
+        .info("Node reachable (node={} address={}:{})", node_.id.value(), node_.host, node_.port);
 }
 
 }  // namespace jackdaw::net

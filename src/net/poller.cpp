@@ -30,7 +30,7 @@ bool control(int epoll, int operation, int fd, std::uint32_t interest, std::uint
 bool poller::events::has_sockets() const noexcept { return std::ranges::any_of(all(), is_of_socket); }
 
 poller::poller() : epoll_(::epoll_create1(EPOLL_CLOEXEC)) {
-  JD_ASSERT(epoll_, "no descriptor for epoll:", std::strerror(errno));
+  JD_ASSERT(epoll_, "no file descriptor for epoll:", std::strerror(errno));
 }
 
 bool poller::watch(int fd, std::uint32_t interest, source name) noexcept {

@@ -13,7 +13,7 @@ reply_ticket::~reply_ticket() {
   if (connection_ == nullptr) return;
   if (!connection_->is_closed_) {
     connection_->complete_reply(take_place(),
-                                broker::reply::close_connection("a request was dropped without an answer"));
+                                broker::reply::close_connection("a request was dropped without a response"));
   }
   connection_->ticket_gone();
 }

@@ -16,7 +16,7 @@ constexpr std::size_t staged_to_encrypt = 64 * 1024;
 // What one connection may send before others get their turn.
 constexpr std::size_t write_turn_bytes = 4 * 1024 * 1024;
 constexpr std::size_t most_parts = 64;
-constexpr const char* file_too_short = "a segment file is shorter than the answer that refers to it";
+constexpr const char* file_too_short = "a segment file is shorter than the response that refers to it";
 
 }  // namespace
 

@@ -22,7 +22,7 @@ std::vector<std::pair<ip_address, Limit>> by_address(const std::vector<std::pair
   for (const auto& [host, limit] : by_host) {
     const auto ips = resolve(host);
     if (!ips) {
-      log_of(log_component::network).warn("{}: {}, so its limit has no effect", setting, ips.error().detail);
+      log_of(log_component::network).warn("Connection limit ignored (setting={}): {}", setting, ips.error().detail);
       continue;
     }
     for (const auto& ip : *ips) out.emplace_back(ip, limit);

@@ -139,7 +139,7 @@ void shard_thread::finish_batch() {
     peers_->flush();
   } while (connections_->flush());
   if (is_finishing_ && (!connections_->has_unsent() || give_up_at_ <= now_.steady)) {
-    connections_->close_all("the server stops");
+    connections_->close_all("the server is shutting down");
     peers_->close();
     handler_->end_of_batch(now_);
     send_messages();

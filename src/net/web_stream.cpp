@@ -37,7 +37,7 @@ result<unique_fd> socket_to(const std::string& host, const std::string& port, du
       ::fcntl(fd.get(), F_SETFL, ::fcntl(fd.get(), F_GETFL) | O_NONBLOCK);
       return fd;
     }
-    why = errno == EINPROGRESS ? "it doesn't answer in time" : std::strerror(errno);
+    why = errno == EINPROGRESS ? "connection timed out" : std::strerror(errno);
   }
   return fail(errc::unreachable, host + ':' + port + ": " + why);
 }
@@ -61,7 +61,7 @@ std::size_t web_stream::repeat_until_progress(const Call& call, short readiness,
     pollfd waiting{fd_.get(), tls_ && tls_->has_to_write() ? static_cast<short>(POLLOUT) : readiness, 0};
     const auto ms = std::chrono::ceil<std::chrono::milliseconds>(patience_).count();
     if (::poll(&waiting, 1, static_cast<int>(ms)) != 0) continue;
-    reason_ = "it doesn't answer in time";
+    reason_ = "timed out waiting for a response";
     wrong = boost::asio::error::timed_out;
     return 0;
   }
@@ -74,7 +74,7 @@ result<std::unique_ptr<web_stream>> web_stream::connect(const std::string& host,
   std::unique_ptr<web_stream> made(new web_stream(std::move(*fd), patience));
   if (!tls) return made;
   made->tls_ = tls_session::connect(std::move(tls), made->fd_.get(), host);
-  if (!made->tls_) return fail(errc::unreachable, host + ": there is no memory for TLS");
+  if (!made->tls_) return fail(errc::unreachable, host + ": out of memory for the TLS session");
   boost::system::error_code wrong;
   made->repeat_until_progress([&] { return made->tls_->greet(); }, POLLIN, wrong);
   if (!wrong) return made;

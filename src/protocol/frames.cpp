@@ -34,10 +34,11 @@ result<std::vector<std::byte>> encode_request_frame(request_header header, const
   const api_description& api = api_of(request);
   const std::int16_t version = header.api_version;
   if (!knows_version(api, version)) {
-    return fail(errc::unsupported, std::string(request.name) + " has no version " + std::to_string(version));
+    return fail(errc::unsupported, std::string(request.name) + " does not support version " + std::to_string(version));
   }
   if (const char* field = request.unsupported_field(request.message, version)) {
-    return fail(errc::unsupported, std::string(request.name) + " v" + std::to_string(version) + " can't say " + field);
+    return fail(errc::unsupported,
+                std::string(request.name) + " v" + std::to_string(version) + " does not support the field " + field);
   }
   header.api_key = request.api_key;
   auto frame = encode_frame(header, request_header_version(api, version), request, version);

@@ -10,9 +10,9 @@ result<request_header> decode_request_header(reader& in) {
   const auto version = ahead.fixed<std::int16_t>();
   if (!ahead.ok()) return wire_failure(ahead, request_header::message_name, 1);
   const api_description* api = find_api(key);
-  if (!api) return fail(errc::unsupported, "no api has key " + std::to_string(key));
+  if (!api) return fail(errc::unsupported, "unknown API key " + std::to_string(key));
   if (!knows_version(*api, version) && api->key != api_key::api_versions) {
-    return fail(errc::unsupported, std::string(api->name) + " has versions " + std::to_string(api->version_min) +
+    return fail(errc::unsupported, std::string(api->name) + " supports versions " + std::to_string(api->version_min) +
                                        " to " + std::to_string(api->version_max) + ", not " + std::to_string(version));
   }
   request_header header;

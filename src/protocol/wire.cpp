@@ -5,12 +5,12 @@ namespace jackdaw::protocol {
 const char* name_of(wire_error e) noexcept {
   switch (e) {
     case wire_error::none: return "none";
-    case wire_error::truncated: return "a field reaches past the end";
-    case wire_error::bad_length: return "a length that is not allowed here";
-    case wire_error::bad_varint: return "a varint that is too long";
-    case wire_error::bad_tags: return "tagged fields out of order or of another size";
-    case wire_error::too_many: return "more elements than the message can hold";
-    case wire_error::trailing_bytes: return "bytes after the end of the message";
+    case wire_error::truncated: return "truncated field";
+    case wire_error::bad_length: return "invalid length";
+    case wire_error::bad_varint: return "varint too long";
+    case wire_error::bad_tags: return "invalid tagged field order or size";
+    case wire_error::too_many: return "element count too large for the message";
+    case wire_error::trailing_bytes: return "trailing bytes after the message";
   }
   return "unknown";
 }

@@ -66,14 +66,13 @@ bool may_be_late(const message& m, raft_term term, overtaken_leader& known, time
 
 error began_by_mistake(broker_id leader, raft_index own, raft_index theirs) {
   const auto text = [](auto number) { return std::to_string(number.value()); };
-  return fail(
-      errc::corrupt,
-      "two clusters have the same id: this node votes alone on " + text(own) + " entries, and node " + text(leader) +
-          " leads a log of " + text(theirs) +
-          ". One of them began a cluster of its own, after it had lost its disk or because its settings named no "
-          "other controllers. Find out which one has your topics (jackdaw topic list) before you change "
-          "anything; keep that one, empty the metadata directories of the other one's nodes, and name the "
-          "first in their controller.quorum.bootstrap.servers");
+  return fail(errc::corrupt,
+              "two clusters have the same cluster ID: this node is the only voter of a metadata log with " + text(own) +
+                  " entries, and node " + text(leader) + " leads a metadata log with " + text(theirs) +
+                  ". One of them bootstrapped a new cluster after losing its disk, or because its configuration listed "
+                  "no other controllers. Before you change anything, find out which cluster has your topics (jackdaw "
+                  "topic list) and keep it. On the nodes of the other cluster, empty the metadata directories and "
+                  "point controller.quorum.bootstrap.servers at the cluster that you keep");
 }
 
 }  // namespace jackdaw::raft

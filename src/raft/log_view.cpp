@@ -107,7 +107,8 @@ result<std::vector<entry>> log_view::entries(raft_index from, raft_index to, std
       const entry& e = (*read)[i];
       right = e.index == from + static_cast<std::int64_t>(i) && term_at(e.index) == e.term;
     }
-    if (!right) return fail(errc::corrupt, "the raft log at entry " + std::to_string(from.value()) + " has others");
+    if (!right)
+      return fail(errc::corrupt, "unexpected entries in the Raft log at index " + std::to_string(from.value()));
     return read;
   }
   std::vector<entry> out;

@@ -16,14 +16,14 @@ result<void> check_caught_up(const voter& v, const progress* p, raft_index last,
                              time_point now) {
   const std::string name = "node " + std::to_string(v.id.value());
   if (p == nullptr || now >= p->heard + config.election_timeout)
-    return fail(errc::busy, name + " doesn't follow the metadata log; start it as an observer first");
+    return fail(errc::busy, name + " is not replicating the metadata log; start it as an observer first");
   if (!p->directory.is_zero() && !v.directory.is_zero() && p->directory != v.directory) {
-    return fail(errc::busy, name + " follows the metadata log with the directory " + to_string(p->directory) +
+    return fail(errc::busy, name + " replicates the metadata log with directory ID " + to_string(p->directory) +
                                 ", not " + to_string(v.directory));
   }
   const std::int64_t behind = last - p->match;
   if (behind <= config.voter_lag_max) return {};
-  return fail(errc::busy, name + " is " + std::to_string(behind) + " entries behind; try again when it is caught up");
+  return fail(errc::busy, name + " is " + std::to_string(behind) + " entries behind; retry when it has caught up");
 }
 
 // Without a majority that is alive nothing is committed any more, not even another change of the voters.
@@ -35,8 +35,8 @@ result<void> check_majority(const voter_set& next, const std::map<broker_id, pro
   std::string names;
   for (const broker_id id : silent) names += (names.empty() ? "" : ", ") + std::to_string(id.value());
   return fail(errc::busy, "only " + std::to_string(alive) + " of the " + std::to_string(next.size()) +
-                              " voters that would stay can be reached, and the cluster would stand still. Start the "
-                              "others first, or remove them: " +
+                              " remaining voters are reachable, so the quorum would be lost. Start or remove the "
+                              "unreachable voters first: " +
                               names);
 }
 
@@ -59,9 +59,10 @@ broker_id most_caught_up(const std::map<broker_id, progress>& followers, const r
 // One change at a time, and none before an entry of this term is committed: otherwise there could be two majorities
 // without a common voter (4.1 and its erratum).
 result<void> raft_node::may_change_voters() const {
-  if (failed_ || !is_leader() || lead_.transfer) return fail(errc::not_leader, "only the leader changes the voters");
-  if (!has_committed_in_term()) return fail(errc::busy, "the leader is new and has committed nothing yet");
-  if (membership_.since() > commit_) return fail(errc::busy, "another change of the voters isn't committed yet");
+  if (failed_ || !is_leader() || lead_.transfer)
+    return fail(errc::not_leader, "only the leader can change the voter set");
+  if (!has_committed_in_term()) return fail(errc::busy, "the new leader has not yet committed an entry in its epoch");
+  if (membership_.since() > commit_) return fail(errc::busy, "another voter change is in progress");
   return {};
 }
 
@@ -69,12 +70,13 @@ result<log_position> raft_node::add_voter(const voter& v, time_point now) {
   now_ = now;
   if (auto may = may_change_voters(); !may) return may.error();
   if (voters().contains(v.id))
-    return fail(errc::already_exists, "node " + std::to_string(v.id.value()) + " is a voter");
+    return fail(errc::already_exists, "node " + std::to_string(v.id.value()) + " is already a voter");
   const auto p = lead_.followers.find(v.id);
   const progress* known = p == lead_.followers.end() ? nullptr : &p->second;
   if (auto ready = check_caught_up(v, known, log_.last_index(), config_, now); !ready) return ready.error();
   // The new voter has to know the newest set: its first set may name it without a disk.
-  if (known->match < membership_.since()) return fail(errc::busy, "the newest set of voters isn't there yet");
+  if (known->match < membership_.since())
+    return fail(errc::busy, "the node has not yet replicated the latest voter set");
   voter_set next = voters();
   std::erase(next.vacant, v.id);
   next.voters.insert(std::upper_bound(next.voters.begin(), next.voters.end(), v,
@@ -170,10 +172,10 @@ bool raft_node::can_be_spared() const {
 
 result<void> raft_node::transfer_leadership(broker_id target, time_point now) {
   now_ = now;
-  if (failed_ || !is_leader()) return fail(errc::not_leader, "only the leader hands leadership over");
+  if (failed_ || !is_leader()) return fail(errc::not_leader, "only the leader can transfer leadership");
   if (target == config_.self || is_leaving()) return {};
   if (target == broker_id{}) target = most_caught_up(lead_.followers, config_, now_);
-  if (target == broker_id{}) return fail(errc::not_found, "there is no live voter to hand leadership to");
+  if (target == broker_id{}) return fail(errc::not_found, "no live voter is available for the leadership transfer");
   if (const auto p = lead_.followers.find(target); p == lead_.followers.end() || !p->second.voter) {
     return fail(errc::invalid_argument, "node " + std::to_string(target.value()) + " is not a voter");
   }

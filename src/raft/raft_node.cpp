@@ -169,8 +169,8 @@ void raft_node::peer_changed(broker_id id, bool is_up, time_point now) {
 result<log_position> raft_node::propose(std::vector<payload_ptr> payloads, time_point now) {
   now_ = now;
   if (failed_ || !is_leader() || (lead_.transfer && !is_leaving())) {
-    return fail(errc::not_leader, lead_.transfer ? "leadership of the metadata log is being handed over"
-                                                 : "this node doesn't lead the metadata log");
+    return fail(errc::not_leader, lead_.transfer ? "a leadership transfer of the metadata log is in progress"
+                                                 : "this node is not the leader of the metadata log");
   }
   JD_ASSERT(!payloads.empty());
   for (payload_ptr& payload : payloads) append_own(entry_kind::data, std::move(payload));

@@ -118,10 +118,10 @@ result<voter_set> get(const wire::VoterSet& from) {
   voter_set set;
   for (const wire::Voter& v : from.voters()) {
     if (v.port() > std::numeric_limits<std::uint16_t>::max()) {
-      return fail(errc::corrupt, "voter " + std::to_string(v.id()) + " with port " + std::to_string(v.port()));
+      return fail(errc::corrupt, "voter " + std::to_string(v.id()) + " has invalid port " + std::to_string(v.port()));
     }
     if (!set.voters.empty() && set.voters.back().id >= broker_id{v.id()}) {
-      return fail(errc::corrupt, "a set of voters that isn't in the order of ids");
+      return fail(errc::corrupt, "the voter set is not sorted by node ID");
     }
     set.voters.push_back({broker_id{v.id()}, get(v.directory()), v.host(), static_cast<std::uint16_t>(v.port())});
   }
@@ -136,7 +136,7 @@ result<message_body> get(const wire::AppendRequest& from) {
   m.entries.reserve(static_cast<std::size_t>(from.entries_size()));
   for (const wire::Entry& e : from.entries()) {
     if (e.kind() > static_cast<std::uint32_t>(entry_kind::voters)) {
-      return fail(errc::unsupported, "an entry of the unknown kind " + std::to_string(e.kind()));
+      return fail(errc::unsupported, "unknown Raft entry type " + std::to_string(e.kind()));
     }
     m.entries.push_back({raft_index{e.index()}, raft_term{e.term()}, static_cast<entry_kind>(e.kind()),
                          make_payload(as_bytes(e.payload()))});
@@ -187,7 +187,7 @@ result<message_body> get_body(const wire::Message& from) {
       return message_body(observe_response{broker_id{from.observe_response().leader()}});
     case wire::Message::BODY_NOT_SET: break;
   }
-  return fail(errc::unsupported, "a raft message of a kind that this program doesn't know");
+  return fail(errc::unsupported, "this version does not support the Raft message type");
 }
 
 template <class Message>
@@ -212,7 +212,7 @@ std::vector<std::byte> encode(const message& m) {
 result<message> decode_message(bytes_view bytes) {
   Arena arena;
   auto* from = Arena::CreateMessage<wire::Message>(&arena);
-  if (!parse(from, bytes)) return fail(errc::corrupt, "a raft message that doesn't parse");
+  if (!parse(from, bytes)) return fail(errc::corrupt, "cannot parse the Raft message");
   auto body = get_body(*from);
   if (!body) return body.error();
   return message{broker_id{from->from()}, broker_id{from->to()}, raft_term{from->term()}, std::move(*body),
@@ -227,7 +227,7 @@ std::vector<std::byte> encode(const voter_set& voters) {
 
 result<voter_set> decode_voters(bytes_view bytes) {
   wire::VoterSet from;
-  if (!parse(&from, bytes)) return fail(errc::corrupt, "a set of voters that doesn't parse");
+  if (!parse(&from, bytes)) return fail(errc::corrupt, "cannot parse the voter set");
   return get(from);
 }
 

@@ -56,7 +56,7 @@ class dependency_walk {
     if (schema.type != type_)
       return invalid_schema("Invalid schema: its reference '" + reference.name + "' is of type " + schema.type);
     bytes_ += schema.text.size();
-    if (bytes_ > schema::text_bytes_max) return invalid_schema("Invalid schema: what it refers to is too large");
+    if (bytes_ > schema::text_bytes_max) return invalid_schema("Invalid schema: the referenced schemas are too large");
     open_.push_back({subject, reference.name, &schema, &schema.references});
     return {};
   }

@@ -32,7 +32,8 @@ refusable<std::map<std::string, std::string>> read_pairs(const boost::json::obje
   std::map<std::string, std::string> pairs;
   const auto* value = field(o, name);
   if (!value) return pairs;
-  if (!value->is_object()) return malformed("The field '" + std::string(name) + "' must be an object of texts.");
+  if (!value->is_object())
+    return malformed("The field '" + std::string(name) + "' must be an object with string values.");
   for (const auto& pair : value->get_object()) {
     auto text = text_field(value->get_object(), pair.key());
     if (!text) return text.error();
@@ -45,7 +46,7 @@ refusable<std::map<std::string, std::vector<std::string>>> read_tags(const boost
   std::map<std::string, std::vector<std::string>> tags;
   const auto* value = field(o, "tags");
   if (!value) return tags;
-  if (!value->is_object()) return malformed("The field 'tags' must be an object of lists.");
+  if (!value->is_object()) return malformed("The field 'tags' must be an object with array values.");
   for (const auto& pair : value->get_object()) {
     auto texts = texts_field(value->get_object(), pair.key());
     if (!texts) return texts.error();
@@ -122,7 +123,7 @@ refusable<std::vector<metadata::schema_rule>> read_rules(const boost::json::obje
   std::vector<metadata::schema_rule> rules;
   const auto* value = field(o, name);
   if (!value) return rules;
-  if (!value->is_array()) return malformed("The field '" + std::string(name) + "' must be a list of rules.");
+  if (!value->is_array()) return malformed("The field '" + std::string(name) + "' must be an array of rules.");
   for (const auto& item : value->get_array()) {
     auto rule = read_rule(item);
     if (!rule) return rule.error();
@@ -202,7 +203,7 @@ refusable<std::optional<metadata::schema_rule_set>> read_rule_set(const boost::j
   if (!from) return std::optional<metadata::schema_rule_set>();
   if (!from->is_object()) return malformed("A rule set must be an object.");
   if (const auto* where = field(from->get_object(), "enableAt"); where && *where != "ALL")
-    return unsupported("a rule set's 'enableAt' other than ALL", "leave the field out, or set 'disabled' in each rule");
+    return unsupported("a rule set's 'enableAt' other than ALL", "omit the field, or set 'disabled' in each rule");
   metadata::schema_rule_set rule_set;
   const std::pair<std::string_view, std::vector<metadata::schema_rule>*> lists[] = {
       {"migrationRules", &rule_set.migration_rules},

@@ -18,8 +18,8 @@ refusable<boost::json::object> read_object(std::string_view text) {
   if (text.find_first_not_of(" \t\r\n") == std::string_view::npos) return boost::json::object();
   boost::system::error_code failure;
   boost::json::value value = boost::json::parse(text, failure);
-  if (failure) return malformed("The body isn't JSON: " + failure.message() + ".");
-  if (!value.is_object()) return malformed("The body must be a JSON object.");
+  if (failure) return malformed("The request body is not valid JSON: " + failure.message() + ".");
+  if (!value.is_object()) return malformed("The request body must be a JSON object.");
   return std::move(value.get_object());
 }
 
@@ -31,7 +31,7 @@ const boost::json::value* field(const boost::json::object& o, std::string_view n
 refusable<std::optional<std::string>> text_field(const boost::json::object& o, std::string_view name) {
   const auto* value = field(o, name);
   if (!value) return std::optional<std::string>();
-  if (!value->is_string()) return wrong_field(name, "a text");
+  if (!value->is_string()) return wrong_field(name, "a string");
   return std::optional(std::string(value->get_string()));
 }
 
@@ -55,7 +55,7 @@ refusable<std::optional<std::int32_t>> int_field(const boost::json::object& o, s
     if (read.ptr != text.data() + text.size()) number = std::numeric_limits<std::int64_t>::max();
   }
   if (number < std::numeric_limits<std::int32_t>::min() || number > std::numeric_limits<std::int32_t>::max())
-    return wrong_field(name, "a whole number below 2^31");
+    return wrong_field(name, "a 32-bit integer");
   return std::optional(static_cast<std::int32_t>(number));
 }
 
@@ -63,9 +63,9 @@ refusable<std::vector<std::string>> texts_field(const boost::json::object& o, st
   std::vector<std::string> texts;
   const auto* value = field(o, name);
   if (!value) return texts;
-  if (!value->is_array()) return wrong_field(name, "a list of texts");
+  if (!value->is_array()) return wrong_field(name, "an array of strings");
   for (const auto& item : value->get_array()) {
-    if (!item.is_string()) return wrong_field(name, "a list of texts");
+    if (!item.is_string()) return wrong_field(name, "an array of strings");
     texts.emplace_back(item.get_string());
   }
   return texts;

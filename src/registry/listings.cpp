@@ -175,7 +175,7 @@ refusable<rest_decision> list_schemas(const inquiry& q) {
     const auto known = aliases.find(*subject);
     if (known != aliases.end()) bytes += bytes_of_names(known->second);
     if (bytes > bytes_per_answer)
-      return malformed("These schemas take more than 64 MiB. Ask for fewer at once, with limit=.");
+      return malformed("The response would exceed 64 MiB. Request fewer schemas with limit=.");
     boost::json::object schema = json_of(q, *found);
     if (known != aliases.end()) schema["aliases"] = known->second;
     schemas.emplace_back(std::move(schema));

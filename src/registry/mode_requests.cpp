@@ -71,7 +71,7 @@ refusable<rest_decision> put_mode(const inquiry& q) {
 
 refusable<rest_decision> delete_mode(const inquiry& q) {
   if (q.is_set("recursive") && q.scope().subject.empty())
-    return unsupported("the parameter 'recursive'", "delete the mode of each subject by itself");
+    return unsupported("the parameter 'recursive'", "delete the mode of each subject individually");
   const std::string name = q.scope().full();
   const auto* old = q.table.find_mode(name);
   if (!old && !name.empty()) return subject_not_found(name);

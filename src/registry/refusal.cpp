@@ -15,13 +15,13 @@ refusal method_not_allowed() { return {405, 405, "HTTP 405 Method Not Allowed"};
 refusal malformed(std::string why) { return {400, 400, std::move(why)}; }
 
 refusal denied(std::string_view subject) {
-  if (subject.empty()) return {403, 40301, "The caller lacks the right to do this with the whole registry"};
-  return {403, 40301, fmt::format("The caller lacks the right to do this with the topic of subject '{}'", subject)};
+  if (subject.empty()) return {403, 40301, "Not authorized to perform this operation on the whole registry"};
+  return {403, 40301, fmt::format("Not authorized to perform this operation on the topic of subject '{}'", subject)};
 }
 
 // Without a subject's name: who may not read one isn't told of it.
 refusal denied_schema(std::string_view id_or_guid) {
-  return {403, 40301, fmt::format("The caller lacks the right to read a subject that has schema {}", id_or_guid)};
+  return {403, 40301, fmt::format("Not authorized to read any subject that contains schema {}", id_or_guid)};
 }
 
 refusal subject_not_found(std::string_view subject) {
@@ -90,11 +90,10 @@ refusal invalid_subject(std::string_view subject) {
   return {422, 42208, fmt::format("The specified subject '{}' is not a valid.", subject)};
 }
 refusal change_too_large(std::size_t bytes, std::size_t bytes_max) {
-  return {
-      422, 42209,
-      fmt::format("With all metadata and rules that it would have this takes {} bytes, and {} are the most: take some "
-                  "away from the settings or the last version",
-                  bytes, bytes_max)};
+  return {422, 42209,
+          fmt::format("Too large: {} bytes including merged metadata and rules, but the limit is {}. Remove metadata "
+                      "or rules from the config or the latest version",
+                      bytes, bytes_max)};
 }
 refusal invalid_rule_set(std::string message) { return {422, 42210, "Invalid ruleSet: " + std::move(message)}; }
 refusal context_not_empty(std::string_view context) {
@@ -102,8 +101,8 @@ refusal context_not_empty(std::string_view context) {
 }
 refusal subject_is_set_aside(std::string_view subject, std::string_view why) {
   return {500, 50001,
-          fmt::format("Subject '{}' takes no schemas since a stored change of it didn't fit ({}). Read what you need "
-                      "of it, then delete it permanently and register its schemas again.",
+          fmt::format("Subject '{}' is quarantined and rejects new schemas because a stored record is invalid ({}). "
+                      "Export the schemas that you need, delete the subject permanently, and register them again.",
                       subject, why)};
 }
 

@@ -71,7 +71,7 @@ refusable<std::int32_t> version_for(const registration& r, std::int32_t asked) {
   if (asked > 0 && asked != r.next_version && !is_import)
     return invalid_schema("Version is not one more than previous version");
   if (asked <= 0 && r.next_version < 1)
-    return not_permitted(described(r.subject) + " has the highest version there is");
+    return not_permitted(described(r.subject) + " has reached the maximum version number");
   return asked > 0 ? asked : r.next_version;
 }
 
@@ -97,7 +97,8 @@ refusable<std::int32_t> id_for(const registry_table& table, const subject_name& 
   if (!context) return 1;
   if (const auto known = known_id(*context, schema)) return *known;
   if (context->last_schema_id == number_max)
-    return not_permitted("Context " + subject.context + " has the highest id there is; register in another one");
+    return not_permitted("Context " + subject.context +
+                         " has reached the maximum schema ID; register in another context");
   return context->last_schema_id + 1;
 }
 

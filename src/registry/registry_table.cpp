@@ -83,10 +83,12 @@ void registry_table::set_aside(const std::string& name, std::string why) {
 
 std::string registry_table::why_unfit(const metadata::subject_version_stored& change) const {
   const std::string what = "version " + std::to_string(change.version) + " with id " + std::to_string(change.schema_id);
-  if (change.version < 1 || change.schema_id < 0) return what + " was stored, and there is no such number";
+  if (change.version < 1 || change.schema_id < 0) return what + " has an invalid version number or ID";
   const schema_entry* there = find_schema(parse_subject(change.subject).context, change.schema_id);
-  if (!change.schema) return there ? std::string() : what + " was stored without a schema, and no other version has it";
-  if (there && there->schema->guid != change.schema->guid) return what + " was stored, and the id has another schema";
+  if (!change.schema)
+    return there ? std::string() : what + " was stored without a schema, and no other version has that ID";
+  if (there && there->schema->guid != change.schema->guid)
+    return what + " conflicts with a different schema that has the same ID";
   if (!schema::type_named(change.schema->type))
     return what + " was stored with the unknown type " + change.schema->type;
   return {};
@@ -153,12 +155,13 @@ void registry_table::set_references(const subject_version& from, std::int32_t sc
 void registry_table::on(const metadata::subject_versions_deleted& change) {
   subject_entry* entry = subjects_.mutate(edit_, change.subject);
   if (!entry) {
-    invalid_records_.push_back({change.subject, "versions were deleted of a subject that has none"});
+    invalid_records_.push_back({change.subject, "a delete record refers to a subject with no versions"});
     return;
   }
   for (const std::int32_t version : change.versions) {
     if (entry->versions.find(version)) continue;
-    return set_aside(change.subject, "version " + std::to_string(version) + " was deleted, and there is none");
+    return set_aside(change.subject,
+                     "a delete record refers to version " + std::to_string(version) + ", which does not exist");
   }
   for (const std::int32_t version : change.versions) {
     const subject_version at{change.subject, version};
@@ -199,8 +202,7 @@ void registry_table::on(const metadata::subject_set_aside& change) {
 void registry_table::on(const metadata::registry_settings_stored& change) {
   const auto& settings = change.settings;
   if (settings && settings->compatibility_level && !schema::compatibility_named(*settings->compatibility_level)) {
-    invalid_records_.push_back(
-        {change.scope, "its level became " + *settings->compatibility_level + ", which is none"});
+    invalid_records_.push_back({change.scope, "invalid compatibility level " + *settings->compatibility_level});
     return;
   }
   if (const auto* old = settings_.find(change.scope)) {
@@ -214,7 +216,7 @@ void registry_table::on(const metadata::registry_settings_stored& change) {
 
 void registry_table::on(const metadata::registry_mode_stored& change) {
   if (change.mode && !mode_named(*change.mode)) {
-    invalid_records_.push_back({change.scope, "its mode became " + *change.mode + ", which is none"});
+    invalid_records_.push_back({change.scope, "invalid mode " + *change.mode});
     return;
   }
   if (modes_.erase(edit_, change.scope)) bytes_ -= scope_bytes(change.scope);
@@ -226,7 +228,7 @@ void registry_table::on(const metadata::registry_mode_stored& change) {
 void registry_table::on(const metadata::registry_context_stored& change) {
   context_entry& entry = context(change.context);
   if (change.is_removed && !entry.schemas.empty()) {
-    invalid_records_.push_back({change.context, "the context was removed, and there are schemas in it"});
+    invalid_records_.push_back({change.context, "a delete record refers to a context that still contains schemas"});
     return;
   }
   entry.last_schema_id = std::max(entry.last_schema_id, change.last_schema_id);

@@ -19,7 +19,7 @@ refusable<metadata::schema_reference> read_reference(const boost::json::value& f
   if (!subject) return subject.error();
   const auto version = int_field(o, "version");
   if (!version) return version.error();
-  if (!*name || !*subject || !*version) return invalid_schema("A reference needs a name, a subject and a version.");
+  if (!*name || !*subject || !*version) return invalid_schema("A reference requires a name, a subject and a version.");
   return metadata::schema_reference{std::move(**name), std::move(**subject), **version};
 }
 
@@ -27,7 +27,7 @@ refusable<std::vector<metadata::schema_reference>> read_references(const boost::
   std::vector<metadata::schema_reference> references;
   const auto* value = field(o, "references");
   if (!value) return references;
-  if (!value->is_array()) return malformed("The field 'references' must be a list.");
+  if (!value->is_array()) return malformed("The field 'references' must be an array.");
   for (const auto& item : value->get_array()) {
     auto reference = read_reference(item);
     if (!reference) return reference.error();
@@ -58,7 +58,7 @@ refusable<void> read_contract(const boost::json::object& o, schema_request& into
 
 refusable<void> read_tag_fields(const boost::json::object& o, schema_request& into) {
   if (const auto* propagates = field(o, "propagateSchemaTags"); propagates && *propagates != false)
-    return unsupported("the field 'propagateSchemaTags'", "name the tags in 'schemaTagsToAdd', or in the schema");
+    return unsupported("the field 'propagateSchemaTags'", "specify the tags in 'schemaTagsToAdd' or in the schema");
   auto text = with_changed_tags(into.type, into.text, field(o, "schemaTagsToAdd"), field(o, "schemaTagsToRemove"));
   if (!text) return text.error();
   into.text = std::move(*text);
@@ -112,7 +112,8 @@ refusable<schema_request> read_tags_request(std::string_view body, const metadat
                                                 "ruleSet",    "rulesToMerge", "rulesToRemove"};
   for (const auto& sent : *o) {
     if (!sent.value().is_null() && !known.contains(sent.key()))
-      return unsupported("the field '" + std::string(sent.key()) + "'", "name tags in 'tagsToAdd' or 'tagsToRemove'");
+      return unsupported("the field '" + std::string(sent.key()) + "'",
+                         "specify tags in 'tagsToAdd' or 'tagsToRemove'");
   }
   schema_request request;
   request.type = *schema::type_named(tagged.type);

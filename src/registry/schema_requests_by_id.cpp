@@ -106,7 +106,7 @@ refusable<std::string> formatted_text(const inquiry& q, const subject_name& subj
   if (!parsed) return parsed.error();
   auto text = (*parsed)->formatted(format);
   if (!text)
-    return invalid_schema("The schema has no text of the format " + std::string(format) + ": " + text.error().detail);
+    return invalid_schema("Cannot convert the schema to format " + std::string(format) + ": " + text.error().detail);
   return std::move(*text);
 }
 

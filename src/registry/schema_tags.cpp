@@ -27,26 +27,26 @@ std::string_view entity_type_name(entity_type type) { return type == entity_type
 
 refusable<tag_changes::key_type> read_entity(const boost::json::object& change) {
   const auto* entity = field(change, "schemaEntity");
-  if (!entity || !entity->is_object()) return malformed("A change of tags needs the object 'schemaEntity'.");
+  if (!entity || !entity->is_object()) return malformed("A tag change requires the object 'schemaEntity'.");
   const auto path = text_field(entity->get_object(), "entityPath");
   if (!path) return path.error();
   const auto type = text_field(entity->get_object(), "entityType");
   if (!type) return type.error();
   const std::string type_name = upper_case(type->value_or(""));
   if (!*path || (type_name != "SR_RECORD" && type_name != "SR_FIELD"))
-    return malformed("A 'schemaEntity' needs an 'entityPath', and the 'entityType' sr_record or sr_field.");
+    return malformed("A 'schemaEntity' requires an 'entityPath' and an 'entityType' of sr_record or sr_field.");
   return tag_changes::key_type{type_name == "SR_RECORD" ? entity_type::record : entity_type::field,
                                (*path)->substr((*path)->starts_with('.') ? 1 : 0)};
 }
 
 refusable<void> read_tag_changes(const boost::json::value* list, bool is_removal, tag_changes& into) {
   if (!list) return {};
-  if (!list->is_array()) return malformed("Tags to add or to remove must be a list.");
+  if (!list->is_array()) return malformed("Tags to add or remove must be an array.");
   for (const auto& item : list->get_array()) {
-    if (!item.is_object()) return malformed("A change of tags must be an object.");
+    if (!item.is_object()) return malformed("A tag change must be an object.");
     const auto entity = read_entity(item.get_object());
     if (!entity) return entity.error();
-    if (!field(item.get_object(), "tags")) return malformed("A change of tags needs the field 'tags'.");
+    if (!field(item.get_object(), "tags")) return malformed("A tag change requires the field 'tags'.");
     const auto tags = texts_field(item.get_object(), "tags");
     if (!tags) return tags.error();
     tag_change& change = into[*entity];
@@ -64,7 +64,7 @@ void apply_tag_change(tag_change& change, std::vector<std::string>& tags) {
   std::erase_if(tags, [&left_out](const std::string& tag) { return !left_out.insert(tag).second; });
 }
 
-refusal unreadable_tags(const std::string& why) { return invalid_schema("The schema's tags can't be read: " + why); }
+refusal unreadable_tags(const std::string& why) { return invalid_schema("Cannot read the schema's tags: " + why); }
 
 }  // namespace
 
@@ -87,7 +87,7 @@ refusable<void> put_found_tags(const inquiry& q, const metadata::registered_sche
   };
   const auto visited = schema::visit_tags(*schema::type_named(schema.type), schema.text, collect);
   if (!visited) return unreadable_tags(visited.error().detail);
-  if (path_bytes > found_path_bytes_max) return unreadable_tags("their paths take more than 16 MiB; ask for fewer");
+  if (path_bytes > found_path_bytes_max) return unreadable_tags("their paths exceed 16 MiB; request fewer tags");
   if (!found.empty()) into["schemaTags"] = std::move(found);
   return {};
 }

@@ -42,7 +42,7 @@ bool is_registered(const registry_table& table, std::string_view subject, std::i
 
 result<parsed_by_id> parse_by_id(const registry_table& table, std::int32_t id) {
   const auto* schema = find_by_id(table, id);
-  if (schema == nullptr) return fail(errc::not_found, "there is no schema " + std::to_string(id));
+  if (schema == nullptr) return fail(errc::not_found, "unknown schema ID " + std::to_string(id));
   parsed_schemas parsed(0);  // the caller keeps what it uses
   const interface_options options;
   const rest_call call;

@@ -58,7 +58,7 @@ refusable<void> check_supported(const boost::json::object& sent) {
     names += (names.empty() ? "'" : ", '") + std::string(name) + (member.value() == false ? "' = false" : "'");
   }
   if (names.empty()) return {};
-  return unsupported("the setting " + names, "leave it out");
+  return unsupported("the setting " + names, "omit it");
 }
 
 // A field that isn't sent stays as it is, one that is null goes.

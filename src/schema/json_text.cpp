@@ -131,8 +131,9 @@ result<json::value> read_json(std::string_view text, std::size_t depth_max) {
   const std::size_t read = std::min(text.size(), parser.write_some(false, text.data(), text.size(), failure));
   if (failure == json::error::too_deep)
     return fail(errc::too_large, fmt::format("the JSON is nested deeper than {} levels", depth_max));
-  if (failure) return fail(errc::invalid_argument, fmt::format("not JSON: {} at byte {}", failure.message(), read));
-  if (read < text.size()) return fail(errc::invalid_argument, fmt::format("more text after the JSON at byte {}", read));
+  if (failure) return fail(errc::invalid_argument, fmt::format("invalid JSON: {} at byte {}", failure.message(), read));
+  if (read < text.size())
+    return fail(errc::invalid_argument, fmt::format("trailing text after the JSON at byte {}", read));
   return parser.handler().release();
 }
 

@@ -13,7 +13,7 @@ constexpr std::pair<schema_type, std::string_view> type_names[] = {
     {schema_type::avro, "AVRO"}, {schema_type::json, "JSON"}, {schema_type::protobuf, "PROTOBUF"}};
 
 error too_large(std::string_view what, std::size_t bytes) {
-  return fail(errc::too_large, fmt::format("{} has {} bytes, and at most {} are read: divide it into several schemas",
+  return fail(errc::too_large, fmt::format("{} has {} bytes, more than the limit of {}: split it into several schemas",
                                            what, bytes, text_bytes_max));
 }
 
@@ -23,7 +23,7 @@ result<schema_ptr> parse_as(schema_type type, std::string_view text, std::span<c
     case schema_type::json: return parse_json(text, dependencies);
     case schema_type::protobuf: return parse_protobuf(text, dependencies);
   }
-  return fail(errc::unsupported, "a schema has type AVRO, JSON or PROTOBUF");
+  return fail(errc::unsupported, "the schema type must be AVRO, JSON or PROTOBUF");
 }
 
 }  // namespace

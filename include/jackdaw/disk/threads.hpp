@@ -9,7 +9,7 @@
 namespace jackdaw::disk {
 
 inline constexpr std::string_view thread_limit_advice =
-    "raise the limit of threads (ulimit -u, TasksMax of systemd, the pids limit of a container)";
+    "raise the thread limit (ulimit -u, systemd's TasksMax, or the container's pids limit)";
 
 // How many more threads this process can have now, up to `wanted`. Starts and ends them to find out.
 std::size_t available_threads(std::size_t wanted);

@@ -15,7 +15,7 @@ inline std::optional<std::string> words_for_end(timestamp_ms until, timestamp_ms
   constexpr std::int64_t day_ms = 86'400'000;
   const std::int64_t left_ms = until.value - now.value;
   if (left_ms > 30 * day_ms) return std::nullopt;
-  return left_ms < 0 ? "has ended" : "ends in " + counted(static_cast<std::uint64_t>(left_ms / day_ms), "day");
+  return left_ms < 0 ? "has expired" : "expires in " + counted(static_cast<std::uint64_t>(left_ms / day_ms), "day");
 }
 
 }  // namespace jackdaw::net

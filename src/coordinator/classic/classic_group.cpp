@@ -57,7 +57,7 @@ classic_group::classic_group(std::string id, const stored_group& found, now_t no
 // The coordinator that stored the group may have ended before its members heard that they are to join again.
 void classic_group::settle(settings_ref s, now_t now, group_effects& out) {
   if (std::exchange(is_unsettled_, false) && state_ == group_state::stable)
-    prepare({cause_kind::left, "", "nobody speaks the consumer protocol any more"}, s, now, out);
+    prepare({cause_kind::left, "", "the last member using the consumer protocol left"}, s, now, out);
 }
 
 void classic_group::set_protocols(const std::string& member_id, std::vector<member_protocol> protocols) {

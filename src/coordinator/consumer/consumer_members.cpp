@@ -31,17 +31,17 @@ std::optional<consumer_answer> check_pattern(const consumer_heartbeat& r, const 
   const auto why = why_no_pattern(*r.topic_regex);
   if (why.empty()) return std::nullopt;
   return refused(error_code::invalid_regular_expression,
-                 fmt::format("The pattern {} of the subscription can't be read: {}", *r.topic_regex, why));
+                 fmt::format("Invalid subscription pattern {}: {}", *r.topic_regex, why));
 }
 
 std::optional<consumer_answer> check_epoch(const consumer_heartbeat& r, const metadata::consumer_member& m) {
   if (r.epoch == m.epoch) return std::nullopt;
   // The answer that told of the new epoch was lost.
   if (r.epoch < m.epoch && r.epoch == m.previous_epoch && r.owned && is_part(*r.owned, m.assigned)) return std::nullopt;
-  return refused(error_code::fenced_member_epoch,
-                 fmt::format("Member {} says that it is at epoch {}, but it is at {}: it has to give up all its "
-                             "partitions and join again.",
-                             r.member_id, r.epoch, m.epoch));
+  return refused(
+      error_code::fenced_member_epoch,
+      fmt::format("Member {} sent epoch {}, but its current epoch is {}. It must release its partitions and rejoin.",
+                  r.member_id, r.epoch, m.epoch));
 }
 
 }  // namespace
@@ -107,15 +107,16 @@ consumer_group::refusal consumer_group::check_joining(const consumer_draft& draf
   const auto* holder_id = r.instance_id ? find_static(*r.instance_id) : nullptr;
   const auto* holder = holder_id ? draft.find(*holder_id) : nullptr;
   if (holder && holder != known && holder->epoch != away_epoch && !holder->is_classic()) {
-    return refused(error_code::unreleased_instance_id,
-                   fmt::format("Member {} can't join as instance {}: member {} still has that name, and has to leave.",
-                               r.member_id, *r.instance_id, holder->member_id));
+    return refused(
+        error_code::unreleased_instance_id,
+        fmt::format("Member {} cannot join with instance ID {}: member {} still uses that ID and must leave first.",
+                    r.member_id, *r.instance_id, holder->member_id));
   }
   const auto max = static_cast<std::size_t>(s.settings.consumer.max_size);
   if (!known && !holder && draft.size() >= max) {
     return refused(
         error_code::group_max_size_reached,
-        fmt::format("Group {} has {} members, and group.consumer.max.size allows no more.", id_, draft.size()));
+        fmt::format("Group {} has reached its limit of {} members (group.consumer.max.size).", id_, draft.size()));
   }
   return check_pattern(r, known);
 }
@@ -124,11 +125,10 @@ consumer_group::refusal consumer_group::check_member(const consumer_draft& draft
   if (r.instance_id) {
     const auto* holder = find_static(*r.instance_id);
     if (holder == nullptr)
-      return refused(error_code::unknown_member_id, fmt::format("No member is instance {}.", *r.instance_id));
+      return refused(error_code::unknown_member_id, fmt::format("Unknown instance ID {}.", *r.instance_id));
     if (*holder != r.member_id) {
-      return refused(
-          error_code::fenced_instance_id,
-          fmt::format("Member {} took the place of member {} as instance {}.", *holder, r.member_id, *r.instance_id));
+      return refused(error_code::fenced_instance_id, fmt::format("Member {} has fenced member {} with instance ID {}.",
+                                                                 *holder, r.member_id, *r.instance_id));
     }
   }
   const auto* m = draft.find(r.member_id);

@@ -29,9 +29,9 @@ bool is_on(const surroundings& s) {
 
 // Why the first heartbeat of a member doesn't say enough.
 const char* why_incomplete(const consumer_heartbeat& r) {
-  if (r.rebalance_timeout_ms == -1) return "A member that joins has to say its rebalance timeout.";
-  if (!r.owned || !r.owned->empty()) return "A member that joins has no partitions, and has to say so.";
-  if (!r.topics && !r.topic_regex) return "A member that joins has to say what it subscribes to.";
+  if (r.rebalance_timeout_ms == -1) return "A joining member must specify a rebalance timeout.";
+  if (!r.owned || !r.owned->empty()) return "A joining member must send an empty list of owned partitions.";
+  if (!r.topics && !r.topic_regex) return "A joining member must specify a subscription.";
   return nullptr;
 }
 
@@ -40,8 +40,9 @@ const char* why_malformed(const consumer_heartbeat& r) {
   if (is_blank(r.member_id)) return "The member id is empty.";
   if (r.instance_id && is_blank(*r.instance_id)) return "The instance id is empty.";
   if (r.rack && is_blank(*r.rack)) return "The rack id is empty.";
-  if (r.epoch < away_epoch) return "A member epoch is at least -2.";
-  if (r.epoch == away_epoch && !r.instance_id) return "Only a member with an instance id can be away and come back.";
+  if (r.epoch < away_epoch) return "The member epoch must be at least -2.";
+  if (r.epoch == away_epoch && !r.instance_id)
+    return "Only a static member (with an instance ID) can leave temporarily.";
   return r.epoch == joining_epoch ? why_incomplete(r) : nullptr;
 }
 
@@ -51,15 +52,15 @@ std::optional<consumer_answer> consumer_requests::check(const consumer_heartbeat
   const auto& s = runtime_.around();
   if (!is_on(s)) {
     return consumer_answer{error_code::unsupported_version,
-                           "The consumer protocol is off: the feature group.version is below 1, or "
-                           "group.coordinator.rebalance.protocols doesn't name it."};
+                           "The consumer protocol is disabled: the feature group.version is below 1, or "
+                           "group.coordinator.rebalance.protocols does not include consumer."};
   }
   if (const auto* why = why_malformed(r)) return consumer_answer{error_code::invalid_request, why};
   const auto& offered = s.settings.consumer.assignors;
   if (r.assignor && std::find(offered.begin(), offered.end(), *r.assignor) == offered.end()) {
     return consumer_answer{
         error_code::unsupported_assignor,
-        fmt::format("There is no assignor '{}' here; there are: {}.", *r.assignor, fmt::join(offered, ", "))};
+        fmt::format("Unsupported assignor '{}'. Available assignors: {}.", *r.assignor, fmt::join(offered, ", "))};
   }
   return std::nullopt;
 }
@@ -71,9 +72,9 @@ std::optional<consumer_answer> consumer_requests::make(const consumer_heartbeat&
   auto* classic = std::get_if<classic_group>(&runtime_.open(r.group, now));
   const auto refused = [&r](const char* why) {
     return consumer_answer{error_code::group_id_not_found,
-                           fmt::format("Group {} is no consumer group, and can't become one: {}.", r.group, why)};
+                           fmt::format("Group {} cannot be converted to a consumer group: {}.", r.group, why)};
   };
-  if (classic == nullptr) return refused("it is of another kind");
+  if (classic == nullptr) return refused("it has a different group type");
   std::optional<metadata::consumer_group_change> change;
   if (!classic->members().empty()) {
     if (!s.settings.consumer.may_upgrade) return refused("group.consumer.migration.policy doesn't allow it");
@@ -106,10 +107,11 @@ void consumer_requests::heartbeat(const consumer_heartbeat& r, waiter w, now_t n
   // Known members may join again: if they were refused, an overload would cause rebalances without end.
   const bool is_known = group && group->knows(r.member_id, r.instance_id);
   if (!refused && joins && !is_known && runtime_.refuse_for_memory()) {
-    refused = consumer_answer{error_code::coordinator_not_available, "The memory for groups is used up."};
+    refused = consumer_answer{error_code::coordinator_not_available,
+                              "The group coordinator's memory limit has been reached."};
   }
   if (!refused && !group && !joins) {
-    refused = consumer_answer{error_code::group_id_not_found, fmt::format("There is no consumer group {}.", r.group)};
+    refused = consumer_answer{error_code::group_id_not_found, fmt::format("Consumer group {} not found.", r.group)};
   }
   if (!refused && !group) {
     refused = make(r, now, out);

@@ -179,7 +179,8 @@ void share_group::assign(share_draft& draft, const surroundings& s) {
   if (is_known && assigned_topics_ == s.topics_version) return;
   auto next = assign_shares(*s.image, draft.members());
   if (is_known && next != assignment_)
-    begin_epoch(draft, {cause_kind::protocols_changed, "", "topics that it reads came, went or grew"});
+    begin_epoch(
+        draft, {cause_kind::protocols_changed, "", "subscribed topics were created, deleted or given more partitions"});
   assignment_ = std::move(next);
   assigned_topics_ = s.topics_version;
   assigned_epoch_ = head.group_epoch;

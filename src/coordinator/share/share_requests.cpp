@@ -56,7 +56,8 @@ void share_requests::heartbeat(const std::string& group, share_heartbeat request
     refused = refused_member(error_code::group_id_not_found,
                              (request.member_epoch > 0 ? "Share group " : "Group ") + group + " not found.");
   } else if (is_new && runtime_.refuse_for_memory()) {
-    refused = refused_member(error_code::coordinator_not_available, "The memory for groups is used up.");
+    refused =
+        refused_member(error_code::coordinator_not_available, "The group coordinator's memory limit has been reached.");
   }
   if (refused) return void(out.answers.emplace_back(w, std::move(*refused)));
   // A group of another kind that had this name, without members, gives way with its history.

@@ -88,15 +88,16 @@ std::vector<status_report> streams_group::status_of(const assignment_context& t,
   const auto& head = t.draft.head;
   const auto epoch = t.draft.topology->epoch;
   if (m.topology_epoch < epoch)
-    all.push_back({streams_status::stale_topology, "The member runs the topology of epoch " +
-                                                       std::to_string(m.topology_epoch) + ", the group that of epoch " +
+    all.push_back({streams_status::stale_topology, "Stale topology: the member has topology epoch " +
+                                                       std::to_string(m.topology_epoch) + ", but the group has epoch " +
                                                        std::to_string(epoch) + "."});
   if (resolved_) all.insert(all.end(), resolved_->problems.begin(), resolved_->problems.end());
   if (!head.shutdown_by.empty())
-    all.push_back({streams_status::shutdown_application,
-                   "Member " + head.shutdown_by + " asked all members of the application to shut down."});
+    all.push_back(
+        {streams_status::shutdown_application, "Member " + head.shutdown_by + " requested an application shutdown."});
   if (delayed_until_ && head.group_epoch != head.assignment_epoch)
-    all.push_back({streams_status::assignment_delayed, "Tasks are given out when others had time to join."});
+    all.push_back(
+        {streams_status::assignment_delayed, "Task assignment is delayed to give other members time to join."});
   std::string missing;
   for (const auto& tag : t.settings.rack_tags) {
     const bool has =
@@ -105,7 +106,7 @@ std::vector<status_report> streams_group::status_of(const assignment_context& t,
   }
   if (!missing.empty())
     all.push_back({streams_status::missing_client_tags,
-                   "The member lacks client tags over which copies are to be spread: " + missing + "."});
+                   "The member is missing client tags required for rack-aware standby assignment: " + missing + "."});
   return all;
 }
 

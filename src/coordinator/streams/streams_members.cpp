@@ -66,13 +66,14 @@ std::optional<streams_answer> streams_group::admit(assignment_context& t, const 
                                "Another member has the instance id " + *r.instance_id + ".");
   }
   if (m == nullptr)
-    return refused_heartbeat(error_code::unknown_member_id, member_named(r.member_id) + " isn't in group " + id_ + ".");
+    return refused_heartbeat(error_code::unknown_member_id,
+                             member_named(r.member_id) + " is not a member of group " + id_ + ".");
   // If the member names its previous epoch, the answer that told it the new one was lost.
   const bool missed_answer = r.member_epoch == m->previous_epoch && has_at_most(r.owned, m->assigned);
   if (r.member_epoch != m->epoch && !(r.member_epoch < m->epoch && missed_answer))
-    return refused_heartbeat(error_code::fenced_member_epoch,
-                             member_named(r.member_id) + " has epoch " + std::to_string(m->epoch) + ", not " +
-                                 std::to_string(r.member_epoch) + "; it has to join again.");
+    return refused_heartbeat(error_code::fenced_member_epoch, member_named(r.member_id) + " has epoch " +
+                                                                  std::to_string(m->epoch) + ", not " +
+                                                                  std::to_string(r.member_epoch) + "; it must rejoin.");
   auto next = *m;
   apply_heartbeat(next, r);
   if (next == *m) return std::nullopt;
@@ -93,12 +94,13 @@ std::optional<streams_answer> streams_group::join(assignment_context& t, const s
   if (holder != nullptr && holder->member_id != r.member_id) {
     if (holder->epoch != away_epoch)
       return refused_heartbeat(error_code::unreleased_instance_id,
-                               member_named(holder->member_id) + " has the instance id " + *r.instance_id + " still.");
+                               member_named(holder->member_id) + " still uses instance ID " + *r.instance_id + ".");
     known = holder;
   }
   const bool is_new = known == nullptr;
   if (is_new && t.draft.size() >= static_cast<std::size_t>(t.settings.max_size))
-    return refused_heartbeat(error_code::group_max_size_reached, "Group " + id_ + " has as many members as it may.");
+    return refused_heartbeat(error_code::group_max_size_reached,
+                             "Group " + id_ + " has reached its member limit (group.streams.max.size).");
   const streams_member before = is_new ? streams_member{} : *known;
   auto m = before;
   if (!is_new && before.member_id != r.member_id) {
@@ -133,13 +135,13 @@ std::optional<streams_answer> streams_group::accept_topology(assignment_context&
   if (is_same) return std::nullopt;
   // Without members there is no topology to agree with: the new one may be any.
   if (now != nullptr && t.draft.size() != 0) {
-    const auto epochs =
-        "the group's topology has epoch " + std::to_string(now->epoch) + ", the member's " + std::to_string(next.epoch);
+    const auto epochs = "the group's topology epoch is " + std::to_string(now->epoch) + " and the member's is " +
+                        std::to_string(next.epoch);
     if (next.epoch < now->epoch)
-      return refused_heartbeat(error_code::streams_topology_fenced, "The topology is an old one: " + epochs + ".");
+      return refused_heartbeat(error_code::streams_topology_fenced, "Stale topology: " + epochs + ".");
     if (next.epoch != now->epoch + 1)
       return refused_heartbeat(error_code::streams_invalid_topology_epoch,
-                               "A topology that is another one needs the next epoch: " + epochs + ".");
+                               "A changed topology must increment the topology epoch by 1: " + epochs + ".");
   }
   t.draft.topology = std::make_shared<const metadata::streams_topology>(followed_by(now, next));
   return std::nullopt;
@@ -149,7 +151,8 @@ streams_answer streams_group::leave(assignment_context& t, const streams_heartbe
   const auto* m = t.draft.find(r.member_id);
   const auto* holder = r.instance_id ? t.draft.find_instance(*r.instance_id) : m;
   if (holder == nullptr)
-    return refused_heartbeat(error_code::unknown_member_id, member_named(r.member_id) + " isn't in group " + id_ + ".");
+    return refused_heartbeat(error_code::unknown_member_id,
+                             member_named(r.member_id) + " is not a member of group " + id_ + ".");
   if (holder != m)
     return refused_heartbeat(error_code::fenced_instance_id,
                              "Another member has the instance id " + *r.instance_id + ".");

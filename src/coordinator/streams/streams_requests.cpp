@@ -17,9 +17,10 @@ namespace {
 constexpr std::size_t description_bytes_max = 1 << 20;
 
 const char* wrong_while_joining(const streams_heartbeat& r) {
-  if (r.rebalance_timeout_ms < 0) return "A member that joins needs a rebalance timeout.";
-  if (!r.topology) return "A member that joins needs a topology.";
-  if (!r.owned || !r.owned->empty()) return "A member that joins names its tasks of each kind, and has none.";
+  if (r.rebalance_timeout_ms < 0) return "A joining member must specify a rebalance timeout.";
+  if (!r.topology) return "A joining member must specify a topology.";
+  if (!r.owned || !r.owned->empty())
+    return "A joining member must send empty lists of active, standby and warm-up tasks.";
   return nullptr;
 }
 
@@ -30,10 +31,10 @@ std::optional<streams_answer> refuse_heartbeat(const std::string& group, const s
   if (is_blank(r.member_id)) wrong = "The member id is empty.";
   if (r.instance_id && is_blank(*r.instance_id)) wrong = "The instance id is empty.";
   if (r.rack && is_blank(*r.rack)) wrong = "The rack id is empty.";
-  if (r.member_epoch < away_epoch) wrong = "There is no such member epoch.";
-  if (r.member_epoch == away_epoch && !r.instance_id) wrong = "Only a static member can leave for a while.";
+  if (r.member_epoch < away_epoch) wrong = "The member epoch must be at least -2.";
+  if (r.member_epoch == away_epoch && !r.instance_id) wrong = "Only a static member can leave temporarily.";
   if (r.member_epoch == joining_epoch && wrong == nullptr) wrong = wrong_while_joining(r);
-  if (r.member_epoch != joining_epoch && r.topology) wrong = "Only a member that joins gives a topology.";
+  if (r.member_epoch != joining_epoch && r.topology) wrong = "Only a joining member can specify a topology.";
   if (wrong != nullptr) return refused_heartbeat(error_code::invalid_request, wrong);
   if (!r.topology) return std::nullopt;
   auto invalid = why_invalid(*r.topology);
@@ -72,7 +73,7 @@ void streams_requests::heartbeat(const std::string& group, streams_heartbeat r, 
   if (auto refused = refuse_heartbeat(group, r)) return refuse(std::move(*refused));
   auto* g = open(group, r, now, out);
   if (g == nullptr)
-    return refuse(refused_heartbeat(error_code::group_id_not_found, "Group " + group + " is no streams group."));
+    return refuse(refused_heartbeat(error_code::group_id_not_found, "Group " + group + " is not a streams group."));
   for (const auto& held : r.owned.value_or(metadata::task_list{})) {
     const auto& topology = g->stored().topology();
     if (!topology || find_subtopology(*topology, held.id.subtopology) == nullptr)

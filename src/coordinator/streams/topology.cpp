@@ -146,7 +146,7 @@ class partition_counts {
       if (own_.contains(name) && !fixed_.contains(name)) continue;
       if (given_by == nullptr) given_by = &name;
       if (of(name) != of(*given_by)) {
-        return "Topics " + *given_by + " and " + name + " need the same number of partitions, and have " +
+        return "Copartitioned topics " + *given_by + " and " + name + " must have the same partition count, but have " +
                std::to_string(of(*given_by)) + " and " + std::to_string(of(name)) + ".";
       }
     }
@@ -197,7 +197,7 @@ resolved_topology resolve(const streams_topology& topology, const metadata::imag
                      "Source topics are missing: " + listed_names(counts.missing_sources()) + ".");
   if (const auto unknown = counts.derive(); !unknown.empty())
     return not_ready(streams_status::incorrectly_partitioned_topics,
-                     "Nothing says how many partitions these need: " + listed_names(unknown) + ".");
+                     "Cannot determine the partition count of these topics: " + listed_names(unknown) + ".");
   if (auto wrong = counts.align()) return not_ready(streams_status::incorrectly_partitioned_topics, std::move(*wrong));
   resolved_topology out;
   own_topics own{image};
@@ -214,8 +214,8 @@ resolved_topology resolve(const streams_topology& topology, const metadata::imag
   }
   if (!own.wrong.empty())
     return not_ready(streams_status::incorrectly_partitioned_topics,
-                     "Internal topics have other numbers of partitions than they need: " + listed_names(own.wrong) +
-                         ". Reset the application to have them made anew.");
+                     "Internal topics have incorrect partition counts: " + listed_names(own.wrong) +
+                         ". Reset the application to recreate them.");
   if (own.to_create.empty()) return out;
   std::vector<std::string> names;
   for (const auto& t : own.to_create) names.push_back(t.name);
@@ -225,20 +225,22 @@ resolved_topology resolve(const streams_topology& topology, const metadata::imag
 }
 
 std::optional<std::string> why_invalid(const streams_topology& topology) {
-  if (topology.epoch < 0) return "The epoch of the topology is " + std::to_string(topology.epoch) + ".";
+  if (topology.epoch < 0) return "Invalid topology epoch " + std::to_string(topology.epoch) + ".";
   const std::string* before = nullptr;
   std::set<std::string_view> sinks;
   for (const auto& s : topology.subtopologies) sinks.insert(s.repartition_sinks.begin(), s.repartition_sinks.end());
   for (const auto& s : topology.subtopologies) {
-    if (before != nullptr && *before == s.id) return "Subtopology " + s.id + " is there twice.";
+    if (before != nullptr && *before == s.id) return "Subtopology " + s.id + " is defined twice.";
     before = &s.id;
     for (const auto& t : s.repartition_sources) {
       if (t.partitions <= 0 && !sinks.contains(t.name))
-        return "Nobody writes to the repartition topic " + t.name + ", and it has no number of partitions.";
+        return "No subtopology writes to the repartition topic " + t.name +
+               ", and its partition count is not specified.";
     }
     for (const auto& group : s.copartitioned) {
       for (const auto& name : group) {
-        if (!reads(s, name)) return "Subtopology " + s.id + " has copartitioned topics that it doesn't read.";
+        if (!reads(s, name))
+          return "Subtopology " + s.id + " has copartitioned topics that are not among its source topics.";
       }
     }
   }

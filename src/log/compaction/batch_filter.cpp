@@ -42,7 +42,7 @@ result<batch_filter::survivors> batch_filter::sift(const batch_view& batch, byte
   for (std::int32_t left = batch.record_count(); left > 0;) {
     const auto count = std::min<std::size_t>(next.size(), static_cast<std::size_t>(left));
     for (std::size_t i = 0; i < count; ++i) {
-      if (!all.next(next[i].record)) return damaged_batch(batch, "a record is damaged");
+      if (!all.next(next[i].record)) return damaged_batch(batch, "a record is corrupt");
       next[i].key = hash_of_key(secret_, next[i].record.key);
       newest_.prefetch(next[i].key);
     }
@@ -60,7 +60,7 @@ result<batch_filter::survivors> batch_filter::sift(const batch_view& batch, byte
     }
     left -= static_cast<std::int32_t>(count);
   }
-  if (!all.at_end()) return damaged_batch(batch, "bytes follow its last record");
+  if (!all.at_end()) return damaged_batch(batch, "trailing bytes after the last record");
   if (!out.is_all) end_run(records.data() + records.size());
   out.records = out.is_all ? records : bytes_view(kept_);
   return out;

@@ -72,13 +72,13 @@ result<bool> newest_keys::add_keys(const protocol::batch_view& batch) {
   for (std::int32_t left = batch.record_count(); left > 0;) {
     looked_up_.clear();
     for (; left > 0 && looked_up_.size() < keys_at_once; --left) {
-      if (!all.next(record)) return damaged_batch(batch, "a record is damaged");
+      if (!all.next(record)) return damaged_batch(batch, "a record is corrupt");
       if (!record.has_key) continue;
       looked_up_.emplace_back(hash_of_key(secret_, record.key), batch.at_delta(record.offset_delta));
       map_.prefetch(looked_up_.back().first);
     }
     for (const auto& [key, at] : looked_up_) {
-      if (at < from_) return damaged_batch(batch, "a record's offset lies before it");
+      if (at < from_) return damaged_batch(batch, "a record's offset is below the range being compacted");
       if (!map_.put(key, at)) return false;
     }
   }

@@ -18,12 +18,12 @@ result<const protocol::batch_view*> segment_reader::next() {
   if (*step == scan_step::end) return nullptr;
   const auto damaged = [this](const std::string& what) {
     return fail(errc::corrupt, "the segment with base offset " + std::to_string(base_.value()) +
-                                   " is damaged behind offset " + std::to_string(next_.value()) + ": " + what);
+                                   " is corrupt after offset " + std::to_string(next_.value()) + ": " + what);
   };
-  if (*step != scan_step::found) return damaged("no whole batch follows");
+  if (*step != scan_step::found) return damaged("incomplete or invalid batch");
   const auto& batch = batches_->batch();
   if (auto sound = protocol::validate(batch); !sound) return damaged(sound.error().detail);
-  if (batch.base_offset() < next_ || batch.last_offset_delta() < 0) return damaged("offsets that don't rise");
+  if (batch.base_offset() < next_ || batch.last_offset_delta() < 0) return damaged("offsets are not increasing");
   next_ = batch.next_offset();
   return &batch;
 }

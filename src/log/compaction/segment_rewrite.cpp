@@ -70,7 +70,7 @@ result<void> segment_rewrite::copy_what_stayed(disk& d, std::uint64_t& read_byte
   if (stayed_.next_position() < stayed_to_) {
     auto found = stayed_.next();
     if (!found) return found.error();
-    if (*found == nullptr) return fail(errc::not_found, directory_ + ": a segment is shorter than it was");
+    if (*found == nullptr) return fail(errc::not_found, directory_ + ": a segment was truncated unexpectedly");
     read_bytes += (*found)->size_bytes();
     return writer_->add(d, **found);
   }

@@ -64,7 +64,8 @@ result<void> swap_recovery::finish_swap(offset base) const {
   const auto end = end_of_segment(d, name(".log") + swap_suffix, base);
   if (!end) return end.error();
   if (!*end && d.exists(name(".log"))) return undo(base);
-  if (!*end) return fail(errc::corrupt, name(".log") + swap_suffix + " is damaged, and what it was made of has gone");
+  if (!*end)
+    return fail(errc::corrupt, name(".log") + swap_suffix + " is corrupt, and its source segments have been deleted");
   if (auto removed = remove_replaced(base, **end); !removed) return removed;
   if (auto synced = d.sync_directory(directory); !synced) return synced;
   for (const char* suffix : {".index", ".timeindex"}) {

@@ -63,7 +63,8 @@ std::size_t client::tries_for(broker_id to) const noexcept {
 void client::send(raw_request request, broker_id to) {
   client_connection* on = connection_to(to, request.lane);
   if (on == nullptr) {
-    return request.done(fail(errc::closed, "broker " + std::to_string(to.value()) + " is not part of the cluster now"));
+    return request.done(
+        fail(errc::closed, "broker " + std::to_string(to.value()) + " is not in the current cluster metadata"));
   }
   on->send(std::move(request), clock::now());
 }
@@ -119,7 +120,7 @@ result<raw_reply> client::wait_for(raw_request request, broker_id to) {
   for (std::size_t i = 0; i < tries; ++i) {
     client_connection* on = connection_to(to, request.lane);
     if (on == nullptr) {
-      return fail(errc::closed, "broker " + std::to_string(to.value()) + " is not part of the cluster now");
+      return fail(errc::closed, "broker " + std::to_string(to.value()) + " is not in the current cluster metadata");
     }
     auto reply = wait_once(request, *on);
     drop_failed();

@@ -19,7 +19,7 @@ result<Message> decode_versioned(bytes_view bytes) {
   Message message;
   if (in.ok() && version >= 0) message.decode(in, std::min(version, Message::version_max));
   if (!in.ok() || version < 0) {
-    return fail(errc::corrupt, std::string(Message::message_name) + " of a group's member can't be read");
+    return fail(errc::corrupt, std::string(Message::message_name) + " of a group member cannot be parsed");
   }
   return message;
 }

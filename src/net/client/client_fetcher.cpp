@@ -77,7 +77,7 @@ void client_fetcher::look_for_leader(source& from, client_clock::time_point now)
   if (topic != nullptr && topic->error == error_code::unknown_topic_or_partition) {
     if (!from.missing_since) from.missing_since = now;
     if (now - *from.missing_since > missing_patience) {
-      failure_ = fail(errc::not_found, "topic '" + from.topic + "' doesn't exist any more");
+      failure_ = fail(errc::not_found, "topic '" + from.topic + "' no longer exists");
     }
   } else {
     from.missing_since.reset();
@@ -143,7 +143,7 @@ void client_fetcher::send_fetch(broker_id to, std::vector<source*> sources) {
   auto shared = std::make_shared<const std::vector<source*>>(std::move(sources));
   const std::weak_ptr<const bool> alive = alive_;
   raw.encode = [this, shared, alive](std::int16_t version, correlation_id id) -> result<std::vector<std::byte>> {
-    if (alive.expired()) return fail(errc::closed, "nobody waits for this fetch any more");
+    if (alive.expired()) return fail(errc::closed, "the fetch was canceled");
     return via_.encode_frame(make_request(*shared, version), version, id);
   };
   raw.done = [this, shared, alive, to](result<raw_reply> reply) {
@@ -197,7 +197,7 @@ void client_fetcher::handle_error(source& from, error_code code) {
   } else {
     failure_ =
         fail(errc::invalid_argument, "topic '" + from.topic + "' partition " + std::to_string(from.partition.value()) +
-                                         " can't be read, " + std::string(name_of(code)));
+                                         " cannot be fetched: " + std::string(name_of(code)));
   }
 }
 
@@ -217,9 +217,9 @@ void client_fetcher::add_partition_data(source& from, const protocol::fetch_resp
     next = std::max(next, (*batch)->next_offset());
   }
   if (next == from.next) {
-    failure_ =
-        fail(errc::corrupt, "topic '" + from.topic + "' partition " + std::to_string(from.partition.value()) +
-                                ": the broker sends no whole batch for offset " + std::to_string(from.next.value()));
+    failure_ = fail(errc::corrupt, "topic '" + from.topic + "' partition " + std::to_string(from.partition.value()) +
+                                       ": the broker returned no complete batch for offset " +
+                                       std::to_string(from.next.value()));
     return;
   }
   from.next = next;

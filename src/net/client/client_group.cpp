@@ -69,7 +69,7 @@ void client_group::send(api_key key, broker_id to, Make make, std::int16_t versi
   const auto ticket = ++ticket_;
   const std::weak_ptr<const bool> alive = alive_;
   raw.encode = [this, alive, ticket, make](std::int16_t version, correlation_id id) -> result<std::vector<std::byte>> {
-    if (alive.expired() || ticket != ticket_) return fail(errc::closed, "nobody waits for this request any more");
+    if (alive.expired() || ticket != ticket_) return fail(errc::closed, "the request was canceled");
     return via_.encode_frame(make(version), version, id);
   };
   raw.done = [this, alive, ticket](result<raw_reply> reply) {

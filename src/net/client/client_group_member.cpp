@@ -16,7 +16,7 @@ constexpr std::string_view protocol_type = "consumer";
 
 group_member::group_member(group_member_options options)
     : options_(std::move(options)),
-      join_reason_("the consumer starts"),
+      join_reason_("the consumer is starting"),
       subscription_(encode_subscription(options_.topics)) {}
 
 std::optional<std::string_view> group_member::instance_id() const {
@@ -99,7 +99,7 @@ void group_member::rejoin() {
 void group_member::lose(bool forget_member_id) {
   generation_ = -1;
   if (forget_member_id) member_id_.clear();
-  join_reason_ = "the group went on without this member";
+  join_reason_ = "the member was removed from the group";
   rejoin();
 }
 
@@ -113,7 +113,7 @@ bool group_member::subscribe(std::vector<std::string> topics, time_point now) {
   if (!may_read() || under_way_ != step::none) return false;
   options_.topics = std::move(topics);
   subscription_ = encode_subscription(options_.topics);
-  revoke("the consumer has other topics now", now);
+  revoke("the subscription changed", now);
   return true;
 }
 
@@ -153,7 +153,7 @@ void group_member::on_heartbeat(error_code code, time_point now) {
     session_end_ = now + options_.session_timeout;
   } else if (code == error_code::rebalance_in_progress) {
     session_end_ = now + options_.session_timeout;
-    revoke("the group rebalances", now);
+    revoke("the group is rebalancing", now);
   } else if (handle_common(code, now)) {
     if (state_ == state::reading) next_heartbeat_ = now;  // again, when that is possible
   } else {
@@ -273,7 +273,7 @@ protocol::leave_group_request group_member::leave_request(std::int16_t version) 
   } else {
     auto& me = request.members.emplace_back();
     me.member_id = member_id_;
-    me.reason = "the consumer ends";
+    me.reason = "the consumer is closing";
   }
   return request;
 }

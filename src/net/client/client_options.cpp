@@ -9,7 +9,7 @@ namespace {
 error bad(std::string_view text, const char* why) {
   std::string detail = "'";
   detail += text;
-  detail += "' is no broker address: ";
+  detail += "' is not a valid broker address: ";
   detail += why;
   return fail(errc::invalid_argument, std::move(detail));
 }
@@ -19,10 +19,10 @@ result<endpoint> parse_endpoint(std::string_view text) {
   std::string_view port;
   if (text.starts_with('[')) {
     const auto close = text.find(']');
-    if (close == std::string_view::npos) return bad(text, "a ] is missing");
+    if (close == std::string_view::npos) return bad(text, "missing ]");
     out.host = text.substr(1, close - 1);
     port = text.substr(close + 1);
-    if (!port.empty() && !port.starts_with(':')) return bad(text, "a port follows after ]:");
+    if (!port.empty() && !port.starts_with(':')) return bad(text, "expected :port after ]");
     if (!port.empty()) port.remove_prefix(1);
   } else {
     const auto colon = text.find(':');
@@ -33,7 +33,7 @@ result<endpoint> parse_endpoint(std::string_view text) {
       if (port.empty()) return bad(text, "the port is missing after ':'");
     }
   }
-  if (out.host.empty()) return bad(text, "the host is missing, write host:port");
+  if (out.host.empty()) return bad(text, "the host is missing; expected host:port");
   if (port.empty()) return out;
   const auto [end, status] = std::from_chars(port.data(), port.data() + port.size(), out.port);
   if (status != std::errc{} || end != port.data() + port.size() || out.port == 0) {
@@ -62,7 +62,7 @@ result<std::vector<endpoint>> parse_endpoints(std::string_view list) {
     if (!parsed) return parsed.error();
     out.push_back(std::move(*parsed));
   }
-  if (out.empty()) return fail(errc::invalid_argument, "no broker address is given, write host:port");
+  if (out.empty()) return fail(errc::invalid_argument, "no broker address specified; expected host:port");
   return out;
 }
 

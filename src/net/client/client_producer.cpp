@@ -20,7 +20,7 @@ client_producer::~client_producer() = default;
 
 result<void> client_producer::start() {
   if (!options_.is_idempotent) return {};
-  if (options_.acks != -1) return fail(errc::invalid_argument, "an idempotent producer needs acks=all");
+  if (options_.acks != -1) return fail(errc::invalid_argument, "an idempotent producer requires acks=all");
   const auto until = client_clock::now() + via_.options().request_timeout;
   while (true) {
     protocol::init_producer_id_request request;
@@ -34,7 +34,7 @@ result<void> client_producer::start() {
       return {};
     }
     if (!is_retriable(code) || client_clock::now() >= until) {
-      return fail(errc::unknown_producer, "no producer id to be had, " + std::string(name_of(code)));
+      return fail(errc::unknown_producer, "failed to obtain a producer ID: " + std::string(name_of(code)));
     }
     via_.poll(options_.retry_backoff);
   }
@@ -84,7 +84,7 @@ result<void> client_producer::send(int topic, std::optional<partition_id> partit
   topic_state& to = *topics_.at(static_cast<std::size_t>(topic));
   if (partition && (partition->value() < 0 || partition->value() >= static_cast<std::int32_t>(to.partitions.size()))) {
     return fail(errc::invalid_argument, "topic '" + to.name + "' has no partition " +
-                                            std::to_string(partition->value()) + ", it has " +
+                                            std::to_string(partition->value()) + "; its partition count is " +
                                             std::to_string(to.partitions.size()));
   }
   const std::size_t bound = protocol::batch_builder::size_bound(record);

@@ -32,7 +32,7 @@ void client_connection::start() {
   boost::system::error_code error;
   tcp::resolver names(socket_.get_executor());
   const auto found = names.resolve(at_.host, std::to_string(at_.port), tcp::resolver::address_configured, error);
-  if (error) return fail_with(unreachable("the name can't be resolved, " + error.message()));
+  if (error) return fail_with(unreachable("cannot resolve the host name: " + error.message()));
   for (const auto& each : found) addresses_.push_back(each.endpoint());
   try_next_address(boost::asio::error::connection_refused);
 }
@@ -56,7 +56,7 @@ void client_connection::on_connect(const boost::system::error_code& outcome) {
   if (!options_.security.tls) return begin_talk();
   state_ = state::greeting;
   tls_ = tls_session::connect(options_.security.tls, socket_.native_handle(), at_.host);
-  tls_ ? greet() : fail_with(unreachable("there is no memory for TLS"));
+  tls_ ? greet() : fail_with(unreachable("out of memory for the TLS session"));
 }
 
 void client_connection::begin_talk() {
@@ -111,9 +111,9 @@ void client_connection::on_versions(result<raw_reply> reply) {
   if (!answered || answered->body.error_code == protocol::error_code::unsupported_version) {
     if (version != 0) return negotiate(0);
   }
-  if (!answered) return fail_with(unreachable("it doesn't speak Kafka's protocol (is this the right port?)"));
+  if (!answered) return fail_with(unreachable("the response is not in the Kafka protocol (check the port)"));
   if (answered->body.error_code != protocol::error_code::none) {
-    return fail_with(unreachable("ApiVersions is refused with " + std::string(name_of(answered->body.error_code))));
+    return fail_with(unreachable("ApiVersions failed with " + std::string(name_of(answered->body.error_code))));
   }
   for (const auto& api : answered->body.api_keys) {
     if (api.api_key < 0 || api.api_key > 1000) continue;
@@ -153,13 +153,14 @@ void client_connection::start_request(raw_request request, clock::time_point dea
   const auto& api = *protocol::find_api(static_cast<std::int16_t>(request.key));
   const auto theirs = offered(request.key);
   if (!theirs) {
-    return request.done(fail(errc::unsupported, to_string(at_) + " doesn't offer " + std::string(api.name)));
+    return request.done(fail(errc::unsupported, to_string(at_) + " does not support " + std::string(api.name)));
   }
   const std::int16_t version = std::min({theirs->most, api.version_max, request.version_max});
   if (version < std::max(theirs->least, api.version_min)) {
-    return request.done(fail(errc::unsupported, to_string(at_) + " offers " + std::string(api.name) + " in versions " +
+    return request.done(fail(errc::unsupported, to_string(at_) + " supports " + std::string(api.name) + " versions " +
                                                     std::to_string(theirs->least) + " to " +
-                                                    std::to_string(theirs->most) + ", none of which can be used here"));
+                                                    std::to_string(theirs->most) +
+                                                    ", none of which this client can use"));
   }
   transmit(std::move(request), version, deadline);
 }
@@ -244,7 +245,7 @@ bool client_connection::take_frames() {
     const std::byte* at = in_.data() + in_begin_;
     const auto claimed = load_be<std::int32_t>(at);
     if (claimed < 0 || static_cast<std::size_t>(claimed) > frame_bytes_max) {
-      fail_with(unreachable("it doesn't speak Kafka's protocol (is this the right port, and without TLS?)"));
+      fail_with(unreachable("the response is not in the Kafka protocol (check the port and whether it requires TLS)"));
       return false;
     }
     const auto size = static_cast<std::size_t>(claimed);
@@ -273,7 +274,7 @@ bool client_connection::take_frames() {
 void client_connection::on_frame(buffer frame) {
   finish_unanswered();
   if (waiting_.empty() || frame.size() < 4 || load_be<std::int32_t>(frame.data()) != waiting_.front().id.value()) {
-    return fail_with(unreachable("it answers something that nobody asked"));
+    return fail_with(unreachable("received a response with an unexpected correlation ID"));
   }
   outstanding answered = std::move(waiting_.front());
   waiting_.pop_front();
@@ -291,9 +292,9 @@ client_connection::clock::time_point client_connection::next_deadline() const no
 
 void client_connection::on_time(clock::time_point now) {
   if (state_ == state::failed || now < next_deadline()) return;
-  if (state_ == state::connecting) return fail_with(unreachable("no connection within the time allowed"));
-  fail_with(fail(errc::timed_out,
-                 to_string(at_) + ": no answer within " + std::to_string(options_.request_timeout.count()) + " ms"));
+  if (state_ == state::connecting) return fail_with(unreachable("connection timed out"));
+  fail_with(fail(errc::timed_out, to_string(at_) + ": request timed out after " +
+                                      std::to_string(options_.request_timeout.count()) + " ms"));
 }
 
 void client_connection::fail_with(error why) {

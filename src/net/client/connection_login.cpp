@@ -33,11 +33,12 @@ error client_connection::login_error(const login_refusal& refusal) const {
   if (refusal.what == cause::own_exchange) return refusal.why;
   if (refusal.what == cause::credentials)
     return fail(errc::invalid_argument,
-                to_string(at_) + " refuses the login of " + as.identity.user + ": " + refusal.why.detail);
+                to_string(at_) + ": authentication failed for user " + as.identity.user + ": " + refusal.why.detail);
   if (login_->next_api() == protocol::api_key::sasl_authenticate)
-    return unreachable("its answer to the login can't be read");
-  return unreachable(fmt::format("nobody logs in there by {}{}{}", as.mechanism,
-                                 refusal.mechanisms.empty() ? "" : ", but by ", fmt::join(refusal.mechanisms, ", ")));
+    return unreachable("cannot parse the SaslAuthenticate response");
+  return unreachable(
+      fmt::format("SASL mechanism {} is not enabled on the listener{}{}", as.mechanism,
+                  refusal.mechanisms.empty() ? "" : "; enabled mechanisms: ", fmt::join(refusal.mechanisms, ", ")));
 }
 
 }  // namespace jackdaw::net

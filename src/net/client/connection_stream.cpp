@@ -12,17 +12,20 @@ namespace {
 
 // What mends it, by the names of Kafka's settings; empty: the certificates are good.
 std::string advice_on_certificates(const tls_session& tls, const std::string& host) {
-  if (tls.is_own_certificate_refused()) return "name one that the broker trusts by ssl.keystore.location";
+  if (tls.is_own_certificate_refused())
+    return "set ssl.keystore.location to a client certificate that the broker trusts";
   switch (tls.fault_of_certificate()) {
     case X509_V_OK: return {};
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-      return "the broker's certificate isn't for " + host +
-             ": use a name that it is for, in the broker's advertised.listeners, too, or give the broker one for " +
+      return "the broker's certificate is not valid for " + host +
+             ": use a host name from the certificate, also in the broker's advertised.listeners, or issue a "
+             "certificate for " +
              host;
-    case X509_V_ERR_CERT_HAS_EXPIRED: return "the broker needs a new certificate";
+    case X509_V_ERR_CERT_HAS_EXPIRED: return "renew the broker's certificate";
     case X509_V_ERR_CERT_NOT_YET_VALID: return "compare this machine's clock with the broker's";
-    default: return "name the file with the authority that signed the broker's certificate by ssl.truststore.location";
+    default:
+      return "set ssl.truststore.location to the certificate authority (CA) that signed the broker's certificate";
   }
 }
 
@@ -52,7 +55,7 @@ error client_connection::broken(const io_result& outcome) const {
 std::string client_connection::trouble(const io_result& outcome) const {
   if (outcome.what == io_result::state::end) return "the broker closed the connection";
   if (tls_ && !tls_->reason().empty()) return tls_->reason();
-  return std::string("the connection broke, ") + std::strerror(outcome.error);
+  return std::string("connection lost: ") + std::strerror(outcome.error);
 }
 
 }  // namespace jackdaw::net

@@ -59,7 +59,7 @@ void group_member::assign(const partition_counts& counts) {
 void group_member::check_counts(const partition_counts& counts, time_point now) {
   if (state_ != state::reading || !is_leader_ || under_way_ != step::none) return;
   if (!counts_) counts_ = counts;
-  if (counts != *counts_) revoke("the topics have other partitions now", now);
+  if (counts != *counts_) revoke("the partition count of a subscribed topic changed", now);
 }
 
 void group_member::on_sync(const protocol::sync_group_response& response, time_point now) {
@@ -67,7 +67,7 @@ void group_member::on_sync(const protocol::sync_group_response& response, time_p
   if (state_ != state::syncing) return;
   const error_code code = response.error_code;
   if (code == error_code::rebalance_in_progress) {
-    join_reason_ = "the group rebalances";
+    join_reason_ = "the group is rebalancing";
     return rejoin();
   }
   if (code != error_code::none) {

@@ -20,9 +20,9 @@ std::string hint_for(error_code code) {
     case error_code::message_too_large: return "; raise the topic's max.message.bytes or send smaller batches";
     case error_code::not_enough_replicas:
     case error_code::not_enough_replicas_after_append:
-      return "; too few replicas are in sync for min.insync.replicas, see: jackdaw topic describe";
+      return "; the ISR is smaller than min.insync.replicas, see: jackdaw topic describe";
     case error_code::topic_authorization_failed:
-    case error_code::cluster_authorization_failed: return "; this user lacks the right to write";
+    case error_code::cluster_authorization_failed: return "; this user is not authorized to write";
     case error_code::kafka_storage_error: return "; the broker's disk is full or failing, see its log";
     default: return {};
   }
@@ -180,7 +180,7 @@ void client_producer::on_reply(broker_id from, const produced& batches, result<r
   // Each batch finds its partition's answer: by name, or by id in the versions that have ids.
   for (const auto& b : batches) {
     const topic_metadata* known = via_.metadata().topic(b->queue->topic->name);
-    outcome what{error_code::unknown_server_error, "the broker's answer leaves the partition out", no_offset};
+    outcome what{error_code::unknown_server_error, "the partition is missing from the broker's response", no_offset};
     for (const auto& topic : answered->body.responses) {
       const bool by_id = answered->version > last_version_with_names;
       if (by_id ? known == nullptr || topic.topic_id != known->id : topic.name != b->queue->topic->name) continue;
@@ -237,7 +237,7 @@ void client_producer::retry(const batch_ptr& failed, const error& why) {
   // What follows a refused batch is out of order because of it: that says nothing.
   if (!last_retry_ || queue.sealed.front() == failed) last_retry_ = why;
   if (queue.sealed.front() == failed && failed->retries++ >= options_.retries_max)
-    complete_batch(failed, {error_code::request_timed_out, "no retry is left, last: " + why.detail, no_offset});
+    complete_batch(failed, {error_code::request_timed_out, "retries exhausted, last error: " + why.detail, no_offset});
 }
 
 // What can't be delivered in time fails, oldest first; not while it is in flight, when its outcome is open.
@@ -247,11 +247,11 @@ void client_producer::expire(client::clock::time_point now) {
       while (!queue->sealed.empty() && queue->in_flight == 0 &&
              now > queue->sealed.front()->created + options_.delivery_timeout) {
         const batch_ptr late = queue->sealed.front();
-        const std::string why = last_retry_ ? ", last: " + last_retry_->detail : "";
-        complete_batch(late,
-                       {error_code::request_timed_out,
-                        "not delivered within " + std::to_string(options_.delivery_timeout.count() / 1000) + " s" + why,
-                        no_offset});
+        const std::string why = last_retry_ ? ", last error: " + last_retry_->detail : "";
+        complete_batch(
+            late, {error_code::request_timed_out,
+                   "delivery timed out after " + std::to_string(options_.delivery_timeout.count() / 1000) + " s" + why,
+                   no_offset});
       }
     }
   }

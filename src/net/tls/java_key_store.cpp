@@ -100,7 +100,7 @@ std::optional<std::string> unprotect(std::string_view sealed, const std::string&
 result<owned_key> open_key(std::string_view block, const tls_store& store) {
   const auto* at = reinterpret_cast<const unsigned char*>(block.data());
   const owned_signature outer(d2i_X509_SIG(nullptr, &at, static_cast<long>(block.size())));
-  if (!outer) return fail(errc::corrupt, "a key of the JKS store can't be read: " + take_openssl_error());
+  if (!outer) return fail(errc::corrupt, "cannot read a key in the JKS store: " + take_openssl_error());
   const ASN1_OCTET_STRING* sealed = nullptr;
   X509_SIG_get0(outer.get(), nullptr, &sealed);
   const std::string_view bytes(reinterpret_cast<const char*>(ASN1_STRING_get0_data(sealed)),
@@ -110,7 +110,7 @@ result<owned_key> open_key(std::string_view block, const tls_store& store) {
     if (const auto key = unprotect(bytes, secret)) return key_in_der(*key);
   }
   return fail(errc::invalid_argument,
-              "the password doesn't open the key in the JKS store: see ssl.key.password and ssl.keystore.password");
+              "wrong password for the key in the JKS store: check ssl.key.password and ssl.keystore.password");
 }
 
 result<void> take_certificate(store_reader& in, std::vector<owned_certificate>& to) {
@@ -159,12 +159,12 @@ result<key_store> read_java_key_store(const tls_store& store, store_use use) {
     in.take(time_bytes);
     if (!in.is_whole()) break;
     if (kind != key_entry && kind != certificate_entry)
-      return fail(errc::unsupported, "the JKS store has an entry of the unknown kind " + std::to_string(kind));
+      return fail(errc::unsupported, "the JKS store has an entry of unknown type " + std::to_string(kind));
     const auto taken =
         kind == key_entry ? take_key(in, store, use, has_had_key, out) : take_certificate(in, out.certificates);
     if (!taken) return taken.error();
   }
-  if (!in.is_whole()) return fail(errc::corrupt, "the JKS store is cut off");
+  if (!in.is_whole()) return fail(errc::corrupt, "the JKS store is truncated");
   return out;
 }
 

@@ -23,7 +23,7 @@ result<void> take_block(const tls_store& store, std::string_view name, const std
   owned_bio in(BIO_new_mem_buf(block.data(), static_cast<int>(block.size())));
   if (name == "CERTIFICATE" || name == "TRUSTED CERTIFICATE" || name == "X509 CERTIFICATE") {
     owned_certificate c(PEM_read_bio_X509(in.get(), nullptr, nullptr, nullptr));
-    if (!c) return fail(errc::corrupt, "a certificate can't be read: " + take_openssl_error());
+    if (!c) return fail(errc::corrupt, "cannot parse a certificate: " + take_openssl_error());
     to.certificates.push_back(std::move(c));
   } else if (is_key(name) && !to.key) {
     auto password = key_password_of(store);
@@ -31,8 +31,8 @@ result<void> take_block(const tls_store& store, std::string_view name, const std
     if (!to.key) {
       const std::string why = take_openssl_error();
       const bool is_locked = name.starts_with("ENCRYPTED") || block.find("Proc-Type: 4,ENCRYPTED") != std::string::npos;
-      return fail(errc::invalid_argument, is_locked ? "the private key doesn't open with ssl.key.password"
-                                                    : "the private key can't be read: " + why);
+      return fail(errc::invalid_argument, is_locked ? "cannot decrypt the private key with ssl.key.password"
+                                                    : "cannot parse the private key: " + why);
     }
   }
   return {};
@@ -49,14 +49,14 @@ result<key_store> read_pem(const tls_store& store, store_use use) {
     const std::string name(text.substr(at + begin.size(), name_end - at - begin.size()));
     const std::string last = "-----END " + name + "-----";
     const auto end = text.find(last, name_end);
-    if (end == std::string_view::npos) return fail(errc::corrupt, "the PEM text ends within a " + name);
+    if (end == std::string_view::npos) return fail(errc::corrupt, "the PEM data is truncated inside a " + name);
     const std::string block = std::string(text.substr(at, end + last.size() - at)) + '\n';
     if (use == store_use::trust && is_key(name)) continue;
     if (auto taken = take_block(store, name, block, out); !taken) return taken.error();
   }
   if (!out.key && out.certificates.empty())
-    return fail(errc::corrupt, std::string("this is neither PEM nor PKCS12 nor JKS: no ") +
-                                   (use == store_use::keys ? "key and no " : "") + "certificate is in it");
+    return fail(errc::corrupt, std::string("not a PEM, PKCS12 or JKS store: no ") +
+                                   (use == store_use::keys ? "key or " : "") + "certificate found");
   return out;
 }
 
@@ -67,13 +67,13 @@ std::string take_openssl_error() {
   const auto code = ERR_get_error();
   ERR_clear_error();
   const char* reason = code == 0 ? nullptr : ERR_reason_error_string(code);
-  return reason == nullptr ? "no reason is told" : reason;
+  return reason == nullptr ? "unknown OpenSSL error" : reason;
 }
 
 result<owned_certificate> certificate_in_der(std::string_view bytes) {
   const auto* at = reinterpret_cast<const unsigned char*>(bytes.data());
   owned_certificate c(d2i_X509(nullptr, &at, static_cast<long>(bytes.size())));
-  if (!c) return fail(errc::corrupt, "a certificate can't be read: " + take_openssl_error());
+  if (!c) return fail(errc::corrupt, "cannot parse a certificate: " + take_openssl_error());
   return c;
 }
 
@@ -81,7 +81,7 @@ result<owned_key> key_in_der(std::string_view bytes) {
   const auto* at = reinterpret_cast<const unsigned char*>(bytes.data());
   const owned_pkcs8 info(d2i_PKCS8_PRIV_KEY_INFO(nullptr, &at, static_cast<long>(bytes.size())));
   owned_key key(info ? EVP_PKCS82PKEY(info.get()) : nullptr);
-  if (!key) return fail(errc::corrupt, "the private key isn't understood: " + take_openssl_error());
+  if (!key) return fail(errc::corrupt, "cannot parse the private key: " + take_openssl_error());
   return key;
 }
 
@@ -89,7 +89,8 @@ result<key_store> read_key_store(const tls_store& store, store_use use) {
   ERR_clear_error();
   if (is_java_key_store(store.bytes)) return read_java_key_store(store, use);
   if (store.bytes.starts_with("\xCE\xCE\xCE\xCE"))
-    return fail(errc::unsupported, "JCEKS isn't read: `keytool -importkeystore -deststoretype PKCS12` converts it");
+    return fail(errc::unsupported,
+                "JCEKS is not supported: convert the store with `keytool -importkeystore -deststoretype PKCS12`");
   constexpr char der_sequence = 0x30;
   return store.bytes.starts_with(der_sequence) ? read_pkcs12_store(store, use) : read_pem(store, use);
 }

@@ -25,8 +25,8 @@ using owned_ssl = std::unique_ptr<SSL, free_by<SSL_free>>;
 
 // For messages: what mends a certificate that is refused as too weak.
 inline constexpr std::string_view strong_certificate =
-    "one with RSA keys of 2048 bits or more, or elliptic curves, and signatures by SHA-256 or better, all the way to "
-    "its authority";
+    "a certificate whose entire chain has elliptic-curve keys or RSA keys of 2048 bits or more, and SHA-256 or "
+    "stronger signatures";
 
 // What OpenSSL said of this thread's last failure; its list of errors is empty then.
 std::string take_openssl_error();

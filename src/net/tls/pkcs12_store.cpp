@@ -77,7 +77,7 @@ class safe_reader {
       leaves_out_encrypted_ = true;
     }
     const std::unique_ptr<STACK_OF(PKCS7), free_lists> safes(PKCS12_unpack_authsafes(&file));
-    if (!safes) return fail(errc::corrupt, "the PKCS12 store can't be read: " + take_openssl_error());
+    if (!safes) return fail(errc::corrupt, "cannot read the PKCS12 store: " + take_openssl_error());
     for (int i = 0; i < sk_PKCS7_num(safes.get()); ++i) {
       if (auto taken = take_safe(*sk_PKCS7_value(safes.get(), i)); !taken) return taken.error();
     }
@@ -89,7 +89,7 @@ class safe_reader {
   error wrong_password() const {
     ERR_clear_error();
     return fail(errc::invalid_argument,
-                std::string("the password doesn't open the PKCS12 store: see ") +
+                std::string("wrong password for the PKCS12 store: check ") +
                     (use_ == store_use::keys ? "ssl.keystore.password" : "ssl.truststore.password"));
   }
 
@@ -106,7 +106,7 @@ class safe_reader {
     if (is_encrypted ? leaves_out_encrypted_ : !PKCS7_type_is_data(&safe)) return {};
     const std::unique_ptr<STACK_OF(PKCS12_SAFEBAG), free_lists> bags(
         is_encrypted ? PKCS12_unpack_p7encdata(&safe, password_, -1) : PKCS12_unpack_p7data(&safe));
-    if (!bags) return fail(errc::unsupported, "the PKCS12 store can't be decrypted: " + take_openssl_error());
+    if (!bags) return fail(errc::unsupported, "cannot decrypt the PKCS12 store: " + take_openssl_error());
     return take_bags(bags.get());
   }
 
@@ -135,8 +135,7 @@ class safe_reader {
     if (!key) key.reset(PKCS12_decrypt_skey(&bag, store_.key_password.c_str(), -1));
     if (!key)
       return fail(errc::unsupported,
-                  "the key in the PKCS12 store opens neither with ssl.keystore.password nor with "
-                  "ssl.key.password: " +
+                  "cannot decrypt the key in the PKCS12 store with ssl.keystore.password or ssl.key.password: " +
                       take_openssl_error());
     found_.key = encoded_by(i2d_PKCS8_PRIV_KEY_INFO, key.get());
     return {};
@@ -153,9 +152,9 @@ result<bag_contents> contents_of(const tls_store& store, store_use use) {
   const auto* at = reinterpret_cast<const unsigned char*>(store.bytes.data());
   const owned_pkcs12 file(d2i_PKCS12(nullptr, &at, static_cast<long>(store.bytes.size())));
   if (!file)
-    return fail(errc::corrupt, "this is no whole PKCS12 store (" + take_openssl_error() +
-                                   "). `openssl x509 -inform DER` makes PEM of a certificate, and `keytool "
-                                   "-importkeystore -deststoretype PKCS12` converts a store of another type");
+    return fail(errc::corrupt, "invalid or truncated PKCS12 store (" + take_openssl_error() +
+                                   "). Convert a DER certificate to PEM with `openssl x509 -inform DER`, or another "
+                                   "store type with `keytool -importkeystore -deststoretype PKCS12`");
   return safe_reader(store, use).read(*file);
 }
 
@@ -165,8 +164,8 @@ result<bag_contents> contents_by_old_ciphers(const tls_store& store, store_use u
   auto found = contents_of(store, use);
   if (found || ciphers.are_there()) return found;
   return fail(found.error().code, found.error().detail +
-                                      ". This OpenSSL lacks the provider `legacy`, which stores of Java 8 need: "
-                                      "`keytool -importkeystore` of Java 17 writes the store anew");
+                                      ". This OpenSSL lacks the `legacy` provider, which stores created by Java 8 "
+                                      "require: convert the store with Java 17's `keytool -importkeystore`");
 }
 
 }  // namespace

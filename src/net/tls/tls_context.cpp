@@ -60,14 +60,14 @@ result<void> set_versions_and_suites(SSL_CTX* context, const tls_options& option
     return std::find(options.protocols.begin(), options.protocols.end(), name) != options.protocols.end();
   };
   if (!is_enabled("TLSv1.2") && !is_enabled("TLSv1.3"))
-    return tls_error("ssl.enabled.protocols names neither TLSv1.2 nor TLSv1.3, which are served");
+    return tls_error("ssl.enabled.protocols must include TLSv1.2 or TLSv1.3");
   const bool takes_any = options.cipher_suites.empty();
   const bool has_older = is_enabled("TLSv1.2") && (takes_any || !suites.older.empty());
   const bool has_newer = is_enabled("TLSv1.3") && (takes_any || !suites.newer.empty());
   if (!has_older && !has_newer)
     return tls_error(
-        fmt::format("ssl.cipher.suites names no suite that is served by a version in ssl.enabled.protocols "
-                    "({}): `openssl ciphers -stdname` lists them",
+        fmt::format("ssl.cipher.suites contains no cipher suite supported by a version in ssl.enabled.protocols ({}): "
+                    "list the suites with `openssl ciphers -stdname`",
                     fmt::join(options.cipher_suites, ", ")));
   SSL_CTX_set_min_proto_version(context, has_older ? TLS1_2_VERSION : TLS1_3_VERSION);
   SSL_CTX_set_max_proto_version(context, has_newer ? TLS1_3_VERSION : TLS1_2_VERSION);
@@ -81,7 +81,7 @@ error unusable_certificate() {
   const bool is_weak =
       reason == SSL_R_EE_KEY_TOO_SMALL || reason == SSL_R_CA_KEY_TOO_SMALL || reason == SSL_R_CA_MD_TOO_WEAK;
   return tls_error("the server's certificate can't be used: " + take_openssl_error() +
-                   (is_weak ? "; it needs " + std::string(strong_certificate) : ""));
+                   (is_weak ? "; use " + std::string(strong_certificate) : ""));
 }
 
 // The server's own certificate first, each followed by who signed it, whatever order the file has. Others are left out:
@@ -90,7 +90,7 @@ result<void> show_certificates(SSL_CTX* context, const key_store& store) {
   const auto own = std::find_if(store.certificates.begin(), store.certificates.end(),
                                 [&](const auto& c) { return X509_check_private_key(c.get(), store.key.get()) == 1; });
   ERR_clear_error();
-  if (own == store.certificates.end()) return tls_error("no certificate of the key store belongs to its private key");
+  if (own == store.certificates.end()) return tls_error("no certificate in the keystore matches its private key");
   if (SSL_CTX_use_certificate(context, own->get()) != 1 || SSL_CTX_use_PrivateKey(context, store.key.get()) != 1)
     return unusable_certificate();
   X509* last = own->get();
@@ -120,11 +120,11 @@ result<void> trust(SSL_CTX* context, const tls_store& store) {
     return {};
   }
   auto read = read_key_store(store, store_use::trust);
-  if (!read) return fail(read.error().code, "the trust store: " + read.error().detail);
+  if (!read) return fail(read.error().code, "cannot load the truststore: " + read.error().detail);
   auto& chain = read->above_keys;
   if (std::any_of(chain.begin(), chain.end(), [](const auto& c) { return X509_self_signed(c.get(), 0) == 1; }))
     std::move(chain.begin(), chain.end(), std::back_inserter(read->certificates));
-  if (read->certificates.empty()) return tls_error("the trust store has no certificate");
+  if (read->certificates.empty()) return tls_error("the truststore has no certificate");
   auto* const anchors = SSL_CTX_get_cert_store(context);
   X509_STORE_set_flags(anchors, X509_V_FLAG_PARTIAL_CHAIN);
   std::set<std::string> names;
@@ -171,8 +171,8 @@ result<void> fill(SSL_CTX* context, const tls_options& options) {
 
 result<void> show_keys(SSL_CTX* context, const tls_options& options) {
   const auto keys = read_key_store(options.keys, store_use::keys);
-  if (!keys) return fail(keys.error().code, "the key store: " + keys.error().detail);
-  if (!keys->key) return tls_error("the key store has no private key");
+  if (!keys) return fail(keys.error().code, "cannot load the keystore: " + keys.error().detail);
+  if (!keys->key) return tls_error("the keystore has no private key");
   return show_certificates(context, *keys);
 }
 
@@ -180,7 +180,7 @@ result<void> fill_for_server(SSL_CTX* context, const tls_options& options) {
   if (auto filled = fill(context, options); !filled) return filled;
   if (options.keys.bytes.empty())
     return tls_error(
-        "there is no key store: set ssl.keystore.location, or ssl.keystore.key with "
+        "no keystore is configured: set ssl.keystore.location, or ssl.keystore.key with "
         "ssl.keystore.certificate.chain");
   if (auto shown = show_keys(context, options); !shown) return shown;
   SSL_CTX_set_verify(context, verification_of(options.from_clients), nullptr);
@@ -207,7 +207,7 @@ result<void> fill_for_client(SSL_CTX* context, const tls_options& options) {
 result<std::shared_ptr<tls_context>> tls_context::for_server(const tls_options& options) {
   ERR_clear_error();
   const std::shared_ptr<SSL_CTX> made(SSL_CTX_new(TLS_server_method()), SSL_CTX_free);
-  if (made == nullptr) return fail(errc::io, "TLS can't be had: " + take_openssl_error());
+  if (made == nullptr) return fail(errc::io, "failed to initialize TLS: " + take_openssl_error());
   if (auto filled = fill_for_server(made.get(), options); !filled) return filled.error();
   return std::shared_ptr<tls_context>(new tls_context(made, false));
 }
@@ -215,7 +215,7 @@ result<std::shared_ptr<tls_context>> tls_context::for_server(const tls_options& 
 result<std::shared_ptr<tls_context>> tls_context::for_client(const tls_options& options) {
   ERR_clear_error();
   const std::shared_ptr<SSL_CTX> made(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
-  if (made == nullptr) return fail(errc::io, "TLS can't be had: " + take_openssl_error());
+  if (made == nullptr) return fail(errc::io, "failed to initialize TLS: " + take_openssl_error());
   if (auto filled = fill_for_client(made.get(), options); !filled) return filled.error();
   return std::shared_ptr<tls_context>(new tls_context(made, options.checks_host));
 }

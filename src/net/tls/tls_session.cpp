@@ -198,7 +198,7 @@ io_result tls_session::read(mutable_bytes into) {
     const int done = SSL_read_ex(ssl_.get(), into.data() + total, into.size() - total, &n);
     if (needs_new_keys_) {
       is_broken_ = true;
-      reason_ = "the peer wants new keys, which the kernel doesn't take; it may connect again";
+      reason_ = "the peer requested a TLS key update, which kernel TLS does not support; the peer can reconnect";
       return {io_result::state::failed, EPROTO};
     }
     if (done != 1) {
@@ -295,7 +295,7 @@ long tls_session::fault_of_certificate() const noexcept { return SSL_get_verify_
 std::string tls_session::words_of_failure() {
   const auto what = take_openssl_error();
   const auto certificate = SSL_get_verify_result(ssl_.get());
-  const std::string begin = is_greeted_ ? "TLS: " : "the TLS handshake failed: ";
+  const std::string begin = is_greeted_ ? "TLS: " : "TLS handshake failed: ";
   return certificate == X509_V_OK ? begin + what
                                   : begin + what + " (" + X509_verify_cert_error_string(certificate) + ")";
 }

@@ -28,7 +28,7 @@ result<tls_store> store_of(const ssl_settings& settings, const std::string& pref
     if (has_text) store.bytes = pem;
     return store;
   }
-  if (has_text) return fail(errc::invalid_argument, prefix + "location is set beside PEM text: one of them is enough");
+  if (has_text) return fail(errc::invalid_argument, prefix + "location and inline PEM data are both set: use only one");
   auto bytes = disk::whole_file(path);
   if (!bytes) return fail(bytes.error().code, prefix + "location: " + bytes.error().detail);
   auto text = decode_text(*bytes);

@@ -15,15 +15,18 @@ namespace {
 // How an operator mends a refused certificate.
 std::string way_out_of(long fault_of_certificate) {
   switch (fault_of_certificate) {
-    case X509_V_ERR_CERT_HAS_EXPIRED: return "it needs a newer one";
+    case X509_V_ERR_CERT_HAS_EXPIRED: return "renew the peer's certificate";
     case X509_V_ERR_CERT_NOT_YET_VALID: return "compare the clocks of both machines";
     case X509_V_ERR_HOSTNAME_MISMATCH:
-    case X509_V_ERR_IP_ADDRESS_MISMATCH: return "it needs one for the host by whose name it is reached";
+    case X509_V_ERR_IP_ADDRESS_MISMATCH:
+      return "the peer's certificate must be valid for the host name used to connect to it";
     case X509_V_ERR_EE_KEY_TOO_SMALL:
     case X509_V_ERR_CA_KEY_TOO_SMALL:
-    case X509_V_ERR_CA_MD_TOO_WEAK: return "it needs " + std::string(strong_certificate);
-    case X509_V_ERR_INVALID_PURPOSE: return "it needs one whose extended key usage has clientAuth and serverAuth";
-    default: return "it needs one of an authority in this node's ssl.truststore.location";
+    case X509_V_ERR_CA_MD_TOO_WEAK: return "the peer needs " + std::string(strong_certificate);
+    case X509_V_ERR_INVALID_PURPOSE:
+      return "the certificate's extended key usage must include clientAuth and serverAuth";
+    default:
+      return "the certificate must be signed by a certificate authority (CA) in this node's ssl.truststore.location";
   }
 }
 
@@ -55,7 +58,7 @@ class tls_stream final : public byte_stream {
   bool has_refused() const noexcept override { return !session_->reason().empty(); }
   std::optional<refused_certificate> certificate_refusal() const override {
     if (session_->is_certificate_missing())
-      return refused_certificate{{}, "it shows no certificate; its own ssl.keystore.location has to name one"};
+      return refused_certificate{{}, "the peer presented no certificate; set ssl.keystore.location on the peer"};
     const auto fault = session_->fault_of_certificate();
     if (fault == X509_V_OK) return std::nullopt;
     return refused_certificate{session_->refused_subject(),
@@ -76,7 +79,7 @@ class tls_stream final : public byte_stream {
   std::string trouble(const io_result& outcome) const override {
     if (session_->reason().empty()) return byte_stream::trouble(outcome);
     return session_->is_own_certificate_refused()
-               ? session_->reason() + "; the other side refuses this node's certificate, and its log says why"
+               ? session_->reason() + "; the peer rejected this node's certificate: see the peer's log for the reason"
                : session_->reason();
   }
 

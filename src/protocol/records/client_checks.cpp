@@ -34,14 +34,15 @@ void apply_rules(const record_view& record, const record_rules& rules, std::int3
 }  // namespace
 
 result<void> check_client_header(const batch_view& batch) {
-  if (batch.is_control()) return refused(batch, "is marked control, which clients may not write");
-  if (batch.has_delete_horizon()) return refused(batch, "has a delete horizon, which clients may not set");
+  if (batch.is_control()) return refused(batch, "is a control batch, which clients cannot write");
+  if (batch.has_delete_horizon()) return refused(batch, "has a delete horizon, which clients cannot set");
   if (batch.record_count() <= 0) return refused(batch, "has no records");
   if (batch.last_offset_delta() != batch.record_count() - 1)
     return refused(batch, "has offsets that don't match its records");
-  if (batch.has_producer_id() && batch.base_sequence() < 0) return refused(batch, "has a producer id but no sequence");
+  if (batch.has_producer_id() && batch.base_sequence() < 0)
+    return refused(batch, "has a producer ID but no sequence number");
   if (!batch.compressed_by()) {
-    return fail(errc::unsupported, "record batch with the unknown codec " + std::to_string(batch.codec_id()));
+    return fail(errc::unsupported, "record batch uses unknown compression codec " + std::to_string(batch.codec_id()));
   }
   return {};
 }
@@ -93,14 +94,15 @@ const char* name_of(control_type type) noexcept {
 }
 
 result<control_key> parse_control_key(const record_view& record) {
-  if (!record.key || record.key->size() < 4) return fail(errc::corrupt, "control record with a key of under 4 bytes");
+  if (!record.key || record.key->size() < 4) return fail(errc::corrupt, "control record key is shorter than 4 bytes");
   control_key key{load_be<std::int16_t>(record.key->data()), load_be<std::int16_t>(record.key->data() + 2)};
-  if (key.version < 0) return fail(errc::corrupt, "control record of version " + std::to_string(key.version));
+  if (key.version < 0) return fail(errc::corrupt, "invalid control record version " + std::to_string(key.version));
   return key;
 }
 
 result<std::int32_t> parse_marker_coordinator_epoch(const record_view& record) {
-  if (!record.value || record.value->size() < 6) return fail(errc::corrupt, "transaction marker of under 6 bytes");
+  if (!record.value || record.value->size() < 6)
+    return fail(errc::corrupt, "transaction marker is shorter than 6 bytes");
   return load_be<std::int32_t>(record.value->data() + 2);
 }
 

@@ -180,7 +180,8 @@ result<void> read_all(decompressor& from, std::size_t limit_bytes, std::vector<s
       out.resize(end);
       if (!got) return got.error();
       if (over) {
-        return fail(errc::too_large, "data expands to more than the " + std::to_string(limit_bytes) + " bytes allowed");
+        return fail(errc::too_large,
+                    "decompressed data exceeds the limit of " + std::to_string(limit_bytes) + " bytes");
       }
       return {};
     }

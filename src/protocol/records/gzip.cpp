@@ -85,9 +85,9 @@ class gzip_unpacker final : public unpacker {
       if (status == Z_STREAM_END) {
         if (auto more = next_member(); !more) return more.error();
       } else if (status != Z_OK && status != Z_BUF_ERROR) {
-        return fail(errc::corrupt, std::string("gzip data is damaged: ") + (stream_.msg ? stream_.msg : "bad stream"));
+        return fail(errc::corrupt, std::string("gzip data is corrupt: ") + (stream_.msg ? stream_.msg : "bad stream"));
       } else if (in_before == stream_.avail_in && out_before == stream_.avail_out) {
-        return fail(errc::corrupt, "gzip data is cut off before its end");
+        return fail(errc::corrupt, "gzip data is truncated");
       }
     }
     return room - stream_.avail_out;
@@ -99,7 +99,7 @@ class gzip_unpacker final : public unpacker {
     ended_ = stream_.avail_in == 0;
     if (ended_) return {};
     if (stream_.avail_in < 2 || stream_.next_in[0] != 0x1f || stream_.next_in[1] != 0x8b) {
-      return fail(errc::corrupt, "bytes follow the gzip data");
+      return fail(errc::corrupt, "trailing bytes after the gzip data");
     }
     inflateReset(&stream_);
     return {};

@@ -41,13 +41,13 @@ result<void> read_inner(const legacy_message& outer, bytes_view inner, std::vect
     auto message = parse_legacy_message((*next)->bytes());
     if (!message) return message.error();
     if (message->magic != outer.magic || message->codec_id() != 0) {
-      return damaged(outer, "a message inside is of another format or compressed itself");
+      return damaged(outer, "an inner message has a different format or is itself compressed");
     }
     out.push_back({message->offset, outer.is_log_append_time() ? outer.timestamp : message->timestamp, message->key,
                    message->value});
   }
-  if (messages.remaining() != 0) return damaged(outer, "the last message inside is cut off");
-  if (out.empty()) return damaged(outer, "it is compressed and holds no message");
+  if (messages.remaining() != 0) return damaged(outer, "the last inner message is truncated");
+  if (out.empty()) return damaged(outer, "the compressed wrapper contains no messages");
   if (outer.magic == 0) return {};
   // Offsets inside a compressed message count from its first record; the outer offset is that of the last one.
   const std::int64_t base = batch_view::wrapping_subtract(outer.offset.value(), out.back().offset.value());
@@ -65,7 +65,7 @@ result<legacy_message> parse_legacy_message(bytes_view message) {
   out.message_size = in.fixed<std::int32_t>();
   out.crc = in.fixed<std::uint32_t>();
   out.magic = in.fixed<std::int8_t>();
-  if (in.ok() && (out.magic < 0 || out.magic > 1)) return damaged(out, "it is of another format");
+  if (in.ok() && (out.magic < 0 || out.magic > 1)) return damaged(out, "unexpected message format version");
   out.attributes = in.fixed<std::int8_t>();
   if (out.magic == 1) out.timestamp = {in.fixed<std::int64_t>()};
   out.key = nullable(in);
@@ -74,9 +74,9 @@ result<legacy_message> parse_legacy_message(bytes_view message) {
   if (!in.ok()) return damaged(out, name_of(in.status()));
   if (static_cast<std::int64_t>(message.size()) !=
       std::int64_t{out.message_size} + static_cast<std::int64_t>(batch_prefix_bytes)) {
-    return damaged(out, "its size field is wrong");
+    return damaged(out, "invalid size field");
   }
-  if (crc32(message.subspan(crc_covers_from)) != out.crc) return damaged(out, "it has a wrong checksum");
+  if (crc32(message.subspan(crc_covers_from)) != out.crc) return damaged(out, "checksum mismatch");
   return out;
 }
 
@@ -90,8 +90,8 @@ result<legacy_records> read_legacy_records(bytes_view message, std::size_t memor
     out.records.push_back({outer->offset, outer->timestamp, outer->key, outer->value});
     return out;
   }
-  if (id >= static_cast<std::uint8_t>(codec::zstd)) return damaged(*outer, "its codec is not allowed before magic 2");
-  if (!outer->value) return damaged(*outer, "it is compressed and has no value");
+  if (id >= static_cast<std::uint8_t>(codec::zstd)) return damaged(*outer, "the compression codec requires magic 2");
+  if (!outer->value) return damaged(*outer, "the compressed wrapper has a null value");
   decompressor unpack(memory_limit_bytes);
   const auto packed_by = static_cast<codec>(id);
   auto opened =

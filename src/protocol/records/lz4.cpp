@@ -83,14 +83,14 @@ class lz4_unpacker final : public unpacker {
     }
     const auto flags = std::to_integer<unsigned>(in[4]);
     if ((flags & flag::version_mask) != flag::version_1 || (flags & flag::dictionary)) {
-      return fail(errc::corrupt, "lz4 frame of an unknown version or with a dictionary");
+      return fail(errc::corrupt, "lz4 frame has an unknown version or uses a dictionary");
     }
     if (!(flags & flag::independent_blocks)) {
       return fail(errc::corrupt, "lz4 frame with linked blocks, which Kafka's clients can't read");
     }
     in_ = in;
     if (ignore_header_checksum_) return replace_header(flags);
-    return find_empty_block(flags) ? fail(errc::corrupt, "lz4 block of no bytes, which Kafka's clients can't read")
+    return find_empty_block(flags) ? fail(errc::corrupt, "empty lz4 block, which Kafka's clients can't read")
                                    : result<void>{};
   }
 
@@ -102,16 +102,16 @@ class lz4_unpacker final : public unpacker {
       const std::size_t status =
           LZ4F_decompress(context_, out.data() + written, &produced, in_.data(), &consumed, nullptr);
       if (LZ4F_isError(status)) {
-        return fail(errc::corrupt, std::string("lz4 data is damaged: ") + LZ4F_getErrorName(status));
+        return fail(errc::corrupt, std::string("lz4 data is corrupt: ") + LZ4F_getErrorName(status));
       }
       in_ = in_.subspan(consumed);
       written += produced;
       if (status == 0) {
         ended_ = true;
         // Some clients read the bytes behind a frame, some ignore them, some fail. In old messages they are accepted.
-        if (!in_.empty() && !ignore_header_checksum_) return fail(errc::corrupt, "bytes follow the lz4 frame");
+        if (!in_.empty() && !ignore_header_checksum_) return fail(errc::corrupt, "trailing bytes after the lz4 frame");
       } else if (consumed == 0 && produced == 0) {
-        return fail(errc::corrupt, "lz4 data is cut off before its end");
+        return fail(errc::corrupt, "lz4 data is truncated");
       }
     }
     return written;
@@ -140,7 +140,7 @@ class lz4_unpacker final : public unpacker {
   result<void> replace_header(unsigned flags) {
     const std::size_t size = frame_header_bytes + (flags & flag::content_size ? 8 : 0);
     const auto block_size = (std::to_integer<unsigned>(in_[5]) >> 4) & 7;
-    if (in_.size() < size || block_size < LZ4F_max64KB) return fail(errc::corrupt, "lz4 frame header is damaged");
+    if (in_.size() < size || block_size < LZ4F_max64KB) return fail(errc::corrupt, "lz4 frame header is corrupt");
     LZ4F_preferences_t p{};
     p.frameInfo.blockSizeID = static_cast<LZ4F_blockSizeID_t>(block_size);
     p.frameInfo.blockMode = LZ4F_blockIndependent;

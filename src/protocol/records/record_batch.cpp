@@ -11,11 +11,11 @@ result<std::size_t> peek_batch_size(bytes_view start) {
   const auto length = load_be<std::int32_t>(start.data() + batch_field::length);
   const auto magic = load_be<std::int8_t>(start.data() + batch_field::magic);
   if (magic < 0 || magic > batch_magic) {
-    return fail(errc::corrupt, "record batch of unknown format (magic " + std::to_string(magic) + ")");
+    return fail(errc::corrupt, "unknown record batch format (magic " + std::to_string(magic) + ")");
   }
   const std::size_t least = magic == batch_magic ? batch_header_bytes : legacy_message_bytes_min;
   if (length < static_cast<std::int64_t>(least - batch_prefix_bytes)) {
-    return fail(errc::corrupt, "record batch with an impossible length of " + std::to_string(length));
+    return fail(errc::corrupt, "invalid record batch length " + std::to_string(length));
   }
   return batch_prefix_bytes + static_cast<std::size_t>(length);
 }
@@ -42,17 +42,17 @@ void mutable_batch::set_producer(jackdaw::producer_id id, jackdaw::producer_epoc
 
 result<void> validate(const batch_view& batch) {
   if (batch.magic() != batch_magic) {
-    return fail(errc::corrupt, "record batch of format " + std::to_string(batch.magic()) + " where 2 is expected");
+    return fail(errc::corrupt, "record batch has magic " + std::to_string(batch.magic()) + ", expected 2");
   }
   auto size = peek_batch_size(batch.bytes());
   if (!size) return size.error();
   if (*size != batch.size_bytes()) {
-    return fail(errc::corrupt, "record batch claims " + std::to_string(*size) + " bytes and has " +
+    return fail(errc::corrupt, "record batch declares " + std::to_string(*size) + " bytes but has " +
                                    std::to_string(batch.size_bytes()));
   }
   if (batch.crc() != batch.computed_crc()) {
     return fail(errc::corrupt,
-                "record batch at offset " + std::to_string(batch.base_offset().value()) + " has a wrong checksum");
+                "record batch at offset " + std::to_string(batch.base_offset().value()) + " has an invalid checksum");
   }
   return {};
 }

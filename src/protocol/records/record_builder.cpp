@@ -57,7 +57,7 @@ void seal(std::vector<std::byte>& batch, std::size_t size, std::uint16_t attribu
 
 // `out` is the header of `batch` and its records, packed in another way.
 result<batch_view> seal_as(const batch_view& batch, codec packed_by, std::vector<std::byte>& out) {
-  if (out.size() > batch_bytes_max) return fail(errc::too_large, "a recompressed batch would pass 2 GiB");
+  if (out.size() > batch_bytes_max) return fail(errc::too_large, "the recompressed batch would exceed 2 GiB");
   const auto bits = static_cast<std::uint16_t>((batch.attributes() & ~attribute_bits::codec_mask) |
                                                static_cast<std::uint16_t>(packed_by));
   seal(out, out.size(), bits);

@@ -85,7 +85,7 @@ result<void> record_reader::open(const batch_view& batch) {
     return fail(errc::unsupported, "batch at offset " + std::to_string(batch.base_offset().value()) +
                                        " uses the unknown codec " + std::to_string(batch.codec_id()));
   }
-  if (batch.record_count() < 0) return malformed(batch, "it claims a negative number of records");
+  if (batch.record_count() < 0) return malformed(batch, "negative record count");
   streaming_ = *codec_used != codec::none;
   // An empty batch has nothing to decompress, not even a stream's frame.
   if (batch.record_count() == 0) return {};
@@ -112,7 +112,7 @@ result<void> record_reader::fill(std::size_t need_bytes) {
   const auto kept = static_cast<std::size_t>(end_ - cur_);
   JD_ASSERT(streaming_ && kept <= window_.size(), kept, window_.size());
   if (need_bytes > memory_limit_bytes_) {
-    return fail(errc::too_large, "a record of " + std::to_string(need_bytes) + " bytes is above the limit of " +
+    return fail(errc::too_large, "a record of " + std::to_string(need_bytes) + " bytes exceeds the limit of " +
                                      std::to_string(memory_limit_bytes_));
   }
   // Grows by doubling as bytes arrive: a wrong length field costs no memory.
@@ -127,7 +127,7 @@ result<void> record_reader::fill(std::size_t need_bytes) {
     filled += *got;
     unpacked_bytes_ += *got;
     if (unpacked_bytes_ > unpacked_max_) {
-      return fail(errc::too_large, "the batch unpacks to more than " + std::to_string(unpacked_max_) + " bytes");
+      return fail(errc::too_large, "the batch decompresses to more than " + std::to_string(unpacked_max_) + " bytes");
     }
   }
   cur_ = window_.data();
@@ -141,7 +141,7 @@ result<bool> record_reader::finish() {
   }
   if (cur_ != end_) {
     end_ = cur_;
-    return malformed(batch_, "bytes follow its last record");
+    return malformed(batch_, "trailing bytes after the last record");
   }
   return false;
 }
@@ -153,8 +153,8 @@ result<bool> record_reader::next(record_view& out) {
   }
   const std::byte* at = cur_;
   std::int32_t length = 0;
-  if (at == end_) return malformed(batch_, "it has fewer records than it says");
-  if (!read_varint(at, end_, length) || length < 0) return malformed(batch_, "a record's length is damaged");
+  if (at == end_) return malformed(batch_, "fewer records than the header declares");
+  if (!read_varint(at, end_, length) || length < 0) return malformed(batch_, "invalid record length");
   const auto size = static_cast<std::size_t>(at - cur_) + static_cast<std::size_t>(length);
   if (static_cast<std::size_t>(end_ - cur_) < size) {
     if (streaming_) {
@@ -162,9 +162,10 @@ result<bool> record_reader::next(record_view& out) {
       if (auto filled = fill(size); !filled) return filled.error();
       at = cur_ + length_bytes;
     }
-    if (static_cast<std::size_t>(end_ - cur_) < size) return malformed(batch_, "a record reaches past its end");
+    if (static_cast<std::size_t>(end_ - cur_) < size)
+      return malformed(batch_, "a record extends past the end of the batch");
   }
-  if (!parse_body(at, cur_ + size, out)) return malformed(batch_, "a record is damaged");
+  if (!parse_body(at, cur_ + size, out)) return malformed(batch_, "a record is corrupt");
   out.offset = batch_.at_delta(out.offset_delta);
   out.timestamp = batch_.timestamp_type() == timestamp_type::log_append_time
                       ? batch_.max_timestamp()

@@ -97,15 +97,15 @@ class snappy_unpacker final : public unpacker {
     if (!cut) return cut.error();
     const bytes_view packed = *cut;
     // Java's library can't read an empty block, and a consumer with it would never get past this batch.
-    if (packed.empty()) return fail(errc::corrupt, "snappy block of no bytes");
+    if (packed.empty()) return fail(errc::corrupt, "empty snappy block");
     std::size_t size = 0;
     if (!snappy::GetUncompressedLength(chars(packed.data()), packed.size(), &size) ||
         size > packed.size() * expansion_max) {
-      return fail(errc::corrupt, "snappy block claims a size that it can't have");
+      return fail(errc::corrupt, "snappy block declares an invalid size");
     }
     if (size > block_limit_bytes_) {
-      return fail(errc::too_large, "snappy block of " + std::to_string(size) + " bytes, at most " +
-                                       std::to_string(block_limit_bytes_) + " are read");
+      return fail(errc::too_large, "snappy block of " + std::to_string(size) + " bytes exceeds the limit of " +
+                                       std::to_string(block_limit_bytes_) + " bytes");
     }
     const bool direct = size <= out.size();
     if (!direct && size > block_capacity_) {
@@ -114,7 +114,7 @@ class snappy_unpacker final : public unpacker {
     }
     std::byte* to = direct ? out.data() : block_.get();
     if (!snappy::RawUncompress(chars(packed.data()), packed.size(), reinterpret_cast<char*>(to))) {
-      return fail(errc::corrupt, "snappy block is damaged");
+      return fail(errc::corrupt, "snappy block is corrupt");
     }
     if (direct) return size;
     block_left_ = {block_.get(), size};
@@ -124,7 +124,7 @@ class snappy_unpacker final : public unpacker {
   result<void> skip_frame_header() {
     const auto version = load_be<std::int32_t>(in_.data() + frame_magic.size());
     if (version < frame_version_min) {
-      return fail(errc::corrupt, "snappy framing of the unknown version " + std::to_string(version));
+      return fail(errc::corrupt, "unknown snappy framing version " + std::to_string(version));
     }
     in_ = in_.subspan(snappy_header_bytes);
     return {};
@@ -132,10 +132,10 @@ class snappy_unpacker final : public unpacker {
 
   result<bytes_view> cut_block() {
     if (!framed_) return std::exchange(in_, {});
-    if (in_.size() < 4) return fail(errc::corrupt, "snappy data is cut off in a block length");
+    if (in_.size() < 4) return fail(errc::corrupt, "snappy data is truncated in a block length");
     const auto size = load_be<std::int32_t>(in_.data());
     if (size < 0 || static_cast<std::size_t>(size) > in_.size() - 4) {
-      return fail(errc::corrupt, "snappy block length " + std::to_string(size) + " reaches past the data");
+      return fail(errc::corrupt, "snappy block length " + std::to_string(size) + " exceeds the remaining data");
     }
     const bytes_view block = in_.subspan(4, static_cast<std::size_t>(size));
     in_ = in_.subspan(4 + block.size());

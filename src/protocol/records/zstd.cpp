@@ -54,11 +54,11 @@ class zstd_unpacker final : public unpacker {
       const std::size_t out_before = to.pos;
       const std::size_t status = ZSTD_decompressStream(context_, &to, &in_);
       if (ZSTD_isError(status)) {
-        return fail(errc::corrupt, std::string("zstd data is damaged: ") + ZSTD_getErrorName(status));
+        return fail(errc::corrupt, std::string("zstd data is corrupt: ") + ZSTD_getErrorName(status));
       }
       frame_open_ = status != 0;
       if (frame_open_ && in_before == in_.pos && out_before == to.pos) {
-        return fail(errc::corrupt, "zstd data is cut off before its end");
+        return fail(errc::corrupt, "zstd data is truncated");
       }
     }
     return to.pos;

@@ -30,11 +30,11 @@ result<void> default_checker::check(const type& record, const field& checked) {
   const json::value& value = *checked.default_value;
   const bool is_right = fits(value, *checked.of);
   if (comparisons_left_ < 0)
-    return fail(errc::too_large, "the defaults are too deep in unions to be checked: give simpler ones");
+    return fail(errc::too_large, "default values are nested too deeply in unions to validate: simplify them");
   if (is_right) return {};
   std::string text;
   write_json(text, value);
-  return fail(errc::invalid_argument, fmt::format("its default {} is no {}", text, checked.of->branch_name()));
+  return fail(errc::invalid_argument, fmt::format("default {} is not a valid {}", text, checked.of->branch_name()));
 }
 
 bool default_checker::fits(const json::value& value, const type& of) {

@@ -36,13 +36,14 @@ result<void> links::resolve() {
   for (const reference& use : references_) {
     *use.place = look_up(known_, use.name);
     if (*use.place == nullptr) {
-      return fail(errc::invalid_argument, fmt::format("{}: there is no type '{}': define it, or refer to its schema",
-                                                      use.where.text(), use.name));
+      return fail(errc::invalid_argument,
+                  fmt::format("{}: unknown type '{}': define it, or add a reference to its schema", use.where.text(),
+                              use.name));
     }
   }
   for (const repetition& twice : repetitions_) {
     if (!are_equal(*twice.first, *twice.again)) {
-      return fail(errc::invalid_argument, fmt::format("{}: '{}' is defined twice, and differently", twice.where.text(),
+      return fail(errc::invalid_argument, fmt::format("{}: '{}' has two conflicting definitions", twice.where.text(),
                                                       twice.first->name.full()));
     }
   }
@@ -58,7 +59,7 @@ result<void> links::index_branches(const found_union& found) {
     const type& branch = *made.branches[i];
     if (branch.kind == type_kind::union_type)
       return fail(errc::invalid_argument,
-                  fmt::format("{}: a union can't be in a union: join them", found.where.text()));
+                  fmt::format("{}: a union cannot directly contain another union: merge them", found.where.text()));
     made.positions.add(branch.branch_name(), i);
     if (!is_named(branch.kind)) continue;
     made.positions_by_any_name.add(branch.name.simple(), i);
@@ -67,9 +68,7 @@ result<void> links::index_branches(const found_union& found) {
   made.positions.sort();
   made.positions_by_any_name.sort();
   if (const auto name = made.positions.repeated()) {
-    return fail(
-        errc::invalid_argument,
-        fmt::format("{}: the union has '{}' twice, and a value couldn't say which it is", found.where.text(), *name));
+    return fail(errc::invalid_argument, fmt::format("{}: duplicate type '{}' in union", found.where.text(), *name));
   }
   return {};
 }

@@ -71,8 +71,9 @@ class schema_reader {
   result<void> count_name(std::string_view name, std::string_view space) const {
     known_.name_bytes += name.size() + space.size();
     if (known_.name_bytes <= name_bytes_max) return {};
-    return fail(errc::too_large,
-                fmt::format("the schema's names take more than {} bytes in full: shorten namespaces", name_bytes_max));
+    return fail(
+        errc::too_large,
+        fmt::format("the schema's fully qualified names exceed {} bytes: shorten the namespaces", name_bytes_max));
   }
 
   // These let `place` point at the type, some of them only in links_.resolve(): it may be defined further down.
@@ -98,7 +99,7 @@ result<void> schema_reader::read_type(json::value& node, std::string_view space,
   if (node.is_string()) return read_reference(view_of(node.get_string()), space, place);
   if (node.is_array()) return read_union(node.get_array(), space, place);
   if (node.is_object()) return read_object(node.get_object(), space, place);
-  return wrong(fmt::format("a type is a name, an object or a list of types, not {}", shown(node)));
+  return wrong(fmt::format("a type must be a name, an object or an array of types, not {}", shown(node)));
 }
 
 result<void> schema_reader::read_reference(std::string_view name, std::string_view space, const type*& place) {
@@ -111,7 +112,7 @@ result<void> schema_reader::read_reference(std::string_view name, std::string_vi
 
 result<void> schema_reader::read_object(json::object& node, std::string_view space, const type*& place) {
   const auto name = text_of(node, "type");
-  if (!name) return wrong(fmt::format("{} has no `type` with the name of one", shown(node)));
+  if (!name) return wrong(fmt::format("{} has no `type` string", shown(node)));
   const auto kind = *name == "error" ? type_kind::record_type : kind_named(*name);
   if (!kind || *kind == type_kind::union_type) return read_reference(*name, space, place);  // the text defines it
   if (is_named(*kind)) return read_named(*kind, node, space, place);
@@ -120,7 +121,7 @@ result<void> schema_reader::read_object(json::object& node, std::string_view spa
   if (!is_primitive(*kind)) {
     const std::string_view attribute = *kind == type_kind::array_type ? "items" : "values";
     element = node.if_contains(attribute);
-    if (element == nullptr) return wrong(fmt::format("an {} needs the type of its `{}`", *name, attribute));
+    if (element == nullptr) return wrong(fmt::format("an {} requires the attribute `{}`", *name, attribute));
   }
   type& made = known_.types.emplace_back();
   place = &made;
@@ -150,8 +151,9 @@ result<type_name> schema_reader::read_name(const json::object& node, std::string
   if (auto counted = count_name(*name, own_space); !counted) return counted.error();
   const type_name made(*name, own_space);
   const auto wrong_part = [&](std::string_view part) {
-    return wrong(fmt::format("'{}' in the name '{}' isn't made of letters, digits and underscores, no digit first",
-                             part, made.full()));
+    return wrong(fmt::format(
+        "invalid part '{}' in the name '{}': use letters, digits and underscores, and do not start with a digit", part,
+        made.full()));
   };
   if (!is_valid_name(made.simple())) return wrong_part(made.simple());
   const std::string_view spaces = made.space();
@@ -163,7 +165,7 @@ result<type_name> schema_reader::read_name(const json::object& node, std::string
     break;
   }
   if (const auto kind = kind_named(made.full()); kind && is_primitive(*kind))
-    return wrong(fmt::format("a type can't be named '{}', which Avro has already", made.full()));
+    return wrong(fmt::format("the name '{}' is reserved for an Avro primitive type", made.full()));
   return made;
 }
 
@@ -171,10 +173,10 @@ result<std::vector<std::string>> schema_reader::read_aliases(const json::object&
   std::vector<std::string> aliases;
   const json::value* list = node.if_contains("aliases");
   if (list == nullptr) return aliases;
-  if (!list->is_array()) return wrong(fmt::format("`aliases` is a list of names, not {}", shown(*list)));
+  if (!list->is_array()) return wrong(fmt::format("`aliases` must be an array of names, not {}", shown(*list)));
   std::unordered_set<std::string_view> known;
   for (const json::value& alias : list->get_array()) {
-    if (!alias.is_string()) return wrong(fmt::format("an alias is a name, not {}", shown(alias)));
+    if (!alias.is_string()) return wrong(fmt::format("an alias must be a string, not {}", shown(alias)));
     const std::string_view name = view_of(alias.get_string());
     if (known.insert(name).second) aliases.emplace_back(name);
   }
@@ -201,7 +203,8 @@ result<void> schema_reader::read_named(type_kind kind, json::object& node, std::
   for (const std::string& alias : *aliases) {
     if (auto counted = count_name(alias, made.name.space()); !counted) return counted;
     made.aliases.emplace_back(alias, made.name.space());
-    if (!is_valid_name(made.aliases.back().simple())) return wrong(fmt::format("the alias '{}' is no name", alias));
+    if (!is_valid_name(made.aliases.back().simple()))
+      return wrong(fmt::format("the alias '{}' is not a valid name", alias));
   }
   made.attributes = attributes_besides(kind == type_kind::enum_type ? enum_attributes : type_attributes, node);
   place_ = around;
@@ -211,17 +214,17 @@ result<void> schema_reader::read_named(type_kind kind, json::object& node, std::
 
 result<void> schema_reader::read_fields(json::object& node, type& record) {
   json::value* list = node.if_contains("fields");
-  if (list == nullptr || !list->is_array()) return wrong("a record needs a list of `fields`, which may be empty");
+  if (list == nullptr || !list->is_array()) return wrong("a record requires a `fields` array, which may be empty");
   json::array& fields = list->get_array();
   record.fields.resize(fields.size());
   for (std::size_t i = 0; i < fields.size(); ++i) {
-    if (!fields[i].is_object()) return wrong(fmt::format("a field is an object, not {}", shown(fields[i])));
+    if (!fields[i].is_object()) return wrong(fmt::format("a field must be an object, not {}", shown(fields[i])));
     if (auto read = read_field(fields[i].get_object(), record, record.fields[i]); !read) return read;
     record.positions.add(record.fields[i].name, i);
   }
   place_ = {&record, nullptr};
   record.positions.sort();
-  if (const auto name = record.positions.repeated()) return wrong(fmt::format("two fields are named '{}'", *name));
+  if (const auto name = record.positions.repeated()) return wrong(fmt::format("duplicate field name '{}'", *name));
   return {};
 }
 
@@ -229,12 +232,13 @@ result<void> schema_reader::read_field(json::object& node, const type& record, f
   place_ = {&record, nullptr};
   const auto name = text_of(node, "name");
   if (!name || !is_valid_name(*name))
-    return wrong(
-        fmt::format("the field {} needs a `name` of letters, digits and underscores, no digit first", shown(node)));
+    return wrong(fmt::format(
+        "the field {} requires a `name` of letters, digits and underscores that does not start with a digit",
+        shown(node)));
   into.name = *name;
   place_.in_field = &into;
   json::value* of = node.if_contains("type");
-  if (of == nullptr) return wrong("it has no `type`");
+  if (of == nullptr) return wrong("missing `type`");
   if (auto read = read_type(*of, record.name.space(), into.of); !read) return read;
 
   into.doc = text_of(node, "doc");
@@ -244,7 +248,7 @@ result<void> schema_reader::read_field(json::object& node, const type& record, f
     constexpr std::string_view orders[] = {"ascending", "descending", "ignore"};
     const auto* const found = std::find(std::begin(orders), std::end(orders), word);
     if (found == std::end(orders))
-      return wrong(fmt::format("its `order` is ascending, descending or ignore, not {}", shown(*order)));
+      return wrong(fmt::format("`order` must be ascending, descending or ignore, not {}", shown(*order)));
     into.order = static_cast<sort_order>(found - std::begin(orders));
   }
   auto aliases = read_aliases(node);
@@ -257,26 +261,26 @@ result<void> schema_reader::read_field(json::object& node, const type& record, f
 
 result<void> schema_reader::read_symbols(const json::object& node, type& into) const {
   const json::value* list = node.if_contains("symbols");
-  if (list == nullptr || !list->is_array()) return wrong("an enum needs a list of `symbols`");
+  if (list == nullptr || !list->is_array()) return wrong("an enum requires a `symbols` array");
   for (const json::value& symbol : list->get_array()) {
     if (!symbol.is_string() || !is_valid_name(view_of(symbol.get_string())))
-      return wrong(
-          fmt::format("the symbol {} isn't made of letters, digits and underscores, no digit first", shown(symbol)));
+      return wrong(fmt::format("invalid symbol {}: use letters, digits and underscores, and do not start with a digit",
+                               shown(symbol)));
     into.symbols.emplace_back(view_of(symbol.get_string()));
   }
   for (std::size_t i = 0; i < into.symbols.size(); ++i) into.positions.add(into.symbols[i], i);
   into.positions.sort();
-  if (const auto symbol = into.positions.repeated()) return wrong(fmt::format("two symbols are named '{}'", *symbol));
+  if (const auto symbol = into.positions.repeated()) return wrong(fmt::format("duplicate symbol '{}'", *symbol));
   into.default_symbol = text_of(node, "default");
   if (into.default_symbol && !into.positions.find(*into.default_symbol))
-    return wrong(fmt::format("its default '{}' is none of its symbols", *into.default_symbol));
+    return wrong(fmt::format("default '{}' is not one of the enum's symbols", *into.default_symbol));
   return {};
 }
 
 result<void> schema_reader::read_size(const json::object& node, type& into) const {
   const json::value* size = node.if_contains("size");
   const bool is_size = size != nullptr && size->is_int64() && size->get_int64() >= 0 && size->get_int64() <= INT32_MAX;
-  if (!is_size) return wrong("a fixed type needs its `size` in bytes, a whole number");
+  if (!is_size) return wrong("a fixed type requires a non-negative integer `size` in bytes");
   into.size = static_cast<std::int32_t>(size->get_int64());
   return {};
 }

@@ -56,16 +56,15 @@ difference missing_default(const std::string& path, const field& reader) {
 
 difference ambiguous_field(const std::string& path, const field& reader) {
   return {"NAME_MISMATCH", path,
-          fmt::format(
-              "The field '{}' at path '{}' in the {{reader}} schema has the names of several fields in the {{writer}} "
-              "schema",
-              reader.name, path),
+          fmt::format("The field '{}' at path '{}' in the {{reader}} schema matches several fields in the {{writer}} "
+                      "schema by name or alias",
+                      reader.name, path),
           reader.name};
 }
 
 difference too_complex(const std::string& path) {
   return {"TYPE_MISMATCH", path, "The {reader} and the {writer} schema are too complex to be compared",
-          "types that contain each other in too many ways"};
+          "too many mutually recursive types"};
 }
 
 }  // namespace jackdaw::schema::avro

@@ -28,7 +28,7 @@ class value_reader {
       : rest_(value), parts_left_(parts_min + parts_per_byte * static_cast<std::int64_t>(value.size())) {}
 
   bool read_whole(const type& of) {
-    return read(of) && (rest_.empty() || fault_.note(fmt::format("{} bytes follow the value", rest_.size())));
+    return read(of) && (rest_.empty() || fault_.note(fmt::format("{} trailing bytes after the value", rest_.size())));
   }
   const value_fault& fault() const noexcept { return fault_; }
   std::string take_json() { return std::move(json_); }
@@ -45,14 +45,14 @@ class value_reader {
 
   bool take(std::int64_t size, bytes_view& taken) {
     if (static_cast<std::uint64_t>(size) > rest_.size())  // or below 0
-      return fault_.note(fmt::format("{} bytes are needed, and {} are left", size, rest_.size()));
+      return fault_.note(fmt::format("expected {} bytes, but only {} remain", size, rest_.size()));
     taken = rest_.first(static_cast<std::size_t>(size));
     rest_ = rest_.subspan(static_cast<std::size_t>(size));
     return true;
   }
 
   bool read(const type& of) {
-    if (--parts_left_ < 0) return fault_.note("too many values without bytes");
+    if (--parts_left_ < 0) return fault_.note("too many zero-length values");
     if (depth_ >= value_depth_max)
       return fault_.note(fmt::format("values are nested deeper than {} levels", value_depth_max));
     ++depth_;
@@ -78,14 +78,14 @@ class value_reader {
       case type_kind::enum_type: return read_symbol(of);
       case type_kind::fixed_type: return read_bytes(of.size);
     }
-    return fault_.note("its type is unknown");
+    return fault_.note("unknown type");
   }
 
   bool read_boolean() {
     bytes_view taken;
     if (!take(1, taken)) return false;
     const auto value = std::to_integer<unsigned>(taken[0]);
-    if (value > 1) return fault_.note(fmt::format("a boolean is 0 or 1, not {}", value));
+    if (value > 1) return fault_.note(fmt::format("a boolean must be 0 or 1, not {}", value));
     return write(value == 1 ? "true" : "false"), true;
   }
 
@@ -95,7 +95,7 @@ class value_reader {
     std::uint64_t bits = 0;
     std::size_t size = 0;
     for (int shift = 0; shift < bits_max; shift += 7) {
-      if (size == rest_.size()) return fault_.note("the value ends here");
+      if (size == rest_.size()) return fault_.note("unexpected end of data");
       const auto next = std::to_integer<std::uint64_t>(rest_[size++]);
       bits |= (next & 0x7f) << shift;
       if ((next & 0x80) != 0) continue;
@@ -103,7 +103,7 @@ class value_reader {
       rest_ = rest_.subspan(size);
       return true;
     }
-    return fault_.note("a whole number takes at most 10 bytes");
+    return fault_.note("a varint is longer than 10 bytes");
   }
 
   bool read_whole_number(const type& of) {
@@ -111,7 +111,8 @@ class value_reader {
     if (!read_long(number)) return false;
     const bool is_int =
         number >= std::numeric_limits<std::int32_t>::min() && number <= std::numeric_limits<std::int32_t>::max();
-    if (!is_int && of.kind == type_kind::int_type) return fault_.note(fmt::format("{} is no int of 32 bits", number));
+    if (!is_int && of.kind == type_kind::int_type)
+      return fault_.note(fmt::format("{} is out of range for a 32-bit int", number));
     if constexpr (makes_json) json_ += std::to_string(number);
     return true;
   }
@@ -133,7 +134,7 @@ class value_reader {
     std::int64_t size = 0;
     bytes_view taken;
     if (!read_long(size) || !take(size, taken)) return false;
-    if (!is_utf8(as_text(taken))) return fault_.note("a string isn't UTF-8");
+    if (!is_utf8(as_text(taken))) return fault_.note("a string is not valid UTF-8");
     return write_quoted(as_text(taken)), true;
   }
 
@@ -157,8 +158,8 @@ class value_reader {
     if (!read_long(number)) return false;
     position = static_cast<std::size_t>(number);
     if (position < count) return true;
-    return fault_.note(fmt::format("there is no {} {} among {}", of.kind == type_kind::union_type ? "branch" : "symbol",
-                                   number, count));
+    return fault_.note(fmt::format("{} index {} is out of range (count: {})",
+                                   of.kind == type_kind::union_type ? "branch" : "symbol", number, count));
   }
 
   bool read_union(const type& of) {
@@ -193,7 +194,7 @@ class value_reader {
   bool read_block_size(std::int64_t& count) {
     if (!read_long(count)) return false;
     if (count >= 0) return true;
-    if (count == std::numeric_limits<std::int64_t>::min()) return fault_.note("a block can't have so many elements");
+    if (count == std::numeric_limits<std::int64_t>::min()) return fault_.note("invalid block count");
     count = -count;
     std::int64_t bytes = 0;
     return read_long(bytes);

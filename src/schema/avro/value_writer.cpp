@@ -63,7 +63,8 @@ bool value_writer::unfit(const type& of, const json::value& value) {
   constexpr std::size_t shown_bytes_max = 100;
   std::string text;
   write_json(text, value);
-  return fault_.note(fmt::format("{} is no {}", shortened(std::move(text), shown_bytes_max), of.branch_name()));
+  return fault_.note(
+      fmt::format("{} is not a valid {}", shortened(std::move(text), shown_bytes_max), of.branch_name()));
 }
 
 void value_writer::put_long(std::int64_t number) {
@@ -101,7 +102,7 @@ bool value_writer::write_part(const type& of, const json::value& value) {
     case type_kind::record_type: return write_record(of, value);
     case type_kind::enum_type: return write_symbol(of, value);
   }
-  return fault_.note("its type is unknown");
+  return fault_.note("unknown type");
 }
 
 bool value_writer::write_whole_number(const type& of, const json::value& value) {
@@ -140,14 +141,14 @@ bool value_writer::write_text(const type& of, const json::value& value) {
     return true;
   }
   const auto bytes = bytes_of_text(text);
-  if (!bytes) return fault_.note("bytes are written as characters up to U+00FF, and there is a higher one");
+  if (!bytes) return fault_.note("a bytes value must contain only characters up to U+00FF");
   // As value_reader has it: bytes that are the whole value are written without their length.
   if (of.kind == type_kind::bytes_type && depth_ > 1) {
     put_sized(*bytes);
     return true;
   }
   if (of.kind == type_kind::fixed_type && bytes->size() != static_cast<std::size_t>(of.size))
-    return fault_.note(fmt::format("{} has {} bytes, not {}", of.name.full(), of.size, bytes->size()));
+    return fault_.note(fmt::format("{} requires {} bytes, not {}", of.name.full(), of.size, bytes->size()));
   put(as_bytes(*bytes));
   return true;
 }
@@ -177,7 +178,7 @@ bool value_writer::write_record(const type& of, const json::value& value) {
   for (const field& part : of.fields) {
     const json::value* given = members.if_contains(part.name);
     const bool is_written = given == nullptr
-                                ? fault_.note("it is missing, and defaults are only for reading older data")
+                                ? fault_.note("missing value (defaults apply only when reading older data)")
                                 : write(*part.of, *given);
     if (!is_written) return fault_.within(part);
   }

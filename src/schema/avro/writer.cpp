@@ -190,10 +190,11 @@ result<std::string> write_schema(const type& schema, const std::vector<std::stri
   schema_writer writer(defined_elsewhere, form);
   writer.write(schema, {});
   if (writer.is_too_deep()) {
-    return fail(errc::too_large,
-                fmt::format("the schema's types are nested deeper than {} levels of JSON: give some of them "
-                            "a schema of their own",
-                            nesting_max));
+    return fail(
+        errc::too_large,
+        fmt::format(
+            "the schema's types are nested deeper than {} levels of JSON: move some of them to referenced schemas",
+            nesting_max));
   }
   return writer.take_text();
 }

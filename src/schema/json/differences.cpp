@@ -18,26 +18,27 @@ struct explanation {
 // The first that fits counts.
 constexpr explanation explanations[] = {
     {"_ADDED_TO_OPEN_CONTENT_MODEL",
-     "has a rule in the {reader} schema, while the {writer} schema allows any value there"},
-    {"_ADDED_TO_UNOPEN_CONTENT_MODEL", "is required by the {reader} schema and unknown to the {writer} schema"},
+     "is constrained in the {reader} schema, but the {writer} schema allows any value there"},
+    {"_ADDED_TO_UNOPEN_CONTENT_MODEL", "is required by the {reader} schema but not defined in the {writer} schema"},
     {"_REMOVED_FROM_CLOSED_CONTENT_MODEL",
-     "is known to the {writer} schema only, and the {reader} schema allows nothing that it doesn't name"},
+     "is defined only in the {writer} schema, and the {reader} schema has a closed content model"},
     {"_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
-     "is named by the {writer} schema only, and doesn't fit what the {reader} schema says about all others"},
+     "is defined only in the {writer} schema, and is incompatible with the additional properties or items that the "
+     "{reader} schema allows"},
     {"_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL",
-     "is named by the {reader} schema only, and doesn't fit what the {writer} schema says about all others"},
+     "is defined only in the {reader} schema, and is incompatible with the additional properties or items that the "
+     "{writer} schema allows"},
     {"REQUIRED_ATTRIBUTE_ADDED", "is required by the {reader} schema, and optional in the {writer} schema"},
-    {"COMBINED_TYPE_SUBSCHEMAS_CHANGED",
-     "combines schemas, of which some have no counterpart in the {reader} schema that fits"},
-    {"COMBINED_TYPE_CHANGED", "combines schemas in another way in the {reader} schema than in the {writer} schema"},
-    {"PRODUCT_TYPE_EXTENDED", "must fit more schemas in the {reader} schema than in the {writer} schema"},
+    {"COMBINED_TYPE_SUBSCHEMAS_CHANGED", "has subschemas with no compatible counterpart in the {reader} schema"},
+    {"COMBINED_TYPE_CHANGED", "combines subschemas differently in the {reader} schema than in the {writer} schema"},
+    {"PRODUCT_TYPE_EXTENDED", "must match more subschemas in the {reader} schema than in the {writer} schema"},
     {"SUM_TYPE_NARROWED", "has fewer alternatives in the {reader} schema than in the {writer} schema"},
     {"NOT_TYPE_EXTENDED", "excludes more in the {reader} schema than in the {writer} schema"},
-    {"TYPE_CHANGED", "has another type in the {reader} schema than in the {writer} schema"},
-    {"TYPE_NARROWED", "must be a whole number in the {reader} schema, but not in the {writer} schema"},
-    {"_REMOVED", "allows no others in the {reader} schema, but does in the {writer} schema"},
-    {"_ADDED", "limits the {reader} schema, but not the {writer} schema"},
-    {"", "allows less in the {reader} schema than in the {writer} schema"},
+    {"TYPE_CHANGED", "has a different type in the {reader} schema than in the {writer} schema"},
+    {"TYPE_NARROWED", "must be an integer in the {reader} schema, but not in the {writer} schema"},
+    {"_REMOVED", "allows additional properties or items in the {writer} schema, but not in the {reader} schema"},
+    {"_ADDED", "constrains the {reader} schema, but not the {writer} schema"},
+    {"", "is more restrictive in the {reader} schema than in the {writer} schema"},
 };
 
 std::string_view explanation_of(std::string_view kind) noexcept {

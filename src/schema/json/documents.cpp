@@ -150,7 +150,7 @@ result<location> documents::follow(const resource& from, std::string_view refere
   if (target == nullptr && is_meta_schema(address)) return location{&any_schema(), &from};
   if (target == nullptr)
     return fail(errc::invalid_argument,
-                fmt::format("$ref \"{}\" leads to no schema: name \"{}\" among the references", reference, address));
+                fmt::format("cannot resolve $ref \"{}\": add \"{}\" to the references", reference, address));
   if (fragment.empty()) return location{target->schema, target};
   if (const auto anchor = target->anchors.find(std::string(fragment)); anchor != target->anchors.end())
     return location{anchor->second, target};
@@ -159,8 +159,7 @@ result<location> documents::follow(const resource& from, std::string_view refere
     for (const json_value* start : {target->schema, target->document})
       if (const auto found = follow_pointer(*target, *start, fragment)) return *found;
   }
-  return fail(errc::invalid_argument,
-              fmt::format("$ref \"{}\" leads to nothing: there is no \"{}\"", reference, fragment));
+  return fail(errc::invalid_argument, fmt::format("cannot resolve $ref \"{}\": \"{}\" not found", reference, fragment));
 }
 
 location documents::enter(const location& parent, const json_value& schema) const {

@@ -93,7 +93,7 @@ result<void> check_names(const json_value& schema) {
   if (properties == nullptr || properties->object() == nullptr) return {};
   for (const json_member& member : properties->object()->members())
     if (member.name.starts_with(reserved_name_prefix))
-      return fail(errc::invalid_argument, fmt::format("#/properties/{}: names may not begin with {}, choose another",
+      return fail(errc::invalid_argument, fmt::format("#/properties/{}: the prefix {} is reserved; rename the property",
                                                       member.name, reserved_name_prefix));
   return {};
 }

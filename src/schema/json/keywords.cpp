@@ -58,7 +58,7 @@ std::optional<std::int64_t> keywords::count(std::string_view name) {
   const std::optional<decimal> exact = number(name);
   if (!exact) return std::nullopt;
   if (exact->is_integer()) return bounded(*exact);
-  refuse(name, "a whole number", *schema_.find(name));
+  refuse(name, "an integer", *schema_.find(name));
   return std::nullopt;
 }
 

@@ -156,10 +156,9 @@ void loader::load_types(schema_node& node, schema_text& text) {
       return;
     }
     if (name == nullptr) return text.words.refuse("type", "a string or an array of strings", named);
-    text.words.fail_with(
-        fail(errc::invalid_argument, fmt::format("there is no type \"{}\": null, boolean, integer, number, "
-                                                 "string, array and object are known",
-                                                 *name)));
+    text.words.fail_with(fail(
+        errc::invalid_argument,
+        fmt::format("unknown type \"{}\": expected null, boolean, integer, number, string, array or object", *name)));
   };
   const json_array* names = type->array();
   if (names == nullptr) return add(*type);
@@ -206,8 +205,7 @@ result<void> loader::check_references() const {
     for (node_ptr target = &node; is_only_reference(*target); target = target->reference)
       if (++count > references_in_a_row_max)
         return fail(errc::invalid_argument,
-                    fmt::format("a $ref leads to itself, or through more than {} others: let it "
-                                "lead to a schema",
+                    fmt::format("a $ref is circular, or chains through more than {} references: point it at a schema",
                                 references_in_a_row_max));
   }
   return {};

@@ -34,7 +34,7 @@ void loader::load_numbers(schema_node& node, schema_text& text) {
   read_limit(words, is_boolean, "maximum", "exclusiveMaximum", rules->maximum, rules->exclusive_maximum);
   rules->multiple_of = words.number("multipleOf");
   if (rules->multiple_of && compare(*rules->multiple_of, {}) <= 0)
-    words.refuse("multipleOf", "more than 0", *words.value("multipleOf"));
+    words.refuse("multipleOf", "greater than 0", *words.value("multipleOf"));
   node.numbers = std::move(rules);
 }
 

@@ -69,10 +69,12 @@ result<pattern_ptr> pattern_compiler::compile(const std::string& text) {
   if (program->ok()) {
     instructions_ += static_cast<std::size_t>(program->ProgramSize());
     if (instructions_ > pattern_instructions_max)
-      return fail(errc::too_large, fmt::format("all patterns up to \"{}\" take more than {} steps: repeat less in them",
-                                               text, pattern_instructions_max));
+      return fail(
+          errc::too_large,
+          fmt::format("the patterns up to \"{}\" compile to more than {} instructions: reduce their repetition counts",
+                      text, pattern_instructions_max));
   } else if (is_mistake(*program)) {
-    return fail(errc::invalid_argument, fmt::format("\"{}\" is no regular expression: {}", text, program->error()));
+    return fail(errc::invalid_argument, fmt::format("invalid regular expression \"{}\": {}", text, program->error()));
   } else {
     program.reset();
   }

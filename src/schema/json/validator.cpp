@@ -65,11 +65,12 @@ bool validator::spend(std::size_t steps) noexcept {
 result<void> validator::check(const schema_node& schema, const json_value& value) {
   const bool does_fit = fits(schema, value);
   if (is_exhausted_)
-    return fail(errc::corrupt,
-                fmt::format("the value can't be checked in time, or is deeper than {} levels: simplify its schema",
-                            validation_depth_max));
+    return fail(
+        errc::corrupt,
+        fmt::format("the value is too expensive to validate, or is nested deeper than {} levels: simplify its schema",
+                    validation_depth_max));
   if (does_fit) return {};
-  return fail(errc::corrupt, failure_.empty() ? "the value doesn't fit its schema" : failure_);
+  return fail(errc::corrupt, failure_.empty() ? "the value is not valid against its schema" : failure_);
 }
 
 void validator::note_failure(const std::string& reason) {
@@ -82,14 +83,14 @@ void validator::note_failure(const std::string& reason) {
 bool validator::fits_range(const count_range& range, std::size_t count, std::string_view unit) {
   const auto exact = static_cast<std::int64_t>(count);
   if (range.min && exact < *range.min)
-    return refuse([&] { return fmt::format("has {} {}, and needs {}", count, unit, *range.min); });
+    return refuse([&] { return fmt::format("has {} {}, but the minimum is {}", count, unit, *range.min); });
   if (range.max && exact > *range.max)
-    return refuse([&] { return fmt::format("has {} {}, and may have {}", count, unit, *range.max); });
+    return refuse([&] { return fmt::format("has {} {}, but the maximum is {}", count, unit, *range.max); });
   return true;
 }
 
 bool validator::fits(const schema_node& schema, const json_value& value) {
-  if (schema.accepts_nothing) return refuse([] { return "may not be there"; });
+  if (schema.accepts_nothing) return refuse([] { return "is not allowed"; });
   if (!spend(steps_of_value(value))) return false;
   ++depth_;
   const bool does_fit = (schema.reference == nullptr || fits_once(*schema.reference, value)) &&
@@ -113,7 +114,7 @@ bool validator::fits_once(const schema_node& schema, const json_value& value) {
   if (is_new) {
     does_fit = fits(schema, value);
   } else if (!does_fit) {
-    refuse([&] { return fmt::format("is {}, which doesn't fit what its schema refers to", shown(value)); });
+    refuse([&] { return fmt::format("is {}, which is not valid against the referenced schema", shown(value)); });
   }
   return does_fit;
 }
@@ -132,7 +133,7 @@ bool validator::fits_type(const schema_node& schema, const json_value& value) {
   if (schema.constant && !is_equal(schema.constant->root(), value))
     return refuse([&] { return fmt::format("is {}, not {}", shown(value), shown(schema.constant->root())); });
   if (schema.permitted && !schema.permitted->contains(value))
-    return refuse([&] { return fmt::format("is {}, which isn't among the permitted values", shown(value)); });
+    return refuse([&] { return fmt::format("is {}, which is not one of the \"enum\" values", shown(value)); });
   if (value.number() != nullptr) return !schema.numbers || fits_number(*schema.numbers, *value.number());
   if (value.text() != nullptr) return !schema.strings || fits_string(*schema.strings, *value.text());
   if (value.array() != nullptr) return !schema.arrays || fits_array(*schema.arrays, *value.array());
@@ -143,7 +144,7 @@ bool validator::fits_type(const schema_node& schema, const json_value& value) {
 bool validator::fits_number(const number_rules& rules, const json_number& number) {
   const decimal exact = decimal_of(number.spelling);
   const auto refuse_by = [&](std::string_view rule) {
-    return refuse([&] { return fmt::format("is {}, which its schema's \"{}\" doesn't allow", number.spelling, rule); });
+    return refuse([&] { return fmt::format("is {}, which violates \"{}\"", number.spelling, rule); });
   };
   if (rules.minimum && compare(exact, *rules.minimum) < 0) return refuse_by("minimum");
   if (rules.maximum && compare(exact, *rules.maximum) > 0) return refuse_by("maximum");
@@ -169,15 +170,16 @@ bool validator::fits_combinations(const combinations& rules, const json_value& v
   if (!std::all_of(rules.all_of.begin(), rules.all_of.end(), [&](node_ptr schema) { return fits(*schema, value); }))
     return false;
   if (!rules.any_of.empty() && std::none_of(rules.any_of.begin(), rules.any_of.end(), fit))
-    return refuse([&] { return fmt::format("is {}, which fits none of the schemas of \"anyOf\"", shown(value)); });
+    return refuse([&] { return fmt::format("is {}, which matches none of the \"anyOf\" schemas", shown(value)); });
   if (!rules.one_of.empty()) {
     const auto count = std::count_if(rules.one_of.begin(), rules.one_of.end(), fit);
     if (count != 1)
       return refuse([&] {
-        return fmt::format("is {}, which fits {} of the schemas of \"oneOf\", not one", shown(value), count);
+        return fmt::format("is {}, which matches {} of the \"oneOf\" schemas instead of exactly one", shown(value),
+                           count);
       });
   }
-  if (rules.negated != nullptr && fit(rules.negated)) return refuse([] { return "fits the schema of \"not\""; });
+  if (rules.negated != nullptr && fit(rules.negated)) return refuse([] { return "matches the \"not\" schema"; });
   return fits_condition(rules, value);
 }
 

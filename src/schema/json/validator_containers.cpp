@@ -26,7 +26,7 @@ bool has_repetition(const json_array& items) {
 bool validator::fits_array(const array_rules& rules, const json_array& items) {
   if (!fits_range(rules.size, items.size(), "items")) return false;
   if (rules.is_unique && !spend(items.size())) return false;
-  if (rules.is_unique && has_repetition(items)) return refuse([] { return "has the same item twice"; });
+  if (rules.is_unique && has_repetition(items)) return refuse([] { return "has duplicate items"; });
   for (std::size_t i = 0; i < items.size(); ++i) {
     const node_ptr schema = schema_of_item(rules, i);
     if (schema == nullptr ? !spend(1) : !fits_within(*schema, items[i], {{}, i})) return false;
@@ -39,7 +39,7 @@ bool validator::fits_contained(const array_rules& rules, const json_array& items
   const auto count = std::count_if(items.begin(), items.end(),
                                    [&](const json_value& item) { return would_fit(*rules.contained, item); });
   const count_range needed{rules.contained_count.min.value_or(1), rules.contained_count.max};
-  return fits_range(needed, static_cast<std::size_t>(count), "items that fit the schema of \"contains\"");
+  return fits_range(needed, static_cast<std::size_t>(count), "items that match the \"contains\" schema");
 }
 
 bool validator::fits_object(const object_rules& rules, const json_value& value) {
@@ -54,7 +54,7 @@ bool validator::fits_required(const object_rules& rules, const json_object& obje
   for (const std::size_t position : rules.required) {
     const std::string& name = rules.properties[position].name;
     if (object.find(name) == nullptr)
-      return refuse([&] { return fmt::format("has no \"{}\", which is required", name); });
+      return refuse([&] { return fmt::format("is missing the required property \"{}\"", name); });
   }
   return true;
 }
@@ -68,8 +68,7 @@ bool validator::fits_member(const object_rules& rules, const json_member& member
     const bool does_fit = other.would_fit(*rules.names, name);
     steps_left_ = other.steps_left_;
     is_exhausted_ = is_exhausted_ || other.is_exhausted_;
-    if (!does_fit)
-      return refuse([&] { return fmt::format("has a member \"{}\", whose name isn't allowed", member.name); });
+    if (!does_fit) return refuse([&] { return fmt::format("has the invalid property name \"{}\"", member.name); });
   }
   const property* known = rules.find(member.name);
   bool is_named = known != nullptr && known->schema != nullptr;
@@ -92,8 +91,9 @@ bool validator::fits_dependencies(const object_rules& rules, const json_value& v
     if (const auto names = rules.required_by.find(member.name); names != rules.required_by.end())
       for (const std::string& name : names->second)
         if (object.find(name) == nullptr)
-          return refuse(
-              [&] { return fmt::format("has \"{}\", but no \"{}\", which goes with it", member.name, name); });
+          return refuse([&] {
+            return fmt::format("has \"{}\", but is missing the dependent property \"{}\"", member.name, name);
+          });
     const auto schema = rules.schemas_by.find(member.name);
     if (schema != rules.schemas_by.end() && !fits(*schema->second, value)) return false;
   }

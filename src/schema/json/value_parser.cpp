@@ -213,11 +213,12 @@ result<json_value> parse_json_text(std::string_view text, std::pmr::memory_resou
   const std::size_t read = parser.write_some(false, text.data(), text.size(), code);
   if (!code && text.find_first_not_of(" \t\r\n", read) == std::string_view::npos) return parser.handler().root();
   if (code == boost::json::error::too_deep)
-    return fail(errc::too_large, fmt::format("JSON is nested deeper than {} levels: make it flatter", nesting_max));
+    return fail(errc::too_large, fmt::format("JSON is nested deeper than {} levels: reduce the nesting", nesting_max));
   const std::string_view last = parser.handler().last_token();
-  const std::string place = last.empty() ? "at its beginning" : fmt::format("after \"{}\"", last);
-  if (code) return fail(errc::invalid_argument, fmt::format("the text isn't JSON {}: {}", place, code.message()));
-  return fail(errc::invalid_argument, fmt::format("more text follows the JSON that ends {}: remove it", place));
+  const std::string place = last.empty() ? "at the start" : fmt::format("after \"{}\"", last);
+  if (code) return fail(errc::invalid_argument, fmt::format("invalid JSON {}: {}", place, code.message()));
+  return fail(errc::invalid_argument,
+              fmt::format("trailing text follows the JSON value that ends {}: remove it", place));
 }
 
 }  // namespace jackdaw::schema::json_schema

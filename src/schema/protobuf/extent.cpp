@@ -83,17 +83,17 @@ result<text_extent> measure(std::string_view text) {
     if (std::string_view("}])>").find(symbol) != std::string_view::npos) depth = std::max(depth - 1, 0);
     if (std::string_view("{};,").find(symbol) != std::string_view::npos) size += 2 * static_cast<std::size_t>(depth);
     if (depth > nesting_max) {
-      return fail(errc::too_large,
-                  fmt::format("Line {} of the Protobuf schema is nested deeper than {} levels: declare "
-                              "its types beside each other.",
-                              token.line + 1, nesting_max));
+      return fail(
+          errc::too_large,
+          fmt::format(
+              "Line {} of the Protobuf schema is nested deeper than {} levels: move nested types to the top level.",
+              token.line + 1, nesting_max));
     }
   }
   if (size > file_bytes_max) {
-    return fail(errc::too_large,
-                fmt::format("The Protobuf schema has {} bytes when its lines are indented, more than {}: "
-                            "divide it into files that import each other.",
-                            size, file_bytes_max));
+    return fail(errc::too_large, fmt::format("The Protobuf schema has {} bytes after indentation, more than the limit "
+                                             "of {}: split it into imported files.",
+                                             size, file_bytes_max));
   }
   return found;
 }
@@ -102,20 +102,19 @@ result<void> check_declarations(const pb::FileDescriptorProto& file) {
   const std::string& package = file.package();
   const auto parts = 1 + std::count(package.begin(), package.end(), '.');
   if (parts > package_parts_max) {
-    return fail(errc::too_large, fmt::format("The Protobuf schema's package has a name of {} parts, more than {}.",
+    return fail(errc::too_large, fmt::format("The Protobuf package name has {} components, more than the limit of {}.",
                                              parts, package_parts_max));
   }
   const std::size_t sum = sum_names(file, static_cast<std::size_t>(parts));
   if (sum > name_bytes_max) {
-    return fail(errc::too_large, fmt::format("The names in the Protobuf schema take {} bytes in full, more than {}: "
-                                             "shorten those that others are nested in.",
+    return fail(errc::too_large, fmt::format("The fully qualified names in the Protobuf schema total {} bytes, more "
+                                             "than the limit of {}: shorten the enclosing names.",
                                              sum, name_bytes_max));
   }
   for (const pb::DescriptorProto& message : file.message_type()) {
     if (most_extension_ranges(message) <= extension_ranges_max) continue;
-    return fail(errc::too_large,
-                fmt::format("The Protobuf message {} has more than {} ranges of extensions: join them.", message.name(),
-                            extension_ranges_max));
+    return fail(errc::too_large, fmt::format("The Protobuf message {} has more than {} extension ranges: merge them.",
+                                             message.name(), extension_ranges_max));
   }
   return {};
 }

@@ -59,7 +59,7 @@ std::vector<bool> find_gone_oneofs(const pb::Descriptor& reader, const pb::Descr
   return is_gone;
 }
 
-constexpr std::string_view message_is_missing = "the {reader} schema hasn't the message that the {writer} one has";
+constexpr std::string_view message_is_missing = "a message in the {writer} schema is missing from the {reader} schema";
 
 // Messages by their names, all others by those of the language.
 std::string_view type_text(const pb::FieldDescriptor& field) {
@@ -68,7 +68,7 @@ std::string_view type_text(const pb::FieldDescriptor& field) {
 }
 
 std::string types_text(const pb::FieldDescriptor& reader, const pb::FieldDescriptor& writer) {
-  return fmt::format("{} is of the type {} in the {{reader}} schema and of {} in the {{writer}} one",
+  return fmt::format("{} has type {} in the {{reader}} schema and type {} in the {{writer}} schema",
                      written_name(reader.name()), type_text(reader), type_text(writer));
 }
 
@@ -96,7 +96,7 @@ std::vector<difference> file_comparison::run() {
 void file_comparison::compare_files() {
   if (reader_.package() != writer_.package()) {
     add("PACKAGE_CHANGED",
-        fmt::format("the package is \"{}\" in the {{reader}} schema and \"{}\" in the {{writer}} one",
+        fmt::format("the package is \"{}\" in the {{reader}} schema and \"{}\" in the {{writer}} schema",
                     reader_.package(), writer_.package()));
   }
   for (int at = 0; at < writer_.message_type_count() && !is_full(); ++at) {
@@ -144,7 +144,7 @@ void file_comparison::find_new_oneofs(const pb::Descriptor& reader, const pb::De
     if (origins.size() < 2) continue;
     const entered_path path(path_, oneof.name());
     add(outside > 1 ? "MULTIPLE_FIELDS_MOVED_TO_ONEOF" : "FIELD_MOVED_TO_EXISTING_ONEOF",
-        "the {reader} schema keeps one field of those of which data of the {writer} one may have several");
+        "a oneof in the {reader} schema contains fields that can be set together in the {writer} schema");
   }
 }
 
@@ -165,19 +165,22 @@ void file_comparison::compare_fields(const pb::Descriptor& reader, const pb::Des
     if (!now.is_required() || writer.FindFieldByNumber(now.number()) != nullptr) continue;
     const entered_path path(path_, field_part(now));
     add("REQUIRED_FIELD_ADDED",
-        fmt::format("the {{reader}} schema requires {}, which the {{writer}} one hasn't", written_name(now.name())));
+        fmt::format("the {{reader}} schema requires {}, which is missing from the {{writer}} schema",
+                    written_name(now.name())));
   }
 }
 
 void file_comparison::report_missing(const pb::FieldDescriptor& field, const std::vector<bool>& is_gone) {
   if (field.is_required()) {
     add("REQUIRED_FIELD_REMOVED",
-        fmt::format("the {{reader}} schema hasn't {}, which the {{writer}} one requires", written_name(field.name())));
+        fmt::format("the {{reader}} schema is missing {}, which the {{writer}} schema requires",
+                    written_name(field.name())));
   }
   const pb::OneofDescriptor* oneof = field.real_containing_oneof();
   if (oneof == nullptr || is_gone[static_cast<std::size_t>(oneof->index())]) return;
-  add("ONEOF_FIELD_REMOVED", fmt::format("the {{reader}} schema hasn't {}, which the oneof has in the {{writer}} one",
-                                         written_name(field.name())));
+  add("ONEOF_FIELD_REMOVED",
+      fmt::format("the {{reader}} schema is missing {}, which is part of the oneof in the {{writer}} schema",
+                  written_name(field.name())));
 }
 
 void file_comparison::compare_field(const pb::FieldDescriptor& reader, const pb::FieldDescriptor& writer) {
@@ -203,7 +206,7 @@ void file_comparison::compare_scalars(const pb::FieldDescriptor& reader, const p
   if (now == before || now == written_label::none || before == written_label::none) return;
   if (group_of(reader) == scalar_group::text) return;
   add("FIELD_NUMERIC_LABEL_CHANGED",
-      fmt::format("the number {} has another label in the {{reader}} schema than in the {{writer}} one",
+      fmt::format("the numeric field {} has a different label in the {{reader}} schema than in the {{writer}} schema",
                   written_name(reader.name())));
 }
 
@@ -238,7 +241,8 @@ void file_comparison::spread_changes() {
     for (const reference* field : referring[unit]) {
       if (is_full()) return;
       path_ = field->path;
-      add("FIELD_NAMED_TYPE_CHANGED", "the {reader} schema imports a type that can't read data of the {writer} one");
+      add("FIELD_NAMED_TYPE_CHANGED",
+          "the {reader} schema imports a type that is incompatible with the {writer} schema");
       if (field->from == 0 || has_changed_[field->from]) continue;
       has_changed_[field->from] = true;
       changed.push_back(field->from);

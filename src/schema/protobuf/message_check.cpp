@@ -67,8 +67,7 @@ bool message_checker::check_message(const pb::Descriptor& type, std::uint32_t en
     const int number = wire::GetTagFieldNumber(tag);
     const pb::FieldDescriptor* field = type.FindFieldByNumber(number);
     if (field == nullptr) {
-      if (!wire::SkipField(&bytes_, tag))
-        return refuse(fmt::format("has an unknown field {} that doesn't end", number));
+      if (!wire::SkipField(&bytes_, tag)) return refuse(fmt::format("has a truncated unknown field {}", number));
       continue;
     }
     if (!check_field(*field, tag)) return refuse_in(written_name(field->name()));
@@ -77,7 +76,7 @@ bool message_checker::check_message(const pb::Descriptor& type, std::uint32_t en
   --depth_;
   const bool is_group = wire::GetTagFieldNumber(end) != 0;
   if (is_group ? tag != end : !bytes_.ConsumedEntireMessage())
-    return refuse(is_group ? "has no end" : "has bytes that begin no field");
+    return refuse(is_group ? "has no end-group tag" : "has an invalid field tag");
   return check_required(type, seen);
 }
 
@@ -87,20 +86,18 @@ bool message_checker::check_field(const pb::FieldDescriptor& field, std::uint32_
   if (encoding == wire::WIRETYPE_LENGTH_DELIMITED && (encoding == expected || field.is_packable()))
     return check_sized(field);
   if (encoding != expected) {
-    return refuse(
-        fmt::format("is of the type {}, but has the wire type {}", field.type_name(), static_cast<int>(encoding)));
+    return refuse(fmt::format("has type {}, but wire type {}", field.type_name(), static_cast<int>(encoding)));
   }
   if (encoding == wire::WIRETYPE_START_GROUP)
     return check_message(*field.message_type(), wire::MakeTag(field.number(), wire::WIRETYPE_END_GROUP));
-  return wire::SkipField(&bytes_, tag) || refuse("has an end that is missing");
+  return wire::SkipField(&bytes_, tag) || refuse("is truncated");
 }
 
 bool message_checker::check_sized(const pb::FieldDescriptor& field) {
   std::uint32_t size = 0;
   const bool has_size = bytes_.ReadVarint32(&size);
   const auto begin = static_cast<std::size_t>(bytes_.CurrentPosition());
-  if (!has_size || size > static_cast<std::uint32_t>(bytes_.BytesUntilLimit()))
-    return refuse("has an end that is missing");
+  if (!has_size || size > static_cast<std::uint32_t>(bytes_.BytesUntilLimit())) return refuse("is truncated");
   const auto limit = bytes_.PushLimit(static_cast<int>(size));
   if (field.type() == pb::FieldDescriptor::TYPE_MESSAGE) {
     if (!check_message(*field.message_type(), wire::MakeTag(0, wire::WIRETYPE_END_GROUP))) return false;
@@ -109,7 +106,7 @@ bool message_checker::check_sized(const pb::FieldDescriptor& field) {
   } else {
     const bool is_text =
         field.type() == pb::FieldDescriptor::TYPE_STRING && field.file()->syntax() == pb::FileDescriptor::SYNTAX_PROTO3;
-    if (is_text && !is_utf8(as_text(all_.subspan(begin, size)))) return refuse("is a string, but isn't UTF-8");
+    if (is_text && !is_utf8(as_text(all_.subspan(begin, size)))) return refuse("is not a valid UTF-8 string");
     bytes_.Skip(static_cast<int>(size));
   }
   bytes_.PopLimit(limit);
@@ -124,7 +121,7 @@ bool message_checker::check_packed(wire::WireType encoding) {
   std::uint64_t number = 0;
   bool is_whole = size % number_size == 0;
   while (is_whole && bytes_.BytesUntilLimit() > 0) is_whole = bytes_.ReadVarint64(&number);
-  return is_whole || refuse("has a number that ends early");
+  return is_whole || refuse("has a truncated number");
 }
 
 bool message_checker::check_required(const pb::Descriptor& type, std::vector<int>& seen) {

@@ -15,8 +15,7 @@ result<std::string> print_as_written(const pb::FileDescriptorProto& file, const 
   file_printer(out, spelling(continued)).print(file);
   if (out.is_cut()) {
     return fail(errc::too_large,
-                fmt::format("The Protobuf schema has more than {} bytes when it is laid out: divide it "
-                            "into files that import each other.",
+                fmt::format("The Protobuf schema exceeds {} bytes after formatting: split it into imported files.",
                             file_bytes_max));
   }
   return out.take();

@@ -118,7 +118,7 @@ result<std::string> protobuf_schema::to_json(bytes_view value) const {
   const auto status = pb::util::BinaryToJsonString(resolver_.get(), type_url(*read->type),
                                                    std::string(as_text(read->message)), &json, options);
   if (!status.ok()) {
-    return fail(errc::corrupt, fmt::format("The value can't be shown as JSON of the Protobuf message {}: {}.",
+    return fail(errc::corrupt, fmt::format("Cannot convert the Protobuf message {} to JSON: {}.",
                                            read->type->full_name(), std::string(status.message())));
   }
   return json;
@@ -126,13 +126,13 @@ result<std::string> protobuf_schema::to_json(bytes_view value) const {
 
 result<std::vector<std::byte>> protobuf_schema::from_json(std::string_view json) const {
   if (messages_.empty())
-    return fail(errc::unsupported, "The Protobuf schema has no message that JSON could be made of.");
+    return fail(errc::unsupported, "The Protobuf schema defines no message type to convert the JSON to.");
   const pb::Descriptor& type = *messages_.front().type;
   std::string message;
   const auto status = pb::util::JsonToBinaryString(resolver_.get(), type_url(type),
                                                    pb::StringPiece(json.data(), json.size()), &message, {});
   if (!status.ok()) {
-    return fail(errc::invalid_argument, fmt::format("The JSON doesn't fit the Protobuf message {}: {}.",
+    return fail(errc::invalid_argument, fmt::format("The JSON is not valid for the Protobuf message {}: {}.",
                                                     type.full_name(), std::string(status.message())));
   }
   const bytes_view bytes = as_bytes(message);

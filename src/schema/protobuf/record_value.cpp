@@ -34,18 +34,17 @@ result<record_value> read_indexes(bytes_view value, const std::vector<indexed_me
   pb::io::CodedInputStream bytes(reinterpret_cast<const std::uint8_t*>(value.data()), static_cast<int>(value.size()));
   std::int32_t count = 0;
   if (!read_index(bytes, count) || count < 0 || count > nesting_max) {
-    return fail(errc::corrupt, "the value doesn't begin with the indexes of a Protobuf message");
+    return fail(errc::corrupt, "the value does not start with Protobuf message indexes");
   }
   const std::vector<indexed_message>* siblings = &messages;
   const indexed_message* found = nullptr;
   for (std::int32_t left = std::max(count, 1); left != 0; --left) {
     std::int32_t index = 0;
     if (count != 0 && !read_index(bytes, index))
-      return fail(errc::corrupt, "the value ends among its message's indexes");
+      return fail(errc::corrupt, "the Protobuf message indexes are truncated");
     if (index < 0 || static_cast<std::size_t>(index) >= siblings->size()) {
-      return fail(errc::corrupt,
-                  fmt::format("the value is of the message with the index {}, but the schema has {} there", index,
-                              siblings->size()));
+      return fail(errc::corrupt, fmt::format("message index {} is out of range: the schema defines {} at that level",
+                                             index, siblings->size()));
     }
     found = &(*siblings)[static_cast<std::size_t>(index)];
     siblings = &found->nested;

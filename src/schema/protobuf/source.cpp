@@ -123,7 +123,7 @@ result<std::unique_ptr<source>> read_description(std::string_view base64, std::s
   if (!pb::Base64Unescape(pb::StringPiece(base64.data(), base64.size()), &bytes) ||
       !file.ParsePartialFromString(bytes) || !file.IsInitialized()) {
     return fail(errc::invalid_argument,
-                fmt::format("{} is neither the text of a .proto file nor the base64 of a FileDescriptorProto.", name));
+                fmt::format("{} is neither .proto source nor a base64-encoded FileDescriptorProto.", name));
   }
   // Editions are newer than the library. Confluent's registry takes their descriptions as proto2, too.
   if (file.syntax() == "editions") file.clear_syntax();
@@ -143,7 +143,8 @@ source::~source() = default;
 
 result<std::unique_ptr<source>> read_source(std::string_view text, std::string_view name, text_locations wanted) {
   if (text.size() > file_bytes_max) {
-    return fail(errc::too_large, fmt::format("{} has {} bytes, more than {}.", name, text.size(), file_bytes_max));
+    return fail(errc::too_large,
+                fmt::format("{} has {} bytes, more than the limit of {}.", name, text.size(), file_bytes_max));
   }
   auto read = is_base64(text) ? read_description(text, name, wanted) : read_text(text, name, wanted);
   if (!read) return read;
@@ -161,7 +162,7 @@ void mistakes::add(int line, int column, std::string_view message) {
 }
 
 error mistakes::as_error(std::string_view name) const {
-  return fail(errc::invalid_argument, fmt::format("{} isn't valid: {}.", name, none() ? "it can't be parsed" : text_));
+  return fail(errc::invalid_argument, fmt::format("{} is invalid: {}.", name, none() ? "it can't be parsed" : text_));
 }
 
 }  // namespace jackdaw::schema::proto

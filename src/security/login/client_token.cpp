@@ -45,7 +45,7 @@ std::string for_url(std::string_view bytes) {
 }
 
 error bad_option(std::string_view name, std::string_view value) {
-  return fail(errc::invalid_argument, std::string(name) + "=\"" + std::string(value) + "\" isn't a whole number");
+  return fail(errc::invalid_argument, std::string(name) + "=\"" + std::string(value) + "\" is not an integer");
 }
 
 }  // namespace
@@ -72,7 +72,8 @@ result<client_token> make_unsigned_token(const std::map<std::string, std::string
   }
   const auto* subject = claims.if_contains(subject_claim);
   if (subject == nullptr || !subject->is_string())
-    return fail(errc::invalid_argument, "a token needs the option " + std::string(text_claim) + subject_claim);
+    return fail(errc::invalid_argument,
+                "an unsecured token requires the option " + std::string(text_claim) + subject_claim);
   client_token token{std::string(subject->as_string()), {}};
   claims["iat"] = now.value / ms_per_second;
   claims["exp"] = now.value / ms_per_second + lifetime;

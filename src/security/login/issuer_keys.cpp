@@ -154,13 +154,13 @@ result<std::shared_ptr<const issuer_keys>> issuer_keys::parse(std::string_view t
   boost::system::error_code wrong;
   const auto value = json::parse(text, wrong);
   const auto* keys = !wrong && value.is_object() ? value.as_object().if_contains("keys") : nullptr;
-  if (keys == nullptr || !keys->is_array()) return fail(errc::invalid_argument, "it isn't a JSON web key set");
+  if (keys == nullptr || !keys->is_array()) return fail(errc::invalid_argument, "not a valid JSON Web Key Set (JWKS)");
   auto parsed = std::make_shared<parsed_keys>();
   for (const auto& key : keys->as_array()) {
     if (key.is_object()) parsed->add(key.as_object());
   }
   if (parsed->is_empty())
-    return fail(errc::invalid_argument, "it has no key that signs by RSA, or by the curves P-256, P-384 and P-521");
+    return fail(errc::invalid_argument, "the JWKS has no supported signing key (RSA, P-256, P-384 or P-521)");
   return std::shared_ptr<const issuer_keys>(std::move(parsed));
 }
 

@@ -117,8 +117,8 @@ class jaas_reader {
 
 // `what` repeats no word of the text: where quotes are missing, any word may be a part of a password.
 error bad_jaas(const jaas_reader& in, std::string_view what) {
-  return fail(errc::invalid_argument, "line " + std::to_string(in.line()) + " of the JAAS text: " + std::string(what) +
-                                          R"(; written is MODULE required NAME="VALUE" ...;)");
+  return fail(errc::invalid_argument, "invalid JAAS configuration at line " + std::to_string(in.line()) + ": " +
+                                          std::string(what) + R"(; expected MODULE required NAME="VALUE" ...;)");
 }
 
 bool is_control_flag(jaas_token word) {
@@ -130,12 +130,12 @@ bool is_control_flag(jaas_token word) {
 result<jaas_module> read_module(jaas_reader& in) {
   jaas_module out;
   out.name = in.take().text;
-  if (!is_control_flag(in.take())) return bad_jaas(in, "a module has no control flag");
+  if (!is_control_flag(in.take())) return bad_jaas(in, "the login module has no control flag");
   for (int number = 1; !in.take(';'); ++number) {
-    const auto option = "option " + std::to_string(number) + " of a module";
-    if (!in.next().is_value()) return bad_jaas(in, "a module doesn't end with a semicolon");
+    const auto option = "option " + std::to_string(number) + " of the login module";
+    if (!in.next().is_value()) return bad_jaas(in, "missing semicolon after the login module");
     auto name = in.take().text;
-    if (!in.take('=')) return bad_jaas(in, option + " has no equals sign, or the value before it no quotes");
+    if (!in.take('=')) return bad_jaas(in, option + " has no equals sign, or the preceding value is not quoted");
     if (!in.next().is_value()) return bad_jaas(in, option + " has no value");
     out.options.insert_or_assign(std::move(name), in.take().text);
   }
@@ -152,7 +152,7 @@ result<jaas_modules> parse_jaas_modules(std::string_view text) {
     if (!module) return module.error();
     all.push_back(std::move(*module));
   }
-  if (in.next().what != jaas_token::kind::end || all.empty()) return bad_jaas(in, "a module's name is expected");
+  if (in.next().what != jaas_token::kind::end || all.empty()) return bad_jaas(in, "expected a login module name");
   return all;
 }
 
@@ -161,16 +161,16 @@ result<jaas_entries> parse_jaas_file(std::string_view text) {
   jaas_entries all;
   while (in.next().is_value()) {
     const auto name = in.take().text;
-    if (!in.take('{')) return bad_jaas(in, "no brace follows an entry's name");
+    if (!in.take('{')) return bad_jaas(in, "expected { after the entry name");
     auto& modules = all[name];
     while (in.next().what == jaas_token::kind::word) {
       auto module = read_module(in);
       if (!module) return module.error();
       modules.push_back(std::move(*module));
     }
-    if (!in.take('}') || !in.take(';')) return bad_jaas(in, "an entry doesn't end with };");
+    if (!in.take('}') || !in.take(';')) return bad_jaas(in, "expected }; at the end of the entry");
   }
-  if (in.next().what != jaas_token::kind::end) return bad_jaas(in, "an entry's name is expected");
+  if (in.next().what != jaas_token::kind::end) return bad_jaas(in, "expected an entry name");
   return all;
 }
 

@@ -17,7 +17,7 @@ std::string lower_case(std::string_view text) {
 }
 
 error about(std::string_view setting, const listener_config& l, const std::string& what) {
-  return fail(errc::invalid_argument, std::string(setting) + " of the listener " + l.name + ": " + what);
+  return fail(errc::invalid_argument, std::string(setting) + " for listener " + l.name + ": " + what);
 }
 
 // Java puts its system properties in the place of ${NAME} in a JAAS file. The text of a reference is no secret, and
@@ -28,9 +28,9 @@ result<jaas_modules> without_references(jaas_modules modules, const std::string&
       const bool is_password = name == "password" || name.starts_with("user_");
       if (!is_password || value.find('}', value.find("${")) == std::string::npos) continue;
       return fail(errc::invalid_argument,
-                  "the JAAS file's entry " + entry + ": " + name +
-                      " has a reference that nothing looks up. Write it in the setting "
-                      "sasl.jaas.config of a listener and mechanism, and name its provider in config.providers");
+                  "JAAS file entry " + entry + ": " + name +
+                      " contains a config provider reference, which is not resolved in JAAS files. Move it to the "
+                      "sasl.jaas.config of the listener and mechanism, and list the provider in config.providers");
     }
   }
   return modules;
@@ -44,9 +44,9 @@ result<void> read_mechanisms(const broker_config& config, const listener_config&
     (is_served ? to.mechanisms : to.left_out).push_back(name);
   }
   if (to.mechanisms.empty())
-    return about(
-        key, l,
-        "nobody could log in: name some of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER, which are served");
+    return about(key, l,
+                 "no supported SASL mechanism is enabled: specify one or more of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 "
+                 "and OAUTHBEARER");
   return {};
 }
 
@@ -64,7 +64,7 @@ result<void> read_users(const broker_config& config, const listener_config& l, c
     return {};
   }
   return fail(errc::invalid_argument,
-              "PLAIN is enabled on the listener " + l.name + ", but nobody has a password there: set " +
+              "PLAIN is enabled on listener " + l.name + ", but no users are configured: set " +
                   key_of_modules(l, plain_mechanism) +
                   R"(=org.apache.kafka.common.security.plain.PlainLoginModule required user_NAME="PASSWORD";)");
 }
@@ -79,9 +79,9 @@ result<void> check_token_rules(const broker_config& config, const listener_confi
       if (name.is_null() || name.text().ends_with("UnsecuredValidatorCallbackHandler") ||
           name.text().ends_with("DefaultJwtValidator"))
         continue;
-      return about(
-          key, l,
-          "no Java class can be loaded, so nothing would verify tokens: set sasl.oauthbearer.jwks.endpoint.url");
+      return about(key, l,
+                   "Java callback handlers are not supported, so tokens would not be verified: set "
+                   "sasl.oauthbearer.jwks.endpoint.url");
     }
     return {};
   }
@@ -89,9 +89,9 @@ result<void> check_token_rules(const broker_config& config, const listener_confi
   const bool lacks_issuer = rules.issuer.empty() && !value("sasl.oauthbearer.allow.unverified.issuer").boolean();
   if (!lacks_audience && !lacks_issuer) return {};
   return about("sasl.oauthbearer.jwks.endpoint.url", l,
-               "a token that was made for another service would be a login. Set sasl.oauthbearer.expected.audience and "
-               "sasl.oauthbearer.expected.issuer; or, to take any, sasl.oauthbearer.allow.unverified.audience=true and "
-               "sasl.oauthbearer.allow.unverified.issuer=true");
+               "tokens issued for other services would be accepted. Set sasl.oauthbearer.expected.audience and "
+               "sasl.oauthbearer.expected.issuer. To skip these checks, set "
+               "sasl.oauthbearer.allow.unverified.audience=true and sasl.oauthbearer.allow.unverified.issuer=true");
 }
 
 result<void> read_token_rules(const broker_config& config, const listener_config& l, const jaas_entries& jaas,

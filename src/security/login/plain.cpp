@@ -38,13 +38,13 @@ class plain_exchange final : public sasl_exchange {
 
   sasl_outcome step(std::string_view token) override {
     const auto said = parts_of_plain(token);
-    if (!said) return fail_plain("a PLAIN token isn't three texts with zeros between them");
+    if (!said) return fail_plain("malformed PLAIN message: expected three NUL-separated fields");
     const auto& [acts_as, name, password] = *said;
     if (name.empty()) return fail_plain("the user name is empty");
     if (password.empty()) return fail_plain("the password is empty", name);
-    if (!acts_as.empty() && acts_as != name) return fail_plain("the user wants to act as somebody else", name);
+    if (!acts_as.empty() && acts_as != name) return fail_plain("the authorization ID differs from the user name", name);
     if (!is_listed(*said) && !(is_stored_ && is_stored_(std::string(name), password)))
-      return fail_plain("unknown user, or a wrong password", name);
+      return fail_plain("unknown user or wrong password", name);
     sasl_outcome out;
     out.what = sasl_outcome::state::done;
     out.user = std::string(name);

@@ -52,8 +52,9 @@ std::string as_rewrite(std::string_view java) {
 }
 
 error bad_rule(std::string_view at, const std::string& why) {
-  return fail(errc::invalid_argument, "the rule \"" + std::string(at) + "\" " + why +
-                                          "; a rule is RULE:PATTERN/REPLACEMENT/, with L or U behind it, or DEFAULT");
+  return fail(errc::invalid_argument,
+              "the principal mapping rule \"" + std::string(at) + "\" " + why +
+                  "; expected DEFAULT, or RULE:PATTERN/REPLACEMENT/ with an optional L or U suffix");
 }
 
 }  // namespace
@@ -72,18 +73,19 @@ result<principal_mapping> principal_mapping::parse(std::string_view rules) {
       all.emplace_back();
       continue;
     }
-    if (!rules.starts_with(rule_word)) return bad_rule(whole, "isn't one");
+    if (!rules.starts_with(rule_word)) return bad_rule(whole, "is invalid");
     rules.remove_prefix(rule_word.size());
     const auto pattern = take_part(rules);
     const auto replacement = pattern ? take_part(rules) : std::nullopt;
-    if (!replacement) return bad_rule(whole, "lacks a slash");
+    if (!replacement) return bad_rule(whole, "is missing a slash");
     rule next;
     auto compiled = std::make_shared<const RE2>(*pattern, RE2::Quiet);
-    if (!compiled->ok()) return bad_rule(whole, "has a pattern that isn't understood: " + compiled->error());
+    if (!compiled->ok()) return bad_rule(whole, "has an invalid pattern: " + compiled->error());
     next.pattern = std::move(compiled);
     next.replacement = as_rewrite(*replacement);
     std::string why;
-    if (!next.pattern->CheckRewriteString(next.replacement, &why)) return bad_rule(whole, "can't replace: " + why);
+    if (!next.pattern->CheckRewriteString(next.replacement, &why))
+      return bad_rule(whole, "has an invalid replacement: " + why);
     if (rules.starts_with('L') || rules.starts_with('U')) {
       next.as = rules.front() == 'L' ? rule::letters::lower : rule::letters::upper;
       rules.remove_prefix(1);

@@ -51,7 +51,7 @@ class scram_client final : public sasl_client {
   bool is_over() const noexcept override { return is_over_; }
 
  private:
-  static error unexpected() { return fail(errc::corrupt, "the server doesn't speak SCRAM as RFC 5802 has it"); }
+  static error unexpected() { return fail(errc::corrupt, "the server sent an invalid SCRAM message (RFC 5802)"); }
 
   result<std::string> prove(std::string_view challenge) {
     const auto parts = scram_parts(challenge);
@@ -81,8 +81,7 @@ class scram_client final : public sasl_client {
   // The server has to know the password, too.
   result<std::string> check(std::string_view last) {
     if (!are_same_secrets(last.substr(0, last.find(',')), expected_))
-      return fail(errc::invalid_argument,
-                  "the server doesn't know the user's password: it isn't the one that it says it is");
+      return fail(errc::invalid_argument, "invalid SCRAM server signature: the server could not prove its identity");
     is_over_ = true;
     return std::string();
   }
@@ -108,8 +107,8 @@ result<std::unique_ptr<sasl_client>> make_sasl_client(std::string_view mechanism
     made = std::make_unique<one_message_client>(std::string("n,,") + bearer_end + "auth=Bearer " + who.password +
                                                 bearer_end + bearer_end);
   } else {
-    return fail(errc::unsupported, "the mechanism " + std::string(mechanism) +
-                                       " isn't known here; PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER are");
+    return fail(errc::unsupported, "unsupported SASL mechanism " + std::string(mechanism) +
+                                       "; expected PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER");
   }
   return made;
 }

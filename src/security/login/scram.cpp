@@ -46,7 +46,7 @@ class scram_exchange final : public sasl_exchange {
       case message::proof: return prove(token);
       case message::none: break;
     }
-    return refuse("the exchange is over");
+    return refuse("the SCRAM exchange is already complete");
   }
 
  private:
@@ -68,16 +68,17 @@ class scram_exchange final : public sasl_exchange {
   // n,,n=alice,r=NONCE
   sasl_outcome begin(std::string_view token) {
     const auto parts = scram_parts(token);
-    if (parts.size() < 4) return refuse("a first SCRAM message is incomplete");
-    if (parts[0] != "n" && parts[0] != "y") return refuse("channel binding isn't served");
+    if (parts.size() < 4) return refuse("the SCRAM client-first message is incomplete");
+    if (parts[0] != "n" && parts[0] != "y") return refuse("channel binding is not supported");
     const auto name = scram_attribute(parts[2], 'n');
     const auto nonce = scram_attribute(parts[3], 'r');
-    if (!name || !nonce || nonce->empty()) return refuse("a first SCRAM message has no name or no nonce");
+    if (!name || !nonce || nonce->empty())
+      return refuse("the SCRAM client-first message is missing the user name or nonce");
     const auto user = name_from(*name);
-    if (!user || user->empty()) return refuse("a user name isn't written as RFC 5802 has it");
+    if (!user || user->empty()) return refuse("invalid user name encoding (RFC 5802)");
     const auto acts_as = parts[1].empty() ? std::optional<std::string_view>(*name) : scram_attribute(parts[1], 'a');
     user_ = *user;
-    if (acts_as != name) return refuse("the user wants to act as somebody else");
+    if (acts_as != name) return refuse("the authorization ID differs from the user name");
     has_token_ = names_token(parts);
     const std::size_t header_size = parts[0].size() + parts[1].size() + 2;
     header_ = std::string(token.substr(0, header_size));
@@ -110,21 +111,21 @@ class scram_exchange final : public sasl_exchange {
   // c=biws,r=NONCE,p=PROOF
   sasl_outcome prove(std::string_view token) {
     const auto proof_at = token.rfind(",p=");
-    if (proof_at == std::string_view::npos) return refuse("a final SCRAM message has no proof");
+    if (proof_at == std::string_view::npos) return refuse("the SCRAM client-final message has no proof");
     const auto without_proof = token.substr(0, proof_at);
     const auto parts = scram_parts(without_proof);
     const auto binding = scram_attribute(parts[0], 'c');
     const auto nonce = parts.size() < 2 ? std::nullopt : scram_attribute(parts[1], 'r');
     if (!binding || from_base64(*binding) != header_)
-      return refuse("a final SCRAM message belongs to another first one");
+      return refuse("the SCRAM client-final message does not match the client-first message");
     if (nonce != nonce_)
       return refuse(
-          "a final SCRAM message has another nonce, as librdkafka before 2.6.1 sends it: a newer one can log in, and "
-          "so can this one by PLAIN, on a listener with TLS that has both mechanisms");
+          "nonce mismatch in the SCRAM client-final message, typical of librdkafka before 2.6.1: upgrade the client, "
+          "or use PLAIN on a TLS listener that enables both mechanisms");
     const auto proof = from_base64(token.substr(proof_at + 3));
     const std::string said = client_first_ + ',' + server_first_ + ',' + std::string(without_proof);
     if (!proof || !is_proved(*proof, said))
-      return refuse(has_token_ ? "unknown token, or a wrong one" : "unknown user, or a wrong password");
+      return refuse(has_token_ ? "unknown delegation token or wrong HMAC" : "unknown user or wrong password");
     next_ = message::none;
     sasl_outcome out;
     out.what = sasl_outcome::state::done;

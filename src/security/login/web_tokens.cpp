@@ -53,17 +53,16 @@ result<void> check_signature(std::string_view signed_text, std::string_view sign
   if (rules.keys_url.empty()) {
     return algorithm == "none" && signature.empty()
                ? result<void>()
-               : wrong("only unsigned tokens are taken: sasl.oauthbearer.jwks.endpoint.url isn't set");
+               : wrong("only unsigned tokens are accepted because sasl.oauthbearer.jwks.endpoint.url is not set");
   }
   const auto keys = rules.source->keys();
-  if (!keys) return wrong("the issuer's keys aren't known yet");
+  if (!keys) return wrong("the issuer's JWKS has not been loaded yet");
   const auto id = text_in(header, "kid");
   const auto bytes = from_base64url(signature);
   if (bytes && keys->is_signed(id, algorithm, signed_text, *bytes)) return {};
   if (id.empty() || !keys->has(id)) rules.source->miss();
-  return wrong(keys->has(id)
-                   ? "its signature isn't the issuer's"
-                   : "it is signed by the key " + std::string(utf8_prefix(id, 100)) + ", which isn't the issuer's");
+  return wrong(keys->has(id) ? "invalid signature"
+                             : "signing key " + std::string(utf8_prefix(id, 100)) + " is not in the issuer's JWKS");
 }
 
 // auth=Bearer TOKEN, among fields that \x01 ends, behind the header of GS2.
@@ -94,12 +93,12 @@ class oauth_exchange final : public sasl_exchange {
     }
     const auto token = token_in(message);
     if (!token) {
-      out.reason = "the first message of OAUTHBEARER has no token";
+      out.reason = "the initial OAUTHBEARER message has no token";
       return out;
     }
     const auto verified = verify_token(*token, rules_, now_);
     if (!verified) {
-      reason_ = "the token isn't taken: " + verified.error().detail;
+      reason_ = "token rejected: " + verified.error().detail;
       out.what = sasl_outcome::state::more;
       out.answer = R"({"status":"invalid_token"})";
       return out;
@@ -121,20 +120,22 @@ class oauth_exchange final : public sasl_exchange {
 result<verified_token> verify_token(std::string_view token, const token_rules& rules, timestamp_ms now) {
   const auto first = token.find('.');
   const auto second = first == std::string_view::npos ? first : token.find('.', first + 1);
-  if (second == std::string_view::npos) return wrong("it isn't three parts with dots between them");
+  if (second == std::string_view::npos) return wrong("malformed JWT: expected three dot-separated parts");
   const auto header = object_in(token.substr(0, first));
   const auto claims = object_in(token.substr(first + 1, second - first - 1));
-  if (!header || !claims) return wrong("its header or its claims aren't JSON");
+  if (!header || !claims) return wrong("malformed JWT: the header or claims are not valid JSON");
   if (auto checked = check_signature(token.substr(0, second), token.substr(second + 1), *header, rules); !checked)
     return checked.error();
   verified_token out{text_in(*claims, rules.subject_claim)};
-  if (out.subject.empty()) return wrong("it has no claim " + rules.subject_claim);
+  if (out.subject.empty()) return wrong("missing claim " + rules.subject_claim);
   const auto expires = time_of(*claims, "exp");
-  if (!expires || expires->value + rules.skew_ms <= now.value) return wrong("it has expired");
+  if (!expires || expires->value + rules.skew_ms <= now.value) return wrong("the token has expired");
   const auto begins = time_of(*claims, "nbf");
-  if (begins && begins->value - rules.skew_ms > now.value) return wrong("it isn't valid yet");
-  if (!rules.issuer.empty() && text_in(*claims, "iss") != rules.issuer) return wrong("it is of another issuer");
-  if (!rules.audiences.empty() && !names_one_of(*claims, rules.audiences)) return wrong("it is meant for others");
+  if (begins && begins->value - rules.skew_ms > now.value) return wrong("the token is not valid yet");
+  if (!rules.issuer.empty() && text_in(*claims, "iss") != rules.issuer)
+    return wrong("the issuer does not match sasl.oauthbearer.expected.issuer");
+  if (!rules.audiences.empty() && !names_one_of(*claims, rules.audiences))
+    return wrong("the audience does not match sasl.oauthbearer.expected.audience");
   out.expires = *expires;
   return out;
 }
