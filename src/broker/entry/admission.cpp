@@ -23,7 +23,8 @@ void meet_client(const shard_state& shard, connection& c) {
   } else if (!c.info.certificate_subject.empty()) {
     const auto user = policy->certificates.user_of(c.info.certificate_subject);
     if (user) c.from = shard.caller_on(c.info, {"User", *user}, "a certificate");
-    if (!user) c.refusal = "no rule of ssl.principal.mapping.rules fits " + c.info.certificate_subject;
+    if (!user)
+      c.refusal = "authentication failed: no rule in ssl.principal.mapping.rules matches " + c.info.certificate_subject;
   }
 }
 
@@ -31,11 +32,11 @@ void meet_client(const shard_state& shard, connection& c) {
 std::string why_not_asked(const connection& c, const api_entry& entry, const protocol::api_description& api,
                           time_point now) {
   if (!is_answered_on(entry, c)) {
-    return fmt::format("{} is not answered on the listener {}, which is for {}", api.name, c.info.listener,
+    return fmt::format("{} is not supported on listener {}, which is for {}", api.name, c.info.listener,
                        c.is_for_controller ? "controllers" : "clients");
   }
   const auto why = c.login ? c.login->why_not(entry.key, now) : std::string_view();
-  return why.empty() ? std::string() : fmt::format("{} is not answered: {}", api.name, why);
+  return why.empty() ? std::string() : fmt::format("{} request rejected: {}", api.name, why);
 }
 
 // Why this caller isn't taken for a node of the cluster; empty if it is. With ACLs a node needs CLUSTER_ACTION, the
@@ -43,14 +44,14 @@ std::string why_not_asked(const connection& c, const api_entry& entry, const pro
 std::string why_no_node(const shard_state& shard, const connection& c, time_point now) {
   if (!c.is_for_nodes)
     return fmt::format(
-        "the listener {} is for clients: nodes reach each other at those that controller.listener.names and "
-        "inter.broker.listener.name name",
+        "listener {} is for clients; nodes must connect to a listener in controller.listener.names or "
+        "inter.broker.listener.name",
         c.info.listener);
   const auto why = c.login ? c.login->why_not(protocol::api_key::vote, now) : std::string_view();
   if (!why.empty())
     return fmt::format(
-        "nodes log in on the listener {}, but {}: give it the same protocol in both nodes' "
-        "listener.security.protocol.map",
+        "inter-node authentication failed on listener {}: {}. Use the same protocol for it in "
+        "listener.security.protocol.map on both nodes",
         c.info.listener, why);
   const security::asker requester{c.from->name, c.from->host};
   const bool is_allowed = c.from->may_do_everything ||
@@ -59,8 +60,8 @@ std::string why_no_node(const shard_state& shard, const connection& c, time_poin
                               .is_allowed;
   if (is_allowed) return {};
   return fmt::format(
-      "{} from {} speaks as a node of the cluster, which needs CLUSTER_ACTION: if it is one, add it to super.users of "
-      "every node",
+      "authorization failed: denied CLUSTER_ACTION for an inter-node request (principal={} host={}). If this principal "
+      "is a cluster node, add it to super.users on every node",
       c.from->name, c.from->host);
 }
 

@@ -28,10 +28,10 @@ void denials::tell(const caller& requester, metadata::acl_operation what, metada
   ++counts_[on];
   if (!is_new) return;
   const auto user = word_for_shell(requester.name);
-  const auto what_on = fmt::format("{} {} {}", operation, type, word_for_shell(name));
-  shard_.log(log_level::warning,
-             fmt::format("{0} from {1} may not {2}: `jackdaw acl explain {0} {2}` says why, and what to add", user,
-                         requester.host, what_on));
+  const auto resource = fmt::format("{} {}", type, word_for_shell(name));
+  shard_.log(log_level::warning, fmt::format("Authorization failed: denied {2} on {3} (principal={0} host={1}). Run "
+                                             "`jackdaw acl explain {0} {2} {3}` to see the cause and the fix",
+                                             user, requester.host, operation, resource));
 }
 
 }  // namespace jackdaw::broker

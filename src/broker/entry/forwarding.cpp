@@ -71,7 +71,7 @@ void withdraw_join(shard_state& shard, const request& r) {
   message.group_id = joining.group_id;
   auto& member = message.members.emplace_back();
   member.member_id = joining.member_id;
-  member.reason = "the broker through which it joined stops";
+  member.reason = "the broker through which the member joined is shutting down";
   message.unknown_tags.add({only_newcomers_tag, {}});
   protocol::request_header header;
   header.api_version = protocol::leave_group_request::version_max;
@@ -181,7 +181,7 @@ void forwarding::on_response(number n, passed p, std::shared_ptr<buffer> frame) 
   pause_ = {};
   if (answer->error != protocol::error_code::none) {
     forget(n, *p.r);
-    return p.r->close_connection("the active controller refused what was passed on to it: " +
+    return p.r->close_connection("the active controller rejected the forwarded request: " +
                                  std::string(protocol::name_of(answer->error)));
   }
   p.frame = std::move(frame);

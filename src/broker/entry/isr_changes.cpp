@@ -109,7 +109,8 @@ task<request_rounds::next_round> isr_changes::ask() {
   const auto decoded =
       protocol::decode_response<protocol::alter_partition_response>((*came)->view(), alter_partition_version);
   if (decoded) co_return on_response(decoded->body);
-  shard_.log(log_level::error, "the active controller's answer can't be read: " + to_string(decoded.error()));
+  shard_.log(log_level::error,
+             "Failed to decode the active controller's AlterPartition response: " + to_string(decoded.error()));
   co_return ask_again_after;
 }
 

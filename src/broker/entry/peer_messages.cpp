@@ -23,13 +23,17 @@ std::int16_t version_of(bytes_view frame) noexcept {
 // Why the message isn't for this node; empty if it is.
 std::string why_not_for(const shard_state& shard, const protocol::peer_message& m) {
   if (m.cluster_id != shard.server().cluster_id) {
-    return fmt::format("node {} is of cluster {}, this one of {}: look at controller.quorum.voters and CLUSTER_ID",
-                       m.from_id.value(), m.cluster_id, shard.server().cluster_id);
+    return fmt::format(
+        "cluster ID mismatch: node {} is a member of cluster {}, this node of {}. Check controller.quorum.voters and "
+        "CLUSTER_ID",
+        m.from_id.value(), m.cluster_id, shard.server().cluster_id);
   }
   const bool is_for_whoever = m.to_id == broker_id{};  // the sender knows an address, but no id
   if (!is_for_whoever && m.to_id != shard.node_id()) {
-    return fmt::format("node {} takes this node for node {}, it is {}: look at controller.quorum.voters and node.id",
-                       m.from_id.value(), m.to_id.value(), shard.node_id().value());
+    return fmt::format(
+        "node ID mismatch: node {} expected node {} at this address, but this is node {}. Check "
+        "controller.quorum.voters and node.id",
+        m.from_id.value(), m.to_id.value(), shard.node_id().value());
   }
   return {};
 }
@@ -45,9 +49,9 @@ bool is_peer_message(bytes_view frame) noexcept {
 void take_peer_message(shard_state& shard, const caller& by, const buffer& frame, reply_sink sink) {
   // What follows may look different in another version.
   if (const auto theirs = version_of(frame.view()); theirs != peer_message_version) {
-    return sink(reply::refuse_node(
-        fmt::format("version {} of what nodes send each other isn't known here, {} is: run neighbouring versions",
-                    theirs, peer_message_version)));
+    return sink(reply::refuse_node(fmt::format(
+        "unsupported inter-node protocol version {} (expected {}). Run the same or consecutive releases on all nodes",
+        theirs, peer_message_version)));
   }
   const auto m = protocol::decode_message<protocol::peer_message>(frame.view(), peer_message_version);
   if (!m) return sink(reply::close_connection(m.error().detail));

@@ -28,15 +28,20 @@ void refused_logins::tell(const refused_login& login) {
     shard_.timers.schedule(began_ + counted_every, [this] { log_counts(); });
   }
   const auto host = host_of(login.peer);
-  const auto whom = login.whom.empty() ? "" : fmt::format(" ({})", shown_name(login.whom));
-  const auto what = fmt::format("on {} by {} was refused: {}{}", login.listener, login.mechanism, login.reason, whom);
-  if (logged_.add(host, what)) shard_.log(log_level::warning, fmt::format("A login from {} {}", login.peer, what));
+  const auto whom = login.whom.empty() ? "" : fmt::format("user={} ", shown_name(login.whom));
+  const auto describe = [&](std::string_view client) {
+    return fmt::format("{} ({}client={} listener={} mechanism={})", login.reason, whom, client, login.listener,
+                       login.mechanism);
+  };
+  // Without the port, so that repeated attempts from one host count as duplicates.
+  const auto what = describe(host);
+  if (logged_.add(host, what)) shard_.log(log_level::warning, "Authentication failed: " + describe(login.peer));
 }
 
 void refused_logins::log_counts() {
   for (const auto& [host, count, last] : logged_.take_rest()) {
     shard_.log(log_level::warning,
-               fmt::format("{} more logins from {} were refused within {} s; the last one {}", count,
+               fmt::format("Authentication failed {} more times from {} within {} s; last failure: {}", count,
                            host.empty() ? "other hosts" : host, counted_every.count(), last));
   }
   if (shard_.now.steady - began_ >= logged_again_after) return logged_.clear();

@@ -114,7 +114,7 @@ void replica_reports::limit() {
     rounds_.note_news();
     if (is_any_lost()) {
       shard_.env.fail(fail(errc::io,
-                           "a data directory has failed, and no controller could be told of its replicas within "
+                           "a data directory failed, and its replicas could not be reported to a controller within "
                            "log.dir.failure.timeout.ms"));
     }
   });

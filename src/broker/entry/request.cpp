@@ -80,14 +80,15 @@ void request::note_answer(const broker::connection& from, reply& r) {
 void request::log_answer(const broker::connection& from, const reply& r) const {
   const auto took = std::chrono::duration<double, std::milli>(shard_->env.read_clock() - arrived_);
   shard_->log(log_level::debug,
-              fmt::format("{} v{} of {} from {} on {}, client id \"{}\": {} bytes, answered with {} after {:.3f} ms",
+              fmt::format("Request completed: {} v{} (principal={} client={} listener={} client_id=\"{}\" "
+                          "request_bytes={} response_bytes={} duration_ms={:.3f})",
                           api_->name, version(), from_->name, from.info.peer_address, from.info.listener,
                           cut_client_id(client_id()), frame_->size(), r.size_bytes(), took.count()));
 }
 
 void request::respond_nothing() {
   // Without an answer, closing the connection is the only way to say that something was refused.
-  if (struck_) return close_connection("its sender may not use all that it names");
+  if (struck_) return close_connection("authorization failed for part of a request that has no response");
   deliver(reply::nothing());
 }
 
@@ -112,7 +113,7 @@ quota_payer request::payer() {
 }
 
 void request::refuse_bytes(const protocol::reader& in) {
-  close_connection(fmt::format("{} request v{}: {} at byte {} of {}", api_->name, version(),
+  close_connection(fmt::format("malformed {} request v{}: {} at byte {} of {}", api_->name, version(),
                                protocol::name_of(in.status()), in.position() + body_at_, frame_->size()));
 }
 

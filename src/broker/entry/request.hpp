@@ -181,7 +181,7 @@ class request {
   bool refuse_whole(const T& message, protocol::error_code why, bool is_of_cluster) {
     if constexpr (requires { message.acks; }) {
       if (message.acks == 0) {
-        close_connection("its sender may not ask for it");
+        close_connection("authorization failed for a request with acks=0");
         return false;
       }
     }

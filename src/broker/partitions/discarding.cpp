@@ -55,7 +55,8 @@ task<> discard(shard_context& shard, std::vector<unwanted_directory> unwanted) {
   std::vector<std::string> to_remove;
   for (auto& r : renamings) {
     if (!r.outcome) {
-      shard.log(log_level::error, fmt::format("cannot delete {}: {}", r.from, to_string(r.outcome.error())));
+      shard.log(log_level::error,
+                fmt::format("Failed to delete log (path={}): {}", r.from, to_string(r.outcome.error())));
     } else if (r.was_there) {
       to_remove.push_back(std::move(r.to));
     }

@@ -148,14 +148,13 @@ void flush_rounds::flushed(hosted_partition& p, const flush& f) {
 void flush_rounds::failed(hosted_partition& p, const flush& f) {
   const auto& why = f.outcome.error();
   table_.activity().changes.add<metrics::metric::log_flush_failures>();
-  shard_.log(log_level::error, fmt::format("flush failed: {}", to_string(why)));
+  shard_.log(log_level::error, fmt::format("Log flush failed: {}", to_string(why)));
   p.log->flush_failed(f.job, why);
   progress_.note_disk_error(p, why.code);
   shard_.note_loss();
   repair(p.key());
   if (auto* l = p.as_leading()) {
-    progress_.refuse_waiting(*l, error_code::kafka_storage_error,
-                             "the records could not be flushed to the disk: " + why.detail);
+    progress_.refuse_waiting(*l, error_code::kafka_storage_error, "failed to flush the records to disk: " + why.detail);
   }
 }
 
@@ -192,7 +191,7 @@ task<bool> flush_rounds::try_repair(hosted_partition* p) {
 }
 
 void flush_rounds::repaired(hosted_partition& p) {
-  shard_.log(log_level::info, fmt::format("{} accepts writes again", log::directory_name(p.name)));
+  shard_.log(log_level::info, fmt::format("Log accepts writes again (partition={})", log::directory_name(p.name)));
   p.must_sync_to = offset{0};
   p.is_unwritable = false;
   p.unflushed = {0, shard_.now.wall};

@@ -12,8 +12,8 @@ using kind = replica::follower_step::kind;
 namespace {
 
 std::string sentence_of_kept(const std::string& name, const result<std::string>& kept) {
-  return kept ? fmt::format("what was cut of {} is kept in {}", name, *kept)
-              : fmt::format("what was cut of {} isn't kept: {}", name, to_string(kept.error()));
+  return kept ? fmt::format("Truncated records saved (partition={} path={})", name, *kept)
+              : fmt::format("Failed to save truncated records (partition={}): {}", name, to_string(kept.error()));
 }
 
 }  // namespace
@@ -43,14 +43,16 @@ task<> follower_steps::cut(partition_key key, std::uint64_t role, replica::follo
 log::truncation_job follower_steps::prepare_cut(hosted_partition& p, broker_id leader,
                                                 const replica::follower_step& step) {
   const auto to = std::max(step.at, p.log->log_start_offset());
-  shard_.log(log_level::info,
-             p.damaged_at ? fmt::format("{} is cut to offset {}, since it is damaged, and copied again from broker {}",
-                                        log::directory_name(p.name), to.value(), leader.value())
-             : step.what == kind::restart
-                 ? fmt::format("{} begins anew at offset {}, as its leader's log does", log::directory_name(p.name),
-                               step.at.value())
-                 : fmt::format("{} ends at {} and parts from its leader's log: it is cut to offset {}",
-                               log::directory_name(p.name), p.log->log_end_offset().value(), to.value()));
+  shard_.log(
+      log_level::info,
+      p.damaged_at
+          ? fmt::format("Truncating corrupt log to fetch it again from the leader (partition={} offset={} leader={})",
+                        log::directory_name(p.name), to.value(), leader.value())
+      : step.what == kind::restart
+          ? fmt::format("Truncating entire log to restart at the leader's log start offset (partition={} offset={})",
+                        log::directory_name(p.name), step.at.value())
+          : fmt::format("Truncating log that diverges from the leader (partition={} log_end_offset={} offset={})",
+                        log::directory_name(p.name), p.log->log_end_offset().value(), to.value()));
   files_.use(p);
   return step.what == kind::restart ? p.log->prepare_restart(step.at) : p.log->prepare_truncation(to);
 }
@@ -58,8 +60,8 @@ log::truncation_job follower_steps::prepare_cut(hosted_partition& p, broker_id l
 // The role that wanted the cut may be over.
 void follower_steps::on_cut(hosted_partition& p, std::uint64_t role, const result<void>& outcome) {
   if (!outcome) {
-    shard_.log(log_level::error,
-               fmt::format("cutting {} failed: {}", log::directory_name(p.name), to_string(outcome.error())));
+    shard_.log(log_level::error, fmt::format("Failed to truncate log (partition={}): {}", log::directory_name(p.name),
+                                             to_string(outcome.error())));
     if (outcome.error().code != errc::corrupt) progress_.write_failed(p.key(), p.directory, outcome.error().code);
   }
   p.log_was_replayed();

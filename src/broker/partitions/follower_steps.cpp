@@ -192,8 +192,9 @@ void follower_steps::on_fetched(const partition_key& key, const row& answer) {
   const auto result = to_result(*p, answer);
   if (result.what == answered::failed && answer.error_code == error_code::none) {
     shard_.log(log_level::error,
-               fmt::format("what broker {} sent of {} can't be records that follow offset {}", f->leader.value(),
-                           log::directory_name(p->name), p->log->log_end_offset().value()));
+               fmt::format("Invalid replica fetch response: the records do not continue the log (leader={} "
+                           "partition={} log_end_offset={})",
+                           f->leader.value(), log::directory_name(p->name), p->log->log_end_offset().value()));
   }
   f->core.fetched(result, shard_.now.steady);
   if (f->core.wants_append()) {
@@ -217,8 +218,8 @@ void follower_steps::append(hosted_partition& p, following& f, mutable_bytes rec
   if (appended_to.storage == errc::busy) return f.core.failed(shard_.now.steady);  // old files are being removed
   if (!appended_to.ok()) {
     shard_.log(p.is_unwritable ? log_level::debug : log_level::error,  // once, not with every try
-               fmt::format("cannot append what broker {} sent of {}: {}", f.leader.value(), log::directory_name(p.name),
-                           appended_to.message));
+               fmt::format("Failed to append replicated records (leader={} partition={}): {}", f.leader.value(),
+                           log::directory_name(p.name), appended_to.message));
     progress_.write_failed(p.key(), p.directory, appended_to.storage);
     return f.core.failed(shard_.now.steady);
   }
@@ -239,8 +240,8 @@ void follower_steps::note_progress(hosted_partition& p, following& f) {
   const auto start = f.core.wanted_log_start();
   if (!start || *start <= p.log->log_start_offset() || *start > known) return;
   if (auto moved = p.log->move_log_start(*start); !moved) {
-    shard_.log(log_level::error, fmt::format("cannot move the start of {} to {}: {}", log::directory_name(p.name),
-                                             start->value(), to_string(moved.error())));
+    shard_.log(log_level::error, fmt::format("Failed to advance the log start offset (partition={} offset={}): {}",
+                                             log::directory_name(p.name), start->value(), to_string(moved.error())));
     return;
   }
   progress_.note_checkpoints(p);

@@ -165,19 +165,21 @@ void log_cleaner::record_success(hosted_partition& p, log::compaction_job& job) 
   counted.add<metrics::metric::compactions>();
   counted.add<metrics::metric::compaction_read_bytes>(totals.read_bytes);
   counted.add<metrics::metric::compaction_freed_bytes>(totals.size_before_bytes - totals.size_after_bytes);
-  shard_.log(log_level::info,
-             fmt::format("{} is compacted up to offset {}: {} bytes of it became {}", log::directory_name(p.name),
-                         job.end().value(), totals.size_before_bytes, totals.size_after_bytes));
+  shard_.log(log_level::info, fmt::format("Log compacted (partition={} end_offset={} bytes_before={} bytes_after={})",
+                                          log::directory_name(p.name), job.end().value(), totals.size_before_bytes,
+                                          totals.size_after_bytes));
 }
 
 void log_cleaner::record_failure(hosted_partition& p, const error& why) {
   if (why.code == errc::not_found) return;  // the log's files have changed meanwhile
   const auto name = log::directory_name(p.name);
   if (why.code == errc::io || why.code == errc::no_space) {
-    shard_.log(log_level::error, fmt::format("cannot compact {} now: {}", name, to_string(why)));
+    shard_.log(log_level::error,
+               fmt::format("Log compaction failed and will be retried (partition={}): {}", name, to_string(why)));
     return progress_.note_disk_error(p, why.code);
   }
-  shard_.log(log_level::error, fmt::format("{} can't be compacted any more: {}", name, to_string(why)));
+  shard_.log(log_level::error, fmt::format("Log compaction failed; the partition is uncleanable (partition={}): {}",
+                                           name, to_string(why)));
   uncleanable_[p.key()] = {why.detail, p.log->truncations(), shard_.dynamic.cleaner.dedupe_buffer_bytes};
 }
 

@@ -15,7 +15,7 @@ result<void> read_fully(const log::read_slice& slice, std::vector<std::byte>& in
   into.resize(slice.size_bytes);
   auto got = slice.file->read_at(into, slice.position);
   if (!got) return got.error();
-  if (*got != into.size()) return fail(errc::io, "the log is shorter than it was");
+  if (*got != into.size()) return fail(errc::io, "the log was truncated during the copy");
   return {};
 }
 
@@ -73,7 +73,7 @@ result<void> log_copy::sync_and_rename(log::disk& d, const std::string& source) 
   if (!marker) return marker.error();
   if (auto synced = (*marker)->sync(); !synced) return synced;
   if (auto synced = d.sync_directory(how_.directory); !synced) return synced;
-  if (d.exists(final_directory_)) return fail(errc::io, final_directory_ + " is there already");
+  if (d.exists(final_directory_)) return fail(errc::io, final_directory_ + " already exists");
   if (auto renamed = d.rename(how_.directory, final_directory_); !renamed) return renamed;
   is_finished_ = true;
   log_->directory_renamed(final_directory_);

@@ -44,8 +44,8 @@ task<> log_housekeeping::run_round(const log_mover* mover) {
   for (auto& one : to_read) {
     if (!one.lease) continue;
     if (!one.outcome) {
-      shard_.log(log_level::error, fmt::format("retention of {} failed: {}", log::directory_name(one.lease->name),
-                                               to_string(one.outcome.error())));
+      shard_.log(log_level::error, fmt::format("Log retention failed (partition={}): {}",
+                                               log::directory_name(one.lease->name), to_string(one.outcome.error())));
     }
     apply_retention(*one.lease, one.job);
   }
@@ -65,8 +65,8 @@ task<> log_housekeeping::settle(partition_key key) {
 void log_housekeeping::apply_retention(hosted_partition& p, const log::retention_job& job) {
   const auto start = p.log->log_start_offset();
   if (auto went = p.log->retention_done(job); !went) {
-    shard_.log(log_level::error,
-               fmt::format("retention of {} failed: {}", log::directory_name(p.name), to_string(went.error())));
+    shard_.log(log_level::error, fmt::format("Log retention failed (partition={}): {}", log::directory_name(p.name),
+                                             to_string(went.error())));
   }
   if (p.log->wants_flush()) flushes_.want(p);
   if (p.log->log_start_offset() != start) progress_.note_checkpoints(p);

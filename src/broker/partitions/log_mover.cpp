@@ -44,7 +44,7 @@ void log_mover::move(hosted_partition& p, std::size_t directory, std::string res
   how.now = shard_.now.wall;
   how.log_start_offset = p.log->log_start_offset();
   auto copy = std::make_unique<log_copy>(std::move(how), path + '/' + log::directory_name(p.name));
-  shard_.log(log_level::info, fmt::format("{} moves to {}", log::directory_name(p.name), path));
+  shard_.log(log_level::info, fmt::format("Moving log (partition={} to={})", log::directory_name(p.name), path));
   waiting_.push_back(std::make_shared<log_move>(log_move{p.key(), p.name, log_lease(p, lease_kind::writing), directory,
                                                          std::move(copy), p.log->log_start_offset()}));
   moves_[p.key()] = waiting_.back();
@@ -147,8 +147,9 @@ task<duration> log_mover::copy_piece(log_move* m) {
   const auto size_before = std::exchange(m->size_bytes, m->copy->size_bytes());
   if (m->is_cancelled) co_return duration::zero();
   if (!outcome) {
-    shard_.log(log_level::error, fmt::format("{} can't move to {}: {}", log::directory_name(m->name),
-                                             storage->directory_path(m->to), to_string(outcome.error())));
+    shard_.log(log_level::error,
+               fmt::format("Failed to move log (partition={} to={}): {}", log::directory_name(m->name),
+                           storage->directory_path(m->to), to_string(outcome.error())));
     cancel(m->key);
   } else if (m->copy->is_finished() && (is_stale(*m) || p.is_repairing() || p.log->needs_repair())) {
     begin_anew(*m);  // while the worker copied, the log was cut, or a flush of it failed
@@ -203,13 +204,15 @@ task<bool> log_mover::undo(log_move* m) {
     // The deletion of the topic waits for this move's lease, and a later try could hit the log of a new topic of that
     // name. A start doesn't use a copy whose topic id is gone.
     if (shard_.image->find_topic(m->key.topic_id) == nullptr) {
-      shard_.log(log_level::error, fmt::format("{} of a deleted topic stays until the next start: {}",
-                                               m->copy->directory(), to_string(outcome.error())));
+      shard_.log(
+          log_level::error,
+          fmt::format("Failed to remove a deleted topic's log copy; it remains until the next restart (path={}): {}",
+                      m->copy->directory(), to_string(outcome.error())));
       co_return true;
     }
     if (is_closed_) break;
-    shard_.log(log_level::error,
-               fmt::format("cannot put {} away: {}", m->copy->directory(), to_string(outcome.error())));
+    shard_.log(log_level::error, fmt::format("Failed to discard log copy (path={}): {}", m->copy->directory(),
+                                             to_string(outcome.error())));
     co_await closing_.wait_until(shard_, shard_.now.steady + retry_pause);
   } while (!is_closed_);
   co_return false;
@@ -228,8 +231,8 @@ void log_mover::switch_over(log_move& m) {
   log::inherit(*p.log, *old);
   flushes_.on_log_replaced(p);
   progress_.note_checkpoints(p);
-  shard_.log(log_level::info,
-             fmt::format("{} has moved to {}", log::directory_name(p.name), shard_.storage().directory_path(m.to)));
+  shard_.log(log_level::info, fmt::format("Log moved (partition={} to={})", log::directory_name(p.name),
+                                          shard_.storage().directory_path(m.to)));
   shard_.storage().partition_came(m.to);
   events_.checkpoints_forgotten(from, p.name, p.topic_id);
   tasks_.spawn(put_away(&p, from, std::move(old_leases)));

@@ -30,7 +30,7 @@ struct log_opening {
   offset uncertain_log_start{0};
   bool has_vanished = false;  // the log had records at the end of the last run, and is gone
 
-  result<std::unique_ptr<log::partition_log>> log = fail(errc::closed, "nobody opened it");
+  result<std::unique_ptr<log::partition_log>> log = fail(errc::closed, "the log was not opened");
   log::recovery_report report;
   std::string orphan;  // path of a directory that had the partition's name, belongs to another topic and was put aside
   std::uint64_t orphan_bytes = 0;

@@ -60,10 +60,9 @@ void lost_replicas::is_in(const partition_key& key, const metadata::partition_st
   if (!metadata::has_to_name(*shard_.image, state, shard_.node_id(), id)) return;
   if (is_older_copy(state)) {
     if (!std::exchange(has_logged_older_, true)) {
-      shard_.log(
-          log_level::warning,
-          "a partition waits for its newest log, which was in a data directory that isn't there; an older one is "
-          "here. If the other one is lost for good, `jackdaw topic elect --unclean` has the older one lead");
+      shard_.log(log_level::warning,
+                 "Only a stale copy of a partition's log is available: the newest is in a missing data directory. If "
+                 "that directory is permanently lost, run `jackdaw topic elect --unclean` to use the stale copy");
     }
     return;
   }
@@ -108,9 +107,9 @@ void lost_replicas::lost_while_closed(hosted_partition& p) {
   if (!shard_.storage().kept_epoch_of_present() || state == nullptr) return;
   if (!state->isr.contains(shard_.node_id()) && !state->elr.contains(shard_.node_id())) return;
   if (!lost_records(p)) return;
-  shard_.log(log_level::error,
-             log::directory_name(p.name) + " has lost records since it was used last, it ends at offset " +
-                 std::to_string(p.log->log_end_offset().value()) + ": it is copied again from replicas that have them");
+  shard_.log(log_level::error, "Replica lost records (partition=" + log::directory_name(p.name) +
+                                   " log_end_offset=" + std::to_string(p.log->log_end_offset().value()) +
+                                   "). Fetching them again from other replicas");
   // If this process ends before the controller has heard of the loss, the next one registers as after an unclean end.
   shard_.note_loss();
 }

@@ -167,7 +167,7 @@ void partition_appends::go_on_behind(const verified_batch& first) {
       append_piece(std::move(piece));
       continue;
     }
-    refuse(item, first.refusal, "the batch before it was refused");
+    refuse(item, first.refusal, "the preceding batch was rejected");
     finish_job(std::move(piece));
   }
 }
@@ -206,7 +206,7 @@ bool partition_appends::may_be_appended(hosted_partition& p, append_item& item, 
   const bool begins_late = job.has_epoch_per_transaction && batch.base_sequence() != 0;
   if (!now.is_known && (begins_late || verifications_.follows_refused(item))) {
     refuse(item, error_code::out_of_order_sequence_number,
-           fmt::format("producer {} sent sequence {} before what comes first in this partition",
+           fmt::format("out-of-order sequence: producer {} sent sequence {} before its first batch for this partition",
                        batch.producer_id().value(), batch.base_sequence()));
     return false;
   }
@@ -228,8 +228,7 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   if (is_of_transaction && !may_be_appended(p, item, job)) return;
   if (job.wait_for_all && !l.core.has_enough_replicas()) {
     count_failure(p);
-    return refuse(item, error_code::not_enough_replicas,
-                  "fewer replicas are in sync than min.insync.replicas asks for");
+    return refuse(item, error_code::not_enough_replicas, "the number of in-sync replicas is below min.insync.replicas");
   }
   if (is_refused_for_schemas(p, item)) return;
   files_.use(p);
@@ -267,7 +266,7 @@ void partition_appends::log_failed_write(hosted_partition& p, const std::string&
   const auto now = shard_.now.steady;
   if (p.appends.failure_logged && now - *p.appends.failure_logged < logged_again_after) return;
   p.appends.failure_logged = now;
-  shard_.log(log_level::error, fmt::format("append to {} failed: {}", log::directory_name(p.name), why));
+  shard_.log(log_level::error, fmt::format("Log append failed (partition={}): {}", log::directory_name(p.name), why));
 }
 
 // Holds the partition until a worker has checked the batch. A batch that unpacks to much is only validated first: its

@@ -103,7 +103,7 @@ void partition_changes::follow(const partition_key& key, const metadata::delta& 
   const auto* before = change.before->find_partition(key.topic_id, key.partition);
   const bool was_here = before != nullptr && before->replicas.contains(shard_.node_id());
   if (was_here || table_.find(key) != nullptr)
-    remove(key, name, {error_code::not_leader_or_follower, "this broker has no replica of this partition any more"});
+    remove(key, name, {error_code::not_leader_or_follower, "this broker no longer has a replica of this partition"});
 }
 
 void partition_changes::remove(const partition_key& key, const log::topic_partition& name,

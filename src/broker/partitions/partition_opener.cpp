@@ -46,7 +46,7 @@ void partition_opener::settings_changed() {
 
 partition_opener::topic_or_problem partition_opener::held_here(const partition_key& key) const {
   if (!shard_.is_in_service)
-    return partition_problem{error_code::not_leader_or_follower, "this broker has yet to be let into the cluster"};
+    return partition_problem{error_code::not_leader_or_follower, "this broker has not joined the cluster yet"};
   const auto* topic = shard_.image->find_topic(key.topic_id);
   if (topic == nullptr || !topic->has(key.partition))
     return partition_problem{error_code::unknown_topic_or_partition, "no such partition"};
@@ -55,7 +55,7 @@ partition_opener::topic_or_problem partition_opener::held_here(const partition_k
   if (is_closed_) return partition_problem{error_code::not_leader_or_follower, "the broker is shutting down"};
   if (is_lost(key, *topic))
     return partition_problem{error_code::kafka_storage_error,
-                             "the data directory of this replica has failed, or is missing"};
+                             "the data directory of this replica has failed or is missing"};
   return topic;
 }
 
@@ -242,7 +242,7 @@ void partition_opener::on_opened(const partition_key& key, log_opening& o) {
   const auto topic = held_here(key);
   open_outcome outcome = partition_problem{error_code::unknown_topic_or_partition, "the topic was deleted"};
   if (ended.is_dropped) {
-    o.log = fail(errc::closed, "nobody wants it");
+    o.log = fail(errc::closed, "the log is no longer needed");
     discard_directory_(o.directory, o.name, key.topic_id);
   } else if (!topic) {
     outcome = topic.error();  // the log stays as it was found: the broker is closing, or has no replica any more
@@ -265,12 +265,13 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   }
   if (!o.log) {
     progress_.write_failed(key, o.directory, o.log.error().code);
-    shard_.log(log_level::error,
-               fmt::format("cannot open the log of {}: {}", log::directory_name(o.name), to_string(o.log.error())));
+    shard_.log(log_level::error, fmt::format("Failed to open log (partition={}): {}", log::directory_name(o.name),
+                                             to_string(o.log.error())));
     return partition_problem{error_code::kafka_storage_error, o.log.error().detail};
   }
   if (o.report.notable()) {
-    shard_.log(log_level::warning, fmt::format("recovered {}: {}", log::directory_name(o.name), o.report.detail));
+    shard_.log(log_level::warning,
+               fmt::format("Log recovered (partition={}): {}", log::directory_name(o.name), o.report.detail));
   }
   placed_.erase(o.name);
   const auto& topic = *shard_.image->find_topic(key.topic_id);

@@ -123,7 +123,7 @@ void partition_progress::release(hosted_partition& p, leading& l) {
     for (auto& w : ready) {
       auto& item = w.append->job->items[w.item];
       item.error = error_code::not_enough_replicas_after_append;
-      item.error_message = "the records are written, but fewer replicas are in sync than min.insync.replicas asks for";
+      item.error_message = "the records were written, but the number of in-sync replicas is below min.insync.replicas";
     }
   }
   l.for_sync.take_up_to(l.core.log_end(), ready);
@@ -154,7 +154,7 @@ void partition_progress::timed_out(const std::shared_ptr<waiting_append>& append
   for (auto& w : ready) {
     auto& item = w.append->job->items[w.item];
     item.error = error_code::request_timed_out;
-    item.error_message = "too few replicas have the records after timeout.ms";
+    item.error_message = "timed out waiting for the in-sync replicas to acknowledge the records (timeout.ms)";
   }
   answer(std::move(ready));
 }

@@ -260,7 +260,7 @@ void partition_reads::refuse(hosted_partition& p, read_item& item, const error& 
   item.error = why.code == errc::out_of_range ? error_code::offset_out_of_range : error_code::kafka_storage_error;
   if (why.code == errc::out_of_range || why.code == errc::busy) return;
   p.traffic->add<metrics::metric::failed_fetch_requests>();
-  shard_.log(log_level::error, fmt::format("read of {} at offset {} failed: {}", log::directory_name(p.name),
+  shard_.log(log_level::error, fmt::format("Log read failed (partition={} offset={}): {}", log::directory_name(p.name),
                                            item.target.fetch_offset.value(), to_string(why)));
 }
 
@@ -296,7 +296,7 @@ bool partition_reads::apply_slow_read(read_item& item, const read_job& job, slow
     }
     if (item.records.size == 0 || !read.read.aborted) return true;
     const bool is_compacted = !p->log->is_current(*read.read.aborted);
-    if (is_compacted) read.aborted = fail(errc::busy, "the log was compacted meanwhile");
+    if (is_compacted) read.aborted = fail(errc::busy, "the log was compacted during the read");
     name_aborted(*p, item, std::move(read.aborted));
     return !is_compacted;
   }

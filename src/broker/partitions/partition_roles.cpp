@@ -37,8 +37,8 @@ void partition_roles::follow(hosted_partition& p, const metadata::topic& topic) 
   const auto* f = p.as_following();
   if (f != nullptr && f->leader == state.leader && p.epoch == state.leader_epoch) return;
   if (p.as_leading() != nullptr) {
-    shard_.log(log_level::debug, log::directory_name(p.name) + " isn't led here any more, since leader epoch " +
-                                     std::to_string(state.leader_epoch.value()));
+    shard_.log(log_level::debug, "Resigned partition leadership (partition=" + log::directory_name(p.name) +
+                                     " leader_epoch=" + std::to_string(state.leader_epoch.value()) + ")");
   }
   resign(p, error_code::not_leader_or_follower, "another broker leads this partition now");
   p.epoch = state.leader_epoch;
@@ -164,11 +164,11 @@ void partition_roles::log_was_repaired(hosted_partition& p, offset end_before) {
   p.must_sync_to = offset{0};
   p.log_was_replayed();
   if (end < end_before) {
-    shard_.log(log_level::error, log::directory_name(p.name) + " lost its records from offset " +
-                                     std::to_string(end.value()) + " to " + std::to_string(end_before.value() - 1) +
-                                     ": the disk didn't keep them");
+    shard_.log(log_level::error, "Replica lost records (partition=" + log::directory_name(p.name) +
+                                     " first_offset=" + std::to_string(end.value()) + " last_offset=" +
+                                     std::to_string(end_before.value() - 1) + "): the disk did not persist them");
     if (lost_.lost_records(p) && p.as_leading() != nullptr) {
-      resign(p, error_code::not_leader_or_follower, "this replica has lost records that others may have");
+      resign(p, error_code::not_leader_or_follower, "this replica has lost records that other replicas may have");
       p.committed_before = std::min(p.committed_before, end);
       return;
     }
@@ -194,7 +194,8 @@ void partition_roles::give_way(hosted_partition& p) {
   if (!p.is_unwritable || p.is_damaged) return;
   if (!p.log->needs_repair()) return lost_.cannot_write(p.key());
   if (lost_.mark_unwritable(p))
-    resign(p, error_code::not_leader_or_follower, "this replica can't be written to, others can");
+    resign(p, error_code::not_leader_or_follower,
+           "this replica is not writable; leadership is moving to another replica");
 }
 
 void partition_roles::writable_again(hosted_partition& p) {
@@ -204,8 +205,9 @@ void partition_roles::writable_again(hosted_partition& p) {
 void partition_roles::found_damage(hosted_partition& p, offset at) {
   if (p.damaged_at && *p.damaged_at <= at) return;
   p.damaged_at = at;
-  shard_.log(log_level::error, log::directory_name(p.name) + " is damaged at offset " + std::to_string(at.value()) +
-                                   ": what " + p.log->directory() + " has there isn't what was written");
+  shard_.log(log_level::error, "Corrupt log detected (partition=" + log::directory_name(p.name) +
+                                   " offset=" + std::to_string(at.value()) + " path=" + p.log->directory() +
+                                   "): the data on disk differs from what was written");
   replace_damaged(p);
 }
 
@@ -219,7 +221,8 @@ void partition_roles::replace_damaged(hosted_partition& p) {
     steps_.end(p);
     return steps_.begin(p, leader);
   }
-  if (lost_.mark_unwritable(p)) resign(p, error_code::not_leader_or_follower, "this replica is damaged, others aren't");
+  if (lost_.mark_unwritable(p))
+    resign(p, error_code::not_leader_or_follower, "this replica is corrupt; leadership is moving to another replica");
 }
 
 // ---- replicas

@@ -163,7 +163,7 @@ task<> partition_store::close_logs() {
 }
 
 void partition_store::closing_failed(const std::string& what, const error& why) {
-  shard_.log(log_level::error, fmt::format("closing {} failed: {}", what, to_string(why)));
+  shard_.log(log_level::error, fmt::format("Failed to close {}: {}", what, to_string(why)));
   events_.closed_uncleanly();
 }
 

@@ -37,7 +37,7 @@ task<deletion_outcome> record_deletions::wait_for_replicas(partition_key key, of
     const bool has_news = co_await waiting_[key].wait_until(shard_, deadline);
     if (!has_news)
       co_return partition_problem{error_code::request_timed_out,
-                                  "some replicas in sync still have the records after timeoutMs"};
+                                  "timed out waiting for the in-sync replicas to delete the records (timeoutMs)"};
     if (is_closed_) co_return partition_problem{error_code::not_leader_or_follower, "the broker is shutting down"};
     const auto* p = table_.find(key);
     if (p == nullptr || p->as_leading() == nullptr)

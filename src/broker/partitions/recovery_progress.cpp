@@ -19,7 +19,7 @@ std::optional<std::string> recovery_progress::begins(std::size_t logs, std::uint
   has_all_reports_ = ++shards_reported_ == shards;
   if (!has_all_reports_ || logs_ == 0) return std::nullopt;
   if (done_ == logs_) return say(now);
-  return fmt::format("The last run did not end cleanly: checking {} behind {}", counted(logs_, "log"),
+  return fmt::format("Unclean shutdown detected: checking {} from {}", counted(logs_, "log"),
                      logs_ == 1 ? "its recovery point" : "their recovery points");
 }
 
@@ -33,11 +33,13 @@ std::optional<std::string> recovery_progress::say(time_point now) {
   const double mebibytes = static_cast<double>(bytes_) / (1 << 20);
   if (done_ == logs_) {
     const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(now - began_);
-    return fmt::format("Checked {} in {} ms: read {:.1f} MiB", counted(logs_, "log"), took.count(), mebibytes);
+    return fmt::format("Log recovery complete: checked {} in {} ms, read {:.1f} MiB", counted(logs_, "log"),
+                       took.count(), mebibytes);
   }
   if (now - last_said_ < say_every) return std::nullopt;
   last_said_ = now;
-  return fmt::format("Checked {} of {} so far: read {:.1f} MiB", done_, counted(logs_, "log"), mebibytes);
+  return fmt::format("Log recovery in progress: checked {} of {}, read {:.1f} MiB", done_, counted(logs_, "log"),
+                     mebibytes);
 }
 
 }  // namespace jackdaw::broker

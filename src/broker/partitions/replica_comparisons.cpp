@@ -200,9 +200,9 @@ void replica_comparisons::settle(hosted_partition& p, const piece& mine) {
   if (found->what == replica::remedy::ask_operator) return say_unclear(p, mine, found->from);
   const auto from = std::max(found->from, p.log->log_start_offset());
   shard_.log(log_level::error,
-             fmt::format("{} has other records from offset {} on than most of its replicas: {}they are copied again",
+             fmt::format("Replica diverges from the majority (partition={} offset={}): {}fetching the records again",
                          log::directory_name(p.name), from.value(),
-                         p.as_leading() != nullptr ? "another broker leads, and " : ""));
+                         p.as_leading() != nullptr ? "resigning leadership and " : ""));
   p.odd_from = from;
   roles_.found_damage(p, from);
 }
@@ -213,9 +213,9 @@ void replica_comparisons::say_unclear(hosted_partition& p, const piece& mine, of
   std::string brokers;
   for (const auto id : mine.in_sync) brokers += (brokers.empty() ? "" : ", ") + std::to_string(id.value());
   shard_.log(log_level::error,
-             fmt::format("{} has different records from offset {} on at brokers {}, and no majority tells which are "
-                         "right: nothing is changed. Look at its files with 'jackdaw log dump', and reassign it to a "
-                         "broker that has the right ones, then to the others again",
+             fmt::format("Replicas diverge with no majority (partition={} offset={}): brokers {} have different "
+                         "records. Nothing was changed. Inspect the segments with 'jackdaw log dump', reassign the "
+                         "partition to a broker with the correct records, then add the other replicas back",
                          log::directory_name(p.name), at.value(), brokers));
 }
 

@@ -124,9 +124,8 @@ void replica_fetcher::answered(broker_id leader, std::uint64_t life, follower_se
 void replica_fetcher::apply_response(link& l, follower_session::request_number number, buffer& frame) {
   const auto response = protocol::decode_response<protocol::fetch_response>(frame.view(), fetch_version);
   if (!response) {
-    shard_.log(log_level::error,
-               fmt::format("broker {} answered a fetch of this broker's with bytes that can't be read: {}",
-                           l.leader.value(), to_string(response.error())));
+    shard_.log(log_level::error, fmt::format("Failed to decode a replica fetch response (leader={}): {}",
+                                             l.leader.value(), to_string(response.error())));
     return failed(l);
   }
   const auto& answer = response->body;
@@ -165,9 +164,8 @@ void replica_fetcher::be_patient(link& l) {
     if (found == links_.end()) return;
     found->second->patience = {};
     shard_.log(log_level::warning,
-               fmt::format("broker {} hasn't answered a fetch of this broker's within replica.socket.timeout.ms ({}): "
-                           "it is asked anew",
-                           leader.value(), shard_.config().replica_socket_timeout_ms));
+               fmt::format("Replica fetch timed out; retrying (leader={} replica.socket.timeout.ms={})", leader.value(),
+                           shard_.config().replica_socket_timeout_ms));
     failed(*found->second);
     shard_.env.renew_connection(leader, peer_lane::replication);
   });

@@ -106,11 +106,12 @@ void schema_check::run(const known_schemas& known, bool is_newest) {
   if (!judged) return refuse(error_code::invalid_record, judged.error().detail);
   if (refused_.empty() || (is_unsure_ && !is_newest)) return;
   if (queue().empty()) return refuse(error_code::invalid_record, describe_refused(refused_));
-  const auto divided = judge.has_refused_too_many()
-                           ? fail(errc::too_large, fmt::format("more than {} of its records are refused", letters_max))
-                           : divide(batch, reader);
+  const auto divided =
+      judge.has_refused_too_many()
+          ? fail(errc::too_large, fmt::format("more than {} records in the batch were rejected", letters_max))
+          : divide(batch, reader);
   if (divided) return;
-  refuse(error_code::invalid_record, fmt::format("{}. None goes to the dead-letter queue {}: {}",
+  refuse(error_code::invalid_record, fmt::format("{}. No records were written to dead-letter queue {}: {}",
                                                  describe_refused(refused_), queue(), divided.error().detail));
 }
 
@@ -131,7 +132,7 @@ result<void> schema_check::divide(const protocol::batch_view& batch, protocol::r
       rest.add_at(i, copy_of(record, headers));
     }
     if (letters.bytes() > letter_bytes_max || rest.uncompressed_size_bytes() > rest_bytes_max)
-      return fail(errc::too_large, "the batch is too large to be divided");
+      return fail(errc::too_large, "the batch is too large to split");
   }
   reader.close();
   rest.set_last_offset_delta(batch.last_offset_delta());

@@ -69,15 +69,17 @@ void schema_checks::finish_check(check_ptr check, unique_function<void()> done) 
 task<> schema_checks::decide(check_ptr check) {
   if (!is_current()) {
     const bool is_there = co_await fetch(false);
-    if (!is_there) co_return check->refuse(error_code::not_enough_replicas, "the schema registry can't be read now");
+    if (!is_there)
+      co_return check->refuse(error_code::not_enough_replicas, "the schema registry is temporarily unavailable");
   }
   co_await run(check.get(), false);
   if (!check->refused_for() && check->is_unsure()) {
     const bool is_there = co_await fetch(true);
     if (!is_there) {
-      co_return check->refuse(error_code::not_enough_replicas,
-                              "this broker may be behind, and no active controller says which schemas there are; " +
-                                  describe_refused(check->refused()));
+      co_return check->refuse(
+          error_code::not_enough_replicas,
+          "this broker's schemas may be stale, and no active controller is available to confirm them; " +
+              describe_refused(check->refused()));
     }
     co_await run(check.get(), true);
   }
@@ -96,8 +98,8 @@ task<> schema_checks::write_dead_letters(schema_check* check) {
   });
   if (outcome) co_return check->leave_out_refused();
   const auto code = outcome.error().code == errc::busy ? error_code::not_enough_replicas : error_code::invalid_record;
-  check->refuse(code, fmt::format("{}. The dead-letter queue {} doesn't take it: {}",
-                                  describe_refused(check->refused()), check->queue(), outcome.error().detail));
+  check->refuse(code, fmt::format("{}. Failed to write to dead-letter queue {}: {}", describe_refused(check->refused()),
+                                  check->queue(), outcome.error().detail));
 }
 
 // ---- what this shard knows

@@ -59,9 +59,10 @@ void schema_validator::look_at_part(std::int32_t index, part which, bytes_view b
   if (is_over()) return;
   const auto use = protocol::find_schema(which, bytes, headers);
   if (!use) {
-    return refuse(index, fmt::format("its {} names no schema: it doesn't begin with a 0 and the four bytes of a "
-                                     "schema's id, and no header {} has one",
-                                     name_of(which), schema_header_of(which)));
+    return refuse(
+        index,
+        fmt::format("{} has no schema ID: expected magic byte 0 followed by a 4-byte schema ID, or an ID in header {}",
+                    name_of(which), schema_header_of(which)));
   }
   auto& last = latest_[static_cast<std::size_t>(which)];
   if (last.means == nullptr || last.schema != use->schema) last = {use->schema, meaning_of(which, use->schema)};
@@ -76,7 +77,7 @@ void schema_validator::look_at_part(std::int32_t index, part which, bytes_view b
   }
   left_ -= cost;
   if (const auto fits = m.schema->check_value(use->described(room_)); !fits) {
-    refuse(index, fmt::format("its {} doesn't fit schema {} of subject {}: {}", name_of(which), m.id, m.subject,
+    refuse(index, fmt::format("{} is not valid against schema {} of subject {}: {}", name_of(which), m.id, m.subject,
                               fits.error().detail));
   }
 }
@@ -107,7 +108,7 @@ schema_validator::meaning schema_validator::find_meaning(part which, const uuid&
   }
   if (!m.why_refused.empty()) return m;
   is_unsure_ = true;
-  m.why_refused = fmt::format("its {} has schema {}, which isn't registered", name_of(which), guid_text(guid));
+  m.why_refused = fmt::format("{} has schema {}, which is not registered", name_of(which), guid_text(guid));
   return m;
 }
 
@@ -124,16 +125,16 @@ schema_validator::meaning schema_validator::find_meaning(part which, std::int32_
     if (has_read == nullptr) return m;
     schema = has_read->parsed.get();
     if (schema == nullptr) {
-      m.why_refused = fmt::format("its {} has schema {}, which can't be read: {}", name, id, has_read->fault);
+      m.why_refused = fmt::format("{} has schema {}, which cannot be parsed: {}", name, id, has_read->fault);
       return m;
     }
   }
   m.subject = subject_of(which, schema);
   if (stored == nullptr || !registry::is_registered(*known_.table, m.subject, id)) {
     is_unsure_ = true;
-    m.why_refused = m.subject.empty() ? fmt::format("its {} has schema {}, which isn't registered", name, id)
-                                      : fmt::format("its {} has schema {}, which isn't registered under subject {}",
-                                                    name, id, m.subject);
+    m.why_refused = m.subject.empty() ? fmt::format("{} has schema {}, which is not registered", name, id)
+                                      : fmt::format("{} has schema {}, which is not registered under subject {}", name,
+                                                    id, m.subject);
     return m;
   }
   if (!rules_.reads_payload) return m;
@@ -200,7 +201,7 @@ result<void> judge_batch(schema_validator& judge, const protocol::batch_view& ba
 }
 
 std::string describe_refused(const std::vector<log::record_error>& refused) {
-  std::string text = counted(refused.size(), "record") + " refused";
+  std::string text = counted(refused.size(), "record") + " rejected";
   for (std::size_t i = 0; i < std::min(refused.size(), refused_named); ++i) {
     text += fmt::format("{} record {}: {}", i == 0 ? ":" : ";", refused[i].batch_index, refused[i].message);
   }

@@ -26,9 +26,8 @@ void unwritable_logs::mark(const partition_key& key, std::size_t directory) {
   if (disk.is == disk_verdict::takes_writes) {
     disk.is = disk_verdict::refuses_some;
     disk.pauses.refused(shard_.now.steady);
-    shard_.log(log_level::error,
-               "the data directory " + disk.next.directory +
-                   " refuses writes: other replicas take over what they can until it takes them again");
+    shard_.log(log_level::error, "Data directory is not writable (path=" + disk.next.directory +
+                                     "). Other replicas take over where possible until it recovers");
     tasks_.spawn(try_until_writable(directory));
   }
   p != nullptr ? change_.give_way(*p) : change_.give_way_unopened(key);
@@ -55,7 +54,7 @@ task<> unwritable_logs::try_until_writable(std::size_t directory) {
     const auto before = std::exchange(disk.is, verdict);
     if (verdict == disk_verdict::takes_writes) {
       disk.pauses.took(shard_.now.steady);
-      shard_.log(log_level::info, "the data directory " + disk.next.directory + " takes writes again");
+      shard_.log(log_level::info, "Data directory is writable again (path=" + disk.next.directory + ")");
       for_each_in(directory, [this](hosted_partition& p) {
         if (p.is_unwritable && !p.log->needs_repair()) change_.come_back(p);
       });

@@ -9,7 +9,7 @@ void active_controller::submit(decide_function decide, unique_function<void(resu
   if (!quorum_.is_open()) return done(fail(errc::closed, "the broker is shutting down"));
   // Refused before anything is decided: so the caller can be sure that nothing was done, and ask another node.
   if (!quorum_.takes_proposals())
-    return done(fail(errc::not_leader, "leadership of the metadata log is being handed over"));
+    return done(fail(errc::not_leader, "metadata quorum leadership is being transferred"));
   // Without `newest_` no entry is in flight: the committed state has all decisions.
   JD_ASSERT(newest_ || state_.committed()->position().index >= last_proposed_, last_proposed_.value());
   if (!newest_) newest_ = std::make_unique<metadata::image_builder>(state_.committed());

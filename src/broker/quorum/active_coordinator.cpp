@@ -72,12 +72,11 @@ active_coordinator::~active_coordinator() {
 void active_coordinator::tell_of(const coordinator::broken_part& b) {
   waiting_.refuse_group(b.name, error_code::unknown_server_error);
   if (!broken_groups_.should_say(b.name, host_.now().steady)) return;
-  host_.log(
-      log_level::error,
-      fmt::format("what is known of group or transactional id {} makes no sense, and is set aside: {}. Its clients "
-                  "get an error, then it goes on from what is stored. If this comes again, delete it: "
-                  "`jackdaw group delete {}`. Please report it with this line",
-                  b.name, b.why, word_for_shell(b.name)));
+  host_.log(log_level::error,
+            fmt::format("Invalid coordinator state discarded (id={}): {}. Clients of this group or transactional ID "
+                        "get an error, then it resumes from its stored state. If this recurs, run `jackdaw group "
+                        "delete {}`. Please report this line as a bug",
+                        b.name, b.why, word_for_shell(b.name)));
 }
 
 void active_coordinator::perform(coordinator::coordinator_effects effects) {
@@ -178,8 +177,8 @@ void active_coordinator::on_wake() {
 coordinator::waiter active_coordinator::wait_for_sweep() {
   return waiting_.add<rows_answer>([this](const rows_answer& a) {
     if (a.error == error_code::none || a.error == error_code::not_coordinator) return;
-    host_.log(log_level::warning, fmt::format("what has expired of groups and transactions could not be removed: {}",
-                                              protocol::name_of(a.error)));
+    host_.log(log_level::warning,
+              fmt::format("Failed to remove expired group and transaction state: {}", protocol::name_of(a.error)));
   });
 }
 

@@ -110,7 +110,7 @@ void broker_lifecycle::image_published(const metadata::image& image) {
   if (is_new) tasks_.spawn(note_registered(*epoch_));
   if (self->fenced) {
     if (std::exchange(state_, state::joining) == state::serving) {
-      shard_.log(log_level::warning, "this broker was fenced, and asks to serve again");
+      shard_.log(log_level::warning, "This broker was fenced; requesting to be unfenced");
       ask();
     } else if (is_new) {
       ask();
@@ -131,14 +131,15 @@ void broker_lifecycle::image_published(const metadata::image& image) {
 void broker_lifecycle::end_as_replaced() {
   if (state_ != state::joining && state_ != state::serving) return;
   state_ = state::ended;
-  shard_.env.fail(fail(errc::fenced, fmt::format("another process has registered as broker {}: give each node a "
-                                                 "node.id of its own",
-                                                 shard_.node_id().value())));
+  shard_.env.fail(fail(
+      errc::fenced,
+      fmt::format("Duplicate node.id: another process has registered as broker {}. Give each node a unique node.id",
+                  shard_.node_id().value())));
 }
 
 // An operator took this broker for dead, and it was only cut off.
 void broker_lifecycle::register_again() {
-  shard_.log(log_level::warning, "this broker was unregistered, and registers again");
+  shard_.log(log_level::warning, "This broker was unregistered; registering again");
   epoch_.reset();
   state_ = state::joining;
   ask();
@@ -149,11 +150,11 @@ void broker_lifecycle::compare_settings(const metadata::image& image) const {
   for (const auto& d : coordinator::differing_settings(image)) {
     const auto here = d.by_broker.find(shard_.node_id());
     if (here == d.by_broker.end() || here->second == d.used) continue;
-    shard_.log(
-        log_level::warning,
-        fmt::format("{} is {} here, but groups and transactions go by {}, as another broker's file has it: `jackdaw "
-                    "cluster explain` shows which brokers differ",
-                    d.key, here->second, d.used));
+    shard_.log(log_level::warning,
+               fmt::format(
+                   "Coordinator setting differs between brokers (key={} local={} effective={}). Groups and "
+                   "transactions use another broker's value. Run `jackdaw cluster explain` to see which brokers differ",
+                   d.key, here->second, d.used));
   }
 }
 
@@ -175,7 +176,7 @@ void broker_lifecycle::answered(const broker_answer& answer) {
   }
   if (answer.error == error_code::none || answer.error == error_code::not_controller || !wants_something()) return;
   if (refusals_.should_say(answer.why)) {
-    shard_.log(log_level::warning, "the active controller refuses this broker, which asks again: " + answer.why);
+    shard_.log(log_level::warning, "The active controller rejected this broker; retrying: " + answer.why);
   }
   // The active controller is this node, and its disk refuses: no other node can help.
   if (answer.error != error_code::kafka_storage_error || controller_ != shard_.node_id()) return;
@@ -193,7 +194,8 @@ task<> broker_lifecycle::shut_down() {
     const auto most = controller_ == broker_id{} ? without_controller_at_most : shutdown_at_most;
     const bool has_news = co_await shutdown_news_.wait_until(shard_, shard_.now.steady + most);
     if (has_news) continue;
-    shard_.log(log_level::warning, "the broker ends although it may still lead partitions: nobody has moved them");
+    shard_.log(log_level::warning,
+               "Controlled shutdown timed out: exiting although this broker may still lead partitions");
     state_ = state::ended;
   }
   asking_.cancel();

@@ -86,7 +86,7 @@ result<broker_answer> answer_to(const registration_request&, bytes_view frame) {
   if (const auto* reason_tag = body.unknown_tags.find(refusal_tag))
     why += ": " + std::string(as_text(reason_tag->value));
   if (body.error_code == protocol::error_code::cluster_authorization_failed)
-    why += ": it lacks CLUSTER_ACTION; add it to super.users of every node";
+    why += ": the broker's principal lacks the CLUSTER_ACTION permission. Add it to super.users on every node";
   return broker_answer{body.error_code, std::move(why), body.broker_epoch};
 }
 

@@ -120,14 +120,14 @@ void broker_watch::look() {
   for (const auto& [id, b] : state_.committed()->brokers()) {
     if (id != shard_.node_id() && !b->fenced && shard_.now.steady - heard(id) > session) silent.push_back(id);
   }
-  for (const broker_id id : silent) fence_if_served(id, "nothing was heard of it for broker.session.timeout.ms");
+  for (const broker_id id : silent) fence_if_served(id, "no heartbeat within broker.session.timeout.ms");
   look_later();
 }
 
 void broker_watch::fence_if_served(broker_id id, const char* why) {
   const auto* broker = state_.committed()->find_broker(id);
   if (broker == nullptr || broker->fenced || id == shard_.node_id()) return;
-  shard_.log(log_level::warning, fmt::format("broker {} is fenced: {}", id.value(), why));
+  shard_.log(log_level::warning, fmt::format("Fencing broker: {1} (broker={0})", id.value(), why));
   const bool was_left_out = left_out_.erase(id) != 0;
   decides_.submit(
       [id, epoch = broker->epoch, was_left_out](const metadata::image& image, random_source&) {
@@ -147,8 +147,10 @@ void broker_watch::fence_if_served(broker_id id, const char* why) {
 void broker_watch::leave_out(broker_id id) {
   const auto* broker = state_.committed()->find_broker(id);
   if (broker == nullptr || broker->fenced || broker->shutting_down || id == shard_.node_id()) return;
-  shard_.log(log_level::warning,
-             fmt::format("broker {} is out of reach: others lead its partitions until it is back", id.value()));
+  shard_.log(
+      log_level::warning,
+      fmt::format("Broker unreachable: moving its partition leadership to other brokers until it returns (broker={})",
+                  id.value()));
   left_out_.insert(id);
   decides_.submit(
       [id](const metadata::image& image, random_source&) { return controller::leave_out_broker(image, id); },

@@ -36,7 +36,7 @@ class broker_watch {
   ~broker_watch();
 
   // `down` has one more broker.
-  void peer_down(broker_id id) { fence_if_served(id, "its connections are reset and its port refuses"); }
+  void peer_down(broker_id id) { fence_if_served(id, "connections reset and new connections refused"); }
   // No node reaches the broker any more; or one that was left out is heard again.
   void leave_out(broker_id id);
   void take_back(broker_id id);

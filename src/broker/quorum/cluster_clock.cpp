@@ -70,8 +70,8 @@ void cluster_clock::compare_with_past(now_t now) {
 
 std::string cluster_clock::troubles(now_t now) const {
   if (are_others_away_ && !agreed_ms_) {
-    return "all other brokers are away, so that this node can't compare its clock: no offsets and no transactional ids "
-           "expire until one is back, or none is registered any more";
+    return "Cannot verify the clock: all other brokers are offline. Expiration of offsets and transactional IDs is "
+           "paused until one returns or all are unregistered";
   }
   std::string differences;
   for (const auto& [node, c] : clocks_) {
@@ -81,9 +81,9 @@ std::string cluster_clock::troubles(now_t now) const {
                                std::abs(ahead_ms) / 1000, ahead_ms > 0 ? "ahead" : "behind");
   }
   if (differences.empty()) return {};
-  return fmt::format("clocks of nodes differ, seen from this one:{}. {}: set the wrong ones by NTP", differences,
-                     is_agreed_ ? "Groups and transactions go by what most of them show"
-                                : "Until most agree, no offsets and no transactional ids expire");
+  return fmt::format("Clock skew detected relative to this node:{}. {}. Synchronize the clocks with NTP", differences,
+                     is_agreed_ ? "Groups and transactions use the majority's time"
+                                : "Expiration of offsets and transactional IDs is paused until a majority agrees");
 }
 
 std::string cluster_clock::complaint(now_t now) {

@@ -75,8 +75,8 @@ void cluster_member::change_voters(const voter_change& change, unique_function<v
   roles_->controller.wait_for(proposed->index, [done = std::move(done)](result<void> outcome) mutable {
     if (!outcome && outcome.error().code == errc::not_leader) {
       outcome = fail(errc::timed_out,
-                     "another node became the active controller before the change of voters was committed: look at the "
-                     "voters, and ask again if they aren't as you want them");
+                     "the active controller changed before the voter change was committed; check the current voters "
+                     "and retry if needed");
     }
     done(std::move(outcome));
   });
@@ -187,12 +187,10 @@ void cluster_member::on_installed(loaded_snapshot snapshot) {
 
 void cluster_member::report_broken_records() {
   for (const auto& b : state_.groups().take_broken()) {
-    shard_.log(
-        log_level::error,
-        fmt::format("a record of group or transactional id {} at or before entry {} of the metadata log makes no "
-                    "sense, and is left out: {}. Its members come again, its offsets stay. Please report it with "
-                    "this line",
-                    b.name, state_.committed()->position().index.value(), b.why));
+    shard_.log(log_level::error,
+               fmt::format("Invalid coordinator record skipped (id={} at_or_before_entry={}): {}. Group members will "
+                           "rejoin; committed offsets are kept. Please report this line as a bug",
+                           b.name, state_.committed()->position().index.value(), b.why));
   }
   report_invalid_records();
 }
@@ -261,8 +259,7 @@ void cluster_member::on(const registration_request& request, answer_function don
   if (!reads_schemas(request.registration)) {
     return done(
         {protocol::error_code::unsupported_version,
-         "Unable to register because the broker can't read the schema registry's records. Start a later version "
-         "of its program."});
+         "Unable to register because the broker does not support schema registry records. Upgrade the broker."});
   }
   auto decided = std::make_shared<controller::registered>();
   submit(
@@ -270,9 +267,9 @@ void cluster_member::on(const registration_request& request, answer_function don
        &users = first_users_, &watch = roles_->watch](const metadata::image& image, random_source&) {
         std::vector<metadata::record> records;
         if (!image.cluster_id().empty() && image.cluster_id() != request.cluster_id) {
-          decided->outcome =
-              controller::refuse(protocol::error_code::inconsistent_cluster_id,
-                                 "Its cluster id is " + request.cluster_id + ", not " + image.cluster_id());
+          decided->outcome = controller::refuse(
+              protocol::error_code::inconsistent_cluster_id,
+              "Cluster ID mismatch: the broker has " + request.cluster_id + ", expected " + image.cluster_id());
           return records;
         }
         // The broker asked again before it saw that it is registered, or to say what an older controller left out.

@@ -35,7 +35,7 @@ void cluster_member::came_back(broker_id id) {
 
 void cluster_member::stood_still(duration pause) {
   const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(pause).count();
-  pause_.begin(fmt::format("this process stood still for {} ms by its clocks", ms));
+  pause_.begin(fmt::format("Process paused for {} ms", ms));
 }
 
 // Both ends of the cut count: a node that has served again without a controller, because it waited in vain, must learn
@@ -43,7 +43,7 @@ void cluster_member::stood_still(duration pause) {
 void cluster_member::cut_off(bool is_cut_off) {
   const bool may_be_replaced = shard_.is_in_service && shard_.image->brokers().size() > 1;
   if (!may_be_replaced || (!is_cut_off && !pause_.was_in_vain())) return;
-  pause_.begin("this node didn't reach most of the controllers");
+  pause_.begin("Lost contact with a majority of the controllers");
   neighbours_.hold_requests();
 }
 

@@ -30,12 +30,10 @@ bool cluster_member::reads_schemas(const controller::registration& registration)
 
 void cluster_member::report_invalid_records() {
   for (const auto& m : state_.schemas().take_invalid_records()) {
-    shard_.log(
-        log_level::error,
-        fmt::format("a record of the schema registry at or before entry {} of the metadata log makes no sense, and "
-                    "{} is set aside: {}. What it has can be read; delete it permanently to use its name again. "
-                    "Please report it with this line",
-                    state_.committed()->position().index.value(), m.name, m.why));
+    shard_.log(log_level::error,
+               fmt::format("Invalid schema registry record (at_or_before_entry={}): {} is quarantined: {}. It remains "
+                           "readable; delete it permanently to reuse its name. Please report this line as a bug",
+                           state_.committed()->position().index.value(), m.name, m.why));
   }
 }
 

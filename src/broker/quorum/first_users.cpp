@@ -11,7 +11,7 @@ result<std::vector<metadata::record>> records_of_first_users(const shard_context
   if (!bytes && bytes.error().code == errc::not_found) return records;
   if (!bytes) return bytes.error();
   auto users = security::decode_first_users(*bytes);
-  if (!users) return fail(errc::corrupt, path + " is damaged: " + users.error().detail);
+  if (!users) return fail(errc::corrupt, path + " is corrupt: " + users.error().detail);
   for (auto& [user_key, credential] : *users) {
     records.emplace_back(metadata::scram_credential_changed{std::move(user_key), std::move(credential)});
   }

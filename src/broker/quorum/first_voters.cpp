@@ -21,7 +21,7 @@ result<raft::voter_set> first_voters(const shard_context& control_shard) {
   if (!bytes && bytes.error().code != errc::not_found) return bytes.error();
   if (bytes) {
     auto formatted = decode_initial_controllers(as_text(*bytes));
-    if (!formatted) return fail(errc::corrupt, path + " is damaged: " + formatted.error().detail);
+    if (!formatted) return fail(errc::corrupt, path + " is corrupt: " + formatted.error().detail);
     for (auto& c : *formatted) set.voters.push_back({c.id, c.directory, std::move(c.at.host), c.at.port});
     return in_order(std::move(set));
   }

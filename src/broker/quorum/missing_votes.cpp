@@ -49,16 +49,17 @@ roll_call call_voters(broker_id self, const raft::raft_node& raft, time_point no
 
 std::string new_cluster_lacks(const voter_list& silent) {
   return fmt::format(
-      "this node has no metadata log yet, and waits for {} to say the same: a new cluster begins when every voter of "
-      "controller.quorum.voters is there, and new. If this cluster isn't new, start the voters that have its log",
+      "Waiting for all voters to bootstrap the cluster: no response from {}. This node has no metadata log, and a new "
+      "cluster forms only when every voter in controller.quorum.voters is running and empty. If the cluster already "
+      "exists, start the voters that have its metadata log",
       names_of(silent));
 }
 
 std::string own_disk_is_lost(const voter_list& with_log) {
   return fmt::format(
-      "this node's disk isn't the one that voted, so it votes no more until a leader has brought it the metadata log, "
-      "and nobody leads. Start all voters that still have their disks. If those are no majority, the log of {} says by "
-      "which directory.id this node takes the place of its old disk",
+      "No metadata quorum leader: this node's disk was replaced, so it cannot vote until it has replicated the "
+      "metadata log from a leader. Start all voters that still have their disks. If they are not a majority, see the "
+      "server log of {} for the directory.id that lets this node replace its old disk",
       names_of(with_log));
 }
 
@@ -69,26 +70,26 @@ std::string majority_is_lost(const raft::voter_set& voters, const voter_list& lo
                          lost[i]->id.value());
   }
   return fmt::format(
-      "nobody can lead the metadata log: {} came back without the disks that voted, and {} of {} voters is no "
-      "majority. Start them with their old disks if you can. Otherwise what this node has may go on: stop the node "
-      "that is named here, add the line to __cluster_metadata-0/quorum-state in its metadata directory, and start it "
-      "again: {}. docs/operations.md, A lost disk, tells more",
+      "Metadata quorum lost: {} restarted without the original disks, and {} of {} voters is not a majority. Restore "
+      "the original disks if possible. Otherwise, to recover from this node's metadata log, stop each of the following "
+      "nodes, add the given line to __cluster_metadata-0/quorum-state in its metadata directory, and restart it: {}. "
+      "See Quorum loss in docs/operations/disaster-recovery.md",
       names_of(lost), left, voters.size(), lines);
 }
 
 std::string majority_is_silent(const raft::voter_set& voters, const voter_list& silent) {
   return fmt::format(
-      "nobody can lead the metadata log: that takes {} of {} voters, and {} can't be reached. Start them. If one is "
-      "lost for good, start a new machine under its node.id, with an empty disk: this log then says how it takes the "
-      "old one's place",
+      "No metadata quorum leader: an election needs {} of {} voters, and {} cannot be reached. Start the missing "
+      "voters. If one is permanently lost, start a replacement with the same node.id and an empty disk; this log will "
+      "then show the recovery steps",
       voters.majority(), voters.size(), names_of(silent));
 }
 
 // The others may know of a change of the voters that this node hasn't got.
 std::string silent_one_is_needed(const voter_list& silent) {
   return fmt::format(
-      "nobody leads the metadata log, and {} can't be reached. If the voters were being changed, the others are no "
-      "majority: start it",
+      "No metadata quorum leader: {} cannot be reached. If a voter change was in progress, the remaining voters are "
+      "not a majority. Start the missing voter",
       names_of(silent));
 }
 

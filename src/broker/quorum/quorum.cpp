@@ -66,7 +66,7 @@ result<loaded_snapshot> quorum::open() {
   auto opened = raft_log::open(shard_.disk(), log_options(std::move(*first)), restored);
   if (!opened) return opened.error();
   log_ = std::move(*opened);
-  if (!restored.repaired.empty()) shard_.log(log_level::warning, "the metadata log: " + restored.repaired);
+  if (!restored.repaired.empty()) shard_.log(log_level::warning, "Metadata log repaired: " + restored.repaired);
   if (restored.lost) {
     if (auto goes_on = go_on_after_loss(restored); !goes_on) return goes_on.error();
   }
@@ -81,7 +81,7 @@ result<loaded_snapshot> quorum::open() {
       voters.size() > 1 || !(voters.empty() || raft_->voters().contains(shard_.node_id()))) {
     std::vector<initial_controller> named;
     for (const auto& v : voters) named.push_back({v.id, {v.host, v.port}, v.directory});
-    shard_.log(log_level::info, "the voters of the metadata log are " + to_string(named));
+    shard_.log(log_level::info, "Metadata quorum voters: " + to_string(named));
   }
   if (restored.unsynced) on_disk_trouble(*restored.unsynced);
   return state;
@@ -97,7 +97,7 @@ void quorum::close(unique_function<void(bool)> done) {
   bool clean = !has_failed_;
   if (log_) {
     if (auto closed = log_->close(); !closed) {
-      shard_.log(log_level::error, fmt::format("closing the metadata log failed: {}", to_string(closed.error())));
+      shard_.log(log_level::error, fmt::format("Failed to close the metadata log: {}", to_string(closed.error())));
       clean = false;
     }
     raft_.reset();
@@ -112,7 +112,7 @@ void quorum::go_on_closing() {
 
 void quorum::fail(const error& why) {
   if (std::exchange(has_failed_, true)) return;
-  shard_.env.fail(jackdaw::fail(why.code, "the metadata log failed: " + why.detail));
+  shard_.env.fail(jackdaw::fail(why.code, "metadata log failure: " + why.detail));
 }
 
 // ---- what raft wants
@@ -129,8 +129,8 @@ void quorum::on_message(const peer_address& from, bool is_authenticated, bytes_v
   auto m = raft::decode_message(message);
   if (!m) {
     // Such a message comes again and again: the log says it once.
-    auto what = fmt::format("a message of the metadata quorum from node {} can't be read: {}", from.id.value(),
-                            to_string(m.error()));
+    auto what =
+        fmt::format("Failed to decode a metadata quorum message (node={}): {}", from.id.value(), to_string(m.error()));
     if (unreadable_messages_.should_say(what)) shard_.log(log_level::warning, what);
     return;
   }
@@ -148,12 +148,12 @@ void quorum::tell_of_stranger(broker_id leader) {
   const auto at = address_of(leader).value_or(peer_address{});
   shard_.log(
       log_level::error,
-      fmt::format("node {} at {}:{} leads a metadata log that lacks entries which this cluster has committed, and "
-                  "isn't followed: it has begun a cluster of its own with this one's id, or lost its disk. Stop "
-                  "it, empty its metadata directory, and name controllers of this cluster in its "
-                  "controller.quorum.bootstrap.servers. If none has its disk, brokers still have the metadata log: "
-                  "docs/operations.md, A lost disk",
-                  leader.value(), at.host, at.port));
+      fmt::format(
+          "Rejected a quorum leader that lacks committed metadata (node={} address={}:{}). It bootstrapped a separate "
+          "cluster with the same cluster ID, or lost its disk. Stop it, empty its metadata directory, and list this "
+          "cluster's controllers in its controller.quorum.bootstrap.servers. If every controller lost its disk, the "
+          "brokers still have the metadata log: see Quorum loss in docs/operations/disaster-recovery.md",
+          leader.value(), at.host, at.port));
 }
 
 // The leader answers any node that asks for the log, and by that tells where it is.
@@ -173,7 +173,8 @@ result<raft::log_position> quorum::change_voters(const voter_change& change) {
   const auto* known = raft_->voters().find(change.voter.id);
   const bool is_other = known != nullptr && !known->directory.is_zero() && known->directory != change.voter.directory;
   if (change.what == voter_change::kind::remove && is_other && !change.voter.directory.is_zero())
-    return jackdaw::fail(errc::not_found, fmt::format("voter {} has another directory id", change.voter.id.value()));
+    return jackdaw::fail(errc::not_found,
+                         fmt::format("voter {} has a different directory ID", change.voter.id.value()));
   switch (change.what) {
     case voter_change::kind::add: return raft_->add_voter(change.voter, now);
     case voter_change::kind::remove: return raft_->remove_voter(change.voter.id, now);

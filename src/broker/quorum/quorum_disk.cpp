@@ -18,26 +18,26 @@ result<void> quorum::go_on_after_loss(const raft_log::restored& found) {
   const auto& voters = (in_log.empty() ? found.state.snapshot.voters : in_log.back().second).voters;
   const auto is_self = [this](const raft::voter& v) { return v.id == shard_.node_id(); };
   const auto own = std::count_if(voters.begin(), voters.end(), is_self);
-  const auto what = fmt::format("the disk has lost the entries {} to {} of the metadata log in {}",
+  const auto what = fmt::format("Metadata log entries lost: entries {} to {} are missing from {}",
                                 found.lost->first.value(), found.lost->last.value(), directory());
   if (own != 0 && voters.size() == 1) {
     return jackdaw::fail(
         errc::corrupt,
-        fmt::format("{}, and no other node has them. Bring the directory back from a copy; or remove {}, and the "
-                    "cluster goes on as it was before them: without topics, settings and committed offsets since",
+        fmt::format("{}, and no other node has them. Restore the directory from a backup, or remove {} to continue "
+                    "without the topics, configuration changes and committed offsets in those entries",
                     what, log_->synced().path()));
   }
   if (own == 0) {
-    shard_.log(log_level::warning, what + "; the voters have them");
+    shard_.log(log_level::warning, what + "; fetching them from the voters");
     return log_->begin_anew(uuid{}, found.state.hard_state);
   }
   shard_.log(
       log_level::error,
-      fmt::format("{}. This node votes no more until the other voters have taken it in again, which happens by "
-                  "itself where they are a majority: start all of them first. Only if every voter has lost entries, "
-                  "remove the line directory.id from {}/quorum-state on each, and start them again: the cluster "
-                  "then goes on with what is left",
-                  what, directory()));
+      fmt::format(
+          "{}. This node cannot vote until the other voters add it back, which is automatic if they form a majority: "
+          "start all of them first. Only if every voter has lost entries, remove the directory.id line from "
+          "{}/quorum-state on each and restart them; the cluster then continues with the remaining entries",
+          what, directory()));
   return log_->begin_anew(random_uuid(shard_.random), found.state.hard_state);
 }
 
@@ -85,7 +85,8 @@ void quorum::on_disk_trouble(const error& why) {
   if (why.code != errc::no_space && why.code != errc::io) return fail(why);
   if (!disk_trouble_) {
     shard_.log(log_level::error,
-               "changes of topics and configurations are refused until the disk takes them again: " + to_string(why));
+               "Metadata log is not writable; topic and configuration changes are rejected until the disk recovers: " +
+                   to_string(why));
   }
   disk_trouble_ = why;
   // The other voters go on without this disk.
@@ -103,7 +104,7 @@ void quorum::retry() {
   write(nullptr);
   if (persist_wanted_ != persist_taken_) return;
   disk_trouble_.reset();
-  shard_.log(log_level::info, "the metadata log is written again");
+  shard_.log(log_level::info, "Metadata log is writable again");
   pump();
 }
 

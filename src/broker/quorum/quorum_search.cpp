@@ -52,12 +52,11 @@ void quorum::look_for_voters() {
   };
   if (!may_be_another && std::any_of(voters.begin(), voters.end(), is_there)) return;
   if (next_server_ == tries_before_warning && voters.empty()) {
-    shard_.log(
-        log_level::warning,
-        fmt::format("no voter of the metadata quorum has answered yet, {}:{} and whoever else "
-                    "controller.quorum.bootstrap.servers names are asked again and again. If this is to be a new "
-                    "cluster, format its first controller: jackdaw storage format --standalone",
-                    at.host, at.port));
+    shard_.log(log_level::warning,
+               fmt::format("No response from any metadata quorum voter: retrying {}:{} and the rest of "
+                           "controller.quorum.bootstrap.servers. To bootstrap a new cluster, format its first "
+                           "controller: jackdaw storage format --standalone",
+                           at.host, at.port));
   }
   const auto disk = directory_id();
   raft::message m{shard_.node_id(), broker_id{}, raft_->term(), raft::observe_request{{raft_->last_index(), {}}, disk},

@@ -28,8 +28,9 @@ void quorum::tell_double(const peer_address& from) {
   const auto at = fmt::format("{}:{}", from.host, from.port);
   const auto other = claims_.address_of(from.id);
   if (notices == 1) {
-    shard_.log(log_level::warning, fmt::format("the node at {} isn't let in: it has node.id {}, like the one at {}", at,
-                                               from.id.value(), other));
+    shard_.log(log_level::warning,
+               fmt::format("Duplicate node.id: rejected the node at {} because node.id {} is in use at {}", at,
+                           from.id.value(), other));
   }
   auto m = message_from(shard_.server().cluster_id, {shard_.node_id(), peers_.own().host, peers_.own().port});
   m.to_id = from.id;
@@ -41,11 +42,10 @@ void quorum::tell_double(const peer_address& from) {
 
 bool quorum::id_is_taken(const std::string& by) {
   if (!raft_ || raft_->leader() != broker_id{} || std::exchange(knows_id_is_taken_, true)) return false;
-  shard_.log(
-      log_level::warning,
-      fmt::format("this node isn't let in: the node at {} runs with node.id {}, too. Give each node a node.id of "
-                  "its own, and a new one an empty data directory",
-                  by, shard_.node_id().value()));
+  shard_.log(log_level::warning,
+             fmt::format("Duplicate node.id: this node was rejected because the node at {} also has node.id {}. Give "
+                         "each node a unique node.id, and start a new node with an empty data directory",
+                         by, shard_.node_id().value()));
   return true;
 }
 

@@ -24,13 +24,13 @@ result<raft::entry> entry_of(const protocol::batch_view& batch, protocol::record
   auto got = reader.next(record);
   if (!got) return got.error();
   if (!*got || !record.key || record.key->size() != 1 || !record.value)
-    return fail(errc::corrupt, "a batch that is no raft entry");
+    return fail(errc::corrupt, "batch is not a raft entry");
   raft::entry e;
   e.index = raft_index{batch.base_offset().value() + 1};
   e.term = raft_term{batch.leader_epoch().value()};
   e.kind = static_cast<raft::entry_kind>(record.key->front());
   if (e.kind > raft::entry_kind::voters) {
-    return fail(errc::unsupported, fmt::format("raft entry {} is of kind {}, which a later version wrote: run that one",
+    return fail(errc::unsupported, fmt::format("raft entry {} has unknown type {}; run the later version that wrote it",
                                                e.index.value(), static_cast<int>(record.key->front())));
   }
   e.payload = raft::make_payload(*record.value);
@@ -128,7 +128,8 @@ result<void> raft_log::load_state(raft::hard_state& state) {
   auto bytes = log::read_whole(disk_, path, 4096);
   if (!bytes) return bytes.error();
   const auto vote = decode_vote(as_text(*bytes));
-  if (!vote) return fail(errc::corrupt, path + " is damaged: restore it, or this node, from another voter");
+  if (!vote)
+    return fail(errc::corrupt, path + " is corrupt: restore the file, or rebuild this node from another voter");
   state = vote->state;
   own_directory_id_ = vote->own_directory;
   return {};
@@ -327,8 +328,8 @@ void raft_log::sync_failed(const sync_job& job, const error& why) {
 
 result<void> raft_log::repair_done(const log::repair_job& job, const log::repair_job::outcome& outcome) {
   if (!outcome.complete) {
-    return fail(errc::corrupt,
-                fmt::format("the disk lost raft entries from {} on in {}", outcome.valid_end.value() + 1, directory_));
+    return fail(errc::corrupt, fmt::format("raft entries starting at {} are missing from {}",
+                                           outcome.valid_end.value() + 1, directory_));
   }
   return log_->repair_done(job, outcome);
 }

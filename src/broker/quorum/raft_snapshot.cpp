@@ -86,8 +86,7 @@ class snapshot_writer {
 
 result<void> take_record(const protocol::record_view& record, loaded_snapshot& s,
                          std::vector<metadata::record>& records) {
-  if (!record.key || record.key->size() != 1 || !record.value)
-    return fail(errc::corrupt, "a record that is not of a snapshot");
+  if (!record.key || record.key->size() != 1 || !record.value) return fail(errc::corrupt, "invalid snapshot record");
   if (record.key->front() == voters_key) {
     auto voters = raft::decode_voters(*record.value);
     if (!voters) return voters.error();
@@ -118,7 +117,7 @@ result<void> read_records(bytes_view bytes, loaded_snapshot& s, std::vector<meta
       if (auto taken = take_record(record, s, records); !taken) return taken;
     }
   }
-  if (batches.remaining() != 0) return fail(errc::corrupt, "it ends in the middle of a batch");
+  if (batches.remaining() != 0) return fail(errc::corrupt, "the last batch is truncated");
   return {};
 }
 
@@ -163,7 +162,7 @@ result<loaded_snapshot> load_snapshot(log::disk& d, const std::string& path, con
   s.size_bytes = bytes->size();
   std::vector<metadata::record> records;
   if (auto ok = read_records(*bytes, s, records); !ok) return fail(ok.error().code, path + ": " + ok.error().detail);
-  if (s.info.voters.voters.empty()) return fail(errc::corrupt, path + ": it names no voters");
+  if (s.info.voters.voters.empty()) return fail(errc::corrupt, path + ": the snapshot lists no voters");
   auto image = metadata::image_from_snapshot({position.index, position.term}, records);
   if (!image) return fail(image.error().code, path + ": " + image.error().detail);
   s.image = std::move(*image);
@@ -207,7 +206,7 @@ result<void> remove_old_snapshots(log::disk& d, const std::string& directory, co
 result<snapshot_bytes> read_snapshot_bytes(log::disk& d, const std::string& directory, const raft::log_position& which,
                                            std::uint64_t at_byte, std::size_t bytes_max) {
   const auto path = directory + '/' + name_of(which);
-  if (!d.exists(path)) return fail(errc::not_found, path + " is gone");
+  if (!d.exists(path)) return fail(errc::not_found, path + " no longer exists");
   auto file = d.open(path, log::open_mode::read_existing);
   if (!file) return file.error();
   const auto size = (*file)->size();
@@ -216,7 +215,7 @@ result<snapshot_bytes> read_snapshot_bytes(log::disk& d, const std::string& dire
   piece.bytes.resize(static_cast<std::size_t>(std::min<std::uint64_t>(bytes_max, *size - std::min(*size, at_byte))));
   const auto got = (*file)->read_at(piece.bytes, at_byte);
   if (!got) return got.error();
-  if (*got != piece.bytes.size()) return fail(errc::io, path + " gave less than its size");
+  if (*got != piece.bytes.size()) return fail(errc::io, path + ": short read");
   piece.is_last = at_byte + *got >= *size;
   return piece;
 }

@@ -54,7 +54,7 @@ void decide(registry::rest_interface& by, registry::registry_table table, timest
 
 registry_requests::~registry_requests() {
   alive_.reset();
-  const std::string why = "this node is not the active controller any more";
+  const std::string why = "this node is no longer the active controller";
   auto in_log = running_ ? std::exchange(running_->calls, {}) : std::vector<asked>();
   auto left = std::exchange(waiting_, {});
   for (auto& c : in_log) c.done(nobody(error_code::not_controller, why, true));
@@ -96,7 +96,7 @@ void registry_requests::begin() {
       },
       [this, w, r = running_, alive = std::weak_ptr(alive_)] {
         if (alive.expired()) {
-          for (auto& c : w->calls) c.done(nobody(error_code::not_controller, "another node decides by now"));
+          for (auto& c : w->calls) c.done(nobody(error_code::not_controller, "the active controller has changed"));
           return;
         }
         r->calls = std::move(w->calls);
@@ -119,10 +119,10 @@ void registry_requests::decided(const std::shared_ptr<round>& r) {
   // afterwards, it tells the newest.
   if (r->changes.empty()) return log_->confirm(std::move(ended));
   if (const auto older = controller::broker_without_schemas(*state_.committed())) {
-    return end(r, fail(errc::unsupported,
-                       fmt::format("broker {} runs an older version, which can't read schemas: replace it, or "
-                                   "unregister it if it is gone for good",
-                                   older->value())));
+    return end(r,
+               fail(errc::unsupported, fmt::format("broker {} runs an older version without schema registry support: "
+                                                   "upgrade it, or unregister it if it is permanently offline",
+                                                   older->value())));
   }
   auto records = std::make_shared<const std::vector<metadata::record>>(std::move(r->changes));
   log_->append(std::move(records), std::move(ended));

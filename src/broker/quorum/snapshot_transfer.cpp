@@ -52,7 +52,7 @@ task<> snapshot_transfer::write_piece(raft::snapshot_request piece) {
   if (written) {
     quorum_.raft_->snapshot_piece_written(position, piece.at_byte + piece.bytes.size(), shard_.now.steady);
   } else {
-    shard_.log(log_level::error, "a snapshot of the metadata can't be received: " + to_string(written.error()));
+    shard_.log(log_level::error, "Failed to receive a metadata snapshot: " + to_string(written.error()));
     quorum_.raft_->snapshot_refused(position, shard_.now.steady);
   }
   quorum_.pump();
@@ -68,7 +68,7 @@ task<> snapshot_transfer::install(raft::log_position position) {
     quorum_.installed(std::move(*loaded));
     co_return remove_old();
   }
-  shard_.log(log_level::error, "a snapshot of the metadata can't be used: " + to_string(loaded.error()));
+  shard_.log(log_level::error, "Failed to load a metadata snapshot: " + to_string(loaded.error()));
   quorum_.raft_->snapshot_refused(position, shard_.now.steady);
   quorum_.pump();
 }

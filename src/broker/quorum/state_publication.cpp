@@ -35,11 +35,13 @@ void state_publication::log_outcome(const storage::reconciliation& outcome) cons
     shard_.log(log_level::warning, sentence_of_orphan(o.from, o.to, o.size_bytes));
   for (const auto& o : outcome.came_back)
     shard_.log(log_level::warning,
-               fmt::format("the cluster knows the partition of {} again: it is back as {}", o.from, o.to));
+               fmt::format("Orphaned log restored: its partition is in the cluster metadata again (from={} to={})",
+                           o.from, o.to));
   for (const auto& tp : outcome.removed) {
     shard_.log(log_level::info,
-               fmt::format("{} was deleted, or moved to other brokers, while this broker was away: its log goes",
-                           log::directory_name(tp)));
+               fmt::format(
+                   "Deleting log: the partition was deleted or reassigned while this broker was offline (partition={})",
+                   log::directory_name(tp)));
   }
   for (const auto& why : outcome.failures) shard_.log(log_level::error, why);
 }

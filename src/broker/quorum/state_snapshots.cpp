@@ -51,7 +51,7 @@ task<> state_snapshots::take_snapshot() {
     last_bytes_ = *outcome;
     quorum_.snapshot_taken(last);
   } else {
-    shard_.log(log_level::error, fmt::format("a snapshot of the metadata failed: {}", to_string(outcome.error())));
+    shard_.log(log_level::error, fmt::format("Failed to write a metadata snapshot: {}", to_string(outcome.error())));
   }
   if (!outcome || last < state_.committed()->position().index) more_applied();
 }

@@ -88,11 +88,9 @@ void voter_registration::tell_of_waiting() {
   const bool is_late = waits_since_ != time_point{} && shard_.now.steady >= waits_since_ + settles_within;
   if (!is_late || quorum_.raft() == nullptr || quorum_.raft()->leader() == broker_id{}) return;
   waits_since_ = {};
-  shard_.log(
-      log_level::warning,
-      fmt::format("this node isn't ready yet: it follows node {}, which leads the metadata log, and waits until it "
-                  "has the whole log and votes itself. Don't stop another voter before",
-                  quorum_.raft()->leader().value()));
+  shard_.log(log_level::warning, fmt::format("Node not ready: waiting to catch up with the metadata log and become a "
+                                             "voter (leader={}). Do not stop another voter until this node is ready",
+                                             quorum_.raft()->leader().value()));
 }
 
 namespace {
@@ -119,19 +117,17 @@ void voter_registration::compare_with_settings() {
   const bool votes = self != nullptr && self->directory == quorum_.directory_id();
   if (votes && !config.is_controller && !std::exchange(has_logged_role_, true)) {
     shard_.log(log_level::warning,
-               fmt::format("this node goes on voting on cluster state, though process.roles has no controller. Let a "
-                           "controller vote instead: jackdaw quorum add-voter, then jackdaw quorum remove-voter {}",
+               fmt::format("This node is still a voter although process.roles does not include controller. To replace "
+                           "it with a controller, run jackdaw quorum add-voter, then jackdaw quorum remove-voter {}",
                            self->id.value()));
   }
   const auto& named = config.controller_quorum_voters;
   const bool is_named =
       std::any_of(named.begin(), named.end(), [this](const auto& n) { return n.id == shard_.node_id(); });
   if (self == nullptr && config.is_controller && is_named && !wish() && !std::exchange(has_logged_role_, true)) {
-    shard_.log(
-        log_level::warning,
-        fmt::format("controller.quorum.voters names this node, but it doesn't vote: the voters of a cluster that "
-                    "exists change by a command only, jackdaw quorum add-voter {}",
-                    shard_.node_id().value()));
+    shard_.log(log_level::warning, fmt::format("This node is not a voter although controller.quorum.voters lists it. "
+                                               "To add it to an existing quorum, run jackdaw quorum add-voter {}",
+                                               shard_.node_id().value()));
   }
   // Only a change is told: the settings may use other names for the same addresses.
   const bool did_name = std::exchange(names_voters_, names_one_of(config, voters.voters));
@@ -139,7 +135,7 @@ void voter_registration::compare_with_settings() {
   std::string all;
   for (const auto& v : voters.voters) all += fmt::format("{}{}:{}", all.empty() ? "" : ",", v.host, v.port);
   shard_.log(log_level::warning,
-             fmt::format("{} names nodes only that don't vote any more. For the next start of this node set "
+             fmt::format("Stale quorum configuration: {} lists no current voter. Before restarting this node, set "
                          "controller.quorum.bootstrap.servers={}",
                          config.controller_quorum_voters.empty() ? "controller.quorum.bootstrap.servers"
                                                                  : "controller.quorum.voters",
