@@ -64,7 +64,8 @@ void set_rates(net::admission_options& o, const broker::connection_rates& rates)
 
 // A node that doesn't know what is durable must not go on; the next start recovers from the disk.
 void end_process(const error& why) {
-  log_for_shard(broker::log_level::error, broker::log_component::server, "the broker ends at once: " + to_string(why));
+  log_for_shard(broker::log_level::error, broker::log_component::server,
+                "Fatal error, exiting immediately: " + to_string(why));
   end_logging();
   std::_Exit(1);
 }
@@ -251,7 +252,7 @@ result<void> broker_process::parts::start_node() {
   // The other nodes may be away for long.
   while (outcome.wait_for(look_for_stop_every) != std::future_status::ready) {
     if (is_stop_wanted != nullptr && is_stop_wanted())
-      return fail(errc::closed, "This node is told to stop before it was ready");
+      return fail(errc::closed, "shutdown was requested before the node was ready");
     // The node must be waiting for nodes that only its metadata log names: they have to reach it.
     if (auto open = open_listeners(); !open) return open;
   }
@@ -268,7 +269,7 @@ void broker_process::parts::hand_over() {
 // The threads have ended, so their state may be looked at from here.
 void broker_process::parts::close_node() {
   if (const auto closed = node->close(); !closed) {
-    net::server_log().error("The mark of a clean shutdown could not be written: {}", to_string(closed.error()));
+    net::server_log().error("Failed to write the clean shutdown marker: {}", to_string(closed.error()));
   }
 }
 
@@ -277,7 +278,7 @@ void broker_process::parts::log_start(const std::string& version, time_point sta
   net::server_log().info("Broker {} of cluster {} has {}, version {}: Transitioning from RECOVERY to RUNNING",
                          made.config.node_id.value(), made.cluster_id, counted(server.shard_count(), "shard"), version);
   if (!made.config.controller_listeners.empty()) {
-    net::server_log().info("Controllers are reached on {}",
+    net::server_log().info("Controller listeners: {}",
                            listener_list(with_bound_ports(made.config, made.config.controller_listeners, server)));
   }
   for (const auto& warning : {warning_of_open_listeners(made.config), warning_of_readable_passwords(made.config)}) {
@@ -286,7 +287,7 @@ void broker_process::parts::log_start(const std::string& version, time_point sta
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(net::system_now().steady - started_at);
   const auto clients = listener_list(with_bound_ports(made.config, made.config.listeners, server));
   net::server_log().info("Kafka Server started: {}{}, ready after {} ms",
-                         clients.empty() ? "no clients are served" : "clients are served on ", clients, took.count());
+                         clients.empty() ? "no client listeners" : "listening on ", clients, took.count());
   // Testcontainers' modules wait for this line where they take Kafka to need ZooKeeper.
   if (std::getenv("KAFKA_ZOOKEEPER_CONNECT") != nullptr)
     net::server_log().info("[KafkaServer id={}] started", made.config.node_id.value());
@@ -310,8 +311,7 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
   if (!secured) return secured.error();
   for (const auto& p : secured->policies) {
     for (const auto& name : p.left_out)
-      net::server_log().warn("Nobody can log in by {} on the listener {}: that mechanism isn't there yet", name,
-                             p.listener);
+      net::server_log().warn("Ignoring unsupported SASL mechanism (mechanism={} listener={})", name, p.listener);
   }
   const auto of_image = read_image_variables(environment_variables(environ), disk::whole_file);
   if (!of_image) return of_image.error();

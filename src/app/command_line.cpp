@@ -13,21 +13,21 @@ constexpr std::string_view override_option = "--override";
 const char* type_name(config_type type) {
   switch (type) {
     case config_type::boolean: return "true or false";
-    case config_type::string: return "text";
+    case config_type::string: return "string";
     case config_type::int16:
     case config_type::int32:
-    case config_type::int64: return "whole number";
+    case config_type::int64: return "integer";
     case config_type::float64: return "number";
     case config_type::list: return "comma-separated list";
     case config_type::class_name: return "class name";
     case config_type::password: return "password";
   }
-  return "text";
+  return "string";
 }
 
 result<void> add_override(command_line& to, std::string setting) {
   if (setting.find('=') == std::string::npos || setting.front() == '=') {
-    return fail(errc::invalid_argument, "--override takes key=value, not '" + setting + "'");
+    return fail(errc::invalid_argument, "--override expects key=value, not '" + setting + "'");
   }
   to.overrides.push_back(std::move(setting));
   return {};
@@ -53,15 +53,15 @@ result<command_line> parse_command_line(const std::vector<std::string>& argument
       return out;
     }
     if (a == override_option) {
-      if (i + 1 == arguments.size()) return fail(errc::invalid_argument, "--override needs key=value after it");
+      if (i + 1 == arguments.size()) return fail(errc::invalid_argument, "--override requires a key=value argument");
       if (const auto added = add_override(out, arguments[++i]); !added) return added.error();
     } else if (a.starts_with("--override=")) {
       if (const auto added = add_override(out, a.substr(override_option.size() + 1)); !added) return added.error();
     } else if (a.starts_with('-') && a.size() > 1) {
-      return fail(errc::invalid_argument, "unknown option '" + a + "'; jackdawd --help lists those there are");
+      return fail(errc::invalid_argument, "unknown option '" + a + "'; run jackdawd --help to list the options");
     } else if (!out.properties_file.empty()) {
       return fail(errc::invalid_argument,
-                  "one file of properties, not two: '" + out.properties_file + "' and '" + a + "'");
+                  "expected one properties file, got two: '" + out.properties_file + "' and '" + a + "'");
     } else {
       out.properties_file = a;
     }
@@ -70,19 +70,16 @@ result<command_line> parse_command_line(const std::vector<std::string>& argument
 }
 
 std::string help_text() {
-  return "Jackdaw, a Kafka-compatible broker.\n"
-         "\n"
-         "Usage: jackdawd [server.properties] [--override key=value]...\n"
-         "\n"
-         "Without a file: one node on localhost:9092, data in ./data.\n"
-         "Settings, the later ones winning: defaults, the file, variables (KAFKA_LOG_DIRS is log.dirs), --override.\n"
-         "\n"
-         "  --override key=value   sets one key, may be repeated\n"
-         "  --help-config [word]   explains every key whose name contains the word\n"
-         "  --version              prints the version\n"
-         "  --help                 prints this\n"
-         "\n"
-         "SIGTERM or SIGINT stops it cleanly, a second one at once.\n";
+  return "Jackdaw, a Kafka-compatible broker.\n\n"
+         "Usage: jackdawd [server.properties] [--override key=value]...\n\n"
+         "Without a properties file, runs a single node on localhost:9092 with its data in ./data.\n"
+         "Configuration sources, from lowest to highest precedence: defaults, the properties file,\n"
+         "environment variables (KAFKA_LOG_DIRS sets log.dirs), --override.\n\n"
+         "  --override key=value   Set a configuration key (repeatable)\n"
+         "  --help-config [word]   Describe the configuration keys whose names contain the word\n"
+         "  --version              Print the version\n"
+         "  --help                 Print this help\n\n"
+         "SIGTERM or SIGINT starts a graceful shutdown. A second signal forces an immediate exit.\n";
 }
 
 std::string config_help(const std::string& word) {
@@ -95,12 +92,12 @@ std::string config_help(const std::string& word) {
                     key->fallback ? fmt::format("default: {}", key->fallback->empty() ? "empty" : *key->fallback)
                                   : std::string("no default"));
     if (key->effect == config_effect::ignored) {
-      out += fmt::format("    Accepted, without effect: {}\n", key->note);
+      out += fmt::format("    Accepted but ignored: {}\n", key->note);
     } else if (!key->note.empty()) {
-      out += fmt::format("    Here: {}\n", key->note);
+      out += fmt::format("    Note: {}\n", key->note);
     }
   }
-  return out.empty() ? "No key's name contains '" + word + "'.\n" : out;
+  return out.empty() ? "No configuration key contains '" + word + "'.\n" : out;
 }
 
 }  // namespace jackdaw::app

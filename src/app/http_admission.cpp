@@ -12,14 +12,14 @@ namespace jackdaw::app {
 namespace {
 
 http::response not_serving() {
-  return http::error_response(503, "This node doesn't serve clients now: /readyz says why");
+  return http::error_response(503, "This node is not serving clients; see /readyz for the reason");
 }
 
 http::response not_allowed(const broker::outside_caller& requester, metadata::acl_operation what) {
-  if (requester.proof.empty()) return login_refusal("Nobody may do this without a login");
+  if (requester.proof.empty()) return login_refusal("Authentication required");
   return http::error_response(
-      403, fmt::format("{0}:{1} may not do this: `jackdaw acl add {3} {2} --cluster` lets him", requester.type,
-                       requester.name, security::word_of(what), word_for_shell(requester.name)));
+      403, fmt::format("Authorization failed for {0}:{1}. To grant access, run `jackdaw acl add {3} {2} --cluster`",
+                       requester.type, requester.name, security::word_of(what), word_for_shell(requester.name)));
 }
 
 }  // namespace

@@ -14,7 +14,8 @@ result<std::vector<http::listener_options>> open_http_listeners(const broker_con
   for (const auto& name : names) {
     if (name.find_first_of("/*") != std::string::npos)
       return fail(errc::invalid_argument,
-                  "jackdaw.http.host.names has " + name + "; allowed are whole names of hosts, as schemas.example.com");
+                  "Invalid value \"" + name +
+                      "\" for jackdaw.http.host.names: expected full host names, such as schemas.example.com");
   }
   std::vector<http::listener_options> all;
   std::shared_ptr<const net::tls_context> tls;  // one for all listeners: they share a name, and so the settings

@@ -16,7 +16,7 @@ namespace jackdaw::app {
 // for long.
 constexpr std::size_t checks_waiting_max = 64;
 
-constexpr std::string_view wrong_password = "unknown user, or a wrong password";
+constexpr std::string_view wrong_password = "unknown user or wrong password";
 
 struct http_logins::asker {
   std::string address;
@@ -108,7 +108,8 @@ void http_logins::check(security::http_credentials given, std::string address, o
   if (same != under_way_.end() && std::ranges::any_of(same->second->askers, is_of_host))
     return same->second->askers.push_back(std::move(from));
   if (const auto wait = wrong_.try_one(host, user, now); wait > duration::zero())
-    return from.done(busy(429, wait, "There were too many wrong passwords for this user from your address: wait"));
+    return from.done(
+        busy(429, wait, "Too many failed authentication attempts for this user from your address; try again later"));
   from.is_counted = true;
   if (same != under_way_.end()) return same->second->askers.push_back(std::move(from));
   if (right_.has(a->digest, now)) {
@@ -128,7 +129,8 @@ void http_logins::let_in(const attempt& a, asker& one) {
 }
 
 void http_logins::check_on_worker(std::unique_ptr<attempt> a, asker from) {
-  if (is_busy()) return from.done(busy(503, std::chrono::seconds(1), "Too many logins are being checked: try again"));
+  if (is_busy())
+    return from.done(busy(503, std::chrono::seconds(1), "Too many authentication attempts in progress; try again"));
   ++being_checked_;
   a->askers.push_back(std::move(from));
   auto& one = *a;
@@ -143,12 +145,12 @@ void http_logins::check_on_worker(std::unique_ptr<attempt> a, asker from) {
 }
 
 std::optional<broker::outside_caller> http_logins::caller_by_token(attempt& a) const {
-  a.reason = "no listener takes tokens that somebody signed";
+  a.reason = "no listener is configured to verify signed tokens";
   for (const auto* p : policies_) {
     if (!p->serves(security::oauth_mechanism) || p->tokens.keys_url.empty()) continue;
     const auto token = security::verify_token(a.given.secret, p->tokens, net::system_now().wall);
     if (token) return user_named(token->subject, "a token");
-    a.reason = "the token isn't taken: " + token.error().detail;
+    a.reason = "invalid token: " + token.error().detail;
   }
   return std::nullopt;
 }
@@ -181,8 +183,8 @@ void http_logins::finish_login(attempt& a) {
 void http_logins::refuse(attempt& a) {
   const auto& first = a.askers.front().address;
   const bool has_token = a.given.by == security::http_credentials::scheme::token;
-  broker::tell_refused_login(shard_, {"HTTP", has_token ? "a token" : "a password", first, a.given.user, a.reason});
-  auto refusal = login_refusal("Nobody logs in with these credentials");
+  broker::tell_refused_login(shard_, {"HTTP", has_token ? "Bearer" : "Basic", first, a.given.user, a.reason});
+  auto refusal = login_refusal("Authentication failed: invalid credentials");
   refusal.held_for = refusals_take_;
   for (auto& one : a.askers) one.done(refusal);
 }

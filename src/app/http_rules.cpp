@@ -33,7 +33,8 @@ result<http_rules> http_rules_of(const broker_config& config) {
   for (const auto& l : all_http_listeners(config)) {
     constexpr std::string_view key = "ssl.principal.mapping.rules";
     auto names = security::principal_mapping::parse(value_of_listener(config, l.name, key).text());
-    if (!names) return fail(names.error().code, fmt::format("{} of {}: {}", key, url_of(l), names.error().detail));
+    if (!names)
+      return fail(names.error().code, fmt::format("Invalid {} for {}: {}", key, url_of(l), names.error().detail));
     rules.certificates.emplace(url_of(l), std::move(*names));
   }
   return rules;
@@ -46,10 +47,8 @@ std::string warning_of_readable_passwords(const broker_config& config) {
     if (!has_tls(l.security) && !is_loopback(l.host)) open += (open.empty() ? "" : ", ") + url_of(l);
   }
   if (open.empty()) return {};
-  return fmt::format(
-      "Passwords come in by {} for everybody on the way to read: write https:// there, or keep it to a network that "
-      "you trust",
-      open);
+  return fmt::format("Passwords are sent unencrypted to {}. Use https://, or restrict access to a trusted network",
+                     open);
 }
 
 http::response login_refusal(std::string_view why) {
@@ -63,7 +62,7 @@ http_greeting greet(const http_rules& rules, const http::request& asked) {
   if (authorization != nullptr) {
     auto credentials = security::parse_authorization(*authorization);
     if (!credentials)
-      return login_refusal("The Authorization header is neither Basic, with a name and a password, nor Bearer");
+      return login_refusal("Invalid Authorization header: expected Basic with a user name and password, or Bearer");
     return std::move(*credentials);
   }
   broker::outside_caller requester;
@@ -72,13 +71,15 @@ http_greeting greet(const http_rules& rules, const http::request& asked) {
     const auto names = rules.certificates.find(asked.listener);
     const auto user = names == rules.certificates.end() ? asked.certificate_subject
                                                         : names->second.user_of(asked.certificate_subject);
-    if (!user) return login_refusal("No rule of ssl.principal.mapping.rules fits " + asked.certificate_subject);
+    if (!user)
+      return login_refusal("Authentication failed: no rule in ssl.principal.mapping.rules matches " +
+                           asked.certificate_subject);
     requester.name = *user;
     requester.proof = "a certificate";
     return requester;
   }
   if (rules.has_logins && !rules.allows_anonymous)
-    return login_refusal("Log in with the name and the password of a user of this cluster");
+    return login_refusal("Authentication required: provide the name and password of a cluster user");
   return requester;
 }
 

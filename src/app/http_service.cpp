@@ -33,7 +33,7 @@ http_service::http_service(std::vector<http::listener_options> listeners, const 
     : metrics_(config, host), server_(with_routes(std::move(listeners), [this, &admission] {
         http::routes answers;
         answers.add("GET", "/healthz", [](const http::request&, http::responder respond) {
-          respond(status_response(200, "up", "This process runs."));
+          respond(status_response(200, "up", "The process is running."));
         });
         answers.add("GET", "/readyz",
                     [this](const http::request&, http::responder respond) { answer_readiness(std::move(respond)); });
@@ -42,7 +42,8 @@ http_service::http_service(std::vector<http::listener_options> listeners, const 
                         metadata::acl_operation::describe, [this](const auto&, const auto& asked, auto respond) {
                           auto* node = node_.load();
                           if (node == nullptr)
-                            return respond(http::error_response(503, "There are metrics while clients are served."));
+                            return respond(http::error_response(
+                                503, "Metrics are available only while the node is serving clients."));
                           metrics_.answer(*node, asked, std::move(respond));
                         }));
         return answers;
@@ -50,7 +51,7 @@ http_service::http_service(std::vector<http::listener_options> listeners, const 
 
 void http_service::start() {
   for (const auto& port : server_.start()) {
-    if (!port) net::server_log().warn("No HTTP: {}", to_string(port.error()));
+    if (!port) net::server_log().warn("Failed to start an HTTP listener: {}", to_string(port.error()));
   }
 }
 
@@ -68,11 +69,13 @@ void http_service::stop() {
 void http_service::answer_readiness(http::responder respond) const {
   switch (phase_.load()) {
     case phase::starting:
-      return respond(status_response(503, "starting",
-                                     "This node doesn't serve clients yet: it reads what is on its disks, and may need "
-                                     "other nodes. Its log says more."));
-    case phase::serving: return respond(status_response(200, "ready", "Clients are served."));
-    case phase::stopping: return respond(status_response(503, "stopping", "Other nodes take over; this one ends."));
+      return respond(status_response(
+          503, "starting",
+          "The node is starting: it is loading its data or waiting for other nodes. See the server log for details."));
+    case phase::serving: return respond(status_response(200, "ready", "The node is serving clients."));
+    case phase::stopping:
+      return respond(
+          status_response(503, "stopping", "The node is shutting down and transferring leadership to other nodes."));
   }
 }
 

@@ -75,7 +75,7 @@ result<std::vector<topic_result>> results_in_reply(const broker::reply& reply) {
   std::vector<topic_result> results;
   for (const auto& topic : response->body.topics) {
     results.push_back({std::string(topic.name), topic.error_code,
-                       std::string(topic.error_message.value_or("the controller gives no reason"))});
+                       std::string(topic.error_message.value_or("the controller returned no error message"))});
   }
   return results;
 }
@@ -93,7 +93,7 @@ result<std::vector<topic_result>> ask_for_topics(broker::node_host& host, broker
               std::move(on_reply), net::system_now());
   });
   if (answer.wait_for(std::chrono::seconds(6)) != std::future_status::ready)
-    return fail(errc::unreachable, "no active controller answered");
+    return fail(errc::unreachable, "no active controller responded");
   return answer.get();
 }
 
@@ -109,13 +109,14 @@ result<void> write_first_users(const broker_config& config, const image_variable
   };
   if (has_log(config.metadata_log_dir) || std::ranges::any_of(config.log_dirs, has_log)) {
     net::server_log().info(
-        "The variables made SCRAM users only at the first start: `jackdaw user` changes and removes those");
+        "SCRAM users are created from environment variables only at the first start. Use `jackdaw user` to change or "
+        "remove them");
     return {};
   }
   std::vector<security::first_user> credentials;
   if (const auto formatted = log::read_whole(disk, path, 1 << 20)) {
     auto of_format = security::decode_first_users(*formatted);
-    if (!of_format) return fail(errc::corrupt, path + " is damaged: " + of_format.error().detail);
+    if (!of_format) return fail(errc::corrupt, path + " is corrupt: " + of_format.error().detail);
     credentials = std::move(*of_format);
   }
   for (const auto& user : users) {
@@ -140,7 +141,7 @@ std::vector<image_topic> create_first_topics(broker::node_host& host, broker::no
   const auto response = ask_for_topics(host, node, topics);
   if (!response && !is_last_try) return topics;
   if (!response) {
-    net::server_log().error("KAFKA_CREATE_TOPICS: topics aren't created: {}", response.error().detail);
+    net::server_log().error("KAFKA_CREATE_TOPICS: failed to create topics: {}", response.error().detail);
     return {};
   }
   std::vector<image_topic> waiting;
@@ -149,11 +150,11 @@ std::vector<image_topic> create_first_topics(broker::node_host& host, broker::no
     const bool may_pass = code == error_code::invalid_replication_factor || code == error_code::not_controller ||
                           code == error_code::request_timed_out;
     if (code == error_code::none) {
-      net::server_log().info("KAFKA_CREATE_TOPICS: the topic {} is created", topic.name);
+      net::server_log().info("KAFKA_CREATE_TOPICS: created topic {}", topic.name);
     } else if (may_pass && !is_last_try) {
       std::ranges::copy_if(topics, std::back_inserter(waiting), [&](const auto& t) { return t.name == topic.name; });
     } else if (code != error_code::topic_already_exists) {
-      net::server_log().error("KAFKA_CREATE_TOPICS: the topic {} isn't created: {}", topic.name, topic.message);
+      net::server_log().error("KAFKA_CREATE_TOPICS: failed to create topic {}: {}", topic.name, topic.message);
     }
   }
   return waiting;
@@ -162,7 +163,7 @@ std::vector<image_topic> create_first_topics(broker::node_host& host, broker::no
 void await_first_topics(broker::node_host& host, broker::node& node, std::vector<image_topic> topics,
                         bool (*is_stop_wanted)()) {
   for (const auto& topic : topics)
-    net::server_log().info("KAFKA_CREATE_TOPICS: the topic {} waits for further nodes", topic.name);
+    net::server_log().info("KAFKA_CREATE_TOPICS: waiting for more nodes to create topic {}", topic.name);
   const auto deadline = net::system_now().steady + std::chrono::minutes(5);
   while (!topics.empty() && (is_stop_wanted == nullptr || !is_stop_wanted())) {
     std::this_thread::sleep_for(std::chrono::milliseconds(200));

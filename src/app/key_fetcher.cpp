@@ -41,14 +41,14 @@ key_fetcher::key_fetcher(const std::vector<security::login_policy>& policies) {
     if (p.tokens.keys_url.empty()) {
       net::log_of(net::log_component::security)
           .warn(
-              "The listener {} takes tokens that nobody signed: for tests only, until "
-              "sasl.oauthbearer.jwks.endpoint.url names the keys of who issues them",
+              "Listener accepts unsigned OAuth tokens (listener={}). Use this for tests only; set "
+              "sasl.oauthbearer.jwks.endpoint.url to verify signatures",
               p.listener);
       continue;
     }
     issuers_.push_back({p.tokens});
   }
-  if (!issuers_.empty()) thread_ = disk::start_essential_thread("the keys of OAuth issuers", [this] { run(); });
+  if (!issuers_.empty()) thread_ = disk::start_essential_thread("fetching OAuth signing keys", [this] { run(); });
 }
 
 key_fetcher::~key_fetcher() {
@@ -86,11 +86,13 @@ void key_fetcher::fetch(issuer& of, clock::time_point now) {
   if (keys) {
     of.rules.source->put(std::move(*keys));
     if (std::exchange(of.is_known_bad, false))
-      net::log_of(net::log_component::security).info("The keys at {} are there again", of.rules.keys_url);
+      net::log_of(net::log_component::security)
+          .info("OAuth signing keys are available again (url={})", of.rules.keys_url);
   } else if (!std::exchange(of.is_known_bad, true)) {
     net::log_of(net::log_component::security)
-        .warn("The keys for OAUTHBEARER can't be had from {}: {}; {}", of.rules.keys_url, keys.error().detail,
-              source.keys() ? "those of before hold" : "nobody can log in by a token until they are there");
+        .warn("Failed to fetch OAuth signing keys (url={}): {}; {}", of.rules.keys_url, keys.error().detail,
+              source.keys() ? "the previous keys remain in use"
+                            : "OAUTHBEARER token authentication fails until they are available");
   }
 }
 

@@ -36,7 +36,7 @@ std::string files_of(const net::ssl_settings& settings) {
 }
 
 std::string name_of(const keys_in_use& keys) {
-  return (keys.is_for_peers ? "this node at the listener " : "the listener ") + keys.listener.name;
+  return (keys.is_for_peers ? "outgoing connections on listener " : "listener ") + keys.listener.name;
 }
 
 std::string day_of(timestamp_ms at) {
@@ -64,8 +64,7 @@ result<keys_in_use> open_keys(const broker_config& config, const listener_config
   if (is_for_peers) return keys;
   if (const auto unknown = net::unknown_cipher_suites(keys.made_of); !unknown.empty()) {
     net::log_of(net::log_component::security)
-        .warn("The listener {} passes over these names in ssl.cipher.suites, which aren't served here: {}", l.name,
-              fmt::join(unknown, ", "));
+        .warn("Ignoring unsupported ssl.cipher.suites entries (listener={}): {}", l.name, fmt::join(unknown, ", "));
   }
   return keys;
 }
@@ -161,14 +160,14 @@ void key_watch::look_at(const broker_config& config, watched& one) {
       one.reminded = {};
       const auto until = one.keys.context->shown_until();
       net::log_of(net::log_component::security)
-          .info("New keys are used by {}{}", name_of(one.keys), until ? ", valid until " + day_of(*until) : "");
+          .info("TLS keys reloaded for {}{}", name_of(one.keys), until ? ", valid until " + day_of(*until) : "");
     } else {
       complaint = newer.error().detail;
     }
   }
   if (!complaint.empty() && complaint != one.complaint)
     net::log_of(net::log_component::security)
-        .error("New keys can't be used by {}, the old ones hold: {}", name_of(one.keys), complaint);
+        .error("Failed to reload TLS keys for {}; the previous keys remain in use: {}", name_of(one.keys), complaint);
   one.complaint = std::move(complaint);
 }
 
@@ -180,7 +179,7 @@ void key_watch::remind(watched& one) {
   const auto what = net::words_for_end(*until, net::system_now().wall);
   if (!what) return;
   net::log_of(net::log_component::security)
-      .warn("The certificate of {} {} ({}): put a new one in its place, it is taken up without a restart",
+      .warn("TLS certificate for {} {} ({}). Replace it; the new certificate is loaded without a restart",
             name_of(one.keys), *what, day_of(*until));
 }
 

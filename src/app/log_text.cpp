@@ -25,7 +25,7 @@ void append_message(std::string& out, std::string_view message, log_format forma
   const std::size_t end = out.size() + log_message_bytes_max;
   while (!message.empty()) {
     if (out.size() >= end) {
-      out += fmt::format("... ({} of {} bytes left out)", message.size(), whole_size);
+      out += fmt::format("... ({} of {} bytes omitted)", message.size(), whole_size);
       return;
     }
     const std::size_t size = utf8_character_size(message);

@@ -30,8 +30,7 @@ void take_latin_1_spelling(std::string& directory) {
   }
   std::error_code ignored;
   if (!is_utf8(directory) || latin_1 == directory || !std::filesystem::is_directory(latin_1, ignored)) return;
-  net::server_log().warn("The directory {} exists with a name in Latin-1, which is used; rename it to have UTF-8",
-                         directory);
+  net::server_log().warn("Using a directory whose name is encoded in Latin-1 (path={}). Rename it to UTF-8", directory);
   directory = std::move(latin_1);
 }
 
@@ -41,8 +40,9 @@ std::size_t fit_to_open_files(std::size_t shards) {
   constexpr std::size_t limit_for_shard = 64;
   const auto most = std::max<std::size_t>(open_files_max() / limit_for_shard, 1);
   if (shards <= most) return shards;
-  net::server_log().warn("This process may open {} files, so it has {} instead of {}: raise the limit (ulimit -n)",
-                         open_files_max(), counted(most, "shard"), shards);
+  net::server_log().warn(
+      "File descriptor limit is low (limit={}): running {} instead of {}. Raise the limit (ulimit -n)",
+      open_files_max(), counted(most, "shard"), shards);
   return most;
 }
 
@@ -58,11 +58,12 @@ result<std::size_t> choose_shard_count(const broker_config& config, std::size_t 
   const auto available = disk::available_threads(other_threads + wanted);
   if (available == other_threads + wanted) return wanted;
   if (available <= other_threads) {
-    return fail(errc::busy, fmt::format("The system allows this process {} more, and a node needs {}: {}",
-                                        counted(available, "thread"), other_threads + 1, disk::thread_limit_advice));
+    return fail(errc::busy,
+                fmt::format("Thread limit is too low: this process can start {} more, but a node needs {}: {}",
+                            counted(available, "thread"), other_threads + 1, disk::thread_limit_advice));
   }
   const auto shards = (available - other_threads + 1) / 2;  // the other half is for more workers
-  net::server_log().warn("The system allows this process {} more, so it has {} instead of {}: {}",
+  net::server_log().warn("Thread limit is low: this process can start {} more, so it runs {} instead of {}: {}",
                          counted(available, "thread"), counted(shards, "shard"), wanted, disk::thread_limit_advice);
   return shards;
 }
@@ -85,8 +86,7 @@ void fit_memory_budgets(broker_config& config, std::size_t shards) {
   if (!lowered.empty()) fit("jackdaw.memory.connection.bytes", config.memory_connection_bytes, of_shard / 4);
   fit("jackdaw.memory.fetch.sessions.bytes", config.memory_fetch_sessions_bytes, std::max(all / 8, 16 * mib));
   if (!lowered.empty())
-    net::server_log().info("This process may use {} MiB of memory, so it takes {}", all / mib,
-                           fmt::join(lowered, ", "));
+    net::server_log().info("Memory defaults reduced to fit a limit of {} MiB: {}", all / mib, fmt::join(lowered, ", "));
 }
 
 int socket_buffer_bytes(std::int32_t configured) { return configured == example_buffer_bytes ? -1 : configured; }
@@ -99,14 +99,15 @@ void tell_of_socket_buffers(const broker_config& config) {
   }
   if (keys.empty()) return;
   net::server_log().info(
-      "{}: {}, as in Kafka's example, counts as unset, and the system sizes the buffers. Other sizes are kept",
+      "Ignoring Kafka's example socket buffer size for {}: {} is treated as unset, so the operating system sizes the "
+      "buffers. Any other value is applied",
       fmt::join(keys, " and "), example_buffer_bytes);
 }
 
 void tell_of_thread_limit() {
   static std::atomic<bool> has_warned = false;
   if (has_warned.exchange(true)) return;
-  net::server_log().warn("The system refuses another worker thread, so this node goes on with those that it has: {}",
+  net::server_log().warn("Failed to start a worker thread; continuing with the existing workers: {}",
                          disk::thread_limit_advice);
 }
 

@@ -31,7 +31,10 @@ result<loaded_config> load(const command_line& called) {
   input.read_file = disk::whole_file;
   if (!called.properties_file.empty()) {
     auto text = disk::whole_file(called.properties_file);
-    if (!text) return fail(text.error().code, text.error().detail + ": give the path of a server.properties, or none");
+    if (!text)
+      return fail(
+          text.error().code,
+          text.error().detail + ": specify the path of a server.properties file, or omit it to use the defaults");
     input.file_name = called.properties_file;
     input.file_text = std::move(*text);
   }
@@ -43,7 +46,8 @@ int serve(loaded_config loaded, time_point started_at) {
   try {
     loggers = start_logging(loaded.config.log_level, loaded.config.log_format, loaded.config.node_id);
   } catch (const std::system_error& refused) {
-    return complain(fmt::format("no thread for the log ({}): {}", refused.what(), disk::thread_limit_advice));
+    return complain(
+        fmt::format("failed to start the logging thread ({}): {}", refused.what(), disk::thread_limit_advice));
   }
   for (const auto& warning : loaded.warnings) net::server_log().warn("{}", warning);
   notify_service_manager(service_state::starting);
@@ -58,7 +62,8 @@ int serve(loaded_config loaded, time_point started_at) {
     return 1;
   }
   notify_service_manager(service_state::ready);
-  net::server_log().info("Stopping because of {}; a second signal ends it at once", wait_for_stop_signal());
+  net::server_log().info("Stopping because of {}: starting graceful shutdown. A second signal forces an immediate exit",
+                         wait_for_stop_signal());
   notify_service_manager(service_state::stopping);
   (*process)->stop();
   process->reset();

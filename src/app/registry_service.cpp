@@ -59,7 +59,8 @@ http::handler registry_service::answers() {
 
 void registry_service::ask(const call_ptr& c) {
   auto* node = node_.load();
-  if (node == nullptr) return c->respond(refusal(503, 50303, "This node doesn't serve clients now: /readyz says why"));
+  if (node == nullptr)
+    return c->respond(refusal(503, 50303, "This node is not serving clients; see /readyz for the reason"));
   host_.run_at(control_shard_id, [this, node, c] {
     const auto message = c->inquiry.message_of(c->asked);
     auto take = [this, c](const broker::reply& came) { answered(c, came); };
@@ -80,7 +81,7 @@ void registry_service::answered(const call_ptr& c, const broker::reply& came) {
     case step::tell: return c->respond(response_of(c->asked, given));
     case step::ask_again: return ask(c);
     case step::give_up:
-      return c->respond(refusal(503, 50003, given.error_message.value_or("no active controller answered")));
+      return c->respond(refusal(503, 50003, given.error_message.value_or("no active controller responded")));
   }
 }
 

@@ -19,7 +19,8 @@ result<security::jaas_entries> jaas_of(std::string_view java_options) {
   const auto path = security::jaas_file_in(java_options);
   if (path.empty()) return security::jaas_entries{};
   const auto text = disk::text_file(path);
-  if (!text) return fail(text.error().code, "KAFKA_OPTS names the JAAS file: " + text.error().detail);
+  if (!text)
+    return fail(text.error().code, "Failed to read the JAAS file specified in KAFKA_OPTS: " + text.error().detail);
   auto entries = security::parse_jaas_file(*text);
   if (!entries) return fail(entries.error().code, path + ": " + entries.error().detail);
   return entries;
@@ -35,10 +36,9 @@ result<void> read_login(const broker_config& config, const listener_config& l, c
   auto own = security::own_login(*modules);
   if (!own && begins_alone(config)) return {};
   if (!own)
-    return fail(errc::invalid_argument,
-                fmt::format("Nodes log in to each other on the listener {} by {} ({}), but this one has no name and "
-                            "password for that: add username=\"...\" password=\"...\" to {}",
-                            l.name, to.mechanism, to.mechanism_setting, to.login_setting));
+    return fail(errc::invalid_argument, fmt::format("Missing inter-node credentials: listener {} authenticates nodes "
+                                                    "with {} ({}). Add username=\"...\" password=\"...\" to {}",
+                                                    l.name, to.mechanism, to.mechanism_setting, to.login_setting));
   std::tie(to.user, to.password) = std::move(*own);
   return {};
 }

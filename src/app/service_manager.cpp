@@ -17,11 +17,11 @@ namespace {
 // `systemctl status` shows the text of STATUS.
 std::string_view notification_of(service_state state) {
   switch (state) {
-    case service_state::starting: return "STATUS=Starting: reads its disks, and may wait for other nodes";
+    case service_state::starting: return "STATUS=Starting: loading data or waiting for other nodes";
     case service_state::ready: return "READY=1\nSTATUS=Ready";
     case service_state::stopping: break;
   }
-  return "STOPPING=1\nSTATUS=Stopping: hands over its partitions, and closes its logs";
+  return "STOPPING=1\nSTATUS=Stopping: transferring leadership and closing logs";
 }
 
 // Returns 0 or the errno. A name that begins with @ is in the abstract namespace.
@@ -53,7 +53,8 @@ void notify_service_manager(service_state state) {
   if (socket_name == nullptr || *socket_name == '\0') return;
   if (const int failure = send_notification(socket_name, notification_of(state)); failure != 0) {
     net::server_log().warn(
-        "systemd can't be told this node's state at NOTIFY_SOCKET={}: {}. Outside of a unit, unset the variable",
+        "Failed to notify systemd (NOTIFY_SOCKET={}): {}. Unset this environment variable when running outside a "
+        "systemd unit",
         socket_name, std::generic_category().message(failure));
   }
 }

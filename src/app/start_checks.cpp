@@ -11,18 +11,18 @@ namespace jackdaw::app {
 
 result<void> check_supported(const broker_config& config) {
   if (config.is_broker && config.listeners.empty())
-    return fail(errc::invalid_argument, "listeners names no listener for clients");
+    return fail(errc::invalid_argument, "Missing client listener: add one to listeners");
   if (!config.is_controller && config.controller_quorum_voters.empty() &&
       config.controller_quorum_bootstrap_servers.empty()) {
     return fail(errc::invalid_argument,
-                "process.roles has no controller, so this node needs others: name them in "
+                "No controllers configured: process.roles does not include controller, so set "
                 "controller.quorum.bootstrap.servers or controller.quorum.voters");
   }
   const std::size_t voters = config.controller_quorum_voters.size();
   if (config.is_controller && voters > 1 && config.controller_listeners.empty()) {
     return fail(errc::invalid_argument,
-                fmt::format("controller.quorum.voters names {} nodes, so controllers need a listener to meet on: name "
-                            "one in listeners and in controller.listener.names",
+                fmt::format("Missing controller listener: controller.quorum.voters lists {} nodes. Add a controller "
+                            "listener to listeners and controller.listener.names",
                             voters));
   }
   return {};
@@ -36,8 +36,8 @@ std::string warning_of_open_listeners(const broker_config& config) {
   std::erase_if(open, [](const auto& l) { return is_loopback(l.host) || l.security != security_protocol::plaintext; });
   if (open.empty()) return {};
   return fmt::format(
-      "There is no login and no encryption on {}: whoever can reach it may read and change everything. "
-      "Give clients a listener with SASL_SSL, and keep this one to a network that you trust",
+      "No authentication or encryption on {}: anyone who can connect can read and change all data. Give clients a "
+      "SASL_SSL listener, and restrict this one to a trusted network",
       listener_list(open));
 }
 

@@ -30,18 +30,20 @@ struct log_component_row {
 
 // In the order of the components.
 inline constexpr std::array log_components{
-    log_component_row{log_component::server, "server", "start, stop, settings, data directories, recovery"},
-    log_component_row{log_component::network, "network", "connections of clients, and why they were closed or refused"},
-    log_component_row{log_component::http, "http", "the port for metrics and health checks"},
-    log_component_row{log_component::nodes, "nodes", "which other nodes are there, which broker is fenced and why"},
-    log_component_row{log_component::quorum, "quorum", "the metadata log, its voters and snapshots"},
-    log_component_row{log_component::partitions, "partitions",
-                      "logs that were moved, deleted, damaged or can't be used"},
-    log_component_row{log_component::replication, "replication", "what followers copy, who leads, who is in sync"},
-    log_component_row{log_component::compaction, "compaction", "which logs were compacted, and what keeps one from it"},
-    log_component_row{log_component::groups, "groups", "consumer groups, transactions, and the topics that show them"},
-    log_component_row{log_component::security, "security", "refused logins, denied requests, certificates and keys"},
-    log_component_row{log_component::requests, "requests", "what clients asked; with DEBUG a line for each answer"},
+    log_component_row{log_component::server, "server",
+                      "Startup, shutdown, configuration, data directories and recovery"},
+    log_component_row{log_component::network, "network", "Client connections, and why they were closed or rejected"},
+    log_component_row{log_component::http, "http", "HTTP listeners for metrics and health checks"},
+    log_component_row{log_component::nodes, "nodes", "Node reachability and broker fencing"},
+    log_component_row{log_component::quorum, "quorum", "The metadata log, its voters and snapshots"},
+    log_component_row{log_component::partitions, "partitions", "Moved, deleted, corrupt and unusable partition logs"},
+    log_component_row{log_component::replication, "replication",
+                      "Replica fetching, partition leadership and in-sync replicas (ISR)"},
+    log_component_row{log_component::compaction, "compaction", "Log compaction results and failures"},
+    log_component_row{log_component::groups, "groups", "Consumer groups, transactions and their internal topics"},
+    log_component_row{log_component::security, "security",
+                      "Authentication failures, ACL denials, certificates and keys"},
+    log_component_row{log_component::requests, "requests", "Client requests; at DEBUG, one line per response"},
 };
 
 constexpr std::string_view name_of(log_component component) noexcept {

@@ -14,11 +14,12 @@ bool client_login::is_part_of(api_key key) noexcept {
 }
 
 std::string_view client_login::why_not(api_key key, time_point now) const noexcept {
-  if (is_refused_) return "it goes on after its login was refused";
+  if (is_refused_) return "the client sent a request after authentication failed";
   if (is_waiting_) return login_given_up;
   if (is_part_of(key)) return {};
-  if (!is_in_) return "it hasn't logged in";
-  return now < until_ ? std::string_view() : "its login is over (connections.max.reauth.ms)";
+  if (!is_in_) return "the client has not authenticated";
+  return now < until_ ? std::string_view()
+                      : "the session expired without re-authentication (connections.max.reauth.ms)";
 }
 
 void client_login::begin(std::string mechanism, bool has_bare_tokens,

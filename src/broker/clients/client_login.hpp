@@ -15,7 +15,8 @@
 namespace jackdaw::broker {
 
 // Why a connection is closed whose client asks on while a worker derives a step of its login.
-inline constexpr std::string_view login_given_up = "it goes on before a step of its login is answered";
+inline constexpr std::string_view login_given_up =
+    "the client sent a request while an authentication step was in progress";
 
 // Each connection on a listener with SASL has one. The policy outlives it.
 class client_login {

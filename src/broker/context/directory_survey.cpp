@@ -21,11 +21,10 @@ bool is_of_formatting(std::string_view name) {
 error without_identity(const std::string& path, const std::string& partition, const known_directories& known,
                        broker_id node) {
   const auto was_here = std::ranges::find(known.all, path, &known_directory::path);
-  const auto id = was_here == known.all.end() ? std::string("(as it was)") : to_string(was_here->id);
-  const auto cluster = known.cluster_id.empty() ? "(that of the other nodes)" : known.cluster_id;
-  return fail(errc::corrupt, path + " has the partition " + partition +
-                                 ", but no meta.properties, which says whose it is: restore that file, or write it "
-                                 "again, with the lines version=1, node.id=" +
+  const auto id = was_here == known.all.end() ? std::string("(the previous ID)") : to_string(was_here->id);
+  const auto cluster = known.cluster_id.empty() ? "(the ID on the other nodes)" : known.cluster_id;
+  return fail(errc::corrupt, "Missing meta.properties: " + path + " contains partition " + partition +
+                                 ". Restore the file, or recreate it with the lines version=1, node.id=" +
                                  std::to_string(node.value()) + ", cluster.id=" + cluster + ", directory.id=" + id);
 }
 
@@ -78,9 +77,10 @@ result<std::vector<surveyed_directory>> survey_directories(log::disk& d, const b
              s->meta->directory_id == other.meta->directory_id;
     };
     if (const auto other = std::ranges::find_if(all, is_copy); other != all.end()) {
-      return fail(errc::invalid_argument, other->path + " and " + path +
-                                              " have the same directory.id in their meta.properties: one is a copy of "
-                                              "the other. Take the one away that isn't wanted");
+      return fail(
+          errc::invalid_argument,
+          "Duplicate data directory: " + other->path + " and " + path +
+              " have the same directory.id in meta.properties, so one is a copy of the other. Remove the unwanted one");
     }
     all.push_back(std::move(*s));
   }
@@ -98,8 +98,8 @@ result<std::vector<surveyed_directory>> survey_directories(log::disk& d, const b
 namespace {
 
 constexpr const char* way_out =
-    ": mount the disk that has it. If it is lost for good, `jackdaw storage format --ignore-formatted` begins a new "
-    "one; logs that it doesn't know are kept as orphans";
+    ": mount the disk that has it. If it is permanently lost, run `jackdaw storage format --ignore-formatted` to "
+    "create a new one; logs of unknown partitions are kept as orphans";
 
 bool is_named(const broker_config& config) {
   return config.metadata_log_dir != config.log_dirs.front() || config.settings.contains("metadata.log.dir");
@@ -112,10 +112,10 @@ result<std::string> begin_in(const std::string& path, const std::vector<surveyed
   const auto knows_another = [&path](const auto& s) { return !s.metadata_path.empty() && s.metadata_path != path; };
   const auto witness = std::ranges::find_if(all, knows_another);
   if (is_named(config) || witness == all.end()) return path;
-  return fail(errc::invalid_argument, "the metadata log was in " + witness->metadata_path + ", and " + path +
-                                          " is new: mount the disk that has the log, and name it in log.dirs. If it "
-                                          "is lost for good, metadata.log.dir=" +
-                                          path + " begins a new log there");
+  return fail(errc::invalid_argument, "Metadata log not found: it was in " + witness->metadata_path + ", and " + path +
+                                          " is new. Mount the disk that has the log and list it in log.dirs. If it is "
+                                          "permanently lost, set metadata.log.dir=" +
+                                          path + " to create a new log there");
 }
 
 }  // namespace
@@ -127,12 +127,13 @@ result<std::string> find_metadata_directory(const std::vector<surveyed_directory
   if (holder != all.end()) {
     const auto other = std::ranges::find_if(std::next(holder), all.end(), holds_it);
     if (other != all.end()) {
-      return fail(errc::invalid_argument, "the metadata log is in two data directories, " + holder->path + " and " +
-                                              other->path + ": take the one away that isn't wanted");
+      return fail(errc::invalid_argument, "Metadata log found in two data directories: " + holder->path + " and " +
+                                              other->path + ". Remove the unwanted one");
     }
     if (holder == named || !is_named(config)) return holder->path;
-    return fail(errc::invalid_argument, "metadata.log.dir is " + named->path + ", but the metadata log is in " +
-                                            holder->path + ": set metadata.log.dir to that");
+    return fail(errc::invalid_argument, "Metadata log directory mismatch: metadata.log.dir is " + named->path +
+                                            ", but the metadata log is in " + holder->path +
+                                            ". Set metadata.log.dir to that directory");
   }
   // A directory that an operator has formatted may have been made for the metadata log.
   const auto made = std::ranges::find_if(all, [](const auto& s) { return s.is_new(); });
@@ -143,8 +144,8 @@ result<std::string> find_metadata_directory(const std::vector<surveyed_directory
   const auto used = std::ranges::find_if(all, [](const auto& s) { return s.is_used || !s.is_readable; });
   if (used == all.end()) return named->path;
   // Empty directories beside one that can't be read may be mount points of a node that has a past.
-  return fail(errc::invalid_argument, "no data directory has the metadata log, and " + used->path +
-                                          (used->is_used ? " is in use" : " can't be read") + way_out);
+  return fail(errc::invalid_argument, "Metadata log not found in any data directory, and " + used->path +
+                                          (used->is_used ? " is in use" : " cannot be read") + way_out);
 }
 
 std::set<std::string> compare_directories(const std::vector<surveyed_directory>& all, known_directories& known) {
@@ -194,9 +195,9 @@ result<void> check_metadata_directory(const std::vector<surveyed_directory>& all
   const auto newer = std::ranges::find_if(all, [&own](const auto& s) { return s.registered_as > own->registered_as; });
   if (own->registered_as == broker_epoch{} || newer == all.end()) return {};
   return fail(errc::invalid_argument,
-              path + " has the metadata log, and is an older copy than " + newer->path +
-                  ": mount the disk that has the newest one. If that is lost for good, remove " + path +
-                  "/.lock to go on with the copy");
+              "Stale metadata directory: " + path + " is an older copy than " + newer->path +
+                  ". Mount the disk that has the newest copy. If it is permanently lost, remove " + path +
+                  "/.lock to continue with the older copy");
 }
 
 std::set<std::string> find_older_copies(const std::vector<surveyed_directory>& all, known_directories& known) {

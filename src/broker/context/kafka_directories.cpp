@@ -42,10 +42,10 @@ result<void> refuse_kafka_directories(log::disk& d, const std::vector<std::strin
   });
   if (found == paths.end()) return {};
   return fail(errc::invalid_argument,
-              *found +
-                  " is a directory of Apache Kafka, whose metadata Jackdaw doesn't read; no file in it was changed. "
-                  "Name an empty directory in log.dirs: it needs no kafka-storage. To bring topics and offsets over, "
-                  "run Kafka on this one beside Jackdaw, and copy them with MirrorMaker 2");
+              "Unsupported data directory: " + *found +
+                  " is an Apache Kafka data directory. Jackdaw cannot read Kafka's metadata and changed no files. Set "
+                  "log.dirs to an empty directory; it does not need kafka-storage. To migrate topics and offsets, run "
+                  "Kafka on the old directory and copy them with MirrorMaker 2");
 }
 
 }  // namespace jackdaw::broker

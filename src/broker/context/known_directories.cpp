@@ -89,7 +89,7 @@ std::string known_directories::encode() const {
 
 result<known_directories> known_directories::decode(std::string_view text) {
   const auto damaged = [](std::string_view line) {
-    return fail(errc::corrupt, "the line \"" + std::string(line) + "\" makes no sense");
+    return fail(errc::corrupt, "invalid line \"" + std::string(line) + "\"");
   };
   known_directories known;
   if (!text.starts_with("version=0\n")) return damaged(text.substr(0, text.find('\n')));
@@ -118,10 +118,9 @@ result<known_directories> load_known_directories(log::disk& d, const std::string
   if (!bytes) return bytes.error();
   auto known = known_directories::decode(as_text(*bytes));
   if (known) return known;
-  return fail(
-      errc::corrupt,
-      path + " is damaged: " + known.error().detail +
-          ". Mount all data directories that the node had, and remove the file: the next start writes it again");
+  return fail(errc::corrupt,
+              path + " is corrupt: " + known.error().detail +
+                  ". Mount all of the node's data directories and remove the file; it is recreated at startup");
 }
 
 result<void> store_known_directories(log::disk& d, const std::string& metadata_directory,

@@ -16,9 +16,9 @@ result<std::string> id_of_new_cluster(const broker_config& config, random_source
   if (begins_alone(config)) return to_string(random_uuid(random));
   const auto configured = config.settings.find("jackdaw.cluster.id.of.new");
   if (configured != config.settings.end()) return configured->second;
-  return fail(errc::invalid_argument,
-              "This node forms a cluster with others and has no cluster id yet: set the same CLUSTER_ID, or "
-              "jackdaw.cluster.id, for each of them");
+  return fail(
+      errc::invalid_argument,
+      "Missing cluster ID: set the same CLUSTER_ID or jackdaw.cluster.id on every node of a multi-node cluster");
 }
 
 // Why the directories at these paths can't be used, as it is for now.
@@ -28,17 +28,17 @@ std::map<std::string, error> reasons_against(log::disk& d, const std::set<std::s
   for (const auto& path : unmounted) {
     const char* why =
         d.exists(path + "/meta.properties")
-            ? " is a data directory that was replaced, and the one that came in its place isn't there: mount the disk "
-              "that has it. To use the old one again, too, name it in log.dirs by another path"
-            : " is empty, but this node had another data directory: mount the disk that has it. If it is lost for "
-              "good, `jackdaw storage format --ignore-formatted` begins a new one";
+            ? " is a data directory that was replaced, and its replacement is missing: mount the disk that has it. To "
+              "reuse the old directory as well, list it in log.dirs under a different path"
+            : " is empty, but this node had another data directory: mount the disk that has it. If it is permanently "
+              "lost, run `jackdaw storage format --ignore-formatted` to create a new one";
     reasons.emplace(path, fail(errc::io, path + why));
   }
   for (const auto& path : older_copies) {
     reasons.emplace(path, fail(errc::io, path +
-                                             " is an older copy of a data directory of this node: mount the disk that "
-                                             "has the newest one. If that is lost for good, remove " +
-                                             path + "/.lock to go on with the copy"));
+                                             " is an older copy of one of this node's data directories: mount the disk "
+                                             "that has the newest copy. If it is permanently lost, remove " +
+                                             path + "/.lock to continue with the older copy"));
   }
   return reasons;
 }
@@ -153,9 +153,9 @@ result<void> storage::take_metadata_directory(std::unique_ptr<log::log_directory
   if (!partitions) return partitions.error();
   for (const auto& p : *partitions) {
     if (p.tp.topic == metadata_topic) continue;
-    return fail(errc::invalid_argument,
-                "metadata.log.dir " + opened->path() + " holds the partition " + log::directory_name(p.tp) +
-                    ", but partitions are kept in log.dirs only: add the directory to log.dirs");
+    return fail(errc::invalid_argument, "Partition found outside log.dirs: metadata.log.dir " + opened->path() +
+                                            " contains partition " + log::directory_name(p.tp) +
+                                            "; add the directory to log.dirs");
   }
   metadata_only_ = std::move(opened);
   return {};

@@ -40,8 +40,8 @@ bool is_doubtful(const metadata::image& image, const std::set<std::string>& dele
 
 std::string sentence_of_orphan(const std::string& was, const std::string& path, std::uint64_t size_bytes) {
   return fmt::format(
-      "{} holds {} bytes that this broker has no use for now: it is kept as {}, which says why. `jackdaw log orphans` "
-      "lists and removes such directories; one whose topic the cluster knows again comes back",
+      "Orphaned log quarantined (from={} bytes={} to={}). The new name gives the reason. The log is restored if its "
+      "topic reappears in the cluster metadata. Use `jackdaw log orphans` to list or remove orphans",
       was, size_bytes, path);
 }
 
@@ -49,7 +49,7 @@ std::optional<storage::reconciliation::moved> storage::rename_log(reconciliation
                                                                   std::string from, std::string to) {
   const auto size = log::size_of(disk_, from);
   if (const auto renamed = disk_.rename(from, to); !renamed) {
-    out.failures.push_back(from + " can't be renamed to " + to + ": " + renamed.error().detail);
+    out.failures.push_back("Failed to rename " + from + " to " + to + ": " + renamed.error().detail);
     return std::nullopt;
   }
   out.changed.insert(directory);

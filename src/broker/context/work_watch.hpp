@@ -22,7 +22,7 @@ class work_watch {
     if (now == began_) return;
     began_ = since_ = now;
     longest_took_ = {};
-    longest_ = what_ = "timers and messages of other shards";
+    longest_ = what_ = "timers and cross-shard messages";
   }
   // Other work begins. The text outlives this object.
   void begins(std::string_view what, time_point now) noexcept {

@@ -88,7 +88,7 @@ void handle_describe_acls(request_ptr r) {
   }
   if (!filter) {
     message.error_code = error_code::invalid_request;
-    message.error_message = "The filter has a number that isn't known";
+    message.error_message = "The ACL filter contains an unknown enum value";
     return r->respond(message);
   }
   const auto found = controller::find_acls(*r->home().image, *filter);

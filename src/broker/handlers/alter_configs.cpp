@@ -54,7 +54,7 @@ controller::verdict check_logger(const logger_control& control,
     std::string names;
     for (const auto& l : all) names += (names.empty() ? "" : ", ") + l.name;
     return controller::refuse(error_code::invalid_config,
-                              fmt::format("Logger {} does not exist! There are {}", c.name, names));
+                              fmt::format("Logger {} does not exist! Valid loggers: {}", c.name, names));
   }
   switch (static_cast<config_operation>(c.config_operation)) {
     case config_operation::set:
@@ -161,11 +161,10 @@ std::optional<config_map> changed_tls(const shard_state& shard, Request asked) {
 controller::verdict check_tls(const server_info& server, const config_map& tls) {
   const auto usable = server.check_tls(tls);
   if (usable) return {};
-  return controller::refuse(
-      error_code::invalid_request,
-      fmt::format("{}. The listener keeps its old keys: put the new ones where broker {} can read and open them, then "
-                  "set this again",
-                  usable.error().detail, server.config.node_id.value()));
+  return controller::refuse(error_code::invalid_request,
+                            fmt::format("{}. The listener keeps its current TLS keys. Make sure that broker {} can "
+                                        "read and decrypt the new ones, then retry",
+                                        usable.error().detail, server.config.node_id.value()));
 }
 
 template <class Resource>

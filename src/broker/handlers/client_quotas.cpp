@@ -51,8 +51,8 @@ class entity_filter {
     }
     if (has(types, "ip") && types.size() > 1)
       return controller::refuse(error_code::invalid_request,
-                                "Invalid entity filter component combination: an IP filter component stands alone, "
-                                "without user and clientId.");
+                                "Invalid entity filter component combination: an IP filter component cannot be "
+                                "combined with user or clientId.");
     return {};
   }
 

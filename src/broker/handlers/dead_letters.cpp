@@ -75,7 +75,7 @@ result<read_records> records_in(const file_slice& slice, offset first, offset la
         found.contents[record.offset] = {to_copy(record.key), to_copy(record.value)};
     }
   }
-  if (found.end <= first) return fail(errc::io, "nothing was read");
+  if (found.end <= first) return fail(errc::io, "the read returned no records");
   return found;
 }
 
@@ -146,21 +146,22 @@ letter_writer::step letter_writer::next_step() {
   const auto prefix = prefix_of_queues(shard_);
   const auto* queue = shard_.image->find_topic(name);
   if (!name.starts_with(prefix))
-    co_return failure{"its name doesn't begin with '" + prefix + "' (errors.deadletterqueue.topic.name.prefix)", 1};
+    co_return failure{"the topic name does not start with '" + prefix + "' (errors.deadletterqueue.topic.name.prefix)",
+                      1};
   if (queue == nullptr) co_return co_await create_missing_queue();
   if (!takes_dead_letters(shard_, name))
-    co_return failure{"errors.deadletterqueue.group.enable of the topic is false", 1};
+    co_return failure{"errors.deadletterqueue.group.enable is false for the topic", 1};
   if (config_.copy_dead_letters && !records_) co_return co_await copy_records();
   co_return co_await write_batch(queue);
 }
 
 letter_writer::step letter_writer::create_missing_queue() {
   if (!may_create_queues(shard_))
-    co_return failure{"there is no such topic, and errors.deadletterqueue.auto.create.topics.enable is false", 1};
+    co_return failure{"the topic does not exist, and errors.deadletterqueue.auto.create.topics.enable is false", 1};
   const auto code = co_await create_queue(shard_, config_.dead_letter_topic);
   if (code == error_code::none && shard_.image->find_topic(config_.dead_letter_topic) != nullptr)
     co_return std::nullopt;
-  co_return failure{"it could not be created: " + std::string(protocol::name_of(code)), tries_max};
+  co_return failure{"failed to create the topic: " + std::string(protocol::name_of(code)), tries_max};
 }
 
 letter_writer::step letter_writer::copy_records() {
@@ -177,14 +178,14 @@ letter_writer::step letter_writer::copy_records() {
   });
   const auto& item = filled->items.front();
   if (item.error == error_code::offset_out_of_range && item.log_start_offset > dead_.first) {
-    give_up_before(std::min(item.log_start_offset, dead_.last + 1), "the log doesn't have them any more");
+    give_up_before(std::min(item.log_start_offset, dead_.last + 1), "the records are no longer in the log");
     co_return std::nullopt;
   }
   if (item.error != error_code::none)
-    co_return failure{"they can't be read: " + std::string(protocol::name_of(item.error)), reads_max};
+    co_return failure{"failed to read the records: " + std::string(protocol::name_of(item.error)), reads_max};
   auto copied =
       co_await on_worker(shard_, work_class::read, [&] { return records_in(item.records, dead_.first, dead_.last); });
-  if (!copied) co_return failure{"they can't be read: " + to_string(copied.error()), reads_max};
+  if (!copied) co_return failure{"failed to read the records: " + to_string(copied.error()), reads_max};
   records_ = std::move(*copied);
   co_return std::nullopt;
 }
@@ -204,7 +205,7 @@ letter_writer::step letter_writer::write_batch(const metadata::topic* queue) {
   } else if (code != error_code::message_too_large || !records_) {
     co_return failure{std::string(protocol::name_of(code)), tries_max};
   } else if (records_max_ == 1) {
-    give_up_before(end, "with its headers it is larger than the queue allows");
+    give_up_before(end, "the record and its headers exceed the queue's maximum message size");
   } else {
     records_max_ = 1;  // letter by letter, so that only the letters that are too large are lost
   }
@@ -246,9 +247,10 @@ void letter_writer::continue_at(offset first) {
 void letter_writer::give_up_before(offset end, const std::string& why) {
   shard_.log(
       log_level::warning,
-      fmt::format("records {} to {} of {}-{}, given up by the share group {}, are not in its dead-letter queue {}: {}",
-                  dead_.first.value(), end.value() - 1, source_, key_.partition.partition.value(), key_.group,
-                  config_.dead_letter_topic, why));
+      fmt::format(
+          "Failed to write dead-letter records (first_offset={} last_offset={} partition={}-{} group={} queue={}): {}",
+          dead_.first.value(), end.value() - 1, source_, key_.partition.partition.value(), key_.group,
+          config_.dead_letter_topic, why));
   continue_at(end);
 }
 

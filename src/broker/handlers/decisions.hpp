@@ -103,7 +103,7 @@ void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
     if constexpr (with_quota<Change>) c->throttle();
     answer(*c);
   };
-  if (raw->r->is_refused()) return finish(fail(errc::not_leader, "no active controller answered; try again"));
+  if (raw->r->is_refused()) return finish(fail(errc::not_leader, "no active controller responded; try again"));
   if constexpr (with_quota<Change>) raw->user = raw->r->from().identity.name;
   submit_metadata(
       shard, [raw](shard_state& control_shard) { raw->prepare(control_shard); },

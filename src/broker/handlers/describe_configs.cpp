@@ -66,7 +66,7 @@ class configs_answer {
     }
     if (image_->find_topic(resource.resource_name) == nullptr) {
       return refuse(row, error_code::unknown_topic_or_partition,
-                    fmt::format("There is no topic {}.", resource.resource_name));
+                    fmt::format("Topic {} does not exist.", resource.resource_name));
     }
     add_keys(resource, row, config_scope::topic, layers_for_topic(*image_, r_.home().config(), resource.resource_name),
              false);
@@ -164,7 +164,7 @@ class configs_answer {
     for (const auto& row : log_components) {
       if (row.name == name) return row.help;
     }
-    return "all that have no level of their own";
+    return "Default level for all other loggers";
   }
 
   static bool wants_all(const resource_asked& resource) {

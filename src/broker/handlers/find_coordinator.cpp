@@ -75,12 +75,12 @@ found_coordinator verdict_on_kind(std::int8_t kind, std::int16_t version, const 
   const auto topic = topic_of_kind(kind);
   if (!topic || (topic == state_topic::shares && version < version_shares)) {
     return {error_code::invalid_request,
-            "The key type of a coordinator is 0 (group), 1 (transaction) or, from version 6 on, 2 (share)."};
+            "Invalid coordinator key type: expected 0 (group), 1 (transaction) or, since version 6, 2 (share)."};
   }
   if (topic == state_topic::transactions && !controller::serves_transactions(image)) {
     return {error_code::coordinator_not_available,
-            "This cluster is older than its transactions: raise the feature transaction.version once all nodes run "
-            "this version."};
+            "Transactions are not enabled in this cluster. Upgrade all nodes, then raise the transaction.version "
+            "feature level."};
   }
   return {};
 }
@@ -88,18 +88,18 @@ found_coordinator verdict_on_kind(std::int8_t kind, std::int16_t version, const 
 found_coordinator find_by_key(const metadata::image& image, state_topic topic, std::string_view key,
                               std::string_view listener) {
   if (topic == state_topic::shares && !is_share_key(key)) {
-    return {error_code::invalid_request, "The key of a share group's coordinator is GROUP:TOPIC-ID:PARTITION."};
+    return {error_code::invalid_request, "Invalid share coordinator key: expected GROUP:TOPIC-ID:PARTITION."};
   }
   constexpr auto none = error_code::coordinator_not_available;
   // No other broker stands in until the topic exists: clients that ask a moment later would get another coordinator for
   // the same group.
   if (image.find_topic(coordinator::name_of(topic)) == nullptr) {
-    return {none, "The topic that says which broker it is is being made; ask again."};
+    return {none, "The coordinator's internal topic is being created; try again."};
   }
   const auto id = coordinator_of(image, topic, key);
-  if (!id) return {none, "No broker serves at the moment; ask again."};
+  if (!id) return {none, "No broker is available; try again."};
   const auto* endpoint = endpoint_of(*image.find_broker(*id), listener);
-  if (endpoint == nullptr) return {none, "The coordinator has no listener of the name by which this request came."};
+  if (endpoint == nullptr) return {none, "The coordinator does not have the listener on which this request arrived."};
   return {error_code::none, "NONE", *id, endpoint};
 }
 
@@ -120,7 +120,7 @@ void answer_find(request& r, const find_coordinator_request& asked) {
   const auto verdict = verdict_on_kind(asked.key_type, r.version(), *image);
   const auto look_up = [&](std::string_view key) {
     if (const auto why = why_denied(r, asked.key_type, key); why != error_code::none)
-      return found_coordinator{why, "The ACLs don't allow it."};
+      return found_coordinator{why, "Authorization failed."};
     return verdict.error != error_code::none
                ? verdict
                : find_by_key(*image, *topic_of_kind(asked.key_type), key, c->info.listener);

@@ -84,7 +84,8 @@ void handle_list_groups(request_ptr r) {
 
 void answer_own_groups(request& r, bytes_view answer) {
   auto decoded = protocol::decode_response<protocol::list_groups_response>(answer, r.version());
-  if (!decoded) return r.close_connection("the active controller's answer can't be read: " + decoded.error().detail);
+  if (!decoded)
+    return r.close_connection("failed to decode the active controller's response: " + decoded.error().detail);
   respond_own(r, std::move(decoded->body));
 }
 

@@ -43,7 +43,7 @@ void hide_members(const request& r, Row& row, const std::set<std::string_view>& 
     if (authorize(r, acl_operation::describe, resource_type::topic, name)) continue;
     row.members.clear();
     row.error_code = protocol::error_code::topic_authorization_failed;
-    row.error_message = "The group reads topics that the ACLs don't show.";
+    row.error_message = "Not authorized to describe some of the group's topics.";
     return;
   }
 }

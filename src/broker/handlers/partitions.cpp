@@ -117,7 +117,7 @@ task<> handle_describe_producers(request_ptr r) {
   std::vector<producers_question> questions;
   protocol::for_each_partition(asked, [&](const named_partition& name, partition_id partition) {
     auto& q = questions.emplace_back(ask_partition<producers_question>(*shard.image, name.topic, partition));
-    if (q.error != error_code::none) q.error_message = "there is no such topic and partition";
+    if (q.error != error_code::none) q.error_message = "the topic or partition does not exist";
     if (!is_legal_topic_name(name.topic)) q.error = error_code::invalid_topic_exception;
   });
   co_await on_owners(shard, &questions, list_producers);

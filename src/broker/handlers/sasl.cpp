@@ -118,7 +118,8 @@ sasl_outcome step(const shard_state& shard, connection& c, bytes_view token) {
   }
   c.login->refuse();
   outcome.what = sasl_outcome::state::failed;
-  outcome.reason = login ? "the connection is that of " + c.from->name : "the delegation token has ended";
+  outcome.reason =
+      login ? "re-authentication cannot change the principal from " + c.from->name : "the delegation token has expired";
   return outcome;
 }
 
@@ -148,7 +149,7 @@ task<> answer_bare_token(shard_state& shard, connection* from, std::shared_ptr<b
   if (outcome.what == sasl_outcome::state::failed) {
     log_refusal(shard, *from, outcome);
     co_await pause(shard, delay_of_refusal(shard));
-    co_return sink(reply::close_connection("its login was refused"));
+    co_return sink(reply::close_connection("authentication failed"));
   }
   reply r;
   r.bytes = buffer(sizeof(std::int32_t) + outcome.answer.size());
@@ -188,8 +189,9 @@ void handle_sasl_handshake(request_ptr r) {
   if (!is_node && !policy.serves(asked.mechanism)) {
     c->login->refuse();
     message.error_code = error_code::unsupported_sasl_mechanism;
-    r->close_after_answer(fmt::format("it asks for the SASL mechanism {}, and sasl.enabled.mechanisms has {}",
-                                      shown_name(asked.mechanism), fmt::join(policy.mechanisms, ", ")));
+    r->close_after_answer(
+        fmt::format("authentication failed: unsupported SASL mechanism {}; sasl.enabled.mechanisms is {}",
+                    shown_name(asked.mechanism), fmt::join(policy.mechanisms, ", ")));
     return r->respond(message);
   }
   c->login->begin(std::string(asked.mechanism), r->version() < handshake_version_requests,
@@ -205,7 +207,7 @@ task<> handle_sasl_authenticate(request_ptr r) {
   protocol::sasl_authenticate_response message;
   if (!c->login || !c->login->is_exchanging()) {
     message.error_code = error_code::illegal_sasl_state;
-    message.error_message = "SaslAuthenticate request received without a SaslHandshake before it";
+    message.error_message = "SaslAuthenticate request received without a preceding SaslHandshake";
     co_return r->respond(message);
   }
   auto& shard = r->home();

@@ -63,13 +63,13 @@ task<schema_sources::table_ptr> fetch_registry_table(shard_state& shard, bool al
 std::string why_not_a_queue(const shard_state& shard, const std::string& name) {
   if (shard.image->find_topic(name) == nullptr) {
     if (may_create_queues(shard)) return {};
-    return "there is no such topic, and errors.deadletterqueue.auto.create.topics.enable is false";
+    return "the topic does not exist, and errors.deadletterqueue.auto.create.topics.enable is false";
   }
   if (effective_record_validation(layers_for_topic(*shard.image, shard.config(), name)).is_on())
-    return "it validates schemas itself";
+    return "the topic has schema validation enabled";
   // Without ACLs the producer may write there anyway.
   if ((shard.access.is_enforced || shard.has_authorizer()) && !takes_dead_letters(shard, name))
-    return "its owner has to allow that by errors.deadletterqueue.group.enable=true";
+    return "the topic requires errors.deadletterqueue.group.enable=true";
   return {};
 }
 
@@ -112,7 +112,7 @@ task<result<void>> write_in_time(shard_state& shard, task<result<void>> writing)
   const auto outcome = co_await wait_at_most<std::optional<result<void>>>(
       shard, shard.now.steady + letters_take_max,
       [&](auto done) { scope.spawn(then_call(std::move(writing), std::move(done))); });
-  if (!outcome) co_return fail(errc::busy, "it took too long");
+  if (!outcome) co_return fail(errc::busy, "the write timed out");
   co_return *outcome;
 }
 

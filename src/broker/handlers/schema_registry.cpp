@@ -84,7 +84,7 @@ task<> handle_schema_registry(request_ptr r) {
   call_schema_registry_request asked;
   if (!r->decode(asked)) co_return;
   if (r->is_refused())
-    co_return respond(*r, {error_code::not_controller, "no active controller answered; try again"}, false);
+    co_return respond(*r, {error_code::not_controller, "no active controller responded; try again"}, false);
   const auto refused = std::make_shared<refused_right>();
   auto may = check_for(*r, refused);
   auto& shard = r->home();

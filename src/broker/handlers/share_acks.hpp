@@ -66,7 +66,8 @@ std::vector<share_acks> acks_of(const metadata::image& image, const std::string&
         a.error = protocol::error_code::unknown_topic_or_partition;
       } else if (!all) {
         a.error = protocol::error_code::invalid_request;
-        a.error_message = "The acknowledged records must ascend, with one type or one for each.";
+        a.error_message =
+            "Acknowledgement batches must be in ascending offset order, with one type per batch or one per offset.";
       } else {
         a.all = std::move(*all);
       }

@@ -208,7 +208,7 @@ constexpr const char* no_such_partition = "This server does not host this topic-
 
 const char* sentence_of_group(error_code code) {
   if (code == error_code::non_empty_group) return "The group is not empty.";
-  return code == error_code::group_id_not_found ? "There is no share group of that name." : nullptr;
+  return code == error_code::group_id_not_found ? "The share group does not exist." : nullptr;
 }
 
 template <class Message>

@@ -85,15 +85,16 @@ std::optional<streams_answer> take_topology(const streams_request::topology_entr
     auto& sub = t.subtopologies.emplace_back();
     sub.id = id;
     if (!s.source_topic_regex.empty())
-      return wrong(error_code::invalid_request, id, " reads topics by a pattern; name the topics.");
+      return wrong(error_code::invalid_request, id,
+                   " uses a source topic pattern, which is not supported; list the topics explicitly.");
     sub.source_topics = ascending_names(s.source_topics);
     sub.repartition_sinks = ascending_names(s.repartition_sink_topics);
     sub.repartition_sources = own_topics_of(s.repartition_source_topics);
     sub.changelogs = own_topics_of(s.state_changelog_topics);
-    if (!are_legal(sub))
-      return wrong(error_code::streams_invalid_topology, id, " names a topic that no topic can be called by.");
+    if (!are_legal(sub)) return wrong(error_code::streams_invalid_topology, id, " contains an invalid topic name.");
     if (!add_copartitioned(s, sub))
-      return wrong(error_code::streams_invalid_topology, id, " has copartitioned topics that it doesn't name.");
+      return wrong(error_code::streams_invalid_topology, id,
+                   " has a copartition group that refers to a topic outside the subtopology.");
   }
   std::sort(t.subtopologies.begin(), t.subtopologies.end(), [](const auto& a, const auto& b) { return a.id < b.id; });
   to.topology = std::make_shared<const metadata::streams_topology>(std::move(t));
@@ -178,7 +179,7 @@ void add_status(request& r, const streams_answer& a, streams_response& message) 
     row.status_detail = s.detail;
     if (s.code != coordinator::streams_status::missing_internal_topics) continue;
     const auto why = why_not_created(r.home(), a.to_create);
-    if (!why.empty()) row.status_detail = r.keep(s.detail + " They can't be created: " + why);
+    if (!why.empty()) row.status_detail = r.keep(s.detail + " Failed to create them: " + why);
   }
 }
 
@@ -248,20 +249,19 @@ void handle_streams_group_heartbeat(request_ptr r) {
   if (!r->decode(asked)) return;
   if (!serves_streams(*r->home().image))
     return answer_streams_heartbeat(
-        *r, coordinator::refused_heartbeat(
-                error_code::unsupported_version,
-                "Streams groups need streams.version 1 and group.coordinator.rebalance.protocols "
-                "with streams; see kafka-features."));
+        *r, coordinator::refused_heartbeat(error_code::unsupported_version,
+                                           "Streams groups require streams.version 1 (see kafka-features) and streams "
+                                           "in group.coordinator.rebalance.protocols."));
   const int kinds =
       int{asked.active_tasks.has_value()} + int{asked.standby_tasks.has_value()} + int{asked.warmup_tasks.has_value()};
   if (kinds != 0 && kinds != 3)
     return answer_streams_heartbeat(
         *r, coordinator::refused_heartbeat(error_code::invalid_request,
-                                           "Active, standby and warm-up tasks are named together, or none of them."));
+                                           "Active, standby and warm-up tasks must be all set or all null."));
   if (asked.topology && !may_see_topics(*r, *asked.topology))
     return answer_streams_heartbeat(
         *r, coordinator::refused_heartbeat(error_code::topic_authorization_failed,
-                                           "The topology has topics that the ACLs don't show."));
+                                           "Not authorized to describe some of the topology's topics."));
   auto core = core_heartbeat(*r, asked);
   if (asked.topology) {
     if (const auto wrong = take_topology(*asked.topology, core)) return answer_streams_heartbeat(*r, *wrong);

@@ -51,7 +51,8 @@ void answer_created(create_change& c) {
     row.num_partitions = topic.partition_count;
     row.replication_factor = topic.replication_factor;
     add_configs(*c.r, topic, row);
-    for (const auto& note : topic.notes) c.r->home().log(log_level::warning, "topic " + topic.name + ": " + note);
+    for (const auto& note : topic.notes)
+      c.r->home().log(log_level::warning, "Configuration warning for topic " + topic.name + ": " + note);
   }
   c.r->respond(message);
 }
@@ -190,7 +191,7 @@ void note_refusals(shard_state& shard, const std::vector<std::string>& names, by
     if (t.error_code == error_code::not_controller || shard.refused_topics.size() >= auto_created_max) continue;
     const std::string name(t.name);
     const std::string why(t.error_message.value_or(protocol::name_of(t.error_code)));
-    shard.log(log_level::warning, "internal topic " + name + " of a streams application can't be created: " + why);
+    shard.log(log_level::warning, "Failed to create a Kafka Streams internal topic (topic=" + name + "): " + why);
     shard.refused_topics.emplace(name, why);
   }
 }

@@ -75,7 +75,7 @@ void handle_describe_user_scram_credentials(request_ptr r) {
     auto& row = message.results.emplace_back();
     row.user = name;
     row.error_code = times > 1 ? error_code::duplicate_resource : error_code::resource_not_found;
-    row.error_message = r->keep(times > 1 ? "user '" + std::string(name) + "' is named more than once"
+    row.error_message = r->keep(times > 1 ? "user '" + std::string(name) + "' appears more than once in the request"
                                           : "user '" + std::string(name) + "' has no SCRAM credentials");
   }
   r->respond(message);

@@ -21,8 +21,7 @@ struct outcome_of_change {
   std::string why;
 };
 
-const outcome_of_change no_controller{error_code::not_leader_or_follower,
-                                      "No active controller has answered; try again."};
+const outcome_of_change no_controller{error_code::not_leader_or_follower, "No active controller responded; try again."};
 
 outcome_of_change to_outcome(const voter_change& change, const error& why) {
   const auto what = change.what;
@@ -90,11 +89,12 @@ void answer_update(request& r, const outcome_of_change& outcome) {
   r.respond(message);
 }
 
-const outcome_of_change other_cluster{error_code::inconsistent_cluster_id, "The request is for another cluster."};
+const outcome_of_change other_cluster{error_code::inconsistent_cluster_id,
+                                      "The request's cluster ID does not match this cluster."};
 const outcome_of_change no_endpoint{error_code::invalid_request,
-                                    "The request names no listener of the voter that controllers reach it by."};
+                                    "The request does not include the voter's controller listener."};
 const outcome_of_change no_voter{error_code::invalid_request,
-                                 "The request names no voter: that takes an id of at least 0 and its directory's id."};
+                                 "Invalid voter: expected a node ID >= 0 and a directory ID."};
 
 }  // namespace
 
@@ -152,7 +152,7 @@ task<> handle_unregister_controller(request_ptr r) {
   using response = protocol::unregister_controller_response;
   protocol::unregister_controller_request asked;
   if (!r->decode(asked)) co_return;
-  if (r->is_refused()) co_return answer<response>(*r, {error_code::not_controller, "No active controller answered."});
+  if (r->is_refused()) co_return answer<response>(*r, {error_code::not_controller, "No active controller responded."});
   const auto outcome = co_await on_shard(r->home(), control_shard_id, [&](shard_state& there) {
     return verdict_on_controller(there, asked.controller_id);
   });

@@ -45,8 +45,8 @@ void directory_watch::on_checked(const std::vector<std::size_t>& suspects,
     }
     suspects_.erase(f.directory);
     shard_.storage().set_failed(f.directory);
-    shard_.log(log_level::error, "the data directory " + shard_.storage().directory_path(f.directory) +
-                                     " has failed, its replicas are offline until the next start: " + to_string(f.why));
+    shard_.log(log_level::error, "Data directory failed; its replicas are offline until the next restart (path=" +
+                                     shard_.storage().directory_path(f.directory) + "): " + to_string(f.why));
     failed_(f.directory);
   }
 }

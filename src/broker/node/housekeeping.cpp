@@ -59,7 +59,7 @@ task<> remove_old_orphans(shard_state& control_shard) {
   const auto removed = co_await on_worker(control_shard, work_class::removal,
                                           [&] { return storage->remove_orphans_before(oldest_kept, now); });
   for (const auto& path : removed)
-    control_shard.log(log_level::info, path + " was an orphan for jackdaw.orphans.retention.ms and is removed");
+    control_shard.log(log_level::info, "Orphaned log deleted after jackdaw.orphans.retention.ms (path=" + path + ")");
 }
 
 // Shard 0 writes the high watermarks so long after the shards have told them: else a round's rows would wait for the

@@ -76,7 +76,7 @@ bool is_to_wait(const shard_state& s, const connection& c, const api_entry& api,
 void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink sink, now_t now) {
   set_now(now);
   auto* c = state_->find_connection(id);
-  if (c == nullptr) return sink(reply::close_connection("its connection is closed already"));
+  if (c == nullptr) return sink(reply::close_connection("the connection is already closed"));
   if (!c->refusal.empty()) return sink(reply::close_connection(c->refusal));
   if (c->login && c->login->takes_tokens()) return take_sasl_token(*state_, *c, std::move(frame), std::move(sink));
   if (is_peer_message(frame->view())) {
@@ -90,12 +90,12 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   const auto* entry = find_answered_api(header->api_key);
   const auto* api = protocol::find_api(header->api_key);
   if (entry == nullptr || api == nullptr) {
-    return sink(reply::close_connection(fmt::format("api key {} is not answered here", header->api_key)));
+    return sink(reply::close_connection(fmt::format("unsupported API key {}", header->api_key)));
   }
   const bool in_range = version >= entry->version_min && version <= entry->version_max;
   if (!in_range && entry->key != protocol::api_key::api_versions) {
-    return sink(reply::close_connection(fmt::format("{} v{} is not answered here; v{} to v{} are", api->name, version,
-                                                    entry->version_min, entry->version_max)));
+    return sink(reply::close_connection(fmt::format("unsupported API version: {} v{} (supported: v{} to v{})",
+                                                    api->name, version, entry->version_min, entry->version_max)));
   }
   const auto body_at = in.position();
   const bool is_refused = is_out_of_turn(*c, *entry);
@@ -125,8 +125,8 @@ void shard::ask(const outside_caller& requester, std::int16_t version, const pro
   const auto* entry = find_answered_api(message.api_key);
   const bool may_ask = entry != nullptr && entry->callers != audience::nodes && requester.type != node_principal_type;
   if (!may_ask || version < entry->version_min || version > entry->version_max)
-    return done(reply::close_connection(fmt::format("{} v{} is not answered to clients", message.name, version)));
-  if (state_->held.is_first()) return done(reply::close_connection("this node isn't ready yet"));
+    return done(reply::close_connection(fmt::format("{} v{} is not available to clients", message.name, version)));
+  if (state_->held.is_first()) return done(reply::close_connection("this node is not ready yet"));
   connection_info from;
   from.peer_address = requester.address;
   const asker in_name_of{state_->caller_on(from, {requester.type, requester.name}, requester.proof),
@@ -149,9 +149,10 @@ void shard::report_long_batch() {
   const auto found = state_->work.batch_ended(ended);
   if (!found) return;
   const auto ms = [](duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d).count(); };
-  state_->log(log_level::warning,
-              fmt::format("shard {} was away for {} ms, {} of them with {}: elections and other clients waited",
-                          id().value(), ms(found->away), ms(found->longest_took), found->longest));
+  state_->log(
+      log_level::warning,
+      fmt::format("Shard stalled, delaying elections and client requests (shard={} duration_ms={}): spent {} ms on {}",
+                  id().value(), ms(found->away), ms(found->longest_took), found->longest));
 }
 
 void shard::on_wake(now_t now) {
@@ -254,11 +255,12 @@ void shard::start(unique_function<void(result<void>)> ready) {
   if (state_->id() != shard_id{0}) return ready({});
   JD_ASSERT(!state_->metadata);
   for (const auto& why : state_->storage().failed_at_start())
-    state_->log(log_level::error, "a data directory can't be used, its replicas are offline: " + to_string(why));
+    state_->log(log_level::error, "Data directory failed at startup; its replicas are offline: " + to_string(why));
   if (state_->storage().failed_count() == 0 && state_->storage().is_one_away()) {
-    state_->log(log_level::warning,
-                "log.dirs doesn't name a data directory that this broker had: partitions that no other broker has stay "
-                "offline. Name it again; if it is lost for good, `jackdaw topic elect --unclean` begins them anew");
+    state_->log(
+        log_level::warning,
+        "Data directory missing from log.dirs: its partitions stay offline unless another broker has a replica. Add it "
+        "back. If it is permanently lost, run `jackdaw topic elect --unclean` to recreate those partitions empty");
   }
   state_->metadata = std::make_unique<cluster_member>(
       *state_, [&s = *state_](auto change, auto applied) { publish(s, std::move(change), std::move(applied)); },

@@ -25,7 +25,7 @@ class header_window {
                          : slice_.file->try_read_at(into, slice_.position + at);
     if (!got) return false;
     if (!*got || **got < protocol::batch_header_bytes) {
-      why = *got ? fail(errc::corrupt, "a batch ends before its header does") : got->error();
+      why = *got ? fail(errc::corrupt, "truncated batch header") : got->error();
       return false;
     }
     from_ = at;
@@ -84,7 +84,7 @@ std::optional<result<std::vector<placed_batch>>> list_batches(const file_slice& 
     if (!size) return result<std::vector<placed_batch>>(size.error());
     const protocol::batch_view header(window.at(at));
     if (header.magic() != protocol::batch_magic)
-      return result<std::vector<placed_batch>>(fail(errc::unsupported, "records older than those of Kafka 0.11"));
+      return result<std::vector<placed_batch>>(fail(errc::unsupported, "the message format predates Kafka 0.11"));
     if (*size > slice.size - at || header.last_offset_delta() < 0) break;
     const bool is_aborted = not_committed.has(header);
     // Markers are delivered, too: clients acknowledge their offsets as they do those of records.

@@ -54,7 +54,7 @@ share_partitions::led_share* share_partitions::find(const share_key& key) {
   const auto at = open_.find(key);
   if (at == open_.end() || !at->second->is_stored) return nullptr;
   if (is_led(key, *at->second)) return at->second.get();
-  drop(at, {error_code::not_leader_or_follower, "this broker doesn't lead the partition any more"});
+  drop(at, {error_code::not_leader_or_follower, "this broker is no longer the partition leader"});
   return nullptr;
 }
 
@@ -75,7 +75,7 @@ void share_partitions::apply(const metadata::delta& change) {
   for (auto at = open_.begin(); at != open_.end();) {
     const auto next = std::next(at);
     if (!is_led(at->first, *at->second))
-      drop(at, {error_code::not_leader_or_follower, "this broker doesn't lead the partition any more"});
+      drop(at, {error_code::not_leader_or_follower, "this broker is no longer the partition leader"});
     at = next;
   }
 }
@@ -88,7 +88,7 @@ void share_partitions::acknowledge(const share_key& key, std::string_view member
   if (s == nullptr) {
     const auto* p = store_.find_open(key.partition);
     if (p == nullptr || p->as_leading() == nullptr)
-      return done({error_code::not_leader_or_follower, "this broker doesn't lead the partition"});
+      return done({error_code::not_leader_or_follower, "this broker is not the partition leader"});
     return done({error_code::invalid_record_state, "The records are not acquired."});
   }
   const auto config = config_of(key.group);
@@ -96,7 +96,7 @@ void share_partitions::acknowledge(const share_key& key, std::string_view member
       std::any_of(all.begin(), all.end(), [](const auto& a) { return a.type == acknowledge_type::renew; });
   if (renews && !config.renew_acknowledge_enable) {
     return done({error_code::invalid_record_state,
-                 "The group doesn't let its members renew locks (share.renew.acknowledge.enable)."});
+                 "Lock renewal is disabled for this group (share.renew.acknowledge.enable)."});
   }
   const auto limits = limits_of(config);
   s->core.on_time(shard_.now.steady, limits);
@@ -174,7 +174,7 @@ void share_partitions::drop_idle() {
     if (at == open_.end()) continue;
     const auto& s = *at->second;
     if (s.readers.empty() && s.is_stored && !s.is_writing && !s.core.has_changes() && s.burials == 0)
-      drop(at, {error_code::not_leader_or_follower, "the share group doesn't read the partition any more"});
+      drop(at, {error_code::not_leader_or_follower, "the share group no longer consumes this partition"});
   }
 }
 
@@ -217,8 +217,8 @@ void share_partitions::written(const std::vector<std::pair<share_key, std::uint6
     auto& s = *at->second;
     const bool is_done = codes[i] == error_code::none;
     if (!is_done && (ends_it(codes[i]) || !s.is_stored)) {
-      drop(at, {codes[i], ends_it(codes[i]) ? "the group's progress in this partition was changed by others"
-                                            : "the group's progress can't be stored now"});
+      drop(at, {codes[i], ends_it(codes[i]) ? "the share partition state was changed concurrently"
+                                            : "the share partition state cannot be persisted at the moment"});
       continue;
     }
     s.is_writing = false;

@@ -169,8 +169,9 @@ task<> internal_topic_writer::read_log(view_ptr v) {
     const auto found =
         co_await on_worker(shard_, work_class::read, [&] { return read_into(*v->content, piece.records, from); });
     if (!found.outcome) {
-      shard_.log(log_level::error, fmt::format("partition {} of {} can't be read: {}", v->key.partition.value(),
-                                               v->content->topic(), to_string(found.outcome.error())));
+      shard_.log(log_level::error,
+                 fmt::format("Failed to read an internal topic (partition={} topic={}): {}", v->key.partition.value(),
+                             v->content->topic(), to_string(found.outcome.error())));
     }
     if (!found.outcome || found.next <= from) co_return give_up(v);
     v->position = std::max(v->position, found.position);
@@ -296,7 +297,7 @@ task<bool> internal_topic_writer::write_batch(view_ptr v) {
         topic == registry::schemas_topic ? fmt::format(" {}", as_text(v->to_write.front().key)) : "";
     shard_.log(
         log_level::warning,
-        fmt::format("the record{} of {} is larger than the topic's max.message.bytes, and left out", key, topic));
+        fmt::format("Internal topic record skipped: record{} of {} exceeds the topic's max.message.bytes", key, topic));
   }
   // The batch is in the log, but some replica hasn't got it yet.
   const bool is_late = outcome == error_code::request_timed_out;

@@ -74,9 +74,10 @@ result<std::vector<pushed_metric>> decode_metrics(bytes_view payload, std::size_
   google::protobuf::Arena arena;
   auto* data = google::protobuf::Arena::CreateMessage<otlp::MetricsData>(&arena);
   if (payload.size() > INT32_MAX || !data->ParseFromArray(payload.data(), static_cast<int>(payload.size())))
-    return fail(errc::corrupt, "it is no OpenTelemetry metrics data");
+    return fail(errc::corrupt, "the payload is not valid OpenTelemetry metrics data");
   collector all(points_max);
-  if (!all.add_points(*data)) return fail(errc::too_large, fmt::format("it has more than {} data points", points_max));
+  if (!all.add_points(*data))
+    return fail(errc::too_large, fmt::format("the payload has more than {} data points", points_max));
   return std::move(all.out);
 }
 
