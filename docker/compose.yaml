@@ -1,8 +1,8 @@
-# Three nodes, each broker and controller: docker compose up, in this folder.
-# Clients on this machine connect to localhost:9092,localhost:9094,localhost:9096; containers in the network
-# jackdaw_default to jackdaw-1:19092,jackdaw-2:19092,jackdaw-3:19092.
+# A cluster of three combined broker and controller nodes. Run `docker compose up` in this directory.
+# Bootstrap servers from the host: localhost:9092,localhost:9094,localhost:9096
+# From containers on the jackdaw_default network: jackdaw-1:19092,jackdaw-2:19092,jackdaw-3:19092
 # The schema registry is on localhost:8081, and on port 8081 of each node.
-# With Prometheus on localhost:9090, which watches them: docker compose --profile monitoring up
+# To add Prometheus on localhost:9090, run `docker compose --profile monitoring up`.
 name: jackdaw
 
 x-node: &node
@@ -11,7 +11,7 @@ x-node: &node
     context: ..
     dockerfile: docker/Dockerfile
   restart: unless-stopped
-  # Time to hand over what a node leads.
+  # Allows a graceful shutdown to transfer partition leadership.
   stop_grace_period: 30s
 
 x-settings: &settings

@@ -1,4 +1,4 @@
-# As articles about apache/kafka have it, controllers and brokers apart: only the image's name was changed.
+# A typical apache/kafka setup with dedicated controllers. Only the image name differs.
 name: apache-kafka-example
 
 services:

@@ -1,5 +1,5 @@
-# As files for bitnami/kafka have it, with a health check and a container that creates a topic: only the image's name
-# was changed. Clients on this machine connect to localhost:9094.
+# A typical bitnami/kafka setup with a health check and a container that creates a topic. Only the image name differs.
+# Clients on the host connect to localhost:9094.
 name: bitnami-example
 
 services:

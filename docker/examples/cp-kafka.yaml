@@ -1,4 +1,4 @@
-# As articles about confluentinc/cp-kafka have it: only the image's name was changed.
+# A typical confluentinc/cp-kafka setup. Only the image name differs.
 name: cp-kafka-example
 
 services:
