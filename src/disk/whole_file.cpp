@@ -13,7 +13,7 @@ result<std::string> whole_file(const std::string& path) {
   const bool is_absent = !in && (errno == ENOENT || errno == ENOTDIR);
   std::ostringstream text;
   if (in && text << in.rdbuf()) return text.str();
-  if (is_absent) return fail(errc::not_found, "cannot read file " + path);
+  if (is_absent) return fail(errc::not_found, "cannot read file " + path + ": no such file");
   return fail(errc::io, "cannot read file " + path + ": it is empty, is a directory, or permission is denied");
 }
 

@@ -72,7 +72,7 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
     say("corrupt data in " + where + ": " + checked.damage + "; the rest of the log was quarantined");
     if (auto copied = copy_aside(s, checked.valid_bytes, file_size); !copied) return copied;
   } else {
-    say("truncated an incomplete write in " + where + ": " + checked.damage);
+    say("truncated a torn write in " + where + ": " + checked.damage);
     report.bytes_cut += file_size - checked.valid_bytes;
   }
   return cut_at(**f, checked.valid_bytes);

@@ -163,7 +163,7 @@ bool value_writer::write_symbol(const type& of, const json::value& value) {
 bool value_writer::write_union(const type& of, const json::value& value) {
   const bool is_named_branch = value.is_object() && value.get_object().size() == 1;
   if (!value.is_null() && !is_named_branch)
-    return fault_.note(R"(a union's value is null or an object such as {"string": "a"}, which names the branch)");
+    return fault_.note(R"(a union value must be null or an object such as {"string": "a"}, whose key is the branch)");
   std::string_view branch = name_of(type_kind::null_type);
   if (is_named_branch) branch = value.get_object().begin()->key();
   const auto position = of.positions.find(branch);

@@ -128,7 +128,7 @@ TEST(producer_ids, run_out_in_the_end) {
   c.broker(1);
   c.apply({metadata::producer_ids_allocated{broker_id(1), broker_epoch(101), producer_id(9223372036854774900)}});
   const auto d = allocate_producer_ids(c.image(), broker_id(1), broker_epoch(101));
-  EXPECT_EQ(text(d.reply.outcome), "-1: All producer ids have been given out.");
+  EXPECT_EQ(text(d.reply.outcome), "-1: Producer IDs are exhausted.");
   EXPECT_TRUE(d.records.empty());
 }
 

@@ -167,7 +167,7 @@ TEST(incremental_alter_configs, a_login_setting_of_one_listener_is_kept_and_said
   EXPECT_TRUE(d.records == (records{config_changed{config_resource::broker, "1", key, "/a"}}));
   EXPECT_EQ(d.reply[0].notes,
             std::vector<std::string>{
-                key + " has no effect here: a node reads it from its own server.properties when it starts"});
+                key + " has no effect as a dynamic config: each node reads it from its server.properties at startup"});
 }
 
 struct refused_change {
@@ -209,7 +209,7 @@ INSTANTIATE_TEST_SUITE_P(
             {TOPIC, "t", {{"cleanup.policy", APPEND, "foo"}}},
             "40: Invalid value foo for configuration cleanup.policy: String must be one of: compact, delete"},
         refused_change{{TOPIC, "t", {{"retention.ms", 7, "1"}}},
-                       "42: Unknown config operation 7: allowed are 0 (set), 1 (delete), 2 (append), 3 (subtract)"},
+                       "42: Unknown config operation 7: expected 0 (set), 1 (delete), 2 (append), 3 (subtract)"},
         refused_change{{TOPIC, "t", {{"retention.ms", SET, "1"}, {"retention.ms", DEL}}},
                        "42: Error due to duplicate config keys"},
         refused_change{{TOPIC, "t", {{"flush.ms", SET, "9"}, {"segment.bytes", SET, "-1"}}},

@@ -85,7 +85,7 @@ TEST(http_client, neither_waits_nor_reads_for_ever) {
   const auto late = client_of(silent, {.patience = std::chrono::milliseconds(50)}).ask({});
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error().code, errc::unreachable);
-  EXPECT_NE(late.error().detail.find("doesn't answer in time"), std::string::npos) << late.error().detail;
+  EXPECT_NE(late.error().detail.find("timed out"), std::string::npos) << late.error().detail;
   kept.take();  // the server's end would wait for its answer
 
   const auto nobody = net::http_client({.host = "127.0.0.1", .port = "1"}, {}).ask({});
@@ -124,7 +124,7 @@ TEST(http_client, a_file_that_has_moved_is_followed_but_not_in_circles) {
   EXPECT_EQ(*found, "/keys");
   const auto never = net::http_get(url + "/loop");
   ASSERT_FALSE(never);
-  EXPECT_EQ(never.error().detail, "127.0.0.1 answers 302");
+  EXPECT_EQ(never.error().detail, "127.0.0.1 returned HTTP status 302");
   EXPECT_EQ(questions, 3 + 6);
 }
 

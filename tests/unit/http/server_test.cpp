@@ -239,7 +239,7 @@ TEST(http_server, a_port_that_is_taken_is_an_error_of_its_listener_alone) {
   ASSERT_EQ(ports.size(), 2u);
   ASSERT_FALSE(ports[0]);
   EXPECT_EQ(ports[0].error().code, errc::busy);
-  EXPECT_NE(ports[0].error().detail.find("METRICS at 127.0.0.1:" + std::to_string(first.port)), std::string::npos)
+  EXPECT_NE(ports[0].error().detail.find("METRICS to 127.0.0.1:" + std::to_string(first.port)), std::string::npos)
       << ports[0].error().detail;
   ASSERT_TRUE(ports[1]) << ports[1].error().detail;
   EXPECT_EQ(client(*ports[1]).ask("GET /x").body, "GET /x ");

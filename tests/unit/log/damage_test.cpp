@@ -55,7 +55,7 @@ TEST_F(damage_test, damage_in_the_middle_is_put_aside_and_reported) {
   EXPECT_THAT(values(read_all()), ElementsAre("a0", "a1"));
   EXPECT_EQ(report.bytes_cut, 0u);
   ASSERT_THAT(report.quarantined, SizeIs(1));
-  EXPECT_THAT(report.detail, HasSubstr("damage"));
+  EXPECT_THAT(report.detail, HasSubstr("corrupt data"));
   EXPECT_EQ(size_of(report.quarantined[0]), whole - size);
   EXPECT_EQ(put(1), 2);
   EXPECT_FALSE(report.damaged_below_recovery_point);

@@ -72,7 +72,7 @@ TEST_F(log_directory_test, refuses_another_process) {
   const auto second = open();
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, errc::busy);
-  EXPECT_THAT(second.error().detail, HasSubstr("stop it"));
+  EXPECT_THAT(second.error().detail, HasSubstr("stop that process"));
   first->reset();
   EXPECT_TRUE(open());
 }
@@ -119,7 +119,7 @@ TEST_F(log_directory_test, notices_that_it_was_removed_or_replaced) {
   ASSERT_TRUE(disk.create_directories(path));
   ASSERT_TRUE(disk.open(path + "/.lock", open_mode::create));
   ASSERT_TRUE(disk.open(path + "/meta.properties", open_mode::create));
-  EXPECT_THAT((*dir)->check().error().detail, HasSubstr("another file"));
+  EXPECT_THAT((*dir)->check().error().detail, HasSubstr("replaced since startup"));
 }
 
 TEST_F(log_directory_test, what_a_crash_left_of_replaced_files_goes) {

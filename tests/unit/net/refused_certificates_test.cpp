@@ -89,12 +89,13 @@ TEST(refused_certificates, the_handler_hears_whose_it_was_and_what_mends_it) {
   const auto expired = certify("node-3", &trusted(), "IP:127.0.0.1", -3600);
   lines expected;
   for (const auto& [as, words] :
-       {std::pair<const certified*, const char*>{&stranger,
-                                                 "CN=node-2,O=Test\\, Inc: unable to get local issuer "
-                                                 "certificate; it needs one of an authority in this node's "
-                                                 "ssl.truststore.location"},
-        {&expired, "CN=node-3,O=Test\\, Inc: certificate has expired; it needs a newer one"},
-        {nullptr, ": it shows no certificate; its own ssl.keystore.location has to name one"}}) {
+       {std::pair<const certified*, const char*>{
+            &stranger,
+            "CN=node-2,O=Test\\, Inc: unable to get local issuer "
+            "certificate; the certificate must be signed by a certificate authority (CA) in this node's "
+            "ssl.truststore.location"},
+        {&expired, "CN=node-3,O=Test\\, Inc: certificate has expired; renew the peer's certificate"},
+        {nullptr, ": the peer presented no certificate; set ssl.keystore.location on the peer"}}) {
     client socket(server.port());
     const auto session = tls_session::connect(*tls_context::for_client(showing(as)), socket.fd(), "127.0.0.1");
     session->greet();
@@ -116,21 +117,21 @@ TEST(refused_certificates, a_node_whose_certificate_is_refused_is_named_once_for
   options.listeners.front().tls = shown;
   running_server server({&handler}, options);
   linked_shard shard(linked_with(own));
-  const auto expect_line = [&](std::size_t count, const std::string& why) {
+  const auto expect_line = [&](std::size_t count, const std::string& phrase, const std::string& why) {
     ASSERT_TRUE(log.said().wait([count](const lines& all) { return all.size() >= count; }));
-    EXPECT_EQ(log.said().get().back(), "Node 2 at 127.0.0.1:" + std::to_string(server.port()) + why);
+    EXPECT_EQ(log.said().get().back(),
+              phrase + " (node=2 address=127.0.0.1:" + std::to_string(server.port()) + ")" + why);
   };
   shard.send(shard.at(server.port()), "hello");
-  expect_line(1,
-              " can be reached, but no connection comes about: its certificate is refused: unable to get local issuer "
-              "certificate; it needs one of an authority in this node's ssl.truststore.location");
+  expect_line(1, "Handshake with node failed",
+              ": the peer's certificate was rejected: unable to get local issuer "
+              "certificate; the certificate must be signed by a certificate authority (CA) in this node's "
+              "ssl.truststore.location");
   shown->take_up(**tls_context::for_server(showing(&expired)));
-  expect_line(
-      2,
-      " can be reached, but no connection comes about: its certificate is refused: certificate has expired; it needs a "
-      "newer one");
+  expect_line(2, "Handshake with node failed",
+              ": the peer's certificate was rejected: certificate has expired; renew the peer's certificate");
   shown->take_up(**tls_context::for_server(showing(&own)));
-  expect_line(3, " is there");
+  expect_line(3, "Node reachable", "");
 }
 
 TEST(refused_certificates, a_node_that_is_refused_itself_says_so) {
@@ -165,9 +166,10 @@ TEST(refused_nodes, hear_why_and_tell_it_once_though_several_nodes_refuse_them) 
   refuse_twice(first, 2);
   refuse_twice(second, 3);
   shard.settle();
-  EXPECT_EQ(log.said().get(), (lines{"Node 2 at 127.0.0.1:" + std::to_string(first.port()) +
-                                     " can be reached, but no connection comes about: it refuses this node: it lacks a "
-                                     "right"}));
+  EXPECT_EQ(log.said().get(),
+            (lines{"Handshake with node failed (node=2 address=127.0.0.1:" + std::to_string(first.port()) +
+                   "): the peer rejected this node: it lacks a "
+                   "right"}));
 }
 
 TEST(refused_nodes, hear_that_the_listener_has_another_protocol) {
@@ -181,7 +183,7 @@ TEST(refused_nodes, hear_that_the_listener_has_another_protocol) {
   with_tls.send(with_tls.at(plain.port()), "hello");
   ASSERT_TRUE(log.said().wait([](const lines& all) { return !all.empty(); }));
   const auto last = log.said().get().back();
-  EXPECT_NE(last.find("if it listens without TLS"), std::string::npos) << last;
+  EXPECT_NE(last.find("if its listener does not use TLS"), std::string::npos) << last;
   EXPECT_NE(last.find("listener.security.protocol.map"), std::string::npos) << last;
 }
 

@@ -39,7 +39,7 @@ TEST(headers, a_version_without_description_is_unsupported) {
     const auto header = decode_request_header(in);
     ASSERT_FALSE(header);
     EXPECT_EQ(header.error().code, errc::unsupported);
-    EXPECT_NE(header.error().detail.find("Fetch has versions 4 to"), std::string::npos);
+    EXPECT_NE(header.error().detail.find("Fetch supports versions 4 to"), std::string::npos);
   }
 }
 
@@ -115,7 +115,7 @@ TEST(frames, a_request_that_the_version_can_not_say_is_refused_by_the_field_s_na
   const auto frame = encode_request_frame(header, request);
   ASSERT_FALSE(frame);
   EXPECT_EQ(frame.error().code, errc::unsupported);
-  EXPECT_EQ(frame.error().detail, "FetchRequest v11 can't say lastFetchedEpoch");
+  EXPECT_EQ(frame.error().detail, "FetchRequest v11 does not support the field lastFetchedEpoch");
 }
 
 TEST(frames, null_is_refused_in_a_version_that_has_no_null) {
@@ -171,7 +171,7 @@ TEST(frames, a_bad_body_is_named_with_version_and_place) {
   const auto body = decode_message<metadata_request>(bytes, 4);
   ASSERT_FALSE(body);
   EXPECT_EQ(body.error().code, errc::corrupt);
-  EXPECT_EQ(body.error().detail, "MetadataRequest v4: a field reaches past the end at byte 0");
+  EXPECT_EQ(body.error().detail, "MetadataRequest v4: truncated field at byte 0");
 }
 
 TEST(frames, tagged_fields_that_nobody_knows_survive) {

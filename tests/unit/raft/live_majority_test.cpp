@@ -20,7 +20,7 @@ TEST(membership, no_removal_leaves_voters_that_are_no_majority) {
     const auto refused = c.raft(leader).remove_voter(node_name(i), c.now);
     ASSERT_FALSE(refused) << i;
     EXPECT_EQ(refused.error().code, errc::busy);
-    EXPECT_NE(refused.error().detail.find("remove them: " + std::to_string(dead)), std::string::npos);
+    EXPECT_NE(refused.error().detail.find("unreachable voters first: " + std::to_string(dead)), std::string::npos);
   }
   ASSERT_TRUE(c.raft(leader).remove_voter(node_name(dead), c.now));
   c.advance(milliseconds(300));

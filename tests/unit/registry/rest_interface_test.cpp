@@ -72,7 +72,7 @@ TEST(rest_interface, a_subject_that_was_set_aside_can_be_mended) {
   client.table.replay({metadata::subject_version_stored{"orders", 2, 9, nullptr, {}, false}});
   const auto refused = client.add_schema("orders", "string");
   EXPECT_EQ(refused.status, 500);
-  EXPECT_NE(refused.body.find("delete it permanently"), std::string::npos);
+  EXPECT_NE(refused.body.find("delete the subject permanently"), std::string::npos);
   EXPECT_EQ(client.call("GET", {"subjects", "orders", "versions", "1", "schema"}).body, "\"string\"");
   EXPECT_EQ(client.call("DELETE", {"subjects", "orders"}, "", {{"permanent", "true"}}).body, "[1]");
   EXPECT_EQ(client.add_schema("orders", "string").status, 200);

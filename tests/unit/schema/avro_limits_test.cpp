@@ -140,10 +140,10 @@ TEST(avro_limits, a_few_bytes_do_not_make_billions_of_values) {
   const auto nulls = parse(schema_type::avro, R"({"type":"array","items":"null"})").value();
   const std::byte billions[] = {std::byte{0x80}, std::byte{0x80}, std::byte{0x80},
                                 std::byte{0x80}, std::byte{0x10}, std::byte{0}};
-  EXPECT_THAT(nulls->check_value(billions).error().detail, HasSubstr("too many values without bytes"));
+  EXPECT_THAT(nulls->check_value(billions).error().detail, HasSubstr("too many zero-length values"));
   const auto doubling = parse(schema_type::avro, doubling_records(60)).value();
   const std::byte first_record[] = {std::byte{2}};
-  EXPECT_THAT(doubling->to_json(first_record).error().detail, HasSubstr("too many values without bytes"));
+  EXPECT_THAT(doubling->to_json(first_record).error().detail, HasSubstr("too many zero-length values"));
 }
 
 TEST(avro_limits, values_are_no_deeper_than_they_may_be) {

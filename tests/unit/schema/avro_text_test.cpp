@@ -53,8 +53,7 @@ TEST(avro_text, what_another_schema_defines_is_only_named) {
           R"({"type": "record", "name": "Order", "namespace": "shop", "fields": [{"name": "to", "type": "Address"}]})",
           {address}),
       R"({"type":"record","name":"Order","namespace":"shop","fields":[{"name":"to","type":"Address"}]})");
-  EXPECT_THAT(canonical_of(R"({"type": "array", "items": "shop.Address"})"),
-              HasSubstr("there is no type 'shop.Address'"));
+  EXPECT_THAT(canonical_of(R"({"type": "array", "items": "shop.Address"})"), HasSubstr("unknown type 'shop.Address'"));
   EXPECT_THAT(canonical_of(R"("a.B")", {{"a.B", "{}"}}), HasSubstr("schema a.B: "));
 }
 
@@ -81,29 +80,31 @@ struct refused_text {
 
 TEST(avro_text, errors_say_what_is_wrong_and_where) {
   const refused_text refused[] = {
-      {"", "not JSON"},
-      {"{not valid json at all}", "not JSON"},
-      {R"("str")", "the schema: there is no type 'str'"},
+      {"", "invalid JSON"},
+      {"{not valid json at all}", "invalid JSON"},
+      {R"("str")", "the schema: unknown type 'str'"},
       {R"({"type": "record", "name": "A", "fields": [{"name": "f", "type": "str"}]})",
-       "field 'f' of A: there is no type 'str'"},
-      {R"({"type": "record", "name": "A"})", "A: a record needs a list of `fields`"},
+       "field 'f' of A: unknown type 'str'"},
+      {R"({"type": "record", "name": "A"})", "A: a record requires a `fields` array"},
       {R"({"type": "record", "fields": []})", "has no `name`"},
       {R"({"type": "record", "name": "1A", "fields": []})", "'1A' in the name '1A'"},
       {R"({"type": "record", "name": "A", "namespace": "a-b", "fields": []})", "'a-b' in the name 'a-b.A'"},
-      {R"({"type": "record", "name": "int", "fields": []})", "can't be named 'int'"},
+      {R"({"type": "record", "name": "int", "fields": []})", "the name 'int' is reserved"},
       {R"({"type": "record", "name": "A", "fields": [{"name": "f", "type": "int"}, {"name": "f", "type": "int"}]})",
-       "two fields are named 'f'"},
+       "duplicate field name 'f'"},
       {R"({"type": "record", "name": "A", "fields": [{"name": "f", "type": "int", "default": "1"}]})",
-       "field 'f' of A: its default \"1\" is no int"},
-      {R"({"type": "record", "name": "A", "fields": [{"name": "f", "type": "int", "order": "up"}]})", "its `order` is"},
-      {R"({"type": "enum", "name": "E", "symbols": ["A", "A"]})", "two symbols are named 'A'"},
-      {R"({"type": "enum", "name": "E", "symbols": ["A"], "default": "B"})", "none of its symbols"},
-      {R"({"type": "fixed", "name": "F", "size": -1})", "needs its `size`"},
+       "field 'f' of A: default \"1\" is not a valid int"},
+      {R"({"type": "record", "name": "A", "fields": [{"name": "f", "type": "int", "order": "up"}]})",
+       "`order` must be"},
+      {R"({"type": "enum", "name": "E", "symbols": ["A", "A"]})", "duplicate symbol 'A'"},
+      {R"({"type": "enum", "name": "E", "symbols": ["A"], "default": "B"})", "not one of the enum's symbols"},
+      {R"({"type": "fixed", "name": "F", "size": -1})", "requires a non-negative integer `size`"},
       {R"({"type": "array"})", "`items`"},
-      {R"(["int", ["int"]])", "a union can't be in a union"},
-      {R"(["int", {"type": "int", "logicalType": "date"}])", "has 'int' twice"},
-      {R"([{"type": "fixed", "name": "F", "size": 1}, {"type": "fixed", "name": "F", "size": 2}])", "defined twice"},
-      {"5", "a type is a name, an object or a list of types, not 5"},
+      {R"(["int", ["int"]])", "a union cannot directly contain another union"},
+      {R"(["int", {"type": "int", "logicalType": "date"}])", "duplicate type 'int'"},
+      {R"([{"type": "fixed", "name": "F", "size": 1}, {"type": "fixed", "name": "F", "size": 2}])",
+       "conflicting definitions"},
+      {"5", "a type must be a name, an object or an array of types, not 5"},
   };
   for (const auto& [text, reason] : refused) EXPECT_THAT(canonical_of(text), HasSubstr(std::string(reason))) << text;
 }
@@ -119,7 +120,7 @@ TEST(avro_text, old_schemas_may_break_rules_that_new_ones_keep) {
   const std::string_view wrong_default =
       R"({"type":"record","name":"Order","fields":[{"name":"x","type":"int","default":"none"}]})";
   EXPECT_THAT(canonical_of(dashes), HasSubstr("'my-shop' in the name 'my-shop.eu.Order'"));
-  EXPECT_THAT(canonical_of(wrong_default), HasSubstr("its default \"none\" is no int"));
+  EXPECT_THAT(canonical_of(wrong_default), HasSubstr("default \"none\" is not a valid int"));
   for (const std::string_view text : {dashes, wrong_default}) {
     const auto old = parse(schema_type::avro, text, {}, schema_age::old);
     ASSERT_TRUE(old.has_value()) << old.error().detail;

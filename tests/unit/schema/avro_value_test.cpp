@@ -82,7 +82,7 @@ TEST(avro_value, bytes_that_are_the_whole_value_are_written_as_they_are) {
 
 TEST(avro_value, blocks_with_sizes_are_read) {
   EXPECT_EQ(json_or_error(R"({"type": "array", "items": "int"})", "0304020402060000"),
-            "the value: 1 bytes follow the value");
+            "the value: 1 trailing bytes after the value");
   EXPECT_EQ(json_or_error(R"({"type": "array", "items": "int"})", "03040204020600"), "[1,2,3]");
 }
 
@@ -91,15 +91,15 @@ constexpr std::string_view order_schema =
         {"type": "record", "name": "Address", "fields": [{"name": "zip", "type": ["null", "string"]}]}}]})";
 
 TEST(avro_value, errors_name_the_field) {
-  EXPECT_EQ(json_or_error(order_schema, ""), "field id: the value ends here");
-  EXPECT_EQ(json_or_error(order_schema, "0206"), "field to.zip: there is no branch 3 among 2");
-  EXPECT_EQ(json_or_error(order_schema, "020204ff61"), "field to.zip: a string isn't UTF-8");
-  EXPECT_EQ(json_or_error(order_schema, "0202f00161"), "field to.zip: 120 bytes are needed, and 1 are left");
+  EXPECT_EQ(json_or_error(order_schema, ""), "field id: unexpected end of data");
+  EXPECT_EQ(json_or_error(order_schema, "0206"), "field to.zip: branch index 3 is out of range (count: 2)");
+  EXPECT_EQ(json_or_error(order_schema, "020204ff61"), "field to.zip: a string is not valid UTF-8");
+  EXPECT_EQ(json_or_error(order_schema, "0202f00161"), "field to.zip: expected 120 bytes, but only 1 remain");
   EXPECT_EQ(value_schema(order_schema)->check_value(bytes_of("020000")).error().code, errc::corrupt);
   EXPECT_EQ(hex_or_error(order_schema, R"({"id": 1, "to": {"zip": "1"}})"),
             R"(field to.zip: a union's value is null or an object such as {"string": "a"}, which names the branch)");
-  EXPECT_EQ(hex_or_error(order_schema, R"({"id": 1.5, "to": {"zip": null}})"), "field id: 1.5 is no int");
-  EXPECT_THAT(hex_or_error(order_schema, R"({"id": 1})"), HasSubstr("field to: it is missing"));
+  EXPECT_EQ(hex_or_error(order_schema, R"({"id": 1.5, "to": {"zip": null}})"), "field id: 1.5 is not a valid int");
+  EXPECT_THAT(hex_or_error(order_schema, R"({"id": 1})"), HasSubstr("field to: missing value"));
   EXPECT_EQ(hex_or_error(order_schema, R"({"id": 1, "to": {"zip": null}, "x": 1})"),
             "the value: Order has no field 'x'");
 }
@@ -108,7 +108,7 @@ TEST(avro_value, order_and_spelling_of_json_do_not_count) {
   EXPECT_EQ(hex_or_error(order_schema, R"({"to": {"zip": {"string": "a"}}, "id": 1e0})"), "02020261");
   EXPECT_EQ(hex_or_error(R"("double")", "1"), "000000000000f03f");
   EXPECT_EQ(hex_or_error(R"("bytes")", "\"\u0100\""),
-            "the value: bytes are written as characters up to U+00FF, and there is a higher one");
+            "the value: a bytes value must contain only characters up to U+00FF");
 }
 
 }  // namespace

@@ -44,25 +44,25 @@ TEST(json_limits, what_is_left_over_is_looked_for_no_deeper_than_a_stack_allows)
       R"({{"$schema":"https://json-schema.org/draft/2020-12/schema","allOf":[{},{{"$ref":"#/$defs/top"}}],"$defs":{{
           {},"a{}":{{}},"top":{{"allOf":[{{"$ref":"#/$defs/a0"}}],"properties":{{}},"unevaluatedProperties":true}}}}}})",
       json_elements(links / step + 1, known), json_elements(links, link), links);
-  EXPECT_THAT(checked_json(schema, R"({"a":")" + std::string(100'000, 'x') + "\"}"), HasSubstr("in time"));
+  EXPECT_THAT(checked_json(schema, R"({"a":")" + std::string(100'000, 'x') + "\"}"), HasSubstr("too expensive"));
 }
 
 TEST(json_limits, long_names_and_values_count_for_each_schema_that_reads_them) {
   const std::string long_text(200'000, 'q');
   const std::string patterns = json_elements(40'000, [](int i) { return fmt::format(R"("q{}z":true)", i); });
   EXPECT_THAT(checked_json(R"({"patternProperties":{)" + patterns + "}}", R"({")" + long_text + R"(":1})"),
-              HasSubstr("in time"));
+              HasSubstr("too expensive"));
   const std::string limits = json_elements(100'000, [](int i) { return fmt::format(R"({{"maxLength":{}}})", i); });
-  EXPECT_THAT(checked_json(R"({"anyOf":[)" + limits + "]}", '"' + long_text + '"'), HasSubstr("in time"));
+  EXPECT_THAT(checked_json(R"({"anyOf":[)" + limits + "]}", '"' + long_text + '"'), HasSubstr("too expensive"));
   const std::string minima = json_elements(100'000, [](int i) { return fmt::format(R"({{"maximum":{}}})", i); });
-  EXPECT_THAT(checked_json(R"({"anyOf":[)" + minima + "]}", std::string(200'000, '9')), HasSubstr("in time"));
+  EXPECT_THAT(checked_json(R"({"anyOf":[)" + minima + "]}", std::string(200'000, '9')), HasSubstr("too expensive"));
 }
 
 TEST(json_limits, members_that_no_schema_is_about_count_too) {
   const std::string members = json_elements(20'000, [](int i) { return fmt::format(R"("m{}":1)", i); });
   const std::string alternatives =
       json_elements(100'000, [](int i) { return fmt::format(R"({{"dependencies":{{"m19999":["n{}"]}}}})", i); });
-  EXPECT_THAT(checked_json(R"({"anyOf":[)" + alternatives + "]}", "{" + members + "}"), HasSubstr("in time"));
+  EXPECT_THAT(checked_json(R"({"anyOf":[)" + alternatives + "]}", "{" + members + "}"), HasSubstr("too expensive"));
 }
 
 TEST(json_limits, a_type_that_is_named_often_is_one) {
@@ -74,7 +74,7 @@ TEST(json_limits, a_type_that_is_named_often_is_one) {
 TEST(json_limits, a_long_pointer_is_followed_in_one_go) {
   std::string slashes;
   for (int i = 0; i < 2'000'000; ++i) slashes += "~1";
-  EXPECT_THAT(checked_json(R"({"$ref":"#/)" + slashes + "\"}", "1"), HasSubstr("leads to nothing"));
+  EXPECT_THAT(checked_json(R"({"$ref":"#/)" + slashes + "\"}", "1"), HasSubstr("not found"));
   EXPECT_EQ(checked_json(R"({"$ref":"#/definitions/a~1~01","definitions":{"a/~1":{"type":"null"}}})", "null"), "fits");
 }
 

@@ -49,11 +49,10 @@ TEST(json_schema, last_of_repeated_members_counts_at_the_first_ones_place) {
 }
 
 TEST(json_schema, mistakes_are_refused_with_their_place) {
-  EXPECT_EQ(
-      json_refusal_of(R"({"properties":{"age":{"type":"bad-object"}}})").find("#/properties/age: there is no type"),
-      0U);
+  EXPECT_EQ(json_refusal_of(R"({"properties":{"age":{"type":"bad-object"}}})").find("#/properties/age: unknown type"),
+            0U);
   EXPECT_EQ(json_refusal_of(R"({"minLength":"1"})"), R"(#: "minLength" must be a number, not a string)");
-  EXPECT_NE(json_refusal_of("{invalid json{").find("isn't JSON"), std::string::npos);
+  EXPECT_NE(json_refusal_of("{invalid json{").find("invalid JSON"), std::string::npos);
   for (const std::string_view text :
        {"", "null", "7", "[]", "{} {}", R"({"properties":[]})", R"({"required":true})", R"({"pattern":"["})",
         R"({"multipleOf":0})", R"({"items":{"$ref":"#/definitions/a"}})", R"({"$ref":"#"})",
@@ -124,14 +123,14 @@ TEST(json_schema, values_that_dont_fit_name_the_field) {
   EXPECT_EQ(json_misfit(person, R"({"name":"Élan","age":3.0,"tags":["a",1.0]})"),
             "field /name doesn't match the pattern \"^[A-Z]\"");
   EXPECT_EQ(json_misfit(person, R"({"name":"Eli","age":3.0,"tags":["a",1.0]})"), "");
-  EXPECT_EQ(json_misfit(person, "{}"), "the value has no \"name\", which is required");
+  EXPECT_EQ(json_misfit(person, "{}"), "the value is missing the required property \"name\"");
   EXPECT_EQ(json_misfit(person, R"({"name":"É"})"), "field /name has 1 characters, and needs 2");
   EXPECT_EQ(json_misfit(person, R"({"name":"Eli","age":1.5})"), "field /age is 1.5, not integer");
   EXPECT_EQ(json_misfit(person, R"({"name":"Eli","tags":["a","b"]})"),
-            "field /tags/1 is \"b\", which isn't among the permitted values");
-  EXPECT_EQ(json_misfit(person, R"({"name":"Eli","tags":[1,1.0]})"), "field /tags has the same item twice");
-  EXPECT_EQ(json_misfit(person, R"({"name":"Eli","more":1})"), "field /more may not be there");
-  EXPECT_NE(json_misfit(person, "{").find("isn't JSON"), std::string::npos);
+            "field /tags/1 is \"b\", which is not one of the \"enum\" values");
+  EXPECT_EQ(json_misfit(person, R"({"name":"Eli","tags":[1,1.0]})"), "field /tags has duplicate items");
+  EXPECT_EQ(json_misfit(person, R"({"name":"Eli","more":1})"), "field /more is not allowed");
+  EXPECT_NE(json_misfit(person, "{").find("invalid JSON"), std::string::npos);
 }
 
 TEST(json_schema, numbers_are_exact) {
@@ -144,7 +143,7 @@ TEST(json_schema, numbers_are_exact) {
 
 TEST(json_schema, combinations_conditions_and_the_rest) {
   EXPECT_EQ(json_misfit(R"({"oneOf":[{"type":"integer"},{"minimum":5}]})", "7"),
-            "the value is 7, which fits 2 of the schemas of \"oneOf\", not one");
+            "the value is 7, which matches 2 of the \"oneOf\" schemas instead of exactly one");
   constexpr std::string_view chosen =
       R"({"if":{"properties":{"k":{"const":1}}},"then":{"required":["a"]},"else":{"not":{"required":["a"]}}})";
   EXPECT_EQ(json_misfit(chosen, R"({"k":1,"a":0})"), "");
@@ -154,7 +153,7 @@ TEST(json_schema, combinations_conditions_and_the_rest) {
       R"({"$schema":"https://json-schema.org/draft/2020-12/schema","unevaluatedProperties":false,
     "anyOf":[{"properties":{"a":{"const":1}},"required":["a"]},{"properties":{"b":true},"required":["b"]}]})";
   EXPECT_EQ(json_misfit(rest, R"({"a":1,"b":2})"), "");
-  EXPECT_EQ(json_misfit(rest, R"({"a":2,"b":2})"), "field /a may not be there");
+  EXPECT_EQ(json_misfit(rest, R"({"a":2,"b":2})"), "field /a is not allowed");
 }
 
 TEST(json_schema, items_that_contains_found_are_evaluated_since_2020_12) {
@@ -163,8 +162,8 @@ TEST(json_schema, items_that_contains_found_are_evaluated_since_2020_12) {
   };
   constexpr std::string_view beside = R"("contains":{"type":"string"},"unevaluatedItems":false)";
   EXPECT_EQ(json_misfit(schema_of("2020-12", beside), R"(["a","b"])"), "");
-  EXPECT_EQ(json_misfit(schema_of("2020-12", beside), R"(["a",1])"), "field /1 may not be there");
-  EXPECT_EQ(json_misfit(schema_of("2019-09", beside), R"(["a","b"])"), "field /0 may not be there");
+  EXPECT_EQ(json_misfit(schema_of("2020-12", beside), R"(["a",1])"), "field /1 is not allowed");
+  EXPECT_EQ(json_misfit(schema_of("2019-09", beside), R"(["a","b"])"), "field /0 is not allowed");
   constexpr std::string_view within = R"("allOf":[{"contains":{"const":1}}],"unevaluatedItems":{"type":"string"})";
   EXPECT_EQ(json_misfit(schema_of("2020-12", within), R"([1,"a"])"), "");
   EXPECT_EQ(json_misfit(schema_of("2019-09", within), R"([1,"a"])"), "field /0 is 1, not string");
@@ -174,7 +173,7 @@ TEST(json_schema, older_drafts_are_read_by_their_own_rules) {
   constexpr std::string_view draft_04 = R"({"$schema":"http://json-schema.org/draft-04/schema#","id":"a","minimum":1,
     "exclusiveMinimum":true,"const":7})";
   EXPECT_EQ(json_misfit(draft_04, "2"), "");
-  EXPECT_EQ(json_misfit(draft_04, "1"), "the value is 1, which its schema's \"exclusiveMinimum\" doesn't allow");
+  EXPECT_EQ(json_misfit(draft_04, "1"), "the value is 1, which violates \"exclusiveMinimum\"");
   constexpr std::string_view draft_07 =
       R"({"dependencies":{"a":["b"],"c":{"maxProperties":1}},"propertyNames":{"maxLength":1},
     "properties":{"d":{"$ref":"#/definitions/list","maxItems":0}},"definitions":{"list":{"contains":{"type":"null"}},"bad":7}})";
@@ -218,7 +217,7 @@ TEST(json_schema, a_value_takes_no_longer_than_its_size_allows) {
   std::string patterns, members;
   for (int i = 0; i < 2'000; ++i) patterns += (i == 0 ? "\"^x" : ",\"^x") + std::to_string(i) + "\":true";
   for (int i = 0; i < 20'000; ++i) members += (i == 0 ? "\"a" : ",\"a") + std::to_string(i) + "\":1";
-  EXPECT_NE(json_misfit("{\"patternProperties\":{" + patterns + "}}", "{" + members + "}").find("in time"),
+  EXPECT_NE(json_misfit("{\"patternProperties\":{" + patterns + "}}", "{" + members + "}").find("too expensive"),
             std::string::npos);
   EXPECT_EQ(json_misfit("{\"patternProperties\":{" + patterns + "}}", R"({"a":1,"b":2})"), "");
 }

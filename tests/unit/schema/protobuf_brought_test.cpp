@@ -129,7 +129,7 @@ TEST(protobuf_old_schemas, are_refused_as_new_and_read_as_written) {
       {in_proto3("message A { E e = 1; } enum E { X = 0; Y = 1; Z = 1; }"), R"({"e":"Y"})"}};
   for (const auto& [text, json] : cases) {
     SCOPED_TRACE(text);
-    EXPECT_NE(verdict_on_new(text).find("isn't valid"), std::string::npos);
+    EXPECT_NE(verdict_on_new(text).find("is invalid"), std::string::npos);
     const schema_ptr schema = old_proto(text);
     EXPECT_EQ(json_through(schema, json), json);
     for (const std::string& stored : {schema->canonical(), schema->normalized(), *schema->formatted("serialized")}) {
@@ -158,10 +158,10 @@ TEST(protobuf_old_schemas, may_share_a_value_with_a_reference_and_be_referred_to
 TEST(protobuf_old_schemas, name_their_fields_as_written) {
   const schema_ptr schema = old_proto(in_proto3("message A { int32 foo_bar = 1; string fooBar = 2; }"));
   EXPECT_EQ(schema->check_value(as_bytes(std::string_view("\0\x12\x01\xff", 4))).error().detail,
-            "field fooBar is a string, but isn't UTF-8");
+            "field fooBar is not a valid UTF-8 string");
   const auto why = schema->why_unreadable(*old_proto(in_proto3("message A { int32 other = 2; }")), 1);
   ASSERT_EQ(why.size(), 1U);
-  EXPECT_NE(why[0].description.find("fooBar is of the type string"), std::string::npos) << why[0].description;
+  EXPECT_NE(why[0].description.find("fooBar has type string"), std::string::npos) << why[0].description;
 }
 
 TEST(protobuf_old_schemas, with_other_mistakes_stay_refused) {

@@ -79,7 +79,7 @@ TEST(protobuf_difference, no_more_reasons_than_asked_for) {
   const auto found = (*reader)->why_unreadable(**writer, 1);
   ASSERT_EQ(found.size(), 1U);
   EXPECT_EQ(found.front().description,
-            "At '#/O/1', a is of the type string in the {reader} schema and of int32 in the {writer} one");
+            "At '#/O/1', a has type string in the {reader} schema and type int32 in the {writer} schema");
 }
 
 }  // namespace

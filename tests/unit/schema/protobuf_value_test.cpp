@@ -36,9 +36,8 @@ TEST(protobuf_value, begins_with_the_indexes_of_its_message) {
   EXPECT_EQ(proto_json("\x02\x02\x08\x07"s), R"({"x":7})");
   // Entries of maps have no index.
   EXPECT_EQ(proto_json("\x04\x00\x00\x0a\x02\x01\x02"s), R"({"weights":[1,2],"label":""})");
-  EXPECT_EQ(proto_json("\x02\x04\x08\x07"s),
-            "the value is of the message with the index 2, but the schema has 2 there");
-  EXPECT_EQ(proto_json(""), "the value doesn't begin with the indexes of a Protobuf message");
+  EXPECT_EQ(proto_json("\x02\x04\x08\x07"s), "message index 2 is out of range: the schema defines 2 at that level");
+  EXPECT_EQ(proto_json(""), "the value does not start with Protobuf message indexes");
 }
 
 TEST(protobuf_value, json_and_back) {
@@ -57,9 +56,9 @@ TEST(protobuf_value, json_and_back) {
 }
 
 TEST(protobuf_value, misfits_are_named) {
-  EXPECT_EQ(proto_json("\x00\x12\x02\x12\x05"s), "field parcel.label has an end that is missing");
-  EXPECT_EQ(proto_json("\x00\x1a\x01x"s), "field id is of the type int64, but has the wire type 2");
-  EXPECT_EQ(proto_json("\x00\x12\x03\x12\x01\xff"s), "field parcel.label is a string, but isn't UTF-8");
+  EXPECT_EQ(proto_json("\x00\x12\x02\x12\x05"s), "field parcel.label is truncated");
+  EXPECT_EQ(proto_json("\x00\x1a\x01x"s), "field id has type int64, but wire type 2");
+  EXPECT_EQ(proto_json("\x00\x12\x03\x12\x01\xff"s), "field parcel.label is not a valid UTF-8 string");
   EXPECT_TRUE(proto_of_values()->check_value(as_bytes("\x00\xa2\x06\x01x"s)));  // a newer writer's field 100
 }
 
@@ -82,7 +81,7 @@ TEST(protobuf_value, groups_are_looked_into) {
   EXPECT_EQ(misfit("\x00\x0b\x12\x01x\x0c"s), "");
   EXPECT_EQ(misfit("\x00\x0b\x0c"s), "field place.city is required, but missing");
   EXPECT_EQ(misfit("\x00\x0b\x12\x01x"s), "field place has no end");
-  EXPECT_EQ(misfit("\x00\x0b\x12\x01x\x1c"s), "field place has an unknown field 3 that doesn't end");
+  EXPECT_EQ(misfit("\x00\x0b\x12\x01x\x1c"s), "field place has a truncated unknown field 3");
 }
 
 TEST(protobuf_value, packed_numbers_are_whole) {
@@ -90,10 +89,9 @@ TEST(protobuf_value, packed_numbers_are_whole) {
       parse_protobuf("message O { repeated fixed32 a = 1 [packed = true]; repeated int32 b = 2; }", {}).value();
   EXPECT_TRUE(schema->check_value(as_bytes("\x00\x0a\x04\x01\x02\x03\x04\x12\x02\x80\x01"s)));
   EXPECT_EQ(schema->check_value(as_bytes("\x00\x0a\x03\x01\x02\x03"s)).error().detail,
-            "field a has a number that ends early");
-  EXPECT_EQ(schema->check_value(as_bytes("\x00\x12\x02\x80\x80"s)).error().detail,
-            "field b has a number that ends early");
-  EXPECT_EQ(schema->check_value(as_bytes("\x00\x12\x05\x01"s)).error().detail, "field b has an end that is missing");
+            "field a has a truncated number");
+  EXPECT_EQ(schema->check_value(as_bytes("\x00\x12\x02\x80\x80"s)).error().detail, "field b has a truncated number");
+  EXPECT_EQ(schema->check_value(as_bytes("\x00\x12\x05\x01"s)).error().detail, "field b is truncated");
 }
 
 }  // namespace

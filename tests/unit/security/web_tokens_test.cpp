@@ -114,7 +114,7 @@ TEST(web_tokens, signed_by_the_issuer) {
     const issuer ours(is_rsa);
     const auto rules = trusting(ours);
     EXPECT_EQ(verdict(ours.sign(good), rules), "alice") << is_rsa;
-    EXPECT_EQ(verdict(issuer(is_rsa).sign(good), rules), "its signature isn't the issuer's") << is_rsa;
+    EXPECT_EQ(verdict(issuer(is_rsa).sign(good), rules), "invalid signature") << is_rsa;
     auto changed = ours.sign(good);
     changed[changed.find('.') + 20] ^= 1;
     EXPECT_NE(verdict(changed, rules), "alice") << is_rsa;
@@ -132,14 +132,14 @@ TEST(web_tokens, meant_for_this_server_and_this_time) {
     claims.replace(claims.find(from), from.size(), to);
     return verdict(ours.sign(claims), rules);
   };
-  EXPECT_EQ(with("\"kafka\"", "\"y\""), "it is meant for others");
-  EXPECT_EQ(with("https://issuer", "https://other"), "it is of another issuer");
+  EXPECT_EQ(with("\"kafka\"", "\"y\""), "the audience does not match sasl.oauthbearer.expected.audience");
+  EXPECT_EQ(with("https://issuer", "https://other"), "the issuer does not match sasl.oauthbearer.expected.issuer");
   EXPECT_EQ(with("1800000060", "1799999971"), "alice") << "clocks may differ by half a minute";
-  EXPECT_EQ(with("1800000060", "1799999969"), "it has expired");
+  EXPECT_EQ(with("1800000060", "1799999969"), "the token has expired");
   EXPECT_EQ(with("\"iat\":1800000000", "\"iat\":1800000031"), "alice") << "the issuer's clock is ahead";
-  EXPECT_EQ(with("\"iat\":1800000000", "\"nbf\":1800000031"), "it isn't valid yet");
-  EXPECT_EQ(with("\"exp\":1800000060", "\"ex\":1"), "it has expired");
-  EXPECT_EQ(with("\"sub\"", "\"su\""), "it has no claim sub");
+  EXPECT_EQ(with("\"iat\":1800000000", "\"nbf\":1800000031"), "the token is not valid yet");
+  EXPECT_EQ(with("\"exp\":1800000060", "\"ex\":1"), "the token has expired");
+  EXPECT_EQ(with("\"sub\"", "\"su\""), "missing claim sub");
   EXPECT_NE(verdict("a.b", rules), "alice");
   EXPECT_NE(verdict("..", rules), "alice");
 }
@@ -148,7 +148,7 @@ TEST(web_tokens, a_key_that_isnt_known_is_asked_for) {
   const issuer ours(false);
   auto rules = trusting(ours);
   rules.source = std::make_shared<key_source>();
-  EXPECT_EQ(verdict(ours.sign(good), rules), "the issuer's keys aren't known yet");
+  EXPECT_EQ(verdict(ours.sign(good), rules), "the issuer's JWKS has not been loaded yet");
   rules.source->put(*issuer_keys::parse(R"({"keys":[{"kty":"RSA","kid":"other","n":"AQAB","e":"AQAB"}]})"));
   EXPECT_NE(verdict(ours.sign(good), rules), "alice");
   EXPECT_TRUE(rules.source->take_miss());
