@@ -128,8 +128,7 @@ result<void> raft_log::load_state(raft::hard_state& state) {
   auto bytes = log::read_whole(disk_, path, 4096);
   if (!bytes) return bytes.error();
   const auto vote = decode_vote(as_text(*bytes));
-  if (!vote)
-    return fail(errc::corrupt, path + " is corrupt: restore the file, or rebuild this node from another voter");
+  if (!vote) return fail(errc::corrupt, path + " is corrupt: restore it or this node from another voter");
   state = vote->state;
   own_directory_id_ = vote->own_directory;
   return {};

@@ -66,8 +66,8 @@ TEST_F(broker_process_test, warns_of_listeners_that_other_machines_can_reach) {
   EXPECT_EQ(warning("PLAINTEXT://127.0.0.1:9092,C://localhost:9093"), "");
   EXPECT_EQ(warning("PLAINTEXT://[::1]:9092,C://127.0.0.1:9093"), "");
   EXPECT_EQ(warning("PLAINTEXT://0.0.0.0:9092,C://localhost:9093"),
-            "There is no login and no encryption on PLAINTEXT://0.0.0.0:9092: whoever can reach it may read and change "
-            "everything. Give clients a listener with SASL_SSL, and keep this one to a network that you trust");
+            "No authentication or encryption on PLAINTEXT://0.0.0.0:9092: anyone who can connect can read and change "
+            "all data. Give clients a SASL_SSL listener, and restrict this one to a trusted network");
   EXPECT_NE(warning("PLAINTEXT://localhost:9092,C://:9093").find("C://"), std::string::npos);
 }
 

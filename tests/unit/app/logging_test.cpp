@@ -75,7 +75,7 @@ TEST(logging, a_message_ends_no_line_and_steers_no_terminal) {
 TEST(logging, a_message_of_any_length_takes_little_room) {
   const std::string huge(1'000'000, 'x');
   const auto cut = message_for(log_format::text, huge);
-  EXPECT_EQ(cut, huge.substr(0, log_message_bytes_max) + "... (991808 of 1000000 bytes left out)");
+  EXPECT_EQ(cut, huge.substr(0, log_message_bytes_max) + "... (991808 of 1000000 bytes omitted)");
   const auto fits = huge.substr(0, log_message_bytes_max);
   EXPECT_EQ(message_for(log_format::json, fits), fits);
 }

@@ -52,7 +52,7 @@ TEST_F(asking, answers_come_with_their_records_and_only_to_who_may_read_them) {
 TEST_F(asking, what_nodes_ask_each_other_isnt_for_others) {
   const auto refused = ask("admin", 3, protocol::alter_partition_request{});
   EXPECT_EQ(refused.what, broker::reply::action::close);
-  EXPECT_NE(refused.reason.find("not answered to clients"), std::string::npos);
+  EXPECT_NE(refused.reason.find("not available to clients"), std::string::npos);
 }
 
 }  // namespace

@@ -250,12 +250,12 @@ TEST_F(authorization, refusals_are_told_once_whatever_they_are_about_and_on_whic
   }
   std::set<std::string> told;
   for (const auto& line : b.take_log()) {
-    const auto at = line.find("may not ");
+    const auto at = line.find(" denied ");
     if (at == std::string::npos) continue;
-    EXPECT_TRUE(told.insert(line.substr(at + 8, line.find(':', at) - at - 8)).second) << line;
+    EXPECT_TRUE(told.insert(line.substr(at + 8, line.find(" (", at) - at - 8)).second) << line;
   }
-  EXPECT_EQ(told, (std::set<std::string>{"WRITE TOPIC t", "DESCRIBE GROUP g", "DESCRIBE TRANSACTIONAL_ID x",
-                                         "IDEMPOTENT_WRITE CLUSTER kafka-cluster"}));
+  EXPECT_EQ(told, (std::set<std::string>{"WRITE on TOPIC t", "DESCRIBE on GROUP g", "DESCRIBE on TRANSACTIONAL_ID x",
+                                         "IDEMPOTENT_WRITE on CLUSTER kafka-cluster"}));
 }
 
 TEST_F(authorization, names_that_somebody_invents_hide_no_refusal_of_others) {

@@ -120,7 +120,7 @@ TEST_F(cluster_clock_test, who_starts_first_of_several_brokers_waits_for_another
     compare({}, true);
     EXPECT_FALSE(may_expire());
     EXPECT_FALSE(clock.is_agreed());
-    EXPECT_EQ(clock.complaint(now()).find("all other brokers are away"), hour == 0 ? std::string::npos : 0);
+    EXPECT_EQ(clock.complaint(now()).find("Cannot verify the clock"), hour == 0 ? std::string::npos : 0);
     passed_ms += one_hour_ms;
   }
   hear(2);

@@ -130,7 +130,7 @@ TEST_P(growing_cluster, the_first_node_takes_no_idle_time_for_a_pause_while_its_
   ASSERT_NO_FATAL_FAILURE(start(n1));
   cluster.run_for(std::chrono::seconds(20));
   ASSERT_NE(cluster.state(n1).image->find_broker(n2), nullptr);
-  for (const auto& line : cluster.said(n1)) EXPECT_EQ(line.find("stood still"), std::string::npos) << line;
+  for (const auto& line : cluster.said(n1)) EXPECT_EQ(line.find("Process paused"), std::string::npos) << line;
 }
 
 TEST_P(growing_cluster, has_those_as_voters_that_are_added_and_no_others) {

@@ -18,12 +18,12 @@ TEST(log_component, rows_stand_in_the_order_of_the_components) {
 }
 
 TEST(log_component, operators_read_of_each_in_the_docs) {
-  std::ifstream file(JACKDAW_SOURCE_DIR "/docs/operations.md");
+  std::ifstream file(JACKDAW_SOURCE_DIR "/docs/operations/logging.md");
   std::stringstream page;
   page << file.rdbuf();
   for (const auto& row : log_components) {
     const auto line = "| `" + std::string(row.name) + "` | " + std::string(row.help) + " |\n";
-    EXPECT_NE(page.str().find(line), std::string::npos) << "docs/operations.md lacks the row " << line;
+    EXPECT_NE(page.str().find(line), std::string::npos) << "docs/operations/logging.md lacks the row " << line;
   }
 }
 
@@ -46,7 +46,7 @@ TEST(log_component, requests_has_a_line_for_each_answer_while_its_level_is_debug
   b.logs_everything = true;
   b.call<protocol::metadata_response>(12, protocol::metadata_request{});
   ASSERT_EQ(lines.size(), 1u);
-  EXPECT_TRUE(lines[0].starts_with("Metadata v12 of User:ANONYMOUS from ")) << lines[0];
+  EXPECT_TRUE(lines[0].starts_with("Request completed: Metadata v12 (principal=User:ANONYMOUS client=")) << lines[0];
 }
 
 }  // namespace

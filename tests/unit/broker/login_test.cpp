@@ -100,7 +100,7 @@ class login : public ::testing::Test {
 TEST_F(login, nothing_but_versions_and_the_login_is_answered_before_it) {
   const auto c = b.connect(0, "INTERNAL");
   EXPECT_FALSE(ask<protocol::api_versions_response>(c, 0, protocol::api_versions_request()).api_keys.empty());
-  EXPECT_NE(why_closed(c).find("hasn't logged in"), std::string::npos);
+  EXPECT_NE(why_closed(c).find("has not authenticated"), std::string::npos);
   EXPECT_EQ(log_in(c, "PLAIN", "alice", "a").error_code, error_code::none);
   EXPECT_EQ(why_closed(c), "");
   EXPECT_EQ(b.state(0).find_connection(c)->from->name, "User:alice");
@@ -151,7 +151,7 @@ TEST_F(login, it_lasts_as_long_as_it_may_and_goes_on_as_the_same_user) {
   b.advance(4000);
   EXPECT_EQ(why_closed(c), "");
   b.advance(1000);
-  EXPECT_NE(why_closed(c).find("its login is over"), std::string::npos);
+  EXPECT_NE(why_closed(c).find("the session expired"), std::string::npos);
   const auto other = b.connect(0, "INTERNAL");
   EXPECT_EQ(log_in(other, "PLAIN", "alice", "a").error_code, error_code::none);
   EXPECT_EQ(log_in(other, "PLAIN", "bob", "b").error_code, error_code::sasl_authentication_failed);
@@ -256,7 +256,7 @@ TEST_F(login, mechanisms_that_arent_served_are_refused_with_those_that_are) {
 // Lines of the log that speak of logins.
 std::vector<std::string> told_logins() {
   auto all = test_broker::take_log();
-  std::erase_if(all, [](const std::string& line) { return line.find("login") == std::string::npos; });
+  std::erase_if(all, [](const std::string& line) { return line.find("Authentication failed") == std::string::npos; });
   return all;
 }
 
@@ -264,7 +264,8 @@ TEST_F(login, who_tries_again_and_again_is_told_once_then_counted) {
   std::vector<std::string> failures;
   std::vector<std::string> counts;
   const auto look = [&] {
-    for (auto& line : told_logins()) (line.starts_with("A login") ? failures : counts).push_back(std::move(line));
+    for (auto& line : told_logins())
+      (line.starts_with("Authentication failed: ") ? failures : counts).push_back(std::move(line));
   };
   auto refused = [this, shard = 0U](const std::string& mechanism, const std::string& user) mutable {
     EXPECT_NE(log_in(b.connect(shard++ % 2, "INTERNAL"), mechanism, user.c_str(), "wrong").error_code,
@@ -274,8 +275,9 @@ TEST_F(login, who_tries_again_and_again_is_told_once_then_counted) {
   for (int i = 0; i < 30; ++i) refused("PLAIN", "alice");
   look();
   ASSERT_EQ(failures.size(), 1U);
-  EXPECT_NE(failures[0].find("from 127.0.0.1:1 on INTERNAL by PLAIN was refused"), std::string::npos) << failures[0];
-  EXPECT_NE(failures[0].find("(alice)"), std::string::npos) << failures[0];
+  EXPECT_NE(failures[0].find("client=127.0.0.1:1 listener=INTERNAL mechanism=PLAIN)"), std::string::npos)
+      << failures[0];
+  EXPECT_NE(failures[0].find("(user=alice "), std::string::npos) << failures[0];
   refused("SCRAM-SHA-256", "alice");
   look();
   EXPECT_EQ(failures.size(), 2U) << "another mechanism is another trouble";
@@ -285,13 +287,12 @@ TEST_F(login, who_tries_again_and_again_is_told_once_then_counted) {
   EXPECT_EQ(failures.size(), 100U) << "invented names fill no log";
   ASSERT_FALSE(counts.empty());
   int left_out = 0;
-  for (const auto& line : counts) left_out += std::stoi(line);
+  for (const auto& line : counts) left_out += std::stoi(line.substr(line.find_first_of("0123456789")));
   EXPECT_EQ(left_out, 131);
-  EXPECT_NE(
-      counts.back().find(" more logins from 127.0.0.1 were refused within 10 s; the last one on INTERNAL by PLAIN "),
-      std::string::npos)
+  EXPECT_NE(counts.back().find(" more times from 127.0.0.1 within 10 s; last failure: "), std::string::npos)
       << counts.back();
-  EXPECT_NE(counts.back().find("(199)"), std::string::npos) << counts.back();
+  EXPECT_NE(counts.back().find("(user=199 client=127.0.0.1 listener=INTERNAL mechanism=PLAIN)"), std::string::npos)
+      << counts.back();
   for (int i = 0; i < 60; ++i) b.advance(10'000);
   refused("PLAIN", "alice");
   look();

@@ -199,7 +199,7 @@ TEST_P(lost_records, a_leader_that_reads_damage_from_its_disk_gives_way_and_copi
   EXPECT_EQ(read(n1, 0), "a");
   cluster.disk(n1).set_cached(true);
   EXPECT_EQ(read(n1, 1), "NOT_LEADER_OR_FOLLOWER");
-  EXPECT_THAT(cluster.said(n1), Contains(HasSubstr("t-0 is damaged at offset 1")));
+  EXPECT_THAT(cluster.said(n1), Contains(HasSubstr("Corrupt log detected (partition=t-0 offset=1 ")));
   ASSERT_TRUE(cluster.run_until([this] { return !at(n1)->damaged_at && is_whole(3); }));
   for (const auto id : cluster.ids()) EXPECT_THAT(content_at(id), ElementsAre("0/0:a", "1/0:b", "2/0:c"));
 }
@@ -216,7 +216,7 @@ TEST_P(lost_records, a_replica_takes_no_damage_and_the_leader_finds_it) {
   cluster.start(n3);
   ASSERT_TRUE(cluster.run_until([this] { return state_at(n2)->leader == n2; }));
   ASSERT_TRUE(cluster.run_until([this] { return is_whole(3); }));
-  EXPECT_THAT(cluster.said(n3), Contains(HasSubstr("cannot append what broker 1 sent of t-0")));
+  EXPECT_THAT(cluster.said(n3), Contains(HasSubstr("Failed to append replicated records (leader=1 partition=t-0)")));
   for (const auto id : cluster.ids()) EXPECT_THAT(content_at(id), ElementsAre("0/0:a", "1/0:b", "2/0:c"));
 }
 
@@ -264,7 +264,7 @@ TEST_P(lost_records, a_topic_that_is_deleted_while_a_broker_stops_disturbs_nothi
     return std::vector<metadata::record>{metadata::topic_deleted{topic}};
   });
   ASSERT_TRUE(cluster.run_until([this] { return cluster.has_stopped(n3); }));
-  EXPECT_THAT(cluster.said(n3), Not(Contains(HasSubstr("failed"))));
+  EXPECT_THAT(cluster.said(n3), Not(Contains(::testing::ContainsRegex("failed|Failed to (truncate|close|write)"))));
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, lost_records, ::testing::Range<std::uint64_t>(1, 1 + replication_seeds()));

@@ -65,7 +65,7 @@ TEST_P(lost_voters, that_are_a_majority_wait_until_an_operator_gives_one_its_vot
     cluster.start(id);
   }
   cluster.run_for(std::chrono::seconds(10));
-  EXPECT_TRUE(has_said(n2, "waits for node 1 at node1:9093")) << ::testing::PrintToString(cluster.said(n2));
+  EXPECT_TRUE(has_said(n2, "no response from node 1 at node1:9093")) << ::testing::PrintToString(cluster.said(n2));
   cluster.start(n1);
   cluster.run_for(std::chrono::seconds(10));
   const auto line = "directory.id=" + to_string(old);
@@ -90,7 +90,7 @@ TEST_P(lost_voters, whose_log_is_damaged_vote_no_more_for_what_they_had_acknowle
   kill(n3);
   ASSERT_NO_FATAL_FAILURE(damage(n3, "PLAINTEXT"));
   ASSERT_NO_FATAL_FAILURE(start(n3));
-  EXPECT_TRUE(has_said(n3, "has lost the entries"));
+  EXPECT_TRUE(has_said(n3, "Metadata log entries lost"));
   ASSERT_TRUE(cluster.run_until([&] { return is_voter_anew(n3, old); }));
   EXPECT_NE(cluster.state(n3).metadata->committed()->find_topic("t"), nullptr);
   kill(n3);

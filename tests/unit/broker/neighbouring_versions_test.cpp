@@ -90,7 +90,7 @@ class later_messages : public forwarding {
 
 TEST_F(later_messages, of_another_version_close_the_connection_with_what_to_do) {
   const auto why = send(1, {});
-  EXPECT_NE(why.find("neighbouring versions"), std::string::npos) << why;
+  EXPECT_NE(why.find("consecutive releases"), std::string::npos) << why;
 }
 
 TEST_F(later_messages, of_an_unknown_kind_are_dropped_and_told_once) {
@@ -102,7 +102,7 @@ TEST_F(later_messages, of_an_unknown_kind_are_dropped_and_told_once) {
   for (int i = 0; i < 3; ++i) EXPECT_EQ(send(0, unknown), "");
   const auto& said = cluster.said(near);
   EXPECT_EQ(std::count_if(said.begin(), said.end(),
-                          [](const auto& s) { return s.find("can't be read") != std::string::npos; }),
+                          [](const auto& s) { return s.find("Failed to decode") != std::string::npos; }),
             1);
   make_topic("still_there");
 }

@@ -77,10 +77,10 @@ TEST(recovery_progress, says_how_many_how_far_and_how_long) {
   broker::recovery_progress p;
   const auto at = [](int ms) { return time_point(std::chrono::milliseconds(ms)); };
   EXPECT_EQ(p.begins(2, 2, at(0)), std::nullopt);
-  EXPECT_EQ(p.begins(1, 2, at(1)), "The last run did not end cleanly: checking 3 logs behind their recovery points");
+  EXPECT_EQ(p.begins(1, 2, at(1)), "Unclean shutdown detected: checking 3 logs from their recovery points");
   EXPECT_EQ(p.recovered(1 << 20, at(100)), std::nullopt) << "not so soon";
-  EXPECT_EQ(p.recovered(1 << 20, at(5100)), "Checked 2 of 3 logs so far: read 2.0 MiB");
-  EXPECT_EQ(p.recovered(0, at(5200)), "Checked 3 logs in 5200 ms: read 2.0 MiB");
+  EXPECT_EQ(p.recovered(1 << 20, at(5100)), "Log recovery in progress: checked 2 of 3 logs, read 2.0 MiB");
+  EXPECT_EQ(p.recovered(0, at(5200)), "Log recovery complete: checked 3 logs in 5200 ms, read 2.0 MiB");
 }
 
 class opening : public broker_test {
@@ -195,8 +195,8 @@ TEST_F(opening, a_kill_is_followed_by_a_check_of_every_log_and_words_about_it) {
   b.start();
   const auto said = test_broker::take_log();
   ASSERT_EQ(said.size(), 2U) << "the fourth log is empty";
-  EXPECT_EQ(said[0], "The last run did not end cleanly: checking 3 logs behind their recovery points");
-  EXPECT_EQ(said[1].substr(0, 14), "Checked 3 logs");
+  EXPECT_EQ(said[0], "Unclean shutdown detected: checking 3 logs from their recovery points");
+  EXPECT_TRUE(said[1].starts_with("Log recovery complete: checked 3 logs")) << said[1];
   b.stop();
   b.start();
   EXPECT_TRUE(b.server().storage->was_clean(0));

@@ -10,7 +10,7 @@ using std::chrono::seconds;
 
 class paused_leader : public replication_test {
  protected:
-  static constexpr auto words_of_pause = "stood still";
+  static constexpr auto words_of_pause = "Process paused";
   paused_leader() : replication_test({"replica.lag.time.max.ms=3000", "broker.session.timeout.ms=2000"}) {}
 
   void start() {

@@ -48,8 +48,9 @@ TEST_F(produce_fetch, a_disk_without_room_is_told_once_a_minute_however_often_cl
     test_broker::take_log();
     for (int i = 0; i < 20; ++i) EXPECT_EQ(produce(b, "t", 0, {"x"}).error_code, error_code::kafka_storage_error);
     const auto log = test_broker::take_log();
-    EXPECT_EQ(std::count_if(log.begin(), log.end(),
-                            [](const auto& line) { return line.find("append to t-0 failed") != std::string::npos; }),
+    EXPECT_EQ(std::count_if(
+                  log.begin(), log.end(),
+                  [](const auto& line) { return line.find("Log append failed (partition=t-0)") != std::string::npos; }),
               1);
     b.advance(60'000);
   }

@@ -53,8 +53,7 @@ TEST_P(replica_comparisons, find_other_records_in_a_replica_and_have_them_copied
   ASSERT_TRUE(cluster.run_until([this] { return content_at(n3) == content_at(n1); }, minutes(10)));
   ASSERT_TRUE(cluster.run_until([this] { return all_have(offset{3}) && has_isr(n1, {n1, n2, n3}); }));
   EXPECT_THAT(content_at(n3), ElementsAre("0/0:a", "1/0:b", "2/0:c"));
-  EXPECT_THAT(cluster.said(n3),
-              Contains(HasSubstr("t-0 has other records from offset 2 on than most of its replicas")));
+  EXPECT_THAT(cluster.said(n3), Contains(HasSubstr("Replica diverges from the majority (partition=t-0 offset=2)")));
   EXPECT_TRUE(leads(n1));
 }
 
@@ -65,9 +64,9 @@ TEST_P(replica_comparisons, let_another_replica_lead_if_the_leader_is_alone_with
   ASSERT_TRUE(cluster.run_until([this] { return has_isr(n2, {n1, n2, n3}); }));
   for (const auto id : cluster.ids()) EXPECT_THAT(content_at(id), ElementsAre("0/0:a", "1/0:b", "2/0:c")) << id.value();
   const std::string kept = "/data/t-0/00000000000000000002-2.cut";
-  EXPECT_THAT(cluster.said(n1), Contains(HasSubstr("what was cut of t-0 is kept in " + kept)));
+  EXPECT_THAT(cluster.said(n1), Contains(HasSubstr("Truncated records saved (partition=t-0 path=" + kept)));
   EXPECT_NE(as_text(cluster.disk(n1).content(kept)).find('x'), std::string_view::npos);
-  for (const auto id : {n2, n3}) EXPECT_THAT(cluster.said(id), Not(Contains(HasSubstr("has other records"))));
+  for (const auto id : {n2, n3}) EXPECT_THAT(cluster.said(id), Not(Contains(HasSubstr("Replica diverges"))));
 }
 
 TEST_P(replica_comparisons, change_nothing_where_two_replicas_differ) {
@@ -77,7 +76,7 @@ TEST_P(replica_comparisons, change_nothing_where_two_replicas_differ) {
   const auto lines = [this](broker_id id) {
     const auto said = cluster.said(id);
     return std::count_if(said.begin(), said.end(), [](const auto& line) {
-      return line.find("t-0 has different records from offset 2 on at brokers 1, 2") != std::string::npos;
+      return line.find("no majority (partition=t-0 offset=2): brokers 1, 2") != std::string::npos;
     });
   };
   cluster.run_for(minutes(20));
@@ -91,7 +90,7 @@ TEST_P(replica_comparisons, leave_replicas_alone_that_are_the_same) {
   ASSERT_NO_FATAL_FAILURE(begin());
   const auto truncations = at(n3)->log->truncations();
   cluster.run_for(seconds(120));
-  for (const auto id : cluster.ids()) EXPECT_THAT(cluster.said(id), Not(Contains(HasSubstr("has other records"))));
+  for (const auto id : cluster.ids()) EXPECT_THAT(cluster.said(id), Not(Contains(HasSubstr("Replica diverges"))));
   EXPECT_EQ(at(n3)->log->truncations(), truncations);
 }
 
@@ -107,7 +106,7 @@ TEST_P(replica_comparisons, forget_questions_about_a_log_that_was_cut_meanwhile)
     cluster.go_on(n2);
     cluster.run_for(seconds(1));
   }
-  EXPECT_THAT(cluster.said(n3), Not(Contains(HasSubstr("has other records"))));
+  EXPECT_THAT(cluster.said(n3), Not(Contains(HasSubstr("Replica diverges"))));
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, replica_comparisons, ::testing::Range<std::uint64_t>(1, 1 + replication_seeds()));

@@ -126,7 +126,7 @@ TEST_F(schema_checking, refuses_the_batch_where_there_is_no_queue) {
   auto& check = run();
   ASSERT_TRUE(check.refused_for());
   EXPECT_EQ(check.refused_for()->code, protocol::error_code::invalid_record);
-  EXPECT_THAT(check.refused_for()->why, StartsWith("1 record refused: record 1: its value names no schema"));
+  EXPECT_THAT(check.refused_for()->why, StartsWith("1 record rejected: record 1: value has no schema ID"));
 }
 
 TEST_F(schema_checking, waits_with_its_judgement_for_the_newest_registry) {
@@ -141,7 +141,7 @@ TEST_F(schema_checking, divides_no_batch_with_very_many_bad_records) {
   make(std::vector<std::optional<std::string>>(10'001, "bad"));
   config_.max_message_bytes = 10 << 20;
   ASSERT_TRUE(run().refused_for());
-  EXPECT_THAT(check_->refused_for()->why, HasSubstr("None goes to the dead-letter queue dlq.t"));
+  EXPECT_THAT(check_->refused_for()->why, HasSubstr("No records were written to dead-letter queue dlq.t"));
 }
 
 TEST_F(schema_checking, leaves_to_the_log_what_is_no_valid_batch) {

@@ -72,7 +72,7 @@ TEST_F(schema_validation, refuses_a_batch_for_one_record_and_names_it) {
   EXPECT_EQ(row.record_errors[0].batch_index, 1);
   EXPECT_EQ(row.record_errors[1].batch_index, 3);
   EXPECT_THAT(std::string(*row.record_errors[1].batch_index_error_message), HasSubstr("schema 9"));
-  EXPECT_THAT(std::string(*row.error_message), HasSubstr("record 3: its value has schema 9, which isn't registered "
+  EXPECT_THAT(std::string(*row.error_message), HasSubstr("record 3: value has schema 9, which is not registered "
                                                          "under subject t-value"));
   EXPECT_THAT(offsets("t"), ElementsAre(0, 1));
 }
@@ -115,7 +115,7 @@ TEST_F(schema_validation, reads_the_payload_and_names_the_field) {
     const auto row = produce(b, "t", 0, {good, with_id(1, "\2")});
     EXPECT_EQ(row.error_code, error_code::invalid_record);
     EXPECT_THAT(std::string(*row.error_message),
-                HasSubstr("record 1: its value doesn't fit schema 1 of subject t-value"));
+                HasSubstr("record 1: value is not valid against schema 1 of subject t-value"));
     EXPECT_THAT(std::string(*row.error_message), HasSubstr("item"));
   }
   EXPECT_THAT(offsets("t"), ElementsAre(0, 1));
@@ -210,7 +210,7 @@ TEST_F(schema_validation, puts_refused_records_into_the_dead_letter_queue) {
   EXPECT_EQ(buried[0].value, "plain text");
   EXPECT_EQ(buried[0].headers.at("__dlq.errors.topic"), "t");
   EXPECT_EQ(buried[0].headers.at("__dlq.errors.partition"), "0");
-  EXPECT_THAT(buried[0].headers.at("__dlq.errors.message"), HasSubstr("names no schema"));
+  EXPECT_THAT(buried[0].headers.at("__dlq.errors.message"), HasSubstr("has no schema ID"));
   EXPECT_THAT(buried[1].headers.at("__dlq.errors.message"), HasSubstr("item"));
 }
 
@@ -281,10 +281,11 @@ TEST_F(schema_validation, refuses_the_batch_if_the_queue_doesnt_take_its_record)
   make("t", {{checks_values, "true"}, {queue_key, "dlq.t"}});
   const auto row = produce(b, "t", 0, {good, "plain text"});
   EXPECT_EQ(row.error_code, error_code::invalid_record);
-  EXPECT_THAT(std::string(*row.error_message), HasSubstr("dlq.t doesn't take it: there is no such topic"));
+  EXPECT_THAT(std::string(*row.error_message), HasSubstr("queue dlq.t: the topic does not exist"));
   EXPECT_EQ(row.record_errors.at(0).batch_index, 1);
   make("dlq.t", {{checks_values, "true"}, {queue_key, "dlq.t"}});
-  EXPECT_THAT(std::string(*produce(b, "t", 0, {"plain text"}).error_message), HasSubstr("it validates schemas itself"));
+  EXPECT_THAT(std::string(*produce(b, "t", 0, {"plain text"}).error_message),
+              HasSubstr("has schema validation enabled"));
   EXPECT_THAT(offsets("t"), IsEmpty());
 }
 

@@ -69,21 +69,20 @@ TEST_F(judging, takes_what_is_registered_under_the_subject_of_the_topic) {
   EXPECT_EQ(why_refused({}, with_id(1, "anything")), "");
   EXPECT_EQ(why_refused("no schema", with_id(1, "")), "") << "keys aren't asked for one";
   EXPECT_EQ(why_refused({}, std::nullopt), "") << "a tombstone has none";
-  EXPECT_THAT(why_refused({}, "plain text"), HasSubstr("its value names no schema"));
-  EXPECT_THAT(why_refused({}, std::string("\0\0\0\1", 4)), HasSubstr("its value names no schema"));
-  EXPECT_THAT(why_refused({}, ""), HasSubstr("its value names no schema"));
-  EXPECT_EQ(why_refused({}, with_id(2, "")),
-            "its value has schema 2, which isn't registered under subject orders-value");
+  EXPECT_THAT(why_refused({}, "plain text"), HasSubstr("value has no schema ID"));
+  EXPECT_THAT(why_refused({}, std::string("\0\0\0\1", 4)), HasSubstr("value has no schema ID"));
+  EXPECT_THAT(why_refused({}, ""), HasSubstr("value has no schema ID"));
+  EXPECT_EQ(why_refused({}, with_id(2, "")), "value has schema 2, which is not registered under subject orders-value");
 }
 
 TEST_F(judging, doesnt_take_a_schema_of_another_subject) {
   add("payments-value", order_schema);
   add("orders-key", text_schema);
-  EXPECT_THAT(why_refused({}, with_id(1, "")), HasSubstr("isn't registered under subject orders-value"));
+  EXPECT_THAT(why_refused({}, with_id(1, "")), HasSubstr("is not registered under subject orders-value"));
   rules_.keys.is_on = true;
   rules_.values.is_on = false;
   EXPECT_EQ(why_refused(with_id(2, ""), "no schema"), "");
-  EXPECT_EQ(why_refused(with_id(1, ""), {}), "its key has schema 1, which isn't registered under subject orders-key");
+  EXPECT_EQ(why_refused(with_id(1, ""), {}), "key has schema 1, which is not registered under subject orders-key");
 }
 
 TEST_F(judging, names_subjects_by_the_schemas_own_name) {
@@ -91,7 +90,7 @@ TEST_F(judging, names_subjects_by_the_schemas_own_name) {
   rules_.values.strategy = subject_strategy::record_name;
   EXPECT_EQ(why_refused({}, with_id(1, "")), "");
   rules_.values.strategy = subject_strategy::topic_record_name;
-  EXPECT_THAT(why_refused({}, with_id(1, "")), HasSubstr("isn't registered under subject orders-shop.order"));
+  EXPECT_THAT(why_refused({}, with_id(1, "")), HasSubstr("is not registered under subject orders-shop.order"));
   add("orders-shop.order", order_schema);
   EXPECT_EQ(why_refused({}, with_id(1, "")), "");
 }
@@ -102,7 +101,7 @@ TEST_F(judging, reads_payloads_where_the_topic_asks_for_it) {
   rules_.reads_payload = true;
   EXPECT_EQ(why_refused({}, with_id(1, order(1, "tea"))), "");
   const auto why = why_refused({}, with_id(1, "\2"));
-  EXPECT_THAT(why, HasSubstr("its value doesn't fit schema 1 of subject orders-value"));
+  EXPECT_THAT(why, HasSubstr("value is not valid against schema 1 of subject orders-value"));
   EXPECT_THAT(why, HasSubstr("item")) << "the field that is missing";
   EXPECT_NE(why_refused({}, with_id(1, order(1, "tea") + "more")), "");
 }
@@ -112,11 +111,12 @@ TEST_F(judging, finds_schemas_by_the_guid_in_a_header) {
   add("orders-value", order_schema);
   rules_.reads_payload = true;
   EXPECT_EQ(why_refused_with_header(2, order(0, "tea")), "") << "its first byte is a 0, too";
-  EXPECT_THAT(why_refused_with_header(2, "\2"), HasSubstr("its value doesn't fit schema 2 of subject orders-value"));
+  EXPECT_THAT(why_refused_with_header(2, "\2"),
+              HasSubstr("value is not valid against schema 2 of subject orders-value"));
   EXPECT_EQ(why_refused_with_header(1, "\2a"),
-            "its value has schema 1, which isn't registered under subject orders-value");
+            "value has schema 1, which is not registered under subject orders-value");
   EXPECT_EQ(why_refused_with_header(3, ""),
-            "its value has schema 00000000-0000-0001-0000-000000000000, which isn't registered");
+            "value has schema 00000000-0000-0001-0000-000000000000, which is not registered");
 }
 
 TEST_F(judging, is_unsure_only_about_what_a_newer_registry_may_know) {
@@ -155,8 +155,7 @@ TEST_F(judging, stops_at_so_many_refused_records) {
   for (int i = 0; i < 10; ++i) j.look_at(i, {}, as_bytes("plain text"));
   EXPECT_TRUE(j.has_refused_too_many());
   EXPECT_EQ(j.refused().size(), 3u);
-  EXPECT_THAT(broker::describe_refused(j.refused()),
-              HasSubstr("3 records refused: record 0: its value names no schema"));
+  EXPECT_THAT(broker::describe_refused(j.refused()), HasSubstr("3 records rejected: record 0: value has no schema ID"));
 }
 
 }  // namespace

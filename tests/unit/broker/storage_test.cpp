@@ -151,7 +151,7 @@ TEST_F(storage_test, the_metadata_log_is_found_wherever_it_is_among_log_dirs) {
   // Whichever is the first, the one with the metadata log is missed.
   ASSERT_TRUE(disk.rename("/data/a", "/data/away"));
   EXPECT_EQ(open(), nullptr);
-  EXPECT_THAT(why, HasSubstr("no data directory has the metadata log"));
+  EXPECT_THAT(why, HasSubstr("Metadata log not found in any data directory"));
   ASSERT_TRUE(disk.rename("/data/away", "/data/a"));
   config.settings["metadata.log.dir"] = config.metadata_log_dir;
   EXPECT_EQ(open(), nullptr);
@@ -168,7 +168,7 @@ TEST_F(storage_test, no_new_node_begins_on_mount_points_beside_a_disk_that_canno
     return path.starts_with("/data/b") ? std::optional(errc::io) : std::nullopt;
   });
   EXPECT_EQ(open(), nullptr);
-  EXPECT_THAT(why, HasSubstr("/data/b can't be read"));
+  EXPECT_THAT(why, HasSubstr("/data/b cannot be read"));
 }
 
 TEST_F(storage_test, an_empty_directory_in_the_place_of_one_that_is_missing_is_not_used) {
@@ -276,7 +276,7 @@ TEST_F(storage_test, a_new_disk_begins_no_metadata_log_while_the_one_with_the_lo
   config.log_dirs = {"/data/c", "/data/b"};
   config.metadata_log_dir = "/data/c";
   EXPECT_EQ(open(), nullptr);
-  EXPECT_THAT(why, HasSubstr("the metadata log was in /data/a"));
+  EXPECT_THAT(why, HasSubstr("Metadata log not found: it was in /data/a"));
   config.settings["metadata.log.dir"] = "/data/c";
   EXPECT_NE(open(), nullptr) << why;
 }
@@ -288,7 +288,7 @@ TEST_F(storage_test, a_directory_without_its_identity_or_with_that_of_another_is
   const auto id = to_string(open()->directory_id(0));
   ASSERT_TRUE(disk.remove("/data/a/meta.properties"));
   EXPECT_EQ(open(), nullptr);
-  for (const auto& line : {std::string("/data/a has the partition t-0"), "directory.id=" + id}) {
+  for (const auto& line : {std::string("/data/a contains partition t-0"), "directory.id=" + id}) {
     EXPECT_THAT(why, HasSubstr(line));
   }
   ASSERT_TRUE(log::replace_file(disk, "/data/a/meta.properties", as_bytes(text("/data/b/meta.properties")), true));
