@@ -113,7 +113,7 @@ result<std::string> begin_in(const std::string& path, const std::vector<surveyed
   const auto witness = std::ranges::find_if(all, knows_another);
   if (is_named(config) || witness == all.end()) return path;
   return fail(errc::invalid_argument, "Metadata log not found: it was in " + witness->metadata_path + ", and " + path +
-                                          " is new. Mount the disk that has the log and list it in log.dirs. If it is "
+                                          " is new: mount the disk that has the log and list it in log.dirs. If it is "
                                           "permanently lost, set metadata.log.dir=" +
                                           path + " to create a new log there");
 }
