@@ -1,85 +1,160 @@
 #include "config_docs.hpp"
 
+#include <algorithm>
+
 #include "jackdaw/base/config.hpp"
+#include "text.hpp"
 
 namespace jackdaw {
 namespace {
 
-constexpr const char* introduction =
-    R"(<!-- Made from the tables in src/base/config by the test unit_base; JACKDAW_WRITE_DOCS=1 writes it anew. -->
-# Configuration
+constexpr std::string_view generated_notice =
+    "<!-- Generated from src/base/config. To update: JACKDAW_WRITE_DOCS=1 build/release/bin/unit_base -->\n";
 
-`jackdawd` reads Apache Kafka's `server.properties`, the variables of Kafka's container images, and `--override`:
+constexpr const char* introduction = R"(# Configuration
+
+`jackdawd` reads Apache Kafka's `server.properties` and the environment variables of Kafka's container images:
 
     jackdawd [server.properties] [--override key=value]...
 
-Later ones win: defaults, the file, variables, overrides. With none of them a single node listens on
-`localhost:9092` and keeps its data in `./data`.
+`--override` takes precedence over environment variables, which take precedence over the file. Without any
+configuration, a single node listens on `localhost:9092` and stores its data in `./data`.
 
-## The file
+This page lists the supported settings. Kafka's other settings are [accepted but ignored](ignored-settings.md).
+`jackdawd --help-config WORD` describes the broker settings whose names contain `WORD`.
 
-Java's `.properties` syntax: `key=value` (or `:` or a blank between them), comments with `#` or `!`, lines continued by
-a `\` at their end, escapes such as `\t` and `\u00e9`. A key that is written twice has its last value, with a warning.
-The file may be in UTF-8, UTF-16 or Latin-1.
-
-- A key of the tables below has its effect. For a [key without effect](#keys-without-effect) a warning says why.
-- A key that belongs elsewhere (to clients, Kafka Connect, older versions of Kafka, other distributions) is named in
-  one warning and otherwise ignored.
-- Any other key gives a warning with the nearest key that there is, as files carry keys of plug-ins and of other
-  distributions. Given by `--override`, or with `jackdaw.config.strict=true` (in any place), it ends the start.
-- A value that isn't allowed ends the start with a line that names file, line, key and what is allowed.
-- Where a number or a boolean is expected, a blank, `#` and what follows is a comment (`168  # 7 days`), with a
-  warning: Kafka would refuse it.
-
-## Variables
-
-A variable whose name starts with `KAFKA_` sets the key that remains when the prefix is dropped, letters are made
-lower case, `_` becomes `.`, `__` becomes `_`, and `___` becomes `-`: `KAFKA_LOG_DIRS` is `log.dirs`. `KAFKA_CFG_`
-works in the same way without the last two rules. Variables for start scripts and the JVM (`KAFKA_OPTS`,
-`KAFKA_HEAP_OPTS`, `KAFKA_JMX_PORT`, `KAFKA_LOG4J_OPTS` and their like) are left alone, and so are those that Kubernetes
-sets for a service (`KAFKA_SERVICE_HOST`, `KAFKA_PORT=tcp://…`, `KAFKA_PORT_9092_TCP`). `CLUSTER_ID` gives the cluster
-id. When only `KAFKA_ADVERTISED_LISTENERS` is set, the server listens on those ports on all interfaces.
-
-Jackdaw's own image sets `JACKDAW_CONTAINER`. The server then also takes what the start scripts of Kafka's images take:
-mounted files, `_FILE` variables, key stores, users and first topics. [Containers](../install/containers.md) lists them.
-
-A value may stand elsewhere: `${file:PATH:KEY}`, `${directory:PATH:FILE}` or `${env:NAME}`, with `config.providers=file`
-and `config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider`, or `DirectoryConfigProvider`
-or `EnvVarConfigProvider`. A reference that can't be looked up ends the start.
-
-## Limits of the machine
-
-The server reads the limits of its control group (cgroup v1 or v2: a container's, or `CPUQuota` and `MemoryMax` of
-systemd) when it starts. Its log says what it lowers.
-
-| limit | what follows |
-|---|---|
-| processor | one shard for each core of the quota, rounded up, unless `jackdaw.shards` is set |
-| memory | budgets that aren't set are lowered: `jackdaw.memory.shard.bytes` to a quarter of the limit for all shards together and `jackdaw.memory.fetch.sessions.bytes` to an eighth, each to 16 MiB at least; `jackdaw.memory.connection.bytes` to a quarter of a shard's |
-| open files (`ulimit -Hn`) | one shard for each 64 files at most, even if `jackdaw.shards` asks for more |
-| threads (`TasksMax`, `ulimit -u`) | a node needs 15. With a low limit it has fewer shards and workers, and goes on |
-
-## While the server runs
-
-The column *change* tells what the admin tools may alter: `restart` is only the file, `broker` is one broker at a time,
-`cluster` is one broker or all of them at once. Of the sources that set a key the first in this order counts: the topic
-(group, subscription) itself, the broker, all brokers, the file with variables and overrides, the default.
 )";
 
-const char* words(config_update update) {
-  switch (update) {
-    case config_update::read_only: return "restart";
-    case config_update::per_broker: return "broker";
-    case config_update::cluster_wide: return "cluster";
+constexpr const char* usage_sections = R"(
+## Configuration file
+
+The file uses Java's `.properties` syntax and can be encoded in UTF-8, UTF-16 or Latin-1. Separate a key from its value
+with `=`, `:` or whitespace. Comments start with `#` or `!`, a trailing `\` continues a line, and escapes such as `\t`
+and `\u00e9` are supported.
+
+| Input | Result |
+|---|---|
+| Invalid value | Startup fails. The error gives the file, line, key and valid values. |
+| Unknown key | A warning suggests the closest key, because files often contain plugin settings. Startup fails instead if the key comes from `--override` or `jackdaw.config.strict=true` is set. |
+| Ignored Kafka setting, or a setting for clients, Kafka Connect, older Kafka versions or other distributions | A warning explains why it has no effect. |
+| Duplicate key | The last value applies, with a warning. |
+| Comment after a number or boolean (`168  # 7 days`) | The comment is ignored, with a warning. Kafka would reject the value. |
+
+## Environment variables
+
+A variable that starts with `KAFKA_` sets a key: `KAFKA_LOG_DIRS` sets `log.dirs`. The prefix is removed, the name is
+lowercased, `_` becomes `.`, `__` becomes `_`, and `___` becomes `-`. The prefix `KAFKA_CFG_` works the same way,
+without the last two rules.
+
+- `CLUSTER_ID` sets the cluster ID.
+- If `KAFKA_ADVERTISED_LISTENERS` is set and `listeners` is not, the node binds the advertised ports on all interfaces.
+- Variables for startup scripts and the JVM, such as `KAFKA_OPTS`, `KAFKA_HEAP_OPTS` and `KAFKA_JMX_PORT`, are not
+  treated as settings. Neither are Kubernetes service variables, such as `KAFKA_SERVICE_HOST` and `KAFKA_PORT=tcp://…`.
+- Jackdaw's image sets `JACKDAW_CONTAINER`, which enables the conventions of Kafka's images: mounted files, `_FILE`
+  variables, keystores, users and initial topics. See [Containers](../install/containers.md).
+
+## Config providers
+
+A value can reference a file or an environment variable, which keeps secrets out of the configuration file:
+
+    config.providers=file
+    config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider
+    ssl.key.password=${file:/run/secrets/tls.properties:password}
+
+`DirectoryConfigProvider` (`${directory:PATH:FILE}`) and `EnvVarConfigProvider` (`${env:NAME}`) are declared the same
+way. Startup fails if a provider cannot resolve a reference, or if a secret references an undeclared provider.
+
+## Automatic sizing
+
+At startup, the node reads its process and cgroup limits (v1 or v2, as set by a container runtime or by systemd's
+`CPUQuota` and `MemoryMax`). It logs each value that it lowers.
+
+| Limit | Effect |
+|---|---|
+| CPU | One shard per core of the quota, rounded up, unless `jackdaw.shards` is set. |
+| Memory | Unset memory limits are lowered. All shards together get a quarter of the memory (`jackdaw.memory.shard.bytes`) and fetch sessions an eighth (`jackdaw.memory.fetch.sessions.bytes`); neither setting drops below 16 MiB. `jackdaw.memory.connection.bytes` becomes a quarter of the shard limit. |
+| File descriptors (`ulimit -Hn`) | At most one shard per 64 file descriptors, even if `jackdaw.shards` is higher. |
+| Threads (`TasksMax`, `ulimit -u`) | A node needs 15 threads. Under a low limit, it runs with fewer shards and workers. |
+
+## Dynamic configuration
+
+The *Update mode* column shows how to change a broker setting:
+
+- `read-only`: edit the static configuration (file, environment or `--override`) and restart the node.
+- `per-broker`: also changeable at runtime for one broker, with `jackdaw config` or `kafka-configs`.
+- `cluster-wide`: also changeable at runtime for one broker or as a default for all brokers.
+
+Topic, group, client metrics and quota settings are always dynamic. The order of precedence is: the value on the topic,
+group or subscription; the per-broker value; the cluster-wide default; the static configuration; the built-in default.
+)";
+
+constexpr const char* ignored_introduction = R"(# Ignored Kafka settings
+
+Jackdaw accepts and validates these Apache Kafka settings, and admin tools display them, but they have no effect. A node
+logs a warning at startup for each one in its configuration. See [Configuration](configuration.md) for the supported
+settings.
+)";
+
+struct docs_section {
+  std::string_view title;
+  // Comma-separated. A key belongs to the section of its scope with the longest matching prefix; "" matches any key.
+  std::string_view prefixes;
+  config_scope scope = config_scope::broker;
+};
+
+constexpr docs_section docs_sections[] = {
+    {"Node and cluster", ""},
+    {"Listeners and connections",
+     "advertised.,listener,early.,inter.broker.,connection,max.connection,socket.,request.,jackdaw.http.,jackdaw."
+     "schema."},
+    {"Metadata quorum", "controller.,metadata.,broker.session.,broker.heartbeat.,initial.broker."},
+    {"Topic defaults",
+     "auto.create.,create.topic.,delete.topic.,default.,num.partitions,compression.,message.,log.message.,max."
+     "decompressed.,errors."},
+    {"Storage and retention", "log.,cordoned.,num.recovery.,num.replica.alter.,jackdaw.orphans."},
+    {"Log compaction", "log.cleaner."},
+    {"Tiered storage", "remote.,log.remote.,log.local.,follower.fetch.last."},
+    {"Replication and leader election", "replica.,num.replica.,min.insync.,unclean.,auto.leader.,leader."},
+    {"Consumer groups and offsets", "group.,offset"},
+    {"Share groups", "group.share.,share."},
+    {"Streams groups", "group.streams."},
+    {"Transactions and idempotence", "transaction,producer.id.,add.partitions."},
+    {"TLS", "ssl.,security.,jackdaw.controllers.tls"},
+    {"Authentication", "sasl.,delegation.,principal.,connection.failed.,connections.max.reauth.,jackdaw.http.allow."},
+    {"Authorization", "authorizer.,allow.everyone.,super."},
+    {"Quotas and throttling",
+     "quota.,client.quota.,controller.quota.,replication.quota.,leader.replication.,follower.replication.,replica."
+     "alter.,alter.log."},
+    {"Threads and memory",
+     "jackdaw.shards,jackdaw.disk.,jackdaw.memory.,jackdaw.connection.,background.,num.io.,num.network.,queued.,fetch.,"
+     "max.incremental.,max.request.,producer.purgatory.,delete.records."},
+    {"Logging and metrics", "jackdaw.log.,jackdaw.metrics.,metric,kafka.metrics.,telemetry."},
+    {"Topic settings", "", config_scope::topic},
+    {"Group settings", "", config_scope::group},
+    {"Client metrics subscriptions", "", config_scope::client_metrics},
+    {"User and client quotas", "", config_scope::client_quota},
+    {"IP quotas", "", config_scope::ip_quota},
+};
+
+const docs_section* section_of(config_scope scope, const config_key& key) {
+  const docs_section* best = nullptr;
+  std::size_t longest = 0;
+  for (const auto& section : docs_sections) {
+    if (section.scope != scope) continue;
+    for (const auto prefix : config_text::split(section.prefixes, ',')) {
+      if (prefix.size() < longest || !key.name.starts_with(prefix)) continue;
+      best = &section;
+      longest = prefix.size();
+    }
   }
-  return "";
+  return best;
 }
 
-const char* words(config_effect effect) {
-  switch (effect) {
-    case config_effect::honoured: return "yes";
-    case config_effect::mapped: return "as ";
-    case config_effect::ignored: return "no: ";
+const char* update_mode_name(config_update update) {
+  switch (update) {
+    case config_update::read_only: return "read-only";
+    case config_update::per_broker: return "per-broker";
+    case config_update::cluster_wide: return "cluster-wide";
   }
   return "";
 }
@@ -94,6 +169,8 @@ std::string cell(std::string_view text) {
 }
 
 std::string default_cell(const config_key& key) {
+  // The table holds Kafka's default for DescribeConfigs, but the value in effect differs. The note explains it.
+  if (key.fallback && key.note.starts_with("if unset,")) return "see description";
   auto fallback = key.fallback;
   // A key of topics or groups without a default of its own has that of the server's key.
   if (const auto* inherited = find_key(config_scope::broker, key.synonyms); !fallback && inherited != nullptr)
@@ -103,58 +180,54 @@ std::string default_cell(const config_key& key) {
   return '`' + cell(*fallback) + '`';
 }
 
-std::string effect_cell(const config_key& key) {
-  std::string out = words(key.effect);
-  if (key.effect == config_effect::honoured && !key.note.empty()) out += "; ";
-  return out + cell(key.note);
+std::string description_cell(const config_key& key) {
+  std::string out(key.effect == config_effect::ignored ? std::string_view() : key.help);
+  if (!key.note.empty()) {
+    if (!out.empty()) out += ' ';
+    out += config_text::upper(key.note.front());
+    out.append(key.note.substr(1)).append(".");
+  }
+  return cell(out);
 }
 
-void add_table(std::string& page, config_scope scope, bool with_change) {
-  page += with_change ? "| key | default | allowed | change | effect | what it does |\n|---|---|---|---|---|---|\n"
-                      : "| key | default | allowed | effect | what it does |\n|---|---|---|---|---|\n";
-  for (const config_key* key : keys_of(scope)) {
-    if (key->internal || key->effect == config_effect::ignored) continue;
-    page.append("| `").append(key->name).append("` | ").append(default_cell(*key)).append(" | ");
-    page.append(cell(allowed_values(*key))).append(" | ");
-    if (with_change) page.append(words(key->update)).append(" | ");
-    page.append(effect_cell(*key)).append(" | ").append(cell(key->help)).append(" |\n");
+// The heading and table of a section's ignored or supported keys. Empty if it has none.
+std::string section_text(const docs_section& section, bool ignored) {
+  const bool has_update_mode = !ignored && section.scope == config_scope::broker;
+  std::string rows;
+  for (const config_key* key : keys_of(section.scope)) {
+    if (key->internal || (key->effect == config_effect::ignored) != ignored) continue;
+    if (section_of(section.scope, *key) != &section) continue;
+    rows.append("| `").append(key->name).append("` | ").append(description_cell(*key)).append(" | ");
+    rows.append(default_cell(*key)).append(" | ").append(cell(allowed_values(*key)));
+    if (has_update_mode) rows.append(" | ").append(update_mode_name(key->update));
+    rows += " |\n";
   }
-}
-
-void add_keys_without_effect(std::string& page) {
-  constexpr std::pair<config_scope, const char*> scopes[] = {
-      {config_scope::broker, "server"},      {config_scope::topic, "topic"},
-      {config_scope::group, "group"},        {config_scope::client_metrics, "subscription"},
-      {config_scope::client_quota, "quota"}, {config_scope::ip_quota, "quota"}};
-  page +=
-      "\n## Keys without effect\n\nThese keys of Kafka are accepted, checked and shown by the admin tools, and change "
-      "nothing.\n\n| key | of | default | allowed | why it has no effect |\n|---|---|---|---|---|\n";
-  for (const auto& [scope, owner] : scopes) {
-    for (const config_key* key : keys_of(scope)) {
-      if (key->internal || key->effect != config_effect::ignored) continue;
-      page.append("| `").append(key->name).append("` | ").append(owner).append(" | ").append(default_cell(*key));
-      page.append(" | ").append(cell(allowed_values(*key))).append(" | ").append(cell(key->note)).append(" |\n");
-    }
-  }
+  if (rows.empty()) return rows;
+  std::string out = "\n## ";
+  out.append(section.title).append("\n\n| Setting | ").append(ignored ? "Why it has no effect" : "Description");
+  out.append(" | Default | Valid values |").append(has_update_mode ? " Update mode |\n|---" : "\n");
+  return out + "|---|---|---|---|\n" + rows;
 }
 
 }  // namespace
 
 std::string configuration_page() {
-  std::string page = introduction;
-  page += "\n## Keys of the server\n\n";
-  add_table(page, config_scope::broker, true);
-  page += "\n## Keys of topics\n\nA topic that doesn't set a key has the broker's value.\n\n";
-  add_table(page, config_scope::topic, false);
-  page += "\n## Keys of groups\n\n";
-  add_table(page, config_scope::group, false);
-  page += "\n## Keys of client-metrics subscriptions\n\n";
-  add_table(page, config_scope::client_metrics, false);
-  page += "\n## Quotas of users and client ids\n\n";
-  add_table(page, config_scope::client_quota, false);
-  page += "\n## Quotas of addresses\n\n";
-  add_table(page, config_scope::ip_quota, false);
-  add_keys_without_effect(page);
+  std::string contents;
+  std::string tables;
+  for (const auto& section : docs_sections) {
+    const std::string text = section_text(section, false);
+    if (text.empty()) continue;
+    std::string anchor = config_text::to_lower(section.title);
+    std::ranges::replace(anchor, ' ', '-');
+    contents.append("- [").append(section.title).append("](#").append(anchor).append(")\n");
+    tables += text;
+  }
+  return std::string(generated_notice) + introduction + contents + usage_sections + tables;
+}
+
+std::string ignored_settings_page() {
+  std::string page = std::string(generated_notice) + ignored_introduction;
+  for (const auto& section : docs_sections) page += section_text(section, true);
   return page;
 }
 

@@ -97,14 +97,29 @@ TEST(config_table, units_come_from_names) {
   EXPECT_EQ(unit_of(*find_key(config_scope::broker, "log.cleanup.policy")), "");
 }
 
-TEST(config_docs, the_page_is_made_from_the_table) {
-  const std::string path = JACKDAW_SOURCE_DIR "/docs/reference/configuration.md";
-  const std::string page = configuration_page();
-  if (std::getenv("JACKDAW_WRITE_DOCS") != nullptr) std::ofstream(path) << page;
-  std::ostringstream file;
-  file << std::ifstream(path).rdbuf();
-  EXPECT_TRUE(file.str() == page) << "docs/reference/configuration.md differs from the tables in src/base/config: run "
-                                     "JACKDAW_WRITE_DOCS=1 build/release/bin/unit_base";
+TEST(config_docs, pages_match_the_key_tables) {
+  for (const auto& [name, page] : {std::pair("configuration.md", configuration_page()),
+                                   std::pair("ignored-settings.md", ignored_settings_page())}) {
+    const std::string path = std::string(JACKDAW_SOURCE_DIR "/docs/reference/") + name;
+    if (std::getenv("JACKDAW_WRITE_DOCS") != nullptr) std::ofstream(path) << page;
+    std::ostringstream file;
+    file << std::ifstream(path).rdbuf();
+    EXPECT_TRUE(file.str() == page) << path << " is out of date. Run: JACKDAW_WRITE_DOCS=1 build/release/bin/unit_base";
+  }
+}
+
+TEST(config_docs, every_public_key_is_listed_on_the_page_for_its_effect) {
+  const std::string supported = configuration_page();
+  const std::string ignored = ignored_settings_page();
+  for (const auto scope : scopes) {
+    for (const config_key* key : keys_of(scope)) {
+      if (key->internal) continue;
+      const std::string row = std::string("\n| `").append(key->name).append("` |");
+      const bool is_ignored = key->effect == config_effect::ignored;
+      EXPECT_EQ(ignored.find(row) != std::string::npos, is_ignored) << key->name;
+      EXPECT_EQ(supported.find(row) != std::string::npos, !is_ignored) << key->name;
+    }
+  }
 }
 
 }  // namespace
