@@ -20,7 +20,7 @@ void read_identity(settings& from, broker_config& to) {
     from.fill_in("node.id", std::to_string(from.integer("broker.id")));
   if (from.has("broker.id") && from.integer("broker.id") >= 0 && from.integer("broker.id") != from.integer("node.id"))
     from.problem("broker.id", "differs from node.id=" + std::to_string(from.integer("node.id")) +
-                                  "; broker.id is its old name, so set only node.id");
+                                  "; broker.id is its former name, so set only node.id");
   to.node_id = broker_id(static_cast<std::int32_t>(from.integer("node.id")));
   from.fill_in("node.id", std::to_string(to.node_id.value()));
   from.fill_in("broker.id", std::to_string(to.node_id.value()));
@@ -51,17 +51,18 @@ void read_quorum(settings& from, broker_config& to) {
   for (auto v = voters.begin(); v != voters.end(); ++v) {
     if (std::any_of(voters.begin(), v, [&](const voter_config& other) { return other.id == v->id; }))
       from.problem("controller.quorum.voters",
-                   "node " + std::to_string(v->id.value()) + " is named twice; each voter needs a node.id of its own");
+                   "node " + std::to_string(v->id.value()) + " is listed twice; each voter needs a unique node.id");
   }
   if (to.is_controller && !voters.empty() && !among_them)
     from.problem("controller.quorum.voters", "node.id=" + std::to_string(to.node_id.value()) +
-                                                 " is a controller by process.roles, so it must be among the voters");
+                                                 " has the controller role, so it must be listed as a voter");
   if (!to.is_controller && among_them)
-    from.problem("controller.quorum.voters",
-                 "node.id=" + std::to_string(to.node_id.value()) +
-                     " is among the voters, but no controller by process.roles; take its vote away (jackdaw quorum "
-                     "remove-voter " +
-                     std::to_string(to.node_id.value()) + "), and name only the nodes that vote");
+    from.problem(
+        "controller.quorum.voters",
+        "node.id=" + std::to_string(to.node_id.value()) +
+            " is listed as a voter, but process.roles does not include controller; remove the voter (jackdaw quorum "
+            "remove-voter " +
+            std::to_string(to.node_id.value()) + ") and delete it from this list");
   for (const std::string& text : from.list("controller.quorum.bootstrap.servers"))
     to.controller_quorum_bootstrap_servers.push_back(endpoint_of(text));
 }
@@ -81,13 +82,13 @@ void read_authorization(settings& from, broker_config& to) {
   to.is_authorization_enforced = !name.empty();
   if (!name.empty() && std::find(std::begin(known), std::end(known), name) == std::end(known)) {
     from.problem("authorizer.class.name",
-                 "Java classes can't be loaded, and without it everybody might do everything; allowed is " +
-                     std::string(known[0]) + ", or nothing");
+                 "Java classes cannot be loaded, and ignoring this one would disable authorization; expected " +
+                     std::string(known[0]) + " or an empty value");
   }
   for (std::string_view left = to.super_users; !left.empty();) {
     const auto user = config_text::trim(left.substr(0, left.find(';')));
     if (!user.empty() && user.find(':') == std::string_view::npos)
-      from.problem("super.users", "allowed are names like User:admin, with ; between them");
+      from.problem("super.users", "expected principals such as User:admin, separated by semicolons");
     left.remove_prefix(std::min(left.find(';'), left.size() - 1) + 1);
   }
 }
@@ -96,10 +97,11 @@ void read_replication(settings& from, broker_config& to) {
   to.replicas_serve_clients = from.text("replica.selector.class").ends_with(".RackAwareReplicaSelector");
   if (to.replica_fetch_wait_max_ms > to.replica_socket_timeout_ms)
     from.problem("replica.socket.timeout.ms",
-                 "allowed is at least replica.fetch.wait.max.ms, or every idle fetch would time out");
+                 "expected a value >= replica.fetch.wait.max.ms; otherwise every idle fetch would time out");
   if (to.replica_fetch_wait_max_ms > to.replica_lag_time_max_ms)
-    from.problem("replica.lag.time.max.ms",
-                 "allowed is at least replica.fetch.wait.max.ms, or followers would leave the ISR while they wait");
+    from.problem(
+        "replica.lag.time.max.ms",
+        "expected a value >= replica.fetch.wait.max.ms; otherwise followers would leave the ISR while they wait");
 }
 
 void read_topics_and_logs(settings& from, broker_config& to) {
@@ -110,13 +112,13 @@ void read_topics_and_logs(settings& from, broker_config& to) {
   to.broker_session_timeout_ms = std::max(to.broker_session_timeout_ms, 100);
 
   for (const std::string_view key : {"log.retention.ms", "log.retention.minutes", "log.retention.hours"}) {
-    if (from.has(key) && from.integer(key) == 0) from.problem(key, "allowed is -1 for unlimited, or at least 1");
+    if (from.has(key) && from.integer(key) == 0) from.problem(key, "expected -1 (unlimited) or a value >= 1");
   }
-  if (from.has("log.roll.ms") && from.integer("log.roll.ms") < 1) from.problem("log.roll.ms", "allowed is at least 1");
+  if (from.has("log.roll.ms") && from.integer("log.roll.ms") < 1) from.problem("log.roll.ms", "expected a value >= 1");
   if (from.has("log.roll.jitter.ms") && from.integer("log.roll.jitter.ms") < 0)
-    from.problem("log.roll.jitter.ms", "allowed is at least 0");
+    from.problem("log.roll.jitter.ms", "expected a value >= 0");
   if (from.integer("default.replication.factor") < 1)
-    from.problem("default.replication.factor", "allowed is at least 1");
+    from.problem("default.replication.factor", "expected a value >= 1");
 }
 
 void read_http(settings& from, broker_config& to) {
@@ -134,7 +136,7 @@ void default_listeners(settings& s, bool outside_configuration, bool in_containe
     if (in_container && !s.has("advertised.listeners")) s.fill_in("advertised.listeners", "PLAINTEXT://localhost:9092");
     return;
   }
-  if (!s.origin("advertised.listeners").starts_with("variable ")) return;
+  if (!s.origin("advertised.listeners").starts_with("environment variable ")) return;
   config_list out;
   for (const std::string& text : s.list("advertised.listeners")) {
     const auto slashes = text.find("://");
@@ -143,18 +145,6 @@ void default_listeners(settings& s, bool outside_configuration, bool in_containe
     out.push_back(text.substr(0, slashes + 3) + text.substr(colon));
   }
   if (!out.empty()) s.fill_in("listeners", config_text::join(out, ","));
-}
-
-// Earlier releases didn't read the mounted file, and kept their data in the image's volume.
-void check_data_of_image(settings& s, const config_input& input, const broker_config& config,
-                         const std::string& mounted_file) {
-  const auto has_data = [&input](const std::string& directory) {
-    return input.read_file(directory + "/meta.properties").has_value();
-  };
-  if (!has_data("data") || std::any_of(config.log_dirs.begin(), config.log_dirs.end(), has_data)) return;
-  s.problem("log.dirs", std::string("there is no data, but ./data has that of a start which didn't read ") +
-                            mounted_file +
-                            ". Set log.dirs=./data to go on with it, or remove ./data/meta.properties to begin anew");
 }
 
 void default_in_container(settings& s) {
@@ -201,7 +191,7 @@ result<loaded_config> load_broker_config(const config_input& input) {
   read_topics_and_logs(s, out.config);
   read_http(s, out.config);
   warn_of_unread_keys(s, out.config);
-  if (!given->mounted_file.empty()) check_data_of_image(s, input, out.config, given->mounted_file);
+  if (given->problems.empty()) check_legacy_directories(s, input, out.config);
   if (given->is_in_container) warn_of_data_outside_volumes(s, out.config, input.read_file);
 
   std::vector<std::string> problems = s.problems();

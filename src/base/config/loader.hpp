@@ -35,7 +35,7 @@ class settings {
   // The beginning of a message: where the key was set, or that its value is the default.
   std::string origin(std::string_view key) const;
 
-  // "server.properties:7: listeners=...: what is wrong"
+  // "server.properties:7: Invalid configuration listeners=...: what is wrong"
   void problem(std::string_view key, std::string_view what);
   void problem(std::string sentence) { problems_.push_back(std::move(sentence)); }
   void warn(std::string sentence) { warnings_.push_back(std::move(sentence)); }
@@ -58,6 +58,8 @@ class settings {
 void read_listeners(settings& from, broker_config& to);
 // After read_listeners: keys that are written for a listener, and not read there.
 void warn_of_unread_keys(settings& from, const broker_config& config);
+// Reports data in a directory that version 0.1.0 derived from the same input and that `config` no longer includes.
+void check_legacy_directories(settings& from, const config_input& input, const broker_config& config);
 // http://HOST:PORT and https://HOST:PORT, all under one `name`.
 std::vector<listener_config> read_http_listeners(settings& from, std::string_view key, const std::string& name);
 

@@ -34,7 +34,6 @@ result<void> add_mounted_file(const config_input& input, given_settings& to) {
     const auto text = input.read_file(path);
     if (!text && text.error().code == errc::not_found) continue;
     if (!text) return text.error();
-    to.mounted_file = path;
     return add_file(*text, path, to);
   }
   return {};
@@ -44,7 +43,7 @@ void add_overrides(const config_input& input, given_settings& to) {
   for (const std::string& text : input.overrides) {
     const auto equals = text.find('=');
     if (equals == std::string::npos) {
-      to.problems.push_back("--override " + text + ": allowed is key=value");
+      to.problems.push_back("--override " + text + ": expected key=value");
       continue;
     }
     to.settings.push_back({std::string(config_text::trim(text.substr(0, equals))), text.substr(equals + 1),
@@ -63,7 +62,7 @@ bool is_secret(std::string_view key) {
 // Kafka keeps the text of a reference without a provider. Everybody can guess that text, so it becomes no secret here.
 result<std::string> resolved_value(const config_providers& providers, const config_setting& s) {
   if (!providers.has_unknown_reference(s.value) || !is_secret(s.key)) return providers.resolve(s.value);
-  return fail(errc::invalid_argument, "it has a reference ${NAME:...}, and config.providers names no such provider");
+  return fail(errc::invalid_argument, "the provider in ${NAME:...} is not listed in config.providers");
 }
 
 void resolve_references(const config_input& input, given_settings& given) {
@@ -77,13 +76,21 @@ void resolve_references(const config_input& input, given_settings& given) {
     if (value) {
       resolved.push_back({std::move(s.key), std::move(*value), std::move(s.origin)});
     } else if (last.at(s.key) == s.value) {
-      given.problems.push_back(s.origin + ": " + s.key + ": " + value.error().detail);
+      given.problems.push_back(s.origin + ": Cannot resolve " + s.key + ": " + value.error().detail);
     }
   }
   given.settings = std::move(resolved);
 }
 
 }  // namespace
+
+std::vector<config_setting> literal_settings(const config_input& input) {
+  given_settings given;
+  if (!input.file_name.empty() && !add_file(input.file_text, input.file_name, given)) return {};
+  for (auto& variable : settings_from_environment(input.environment)) given.settings.push_back(std::move(variable));
+  add_overrides(input, given);
+  return std::move(given.settings);
+}
 
 result<given_settings> read_sources(const config_input& input) {
   given_settings given;

@@ -16,11 +16,12 @@ struct given_settings {
   std::vector<std::string> problems;     // a sentence for each setting that is left out
   bool has_file_or_variables = false;
   bool is_in_container = false;
-  std::string mounted_file;                                      // that was read, though nobody has named it; or empty
   std::vector<std::pair<std::string, std::string>> environment;  // in a container with the values of NAME_FILE
 };
 
 // An error: the file can't be read, or isn't one of properties.
 result<given_settings> read_sources(const config_input& input);
+// The explicitly named file, the environment and the overrides as written: no references or _FILE variables resolved.
+std::vector<config_setting> literal_settings(const config_input& input);
 
 }  // namespace jackdaw::config_loader

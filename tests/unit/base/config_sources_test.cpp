@@ -44,7 +44,8 @@ TEST(config_sources, providers_look_up_values) {
 
 TEST(config_sources, a_reference_without_a_provider_is_no_secret) {
   for (const std::string key : {"delegation.token.secret.key", "listener.name.a.plain.sasl.jaas.config"})
-    EXPECT_THAT(problems(file(key + "=prod-${file:/secrets/users:alice} x")), HasSubstr(key + ": it has a reference"));
+    EXPECT_THAT(problems(file(key + "=prod-${file:/secrets/users:alice} x")),
+                HasSubstr("Cannot resolve " + key + ": the provider in"));
 }
 
 TEST(config_sources, the_last_line_of_a_key_counts_in_a_providers_file) {
@@ -81,7 +82,7 @@ TEST(config_sources, a_mounted_file_does_not_lead_away_from_the_data_of_an_earli
   };
   EXPECT_EQ(problems(in), "");
   in.overrides = {"log.dirs=/tmp/logs"};
-  EXPECT_THAT(problems(in), HasSubstr("log.dirs=./data"));
+  EXPECT_THAT(problems(in), HasSubstr("previous=./data configured=/tmp/logs"));
   in.file_name = "named.properties";
   EXPECT_EQ(problems(in), "") << "a file that is named was always read";
 }
