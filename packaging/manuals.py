@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Man pages and completion scripts, made of what the programs say of themselves.
+"""Generate man pages and completion scripts from the programs' help output.
 
     manuals.py PROGRAMS SHARE [TOOL...]
 
-PROGRAMS is the folder of jackdawd and jackdaw, SHARE gets what belongs below /usr/share, a TOOL is a name such as kafka-topics.
+PROGRAMS is the directory of jackdawd and jackdaw. SHARE receives the files for /usr/share. TOOL is a name such as kafka-topics.
 """
 import pathlib
 import re
@@ -69,7 +69,7 @@ class Help:
 class Manuals:
     def __init__(self, programs: pathlib.Path, share: pathlib.Path) -> None:
         self.programs, self.share = programs, share
-        self.version = self.output('jackdaw', '--version').split()[-1]
+        self.version = self.output('jackdaw', '--version').split()[1]
 
     def output(self, program: str, *arguments: str) -> str:
         return subprocess.check_output([self.programs / program, *arguments], text=True, encoding='utf-8')
@@ -95,7 +95,7 @@ class Manuals:
 
     def command_line(self) -> None:
         top = Help(self.output('jackdaw', '--help'))
-        self.page('jackdaw', 1, 'the command line for Jackdaw and other Kafka clusters', top.roff([]),
+        self.page('jackdaw', 1, 'command-line client for Jackdaw and other Kafka clusters', top.roff([]),
                   [*(f'jackdaw-{noun}(1)' for noun in top.commands), 'jackdawd(8)'])
         for noun in top.commands:
             said = Help(self.output('jackdaw', noun, '--help'))
@@ -104,18 +104,18 @@ class Manuals:
     def server(self) -> None:
         self.page('jackdawd', 8, 'a Kafka-compatible broker', verbatim(self.output('jackdawd', '--help')),
                   [f'{SETTINGS_PAGE}(5)', 'jackdaw(1)'])
-        body = ['Each line of the file is key=value. These are the keys.']
+        body = ['The file contains one key=value setting per line. The following settings are recognized.']
         for line in filter(None, self.output('jackdawd', '--help-config').splitlines()):
             body += [escaped(line.strip()), '.br'] if line.startswith(' ') else ['.TP', f'.B {escaped(line)}']
-        self.page(SETTINGS_PAGE, 5, 'the settings of jackdawd', body, ['jackdawd(8)'])
+        self.page(SETTINGS_PAGE, 5, 'configuration file of jackdawd', body, ['jackdawd(8)'])
 
     def tool(self, name: str) -> None:
         """Like Kafka's own, some tools write their help to standard error, or end with status 1 after it."""
         said = subprocess.run([name, '--help'], executable=self.programs / 'jackdaw', stdin=subprocess.DEVNULL,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding='utf-8', check=False)
         if said.returncode not in (0, 1, 2) or not said.stdout.strip():
-            sys.exit(f'manuals.py: `{name} --help` gives no help, and ends with {said.returncode}\n{said.stdout}')
-        self.page(name, 1, "jackdaw in the place of Apache Kafka's tool of this name", verbatim(said.stdout), ['jackdaw(1)'])
+            sys.exit(f'manuals.py: `{name} --help` printed no help or failed, with exit status {said.returncode}\n{said.stdout}')
+        self.page(name, 1, "Jackdaw's replacement for the Apache Kafka tool", verbatim(said.stdout), ['jackdaw(1)'])
 
 
 def main() -> None:

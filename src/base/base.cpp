@@ -45,7 +45,7 @@ const char* name_of(errc code) noexcept {
     case errc::already_exists: return "already exists";
     case errc::out_of_range: return "out of range";
     case errc::unsupported: return "unsupported";
-    case errc::no_space: return "no space on the disk";
+    case errc::no_space: return "no space left on device";
     case errc::io: return "disk error";
     case errc::closed: return "closed";
     case errc::busy: return "busy";

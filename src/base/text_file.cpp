@@ -22,7 +22,7 @@ constexpr auto utf32_big_mark = "\0\0\xfe\xff"sv;
 constexpr std::u16string_view windows_1252_characters = u"€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ";
 static_assert(windows_1252_characters.size() == 32);
 
-error no_text(const std::string& found) { return fail(errc::invalid_argument, found + "; save it as text in UTF-8"); }
+error no_text(const std::string& found) { return fail(errc::invalid_argument, found + "; save it as UTF-8 text"); }
 
 // Without a mark UTF-16 shows by characters of ASCII at the beginning, each beside a byte 0.
 bool begins_as_utf16(std::string_view bytes, std::size_t zero_at) {
@@ -50,7 +50,8 @@ std::string line_in_utf8(std::string_view line, code_page otherwise) {
 }  // namespace
 
 result<void> unicode_decoder::find_encoding() {
-  if (held_.starts_with(utf32_little_mark) || held_.starts_with(utf32_big_mark)) return no_text("it is in UTF-32");
+  if (held_.starts_with(utf32_little_mark) || held_.starts_with(utf32_big_mark))
+    return no_text("unsupported encoding UTF-32");
   for (const auto& [mark, meant] : {std::pair{utf8_mark, encoding::bytes},
                                     {utf16_little_mark, encoding::utf16_little},
                                     {utf16_big_mark, encoding::utf16_big}}) {
@@ -76,7 +77,7 @@ result<void> unicode_decoder::convert(std::string& out) {
   for (auto next = done; next != units.cend(); done = next) {
     const auto character = utf::utf_traits<char16_t>::decode(next, units.cend());
     if (character == utf::incomplete) break;
-    if (character == utf::illegal) return no_text("it begins as UTF-16, and has half a character");
+    if (character == utf::illegal) return no_text("invalid UTF-16: unpaired surrogate");
     utf::utf_traits<char>::encode(character, std::back_inserter(out));
   }
   held_.erase(0, 2 * static_cast<std::size_t>(done - units.cbegin()));
@@ -95,7 +96,7 @@ result<void> unicode_decoder::add(std::string_view bytes, std::string& out) {
 }
 
 result<void> unicode_decoder::finish(std::string& out) {
-  if (encoding_ && !held_.empty()) return no_text("it begins as UTF-16, and ends within a character");
+  if (encoding_ && !held_.empty()) return no_text("invalid UTF-16: the last character is truncated");
   out += held_;
   held_.clear();
   return {};
@@ -112,7 +113,7 @@ result<std::string> decode_text(std::string_view bytes, code_page otherwise) {
   for (std::size_t number = 1; !rest.empty(); ++number) {
     const auto line = rest.substr(0, rest.find_first_of("\r\n"));
     if (line.find('\0') != std::string_view::npos)
-      return no_text("line " + std::to_string(number) + " has a byte 0, as programs, archives and spreadsheets have");
+      return no_text("not a text file: line " + std::to_string(number) + " contains a NUL byte");
     out += line_in_utf8(line, otherwise);
     rest.remove_prefix(line.size());
     if (rest.empty()) break;

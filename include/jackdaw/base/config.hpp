@@ -92,7 +92,7 @@ bool is_for_coordinator(const config_key& key) noexcept;
 std::string_view unit_of(const config_key& key) noexcept;
 // The known key nearest to a misspelt one, if one is similar enough.
 std::optional<std::string_view> nearest_key(config_scope scope, std::string_view name);
-// "at least 1", "one of: a, b", "a whole number": for error texts and docs; empty when everything is allowed.
+// "an integer >= 1", "one of a, b": for error texts and docs; empty when everything is allowed.
 std::string allowed_values(const config_key& key);
 
 // A key's entries of `synonyms`, itself when there are none.

@@ -180,7 +180,7 @@ std::string listener_prefix(std::string_view listener);
 config_value value_of_listener(const broker_config& config, std::string_view listener, std::string_view key,
                                std::string_view mechanism = {});
 
-// Where a setting was written: "server.properties:12", "variable KAFKA_LOG_DIRS", "--override".
+// Where a setting was written: "server.properties:12", "environment variable KAFKA_LOG_DIRS", "--override".
 struct config_setting {
   std::string key;
   std::string value;

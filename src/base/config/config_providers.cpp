@@ -16,7 +16,7 @@ result<std::string> value_in_properties(const result<std::string>& text, const s
   for (auto line = lines->rbegin(); line != lines->rend(); ++line) {
     if (line->key == key) return line->value;
   }
-  return fail(errc::not_found, path + " has no " + key);
+  return fail(errc::not_found, "key " + key + " not found in " + path);
 }
 
 }  // namespace
@@ -42,14 +42,14 @@ result<std::string> config_providers::look_up(std::string_view provider, const s
     for (const auto& [name, value] : environment_) {
       if (name == key) return value;
     }
-    return fail(errc::not_found, "the environment has no " + key);
+    return fail(errc::not_found, "environment variable " + key + " is not set");
   }
   if (!is("FileConfigProvider") && !is("DirectoryConfigProvider")) {
     return fail(errc::unsupported, "config.providers." + std::string(provider) + ".class=" + wanted +
-                                       ": no Java class can be loaded here; known are " +
-                                       std::string(providers_package) + "EnvVar-, File- and DirectoryConfigProvider");
+                                       ": Java classes cannot be loaded; the built-in providers are " +
+                                       std::string(providers_package) + "{EnvVar,File,Directory}ConfigProvider");
   }
-  if (read_file_ == nullptr) return fail(errc::unsupported, path + " isn't read here");
+  if (read_file_ == nullptr) return fail(errc::unsupported, "cannot read " + path + ": file access is disabled");
   return is("FileConfigProvider") ? value_in_properties(read_file_(path), path, key) : read_file_(path + '/' + key);
 }
 

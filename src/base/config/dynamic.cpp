@@ -13,7 +13,7 @@ result<std::vector<std::pair<std::string, std::int32_t>>> parse_connection_overr
     const auto count =
         colon == std::string_view::npos ? std::nullopt : config_text::to_number<std::int32_t>(part.substr(colon + 1));
     if (!count || *count < 0 || colon == 0)
-      return fail(errc::invalid_argument, "allowed is a comma-separated list of HOST:COUNT, not " + std::string(part));
+      return fail(errc::invalid_argument, "expected a comma-separated list of HOST:COUNT, got " + std::string(part));
     out.emplace_back(part.substr(0, colon), *count);
   }
   return out;

@@ -112,7 +112,7 @@ std::vector<config_setting> settings_from_environment(
   std::vector<config_setting> out;
   for (const auto& [variable, value] : environment) {
     if (auto key = setting_name(variable); key && !is_of_service(variable, value, environment))
-      out.push_back({std::move(*key), value, std::string("variable ").append(variable)});
+      out.push_back({std::move(*key), value, std::string("environment variable ").append(variable)});
   }
   return out;
 }

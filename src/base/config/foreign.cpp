@@ -171,29 +171,29 @@ struct prefix_rule {
 };
 
 constexpr prefix_rule prefixes[] = {
-    {"zookeeper.", "there is no ZooKeeper; the metadata quorum replaces it"},
-    {"password.encoder.", "it encrypted values in ZooKeeper"},
-    {"confluent.", "it is a setting of Confluent's distribution"},
-    {"schema.registry.", "it is a setting of a schema registry"},
-    {"kafkastore.", "it is a setting of a schema registry"},
-    {"kafka.rest.", "it is a setting of a REST proxy"},
-    {"cruise.control.", "it is a setting of Cruise Control"},
-    {"strimzi.", "it is a setting of Strimzi's plug-ins"},
-    {"aiven.", "it is a setting of Aiven's plug-ins"},
-    {"prometheus.", "it is a setting of a metrics reporter"},
-    {"jmx.", "there is no JVM"},
-    {"listener.name.", "no setting of a listener has this name"},
-    {"sasl.", "no mechanism here has such a setting"},
-    {"ssl.", "TLS has no such setting here"},
-    {"rlmm.config.", "there is no remote storage"},
-    {"rsm.config.", "there is no remote storage"},
-    {"metrics.jmx.", "there is no JVM"},
-    {"log4j.", "there is no JVM"},
-    {"producer.", "it is a setting of clients"},
-    {"consumer.", "it is a setting of clients"},
-    {"admin.", "it is a setting of clients"},
-    {"key.converter.", "it is a setting of Kafka Connect or Kafka Streams"},
-    {"value.converter.", "it is a setting of Kafka Connect or Kafka Streams"},
+    {"zookeeper.", "Jackdaw uses a metadata quorum instead of ZooKeeper"},
+    {"password.encoder.", "it applies only to values stored in ZooKeeper"},
+    {"confluent.", "it is a Confluent Platform setting"},
+    {"schema.registry.", "it is a setting for a standalone schema registry"},
+    {"kafkastore.", "it is a setting for a standalone schema registry"},
+    {"kafka.rest.", "it is a REST proxy setting"},
+    {"cruise.control.", "it is a Cruise Control setting"},
+    {"strimzi.", "it is a Strimzi plugin setting"},
+    {"aiven.", "it is an Aiven plugin setting"},
+    {"prometheus.", "it is a metrics reporter setting"},
+    {"jmx.", "Jackdaw does not use a JVM"},
+    {"listener.name.", "it is not a known listener setting"},
+    {"sasl.", "no supported SASL mechanism uses it"},
+    {"ssl.", "it is not a known TLS setting"},
+    {"rlmm.config.", "tiered storage is not supported"},
+    {"rsm.config.", "tiered storage is not supported"},
+    {"metrics.jmx.", "Jackdaw does not use a JVM"},
+    {"log4j.", "Jackdaw does not use a JVM"},
+    {"producer.", "it is a client setting"},
+    {"consumer.", "it is a client setting"},
+    {"admin.", "it is a client setting"},
+    {"key.converter.", "it is a Kafka Connect or Kafka Streams setting"},
+    {"value.converter.", "it is a Kafka Connect or Kafka Streams setting"},
 };
 
 bool in(std::span<const std::string_view> sorted, std::string_view key) {
@@ -207,18 +207,18 @@ static_assert(std::is_sorted(std::begin(former_keys), std::end(former_keys)));
 }  // namespace
 
 std::optional<std::string> reason(std::string_view key) {
-  if (in(client_keys, key)) return "it is a setting of clients";
-  if (in(application_keys, key)) return "it is a setting of Kafka Connect or Kafka Streams";
-  if (in(former_keys, key)) return "it belongs to older versions of Kafka";
-  if (key == "authorizer.properties") return "it is a setting of other authorizers than Kafka's own";
+  if (in(client_keys, key)) return "it is a client setting";
+  if (in(application_keys, key)) return "it is a Kafka Connect or Kafka Streams setting";
+  if (in(former_keys, key)) return "it applies only to older versions of Kafka";
+  if (key == "authorizer.properties") return "it is a third-party authorizer setting";
   if (const config_key* topic = find_key(config_scope::topic, key)) {
-    std::string text = "it is a setting of topics";
+    std::string text = "it is a topic setting";
     const auto rules = synonyms_of(*topic);
-    if (rules.front().name != key) text += "; the broker's is " + std::string(rules.front().name);
+    if (rules.front().name != key) text += "; the broker equivalent is " + std::string(rules.front().name);
     return text;
   }
   for (const auto scope : {config_scope::group, config_scope::client_quota, config_scope::ip_quota}) {
-    if (find_key(scope, key) != nullptr) return "it is set for a group, user or client with the admin tools";
+    if (find_key(scope, key) != nullptr) return "it is a group setting or a quota; set it with the admin tools";
   }
   for (const prefix_rule& rule : prefixes) {
     if (key.starts_with(rule.prefix)) return std::string(rule.reason);

@@ -7,7 +7,7 @@
 
 namespace jackdaw::config_foreign {
 
-// Why the key has no effect here, as the end of a sentence ("it is a setting of clients"); nothing if no other program
+// Why the key has no effect here, as the end of a sentence ("it is a client setting"); nothing if no other program
 // is known to use it.
 std::optional<std::string> reason(std::string_view key);
 

@@ -26,14 +26,13 @@ void default_image_listeners(settings& to, const variable_list& environment, rea
   const auto zookeeper = variable_value(environment, "KAFKA_ZOOKEEPER_CONNECT") +
                          variable_value(environment, "KAFKA_CFG_ZOOKEEPER_CONNECT");
   if (is_alone && !zookeeper.empty() && !zookeeper.starts_with("localhost:")) {
-    to.warn("This node is a cluster by itself, whoever else names the ZooKeeper " + zookeeper +
-            ": several nodes find each other by controller.quorum.voters");
+    to.warn("Starting as a single-node cluster: ZooKeeper is not used (zookeeper=" + zookeeper +
+            "). To form a multi-node cluster, set controller.quorum.voters");
   }
   if (is_alone && !variable_value(environment, "SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS").empty()) {
     to.warn(
-        "This node keeps schemas in its own data directory, not in the cluster of "
-        "SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: "
-        "give it a volume, or use the registry that each of Jackdaw's brokers has on port 8081");
+        "SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS has no effect: this node stores schemas in its own data "
+        "directory. Mount a volume for it, or use the schema registry on port 8081 of any Jackdaw broker");
   }
   constexpr std::string_view protocols = "listener.security.protocol.map";
   if (to.has(protocols)) return;

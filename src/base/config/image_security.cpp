@@ -100,7 +100,7 @@ class image_security {
   }
 
   void offer(const std::string& key, const std::string& text, const std::string& variable) {
-    if (!to_.has(key)) to_.add({key, text, "variable " + variable}, false);
+    if (!to_.has(key)) to_.add({key, text, "environment variable " + variable}, false);
   }
   void offer_variable(const std::string& key, const std::string& variable) {
     if (!value(variable).empty()) offer(key, value(variable), variable);
@@ -109,7 +109,7 @@ class image_security {
     if (to_.has(key)) return;
     const auto text = secret_in_file(path, read_file_);
     if (text) return offer(key, *text, variable);
-    to_.problem("variable " + variable + "=" + value(variable) + ": " + text.error().detail);
+    to_.problem("environment variable " + variable + "=" + value(variable) + ": " + text.error().detail);
   }
 
   // Empty: it is in neither folder. A file that can't be read is named by the error of the listener.
@@ -163,7 +163,7 @@ void add_image_security(settings& to, const broker_config& config, const variabl
   const auto variables = read_image_variables(environment, read_file);
   if (!variables) return to.problem(variables.error().detail);
   if (variables->users.clients.empty() && !variable_value(environment, "KAFKA_CLIENT_USERS").empty())
-    to.warn("KAFKA_CLIENT_USERS makes no user without KAFKA_CLIENT_PASSWORDS: there is no default password");
+    to.warn("KAFKA_CLIENT_USERS has no effect without KAFKA_CLIENT_PASSWORDS: there is no default password");
   const bool has_jaas_file =
       variable_value(environment, "KAFKA_OPTS").find("java.security.auth.login.config") != std::string::npos;
   if (!variables->users.controller || has_jaas_file) return;

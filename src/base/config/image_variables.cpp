@@ -36,10 +36,11 @@ result<std::vector<image_user>> client_users(const variable_list& environment) {
   if (passwords.empty()) return std::vector<image_user>();
   if (names.empty() && passwords.size() == 1) names = {"user"};
   if (names.size() != passwords.size() || std::ranges::count(names, "") + std::ranges::count(passwords, "") > 0) {
-    return fail(errc::invalid_argument,
-                "KAFKA_CLIENT_USERS has " + std::to_string(names.size()) + " and KAFKA_CLIENT_PASSWORDS " +
-                    std::to_string(passwords.size()) +
-                    " entries: give each user a name and a password, with commas between the entries and none in them");
+    return fail(errc::invalid_argument, "Invalid user list: KAFKA_CLIENT_USERS has " + std::to_string(names.size()) +
+                                            " entries and KAFKA_CLIENT_PASSWORDS has " +
+                                            std::to_string(passwords.size()) +
+                                            ". Specify one name and one password per user, separated by commas; "
+                                            "entries cannot be empty or contain commas");
   }
   std::vector<image_user> users;
   for (std::size_t i = 0; i < names.size(); ++i) users.push_back({names[i], passwords[i]});
@@ -55,7 +56,8 @@ result<std::optional<image_user>> node_user(const variable_list& environment, co
   if (const auto same = std::ranges::find(clients, user.name, &image_user::name); same != clients.end())
     return std::optional(*same);
   if (!user.password.empty()) return std::optional(user);
-  return fail(errc::invalid_argument, prefix + "_USER=" + user.name + " has no password: set " + prefix + "_PASSWORD");
+  return fail(errc::invalid_argument,
+              "Missing password for " + prefix + "_USER=" + user.name + ": set " + prefix + "_PASSWORD");
 }
 
 result<image_users> users_of_variables(const variable_list& environment) {
@@ -90,9 +92,9 @@ result<std::vector<image_topic>> topics_of_variables(const variable_list& enviro
     if (entry.empty()) continue;
     auto topic = parse_image_topic(entry);
     if (!topic) {
-      return fail(errc::invalid_argument, "variable KAFKA_CREATE_TOPICS: " + std::string(entry) +
-                                              " is not allowed; allowed is NAME:PARTITIONS:REPLICAS, and behind it "
-                                              ":compact or another cleanup.policy");
+      return fail(errc::invalid_argument, "Invalid entry \"" + std::string(entry) +
+                                              "\" in KAFKA_CREATE_TOPICS: expected NAME:PARTITIONS:REPLICAS, "
+                                              "optionally followed by :compact or another cleanup.policy");
     }
     topics.push_back(std::move(*topic));
   }
@@ -107,7 +109,7 @@ std::string variable_value(const variable_list& environment, std::string_view na
 }
 
 result<std::string> secret_in_file(const std::string& path, read_file_function read_file) {
-  if (read_file == nullptr) return fail(errc::unsupported, path + " isn't read here");
+  if (read_file == nullptr) return fail(errc::unsupported, "cannot read " + path + ": file access is disabled");
   auto text = read_file(path);
   if (text) text->erase(text->find_last_not_of("\r\n") + 1);
   return text;
@@ -123,7 +125,7 @@ result<variable_list> with_file_variables(const variable_list& environment, read
       plain.emplace_back(variable, value);
     } else if (!value.empty()) {
       auto text = secret_in_file(value, read_file);
-      if (!text) return fail(text.error().code, "variable " + variable + ": " + text.error().detail);
+      if (!text) return fail(text.error().code, "environment variable " + variable + ": " + text.error().detail);
       from_files.emplace_back(name, std::move(*text));
     }
   }

@@ -100,8 +100,8 @@ void default_image_directory(settings& to, const variable_list& environment, rea
   const auto mounts = mount_points(read_file);
   const auto used = places_with_data(mounts, read_file);
   if (used.size() > 1) {
-    return to.problem("Both " + std::string(used[0]) + " and " + std::string(used[1]) +
-                      " have a node's data: set log.dirs (KAFKA_LOG_DIRS) to the one that is meant");
+    return to.problem("Ambiguous log directory: both " + std::string(used[0]) + " and " + std::string(used[1]) +
+                      " contain node data. Set log.dirs (KAFKA_LOG_DIRS) to the one to use");
   }
   const std::string_view named = named_volume(mounts);
   std::string_view chosen = used.empty() ? named : used.front();
@@ -112,8 +112,8 @@ void default_image_directory(settings& to, const variable_list& environment, rea
       chosen.empty() || chosen == working_data || (chosen == image_volume && used.empty() && !is_elsewhere);
   if (!is_default) to.fill_in("log.dirs", std::string(chosen));
   if (named.empty() || chosen == named || (chosen == working_data && named == image_volume)) return;
-  to.warn("The data stays in " + std::string(chosen) + ", where an earlier start put it, and the volume with " +
-          std::string(named) + " isn't used: move the data there while the node is stopped");
+  to.warn("Mounted volume is unused: the node's data is in another directory (directory=" + std::string(chosen) +
+          " volume=" + std::string(named) + "). Stop the node and move the data to the volume");
 }
 
 void warn_of_data_outside_volumes(settings& to, const broker_config& config, read_file_function read_file) {
@@ -125,10 +125,8 @@ void warn_of_data_outside_volumes(settings& to, const broker_config& config, rea
     return directory.starts_with('/') && directory != named && (mount == nullptr || mount->is_anonymous);
   });
   if (named.empty() || outside == config.log_dirs.end()) return;
-  to.warn("The data directory " + *outside +
-          " is in no named volume, and a new container won't have it. To keep the "
-          "data in the volume that is mounted, set log.dirs=" +
-          std::string(named));
+  to.warn("Log directory is not on a named volume: its data is lost when the container is replaced (directory=" +
+          *outside + "). To use the mounted volume, set log.dirs=" + std::string(named));
 }
 
 }  // namespace jackdaw::config_loader

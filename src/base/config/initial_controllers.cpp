@@ -12,18 +12,18 @@ constexpr std::string_view file_head = "version=0\ncontrollers=";
 result<initial_controller> parse_one(std::string_view text) {
   const auto wrong = [text](const std::string& what) {
     return fail(errc::invalid_argument,
-                "'" + std::string(text) + "' " + what + "; a controller is written as ID@HOST:PORT:DIRECTORY-ID");
+                "invalid controller '" + std::string(text) + "': " + what + "; expected ID@HOST:PORT:DIRECTORY-ID");
   };
   const auto at = text.find('@');
   const auto id = config_text::to_number<std::int32_t>(text.substr(0, std::min(at, text.size())));
-  if (at == std::string_view::npos || !id || *id < 0) return wrong("doesn't begin with a node.id and an @");
+  if (at == std::string_view::npos || !id || *id < 0) return wrong("missing node.id or @");
   const auto last = text.rfind(':');
   const auto before = last == std::string_view::npos ? last : text.rfind(':', last - 1);
-  if (before == std::string_view::npos || before <= at + 1) return wrong("lacks a host, a port or a directory id");
+  if (before == std::string_view::npos || before <= at + 1) return wrong("missing host, port or directory ID");
   const auto port = config_text::to_number<std::uint16_t>(text.substr(before + 1, last - before - 1));
-  if (!port || *port == 0) return wrong("has no port between 1 and 65535");
+  if (!port || *port == 0) return wrong("the port must be between 1 and 65535");
   const auto directory = parse_uuid(text.substr(last + 1));
-  if (!directory || directory->is_zero()) return wrong("doesn't end with the id of a directory, 22 characters");
+  if (!directory || directory->is_zero()) return wrong("the directory ID must be a nonzero UUID of 22 characters");
   return initial_controller{broker_id{*id}, {std::string(text.substr(at + 1, before - at - 1)), *port}, *directory};
 }
 
@@ -40,7 +40,7 @@ result<std::vector<initial_controller>> parse_initial_controllers(std::string_vi
     if (!one) return one.error();
     const auto same = [&one](const initial_controller& o) { return o.id == one->id; };
     if (std::any_of(out.begin(), out.end(), same))
-      return fail(errc::invalid_argument, "node " + std::to_string(one->id.value()) + " is named more than once");
+      return fail(errc::invalid_argument, "node " + std::to_string(one->id.value()) + " is listed more than once");
     out.push_back(std::move(*one));
   }
   return out;
@@ -60,7 +60,7 @@ std::string encode_initial_controllers(const std::vector<initial_controller>& co
 }
 
 result<std::vector<initial_controller>> decode_initial_controllers(std::string_view text) {
-  if (!text.starts_with(file_head) || !text.ends_with('\n')) return fail(errc::corrupt, "no list of controllers");
+  if (!text.starts_with(file_head) || !text.ends_with('\n')) return fail(errc::corrupt, "invalid controller list");
   text.remove_prefix(file_head.size());
   text.remove_suffix(1);
   return text.empty() ? std::vector<initial_controller>{} : parse_initial_controllers(text);

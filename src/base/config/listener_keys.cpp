@@ -29,16 +29,16 @@ std::string why_unread(std::string_view rest) {
   if (has_mechanism) rest.remove_prefix(mechanism->size());
   const auto* row = find_key(config_scope::broker, rest);
   if (row == nullptr)
-    return "a mechanism is written as " +
+    return "the SASL mechanism prefix must be one of " +
            config_text::join(config_list(std::begin(mechanisms), std::end(mechanisms)), " ");
   if (row->effect == config_effect::ignored) return {};  // that has a warning of its own
   if (rest == "sasl.jaas.config")
-    return has_mechanism ? "" : "it needs a mechanism before it, as in plain.sasl.jaas.config";
+    return has_mechanism ? "" : "it requires a SASL mechanism prefix, as in plain.sasl.jaas.config";
   if (rest.starts_with("sasl.oauthbearer.") || rest == "connections.max.reauth.ms") return {};
   const bool is_of_listeners =
       rest.starts_with("ssl.") || rest == "sasl.enabled.mechanisms" || rest.starts_with("sasl.mechanism.");
-  if (!is_of_listeners) return "only " + std::string(rest) + " is read, for all listeners together";
-  return has_mechanism ? "it is read without a mechanism before it" : "";
+  if (!is_of_listeners) return "it cannot be set per listener; set " + std::string(rest) + " instead";
+  return has_mechanism ? "it cannot be set per SASL mechanism; remove the mechanism prefix" : "";
 }
 
 }  // namespace
@@ -49,16 +49,17 @@ void warn_of_unread_keys(settings& from, const broker_config& config) {
     if (!key.starts_with(listener_key_prefix)) continue;
     const auto rest = std::string_view(key).substr(listener_key_prefix.size());
     const auto name = rest.substr(0, rest.find('.'));
-    const auto why = names.contains(name) ? why_unread(rest.substr(name.size() + 1))
-                                          : "no listener of this node is " + std::string(name) + " in lower case";
+    const auto why = names.contains(name)
+                         ? why_unread(rest.substr(name.size() + 1))
+                         : "this node has no listener " + std::string(name) + " (the prefix uses the lowercase name)";
     if (!why.empty()) from.warn(from.origin(key) + ": " + key + " has no effect: " + why);
   }
   if (from.text("ssl.client.auth") == "none") return;
   for (const auto& l : all_listeners(config)) {
     const auto own = listener_prefix(l.name) + "ssl.client.auth";
     if (l.security != security_protocol::sasl_ssl || from.has(own)) continue;
-    from.warn(from.origin("ssl.client.auth") + ": ssl.client.auth has no effect on the listener " + l.name +
-              ", where clients log in by SASL: " + own + " asks them for certificates, too");
+    from.warn(from.origin("ssl.client.auth") + ": ssl.client.auth has no effect on SASL_SSL listener " + l.name +
+              ": to also require client certificates (mTLS), set " + own);
   }
 }
 

@@ -86,7 +86,7 @@ protocol_map read_protocols(settings& from) {
   protocol_map out;
   if (!parse_protocols(from.text(protocols_key), out))
     from.problem(protocols_key,
-                 "allowed is a comma-separated list of NAME:PROTOCOL, the protocol one of PLAINTEXT, SSL, "
+                 "expected a comma-separated list of NAME:PROTOCOL, where PROTOCOL is one of PLAINTEXT, SSL, "
                  "SASL_PLAINTEXT, SASL_SSL");
   return out;
 }
@@ -130,13 +130,14 @@ class listener_reader {
     for (const std::string& text : from_.list(key_)) {
       auto listener = parse_listener(text);
       if (!listener) {
-        problem(text, "allowed is NAME://HOST:PORT, the port from 0 to 65535" +
-                          std::string(text.find('*') == std::string::npos ? "" : "; all interfaces are an empty HOST"));
+        problem(text, "expected NAME://HOST:PORT with a port from 0 to 65535" +
+                          std::string(
+                              text.find('*') == std::string::npos ? "" : "; leave HOST empty to bind all interfaces"));
         continue;
       }
       const auto protocol = protocols_.find(listener->name);
       if (protocol == protocols_.end()) {
-        problem(text, "listener.security.protocol.map doesn't name the security protocol of this listener");
+        problem(text, "listener.security.protocol.map has no entry for this listener");
         continue;
       }
       listener->security = protocol->second;
@@ -149,9 +150,9 @@ class listener_reader {
  private:
   void check_unique(const std::vector<listener_config>& others, const listener_config& l, const std::string& text) {
     for (const listener_config& other : others) {
-      if (other.name == l.name) problem(text, "each listener name may appear once");
+      if (other.name == l.name) problem(text, "duplicate listener name");
       if (key_ == "listeners" && l.port != 0 && other.port == l.port && !one_port_is_enough(other, l))
-        problem(text, "each listener needs a port of its own");
+        problem(text, "duplicate listener port");
     }
   }
   // Two addresses of different families may share a port; all interfaces are those of both.
@@ -178,9 +179,10 @@ std::set<std::string> controller_names(settings& from, const std::vector<listene
     const std::string name = config_text::to_upper(text);
     if (is_controller && find_listener(all, name) == nullptr)
       from.problem("controller.listener.names",
-                   "listeners doesn't name " + name + ", and process.roles makes this server a controller");
+                   name + " is not defined in listeners, but process.roles includes controller");
     if (!is_controller && find_listener(all, name) != nullptr)
-      from.problem("controller.listener.names", "listeners names " + name + ", but this server is no controller");
+      from.problem("controller.listener.names",
+                   name + " is defined in listeners, but process.roles does not include controller");
     names.insert(name);
   }
   return names;
@@ -197,7 +199,7 @@ void read_inter_broker(settings& from, broker_config& to) {
   if (by_name || by_protocol) {
     const std::string_view key = by_name ? "inter.broker.listener.name" : "security.inter.broker.protocol";
     const std::string name = config_text::to_upper(from.text(key));
-    if (find_listener(to.listeners, name) == nullptr) from.problem(key, "listeners doesn't name " + name);
+    if (find_listener(to.listeners, name) == nullptr) from.problem(key, name + " is not defined in listeners");
     to.inter_broker_listener = name;
     return;
   }
@@ -213,7 +215,7 @@ void read_advertised(settings& from, const protocol_map& protocols, const std::s
   for (const listener_config& l : all) {
     if (controllers.count(l.name) != 0) continue;
     if (find_listener(to.listeners, l.name) == nullptr) {
-      from.problem(key, l.name + ": listeners doesn't name it");
+      from.problem(key, l.name + " is not defined in listeners");
       continue;
     }
     to.advertised_listeners.push_back(l);
@@ -224,11 +226,11 @@ void read_advertised(settings& from, const protocol_map& protocols, const std::s
       to.advertised_listeners.back().host.clear();
       continue;
     }
-    from.problem(given ? key : "listeners", l.name + ": clients can't connect to " + l.host +
+    from.problem(given ? key : "listeners", l.name + ": clients cannot connect to " + l.host +
                                                 "; set advertised.listeners to an address that they can reach");
   }
   if (given && !to.listeners.empty() && find_listener(to.advertised_listeners, to.inter_broker_listener) == nullptr)
-    from.problem(key, "brokers use the listener " + to.inter_broker_listener + " among themselves, so it must be here");
+    from.problem(key, "the inter-broker listener " + to.inter_broker_listener + " must be advertised");
 }
 
 }  // namespace
@@ -245,7 +247,7 @@ void read_listeners(settings& from, broker_config& to) {
   for (const listener_config& l : all)
     (controllers.count(l.name) != 0 ? to.controller_listeners : to.listeners).push_back(l);
   if (to.is_broker && to.listeners.empty() && from.problems().empty())
-    from.problem("listeners", "a broker needs a listener for clients beside those of controller.listener.names");
+    from.problem("listeners", "a broker needs at least one listener that is not in controller.listener.names");
   read_inter_broker(from, to);
   read_advertised(from, protocols, controllers, to);
 }
@@ -256,8 +258,8 @@ std::vector<listener_config> read_http_listeners(settings& from, std::string_vie
     auto listener = parse_listener(text.ends_with('/') ? std::string_view(text).substr(0, text.size() - 1) : text);
     if (!listener || (listener->name != "HTTP" && listener->name != "HTTPS")) {
       from.problem(key, text +
-                            ": allowed is http://HOST:PORT or https://HOST:PORT, an empty HOST for all interfaces; "
-                            "nothing at all for no HTTP");
+                            ": expected http://HOST:PORT or https://HOST:PORT; an empty HOST binds all interfaces, and "
+                            "an empty value disables the listener");
       continue;
     }
     if (listener->name == "HTTPS") listener->security = security_protocol::ssl;

@@ -137,7 +137,8 @@ result<std::vector<config_setting>> parse_properties(std::string_view text, std:
     if (!unescape(view.substr(0, length), setting.key) ||
         !unescape(after_separator(view.substr(length)), setting.value))
       return fail(errc::invalid_argument,
-                  setting.origin + ": \\u must be followed by four hexadecimal digits of a character");
+                  setting.origin +
+                      ": Invalid Unicode escape: \\u requires four hexadecimal digits, and surrogates must be paired");
     out.push_back(std::move(setting));
   }
   return out;

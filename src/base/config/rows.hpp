@@ -48,42 +48,45 @@ constexpr config_check some_items_of(std::string_view values) {
 }
 
 // Why a key has no effect.
-inline constexpr std::string_view no_cordon = "new partitions go to every data directory";
-inline constexpr std::string_view no_internals = "it belongs to the inside of Apache Kafka";
-inline constexpr std::string_view own_buffers = "the cleaner reads and writes a megabyte at a time, or a batch";
-inline constexpr std::string_view one_fetcher = "each shard fetches from each broker by a connection of its own";
-inline constexpr std::string_view no_java = "Java classes can't be loaded";
-inline constexpr std::string_view no_metrics = "metrics are measured in another way";
-inline constexpr std::string_view no_offsets_topic = "committed offsets live in the metadata quorum, not in a topic";
-inline constexpr std::string_view no_purgatory = "a waiting request is forgotten when it ends";
-inline constexpr std::string_view fixed_waits = "waits between nodes are fixed";
-inline constexpr std::string_view fixed_pieces = "it is always 1 MiB";
-inline constexpr std::string_view no_kerberos = "Kerberos isn't served";
-inline constexpr std::string_view no_oauth = "it is for clients that fetch tokens, or for another way to check them";
-inline constexpr std::string_view newest_tls = "the newest version that both sides have is taken";
-inline constexpr std::string_view no_refresh = "nodes log in to each other by PLAIN and SCRAM, which don't expire";
-inline constexpr std::string_view any_names = "new certificates are taken up whatever names they have";
-inline constexpr std::string_view no_samples = "the rate is kept by pauses, not by samples";
-inline constexpr std::string_view says_what_is_served = "says whether `consumer`, `share` and `streams` are served";
-inline constexpr std::string_view one_assignor = "there is one way, `sticky`";
-inline constexpr std::string_view no_offload = "assignments are computed at once";
-inline constexpr std::string_view paced =
-    "unless it is set, members report every 0.1 to 5 s, the more often the fewer they are";
+inline constexpr std::string_view no_cordon = "new partitions are placed in all log directories";
+inline constexpr std::string_view no_internals = "it is specific to Apache Kafka's implementation";
+inline constexpr std::string_view own_buffers = "the log cleaner reads and writes one megabyte or one batch at a time";
+inline constexpr std::string_view one_fetcher = "each shard has its own replication connection to each broker";
+inline constexpr std::string_view no_java = "Java classes cannot be loaded";
+inline constexpr std::string_view no_metrics = "metrics are exported in Prometheus format, without Kafka's sampling";
+inline constexpr std::string_view no_offsets_topic =
+    "committed offsets are stored in the metadata quorum, not in a topic";
+inline constexpr std::string_view no_purgatory =
+    "there is no purgatory; a delayed request is released when it completes";
+inline constexpr std::string_view fixed_waits = "inter-node timeouts and backoffs are fixed";
+inline constexpr std::string_view fixed_pieces = "the size is fixed at 1 MiB";
+inline constexpr std::string_view no_kerberos = "Kerberos (GSSAPI) is not supported";
+inline constexpr std::string_view no_oauth = "it applies only to OAuth clients or to Kafka's own token validator";
+inline constexpr std::string_view newest_tls = "the highest TLS version that both peers support is negotiated";
+inline constexpr std::string_view no_refresh =
+    "nodes authenticate to each other with PLAIN or SCRAM credentials, which do not expire";
+inline constexpr std::string_view any_names = "a replacement certificate is accepted regardless of its names";
+inline constexpr std::string_view no_samples = "the rate is enforced by pacing, without sample windows";
+inline constexpr std::string_view says_what_is_served = "it controls only `consumer`, `share` and `streams`";
+inline constexpr std::string_view one_assignor = "`sticky` is the only assignor";
+inline constexpr std::string_view no_offload = "assignments are computed inline";
+inline constexpr std::string_view paced = "if unset, the interval grows with the number of members, from 100 ms to 5 s";
 inline constexpr std::string_view few_pauses =
-    "not set: at once, but in large groups what comes within some milliseconds is assigned together";
+    "if unset, assignments are computed immediately, except that large groups batch changes for a few milliseconds";
 inline constexpr std::string_view kept_descriptions =
-    "descriptions of topologies are kept with their groups, without a plugin";
-inline constexpr std::string_view assigned_at_once = "who reads what is settled with each change, at once";
-inline constexpr std::string_view one_share_assignor = "there is one way: every partition has a reader, evenly";
-inline constexpr std::string_view no_share_topic =
-    "the state of share groups lives in the metadata quorum, not in a topic";
-inline constexpr std::string_view no_threads = "one thread per shard does all of it: `jackdaw.shards`";
-inline constexpr std::string_view no_tiered = "there is no remote storage";
-inline constexpr std::string_view no_pauses = "the leader asks once, and the client again";
-inline constexpr std::string_view made_when_read = "read when the topic is made, for whoever looks at it first";
+    "topology descriptions are stored with their groups, without a plugin";
+inline constexpr std::string_view assigned_at_once = "assignments are recomputed immediately after each change";
+inline constexpr std::string_view one_share_assignor =
+    "the only assignor distributes all partitions evenly among the members";
+inline constexpr std::string_view no_share_topic = "share group state is stored in the metadata quorum, not in a topic";
+inline constexpr std::string_view no_threads = "the shard threads do this work; see `jackdaw.shards`";
+inline constexpr std::string_view no_tiered = "tiered storage is not supported";
+inline constexpr std::string_view no_pauses = "the leader makes one attempt, and the client retries";
+inline constexpr std::string_view made_when_read = "it applies when the topic is created, on first access";
 inline constexpr std::string_view made_on_fewer =
-    "read when the topic is made, for whoever looks at it first; if there are fewer brokers then, as many as they are";
-inline constexpr std::string_view no_transactions_topic = "transactions live in the metadata quorum, not in a topic";
+    "it applies when the topic is created, on first access, and is capped at the number of brokers at that time";
+inline constexpr std::string_view no_transactions_topic =
+    "transaction state is stored in the metadata quorum, not in a topic";
 
 // The tables, each sorted by name.
 std::span<const key_row> broker_log_keys() noexcept;

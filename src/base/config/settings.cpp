@@ -46,24 +46,24 @@ void settings::add(const config_setting& setting, bool unknown_is_error) {
   if (key == nullptr) return add_unknown(setting, unknown_is_error);
   const auto value = without_comment(*key, setting.value);
   if (!value) return add_known(*key, setting);
-  warn(setting.origin + ": " + setting.key + "=" + setting.value + " is taken as " + *value +
-       ": Kafka has no comments behind a value and would refuse it");
+  warn(setting.origin + ": Trailing comment ignored: " + setting.key + "=" + setting.value + " is read as " + *value +
+       ". Kafka would reject it; move the comment to its own line");
   add_known(*key, {setting.key, *value, setting.origin});
 }
 
 void settings::add_known(const config_key& key, const config_setting& setting) {
   const std::string shown = key.is_sensitive() ? "[hidden]" : setting.value;
   if (auto value = parse(key, setting.value); !value) {
-    std::string text = setting.origin + ": " + setting.key + "=" + shown + " is not allowed";
+    std::string text = setting.origin + ": Invalid value \"" + shown + "\" for " + setting.key;
     const std::string allowed = allowed_values(key);
-    text += allowed.empty() ? ": " + value.error().detail : "; allowed is " + allowed;
+    text += allowed.empty() ? ": " + value.error().detail : ": expected " + allowed;
     problems_.push_back(std::move(text));
     return;
   }
   if (const auto before = values_.find(setting.key); before != values_.end()) {
     const auto file = setting.origin.substr(0, setting.origin.rfind(':'));
     if (before->second.origin.starts_with(file + ':'))
-      warn(setting.origin + ": " + setting.key + " replaces the value of " + before->second.origin);
+      warn(setting.origin + ": Duplicate key " + setting.key + " overrides the value at " + before->second.origin);
   } else if (key.effect == config_effect::ignored) {
     warn(setting.origin + ": " + setting.key + " has no effect: " + std::string(key.note));
   }
@@ -76,9 +76,9 @@ void settings::add_unknown(const config_setting& setting, bool unknown_is_error)
     return;
   }
   // The line of a PEM key or of a JAAS text that lacks the backslash before it.
-  const bool may_be_secret =
-      setting.key.find('.') == std::string::npos && setting.key.size() > 20 && !setting.origin.starts_with("variable ");
-  std::string text = setting.origin + ": unknown key " + (may_be_secret ? "[hidden]" : setting.key);
+  const bool may_be_secret = setting.key.find('.') == std::string::npos && setting.key.size() > 20 &&
+                             !setting.origin.starts_with("environment variable ");
+  std::string text = setting.origin + ": Unknown key " + (may_be_secret ? "[hidden]" : setting.key);
   if (const auto near = nearest_key(config_scope::broker, setting.key)) {
     text += "; did you mean " + std::string(*near) + "?";
   } else {
@@ -125,7 +125,7 @@ std::string settings::origin(std::string_view key) const {
 void settings::problem(std::string_view key, std::string_view what) {
   const auto at = values_.find(key);
   const config_key* row = find_key(config_scope::broker, key);
-  std::string text = origin(key) + ": ";
+  std::string text = origin(key) + ": Invalid configuration ";
   text += key;
   text += '=';
   if (at != values_.end()) {

@@ -180,10 +180,8 @@ result<void> check_list(const config_key& key, const config_list& items) {
     return fail(errc::invalid_argument, "Configuration '" + name + "' must not be empty.");
   for (const std::string& item : items) {
     if (item.empty()) return fail(errc::invalid_argument, "Configuration '" + name + "' values must not be empty.");
-    if (key.check.what == kind::quorum_voters && !is_voter(item))
-      return invalid(key, item, "a voter is written as ID@HOST:PORT");
-    if (key.check.what == kind::endpoints && !is_host_and_port(item))
-      return invalid(key, item, "an endpoint is written as HOST:PORT");
+    if (key.check.what == kind::quorum_voters && !is_voter(item)) return invalid(key, item, "expected ID@HOST:PORT");
+    if (key.check.what == kind::endpoints && !is_host_and_port(item)) return invalid(key, item, "expected HOST:PORT");
     if (!key.check.values.empty() && !is_one_of(item, key.check.values, false))
       return invalid(key, item, "String must be one of: " + listed(key.check.values));
   }
@@ -265,12 +263,12 @@ std::string allowed_values(const config_key& key) {
   switch (check.what) {
     case kind::one_of:
     case kind::one_of_no_case: return "one of " + listed(check.values);
-    case kind::gzip_level: return "a whole number from 1 to 9, or -1";
+    case kind::gzip_level: return "an integer from 1 to 9, or -1";
     case kind::throttled_replicas: return "'*' or a comma-separated list of PARTITION:BROKER";
     case kind::quorum_voters: return "a comma-separated list of ID@HOST:PORT";
     case kind::endpoints: return "a comma-separated list of HOST:PORT";
     case kind::offset_reset: return "earliest, latest, or by_duration: and an ISO 8601 duration such as PT1H";
-    case kind::non_empty: return "at least one character";
+    case kind::non_empty: return "a non-empty string";
     case kind::items:
       if (!check.values.empty()) return "a comma-separated list of " + listed(check.values);
       return "a comma-separated list";
@@ -282,12 +280,12 @@ std::string allowed_values(const config_key& key) {
     case config_type::boolean: return "true or false";
     case config_type::int16:
     case config_type::int32:
-    case config_type::int64: words = "a whole number"; break;
+    case config_type::int64: words = "an integer"; break;
     case config_type::float64: words = "a number"; break;
     default: return {};
   }
   if (check.min && check.max) return words + " from " + bound(*check.min) + " to " + bound(*check.max);
-  if (check.min) return words + " of at least " + bound(*check.min);
+  if (check.min) return words + " >= " + bound(*check.min);
   return words;
 }
 

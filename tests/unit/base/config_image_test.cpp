@@ -227,7 +227,7 @@ TEST_F(config_image, a_host_name_that_nobody_knows_is_not_advertised) {
 
 TEST_F(config_image, brokers_of_one_zookeeper_are_told_that_they_are_apart) {
   set({{"KAFKA_ZOOKEEPER_CONNECT", "zookeeper:2181"}});
-  EXPECT_THAT(warnings(in), ::testing::Contains(HasSubstr("a cluster by itself")));
+  EXPECT_THAT(warnings(in), ::testing::Contains(HasSubstr("Starting as a single-node cluster")));
 }
 
 TEST_F(config_image, a_node_in_the_place_of_a_registry_is_told_where_its_schemas_are) {

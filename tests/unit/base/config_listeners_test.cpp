@@ -88,59 +88,62 @@ INSTANTIATE_TEST_SUITE_P(
     cases, config_listeners_refused,
     testing::Values(
         bad_listeners{"listeners=PLAINTEXT:9092\n",
-                      "server.properties:1: listeners=PLAINTEXT:9092: PLAINTEXT:9092: allowed is NAME://HOST:PORT, the "
-                      "port from 0 to 65535"},
+                      "server.properties:1: Invalid configuration listeners=PLAINTEXT:9092: PLAINTEXT:9092: expected "
+                      "NAME://HOST:PORT with a port from 0 to 65535"},
         bad_listeners{"listeners=PLAINTEXT://h:70000\n",
-                      "server.properties:1: listeners=PLAINTEXT://h:70000: PLAINTEXT://h:70000: allowed is "
-                      "NAME://HOST:PORT, the port from 0 to 65535"},
+                      "server.properties:1: Invalid configuration listeners=PLAINTEXT://h:70000: PLAINTEXT://h:70000: "
+                      "expected NAME://HOST:PORT with a port from 0 to 65535"},
         bad_listeners{"listeners=FOO://:1\n",
-                      "server.properties:1: listeners=FOO://:1: FOO://:1: listener.security.protocol.map doesn't name "
-                      "the security protocol of this listener"},
+                      "server.properties:1: Invalid configuration listeners=FOO://:1: FOO://:1: "
+                      "listener.security.protocol.map has no entry for this listener"},
         bad_listeners{"listeners=PLAINTEXT://:1,PLAINTEXT://:2\n",
-                      "server.properties:1: listeners=PLAINTEXT://:1,PLAINTEXT://:2: PLAINTEXT://:2: each listener "
-                      "name may appear once"},
-        bad_listeners{"listener.security.protocol.map=A:PLAINTEXT,B:PLAINTEXT\nlisteners=A://:1,B://:1\n",
-                      "server.properties:2: listeners=A://:1,B://:1: B://:1: each listener needs a port of its own"},
-        bad_listeners{"listener.security.protocol.map=A:FOO\nlisteners=PLAINTEXT://:1\n",
-                      "server.properties:1: listener.security.protocol.map=A:FOO: allowed is a comma-separated list of "
-                      "NAME:PROTOCOL, the protocol one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL\n"
-                      "server.properties:2: listeners=PLAINTEXT://:1: PLAINTEXT://:1: listener.security.protocol.map "
-                      "doesn't name the security protocol of this listener"},
+                      "server.properties:1: Invalid configuration listeners=PLAINTEXT://:1,PLAINTEXT://:2: "
+                      "PLAINTEXT://:2: duplicate listener name"},
+        bad_listeners{
+            "listener.security.protocol.map=A:PLAINTEXT,B:PLAINTEXT\nlisteners=A://:1,B://:1\n",
+            "server.properties:2: Invalid configuration listeners=A://:1,B://:1: B://:1: duplicate listener port"},
+        bad_listeners{
+            "listener.security.protocol.map=A:FOO\nlisteners=PLAINTEXT://:1\n",
+            "server.properties:1: Invalid configuration listener.security.protocol.map=A:FOO: expected a "
+            "comma-separated list of NAME:PROTOCOL, where PROTOCOL is one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL\n"
+            "server.properties:2: Invalid configuration listeners=PLAINTEXT://:1: PLAINTEXT://:1: "
+            "listener.security.protocol.map has no entry for this listener"},
         bad_listeners{"listeners=PLAINTEXT://0.0.0.0:9092\n",
-                      "server.properties:1: listeners=PLAINTEXT://0.0.0.0:9092: PLAINTEXT: clients can't connect to "
-                      "0.0.0.0; set advertised.listeners to an address that they can reach"},
+                      "server.properties:1: Invalid configuration listeners=PLAINTEXT://0.0.0.0:9092: PLAINTEXT: "
+                      "clients cannot connect to 0.0.0.0; set advertised.listeners to an address that they can reach"},
         bad_listeners{"listeners=PLAINTEXT://:1\nadvertised.listeners=PLAINTEXT://[::]:1\n",
-                      "server.properties:2: advertised.listeners=PLAINTEXT://[::]:1: PLAINTEXT: clients can't connect "
-                      "to ::; set advertised.listeners to an address that they can reach"},
+                      "server.properties:2: Invalid configuration advertised.listeners=PLAINTEXT://[::]:1: PLAINTEXT: "
+                      "clients cannot connect to ::; set advertised.listeners to an address that they can reach"},
         bad_listeners{"listeners=PLAINTEXT://*:1\n",
-                      "server.properties:1: listeners=PLAINTEXT://*:1: PLAINTEXT://*:1: allowed is NAME://HOST:PORT, "
-                      "the port from 0 to 65535; all interfaces are an empty HOST"},
+                      "server.properties:1: Invalid configuration listeners=PLAINTEXT://*:1: PLAINTEXT://*:1: expected "
+                      "NAME://HOST:PORT with a port from 0 to 65535; leave HOST empty to bind all interfaces"},
         bad_listeners{"listener.security.protocol.map=A:PLAINTEXT,B:PLAINTEXT\nlisteners=A://127.0.0.1:1,B://[::]:1\n"
                       "advertised.listeners=A://h:1,B://h:2\ninter.broker.listener.name=A\n",
-                      "server.properties:2: listeners=A://127.0.0.1:1,B://[::]:1: B://[::]:1: each listener needs a "
-                      "port of its own"},
+                      "server.properties:2: Invalid configuration listeners=A://127.0.0.1:1,B://[::]:1: B://[::]:1: "
+                      "duplicate listener port"},
         bad_listeners{"listeners=PLAINTEXT://:1\nadvertised.listeners=SSL://h:1,PLAINTEXT://h:1\n",
-                      "server.properties:2: advertised.listeners=SSL://h:1,PLAINTEXT://h:1: SSL: listeners doesn't "
-                      "name it"},
+                      "server.properties:2: Invalid configuration advertised.listeners=SSL://h:1,PLAINTEXT://h:1: SSL "
+                      "is not defined in listeners"},
         bad_listeners{"listeners=PLAINTEXT://:1\ninter.broker.listener.name=FOO\n",
-                      "server.properties:2: inter.broker.listener.name=FOO: listeners doesn't name FOO"},
+                      "server.properties:2: Invalid configuration inter.broker.listener.name=FOO: FOO is not defined "
+                      "in listeners"},
         bad_listeners{"listeners=PLAINTEXT://:1\ncontroller.listener.names=CONTROLLER\n",
-                      "server.properties:2: controller.listener.names=CONTROLLER: listeners doesn't name CONTROLLER, "
-                      "and process.roles makes this server a controller"},
+                      "server.properties:2: Invalid configuration controller.listener.names=CONTROLLER: CONTROLLER is "
+                      "not defined in listeners, but process.roles includes controller"},
         bad_listeners{"listeners=CONTROLLER://:1\ncontroller.listener.names=CONTROLLER\n",
-                      "server.properties:1: listeners=CONTROLLER://:1: a broker needs a listener for clients beside "
-                      "those of controller.listener.names"},
+                      "server.properties:1: Invalid configuration listeners=CONTROLLER://:1: a broker needs at least "
+                      "one listener that is not in controller.listener.names"},
         bad_listeners{"node.id=1\ncontroller.quorum.voters=1@h:1,2@h:1,1@g:1\n",
-                      "server.properties:2: controller.quorum.voters=1@h:1,2@h:1,1@g:1: node 1 is named twice; each "
-                      "voter needs a node.id of its own"},
+                      "server.properties:2: Invalid configuration controller.quorum.voters=1@h:1,2@h:1,1@g:1: node 1 "
+                      "is listed twice; each voter needs a unique node.id"},
         bad_listeners{"node.id=3\ncontroller.quorum.voters=1@h:1\n",
-                      "server.properties:2: controller.quorum.voters=1@h:1: node.id=3 is a controller by "
-                      "process.roles, so it must be among the voters"},
+                      "server.properties:2: Invalid configuration controller.quorum.voters=1@h:1: node.id=3 has the "
+                      "controller role, so it must be listed as a voter"},
         bad_listeners{
             "process.roles=broker\nnode.id=1\ncontroller.listener.names=C\ncontroller.quorum.voters=1@h:1,2@h:2\n",
-            "server.properties:4: controller.quorum.voters=1@h:1,2@h:2: node.id=1 is among the voters, but no "
-            "controller by process.roles; take its vote away (jackdaw quorum remove-voter 1), and name only the "
-            "nodes that vote"}));
+            "server.properties:4: Invalid configuration controller.quorum.voters=1@h:1,2@h:2: node.id=1 is listed as a "
+            "voter, but process.roles does not include controller; remove the voter (jackdaw quorum remove-voter 1) "
+            "and delete it from this list"}));
 
 TEST(config_listeners, of_controllers_are_known_to_brokers_that_have_none) {
   const auto of_controllers = [](const std::string& more) {

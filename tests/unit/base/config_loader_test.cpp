@@ -99,29 +99,28 @@ TEST(config_loader, the_file_of_an_article_starts_with_one_warning_for_each_fore
       "bootstrap.servers=localhost:9092\n"
       "group.initial.rebalance.delay.ms=0\n");
   EXPECT_EQ(loaded(in).node_id, broker_id{0});
-  EXPECT_EQ(warnings(in),
-            (std::vector<std::string>{
-                "server.properties:5: acks has no effect: it is a setting of clients",
-                "server.properties:6: retries has no effect: it is a setting of clients",
-                "server.properties:7: zookeeper.connect has no effect: there is no ZooKeeper; the metadata quorum "
-                "replaces it",
-                "server.properties:8: zookeeper.connection.timeout.ms has no effect: there is no ZooKeeper; the "
-                "metadata quorum replaces it",
-                "server.properties:9: inter.broker.protocol.version has no effect: it belongs to older versions of "
-                "Kafka",
-                "server.properties:10: confluent.support.metrics.enable has no effect: it is a setting of "
-                "Confluent's distribution",
-                "server.properties:11: retention.ms has no effect: it is a setting of topics; the broker's is "
-                "log.retention.ms",
-                "server.properties:12: bootstrap.servers has no effect: it is a setting of clients"}));
+  EXPECT_EQ(
+      warnings(in),
+      (std::vector<std::string>{
+          "server.properties:5: acks has no effect: it is a client setting",
+          "server.properties:6: retries has no effect: it is a client setting",
+          "server.properties:7: zookeeper.connect has no effect: Jackdaw uses a metadata quorum instead of ZooKeeper",
+          "server.properties:8: zookeeper.connection.timeout.ms has no effect: Jackdaw uses a metadata quorum instead "
+          "of ZooKeeper",
+          "server.properties:9: inter.broker.protocol.version has no effect: it applies only to older versions of "
+          "Kafka",
+          "server.properties:10: confluent.support.metrics.enable has no effect: it is a Confluent Platform setting",
+          "server.properties:11: retention.ms has no effect: it is a topic setting; the broker equivalent is "
+          "log.retention.ms",
+          "server.properties:12: bootstrap.servers has no effect: it is a client setting"}));
 }
 
 TEST(config_loader, an_unknown_key_names_its_line_and_the_nearest_key) {
   EXPECT_EQ(
       warnings(file("node.id=1\n\nlog.segmet.bytes=1\n")),
-      std::vector<std::string>{"server.properties:3: unknown key log.segmet.bytes; did you mean log.segment.bytes?"});
+      std::vector<std::string>{"server.properties:3: Unknown key log.segmet.bytes; did you mean log.segment.bytes?"});
   EXPECT_EQ(warnings(file("completely.different.thing=1\n")),
-            std::vector<std::string>{"server.properties:1: unknown key completely.different.thing; "
+            std::vector<std::string>{"server.properties:1: Unknown key completely.different.thing; "
                                      "docs/reference/configuration.md lists all keys"});
 }
 
@@ -129,20 +128,20 @@ TEST(config_loader, an_unknown_override_is_an_error) {
   config_input in;
   in.overrides = {"log.dir.s=x", "nonsense"};
   EXPECT_EQ(problems(in),
-            "--override: unknown key log.dir.s; did you mean log.dirs?\n--override nonsense: allowed is key=value");
+            "--override: Unknown key log.dir.s; did you mean log.dirs?\n--override nonsense: expected key=value");
 }
 
 TEST(config_loader, an_unknown_variable_is_only_a_warning) {
   config_input in;
   in.environment = {{"KAFKA_LOG_SEGMET_BYTES", "5"}};
-  EXPECT_EQ(warnings(in), std::vector<std::string>{"variable KAFKA_LOG_SEGMET_BYTES: unknown key log.segmet.bytes; "
-                                                   "did you mean log.segment.bytes?"});
+  EXPECT_EQ(warnings(in), std::vector<std::string>{"environment variable KAFKA_LOG_SEGMET_BYTES: Unknown key "
+                                                   "log.segmet.bytes; did you mean log.segment.bytes?"});
 }
 
 TEST(config_loader, strict_makes_every_unknown_key_an_error_wherever_it_is_set) {
   const std::string wanted =
-      "server.properties:1: unknown key log.segmet.bytes; did you mean log.segment.bytes?\n"
-      "variable KAFKA_NUM_PARTITION: unknown key num.partition; did you mean num.partitions?";
+      "server.properties:1: Unknown key log.segmet.bytes; did you mean log.segment.bytes?\n"
+      "environment variable KAFKA_NUM_PARTITION: Unknown key num.partition; did you mean num.partitions?";
   const std::vector<std::pair<std::string, std::string>> variables{{"KAFKA_NUM_PARTITION", "5"}};
   config_input in = file("log.segmet.bytes=1\njackdaw.config.strict=true\n");
   in.environment = variables;
@@ -160,7 +159,7 @@ TEST(config_loader, strict_makes_every_unknown_key_an_error_wherever_it_is_set) 
 
 TEST(config_loader, strict_leaves_keys_that_belong_elsewhere_alone) {
   EXPECT_EQ(warnings(file("jackdaw.config.strict=true\nacks=all\n")),
-            std::vector<std::string>{"server.properties:2: acks has no effect: it is a setting of clients"});
+            std::vector<std::string>{"server.properties:2: acks has no effect: it is a client setting"});
 }
 
 TEST(config_loader, a_comment_behind_a_number_or_a_boolean_is_left_out_with_a_warning) {
@@ -168,23 +167,21 @@ TEST(config_loader, a_comment_behind_a_number_or_a_boolean_is_left_out_with_a_wa
   EXPECT_EQ(loaded(in).num_partitions, 3);
   EXPECT_FALSE(loaded(in).auto_create_topics_enable);
   EXPECT_EQ(loaded(in).settings.at("num.partitions"), "3");
-  EXPECT_EQ(
-      warnings(in),
-      (std::vector<std::string>{
-          "server.properties:1: num.partitions=3  # a few is taken as 3: Kafka has no comments behind a value and "
-          "would refuse it",
-          "server.properties:2: auto.create.topics.enable=false\t# no is taken as false: Kafka has no comments "
-          "behind a value and would refuse it"}));
+  EXPECT_EQ(warnings(in), (std::vector<std::string>{
+                              "server.properties:1: Trailing comment ignored: num.partitions=3  # a few is read as 3. "
+                              "Kafka would reject it; move the comment to its own line",
+                              "server.properties:2: Trailing comment ignored: auto.create.topics.enable=false\t# no is "
+                              "read as false. Kafka would reject it; move the comment to its own line"}));
 }
 
 TEST(config_loader, a_hash_is_no_comment_where_it_may_be_part_of_the_value) {
   EXPECT_EQ(loaded(file("log.dirs=/a # b\n")).log_dirs, std::vector<std::string>{"/a # b"});
   EXPECT_EQ(problems(file("num.partitions=3#a\n")),
-            "server.properties:1: num.partitions=3#a is not allowed; allowed is a whole number of at least 1");
+            "server.properties:1: Invalid value \"3#a\" for num.partitions: expected an integer >= 1");
   EXPECT_EQ(problems(file("num.partitions=few # 3\n")),
-            "server.properties:1: num.partitions=few # 3 is not allowed; allowed is a whole number of at least 1");
+            "server.properties:1: Invalid value \"few # 3\" for num.partitions: expected an integer >= 1");
   EXPECT_EQ(problems(file("num.partitions=# 3\n")),
-            "server.properties:1: num.partitions=# 3 is not allowed; allowed is a whole number of at least 1");
+            "server.properties:1: Invalid value \"# 3\" for num.partitions: expected an integer >= 1");
 }
 
 TEST(config_loader, a_bad_value_names_line_key_value_and_what_is_allowed) {
@@ -192,20 +189,20 @@ TEST(config_loader, a_bad_value_names_line_key_value_and_what_is_allowed) {
   in.environment = {{"KAFKA_AUTO_CREATE_TOPICS_ENABLE", "yes"}};
   in.overrides = {"num.partitions=0"};
   EXPECT_EQ(problems(in),
-            "server.properties:1: log.segment.bytes=12 is not allowed; allowed is a whole number of at least 1048576\n"
-            "server.properties:2: compression.type=GZIP is not allowed; allowed is one of uncompressed, zstd, lz4, "
-            "snappy, gzip, producer\n"
-            "variable KAFKA_AUTO_CREATE_TOPICS_ENABLE: auto.create.topics.enable=yes is not allowed; allowed is true "
-            "or false\n"
-            "--override: num.partitions=0 is not allowed; allowed is a whole number of at least 1");
+            "server.properties:1: Invalid value \"12\" for log.segment.bytes: expected an integer >= 1048576\n"
+            "server.properties:2: Invalid value \"GZIP\" for compression.type: expected one of uncompressed, zstd, "
+            "lz4, snappy, gzip, producer\n"
+            "environment variable KAFKA_AUTO_CREATE_TOPICS_ENABLE: Invalid value \"yes\" for "
+            "auto.create.topics.enable: expected true or false\n"
+            "--override: Invalid value \"0\" for num.partitions: expected an integer >= 1");
 }
 
 TEST(config_loader, checks_that_the_type_cannot_say) {
   EXPECT_EQ(problems(file("log.retention.ms=0\n")),
-            "server.properties:1: log.retention.ms=0: allowed is -1 for unlimited, or at least 1");
+            "server.properties:1: Invalid configuration log.retention.ms=0: expected -1 (unlimited) or a value >= 1");
   EXPECT_EQ(problems(file("max.connections.per.ip.overrides=10.0.0.1:3,foo\n")),
-            "server.properties:1: max.connections.per.ip.overrides=10.0.0.1:3,foo: allowed is a comma-separated list "
-            "of HOST:COUNT, not foo");
+            "server.properties:1: Invalid configuration max.connections.per.ip.overrides=10.0.0.1:3,foo: expected a "
+            "comma-separated list of HOST:COUNT, got foo");
   EXPECT_EQ(
       loaded(file("max.connections.per.ip.overrides=10.0.0.1:3, ::1:4\n")).dynamic.max_connections_per_ip_overrides,
       (std::vector<std::pair<std::string, std::int32_t>>{{"10.0.0.1", 3}, {"::1", 4}}));
@@ -215,7 +212,8 @@ TEST(config_loader, a_key_written_twice_has_its_last_value) {
   const config_input in = file("num.partitions=1\nnum.partitions=2\n");
   EXPECT_EQ(loaded(in).num_partitions, 2);
   EXPECT_EQ(warnings(in),
-            std::vector<std::string>{"server.properties:2: num.partitions replaces the value of server.properties:1"});
+            std::vector<std::string>{
+                "server.properties:2: Duplicate key num.partitions overrides the value at server.properties:1"});
 }
 
 TEST(config_loader, old_and_new_names) {
@@ -225,7 +223,8 @@ TEST(config_loader, old_and_new_names) {
   in.environment = {{"KAFKA_BROKER_ID", "7"}, {"KAFKA_NODE_ID", "7"}};
   EXPECT_EQ(loaded(in).node_id, broker_id{7});
   EXPECT_EQ(problems(file("node.id=1\nbroker.id=2\n")),
-            "server.properties:2: broker.id=2: differs from node.id=1; broker.id is its old name, so set only node.id");
+            "server.properties:2: Invalid configuration broker.id=2: differs from node.id=1; broker.id is its former "
+            "name, so set only node.id");
   EXPECT_EQ(loaded(file("log.dir=/a\n")).log_dirs, std::vector<std::string>{"/a"});
   EXPECT_EQ(loaded(file("log.dir=/a\nlog.dirs=/b,/c\n")).log_dirs, (std::vector<std::string>{"/b", "/c"}));
 }

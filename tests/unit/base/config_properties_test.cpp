@@ -42,7 +42,8 @@ TEST(properties, escapes) {
   for (const char* bad : {"a=\\u12", "a=\\uzzzz", "a=\\u"}) {
     const auto r = parse_properties(bad, "f");
     ASSERT_FALSE(r.has_value()) << bad;
-    EXPECT_EQ(r.error().detail, "f:1: \\u must be followed by four hexadecimal digits of a character");
+    EXPECT_EQ(r.error().detail,
+              "f:1: Invalid Unicode escape: \\u requires four hexadecimal digits, and surrogates must be paired");
   }
 }
 

@@ -80,7 +80,7 @@ INSTANTIATE_TEST_SUITE_P(
         refusal{broker, "remote.log.storage.manager.impl.prefix", " ",
                 "Invalid value  for configuration remote.log.storage.manager.impl.prefix: String must be non-empty"},
         refusal{broker, "controller.quorum.voters", "1@h",
-                "Invalid value 1@h for configuration controller.quorum.voters: a voter is written as ID@HOST:PORT"},
+                "Invalid value 1@h for configuration controller.quorum.voters: expected ID@HOST:PORT"},
         refusal{broker, "log.dirs", "", "Configuration 'log.dirs' must not be empty."}));
 
 const config_key& key(config_scope scope, const char* name) { return *find_key(scope, name); }
@@ -134,8 +134,8 @@ TEST(config_value, canonical_text_is_what_is_shown) {
 }
 
 TEST(config_value, allowed_values_in_words) {
-  EXPECT_EQ(allowed_values(key(topic, "segment.bytes")), "a whole number of at least 1048576");
-  EXPECT_EQ(allowed_values(key(topic, "compression.lz4.level")), "a whole number from 1 to 17");
+  EXPECT_EQ(allowed_values(key(topic, "segment.bytes")), "an integer >= 1048576");
+  EXPECT_EQ(allowed_values(key(topic, "compression.lz4.level")), "an integer from 1 to 17");
   EXPECT_EQ(allowed_values(key(topic, "preallocate")), "true or false");
   EXPECT_EQ(allowed_values(key(topic, "cleanup.policy")), "a comma-separated list of compact, delete");
   EXPECT_EQ(allowed_values(key(topic, "message.timestamp.type")), "one of CreateTime, LogAppendTime");

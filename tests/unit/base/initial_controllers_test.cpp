@@ -33,7 +33,7 @@ TEST(initial_controllers, are_read_as_they_are_written) {
 
 TEST(initial_controllers, that_make_no_sense_are_refused_with_what_is_wrong) {
   EXPECT_NE(refused("one.example:9093:3Db5QLSqSZieL3rJBUUegA").find("node.id"), std::string::npos);
-  EXPECT_NE(refused("1@one.example:9093").find("directory id"), std::string::npos);
+  EXPECT_NE(refused("1@one.example:9093").find("directory ID"), std::string::npos);
   EXPECT_NE(refused("1@one.example:0:3Db5QLSqSZieL3rJBUUegA").find("port"), std::string::npos);
   EXPECT_NE(refused("1@one.example:9093:foo").find("22 characters"), std::string::npos);
   EXPECT_NE(refused(both + ",2@three.example:9093:JEXY6aqzQY-32P5TStzaFg").find("more than once"), std::string::npos);

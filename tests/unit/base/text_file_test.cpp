@@ -39,9 +39,9 @@ TEST(text_file, every_encoding_and_line_end_gives_the_same_text) {
 TEST(text_file, what_is_no_text_is_named) {
   using ::testing::HasSubstr;
   EXPECT_THAT(decoded("\xff\xfe\0\0a\0\0\0"s), HasSubstr("UTF-32"));
-  EXPECT_THAT(decoded("a\nPK\3\4\0\0"s), HasSubstr("line 2 has a byte 0"));
-  EXPECT_THAT(decoded(in_utf16(u"\ufeffab", false) + 'c'), HasSubstr("ends within a character"));
-  EXPECT_THAT(decoded("\xff\xfe\0\xdc"s), HasSubstr("half a character"));
+  EXPECT_THAT(decoded("a\nPK\3\4\0\0"s), HasSubstr("line 2 contains a NUL byte"));
+  EXPECT_THAT(decoded(in_utf16(u"\ufeffab", false) + 'c'), HasSubstr("the last character is truncated"));
+  EXPECT_THAT(decoded("\xff\xfe\0\xdc"s), HasSubstr("unpaired surrogate"));
 }
 
 TEST(text_file, pieces_may_end_anywhere) {
@@ -63,7 +63,7 @@ TEST(text_file, properties_are_read_as_java_reads_them) {
   EXPECT_EQ(value_in("a=\xe9\x80"), "é\u0080");
   EXPECT_EQ(value_in(R"(a=\u00e9\ud83d\ude00!)"), "é😀!");
   EXPECT_THAT(value_in(R"(a=\ud83d!)"), ::testing::StartsWith("f:1: "));
-  EXPECT_THAT(value_in("a=\0"s), ::testing::StartsWith("f: line 1 has a byte 0"));
+  EXPECT_THAT(value_in("a=\0"s), ::testing::StartsWith("f: not a text file: line 1 contains a NUL byte"));
 }
 
 }  // namespace
