@@ -110,7 +110,7 @@ class CommandLine(unittest.TestCase):
         output.seek(0)
         told = output.read()
         self.assertNotIn('deleted\n', told)
-        self.assertIn('any more, where the group was; it goes on at 3', told)
+        self.assertIn('position is out of range); resetting to offset 3', told)
         reader.send_signal(signal.SIGINT)
         self.assertEqual(reader.wait(20), OK)
         self.assertEqual(self.lag(self.name), 0)
@@ -150,7 +150,7 @@ class CommandLine(unittest.TestCase):
                                and self.members(self.name))
         self.assertEqual(len(shared), 2)
         _, error = self.jackdaw('group', 'reset', self.name, '--to-earliest', '-t', self.name, '--execute', status=FAILED)
-        self.assertIn('only a group without members can be reset', error)
+        self.assertIn('only an empty group can be reset', error)
         self.assertIn('NON_EMPTY_GROUP', self.jackdaw('group', 'delete', self.name, status=FAILED)[1])
         for partition in range(4):
             self.jackdaw('produce', self.name, '-p', str(partition), text=f'{partition}\n' * 10)
@@ -168,16 +168,16 @@ class CommandLine(unittest.TestCase):
         told = self.jackdaw('group', 'explain', self.name, '-n', '20')[0]
         self.assertIn('joined: the consumer starts', told)
         self.assertIn('left: the consumer ends', told)
-        self.assertIn('nobody is in the group any more', told)
+        self.assertIn('the group is now empty', told)
 
     def test_offsets_are_reset_in_every_way(self):
         self.topic_with([])
         for partition in range(4):
             self.jackdaw('produce', self.name, '-p', str(partition), text='x\n' * 10)
         reset = ['group', 'reset', self.name]
-        self.assertIn('name what it shall read', self.jackdaw(*reset, '--to-latest', status=NOT_FOUND)[1])
+        self.assertIn('specify topics with --topic', self.jackdaw(*reset, '--to-latest', status=NOT_FOUND)[1])
         out, note = self.jackdaw(*reset, '--to-latest', '-t', self.name)
-        self.assertIn('nothing is changed yet', note)
+        self.assertIn('dry run: no offsets changed', note)
         self.jackdaw('group', 'offsets', self.name, status=NOT_FOUND)
         self.jackdaw(*reset, '--to-latest', '-t', self.name, '--execute')
         self.assertEqual(self.offsets(self.name), {0: 10, 1: 10, 2: 10, 3: 10})
@@ -207,7 +207,7 @@ class CommandLine(unittest.TestCase):
         self.jackdaw('group', 'delete', self.name, '-t', f'{self.name}:0', status=NOT_FOUND)
         self.jackdaw('group', 'delete', self.name)
         for verb in ('describe', 'offsets', 'explain', 'delete'):
-            self.assertIn("doesn't exist", self.jackdaw('group', verb, self.name, status=NOT_FOUND)[1])
+            self.assertIn('does not exist', self.jackdaw('group', verb, self.name, status=NOT_FOUND)[1])
         self.jackdaw('group', 'delete', '--if-exists', self.name)
 
     def begin(self, transactional_id, topic, partition):

@@ -76,7 +76,7 @@ class Schemas(unittest.TestCase):
         self.jackdaw('topic', 'create', self.name)
         said = self.jackdaw('produce', self.name, '--schema', self.schema('c.avsc', ORDER),
                             text='{"id": 1}\n{"id": "two"}\n', status=FAILED)[1]
-        self.assertRegex(said, r'jackdaw: line 2: the value: .*id')
+        self.assertRegex(said, r'jackdaw: line 2: invalid value: .*\bid\b')
         self.assertEqual(self.consumed('--value', 'avro')[0], '{"id":1}\n')
         said = self.jackdaw('produce', self.name, '--value', 'avro', status=USAGE)[1]
         self.assertIn('--schema FILE', said)
@@ -88,7 +88,7 @@ class Schemas(unittest.TestCase):
         self.jackdaw('produce', self.name, text='text\n')
         printed, said = self.consumed('--value', 'avro')
         self.assertEqual(printed, 'plain\n{"id":1}\ntext\n')
-        self.assertEqual(said.count('has no schema id'), 1, said)
+        self.assertEqual(said.count('has no schema ID'), 1, said)
         self.jackdaw('consume', self.name, '--value', 'avro', registry='http://127.0.0.1:1', status=UNREACHABLE)
 
     def test_import_takes_over_another_registry(self):
@@ -97,7 +97,7 @@ class Schemas(unittest.TestCase):
         self.jackdaw('schema', 'register', ':.sales:b', self.schema('f.avsc', '"string"'))
         self.jackdaw('schema', 'delete', 'a-value')
         printed = self.jackdaw('schema', 'import', '--from', self.registry, registry=other)[0]
-        self.assertRegex(printed, r'compared 2 contexts, .* all the same\n')
+        self.assertRegex(printed, r'compared 2 contexts, .* no differences\n')
         listed = ('schema', 'list', '--deleted')
         self.assertEqual(self.jackdaw(*listed)[0], self.jackdaw(*listed, registry=other)[0])
 
@@ -106,7 +106,7 @@ class Schemas(unittest.TestCase):
         self.assertIn('nonsense', said)
 
     def test_an_empty_list_may_be_for_lack_of_rights(self) -> None:
-        self.assertIn('none that you may see', self.jackdaw('schema', 'list', registry=self.start()[1])[1])
+        self.assertIn('no schemas that you are authorized to see', self.jackdaw('schema', 'list', registry=self.start()[1])[1])
 
     def test_the_log_names_a_version_that_is_too_large_for_the_topic_of_schemas(self) -> None:
         broker, registry = self.start()

@@ -53,7 +53,7 @@ class SecurityInit(unittest.TestCase):
     def mistakes_of_a_first_hour(self) -> None:
         forgotten = self.jackdaw('--bootstrap-server', self.servers[0], 'topic', 'list')
         self.assertEqual(forgotten.returncode, 3, forgotten.stderr)
-        self.assertIn('TLS or a login: --command-config', forgotten.stderr)
+        self.assertIn('TLS or SASL (--command-config)', forgotten.stderr)
         elsewhere = f'localhost:{free_port()}'
         by_file = self.jackdaw('topic', 'list', user='tested', JACKDAW_BOOTSTRAP=elsewhere)
         self.assertIn('orders', by_file.stdout, by_file.stderr)
@@ -63,7 +63,7 @@ class SecurityInit(unittest.TestCase):
         bob = self.folder / 'bob.properties'
         bob.write_text(settings)
         wait_until_each(self.servers, lambda server: self.jackdaw('-b', server, 'topic', 'list', user=bob),
-                        lambda said: 'none that you may see' in said.stderr)
+                        lambda said: 'that you are authorized to see' in said.stderr)
         bob.write_text(settings.replace('"right"', '"wrong"'))
         refused = self.jackdaw('topic', 'list', user=bob)
         self.assertEqual(refused.returncode, 2, refused.stderr)
@@ -76,14 +76,14 @@ class SecurityInit(unittest.TestCase):
         self.assertNotEqual(self.jackdaw('produce', 'orders', user=alice, text='no\n').returncode, 0)
         for role in ('consume', 'produce'):
             self.assertEqual(self.admin('acl', 'add', 'alice', role, '--topic', 'orders').returncode, 0)
-        self.wait_until_alice('may write orders', self.servers)
+        self.wait_until_alice('is authorized to write orders', self.servers)
         nodes[2].kill()
         written = self.jackdaw('produce', 'orders', user=alice, text='one\ntwo\n')
         self.assertEqual(written.returncode, 0, written.stderr)
         read = self.jackdaw('consume', 'orders', '--from', 'beginning', '--count', '2', '--format', '%v\\n', user=alice)
         self.assertEqual(sorted(read.stdout.split()), ['one', 'two'], read.stderr)
         self.assertEqual(self.admin('acl', 'remove', 'alice', 'produce', '--topic', 'orders').returncode, 0)
-        self.wait_until_alice('may not write orders', self.servers[:2])
+        self.wait_until_alice('is not authorized to write orders', self.servers[:2])
         self.assertNotEqual(self.jackdaw('produce', 'orders', user=alice, text='no\n').returncode, 0)
 
     def wait_until_alice(self, has_right, servers):

@@ -118,7 +118,7 @@ class RecordTools(unittest.TestCase):
         lines = [str(n) for n in range(3000)]
         done = self.tool('console-producer', text='\n'.join([*lines[:2000], 'x' * 4000, *lines[2000:]]))
         self.assertEqual(self.stored(), lines)
-        self.assertIn('1 record not written', done.stderr)
+        self.assertIn('failed to produce 1 record', done.stderr)
         self.tool('console-producer', '--sync', 'x' * 4000, status=1)
 
     def test_headers_and_nulls_come_back(self) -> None:

@@ -55,7 +55,7 @@ void print_people(context& ctx, const net::cluster_metadata& metadata, const tot
                      counted(static_cast<std::uint64_t>(t.topics), "topic") + ", " +
                      counted(static_cast<std::uint64_t>(t.partitions), "partition");
   if (t.under_replicated != 0) text += ", " + std::to_string(t.under_replicated) + " under-replicated";
-  if (t.without_leader != 0) text += ", " + std::to_string(t.without_leader) + " without leader";
+  if (t.without_leader != 0) text += ", " + std::to_string(t.without_leader) + " without a leader";
   context::print(text + "\n\n");
   ctx.print(rows);
 }
@@ -121,21 +121,21 @@ struct unregister_options {
 
 void unregister(context& ctx, const unregister_options& o) {
   unregister_node(ctx.client(), node_kind::broker, broker_id{o.broker});
-  ctx.note("broker " + std::to_string(o.broker) + " is forgotten");
+  ctx.note("broker " + std::to_string(o.broker) + " unregistered");
 }
 
 }  // namespace
 
 void add_cluster(command app, context& ctx) {
-  const command noun = add_noun(app, "cluster", "The cluster as a whole");
+  const command noun = add_noun(app, "cluster", "Inspect and manage the cluster");
   add_verb<no_options>(
-      noun, ctx, "describe", "Brokers, and how topics spread over them", [](command, no_options&) {}, describe);
+      noun, ctx, "describe", "Show brokers and their partition counts", [](command, no_options&) {}, describe);
   add_verb<no_options>(
-      noun, ctx, "brokers", "Brokers, and whether they serve", [](command, no_options&) {}, list_brokers);
+      noun, ctx, "brokers", "List brokers and their states", [](command, no_options&) {}, list_brokers);
   add_verb<unregister_options>(
-      noun, ctx, "unregister", "Forgets a broker that was stopped for good",
+      noun, ctx, "unregister", "Unregister a decommissioned broker",
       [](command verb, unregister_options& o) {
-        verb.add_option("broker", o.broker, "Its id").required().non_negative();
+        verb.add_option("broker", o.broker, "Broker ID").required().non_negative();
       },
       unregister);
   add_cluster_log_dirs(noun, ctx);

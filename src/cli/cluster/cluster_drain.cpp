@@ -105,15 +105,16 @@ void report(context& ctx, broker_id at, const drained& now) {
     context::print(named(at) + " leads " + counted(now.leads, "partition") + " and holds " +
                    counted(now.holds, "replica") + "\n");
     if (now.is_safe()) {
-      context::print(named(at) +
-                     " may be stopped now. When it is back, give it leaders again: jackdaw reassign run --balance\n");
+      context::print(
+          named(at) +
+          " is safe to stop. After it restarts, rebalance leadership with: jackdaw reassign run --balance\n");
     } else if (!now.findings.empty()) {
-      context::print("\nIf it stopped now there would be\n\n");
+      context::print("\nStopping it now would leave:\n\n");
       print_findings(ctx, now.findings);
     }
   }
   if (now.is_safe()) return;
-  throw failure{exit_status::failed, named(at) + " shouldn't be stopped yet; wait for that with --wait"};
+  throw failure{exit_status::failed, named(at) + " is not safe to stop yet; use --wait to wait until it is"};
 }
 
 void drain(context& ctx, const drain_options& o) {
@@ -121,7 +122,8 @@ void drain(context& ctx, const drain_options& o) {
   auto& client = ctx.client();
   need(client.refresh_metadata(std::nullopt));
   if (client.metadata().broker(at) == nullptr) {
-    throw failure{exit_status::not_found, "there is no " + named(at) + " that runs; see: jackdaw cluster describe"};
+    throw failure{exit_status::not_found,
+                  "cannot drain " + named(at) + ": not a live broker; see: jackdaw cluster describe"};
   }
   if (o.replicas) give_replicas_away(ctx, at);
   catch_interrupts();
@@ -142,11 +144,11 @@ void drain(context& ctx, const drain_options& o) {
 
 void add_cluster_drain(command noun, context& ctx) {
   add_verb<drain_options>(
-      noun, ctx, "drain", "Moves leaders off a broker, and says when it may be stopped",
+      noun, ctx, "drain", "Move leadership off a broker and report whether it is safe to stop",
       [](command verb, drain_options& o) {
-        verb.add_option("broker", o.broker, "The broker that is to be stopped").required().non_negative();
-        verb.add_flag("--replicas", o.replicas, "Give its replicas to others, too");
-        verb.add_flag("-w,--wait", o.wait, "Until it may be stopped");
+        verb.add_option("broker", o.broker, "ID of the broker to drain").required().non_negative();
+        verb.add_flag("--replicas", o.replicas, "Also reassign its replicas to other brokers");
+        verb.add_flag("-w,--wait", o.wait, "Wait until the broker is safe to stop");
       },
       drain);
 }

@@ -55,7 +55,7 @@ void explain_cluster(context& ctx, const explain_cluster_options& o) {
   }
   if (found.empty()) {
     ctx.note(counted(partitions.size(), "partition") + (partitions.size() == 1 ? " is" : " are") +
-             " as they should be: led by the preferred replica, all in sync");
+             " healthy: led by the preferred replica, with all replicas in sync");
   } else {
     print_findings(ctx, found);
   }
@@ -69,9 +69,9 @@ void explain_cluster(context& ctx, const explain_cluster_options& o) {
 
 void add_cluster_explain(command noun, context& ctx) {
   add_verb<explain_cluster_options>(
-      noun, ctx, "explain", "What is wrong with partitions, brokers, their disks and certificates, and what to do",
+      noun, ctx, "explain", "Diagnose problems with partitions, brokers, disks and certificates",
       [](command verb, explain_cluster_options& o) {
-        verb.add_option("topics", o.topics, "Only these: topic, or topic:0,2-4; else all");
+        verb.add_option("topics", o.topics, "Topics or partitions: topic or topic:0,2-4 (default: all)");
       },
       explain_cluster);
 }

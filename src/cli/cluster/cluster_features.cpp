@@ -37,7 +37,7 @@ void features(context& ctx, const feature_options& o) {
       change_levels(client, levels, o.downgrade ? level_change::safe_downgrade : level_change::upgrade, o.dry_run);
   if (!refusals.empty()) throw refusals.begin()->second;
   for (const auto& [name, level] : levels)
-    ctx.note(name + (o.dry_run ? " could be set to " : " is now at ") + std::to_string(level));
+    ctx.note(name + (o.dry_run ? " can be set to " : " set to ") + std::to_string(level));
 }
 
 }  // namespace
@@ -54,7 +54,7 @@ feature_level parse_feature_level(std::string_view text) {
   std::int16_t number = 0;
   const auto [end, problem] = std::from_chars(level.data(), level.data() + level.size(), number);
   if (problem != std::errc() || end != level.data() + level.size())
-    throw usage("'" + level + "' is no level of " + name + "; write feature=number");
+    throw usage("'" + level + "' is not a valid level for " + name + "; expected feature=number");
   return {name, number};
 }
 
@@ -85,11 +85,11 @@ std::map<std::string, failure> change_levels(net::client& client, const std::vec
 
 void add_cluster_features(command noun, context& ctx) {
   add_verb<feature_options>(
-      noun, ctx, "features", "Feature levels of the cluster: shows them, or sets some",
+      noun, ctx, "features", "Show or set the cluster's feature levels",
       [](command verb, feature_options& o) {
         verb.add_option("levels", o.levels, "feature=level");
-        verb.add_flag("--downgrade", o.downgrade, "Lets a level fall");
-        verb.add_flag("--dry-run", o.dry_run, "Only says whether it could be done");
+        verb.add_flag("--downgrade", o.downgrade, "Allow lowering a feature level");
+        verb.add_flag("--dry-run", o.dry_run, "Validate the change without applying it");
       },
       features);
 }

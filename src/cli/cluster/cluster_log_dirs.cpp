@@ -98,11 +98,11 @@ void log_dirs(context& ctx, const log_dirs_options& o) {
 
 void add_cluster_log_dirs(command noun, context& ctx) {
   add_verb<log_dirs_options>(
-      noun, ctx, "log-dirs", "Data directories, and how much each topic takes there",
+      noun, ctx, "log-dirs", "Show log directories and disk usage by topic",
       [](command verb, log_dirs_options& o) {
-        verb.add_option("-t,--topic", o.topics, "Only these: topic, or topic:0,2-4").repeatable();
-        verb.add_option("--broker", o.brokers, "Only these brokers: 1,2").delimiter(',');
-        verb.add_flag("-p,--partitions", o.partitions, "A row for each partition instead of each topic");
+        verb.add_option("-t,--topic", o.topics, "Filter by topic or partition: topic or topic:0,2-4").repeatable();
+        verb.add_option("--broker", o.brokers, "Filter by broker ID: 1,2").delimiter(',');
+        verb.add_flag("-p,--partitions", o.partitions, "Show one row per partition instead of per topic");
       },
       log_dirs);
 }

@@ -25,14 +25,14 @@ void check_health(context& ctx, const health_options&) {
   auto said = ask(client, brokers);
   if (said == error_code::mismatched_endpoint_type) said = ask(client, controllers);
   if (said != error_code::none) throw refused(ctx.bootstrap, said, std::nullopt);
-  ctx.note(ctx.bootstrap + " serves");
+  ctx.note(ctx.bootstrap + " is healthy");
 }
 
 }  // namespace
 
 void add_health(command app, context& ctx) {
   add_verb<health_options>(
-      app, ctx, "health", "Whether a server serves: for health checks", [](command, health_options&) {}, check_health);
+      app, ctx, "health", "Check that a node is serving requests", [](command, health_options&) {}, check_health);
 }
 
 }  // namespace jackdaw::cli

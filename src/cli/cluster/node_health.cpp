@@ -7,16 +7,18 @@
 namespace jackdaw::cli {
 
 node_problem broker_down(broker_id broker) {
-  return {"broker_down",
-          {fmt::format("Broker {} is down", broker.value()), "",
-           fmt::format("start it; its log says why it ended. One that is gone for good: jackdaw cluster unregister {}",
-                       broker.value())}};
+  return {
+      "broker_down",
+      {fmt::format("Broker {} is down", broker.value()), "",
+       fmt::format("check its server log and restart it. If it was decommissioned, run: jackdaw cluster unregister {}",
+                   broker.value())}};
 }
 
 node_problem directory_failed(broker_id broker, const std::string& directory) {
-  return {"directory_failed",
-          {fmt::format("A data directory on broker {} has failed: {}", broker.value(), directory), "",
-           "mend the disk and start the broker anew; the others have its replicas meanwhile"}};
+  return {
+      "directory_failed",
+      {fmt::format("Log directory failed on broker {}: {}", broker.value(), directory), "",
+       "repair or replace the disk and restart the broker; until then, only replicas on other brokers are available"}};
 }
 
 std::optional<node_problem> disk_nearly_full(broker_id broker, const std::string& directory, std::int64_t total_bytes,
@@ -26,19 +28,18 @@ std::optional<node_problem> disk_nearly_full(broker_id broker, const std::string
   if (share <= disk_share_warning) return std::nullopt;
   return node_problem{
       "disk_nearly_full",
-      {fmt::format("The disk of {} on broker {} is {:.0f}% full", directory, broker.value(), share * 100), "",
-       "see what takes the room: jackdaw cluster log-dirs; keep less (retention.ms, retention.bytes), or "
-       "move replicas away: jackdaw reassign run --balance"}};
+      {fmt::format("Disk nearly full: {} on broker {} is {:.0f}% full", directory, broker.value(), share * 100), "",
+       "check disk usage: jackdaw cluster log-dirs; lower retention.ms or retention.bytes, or move replicas: jackdaw "
+       "reassign run --balance"}};
 }
 
 std::optional<node_problem> certificate_ends(broker_id broker, const std::string& listener, timestamp_ms until,
                                              timestamp_ms now) {
   const auto when = net::words_for_end(until, now);
   if (!when) return std::nullopt;
-  return node_problem{
-      "certificate_ends",
-      {fmt::format("The certificate of the listener {} on broker {} {}", listener, broker.value(), *when), "",
-       "put a new one in its place: it is taken up within seconds"}};
+  return node_problem{"certificate_ends",
+                      {fmt::format("TLS certificate of listener {} on broker {} {}", listener, broker.value(), *when),
+                       "", "replace the certificate file; the broker reloads it within seconds"}};
 }
 
 std::optional<node_problem> settings_differ(const std::string& key, const std::map<broker_id, std::string>& by_broker) {
@@ -52,12 +53,12 @@ std::optional<node_problem> settings_differ(const std::string& key, const std::m
   std::string values;
   for (const auto& [value, brokers] : brokers_with) {
     if (!values.empty()) values += "; ";
-    values += fmt::format("{} on {}", value.empty() ? "nothing" : value, brokers);
+    values += fmt::format("{} on {}", value.empty() ? "unset" : value, brokers);
   }
   return node_problem{"settings_differ",
-                      {fmt::format("Brokers differ in {}: {}", key, values), "",
-                       "groups and transactions have one value in the whole cluster (docs/operations.md says which): "
-                       "write the same into each broker's file, and restart those that change"}};
+                      {fmt::format("Configuration mismatch between brokers for {}: {}", key, values), "",
+                       "group and transaction settings apply cluster-wide; set the "
+                       "same value in every broker's configuration file and restart the brokers that changed"}};
 }
 
 }  // namespace jackdaw::cli

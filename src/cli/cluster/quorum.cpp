@@ -17,8 +17,7 @@ namespace {
 
 using quorum_partition = protocol::describe_quorum_response::partition_data;
 
-constexpr const char* directory_help =
-    "The id of its metadata directory; unless given, that by which it votes or follows";
+constexpr const char* directory_help = "ID of the node's metadata directory (default: the ID that the quorum reports)";
 
 struct quorum_describe_options {};
 
@@ -52,7 +51,7 @@ void describe_quorum(context& ctx, const quorum_describe_options&) {
   for (const auto& v : p.current_voters) add(v, "voter");
   for (const auto& v : p.observers) add(v, "observer");
   if (!ctx.is_json()) {
-    context::print("epoch " + std::to_string(p.leader_epoch.value()) + ", committed up to " +
+    context::print("epoch " + std::to_string(p.leader_epoch.value()) + ", high watermark " +
                    std::to_string(p.high_watermark.value()) + "\n\n");
   }
   ctx.print(rows);
@@ -68,24 +67,23 @@ uuid directory_of(const voter_options& o, net::client& client) {
       if (node.replica_id == broker_id{o.id} && !node.replica_directory_id.is_zero()) return node.replica_directory_id;
     }
   }
-  throw failure{exit_status::not_found, "node " + std::to_string(o.id) +
-                                            " neither votes nor follows the metadata log; jackdaw quorum describe "
-                                            "shows who does"};
+  throw failure{exit_status::not_found,
+                "node " + std::to_string(o.id) + " is neither a voter nor an observer; see: jackdaw quorum describe"};
 }
 
 void add_voter(context& ctx, const voter_options& o) {
   const auto at = net::parse_endpoints(o.endpoint);
   if (!at || at->size() != 1)
-    throw usage("--endpoint wants one HOST:PORT, where the node listens for other controllers");
+    throw usage("invalid --endpoint: expected the HOST:PORT of the node's controller listener");
   auto& client = ctx.client();
   add_to_voters(client, broker_id{o.id}, directory_of(o, client), {{o.listener, at->front().host, at->front().port}});
-  ctx.note("node " + std::to_string(o.id) + " is a voter now");
+  ctx.note("node " + std::to_string(o.id) + " added as a voter");
 }
 
 void remove_voter(context& ctx, const voter_options& o) {
   auto& client = ctx.client();
   remove_from_voters(client, broker_id{o.id}, directory_of(o, client));
-  ctx.note("node " + std::to_string(o.id) + " is no voter any more");
+  ctx.note("node " + std::to_string(o.id) + " removed as a voter");
 }
 
 }  // namespace
@@ -99,7 +97,7 @@ quorum_answer ask_for_quorum(net::client& client) {
   const auto& body = answered.body;
   if (body.error_code != error_code::none) throw refused("the quorum", body.error_code, body.error_message);
   if (body.topics.empty() || body.topics.front().partitions.empty())
-    throw failure{exit_status::failed, "the quorum: the answer says nothing of it"};
+    throw failure{exit_status::failed, "the DescribeQuorum response contains no quorum state"};
   const quorum_partition& p = body.topics.front().partitions.front();
   if (p.error_code != error_code::none) throw refused("the quorum", p.error_code, p.error_message);
   return answered;
@@ -116,7 +114,8 @@ std::vector<std::string> endpoints_of_voter(const quorum_answer& quorum, broker_
 
 uuid parse_directory_id(const std::string& text) {
   if (const auto id = parse_uuid(text)) return *id;
-  throw usage("'" + text + "' is no directory id; see meta.properties of the node, or: jackdaw quorum describe");
+  throw usage("'" + text +
+              "' is not a valid directory ID; see the node's meta.properties, or run: jackdaw quorum describe");
 }
 
 void add_to_voters(net::client& client, broker_id id, const uuid& directory,
@@ -145,23 +144,23 @@ void remove_from_voters(net::client& client, broker_id id, const uuid& directory
 }
 
 void add_quorum(command app, context& ctx) {
-  const command noun = add_noun(app, "quorum", "The metadata quorum: who votes, who leads");
+  const command noun = add_noun(app, "quorum", "Manage the metadata quorum");
   add_verb<quorum_describe_options>(
-      noun, ctx, "describe", "Its leader, voters and observers, and how far each is",
+      noun, ctx, "describe", "Show the quorum's leader, voters, observers and replication lag",
       [](command, quorum_describe_options&) {}, describe_quorum);
   add_verb<voter_options>(
-      noun, ctx, "add-voter", "Lets a node that follows the metadata log vote",
+      noun, ctx, "add-voter", "Promote an observer to a voter",
       [](command verb, voter_options& o) {
-        verb.add_option("id", o.id, "Its node.id").required().non_negative();
+        verb.add_option("id", o.id, "Node ID (node.id)").required().non_negative();
         verb.add_option("--directory-id", o.directory, directory_help);
-        verb.add_option("--endpoint", o.endpoint, "HOST:PORT where it listens for other controllers").required();
-        verb.add_option("--listener", o.listener, "The name of that listener").show_default();
+        verb.add_option("--endpoint", o.endpoint, "HOST:PORT of the node's controller listener").required();
+        verb.add_option("--listener", o.listener, "Name of the controller listener").show_default();
       },
       add_voter);
   add_verb<voter_options>(
-      noun, ctx, "remove-voter", "Takes a node's vote away; it goes on following",
+      noun, ctx, "remove-voter", "Remove a voter; the node becomes an observer",
       [](command verb, voter_options& o) {
-        verb.add_option("id", o.id, "Its node.id").required().non_negative();
+        verb.add_option("id", o.id, "Node ID (node.id)").required().non_negative();
         verb.add_option("--directory-id", o.directory, directory_help);
       },
       remove_voter);

@@ -47,7 +47,7 @@ std::int16_t level_of_release(std::string_view release) {
     const auto name = release_names[level - first_release_level];
     if (name == wanted || name.substr(0, name.find('-')) == wanted) return level;
   }
-  throw usage(fmt::format("'{}' is no release; there are: {}", release, fmt::join(release_names, ", ")));
+  throw usage(fmt::format("unknown release '{}'; expected one of: {}", release, fmt::join(release_names, ", ")));
 }
 
 std::vector<std::pair<std::string, std::int16_t>> levels_with_release(std::int16_t level) {
@@ -64,8 +64,7 @@ std::int16_t release_needed_by(std::string_view feature, std::int16_t level) {
   for (const auto& r : released_levels) {
     if (r.feature == feature && (level == 0 || level == r.level)) return level == 0 ? 0 : r.needs;
   }
-  throw usage(
-      fmt::format("there is no feature {} with a level {}; see: kafka-features version-mapping", feature, level));
+  throw usage(fmt::format("unknown feature or level: {}={}; see: kafka-features version-mapping", feature, level));
 }
 
 }  // namespace jackdaw::cli

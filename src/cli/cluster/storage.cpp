@@ -30,13 +30,13 @@ void format(context& ctx, const storage_format_options& o) {
   const bool is_new = wish.cluster_id.empty();
   if (is_new && !wish.standalone)
     throw usage(
-        "--cluster-id is missing: all nodes of a cluster are formatted with the same one, see: jackdaw storage "
-        "random-uuid");
+        "--cluster-id is required and must be the same on all nodes; generate one with: jackdaw storage random-uuid");
   if (is_new) wish.cluster_id = to_string(random_uuid(random));
   disk::posix_disk disk;
   const auto lines = format_storage(disk, config, wish, random);
   for (const auto& line : lines) context::print(line + '\n');
-  if (is_new) ctx.note("The cluster's id is " + wish.cluster_id + ": nodes that are to join it need it");
+  if (is_new)
+    ctx.note("Generated cluster ID " + wish.cluster_id + ": use it to format the other nodes of this cluster");
 }
 
 void info(context& ctx, const storage_info_options& o) {
@@ -55,7 +55,9 @@ void info(context& ctx, const storage_info_options& o) {
     }
   }
   ctx.print(rows);
-  if (!is_all) throw failure{exit_status::failed, "not all directories are formatted; jackdawd does that by itself"};
+  if (!is_all)
+    throw failure{exit_status::failed,
+                  "not all directories are formatted; jackdawd formats empty directories at startup"};
 }
 
 void print_random_uuid(context&, const random_uuid_options&) {
@@ -71,7 +73,7 @@ broker_config settings_of_node(const std::string& file) {
   input.read_file = disk::whole_file;
   if (!file.empty()) {
     auto text = disk::whole_file(file);
-    if (!text) throw failure{exit_status::not_found, "can't read " + file};
+    if (!text) throw failure{exit_status::not_found, "cannot read " + file};
     input.file_name = file;
     input.file_text = std::move(*text);
   }
@@ -81,36 +83,33 @@ broker_config settings_of_node(const std::string& file) {
 }
 
 void add_storage(command app, context& ctx) {
-  const command noun = add_noun(app, "storage", "Data directories of a node that doesn't run");
+  const command noun = add_noun(app, "storage", "Format and inspect the log directories of a stopped node");
   add_verb<storage_format_options>(
-      noun, ctx, "format", "Says which cluster they belong to, and with whom its quorum begins",
+      noun, ctx, "format", "Format log directories with a cluster ID and the initial voters",
       [](command verb, storage_format_options& o) {
-        verb.add_option("-c,--config", o.config, "The server.properties that the node will start with").existing_file();
-        verb.add_option("-t,--cluster-id", o.cluster_id, "The cluster's id; a new one with --standalone");
-        verb.add_flag("-s,--standalone", o.standalone, "This controller is a quorum of one, which others may join");
+        verb.add_option("-c,--config", o.config, "The node's server.properties").existing_file();
+        verb.add_option("-t,--cluster-id", o.cluster_id, "Cluster ID (generated if omitted with --standalone)");
+        verb.add_flag("-s,--standalone", o.standalone, "Bootstrap a quorum with this controller as its only voter");
         verb.add_option("-I,--initial-controllers", o.initial_controllers,
-                        "The quorum's first voters, the same for each of them: ID@HOST:PORT:DIRECTORY-ID,...");
-        verb.add_flag("-N,--no-initial-controllers", o.no_initial_controllers, "It joins a quorum that is there");
-        verb.add_option(
-                "-S,--add-scram", o.users,
-                "Who can log in from the first start: SCRAM-SHA-256=[name=alice,password=secret]; may be repeated")
+                        "Initial voters of a new cluster, identical on each: ID@HOST:PORT:DIRECTORY-ID,...");
+        verb.add_flag("-N,--no-initial-controllers", o.no_initial_controllers, "Join an existing quorum");
+        verb.add_option("-S,--add-scram", o.users,
+                        "Initial SCRAM credential (repeatable): SCRAM-SHA-256=[name=alice,password=secret]")
             .repeatable();
-        verb.add_flag("-g,--ignore-formatted", o.ignore_formatted, "Leaves alone what is formatted already");
+        verb.add_flag("-g,--ignore-formatted", o.ignore_formatted, "Skip directories that are already formatted");
         verb.footer(
-            "Only a quorum that begins with several controllers or grows needs it, where controller.quorum.voters "
-            "isn't "
-            "used, and a cluster whose nodes log in to each other by SCRAM: jackdawd formats empty directories by "
-            "itself.");
+            "jackdawd formats empty directories automatically. Use this command to bootstrap or extend a dynamic\n"
+            "quorum (one without controller.quorum.voters), or when nodes authenticate to each other with SCRAM.");
       },
       format);
   add_verb<storage_info_options>(
-      noun, ctx, "info", "What they were formatted with",
+      noun, ctx, "info", "Show the IDs stored in the log directories",
       [](command verb, storage_info_options& o) {
         verb.add_option("-c,--config", o.config, "The node's server.properties").existing_file();
       },
       info);
   add_verb<random_uuid_options>(
-      noun, ctx, "random-uuid", "A new id for a cluster or a directory", [](command, random_uuid_options&) {},
+      noun, ctx, "random-uuid", "Generate a cluster ID or directory ID", [](command, random_uuid_options&) {},
       print_random_uuid);
 }
 

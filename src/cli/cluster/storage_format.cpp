@@ -22,8 +22,7 @@ void check_kind(const broker_config& config, const storage_wish& wish, bool is_b
   const bool names_voters = wish.standalone || !wish.initial_controllers.empty();
   const int kinds =
       (wish.standalone ? 1 : 0) + (wish.no_initial_controllers ? 1 : 0) + (wish.initial_controllers.empty() ? 0 : 1);
-  if (kinds > 1)
-    throw usage("--standalone, --initial-controllers and --no-initial-controllers exclude each other: give one");
+  if (kinds > 1) throw usage("--standalone, --initial-controllers and --no-initial-controllers are mutually exclusive");
   if (wish.standalone && !config.is_controller) throw refuse("You can only use --standalone on a controller.");
   if (names_voters && !config.controller_quorum_voters.empty()) {
     throw refuse(
@@ -71,8 +70,7 @@ endpoint_config own_endpoint(const broker_config& config) {
   const auto& listeners = config.controller_listeners.empty() ? config.listeners : config.controller_listeners;
   if (listeners.empty() || listeners.front().port == 0)
     throw refuse(
-        "--standalone needs a listener for controllers with a port: set listeners and "
-        "controller.listener.names");
+        "--standalone requires a controller listener with a port: set listeners and controller.listener.names");
   const auto& l = listeners.front();
   return endpoint_config{l.host.empty() ? net::canonical_host_name() : l.host, l.port};
 }

@@ -152,7 +152,7 @@ void show_live(context& ctx, net::client& client, sampler& samples, const top_op
 
 void top(context& ctx, const top_options& o) {
   auto interval = need(parse_duration_ms(o.interval));
-  if (interval < 100) throw usage("--interval must be 100ms or more");
+  if (interval < 100) throw usage("--interval must be at least 100ms");
   auto selection = parse_selection(o.topics);
   auto& client = ctx.client();
   catch_interrupts();
@@ -165,16 +165,15 @@ void top(context& ctx, const top_options& o) {
 
 void add_top(command app, context& ctx) {
   add_verb<top_options>(
-      app, ctx, "top", "Shows live what the cluster does: rates of topics, lags of groups, slow requests",
+      app, ctx, "top", "Show live topic throughput, consumer lag and slow requests",
       [](command verb, top_options& o) {
-        verb.add_option("-i,--interval", o.interval, "How often it looks; rates are since the last look")
-            .show_default();
-        verb.add_option("-t,--topic", o.topics, "Only these: topic, or topic:0,2-4").repeatable();
-        verb.add_option("-g,--group", o.groups, "Only these groups").repeatable();
-        verb.add_flag("-p,--partitions", o.partitions, "The busiest partitions instead of topics");
-        verb.add_flag("--internal", o.internal, "Topics of the cluster itself, too");
-        verb.add_flag("--once", o.once, "Print one screen, after one interval, and end");
-        verb.footer("Ends with q or ^C. With -o json each look is an object in a line of its own.");
+        verb.add_option("-i,--interval", o.interval, "Refresh interval, over which rates are measured").show_default();
+        verb.add_option("-t,--topic", o.topics, "Filter by topic or partition: topic or topic:0,2-4").repeatable();
+        verb.add_option("-g,--group", o.groups, "Filter by group").repeatable();
+        verb.add_flag("-p,--partitions", o.partitions, "Show the busiest partitions instead of topics");
+        verb.add_flag("--internal", o.internal, "Include internal topics");
+        verb.add_flag("--once", o.once, "Print one screen after one interval, then exit");
+        verb.footer("Press q or Ctrl-C to exit. With -o json, each refresh prints one JSON object on a single line.");
       },
       top);
 }

@@ -22,21 +22,21 @@ void list(context& ctx, const list_groups_options& o) {
     rows.add({g.name, known(g.type), known(g.state), known(g.protocol_type), std::int64_t{g.coordinator.value()}});
   }
   const bool is_filtered = !o.states.empty() || !o.types.empty();
-  if (rows.empty()) ctx.note(is_filtered ? "there are no such groups" : "there are no groups yet");
+  if (rows.empty()) ctx.note(is_filtered ? "no matching groups" : "no groups found");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
 }
 
 }  // namespace
 
 void add_group(command app, context& ctx) {
-  const command noun = add_noun(app, "group", "Consumer groups and their offsets");
+  const command noun = add_noun(app, "group", "Manage consumer groups and their offsets");
   add_verb<list_groups_options>(
-      noun, ctx, "list", "Lists groups",
+      noun, ctx, "list", "List groups",
       [](command verb, list_groups_options& o) {
         verb.add_option("-s,--state", o.states,
-                        "Only these: stable, empty, preparingrebalance, completingrebalance, ...")
+                        "Filter by state: stable, empty, preparingrebalance, completingrebalance, ...")
             .delimiter(',');
-        verb.add_option("--type", o.types, "Only these: classic, consumer, share, streams").delimiter(',');
+        verb.add_option("--type", o.types, "Filter by type: classic, consumer, share, streams").delimiter(',');
       },
       list);
   add_group_describe(noun, ctx);

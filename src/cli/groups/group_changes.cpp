@@ -80,10 +80,11 @@ void move_offsets(coordinators& directory, const std::string& group, bool is_sha
       directory, group, [&](std::int16_t) -> const auto& { return request; }, first_error, last_commit_with_names);
   const error_code code = first_error(answered.body);
   if (code == error_code::unknown_member_id || code == error_code::illegal_generation) {
-    throw failure{exit_status::failed, group_named(group) +
-                                           " got a member meanwhile, nothing is changed; stop its members first, see "
-                                           "them with: jackdaw group describe " +
-                                           word_for_shell(group)};
+    throw failure{
+        exit_status::failed,
+        group_named(group) +
+            " became active, so no offsets were changed; stop its members first; see: jackdaw group describe " +
+            word_for_shell(group)};
   }
   if (code != error_code::none) throw refused(group_named(group), code);
 }

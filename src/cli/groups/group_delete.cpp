@@ -22,7 +22,7 @@ void delete_whole(context& ctx, coordinators& directory, const std::string& name
   if (done) return ctx.note(group_named(name) + " deleted");
   if (done.error().code != error_code::group_id_not_found) throw failure(done.error());
   if (!if_exists) throw no_such_group(name);
-  ctx.note(group_named(name) + " doesn't exist");
+  ctx.note(group_named(name) + " does not exist");
 }
 
 // The selected partitions for which the group has committed an offset.
@@ -41,7 +41,8 @@ void delete_share_topics(context& ctx, coordinators& directory, const std::strin
   std::vector<std::string> topics;
   for (const auto& [topic, partitions] : selection) {
     if (partitions)
-      throw usage("a share group's offsets go by whole topics; write --topic " + topic + " without partitions");
+      throw usage("share group offsets can only be deleted for a whole topic; use --topic " + topic +
+                  " without partitions");
     topics.push_back(topic);
   }
   const auto refusals = delete_share_offsets(directory, name, topics);
@@ -56,7 +57,7 @@ void delete_offsets(context& ctx, coordinators& directory, const std::string& na
   auto partitions = offsets_to_delete(directory, name, selection);
   if (partitions.empty()) {
     throw failure{exit_status::not_found,
-                  group_named(name) + " has no such offsets; see: jackdaw group offsets " + word_for_shell(name)};
+                  group_named(name) + " has no matching offsets; see: jackdaw group offsets " + word_for_shell(name)};
   }
   const auto refusals = attempt([&] { return delete_commits(directory, name, partitions); });
   if (!refusals) throw refusals.error().code == error_code::group_id_not_found ? no_such_group(name) : refusals.error();
@@ -86,11 +87,11 @@ void remove(context& ctx, const delete_groups_options& o) {
 
 void add_group_delete(command noun, context& ctx) {
   add_verb<delete_groups_options>(
-      noun, ctx, "delete", "Deletes groups, or with --topic some of their offsets",
+      noun, ctx, "delete", "Delete groups, or their committed offsets for selected topics",
       [](command verb, delete_groups_options& o) {
-        verb.add_option("names", o.names, "The groups").required();
-        verb.add_option("-t,--topic", o.topics, "Only the offsets of these: topic, or topic:0,2-4").repeatable();
-        verb.add_flag("--if-exists", o.if_exists, "Fine when there is none of that name");
+        verb.add_option("names", o.names, "Group IDs").required();
+        verb.add_option("-t,--topic", o.topics, "Delete only the offsets for: topic or topic:0,2-4").repeatable();
+        verb.add_flag("--if-exists", o.if_exists, "Do not fail if the group does not exist");
       },
       remove);
 }

@@ -204,8 +204,8 @@ group_description describe_group(coordinators& directory, const std::string& nam
 
 void add_group_describe(command noun, context& ctx) {
   add_verb<describe_groups_options>(
-      noun, ctx, "describe", "Shows state, coordinator, members and what they are assigned",
-      [](command verb, describe_groups_options& o) { verb.add_option("names", o.names, "The groups").required(); },
+      noun, ctx, "describe", "Show a group's state, coordinator, members and assignments",
+      [](command verb, describe_groups_options& o) { verb.add_option("names", o.names, "Group IDs").required(); },
       describe);
 }
 

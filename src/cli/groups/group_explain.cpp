@@ -25,9 +25,8 @@ using described = protocol::describe_groups_response::described_group;
 
 failure no_history(std::string_view name) {
   return {exit_status::failed, group_named(name) +
-                                   ": this broker tells no history of its rebalances (Jackdaw does, to users who may "
-                                   "describe the group's topics); "
-                                   "see what there is with: jackdaw group describe " +
+                                   ": rebalance history is unavailable (it requires a Jackdaw broker and Describe "
+                                   "permission on the group's topics); see: jackdaw group describe " +
                                    word_for_shell(name)};
 }
 
@@ -76,7 +75,7 @@ void explain(context& ctx, const explain_group_options& o) {
   if (ctx.is_json()) {
     context::print(json);
   } else if (all.empty()) {
-    ctx.note(group_named(o.name) + " hasn't rebalanced since its coordinator started");
+    ctx.note(group_named(o.name) + " has not rebalanced since its coordinator started");
   } else {
     context::print(text);
   }
@@ -86,10 +85,12 @@ void explain(context& ctx, const explain_group_options& o) {
 
 void add_group_explain(command noun, context& ctx) {
   add_verb<explain_group_options>(
-      noun, ctx, "explain", "Tells why and how the group rebalanced lately (of a Jackdaw broker)",
+      noun, ctx, "explain", "Explain a group's recent rebalances (Jackdaw brokers only)",
       [](command verb, explain_group_options& o) {
-        verb.add_option("name", o.name, "The group").required();
-        verb.add_option("-n,--last", o.last, "So many rebalances, the newest last").positive().show_default();
+        verb.add_option("name", o.name, "Group ID").required();
+        verb.add_option("-n,--last", o.last, "Number of rebalances to show, most recent last")
+            .positive()
+            .show_default();
       },
       explain);
 }

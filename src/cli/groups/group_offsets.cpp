@@ -94,7 +94,7 @@ void show_offsets(context& ctx, const offsets_options& o) {
   if (ctx.is_json()) {
     ctx.print(out);
   } else if (out.empty()) {
-    ctx.note(group_named(o.name) + " has no offsets" + (selection.empty() ? "" : " there"));
+    ctx.note(group_named(o.name) + " has no committed offsets" + (selection.empty() ? "" : " for these partitions"));
   } else {
     context::print("group " + o.name + "  state " + group.state + "  lag " + std::to_string(total) + "\n");
     ctx.print(out);
@@ -105,10 +105,10 @@ void show_offsets(context& ctx, const offsets_options& o) {
 
 void add_group_offsets(command noun, context& ctx) {
   add_verb<offsets_options>(
-      noun, ctx, "offsets", "Shows what is committed, how far behind the logs' ends, and who reads what",
+      noun, ctx, "offsets", "Show committed offsets, consumer lag and partition owners",
       [](command verb, offsets_options& o) {
-        verb.add_option("name", o.name, "The group").required();
-        verb.add_option("-t,--topic", o.topics, "Only these: topic, or topic:0,2-4").repeatable();
+        verb.add_option("name", o.name, "Group ID").required();
+        verb.add_option("-t,--topic", o.topics, "Filter by topic or partition: topic or topic:0,2-4").repeatable();
       },
       show_offsets);
 }

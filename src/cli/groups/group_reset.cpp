@@ -47,8 +47,8 @@ reset_target parse_target(const reset_options& o) {
   }
   if (given.size() != 1) {
     throw usage(
-        "say once where to: --to-earliest, --to-latest, --to-offset N, --to-datetime TIME, --by-duration 1h, "
-        "--shift-by N, --to-current or --from-file FILE");
+        "specify exactly one reset target: --to-earliest, --to-latest, --to-offset N, --to-datetime TIME, "
+        "--by-duration 1h, --shift-by N, --to-current or --from-file FILE");
   }
   return given.front();
 }
@@ -87,8 +87,8 @@ void print_moves(context& ctx, const reset_options& o, const moved_offsets& all)
   table rows({{"topic"}, {"partition"}, {"current"}, {"new"}, {"log_start"}, {"log_end"}, {"note"}});
   for (const auto& [tp, m] : all) {
     cell note;
-    if (!m.plan) note = std::string(m.in.log_end.value() < 0 ? "topic is gone" : "nothing committed to shift");
-    if (m.plan && m.plan->is_clamped) note = std::string("moved into the log");
+    if (!m.plan) note = std::string(m.in.log_end.value() < 0 ? "topic does not exist" : "no committed offset to shift");
+    if (m.plan && m.plan->is_clamped) note = std::string("clamped to the log's range");
     rows.add({tp.first, std::int64_t{tp.second.value()}, m.in.current ? cell{m.in.current->value()} : cell{},
               m.plan ? cell{m.plan->to.value()} : cell{}, known(m.in.log_start), known(m.in.log_end), note});
   }
@@ -101,8 +101,8 @@ bool check_members(context& ctx, coordinators& directory, const reset_options& o
   const bool is_share = group.type == "share";
   if (group.is_inactive()) return is_share;
   const std::string why = group_named(o.name) + " is " + group.state + " with " +
-                          counted(group.members.size(), "member") + ", and only a group without members can be " +
-                          "reset; stop them, see them with: jackdaw group describe " + word_for_shell(o.name);
+                          counted(group.members.size(), "member") + "; only an empty group can be reset; " +
+                          "stop its members first; see: jackdaw group describe " + word_for_shell(o.name);
   if (o.execute) throw failure{exit_status::failed, why};
   ctx.note(why);
   return is_share;
@@ -119,43 +119,43 @@ void reset(context& ctx, const reset_options& o) {
   coordinators directory(client);
   auto is_share = check_members(ctx, directory, o);
   auto all = partitions_to_move(directory, o, is_share, selection, file);
-  if (all.empty() && !o.from_file.empty()) throw usage(o.from_file + " names no partitions of this group");
+  if (all.empty() && !o.from_file.empty()) throw usage(o.from_file + " contains no partitions for this group");
   if (all.empty()) {
     throw failure{exit_status::not_found,
-                  group_named(o.name) + " has no offsets yet; name what it shall read with --topic"};
+                  group_named(o.name) + " has no committed offsets; specify topics with --topic"};
   }
   plan_moves(client, target, selection, all);
   if (o.execute) {
     move_offsets(directory, o.name, is_share, all);
   }
   print_moves(ctx, o, all);
-  if (o.execute) ctx.note(group_named(o.name) + ": offsets moved");
-  if (!o.execute && !o.do_export) ctx.note("nothing is changed yet; do it with --execute");
+  if (o.execute) ctx.note(group_named(o.name) + ": offsets reset");
+  if (!o.execute && !o.do_export) ctx.note("dry run: no offsets changed; add --execute to apply");
 }
 
 void declare_reset(command verb, reset_options& o) {
-  verb.add_option("name", o.name, "The group; it must have no members").required();
-  verb.add_option("-t,--topic", o.topics, "Only these: topic, or topic:0,2-4; else all that it has offsets of")
+  verb.add_option("name", o.name, "Group ID; the group must have no active members").required();
+  verb.add_option("-t,--topic", o.topics,
+                  "Topics or partitions: topic or topic:0,2-4 (default: all with committed offsets)")
       .repeatable();
-  verb.add_option("--to-offset", o.to_offset, "This offset").non_negative();
-  verb.add_flag("--to-earliest", o.to_earliest, "The first record that there is");
-  verb.add_flag("--to-latest", o.to_latest, "The end: only what comes from now on");
+  verb.add_option("--to-offset", o.to_offset, "Reset to this offset").non_negative();
+  verb.add_flag("--to-earliest", o.to_earliest, "Reset to the log start offset");
+  verb.add_flag("--to-latest", o.to_latest, "Reset to the end of the log");
   verb.add_option("--to-datetime", o.to_datetime,
-                  "The first record since then: 2026-05-01T10:20:30Z, milliseconds, -1h");
-  verb.add_option("--by-duration", o.by_duration, "The first record since so long ago: 90s, 1h, 7d, PT1H30M");
-  verb.add_option("--shift-by", o.shift_by, "So many records on, or back when negative");
-  verb.add_flag("--to-current", o.to_current, "Where it is; partitions without offset: the end");
-  verb.add_option("--from-file", o.from_file, "Lines of topic,partition,offset; - for standard input");
-  verb.add_flag("--export", o.do_export, "Print lines for --from-file");
-  verb.add_flag("--execute", o.execute, "Do it; without this it is only shown");
-  verb.footer("Targets outside of a partition's log are moved to its nearer end.");
+                  "Reset to the first record since this time: 2026-05-01T10:20:30Z, epoch milliseconds, -1h");
+  verb.add_option("--by-duration", o.by_duration, "Reset to this long ago: 90s, 1h, 7d, PT1H30M");
+  verb.add_option("--shift-by", o.shift_by, "Shift offsets by this amount; negative values rewind");
+  verb.add_flag("--to-current", o.to_current, "Keep committed offsets; reset other partitions to the end");
+  verb.add_option("--from-file", o.from_file, "Read topic,partition,offset lines from a file (- for standard input)");
+  verb.add_flag("--export", o.do_export, "Print the offsets as CSV for --from-file");
+  verb.add_flag("--execute", o.execute, "Apply the reset (default: dry run)");
+  verb.footer("Out-of-range offsets are clamped to the start or end of the log.");
 }
 
 }  // namespace
 
 void add_group_reset(command noun, context& ctx) {
-  add_verb<reset_options>(noun, ctx, "reset",
-                          "Moves a group's offsets; shows what would happen unless --execute is given", declare_reset,
+  add_verb<reset_options>(noun, ctx, "reset", "Reset a group's offsets (a dry run without --execute)", declare_reset,
                           reset);
 }
 

@@ -25,19 +25,18 @@ struct wording {
 };
 constexpr wording wordings[] = {
     {"joined", "joined", "joined"},
-    {"joined_again", "joined again", "joined again"},
+    {"joined_again", "rejoined", "rejoined"},
     {"left", "left", "left"},
     {"session_over", "sent no heartbeat within its session timeout", "sent no heartbeats"},
-    {"did_not_join", "didn't join again in time", "didn't join again in time"},
-    {"did_not_sync", "joined, but didn't fetch its assignment in time", "didn't fetch their assignments in time"},
-    {"did_not_revoke", "didn't give up its partitions in time", "didn't give up their partitions in time"},
-    {"topics_changed", "topics were created, deleted or got more partitions", "changes of topics"},
+    {"did_not_join", "did not rejoin within the rebalance timeout", "did not rejoin within the rebalance timeout"},
+    {"did_not_sync", "joined, but did not send SyncGroup in time", "did not send SyncGroup in time"},
+    {"did_not_revoke", "did not revoke its partitions in time", "did not revoke their partitions in time"},
+    {"topics_changed", "topics were created or deleted, or partitions were added", "topic changes"},
     {"protocols_changed", "changed its subscription", "changed their subscriptions"},
-    {"store_failed", "gave an assignment that couldn't be stored", "gave assignments that couldn't be stored"},
-    {"settings_changed", "the group got other settings", "changes of settings"},
-    {"caught_up", "has caught up with a task that it is to take over",
-     "caught up with tasks that they are to take over"},
-    {"rights_changed", "may read other topics than before", "may read other topics than before"}};
+    {"store_failed", "sent an assignment that could not be stored", "sent assignments that could not be stored"},
+    {"settings_changed", "the group's configuration changed", "configuration changes"},
+    {"caught_up", "caught up on a warm-up task", "caught up on warm-up tasks"},
+    {"rights_changed", "gained or lost topic permissions", "gained or lost topic permissions"}};
 
 // What a newer broker may tell is told as it is.
 std::string cause_text(std::string_view kind, bool is_many) {
@@ -74,25 +73,25 @@ std::string tell_causes(const rebalance& r) {
 }
 
 std::string tell_times(const rebalance& r) {
-  if (r.joined_after_ms >= 0 && r.member_count == 0) return "  nobody is in the group any more\n";
+  if (r.joined_after_ms >= 0 && r.member_count == 0) return "  the group is now empty\n";
   if (r.joined_after_ms < 0) return "  not all members have joined yet\n";
   std::string out = "  all members had joined after " + format_duration(r.joined_after_ms);
   if (r.synced_after_ms >= 0) {
     out += ", partitions were assigned after " + format_duration(r.synced_after_ms);
   } else {
-    out += ", partitions aren't assigned yet";
+    out += ", partitions are not assigned yet";
   }
   return out + '\n';
 }
 
 std::string tell_steps(const rebalance& r) {
-  if (r.joined_after_ms < 0) return "  partitions aren't assigned yet\n";
-  if (r.member_count == 0) return "  nobody is in the group any more\n";
+  if (r.joined_after_ms < 0) return "  partitions are not assigned yet\n";
+  if (r.member_count == 0) return "  the group is now empty\n";
   std::string out = "  partitions were assigned after " + format_duration(r.joined_after_ms);
-  if (r.synced_after_ms < 0) return out + "; not every member has got there, or the next change came before\n";
-  out += ", every member had its own after " + format_duration(r.synced_after_ms) + '\n';
+  if (r.synced_after_ms < 0) return out + "; reconciliation is in progress or was superseded by the next rebalance\n";
+  out += ", all members had reconciled after " + format_duration(r.synced_after_ms) + '\n';
   if (!r.slowest_member.empty() && r.member_count > 1) {
-    out += "  the last to get there was " + std::string(r.slowest_member) + '\n';
+    out += "  the last to reconcile was " + std::string(r.slowest_member) + '\n';
   }
   return out;
 }
@@ -116,7 +115,7 @@ std::string format_duration(std::int64_t ms) {
 std::string tell(const rebalance& r, rebalance_style style) {
   const bool is_together = style == rebalance_style::together;
   std::string out = format_time(r.began_ms);
-  out += r.generation < 0 ? "  not done yet"
+  out += r.generation < 0 ? "  in progress"
                           : (is_together ? "  led to generation " : "  led to epoch ") + std::to_string(r.generation);
   if (r.joined_after_ms >= 0) {
     out += " with " + counted(static_cast<std::uint64_t>(r.member_count), "member");
@@ -128,7 +127,7 @@ std::string tell(const rebalance& r, rebalance_style style) {
     out += "  the last to join was " + std::string(r.slowest_member) + '\n';
   }
   for (const auto& member : r.dropped_members) {
-    out += "  dropped, because it didn't join in time: " + std::string(member) + '\n';
+    out += "  removed after the rebalance timeout: " + std::string(member) + '\n';
   }
   return out + tell_what_moved(r);
 }

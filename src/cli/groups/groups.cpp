@@ -71,7 +71,7 @@ bool is_moving(error_code code) noexcept {
 std::string group_named(std::string_view name) { return "group '" + std::string(name) + "'"; }
 
 failure no_such_group(std::string_view name) {
-  return {exit_status::not_found, group_named(name) + " doesn't exist; see what there is with: jackdaw group list"};
+  return {exit_status::not_found, group_named(name) + " does not exist; see: jackdaw group list"};
 }
 
 std::string coordinators::named(std::string_view name) const {
@@ -104,7 +104,7 @@ void coordinators::find(const std::vector<std::string>& groups) {
     if (is_progress) {
       tries = 0;
     } else {
-      if (tries == tries_max) throw failure{exit_status::failed, "the brokers name no coordinator; try again"};
+      if (tries == tries_max) throw failure{exit_status::failed, "coordinator not available; try again"};
       pause();
     }
   }
@@ -177,7 +177,7 @@ partition_selection parse_selection(const std::vector<std::string>& texts) {
   for (const auto& text : texts) {
     const auto colon = text.find(':');
     const std::string topic = text.substr(0, colon);
-    if (topic.empty()) throw usage("'" + text + "' names no topic; write topic, or topic:0,2-4 for some partitions");
+    if (topic.empty()) throw usage("'" + text + "' has no topic name; expected topic or topic:0,2-4");
     if (colon == std::string::npos) {
       out[topic].reset();
       continue;

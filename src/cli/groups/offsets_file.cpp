@@ -107,7 +107,7 @@ result<file_offsets> parse_offsets_file(std::string_view text, std::string_view 
     const auto read = read_offset_line(line, header);
     if (!read) {
       return fail(errc::invalid_argument, "line " + std::to_string(number) + " is '" + std::string(line) +
-                                              "', it should be topic,partition,offset, with numbers in digits only");
+                                              "'; expected topic,partition,offset, with numbers in digits only");
     }
     if (read->group.value_or(group) == group) out[{std::string(read->topic), read->partition}] = read->at;
   }

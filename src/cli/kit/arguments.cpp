@@ -242,8 +242,8 @@ result<protocol::compression> parse_compression(std::string_view text) {
   const auto level = number<int>(text.substr(colon + 1));
   if (!range || !level || *level < range->least || *level > range->most) {
     const std::string allowed =
-        range ? "from " + std::to_string(range->least) + " to " + std::to_string(range->most) : "not possible";
-    return fail(errc::invalid_argument, "a level of " + std::string(name_of(*type)) + " is " + allowed);
+        range ? "from " + std::to_string(range->least) + " to " + std::to_string(range->most) : "not supported";
+    return fail(errc::invalid_argument, "the compression level for " + std::string(name_of(*type)) + " is " + allowed);
   }
   return protocol::compression{*type, *level};
 }
@@ -259,7 +259,8 @@ result<std::string> unescape(std::string_view text) {
     if (what == 'x' && i + 2 < text.size()) {
       unsigned code = 0;
       const auto [end, status] = std::from_chars(text.data() + i + 1, text.data() + i + 3, code, 16);
-      if (status != std::errc{} || end != text.data() + i + 3) return bad(text, "a text: \\x needs two hex digits");
+      if (status != std::errc{} || end != text.data() + i + 3)
+        return bad(text, "a valid string: \\x requires two hex digits");
       out += static_cast<char>(code);
       i += 2;
       continue;
@@ -267,7 +268,8 @@ result<std::string> unescape(std::string_view text) {
     constexpr std::string_view names = "ntr0\\";
     constexpr std::string_view values{"\n\t\r\0\\", 5};
     const auto at = what == '\0' ? std::string_view::npos : names.find(what);
-    if (at == std::string_view::npos) return bad(text, "a text: the escapes are \\n \\t \\r \\0 \\\\ \\xHH");
+    if (at == std::string_view::npos)
+      return bad(text, "a valid string: supported escapes are \\n \\t \\r \\0 \\\\ \\xHH");
     out += values[at];
   }
   return out;
@@ -316,7 +318,7 @@ result<parsed_line> parse_line(std::string_view line, const line_format& format)
   parsed_line out;
   if (format.header_separator) {
     const auto at = line.find(*format.header_separator);
-    if (at == std::string_view::npos) return bad(line, "a line with headers: their separator is missing");
+    if (at == std::string_view::npos) return bad(line, "a valid line: the header separator is missing");
     std::string_view headers = line.substr(0, at);
     line.remove_prefix(at + format.header_separator->size());
     while (!headers.empty()) {
@@ -330,7 +332,7 @@ result<parsed_line> parse_line(std::string_view line, const line_format& format)
   }
   if (format.key_separator) {
     const auto at = line.find(*format.key_separator);
-    if (at == std::string_view::npos) return bad(line, "a line with a key: the separator is missing");
+    if (at == std::string_view::npos) return bad(line, "a valid line: the key separator is missing");
     out.key = line.substr(0, at);
     line.remove_prefix(at + format.key_separator->size());
   }

@@ -63,7 +63,7 @@ result<net::client_security> read_security(const client_settings& all, const std
   const auto protocol = protocol_of(all);
   if (!has_tls(protocol) && !has_sasl(protocol) && protocol != "PLAINTEXT") {
     return fail(errc::invalid_argument, path + ": security.protocol=" + protocol +
-                                            "; allowed is one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL");
+                                            " is invalid; expected one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL");
   }
   net::client_security out;
   if (has_tls(protocol)) {
@@ -138,7 +138,7 @@ client_settings read_client_properties(const std::string& path) {
 client_settings read_untrimmed_properties(const std::string& path) { return need(read_properties(path, false)); }
 
 net::client_security security_of(const client_settings& all, const std::string& path) {
-  auto read = read_security(all, path.empty() ? "the client's properties" : file_of(path));
+  auto read = read_security(all, path.empty() ? "client properties" : file_of(path));
   if (!read) throw usage(read.error().detail);
   return std::move(*read);
 }

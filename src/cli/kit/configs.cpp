@@ -32,7 +32,7 @@ broker_id broker_for(net::client& client, const resource& of) {
   std::int32_t id = -1;
   std::from_chars(of.name.data(), of.name.data() + of.name.size(), id);
   if (client.metadata().broker(broker_id{id}) == nullptr) {
-    throw failure{exit_status::not_found, "there is no broker " + of.name + "; see: jackdaw cluster describe"};
+    throw failure{exit_status::not_found, "unknown broker " + of.name + "; see: jackdaw cluster describe"};
   }
   return broker_id{id};
 }
@@ -58,12 +58,13 @@ resource parse_resource(std::string_view type, std::string_view name) {
     const bool is_brokers = t.type == resource_type::broker || t.type == resource_type::broker_logger;
     const bool is_default = t.type == resource_type::broker && name == "default";
     if (is_brokers && !is_default && name.find_first_not_of("0123456789") != std::string_view::npos) {
-      throw usage("'" + std::string(name) + "' is no broker id; write its number" +
+      throw usage("'" + std::string(name) + "' is not a valid broker ID; expected an integer" +
                   (t.type == resource_type::broker ? ", or default for all brokers" : ""));
     }
     return resource{t.type, is_default ? std::string{} : std::string(name)};
   }
-  throw usage("'" + std::string(type) + "' is none of topic, broker, broker-logger, group, client-metrics");
+  throw usage("'" + std::string(type) +
+              "' is not a resource type; expected topic, broker, broker-logger, group or client-metrics");
 }
 
 const char* name_of_config_source(std::int8_t source) noexcept {
@@ -115,7 +116,8 @@ std::vector<std::string> list_config_resources(net::client& client, resource_typ
     if (version > 0) request.resource_types.push_back(static_cast<std::int8_t>(type));
     return request;
   }));
-  if (answered.body.error_code != error_code::none) throw refused("the list of settings", answered.body.error_code);
+  if (answered.body.error_code != error_code::none)
+    throw refused("cannot list configuration resources", answered.body.error_code);
   std::vector<std::string> names;
   for (const auto& r : answered.body.config_resources) {
     if (r.resource_type == static_cast<std::int8_t>(type)) names.emplace_back(r.resource_name);
@@ -156,7 +158,7 @@ std::vector<config_change> parse_changes(const std::vector<std::string>& set, co
     out.push_back({std::move(name), operation, std::move(value)});
   }
   for (const auto& name : unset) out.push_back({name, config_operation::remove, {}});
-  if (out.empty()) throw usage("nothing to change; give key=value to set, or a key to unset");
+  if (out.empty()) throw usage("nothing to change; specify key=value to set, or a key to unset");
   return out;
 }
 

@@ -33,23 +33,23 @@ exit_status status_of(error_code code) {
 
 const char* advice(error_code code) {
   switch (code) {
-    case error_code::unknown_topic_or_partition: return "see what there is with: jackdaw topic list";
+    case error_code::unknown_topic_or_partition: return "see: jackdaw topic list";
     case error_code::topic_already_exists: return "use another name, or --if-not-exists";
     case error_code::invalid_replication_factor:
-      return "there must be that many live brokers, see: jackdaw cluster describe";
+      return "the replication factor cannot exceed the number of live brokers; see: jackdaw cluster describe";
     case error_code::invalid_config: return "docs/reference/configuration.md lists the keys and their allowed values";
     case error_code::topic_authorization_failed:
     case error_code::cluster_authorization_failed:
-    case error_code::group_authorization_failed: return "this user lacks the right";
-    case error_code::group_id_not_found: return "see what there is with: jackdaw group list";
+    case error_code::group_authorization_failed: return "permission denied";
+    case error_code::group_id_not_found: return "see: jackdaw group list";
     case error_code::non_empty_group:
-    case error_code::group_subscribed_to_topic: return "stop its members first, see them with: jackdaw group describe";
+    case error_code::group_subscribed_to_topic: return "stop its members first; see: jackdaw group describe";
     case error_code::not_coordinator:
     case error_code::coordinator_not_available:
-    case error_code::coordinator_load_in_progress: return "the group's coordinator isn't ready, try again";
-    case error_code::policy_violation: return "the cluster's policy forbids it";
+    case error_code::coordinator_load_in_progress: return "the coordinator is not ready; try again";
+    case error_code::policy_violation: return "rejected by a cluster policy";
     case error_code::not_controller:
-    case error_code::request_timed_out: return "the cluster is busy or without controller, try again";
+    case error_code::request_timed_out: return "the cluster is busy or has no active controller; try again";
     default: return nullptr;
   }
 }
@@ -59,9 +59,10 @@ const char* advice(error_code code) {
 failure::failure(const error& e) : status(status_of(e.code)), text(e.detail) {
   if (e.code == errc::closed)
     text +=
-        "; check the address given with --bootstrap-server, that the broker runs, and whether it wants TLS or a login: "
-        "--command-config";
-  if (e.code == errc::timed_out) text += "; try again, or raise --timeout (of Kafka's tools: request.timeout.ms)";
+        "; check the --bootstrap-server address, that the broker is running, and whether it requires TLS or SASL "
+        "(--command-config)";
+  if (e.code == errc::timed_out)
+    text += "; try again, or increase --timeout (request.timeout.ms for the kafka-* tools)";
 }
 
 void throw_exception_from_error(const failure& f, const boost::source_location& where) {

@@ -65,7 +65,7 @@ outcome<std::invoke_result_t<Work>> attempt(Work&& work) {
 [[noreturn]] void throw_exception_from_error(const failure& f, const boost::source_location& where);
 
 // Standard output takes no more.
-inline failure output_lost() { return {exit_status::failed, "the output can't be written"}; }
+inline failure output_lost() { return {exit_status::failed, "cannot write to standard output"}; }
 inline failure usage(std::string text) { return {exit_status::usage, std::move(text)}; }
 // What a broker refused: "WHAT: NAME_OF_CODE, its message; what to do".
 failure refused(std::string_view what, protocol::error_code code, std::optional<std::string_view> message = {});

@@ -25,14 +25,17 @@ result<security::jaas_modules> modules_of(const client_settings& all) {
   }
   const char* const java_options = std::getenv("KAFKA_OPTS");
   const auto path = security::jaas_file_in(java_options == nullptr ? "" : java_options);
-  if (path.empty()) return fail(errc::invalid_argument, std::string(modules_key) + " isn't set: it says who logs in");
+  if (path.empty())
+    return fail(errc::invalid_argument,
+                std::string(modules_key) + " is not set: SASL authentication requires credentials");
   const auto text = disk::text_file(path);
-  if (!text) return fail(text.error().code, "KAFKA_OPTS names the JAAS file: " + text.error().detail);
+  if (!text)
+    return fail(text.error().code, "cannot read the JAAS file specified in KAFKA_OPTS: " + text.error().detail);
   const auto entries = security::parse_jaas_file(*text);
   if (!entries) return fail(entries.error().code, path + ": " + entries.error().detail);
   const auto entry = entries->find("KafkaClient");
   if (entry == entries->end() || entry->second.empty())
-    return fail(errc::invalid_argument, path + " has no entry KafkaClient, which says who logs in");
+    return fail(errc::invalid_argument, path + " has no KafkaClient entry with SASL credentials");
   return entry->second;
 }
 
@@ -48,12 +51,13 @@ result<security::sasl_identity> read_token(const client_settings& all, const cli
   }
   if (!url.starts_with(file_url))
     return fail(errc::unsupported,
-                std::string(endpoint_key) + ": only a token in a file is taken here, as in file:///run/secrets/token");
+                std::string(endpoint_key) + ": only file URLs are supported, such as file:///run/secrets/token");
   const auto path = url.substr(file_url.size());
   auto text = disk::text_file(path);
   if (!text) return fail(text.error().code, std::string(endpoint_key) + ": " + text.error().detail);
   text->erase(text->find_last_not_of(" \r\n") + 1);
-  if (text->empty()) return fail(errc::invalid_argument, std::string(endpoint_key) + ": " + path + " has no token");
+  if (text->empty())
+    return fail(errc::invalid_argument, std::string(endpoint_key) + ": " + path + " contains no token");
   return security::sasl_identity{"the token in " + path, std::move(*text)};
 }
 
@@ -81,8 +85,8 @@ result<void> read_login(const client_settings& all, net::client_security& to) {
   to.mechanism = setting_of(all, "sasl.mechanism", "GSSAPI");
   if (to.mechanism == "GSSAPI")
     return fail(errc::unsupported,
-                "sasl.mechanism is GSSAPI, as it is where nothing else is set: there is no Kerberos "
-                "here; PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER are known");
+                "unsupported sasl.mechanism GSSAPI (Kerberos, the default); set it to PLAIN, SCRAM-SHA-256, "
+                "SCRAM-SHA-512 or OAUTHBEARER");
   const auto modules = modules_of(all);
   if (!modules) return modules.error();
   const auto& options = modules->front().options;
@@ -91,7 +95,7 @@ result<void> read_login(const client_settings& all, net::client_security& to) {
   to.identity.password = setting_of(options, "password");
   to.identity.is_delegated = boost::algorithm::iequals(setting_of(options, "tokenauth"), "true");
   if (to.identity.user.empty())
-    return fail(errc::invalid_argument, modules->front().name + R"( has no username="...", which says who logs in)");
+    return fail(errc::invalid_argument, modules->front().name + R"( has no username="..." option)");
   return {};
 }
 

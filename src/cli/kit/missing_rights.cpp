@@ -20,7 +20,7 @@ failure with_way_to_rights(context& ctx, failure why) {
   if (why.text.find(end_of_codes) == std::string::npos) return why;
   const auto client = attempt([&] { return &ctx.client(); });
   if (!client) return why;
-  why.text += "; whoever runs the cluster sees what to add with: jackdaw acl explain " +
+  why.text += "; an administrator can find the missing ACLs with: jackdaw acl explain " +
               user_of((*client)->options().security) + ' ' + ctx.use;
   return why;
 }

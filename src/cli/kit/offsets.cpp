@@ -23,7 +23,7 @@ struct open_questions {
 
 failure no_leader(std::string_view topic, partition_id p) {
   return {exit_status::failed, "topic '" + std::string(topic) + "' partition " + std::to_string(p.value()) +
-                                   " has no leader now; see: jackdaw topic describe " + std::string(topic)};
+                                   " has no leader; see: jackdaw topic describe " + std::string(topic)};
 }
 
 // One leader's share.
@@ -149,7 +149,7 @@ const net::topic_metadata* find_topic(net::client& client, std::string_view name
   auto found = client.topic(name, std::chrono::milliseconds(0));
   if (found) return *found;
   failure f(found.error());
-  if (f.status == exit_status::not_found) f.text += "; see what there is with: jackdaw topic list";
+  if (f.status == exit_status::not_found) f.text += "; see: jackdaw topic list";
   throw f;
 }
 

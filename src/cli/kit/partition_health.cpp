@@ -57,8 +57,8 @@ class findings {
 };
 
 constexpr std::string_view if_gone_for_good =
-    "; if that is gone for good, let another replica lead, which loses what it hadn't copied yet: "
-    "jackdaw topic elect TOPIC:PARTITION --unclean";
+    "; if the data is permanently lost, run an unclean leader election, which loses unreplicated records: jackdaw "
+    "topic elect TOPIC:PARTITION --unclean";
 
 void explain_offline(const partition_state& p, const std::set<broker_id>& up, findings& out) {
   const auto is_down = [&](broker_id b) { return !up.contains(b) || contains(p.offline, b); };
@@ -67,22 +67,21 @@ void explain_offline(const partition_state& p, const std::set<broker_id>& up, fi
   std::copy(p.eligible.begin(), p.eligible.end(), std::back_inserter(last));
   if (last.empty()) last = p.last_known_eligible;
   if (down.empty() && last.empty()) {
-    return out.add(finding_kind::offline, p, "the broker that had everything has come back without its disk",
-                   "bring that disk back" + std::string(if_gone_for_good));
+    return out.add(finding_kind::offline, p, "the last in-sync replica restarted without its disk",
+                   "restore that disk" + std::string(if_gone_for_good));
   }
   last = select(last, is_down);
   if (down.empty()) {
-    return out.add(finding_kind::offline, p, "its replicas are up, and no leader is elected yet",
-                   "try again in a moment; if it stays so: jackdaw quorum describe");
+    return out.add(finding_kind::offline, p, "its replicas are online, but no leader has been elected yet",
+                   "try again shortly; if this persists, run: jackdaw quorum describe");
   }
   const broker_ids without_disk = select(last, [&](broker_id b) { return up.contains(b); });
   if (!last.empty() && without_disk == last) {
-    return out.add(finding_kind::offline, p,
-                   "everything that was acknowledged is on a disk that " + named(last) + " can't use",
-                   "bring that disk back and restart the broker" + std::string(if_gone_for_good));
+    return out.add(finding_kind::offline, p, "the only complete copy is on a disk that " + named(last) + " cannot use",
+                   "restore that disk and restart the broker" + std::string(if_gone_for_good));
   }
   std::string reason = named(down) + verb_for(down) + "down";
-  if (!last.empty() && last != down) reason += ", and only " + named(last) + " had everything that was acknowledged";
+  if (!last.empty() && last != down) reason += ", and only " + named(last) + " had all acknowledged records";
   const broker_ids& missed = last.empty() ? down : last;
   std::string way_out = std::string("start ") + (missed.size() == 1 ? "" : "one of ") + named(missed);
   if (down.size() < p.replicas.size()) way_out += if_gone_for_good;
@@ -102,27 +101,27 @@ cause why_missing(const partition_state& p, const std::set<broker_id>& up, const
     for (const broker_id b : down) ids += (ids.empty() ? "" : ",") + std::to_string(b.value());
     // A broker holds one replica of a partition at most.
     const std::size_t wanted = p.replicas.size() - p.adding.size();
-    const char* const others = up.size() >= wanted       ? "let others"
-                               : up.size() + 1 == wanted ? "add a broker, and let it"
-                                                         : "add brokers, and let them";
+    const char* const others = up.size() >= wanted       ? "reassign"
+                               : up.size() + 1 == wanted ? "add a broker and reassign"
+                                                         : "add brokers and reassign";
     return {named(down) + verb_for(down) + "down", "start " + std::string(down.size() == 1 ? "it" : "them") + "; or " +
-                                                       others + " have the replicas: jackdaw reassign run --remove " +
-                                                       ids};
+                                                       others + " the replicas: jackdaw reassign run --remove " + ids};
   }
   const broker_ids failed = select(missing, [&](broker_id b) { return contains(p.offline, b); });
   if (!failed.empty()) {
-    return {named(failed) + (failed.size() == 1 ? " has" : " have") + " lost the directory with this replica",
-            "mend the disk and start the broker anew; see: jackdaw cluster log-dirs"};
+    return {named(failed) + (failed.size() == 1 ? " has" : " have") + " lost the log directory that holds this replica",
+            "repair or replace the disk and restart the broker; see: jackdaw cluster log-dirs"};
   }
   const broker_ids copied = select(missing, [&](broker_id b) { return contains(p.adding, b); });
   if (copied == missing) {
-    return {"a reassignment copies it to " + named(copied),
-            "nothing to do; see how far it is: jackdaw reassign status"};
+    return {"a reassignment is copying it to " + named(copied),
+            "no action needed; check progress with: jackdaw reassign status"};
   }
   const broker_ids behind = select(missing, [&](broker_id b) { return !contains(p.adding, b); });
-  return {named(behind) + verb_for(behind) + "up, but " + (behind.size() == 1 ? "hasn't" : "haven't") +
-              " caught up with the leader",
-          "it goes on by itself; if it doesn't get there, look at the broker's log, its disk and jackdaw top"};
+  return {
+      named(behind) + verb_for(behind) + "online, but " + (behind.size() == 1 ? "hasn't" : "haven't") +
+          " caught up with the leader",
+      "followers catch up automatically; if the lag persists, check the broker's server log, its disk and jackdaw top"};
 }
 
 void explain_leader(const partition_state& p, findings& out) {
@@ -132,9 +131,9 @@ void explain_leader(const partition_state& p, findings& out) {
       "broker " + std::to_string(p.leader.value()) + " leads instead of " + std::to_string(first.value()) + ", which ";
   if (contains(p.in_sync, first)) {
     return out.add(finding_kind::not_preferred, p, leads + "is in sync again",
-                   "jackdaw topic elect; a cluster with auto.leader.rebalance.enable does it by itself after a while");
+                   "run jackdaw topic elect, or wait if auto.leader.rebalance.enable is true");
   }
-  out.add(finding_kind::not_preferred, p, leads + "isn't in sync", "it has to catch up first");
+  out.add(finding_kind::not_preferred, p, leads + "is not in sync", "wait for the preferred replica to catch up");
 }
 
 // More than there are replicas aren't asked for.
@@ -152,19 +151,21 @@ void explain_in_sync(const partition_state& p, const std::set<broker_id>& up, fi
   const auto in_sync = static_cast<std::int32_t>(p.in_sync.size());
   if (missing.empty()) {
     if (in_sync > demanded(p) || in_sync < 2) return;
-    return out.add(finding_kind::none_to_spare, p,
-                   wants(p) + ": when one stops, writes with acks=all are refused, though all replicas are well",
-                   "give it another replica: jackdaw reassign run TOPIC --replicas " + std::to_string(in_sync + 1));
+    return out.add(
+        finding_kind::none_to_spare, p,
+        wants(p) + ": all replicas are healthy, but if one stops, writes with acks=all are rejected",
+        "increase the replication factor: jackdaw reassign run TOPIC --replicas " + std::to_string(in_sync + 1));
   }
   const cause why = why_missing(p, up, missing);
   if (in_sync < demanded(p)) {
-    return out.add(finding_kind::below_min_in_sync, p, wants(p) + ": writes with acks=all are refused; " + why.reason,
+    return out.add(finding_kind::below_min_in_sync, p, wants(p) + ": writes with acks=all are rejected; " + why.reason,
                    why.way_out);
   }
   if (in_sync == demanded(p)) {
     return out.add(finding_kind::at_min_in_sync, p,
-                   wants(p) + ": when one more stops, " +
-                       (in_sync == 1 ? "it is offline; " : "writes with acks=all are refused; ") + why.reason,
+                   wants(p) + ": if one more replica stops, " +
+                       (in_sync == 1 ? "the partition goes offline; " : "writes with acks=all are rejected; ") +
+                       why.reason,
                    why.way_out);
   }
   out.add(finding_kind::under_replicated, p, why.reason, why.way_out);
@@ -174,10 +175,10 @@ void explain_in_sync(const partition_state& p, const std::set<broker_id>& up, fi
 
 const char* words_for(finding_kind kind) noexcept {
   switch (kind) {
-    case finding_kind::offline: return "without leader";
+    case finding_kind::offline: return "offline (no leader)";
     case finding_kind::below_min_in_sync: return "below min.insync.replicas";
-    case finding_kind::at_min_in_sync: return "under-replicated, down to min.insync.replicas";
-    case finding_kind::none_to_spare: return "without a replica to spare";
+    case finding_kind::at_min_in_sync: return "under-replicated, at min.insync.replicas";
+    case finding_kind::none_to_spare: return "without a spare replica";
     case finding_kind::under_replicated: return "under-replicated";
     case finding_kind::not_preferred: return "not led by the preferred replica";
   }
@@ -217,15 +218,16 @@ std::vector<partition_finding> if_stopped(const std::vector<partition_state>& pa
     const auto left = static_cast<std::int32_t>(p.in_sync.size()) - 1;
     if (left == 0) {
       const bool is_only = p.replicas.size() == 1;
-      out.add(finding_kind::offline, p, is_only ? "its only replica is there" : "no other replica is in sync",
-              is_only ? "move it away with --replicas, or do without it meanwhile"
-                      : "wait until others are in sync; see: jackdaw cluster explain");
+      out.add(finding_kind::offline, p, is_only ? "its only replica is on this broker" : "no other replica is in sync",
+              is_only ? "reassign it with --replicas, or accept that it is offline while the broker is down"
+                      : "wait for other replicas to join the ISR; see: jackdaw cluster explain");
     } else if (left < demanded(p)) {
       out.add(finding_kind::below_min_in_sync, p,
               "min.insync.replicas is " + std::to_string(p.min_in_sync) + ", and only " + std::to_string(left) +
-                  (left == 1 ? " replica" : " replicas") + " would be in sync: writes with acks=all would be refused",
-              p.in_sync.size() < p.replicas.size() ? "wait until others are in sync; see: jackdaw cluster explain"
-                                                   : "move replicas away with --replicas, or lower the setting");
+                  (left == 1 ? " replica" : " replicas") + " would be in sync: writes with acks=all would be rejected",
+              p.in_sync.size() < p.replicas.size()
+                  ? "wait for other replicas to join the ISR; see: jackdaw cluster explain"
+                  : "reassign the replicas with --replicas, or lower min.insync.replicas");
     }
   }
   return out.take();

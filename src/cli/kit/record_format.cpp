@@ -74,9 +74,9 @@ result<record_format> record_format::parse(std::string_view text, std::string nu
       if (auto done = end_literal(); !done) return done.error();
       out.pieces_.push_back({what, {}});
     } else {
-      return fail(errc::invalid_argument, "the format has " +
-                                              (what == '\0' ? "a % at its end" : std::string("%") + what) +
-                                              "; there are %t %p %o %k %v %s %h %T %D %K %S and %%");
+      return fail(errc::invalid_argument,
+                  "invalid format specifier: " + (what == '\0' ? "trailing %" : std::string("%") + what) +
+                      "; expected one of %t %p %o %k %v %s %h %T %D %K %S %%");
     }
   }
   if (auto done = end_literal(); !done) return done.error();

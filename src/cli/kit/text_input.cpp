@@ -32,7 +32,7 @@ std::string read_text(const std::string& path) {
   const bool is_empty = in && in.peek() == std::ifstream::traits_type::eof() && !in.bad();
   std::ostringstream bytes;
   if (!is_empty && !(in && bytes << in.rdbuf()))
-    throw failure{exit_status::not_found, "the file '" + path + "' can't be read"};
+    throw failure{exit_status::not_found, "cannot read file '" + path + "'"};
   auto text = decode_text(bytes.view());
   if (!text) throw failure{exit_status::usage, path + ": " + text.error().detail};
   return std::move(*text);

@@ -94,12 +94,13 @@ void dump(context& ctx, const dump_options& o) {
     const auto files = files_of(given);
     if (files.empty()) {
       const char* const why =
-          is_named_like_partition(given) ? ": the partition has no records yet" : "; name a partition's directory";
-      throw failure{exit_status::not_found, given + " holds no .log files" + why};
+          is_named_like_partition(given) ? ": the partition has no records yet" : "; specify a partition directory";
+      throw failure{exit_status::not_found, given + " contains no .log files" + why};
     }
     for (const auto& path : files) {
       const dump_function function = function_for(path);
-      if (function == nullptr) throw usage(path + " is none of .log, .index, .timeindex, .txnindex, .snapshot, .cut");
+      if (function == nullptr)
+        throw usage(path + ": unsupported file type; expected .log, .index, .timeindex, .txnindex, .snapshot or .cut");
       if (!ctx.is_json()) context::print(path + "\n");
       if (auto done = attempt([&] { function(ctx, path, o); }); !done) {
         failed = done.error();
@@ -113,16 +114,16 @@ void dump(context& ctx, const dump_options& o) {
 }  // namespace
 
 void add_log(command app, context& ctx) {
-  const command noun = add_noun(app, "log", "The logs of partitions: their files, and what becomes of them");
+  const command noun = add_noun(app, "log", "Inspect partition logs, retention and compaction");
   add_verb<dump_options>(
-      noun, ctx, "dump", "Prints and checks segments, indexes and producer snapshots",
+      noun, ctx, "dump", "Print and verify segments, indexes and producer snapshots",
       [](command verb, dump_options& o) {
-        verb.add_option("paths", o.paths, "Files, or directories of partitions").required().existing_path();
-        verb.add_flag("-d,--deep", o.deep, "Records, too");
-        verb.add_flag("-p,--print", o.print, "With the records' keys and values");
-        verb.add_option("--from", o.from, "Batches that end at this offset or later").show_default();
-        verb.add_option("--until", o.until, "Batches that start before this offset");
-        verb.footer("With -o json each line is an object.");
+        verb.add_option("paths", o.paths, "Files or partition directories").required().existing_path();
+        verb.add_flag("-d,--deep", o.deep, "Also print each record");
+        verb.add_flag("-p,--print", o.print, "Include record keys and values");
+        verb.add_option("--from", o.from, "Show batches that end at or after this offset").show_default();
+        verb.add_option("--until", o.until, "Show batches that start before this offset");
+        verb.footer("With -o json, each line is a JSON object.");
       },
       dump);
   add_log_explain(noun, ctx);

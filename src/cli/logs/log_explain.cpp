@@ -25,11 +25,10 @@ broker_id leader_of(net::client& client, const log::topic_partition& tp) {
   const auto* known = client.metadata().partition(tp.topic, tp.partition);
   if (known == nullptr) {
     throw failure{exit_status::not_found,
-                  "there is no partition " + log::directory_name(tp) + "; see: jackdaw topic describe " + tp.topic};
+                  "unknown partition " + log::directory_name(tp) + "; see: jackdaw topic describe " + tp.topic};
   }
   if (known->leader.value() >= 0) return known->leader;
-  throw failure{exit_status::failed,
-                log::directory_name(tp) + " has no leader now; name one of its replicas with --broker"};
+  throw failure{exit_status::failed, log::directory_name(tp) + " has no leader; select a replica with --broker"};
 }
 
 const protocol::raw_tag* find_outlook(const describe_log_dirs_response& reported) {
@@ -44,7 +43,7 @@ const protocol::raw_tag* find_outlook(const describe_log_dirs_response& reported
 
 void explain(context& ctx, const explain_log_options& o) {
   const auto tp = log::parse_directory_name(o.partition);
-  if (!tp) throw usage(o.partition + " names no partition; they are called TOPIC-NUMBER, as in orders-0");
+  if (!tp) throw usage(o.partition + " is not a valid partition name; expected TOPIC-PARTITION, such as orders-0");
   auto& client = ctx.client();
   auto leader = attempt([&] { return leader_of(client, *tp); });
   if (!leader && !o.has_broker) throw failure(leader.error());
@@ -59,13 +58,13 @@ void explain(context& ctx, const explain_log_options& o) {
   if (answered.body.error_code != protocol::error_code::none) throw refused(broker_name, answered.body.error_code);
   const auto* tag = find_outlook(answered.body);
   if (tag == nullptr) {
-    throw failure{exit_status::failed, broker_name + " says nothing about " + o.partition +
-                                           ": it has no replica of it that it can use, or it isn't a Jackdaw"};
+    throw failure{exit_status::failed, broker_name + " returned no details for " + o.partition +
+                                           ": it has no online replica of the partition, or is not a Jackdaw broker"};
   }
   const auto reported = need(protocol::decode_message<protocol::log_outlook>(tag->value, 0));
   if (!ctx.is_json()) {
-    context::print(tell(o.partition + " on " + broker_name + (reported.is_leader ? ", which leads it" : ", a follower"),
-                        reported));
+    context::print(
+        tell(o.partition + " on " + broker_name + (reported.is_leader ? " (leader)" : " (follower)"), reported));
     return;
   }
   protocol::json_printer json;
@@ -83,11 +82,11 @@ void explain(context& ctx, const explain_log_options& o) {
 
 void add_log_explain(command noun, context& ctx) {
   add_verb<explain_log_options>(
-      noun, ctx, "explain",
-      "Tells what of a log is deleted or compacted when, and what holds it back (of a Jackdaw broker)",
+      noun, ctx, "explain", "Explain a partition's retention and compaction state (Jackdaw brokers only)",
       [](command verb, explain_log_options& o) {
-        verb.add_option("partition", o.partition, "TOPIC-PARTITION, as in orders-0").required();
-        verb.add_option("--broker", o.broker, "This one's replica instead of the leader's").notes_given(o.has_broker);
+        verb.add_option("partition", o.partition, "TOPIC-PARTITION, such as orders-0").required();
+        verb.add_option("--broker", o.broker, "Query this broker's replica instead of the leader")
+            .notes_given(o.has_broker);
       },
       explain);
 }

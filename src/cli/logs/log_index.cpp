@@ -19,7 +19,7 @@ failure damaged(const std::string& path, const std::string& what) { return {exit
 
 std::int64_t base_of_index(const std::string& path) {
   if (const auto base = base_offset_of(path)) return *base;
-  throw damaged(path, "is not named after an offset");
+  throw damaged(path, "file name is not a base offset");
 }
 
 // Entries of a fixed size; the index of an active segment is longer than what is used, with zeros at its end.
@@ -43,7 +43,7 @@ file_entries<offset_index_entry> read_offset_index(const std::string& path) {
   for (std::size_t i = 0, n = used_entries(file.bytes(), offset_entry_bytes); i < n; ++i) {
     const offset_index_entry e{base + in.fixed<std::int32_t>(), in.fixed<std::int32_t>()};
     if (e.offset <= (i == 0 ? -1 : out.entries.back().offset) && !out.damage)
-      out.damage = damaged(path, "entry " + std::to_string(i) + " doesn't go up");
+      out.damage = damaged(path, "entry " + std::to_string(i) + " has a non-increasing offset");
     out.entries.push_back(e);
   }
   return out;
@@ -57,7 +57,7 @@ file_entries<time_index_entry> read_time_index(const std::string& path) {
   for (std::size_t i = 0, n = used_entries(file.bytes(), time_entry_bytes); i < n; ++i) {
     const time_index_entry e{in.fixed<std::int64_t>(), base + in.fixed<std::int32_t>()};
     if (i != 0 && e.timestamp < out.entries.back().timestamp && !out.damage)
-      out.damage = damaged(path, "entry " + std::to_string(i) + " goes back in time");
+      out.damage = damaged(path, "entry " + std::to_string(i) + " has a decreasing timestamp");
     out.entries.push_back(e);
   }
   return out;
@@ -70,10 +70,10 @@ file_entries<transaction_index_entry> read_transaction_index(const std::string& 
   const auto next = [&in] { return in.fixed<std::int64_t>(); };
   while (in.remaining() >= transaction_entry_bytes) {
     const auto version = in.fixed<std::int16_t>();
-    if (version != 0) throw damaged(path, "has an entry of the unknown version " + std::to_string(version));
+    if (version != 0) throw damaged(path, "unsupported entry version " + std::to_string(version));
     out.entries.push_back({next(), next(), next(), next()});
   }
-  if (in.remaining() != 0) out.damage = damaged(path, "ends in the middle of an entry");
+  if (in.remaining() != 0) out.damage = damaged(path, "last entry is truncated");
   return out;
 }
 
@@ -83,8 +83,8 @@ file_entries<producer_snapshot_entry> read_producer_snapshot(const std::string& 
   const auto version = in.fixed<std::int16_t>();
   const auto crc = in.fixed<std::uint32_t>();
   const std::size_t covered_from = in.position();
-  if (!in.ok() || version != 1) throw damaged(path, "is no producer snapshot of version 1");
-  if (crc != crc32c(file.bytes().subspan(covered_from))) throw damaged(path, "has a wrong checksum");
+  if (!in.ok() || version != 1) throw damaged(path, "not a version 1 producer snapshot");
+  if (crc != crc32c(file.bytes().subspan(covered_from))) throw damaged(path, "checksum mismatch");
   const std::size_t count = in.array_count(false, producer_entry_bytes);
   file_entries<producer_snapshot_entry> out;
   for (std::size_t i = 0; i < count && in.ok(); ++i) {
@@ -93,7 +93,7 @@ file_entries<producer_snapshot_entry> read_producer_snapshot(const std::string& 
                            in.fixed<std::int32_t>(), in.fixed<std::int64_t>()});
   }
   in.expect_end();
-  if (!in.ok()) out.damage = damaged(path, "doesn't hold the entries that it claims");
+  if (!in.ok()) out.damage = damaged(path, "fewer entries than the header declares");
   return out;
 }
 

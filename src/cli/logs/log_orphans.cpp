@@ -52,20 +52,22 @@ void orphans(context& ctx, const orphans_options& o) {
     }
   }
   ctx.print(rows);
-  if (o.remove && !rows.empty()) ctx.note("These directories are removed");
+  if (o.remove && !rows.empty()) ctx.note("Deleted the listed directories");
 }
 
 }  // namespace
 
 void add_log_orphans(command noun, context& ctx) {
   add_verb<orphans_options>(
-      noun, ctx, "orphans", "Logs that a broker set aside because the cluster doesn't know their partitions",
+      noun, ctx, "orphans", "List or delete quarantined logs of partitions that are not in the cluster metadata",
       [](command verb, orphans_options& o) {
-        verb.add_option("paths", o.paths, "Data directories (log.dirs), or orphans in them").required().existing_path();
-        verb.add_flag("--remove", o.remove, "Removes them for good");
+        verb.add_option("paths", o.paths, "Log directories (log.dirs) or individual orphan directories")
+            .required()
+            .existing_path();
+        verb.add_flag("--remove", o.remove, "Delete the orphaned logs permanently");
         verb.footer(
-            "The broker may run. It removes orphans after jackdaw.orphans.retention.ms, and takes one back at its next "
-            "start if the cluster knows the partition again.");
+            "Safe to run while the broker is running. The broker deletes orphans after jackdaw.orphans.retention.ms,\n"
+            "and restores one at startup if its partition is in the cluster metadata again.");
       },
       orphans);
 }

@@ -46,7 +46,7 @@ std::string line_for(const batch_view& batch, std::size_t position, bool is_vali
   }
   if (batch.is_transactional()) line += "  transactional";
   if (batch.is_control()) line += "  control";
-  if (batch.has_delete_horizon()) line += "  deletes from " + format_time(batch.base_timestamp().value);
+  if (batch.has_delete_horizon()) line += "  delete horizon " + format_time(batch.base_timestamp().value);
   return line + (is_valid ? "" : "  WRONG CHECKSUM") + "\n";
 }
 
@@ -179,7 +179,7 @@ class segment_dump {
 
 std::string reserve_text(std::size_t bytes, std::size_t position) {
   return std::to_string(bytes) + " bytes of zeros at position " + std::to_string(position) +
-         ": reserved by a broker that runs or was killed\n";
+         ": preallocated by a broker that is running or was killed\n";
 }
 
 error at_position(const error& e, const std::string& path, std::size_t position) {

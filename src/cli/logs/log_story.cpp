@@ -34,74 +34,74 @@ double dirty_ratio(const outlook& o) {
 
 std::string tell_active(const outlook& o) {
   if (o.active_size_bytes == 0) return {};
-  std::string out = "  appends go to the segment from offset " + std::to_string(o.active_base_offset) + " on (" +
-                    bytes(o.active_size_bytes) + "); it is closed when it has " + bytes(o.segment_bytes) +
-                    " (segment.bytes)";
+  std::string out = "  the active segment starts at offset " + std::to_string(o.active_base_offset) + " (" +
+                    bytes(o.active_size_bytes) + "); it rolls at " + bytes(o.segment_bytes) + " (segment.bytes)";
   if (o.active_rolls_at_ms >= 0) out += ", or " + when(o.active_rolls_at_ms, o.asked_at_ms);
   return out + '\n';
 }
 
 std::string tell_deletion(const outlook& o) {
-  if (!o.deletes) return "  nothing is deleted for its age or size: cleanup.policy doesn't contain delete\n";
-  if (o.oldest_end_offset < 0) return "  there is nothing to delete\n";
+  if (!o.deletes) return "  retention does not apply: cleanup.policy does not include delete\n";
+  if (o.oldest_end_offset < 0) return "  no segments to delete\n";
   const std::string oldest = "the oldest segment, up to offset " + std::to_string(o.oldest_end_offset) + " (" +
                              bytes(o.oldest_size_bytes) + "),";
   if (o.oldest_end_offset > o.high_watermark)
-    return "  " + oldest + " stays until all replicas in sync have it: the high watermark is " +
+    return "  " + oldest + " is retained until all in-sync replicas have it: the high watermark is " +
            std::to_string(o.high_watermark) + '\n';
   const std::int64_t left = o.size_bytes - o.oldest_size_bytes;
   if (o.retention_bytes >= 0 && left >= o.retention_bytes)
-    return "  " + oldest + " is deleted at the next check: without it the log still has " + bytes(left) +
+    return "  " + oldest + " will be deleted at the next retention check: without it the log still has " + bytes(left) +
            ", and retention.bytes is " + bytes(o.retention_bytes) + '\n';
   std::string out;
   if (o.oldest_goes_at_ms >= 0) {
-    out += "  " + oldest + " is deleted " +
-           (o.oldest_goes_at_ms <= o.asked_at_ms ? "at the next check" : when(o.oldest_goes_at_ms, o.asked_at_ms)) +
-           ": its newest record is of " + format_time(o.oldest_newest_ms) + ", and retention.ms is " +
+    out += "  " + oldest + " will be deleted " +
+           (o.oldest_goes_at_ms <= o.asked_at_ms ? "at the next retention check"
+                                                 : when(o.oldest_goes_at_ms, o.asked_at_ms)) +
+           ": its largest timestamp is " + format_time(o.oldest_newest_ms) + ", and retention.ms is " +
            format_long_duration(o.retention_ms) + '\n';
   }
   if (o.retention_bytes >= 0)
-    out += "  or when " + bytes(o.retention_bytes - left) + " more have come: retention.bytes is " +
+    out += "  size-based retention starts after another " + bytes(o.retention_bytes - left) + ": retention.bytes is " +
            bytes(o.retention_bytes) + '\n';
-  return out.empty() ? "  nothing is deleted: retention.ms and retention.bytes are -1\n" : out;
+  return out.empty() ? "  retention is unlimited: retention.ms and retention.bytes are -1\n" : out;
 }
 
 std::string tell_bound(const outlook& o) {
-  const std::string from = "  what follows offset " + std::to_string(o.cleanable_to) + " isn't compacted yet: ";
-  if (o.held_by == "active_segment") return from + "appends go to that segment\n";
+  const std::string from = "  records from offset " + std::to_string(o.cleanable_to) + " cannot be compacted yet: ";
+  if (o.held_by == "active_segment") return from + "they are in the active segment\n";
   if (o.held_by == "high_watermark")
-    return from + "not all replicas in sync have it; the high watermark is " + std::to_string(o.high_watermark) + '\n';
-  if (o.held_by == "sync") return from + "it isn't on the disk for sure\n";
+    return from + "not all in-sync replicas have them; the high watermark is " + std::to_string(o.high_watermark) +
+           '\n';
+  if (o.held_by == "sync") return from + "they have not been flushed to disk\n";
   if (o.held_by == "min_lag")
-    return from + "it is younger than min.compaction.lag.ms, " + format_long_duration(o.min_lag_ms) + '\n';
+    return from + "they are newer than min.compaction.lag.ms, " + format_long_duration(o.min_lag_ms) + '\n';
   if (o.held_by != "transaction") return from + std::string(o.held_by) + '\n';
-  if (o.transactions.empty()) return from + "a transaction has just ended\n";
+  if (o.transactions.empty()) return from + "a transaction has just completed\n";
   const auto& first = o.transactions.front();
   return from + "producer " + std::to_string(first.producer_id) + " (epoch " + std::to_string(first.producer_epoch) +
-         ") has had a transaction open since offset " + std::to_string(first.first_offset) + "; it wrote last " +
-         when(first.last_write_ms, o.asked_at_ms) + '\n';
+         ") has had a transaction open since offset " + std::to_string(first.first_offset) +
+         "; its last write was at " + when(first.last_write_ms, o.asked_at_ms) + '\n';
 }
 
 std::string tell_due(const outlook& o) {
-  if (!o.uncleanable_because.empty())
-    return "  it can't be compacted any more: " + std::string(o.uncleanable_because) + '\n';
-  if (!o.is_cleaner_enabled) return "  nobody compacts it: log.cleaner.enable is false, or log.cleaner.threads 0\n";
-  if (o.is_running) return "  it is being compacted now\n";
+  if (!o.uncleanable_because.empty()) return "  the log is uncleanable: " + std::string(o.uncleanable_because) + '\n';
+  if (!o.is_cleaner_enabled)
+    return "  the log cleaner is disabled: log.cleaner.enable is false or log.cleaner.threads is 0\n";
+  if (o.is_running) return "  compaction is in progress\n";
   if (o.dirty_bytes == 0) return {};
-  const std::string now =
-      "a share of " + ratio(dirty_ratio(o)) + " hasn't been compacted (" + bytes(o.dirty_bytes) + ")";
-  if (o.is_due) return "  it is compacted when its turn comes: " + now + '\n';
-  std::string out = "  it is compacted when more than " + ratio(o.min_dirty_ratio) +
-                    " of it hasn't been (min.cleanable.dirty.ratio): now " + now + '\n';
-  if (o.due_at_ms >= 0) out += "  or " + when(o.due_at_ms, o.asked_at_ms) + ", by max.compaction.lag.ms\n";
+  const std::string now = "the dirty ratio is " + ratio(dirty_ratio(o)) + " (" + bytes(o.dirty_bytes) + ")";
+  if (o.is_due) return "  compaction is queued: " + now + '\n';
+  std::string out = "  compaction starts above a dirty ratio of " + ratio(o.min_dirty_ratio) +
+                    " (min.cleanable.dirty.ratio): " + now + '\n';
+  if (o.due_at_ms >= 0) out += "  or at " + when(o.due_at_ms, o.asked_at_ms) + ", because of max.compaction.lag.ms\n";
   return out;
 }
 
 std::string tell_compaction(const outlook& o) {
   if (!o.compacts) return {};
   return "  compacted up to offset " + std::to_string(o.cleaned_to) + '\n' + tell_due(o) + tell_bound(o) +
-         "  what says that a key is deleted stays for " + format_long_duration(o.tombstones_kept_ms) +
-         " after it was compacted first (delete.retention.ms)\n";
+         "  tombstones are retained for " + format_long_duration(o.tombstones_kept_ms) +
+         " after their first compaction (delete.retention.ms)\n";
 }
 
 }  // namespace

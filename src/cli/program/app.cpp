@@ -20,24 +20,22 @@ namespace jackdaw::cli {
 namespace {
 
 constexpr const char* footer =
-    "Exit status: 0 done, 1 refused or failed in part, 2 the command line makes no sense, 3 no broker answers,\n"
-    "4 not found, 5 exists already.";
+    "Exit status: 0 success, 1 rejected or partly failed, 2 invalid usage, 3 no broker reachable,\n"
+    "4 not found, 5 already exists.";
 
 void add_globals(CLI::App& app, context& ctx) {
   app.add_option("-b,--bootstrap,--bootstrap-server", ctx.bootstrap,
-                 "Brokers to ask first: host:port, several with commas; else those of --config, or JACKDAW_BOOTSTRAP")
+                 "Bootstrap servers: host:port,... (default: from --config or JACKDAW_BOOTSTRAP)")
       ->capture_default_str();
   app.add_option("--config,--command-config", ctx.config,
-                 "Client properties as Kafka's tools take them: how to encrypt and log in; or the name of a cluster; "
-                 "else JACKDAW_CONFIG");
+                 "Kafka client properties file (TLS, SASL) or saved cluster name (default: JACKDAW_CONFIG)");
   app.add_option("--registry", ctx.registry,
-                 "The schema registry: http://host:8081, or https://user:password@host; else JACKDAW_REGISTRY, or the "
-                 "brokers' own");
-  app.add_option("-o,--output", ctx.output, "table for people, json for scripts")
+                 "Schema registry URL: http://host:8081 or https://user:password@host (default: JACKDAW_REGISTRY or "
+                 "the built-in registry)");
+  app.add_option("-o,--output", ctx.output, "Output format")
       ->check(CLI::IsMember({"table", "json"}))
       ->capture_default_str();
-  app.add_option("--timeout", ctx.timeout, "How long a broker may take to answer: 500ms, 10s, 1m")
-      ->capture_default_str();
+  app.add_option("--timeout", ctx.timeout, "Request timeout: 500ms, 10s, 1m")->capture_default_str();
 }
 
 // What the parser says, about the verb that it got to, and where to read on.
@@ -51,9 +49,9 @@ failure misuse(const CLI::App& app, const CLI::ParseError& e) {
   const bool is_noun = !reached->get_subcommands([](const CLI::App*) { return true; }).empty();
   const auto unknown = app.remaining(true);
   if (is_noun && !unknown.empty()) {
-    what = "there is no '" + command + ' ' + unknown.front() + "'";
+    what = "unknown command '" + command + ' ' + unknown.front() + "'";
   } else if (is_noun) {
-    what = "'" + command + "' needs to know what to do";
+    what = "'" + command + "' requires a subcommand";
   }
   return usage(what + "; see: " + command + " --help");
 }
@@ -111,7 +109,7 @@ int run(int argc, char** argv, const char* version) {
   context ctx;
   ctx.version = version;
   ctx.bootstrap = default_bootstrap(environment_variables(environ));
-  CLI::App app("Works with Jackdaw and any other cluster that speaks Kafka's protocol.", "jackdaw");
+  CLI::App app("Command-line client for Jackdaw and other Kafka-compatible clusters.", "jackdaw");
   app.set_version_flag("--version", std::string("jackdaw ") + version);
   app.require_subcommand(1);
   app.fallthrough();

@@ -297,7 +297,7 @@ void print_candidates(const CLI::App& app, context& ctx, const std::vector<std::
 
 void add_completion(command app, context& ctx) {
   add_verb<completion_options>(
-      app, ctx, "completion", "Prints a script that lets bash, zsh or fish complete jackdaw's words",
+      app, ctx, "completion", "Print a shell completion script for bash, zsh or fish",
       [](command verb, completion_options& o) {
         verb.add_option("shell", o.shell, "bash, zsh or fish").required().one_of({"bash", "zsh", "fish"});
         verb.footer(

@@ -80,17 +80,19 @@ void ensure_topic(context& ctx, const std::string& name, std::int32_t partitions
   if (created.error_code != protocol::error_code::none) {
     throw refused("topic '" + name + "'", created.error_code, created.error_message);
   }
-  ctx.note("made topic '" + name + "' with " + counted(static_cast<std::uint64_t>(partitions), "partition"));
+  ctx.note("created topic '" + name + "' with " + counted(static_cast<std::uint64_t>(partitions), "partition"));
 }
 
 void declare_load(command verb, load_options& o) {
-  verb.add_option("-t,--topic", o.topic, "Made when there is none").show_default();
-  verb.add_option("-p,--partitions", o.partitions, "Of a topic that is made").positive().show_default();
-  verb.add_option("-s,--size", o.size, "Bytes of each value").show_default();
+  verb.add_option("-t,--topic", o.topic, "Topic name; created if it does not exist").show_default();
+  verb.add_option("-p,--partitions", o.partitions, "Number of partitions if the topic is created")
+      .positive()
+      .show_default();
+  verb.add_option("-s,--size", o.size, "Value size in bytes").show_default();
 }
 
 void add_bench(command app, context& ctx) {
-  const command noun = add_noun(app, "bench", "Measures throughput and latency");
+  const command noun = add_noun(app, "bench", "Measure throughput and latency");
   add_bench_produce(noun, ctx);
   add_bench_consume(noun, ctx);
   add_bench_latency(noun, ctx);

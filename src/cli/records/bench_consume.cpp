@@ -59,10 +59,10 @@ void run(context& ctx, const bench_consume_options& o) {
 
 void add_bench_consume(command noun, context& ctx) {
   add_verb<bench_consume_options>(
-      noun, ctx, "consume", "Reads a topic from its beginning to its end",
+      noun, ctx, "consume", "Measure consumer throughput",
       [](command verb, bench_consume_options& o) {
-        verb.add_option("-t,--topic", o.topic, "What to read").show_default();
-        verb.add_option("-n,--records", o.records, "Stop after so many").positive();
+        verb.add_option("-t,--topic", o.topic, "Topic to consume").show_default();
+        verb.add_option("-n,--records", o.records, "Exit after this many records").positive();
       },
       run);
 }

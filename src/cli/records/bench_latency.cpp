@@ -147,7 +147,7 @@ class pacer {
 void run(context& ctx, const latency_options& o) {
   auto size = need(parse_bytes(o.load.size));
   auto duration_ms = need(parse_duration_ms(o.duration));
-  if (size < stamp_bytes) throw usage("--size must be at least 8: a record carries the time at which it was due");
+  if (size < stamp_bytes) throw usage("--size must be at least 8: each record carries its scheduled send time");
   ensure_topic(ctx, o.load.topic, o.load.partitions);
   auto to = start_producing(ctx, o.load.topic, o.producing);
   std::optional<follower> reader;
@@ -174,7 +174,7 @@ void run(context& ctx, const latency_options& o) {
   }
   out.print(ctx);
   if (to->producer.records_failed() == 0) return;
-  throw failure{exit_status::failed, "not written: " + counted(to->producer.records_failed(), "record") + ", " +
+  throw failure{exit_status::failed, "failed to produce " + counted(to->producer.records_failed(), "record") + ", " +
                                          to->producer.first_failure()->detail};
 }
 
@@ -182,12 +182,12 @@ void run(context& ctx, const latency_options& o) {
 
 void add_bench_latency(command noun, context& ctx) {
   add_verb<latency_options>(
-      noun, ctx, "latency", "Writes single records at a steady rate",
+      noun, ctx, "latency", "Measure the latency of single records at a fixed rate",
       [](command verb, latency_options& o) {
         declare_load(verb, o.load);
         verb.add_option("--rate", o.rate, "Records per second").positive().show_default();
-        verb.add_option("--duration", o.duration, "For how long").show_default();
-        verb.add_flag("--end-to-end", o.end_to_end, "Read them back, too");
+        verb.add_option("--duration", o.duration, "Duration of the run").show_default();
+        verb.add_flag("--end-to-end", o.end_to_end, "Also consume the records and measure end-to-end latency");
         declare_producing(verb, o.producing);
       },
       run);

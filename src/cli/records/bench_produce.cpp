@@ -82,7 +82,7 @@ void run(context& ctx, const bench_produce_options& o) {
   out.add("client_cpu", cpu_seconds() - cpu_before, "s");
   out.print(ctx);
   if (to->producer.records_failed() == 0) return;
-  throw failure{exit_status::failed, "not written: " + counted(to->producer.records_failed(), "record") + ", " +
+  throw failure{exit_status::failed, "failed to produce " + counted(to->producer.records_failed(), "record") + ", " +
                                          to->producer.first_failure()->detail};
 }
 
@@ -90,12 +90,12 @@ void run(context& ctx, const bench_produce_options& o) {
 
 void add_bench_produce(command noun, context& ctx) {
   add_verb<bench_produce_options>(
-      noun, ctx, "produce", "Writes as fast as it can, or at a rate",
+      noun, ctx, "produce", "Measure producer throughput",
       [](command verb, bench_produce_options& o) {
         declare_load(verb, o.load);
-        verb.add_option("-n,--records", o.records, "How many").positive().show_default();
-        verb.add_option("--rate", o.rate, "Records per second at most").positive();
-        verb.add_option("--keys", o.keys, "So many different keys; 0 is none").show_default();
+        verb.add_option("-n,--records", o.records, "Number of records").positive().show_default();
+        verb.add_option("--rate", o.rate, "Maximum records per second").positive();
+        verb.add_option("--keys", o.keys, "Number of distinct keys (0: no keys)").show_default();
         declare_producing(verb, o.producing);
       },
       run);

@@ -66,8 +66,7 @@ void read(net::client_fetcher& fetcher, record_printer& out, const consume_optio
     auto got = fetcher.step(poll_interval, handler);
     out.flush();
     if (!got && got.error().code == errc::out_of_range) {
-      throw failure{exit_status::failed,
-                    got.error().detail + "; see what there is with: jackdaw topic describe --offsets"};
+      throw failure{exit_status::failed, got.error().detail + "; see: jackdaw topic describe --offsets"};
     }
     if (!got) throw failure(got.error());
     const auto now = clock::now();
@@ -79,8 +78,7 @@ void read(net::client_fetcher& fetcher, record_printer& out, const consume_optio
 // Where a partition starts of which the group has no offset.
 position_spec group_start(const consume_options& o) {
   if (!o.partitions.empty() || !o.until.empty()) {
-    throw usage(
-        "a group's members share all partitions and go on: --partitions and --until can't be used with --group");
+    throw usage("--partitions and --until cannot be used with --group, because the group assigns the partitions");
   }
   return need(parse_position(!o.from.empty() ? o.from : o.from_beginning ? "beginning" : "end", wall_clock_ms()));
 }
@@ -90,7 +88,8 @@ bool has_registered_keys(const consume_options& o) { return !o.key.empty() && o.
 // Null: nothing is registered, or so nobody says.
 std::unique_ptr<registered_reader> reader_for(context& ctx, const consume_options& o) {
   const bool reads_keys = has_registered_keys(o);
-  if (reads_keys && !is_registered_format(o.key)) throw usage("--key takes =avro, =protobuf, =json-schema or nothing");
+  if (reads_keys && !is_registered_format(o.key))
+    throw usage("invalid key format; use --key, --key=avro, --key=protobuf or --key=json-schema");
   if (!reads_keys && o.value.empty()) return std::unique_ptr<registered_reader>();
   auto registry = connect_registry(ctx);
   // Without it everything would be shown as it is, which isn't what was asked for.
@@ -139,30 +138,30 @@ void consume(context& ctx, const consume_options& o) {
 }
 
 void declare(command verb, consume_options& o) {
-  verb.add_option("topics", o.topics, "What to read").required();
-  verb.add_option("-p,--partitions", o.partitions, "Only these: 0,3,5-7");
-  verb.add_option("-f,--from", o.from,
-                  "beginning, end (the default without --until), an offset, -COUNT before the end, time:TIME");
-  verb.add_flag("--from-beginning", o.from_beginning, "The same as --from beginning");
-  verb.add_option("-u,--until", o.until, "Stop there: end (as it is now), an offset, time:TIME");
-  verb.add_option("-c,--count", o.count, "Stop after so many records").positive();
-  verb.add_option("--idle", o.idle, "Stop when nothing came for so long: 5s");
+  verb.add_option("topics", o.topics, "Topics to consume").required();
+  verb.add_option("-p,--partitions", o.partitions, "Partitions to consume: 0,3,5-7");
+  verb.add_option(
+      "-f,--from", o.from,
+      "Start position: beginning, end (default without --until), an offset, -COUNT from the end, time:TIME");
+  verb.add_flag("--from-beginning", o.from_beginning, "Same as --from beginning");
+  verb.add_option("-u,--until", o.until, "Stop position: end (as of startup), an offset, time:TIME");
+  verb.add_option("-c,--count", o.count, "Exit after this many records").positive();
+  verb.add_option("--idle", o.idle, "Exit after this long without records: 5s");
   verb.add_option("-F,--format", o.format,
                   "%t topic %p partition %o offset %k key %v value %h headers %T timestamp %D date, \\n");
-  verb.add_option("--value", o.value,
-                  "avro, protobuf or json-schema: values have schemas in the registry, and are shown as JSON")
+  verb.add_option("--value", o.value, "Decode values to JSON using the schema registry: avro, protobuf or json-schema")
       .one_of({"avro", "protobuf", "json-schema", "registry"});
-  verb.add_flag("-k,--key", o.key, "Key, tab, value; --key=avro and so on: as --value has it");
-  verb.add_option("--null", o.null_text, "What a null key or value is printed as");
+  verb.add_flag("-k,--key", o.key, "Print the key and a tab before the value; --key=avro decodes it like --value");
+  verb.add_option("--null", o.null_text, "Text to print for a null key or value");
   declare_group(verb, o.group);
-  verb.add_flag("--committed", o.committed, "Leave out what open and aborted transactions wrote");
-  verb.footer("With -o json each line is an object. Ends with status 0 on ^C.");
+  verb.add_flag("--committed", o.committed, "Use read_committed isolation: omit open and aborted transactions");
+  verb.footer("With -o json, each line is a JSON object. Ctrl-C exits with status 0.");
 }
 
 }  // namespace
 
 void add_consume(command app, context& ctx) {
-  add_verb<consume_options>(app, ctx, "consume", "Reads records", declare, consume);
+  add_verb<consume_options>(app, ctx, "consume", "Consume records and print them", declare, consume);
 }
 
 }  // namespace jackdaw::cli

@@ -46,13 +46,12 @@ class printing_sink : public record_sink {
 }  // namespace
 
 void declare_group(command verb, group_options& o) {
-  verb.add_option("-g,--group", o.name, "Read as a member of this group: share the partitions, go on where it was");
-  verb.add_option("--instance", o.instance, "A static member of this name, which keeps its partitions over a restart");
-  verb.add_option("--session-timeout", o.session_timeout, "With --group: silent for so long, others take over")
+  verb.add_option("-g,--group", o.name, "Join this consumer group and resume from its committed offsets");
+  verb.add_option("--instance", o.instance, "Instance ID for static membership (group.instance.id)");
+  verb.add_option("--session-timeout", o.session_timeout, "With --group: session timeout").show_default();
+  verb.add_option("--commit-interval", o.commit_interval, "With --group: interval between offset commits")
       .show_default();
-  verb.add_option("--commit-interval", o.commit_interval, "With --group: how often offsets are committed")
-      .show_default();
-  verb.add_flag("-v,--verbose", o.is_verbose, "With --group: tell which partitions are assigned");
+  verb.add_flag("-v,--verbose", o.is_verbose, "With --group: print partition assignments");
 }
 
 void consume_as_member(context& ctx, const std::vector<std::string>& topics, const group_options& o,

@@ -66,7 +66,7 @@ void add_sources(net::client& client, const reading_plan& plan, net::client_fetc
     const std::vector<partition_id> partitions = plan.partitions ? *plan.partitions : all_partitions(*topic);
     for (const partition_id p : partitions) {
       if (client.metadata().partition(name, p) == nullptr) {
-        throw usage("topic '" + name + "' has no partition " + std::to_string(p.value()) + ", it has " +
+        throw usage("topic '" + name + "' has no partition " + std::to_string(p.value()) + "; its partition count is " +
                     std::to_string(topic->partitions.size()));
       }
     }

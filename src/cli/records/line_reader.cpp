@@ -34,7 +34,7 @@ line_reader::line_reader(const client_settings& properties)
   if (properties.contains("null.marker")) null_marker_ = setting_of(properties, "null.marker");
   if (!header_pattern_->ok() || RE2::FullMatch("", *header_pattern_))
     throw usage("headers.separator=" + header_separator_ +
-                " is a regular expression, and must match some text: write \\| for |");
+                " must be a regular expression that matches a non-empty string; use \\| for |");
   if (headers_end_ == header_separator_ || headers_end_ == header_key_separator_ ||
       header_separator_ == header_key_separator_)
     throw usage("headers.delimiter, headers.separator and headers.key.separator must differ");
@@ -52,7 +52,7 @@ std::optional<std::string_view> line_reader::cut(std::string_view& rest, const s
   const auto at = rest.find(separator);
   if (at == std::string_view::npos) {
     if (ignores_errors_) return std::nullopt;
-    throw failure{exit_status::failed, fmt::format("line {} has no {} '{}'; ignore.error=true lets such lines pass",
+    throw failure{exit_status::failed, fmt::format("line {} has no {} '{}'; set ignore.error=true to accept such lines",
                                                    line_number_, what, separator)};
   }
   return std::exchange(rest, rest.substr(at + separator.size())).substr(0, at);
@@ -62,7 +62,7 @@ void line_reader::add_headers(std::string_view text) {
   for (auto pair : split_by_pattern(text, *header_pattern_)) {
     const auto name = cut(pair, header_key_separator_, "headers.key.separator");
     if (name && null_marker_ == *name)
-      throw failure{exit_status::failed, fmt::format("line {} has null.marker for the name of a header", line_number_)};
+      throw failure{exit_status::failed, fmt::format("line {} uses null.marker as a header name", line_number_)};
     headers_.push_back({name.value_or(pair), name ? unless_null(pair) : std::nullopt});
   }
 }

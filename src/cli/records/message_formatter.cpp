@@ -18,7 +18,7 @@ template <class Integer>
 Integer big_endian_of(bytes_view bytes) {
   if (bytes.size() != sizeof(Integer))
     throw failure{exit_status::failed,
-                  fmt::format("the deserializer needs {} bytes, not {}", sizeof(Integer), bytes.size())};
+                  fmt::format("deserialization failed: expected {} bytes, got {}", sizeof(Integer), bytes.size())};
   return load_be<Integer>(bytes.data());
 }
 
@@ -71,13 +71,13 @@ auto* deserializer_of(const client_settings& properties, const std::string& key)
   if (name.empty()) return &append_unchanged;
   if (const auto encoding = setting_of(properties, key + ".encoding", "UTF-8");
       encoding != "UTF-8" && encoding != "UTF8")
-    throw usage(key + ".encoding=" + encoding + " isn't built in; leave it out, and pipe the bytes into iconv");
+    throw usage(key + ".encoding=" + encoding + " is not supported; omit it and pipe the output through iconv");
   for (const auto& [type, read] : built_in) {
     if (name == "org.apache.kafka.common.serialization." + type + "Deserializer") return read;
   }
   throw usage(key + '=' + name +
-              " can't be loaded, there is no Java; Kafka's own for texts and numbers are built in. "
-              "For values with a registered schema use: jackdaw consume --value avro");
+              ": cannot load Java classes; Kafka's string and numeric deserializers are built in. For values with a "
+              "registered schema, use: jackdaw consume --value avro");
 }
 
 void print_offset_value(protocol::json_printer& json, bytes_view bytes) {
@@ -155,8 +155,8 @@ message_formatter::message_formatter(std::string_view name, const client_setting
   } else if (!name.empty() && name != package + "DefaultMessageFormatter" &&
              name != package + "LoggingMessageFormatter") {
     throw usage(
-        fmt::format("there is no formatter {}; write {}DefaultMessageFormatter, or in its package "
-                    "LoggingMessageFormatter, NoOpMessageFormatter or OffsetsMessageFormatter",
+        fmt::format("unknown formatter {}; use {}DefaultMessageFormatter, or LoggingMessageFormatter, "
+                    "NoOpMessageFormatter or OffsetsMessageFormatter from the same package",
                     name, package));
   }
 }

@@ -74,11 +74,11 @@ record_plan plan_for(const produce_options& o) {
   auto key_separator = unescaped(o.key_separator);
   auto header_separator = unescaped(o.header_separator);
   auto delimiter = unescaped(o.delimiter);
-  if (o.has_delimiter && !delimiter) throw usage("the delimiter is empty");
+  if (o.has_delimiter && !delimiter) throw usage("--delimiter must not be empty");
   plan.lines = {key_separator, header_separator, o.empty_is_null};
   plan.delimiter = delimiter;
   if (!o.key.empty()) plan.key = o.key;
-  if (plan.key && plan.lines.key_separator) throw usage("give one of --key and --key-separator");
+  if (plan.key && plan.lines.key_separator) throw usage("--key and --key-separator are mutually exclusive");
   for (const auto& text : o.headers) {
     auto pair = need(parse_pair(text));
     plan.headers.push_back(std::move(pair));
@@ -97,7 +97,7 @@ bool is_format(const produce_options& o) { return !o.schema.empty() && is_regist
 // Whoever writes `--value avro` alone hardly wants a record with this word.
 void check_format(const produce_options& o) {
   if (!is_registered_format(o.value) || !o.schema.empty()) return;
-  throw usage("--value " + o.value + " needs to know the schema: --schema FILE, an id, or latest for the last one of " +
+  throw usage("--value " + o.value + " requires --schema: a file, a schema ID, or latest for the latest version of " +
               o.topic + "-value");
 }
 
@@ -111,7 +111,7 @@ void add_schemas(context& ctx, const produce_options& o, record_plan& plan) {
   plan.keys = registered_writer::make(registry, o.topic + "-key", o.key_schema, "");
   if (!plan.key) return;
   const auto key = plan.keys->write(*plan.key);
-  if (!key) throw failure{exit_status::failed, "the key: " + key.error().detail};
+  if (!key) throw failure{exit_status::failed, "invalid key: " + key.error().detail};
   plan.key = as_text(*key);
 }
 
@@ -144,12 +144,12 @@ class feed {
       if (!to_.producer.step(milliseconds(1000), fd)) continue;
       const ssize_t got = ::read(fd, chunk.data(), chunk.size());
       if (got < 0 && errno == EINTR) continue;
-      if (got < 0) throw failure{exit_status::failed, std::string("the input can't be read, ") + std::strerror(errno)};
+      if (got < 0) throw failure{exit_status::failed, std::string("cannot read input: ") + std::strerror(errno)};
       if (got == 0) break;
       if (auto added = records.add({chunk.data(), static_cast<std::size_t>(got)}); !added) throw no_text(added.error());
       take_lines(records);
     }
-    if (records.is_utf16()) std::fputs("the input was read as UTF-16; -d '\\n' keeps the bytes\n", stderr);
+    if (records.is_utf16()) std::fputs("input decoded as UTF-16; use -d '\\n' to produce the raw bytes\n", stderr);
     if (auto finished = records.finish(); !finished && !interrupted()) throw no_text(finished.error());
     return take_lines(records);
   }
@@ -164,7 +164,7 @@ class feed {
   }
 
   static failure no_text(const error& why) {
-    return {exit_status::failed, "the input: " + why.detail + ", or have its bytes written as they are: -d '\\n'"};
+    return {exit_status::failed, "invalid input: " + why.detail + ", or produce the raw bytes with -d '\\n'"};
   }
 
   failure misfit(const std::string& why) const {
@@ -177,7 +177,7 @@ class feed {
                           std::vector<std::byte>& bytes) -> result<void> {
       if (!writer || !part) return {};
       // A guessed encoding would put other characters into the topic for good.
-      if (!is_utf8(*part)) return fail(errc::invalid_argument, "it isn't UTF-8; save the input as UTF-8 or UTF-16");
+      if (!is_utf8(*part)) return fail(errc::invalid_argument, "not valid UTF-8; save the input as UTF-8 or UTF-16");
       auto written = writer->write(*part);
       if (!written) return written.error();
       bytes = std::move(*written);
@@ -185,9 +185,9 @@ class feed {
       return {};
     };
     if (auto done = write(plan_.keys, line.key, key_); !done)
-      throw failure{exit_status::failed, "the key: " + done.error().detail};
+      throw failure{exit_status::failed, "invalid key: " + done.error().detail};
     if (auto done = write(plan_.values, line.value, value_); !done)
-      throw failure{exit_status::failed, "the value: " + done.error().detail};
+      throw failure{exit_status::failed, "invalid value: " + done.error().detail};
     return line;
   }
 
@@ -274,7 +274,7 @@ void produce(context& ctx, const produce_options& o) {
     feed_all(records, o);
   });
   if (interrupted() && !to->producer.is_idle())
-    std::fputs("waiting until what was read is written; ^C ends that\n", stderr);
+    std::fputs("flushing buffered records; press Ctrl-C again to abort\n", stderr);
   // What was read before a bad line is still delivered.
   to->producer.flush();
   const auto finished = attempt([&] { finish_producing(ctx, *to); });
@@ -282,34 +282,34 @@ void produce(context& ctx, const produce_options& o) {
 }
 
 void declare(command verb, produce_options& o) {
-  verb.add_option("topic", o.topic, "Where the records go").required();
-  verb.add_option("files", o.files, "Read these instead of standard input").existing_file();
-  verb.add_option("-k,--key-separator", o.key_separator, "In a line, what stands before it is the key: '\\t', ':'");
+  verb.add_option("topic", o.topic, "Destination topic").required();
+  verb.add_option("files", o.files, "Input files (default: standard input)").existing_file();
+  verb.add_option("-k,--key-separator", o.key_separator, "Separator between the key and the value: '\\t', ':'");
   verb.add_option("--header-separator", o.header_separator,
-                  "In a line, what stands before it is headers: name=value,name=value");
+                  "Separator after a line's leading headers (name=value,name=value)");
   verb.add_option("-d,--delimiter", o.delimiter,
-                  "What ends a record, whose bytes then stay as they are; else lines of text")
+                  "Record delimiter; disables text conversion (default: one record per line)")
       .notes_given(o.has_delimiter);
-  verb.add_option("--key", o.key, "The key of every record");
-  verb.add_option("-H,--header", o.headers, "name=value for every record, may be given again").repeatable();
-  verb.add_option("-v,--value", o.value, "Write one record with this value").notes_given(o.has_value);
+  verb.add_option("--key", o.key, "Key for every record");
+  verb.add_option("-H,--header", o.headers, "Header for every record: name=value (repeatable)").repeatable();
+  verb.add_option("-v,--value", o.value, "Produce one record with this value").notes_given(o.has_value);
   verb.add_option("--schema", o.schema,
-                  "Values are JSON, and written as this schema says: a file, which is registered; an id; or latest");
-  verb.add_option("--key-schema", o.key_schema, "The same for keys");
-  verb.add_flag("--tombstone", o.is_tombstone, "Write one record with no value; give its --key");
-  verb.add_flag("--whole-files", o.whole_files, "A file is one record");
-  verb.add_flag("--empty-is-null", o.empty_is_null, "Lines without value become tombstones");
-  verb.add_option("-p,--partition", o.partition, "Instead of the key's hash").non_negative();
-  verb.add_option("--timestamp", o.timestamp, "Of every record: 2024-05-01T10:20:30Z, -1h; else the time now");
-  verb.add_option("--rate", o.rate, "Records per second at most").positive();
-  verb.add_flag("--verbose", o.verbose, "Tell where each batch went");
+                  "Serialize JSON values with this schema: a file to register, a schema ID or latest");
+  verb.add_option("--key-schema", o.key_schema, "Like --schema, for keys");
+  verb.add_flag("--tombstone", o.is_tombstone, "Produce one tombstone (null value) for --key");
+  verb.add_flag("--whole-files", o.whole_files, "Produce each file as one record");
+  verb.add_flag("--empty-is-null", o.empty_is_null, "Produce empty values as tombstones");
+  verb.add_option("-p,--partition", o.partition, "Destination partition (default: by key hash)").non_negative();
+  verb.add_option("--timestamp", o.timestamp, "Record timestamp: 2024-05-01T10:20:30Z, -1h (default: now)");
+  verb.add_option("--rate", o.rate, "Maximum records per second").positive();
+  verb.add_flag("--verbose", o.verbose, "Print the partition and offset of each batch");
   declare_producing(verb, o.producing);
 }
 
 }  // namespace
 
 void add_produce(command app, context& ctx) {
-  add_verb<produce_options>(app, ctx, "produce", "Writes records from standard input or files", declare, produce);
+  add_verb<produce_options>(app, ctx, "produce", "Produce records from standard input or files", declare, produce);
 }
 
 }  // namespace jackdaw::cli

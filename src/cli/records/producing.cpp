@@ -29,26 +29,28 @@ net::producer_options parse(const producing_options& o) {
 }  // namespace
 
 void declare_producing(command verb, producing_options& o) {
-  verb.add_option("--acks", o.acks, "Who must have a record: 0 nobody, 1 the leader, all in-sync replicas")
+  verb.add_option("--acks", o.acks, "Required acknowledgments: 0 (none), 1 (leader), all (ISR)")
       .one_of({"0", "1", "all", "-1"})
       .show_default();
-  verb.add_option("-z,--codec", o.codec, "none, gzip, snappy, lz4, zstd, with a level as in zstd:7").show_default();
-  verb.add_flag("--no-idempotence", o.no_idempotence, "Retries may write twice or out of order");
-  verb.add_option("--in-flight", o.in_flight, "Requests under way to each broker").within(1, 1000).show_default();
-  verb.add_option("--batch", o.batch, "Largest batch before compression").show_default();
+  verb.add_option("-z,--codec", o.codec,
+                  "Compression: none, gzip, snappy, lz4 or zstd, with an optional level (zstd:7)")
+      .show_default();
+  verb.add_flag("--no-idempotence", o.no_idempotence, "Disable idempotence; retries may duplicate or reorder records");
+  verb.add_option("--in-flight", o.in_flight, "Maximum in-flight requests per broker").within(1, 1000).show_default();
+  verb.add_option("--batch", o.batch, "Maximum batch size before compression").show_default();
   verb.add_option("--linger", o.linger, "How long a batch waits for more records").show_default();
 }
 
 std::unique_ptr<producing> start_producing(context& ctx, const std::string& topic, const producing_options& o) {
   auto options = parse(o);
   if (options.is_idempotent && options.in_flight_max > 5) {
-    throw usage("an idempotent producer has at most 5 requests in flight; add --no-idempotence");
+    throw usage("an idempotent producer allows at most 5 in-flight requests; add --no-idempotence");
   }
   auto& client = ctx.client();
   auto out = std::make_unique<producing>(client, std::move(options), std::random_device{}());
   auto known = client.topic(topic, std::chrono::milliseconds(0));
   if (!known && known.error().code == errc::not_found) {
-    throw failure{exit_status::not_found, known.error().detail + "; make it with: jackdaw topic create " + topic};
+    throw failure{exit_status::not_found, known.error().detail + "; create it with: jackdaw topic create " + topic};
   }
   auto added = need(out->producer.add_topic(topic, topic_patience));
   out->topic = added;
@@ -69,7 +71,7 @@ void finish_producing(context& ctx, const producing& p) {
     context::print(json);
   }
   if (producer.records_failed() == 0) return;
-  throw failure{exit_status::failed, "not written: " + std::to_string(producer.records_failed()) + " of " +
+  throw failure{exit_status::failed, "failed to produce " + std::to_string(producer.records_failed()) + " of " +
                                          counted(producer.records_failed() + producer.records_delivered(), "record") +
                                          ", " + producer.first_failure()->detail};
 }

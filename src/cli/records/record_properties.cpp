@@ -27,7 +27,7 @@ class property_reader {
     if (!has(key)) return std::string(*choices.begin());
     auto value = boost::to_lower_copy(text(key));
     if (std::ranges::count(choices, value) != 0) return value;
-    throw usage(fmt::format("{}={} isn't possible; write one of {}", key, text(key), fmt::join(choices, ", ")));
+    throw usage(fmt::format("invalid property {}={}: expected one of {}", key, text(key), fmt::join(choices, ", ")));
   }
 
   bool is_on(std::string_view key, bool otherwise) const {
@@ -42,12 +42,12 @@ class property_reader {
     std::int64_t parsed = 0;
     const auto [stop, problem] = std::from_chars(value.data(), value.data() + value.size(), parsed);
     if (problem != std::errc() || stop != value.data() + value.size() || parsed < least)
-      throw usage(fmt::format("{}={} isn't possible; write a whole number of at least {}", key, value, least));
+      throw usage(fmt::format("invalid property {}={}: expected an integer >= {}", key, value, least));
     to = static_cast<Number>(std::min<std::int64_t>(parsed, std::numeric_limits<std::int32_t>::max()));
   }
 
   void refuse_interceptors() const {
-    if (has("interceptor.classes")) throw usage("interceptor.classes can't be loaded, there is no Java; leave it out");
+    if (has("interceptor.classes")) throw usage("interceptor.classes: cannot load Java classes; remove the property");
   }
 
  private:
@@ -59,7 +59,7 @@ partitioning partitioner_of(const property_reader& in) {
   if (name.empty())
     return in.is_on("partitioner.ignore.keys", false) ? partitioning::ignoring_keys : partitioning::by_key;
   if (name == "org.apache.kafka.clients.producer.RoundRobinPartitioner") return partitioning::round_robin;
-  throw usage("partitioner.class=" + name + " can't be loaded, there is no Java; RoundRobinPartitioner is built in");
+  throw usage("partitioner.class=" + name + ": cannot load Java classes; RoundRobinPartitioner is built in");
 }
 
 protocol::compression compression_of(const property_reader& in) {
@@ -87,7 +87,7 @@ std::vector<std::string> assignors_of(const std::string& classes) {
     if (name == "org.apache.kafka.clients.consumer.RoundRobinAssignor") known.emplace_back("roundrobin");
   }
   if (known.empty())
-    throw usage("the assignment strategy " + classes + " isn't built in; RangeAssignor and RoundRobinAssignor are");
+    throw usage("unsupported assignment strategy " + classes + "; use RangeAssignor or RoundRobinAssignor");
   return known;
 }
 
@@ -141,7 +141,7 @@ writing_options writing_options_of(const client_settings& all) {
   const bool may_be_idempotent = p.acks == -1 && p.retries_max > 0 && p.in_flight_max <= idempotent_in_flight_max;
   p.is_idempotent = in.is_on("enable.idempotence", may_be_idempotent);
   if (p.is_idempotent ? !may_be_idempotent : !p.transactional_id.empty())
-    throw usage("idempotence and transactions need acks=all, retries above 0, and at most 5 requests in flight");
+    throw usage("idempotence and transactions require acks=all, retries > 0 and at most 5 in-flight requests");
   out.partitioner = partitioner_of(in);
   return out;
 }
@@ -154,7 +154,7 @@ reading_options reading_options_of(const client_settings& all) {
   if (in.choice("group.protocol", {"classic", "consumer"}) == "consumer")
     out.remote_assignor = in.text("group.remote.assignor");
   if (!out.remote_assignor && in.has("group.remote.assignor"))
-    throw usage("group.remote.assignor needs group.protocol=consumer");
+    throw usage("group.remote.assignor requires group.protocol=consumer");
   out.start = reset_position_of(in);
   out.matches_internal_topics = !in.is_on("exclude.internal.topics", true);
   out.may_create_topics = in.is_on("allow.auto.create.topics", true);

@@ -33,7 +33,7 @@ std::int32_t find_id(registry_client& registry, const protocol::schema_id& named
     for (const auto& one : *all)
       if (text_at(one, "context") == ".") return number_at(one, "id");
   }
-  throw failure{exit_status::not_found, "there is no schema " + guid_text(named.guid)};
+  throw failure{exit_status::not_found, "unknown schema " + guid_text(named.guid)};
 }
 
 }  // namespace
@@ -50,7 +50,7 @@ registered_schema find_schema(registry_client& registry, std::int32_t id) {
   });
   const auto name = text_at(found, "schemaType");
   const auto type = schema::type_named(name.empty() ? "AVRO" : name);
-  if (!type) throw failure{exit_status::failed, "schemas of type " + name + " can't be read"};
+  if (!type) throw failure{exit_status::failed, "schemas of type " + name + " are not supported"};
   auto parsed = schema::parse(*type, text_at(found, "schema"), dependencies, schema::schema_age::old);
   if (!parsed) throw failure{exit_status::failed, parsed.error().detail};
   return registered_schema{id, std::move(*parsed)};
@@ -76,16 +76,15 @@ const registered_reader::known_schema& registered_reader::find(const protocol::s
 registered_reader::reading registered_reader::read(protocol::record_part part, bytes_view bytes,
                                                    const protocol::record_headers& headers) {
   const auto use = protocol::find_schema(part, bytes, headers);
-  if (!use) return {.kind = "none", .why = "has no schema id"};
+  if (!use) return {.kind = "none", .why = "has no schema ID"};
   const auto& known = find(use->schema);
   const std::string id = to_string(use->schema);
   const std::string named = "schema " + id;
-  if (known.is_unknown)
-    return {.kind = "unknown", .why = "has the schema id " + id + ", which the registry doesn't know"};
-  if (!known.schema) return {.kind = named, .why = "can't be read by " + named + ": " + known.why_not};
+  if (known.is_unknown) return {.kind = "unknown", .why = "has schema ID " + id + ", which is not in the registry"};
+  if (!known.schema) return {.kind = named, .why = "cannot be decoded with " + named + ": " + known.why_not};
   std::vector<std::byte> room;
   auto json = known.schema->to_json(use->described(room));
-  if (!json) return {.kind = "misfit of " + named, .why = "doesn't fit its " + named + ": " + json.error().detail};
+  if (!json) return {.kind = "misfit of " + named, .why = "is not valid against " + named + ": " + json.error().detail};
   return {.json = registered_json{std::move(*json), known.id}};
 }
 
@@ -102,7 +101,7 @@ registered_parts registered_reader::read(std::string_view topic, partition_id pa
       warned_kinds_.push_back(kind);
       ctx_.note(std::string(topic) + ':' + std::to_string(partition.value()) + " offset " +
                 std::to_string(record.offset.value()) + ": the " + name + ' ' + read_bytes.why +
-                "; it is shown as it is, and so are others like it");
+                "; printing this and similar records without decoding");
     }
     return std::optional<registered_json>();
   };

@@ -241,7 +241,7 @@ class share_reader {
       }
     }
     if (code != error_code::none && !request.topics.empty())
-      ctx_.note("some records will be delivered again: " + refused(group_name(), code).text);
+      ctx_.note("acknowledgment failed, so some records will be redelivered: " + refused(group_name(), code).text);
     return has_session;
   }
 

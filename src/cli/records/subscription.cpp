@@ -11,7 +11,8 @@ namespace jackdaw::cli {
 subscription::subscription(context& ctx, const reading_options& options) : ctx_(ctx), options_(options) {
   if (!options.pattern) return;
   pattern_ = std::make_shared<const RE2>(*options.pattern, RE2::Quiet);
-  if (!pattern_->ok()) throw usage("'" + *options.pattern + "' is no regular expression: " + pattern_->error());
+  if (!pattern_->ok())
+    throw usage("'" + *options.pattern + "' is not a valid regular expression: " + pattern_->error());
 }
 
 bool subscription::is_wanted(const net::topic_metadata& topic) const {
@@ -45,7 +46,7 @@ void subscription::refresh() {
       partitions_[name] = std::move(all);
     } else {
       const auto part = options_.partition ? " partition " + std::to_string(options_.partition->value()) : "";
-      wait_for("topic '" + name + "'" + part + ", which doesn't exist yet");
+      wait_for("topic '" + name + "'" + part + ", which does not exist yet");
     }
   }
 }

@@ -103,7 +103,8 @@ class topic_reader {
       if (auto stepped = step_group(); !stepped && left) left = stepped;
       if (group_->is_over()) return left;
     }
-    ctx_.note("the coordinator of " + group_named(options_.member.group) + " didn't answer the farewell");
+    ctx_.note("the coordinator of " + group_named(options_.member.group) +
+              " did not respond while the consumer was closing");
     return left;
   }
 
@@ -168,7 +169,7 @@ class topic_reader {
     if (started) return;
     fetcher_.reset();
     if (!options_.is_patient || !may_pass(started.error())) throw failure(started.error());
-    ctx_.note("trying again: " + started.error().text);
+    ctx_.note("retrying: " + started.error().text);
     wanted_.refresh_soon();
   }
 
@@ -200,11 +201,12 @@ class topic_reader {
       const bool is_there = at != was.end() && at->second >= begins[p] && at->second <= ends[p];
       const auto name = "topic '" + topic + "' partition " + std::to_string(p.value());
       if (!is_there && !options_.start)
-        throw usage(name + " has no offset to go on from, and the reset policy is none");
+        throw usage(name + " has no valid offset to resume from, and the reset policy is none");
       const offset from = std::clamp(is_there ? at->second : starts[p], begins[p], std::max(begins[p], ends[p]));
       if (at != was.end() && !is_there) {
         ctx_.note(name + " has no offset " + std::to_string(at->second.value()) +
-                  (group_ ? " any more, where the group was" : "") + "; it goes on at " + std::to_string(from.value()));
+                  (group_ ? " (the group's position is out of range)" : "") + "; resetting to offset " +
+                  std::to_string(from.value()));
       }
       fetcher_->add(topic, p, from);
     }

@@ -34,8 +34,8 @@ void topic_writer::wait_for_topic() {
       throw refused("topic '" + topic_ + "'", known->error);
     if (clock::now() >= until || is_stop_signalled()) {
       throw failure{exit_status::failed,
-                    fmt::format("topic '{}' wasn't found within {} ms: {}", topic_, options_.block_max.count(),
-                                fresh ? "make it with kafka-topics --create" : fresh.error().detail)};
+                    fmt::format("topic '{}' not found within {} ms: {}", topic_, options_.block_max.count(),
+                                fresh ? "create it with kafka-topics --create" : fresh.error().detail)};
     }
     for (const auto next = clock::now() + pause; clock::now() < next;) client_.poll(pause);
   }
@@ -52,8 +52,9 @@ void topic_writer::send(const protocol::new_record& record) {
   open();
   const auto size = protocol::batch_builder::size_bound(record) + protocol::batch_header_bytes;
   if (size > options_.producer.request_bytes_max) {
-    throw failure{exit_status::failed, fmt::format("the record takes {} bytes; raise max.request.size, which is {}",
-                                                   size, options_.producer.request_bytes_max)};
+    throw failure{exit_status::failed,
+                  fmt::format("record too large: {} bytes; increase max.request.size (currently {})", size,
+                              options_.producer.request_bytes_max)};
   }
   if (!options_.producer.transactional_id.empty() && !is_in_transaction_) begin_transaction();
   std::optional<partition_id> partition;
@@ -143,7 +144,7 @@ void topic_writer::commit() {
   ask_transaction_coordinator(
       request, [](const auto& body) { return body.error_code; }, last_that_keeps_the_epoch);
   if (!request.committed)
-    throw failure{exit_status::failed, "the transaction is aborted: " + producer_.first_failure()->detail};
+    throw failure{exit_status::failed, "transaction aborted: " + producer_.first_failure()->detail};
 }
 
 }  // namespace jackdaw::cli

@@ -18,8 +18,7 @@ std::vector<broker_id> brokers_to_ask(net::client& client, const std::vector<std
   std::vector<broker_id> out;
   for (const std::int32_t id : wanted) {
     if (client.metadata().broker(broker_id{id}) == nullptr) {
-      throw failure{exit_status::not_found,
-                    "there is no broker " + std::to_string(id) + "; see: jackdaw cluster describe"};
+      throw failure{exit_status::not_found, "unknown broker " + std::to_string(id) + "; see: jackdaw cluster describe"};
     }
     out.emplace_back(id);
   }

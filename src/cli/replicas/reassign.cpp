@@ -27,7 +27,7 @@ std::vector<partition_move> read_plan(net::client& client, const std::string& fi
     const auto* now = client.metadata().partition(m.topic, m.id);
     if (now == nullptr) {
       throw failure{exit_status::not_found,
-                    file + ": there is no partition " + m.topic + ":" + std::to_string(m.id.value())};
+                    file + ": unknown partition " + m.topic + ":" + std::to_string(m.id.value())};
     }
     m.from = now->replicas;
     if (m.from != m.to) out.push_back(std::move(m));
@@ -66,7 +66,7 @@ void plan(context& ctx, const plan_options& o) {
     return;
   }
   if (moves.empty()) {
-    ctx.note("nothing has to move");
+    ctx.note("no reassignment needed");
     return;
   }
   table rows({{"topic"}, {"partition"}, {"replicas"}, {"new_replicas"}, {"copy_to"}, {"delete_from"}});
@@ -75,26 +75,27 @@ void plan(context& ctx, const plan_options& o) {
               numbers(m.removed())});
   }
   ctx.print(rows);
-  ctx.note(summary_of(ctx, moves) + "; do it with: jackdaw reassign run");
+  ctx.note(summary_of(ctx, moves) + "; apply with: jackdaw reassign run");
 }
 
 }  // namespace
 
 void declare_plan(command verb, plan_options& o) {
-  verb.add_option("topics", o.topics, "Only these: topic, or topic:0,2-4; else all");
-  verb.add_flag("--balance", o.is_even, "Spread replicas and leaders evenly, over new brokers, too");
-  verb.add_option("--remove", o.remove, "Take all replicas off these brokers: 3,4").delimiter(',');
-  verb.add_option("-r,--replicas", o.replicas, "So many replicas for each partition").positive();
-  verb.add_option("-f,--file", o.file, "A plan in the JSON format of Kafka's tools, or of plan -o json; - for stdin");
-  verb.footer("Racks are kept apart. As little as possible is copied.");
+  verb.add_option("topics", o.topics, "Topics or partitions: topic or topic:0,2-4 (default: all)");
+  verb.add_flag("--balance", o.is_even, "Balance replicas and leaders across all brokers, including new ones");
+  verb.add_option("--remove", o.remove, "Move all replicas off these brokers: 3,4").delimiter(',');
+  verb.add_option("-r,--replicas", o.replicas, "New replication factor").positive();
+  verb.add_option("-f,--file", o.file,
+                  "Plan in Kafka's JSON format, as printed by plan -o json (- for standard input)");
+  verb.footer("Plans are rack-aware and copy as little data as possible.");
 }
 
 std::vector<partition_move> make_plan(context& ctx, const plan_options& o) {
   const bool is_planned = is_forced(o) || o.is_even;
   if (is_planned == !o.file.empty()) {
-    throw usage("say what for: --balance, --remove BROKERS, --replicas N, or --file PLAN alone");
+    throw usage("specify either a goal (--balance, --remove BROKERS, --replicas N) or --file PLAN");
   }
-  if (!o.file.empty() && !o.topics.empty()) throw usage("a plan's file names its topics itself");
+  if (!o.file.empty() && !o.topics.empty()) throw usage("topics cannot be specified with --file");
   auto selection = parse_selection(o.topics);
   auto& client = ctx.client();
   if (!o.file.empty()) return read_plan(client, o.file);
@@ -105,8 +106,9 @@ std::vector<partition_move> make_plan(context& ctx, const plan_options& o) {
   for (const std::int32_t id : o.remove) {
     const auto at = brokers.find(broker_id{id});
     if (at == brokers.end()) {
-      throw failure{exit_status::not_found, "there is no broker " + std::to_string(id) +
-                                                ", and no replica on it; see: jackdaw cluster describe"};
+      throw failure{exit_status::not_found,
+                    "unknown broker " + std::to_string(id) +
+                        ": it is not live and holds no replicas; see: jackdaw cluster describe"};
     }
     at->second.is = state::leaving;
   }
@@ -137,8 +139,7 @@ std::vector<partition_move> spread_topics(const net::cluster_metadata& metadata,
     brokers.push_back({id, by_racks ? b.rack : "", contains(over, id) ? state::serves : state::leaving});
     if (contains(over, id)) has_rack.insert(!brokers.back().rack.empty());
   }
-  if (has_rack.size() > 1)
-    throw usage("only some of the brokers have a rack; plan without racks: --disable-rack-aware");
+  if (has_rack.size() > 1) throw usage("only some brokers have a rack; use --disable-rack-aware to ignore racks");
   std::vector<plan_partition> partitions;
   std::map<topic_partition, partition_move> all;
   for (const auto& [name, topic] : metadata.topics()) {
@@ -164,7 +165,7 @@ std::string summary_of(context& ctx, const std::vector<partition_move>& moves) {
     replicas += m.added().size();
   }
   std::string text = counted(moves.size(), "partition") + (moves.size() == 1 ? " changes" : " change");
-  if (copied.empty()) return text + ", nothing has to be copied";
+  if (copied.empty()) return text + ", no data to copy";
   const replica_sizes sizes = sizes_in_bytes(ctx.client(), copied);
   double bytes = 0;
   for (const auto& m : moves) {
@@ -176,8 +177,8 @@ std::string summary_of(context& ctx, const std::vector<partition_move>& moves) {
 }
 
 void add_reassign(command app, context& ctx) {
-  const command noun = add_noun(app, "reassign", "Moves replicas between brokers");
-  add_verb<plan_options>(noun, ctx, "plan", "Shows what would move, changes nothing", declare_plan, plan);
+  const command noun = add_noun(app, "reassign", "Reassign partition replicas between brokers");
+  add_verb<plan_options>(noun, ctx, "plan", "Show a reassignment plan without applying it", declare_plan, plan);
   add_reassign_run(noun, ctx);
   add_reassign_status(noun, ctx);
   add_reassign_cancel(noun, ctx);

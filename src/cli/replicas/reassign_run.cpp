@@ -29,10 +29,11 @@ void check_arrival(context& ctx, const std::vector<partition_move>& moves) {
   for (const auto& m : moves) {
     const auto* now = client.metadata().partition(m.topic, m.id);
     if (now == nullptr || now->replicas == m.to) continue;  // deleted meanwhile, or as planned
-    throw failure{exit_status::failed, "partition " + m.topic + ":" + std::to_string(m.id.value()) +
-                                           " isn't where it should be, somebody cancelled or changed its move; see: "
-                                           "jackdaw topic describe " +
-                                           m.topic};
+    throw failure{
+        exit_status::failed,
+        "partition " + m.topic + ":" + std::to_string(m.id.value()) +
+            " does not match the plan: its reassignment was cancelled or changed; see: jackdaw topic describe " +
+            m.topic};
   }
 }
 
@@ -46,11 +47,11 @@ void run(context& ctx, const run_options& o) {
   if (!o.throttle.empty()) {
     auto parsed = need(parse_bytes(o.throttle));
     rate = parsed;
-    if (rate == 0) throw usage("a throttle of 0 would stop everything; leave it out for none");
+    if (rate == 0) throw usage("--throttle must be greater than 0; omit it for no limit");
   }
   auto moves = make_plan(ctx, o.plan);
   if (moves.empty()) {
-    ctx.note("nothing has to move");
+    ctx.note("no reassignment needed");
     return;
   }
   ctx.note(summary_of(ctx, moves));
@@ -62,7 +63,7 @@ void run(context& ctx, const run_options& o) {
     throw;
   }
   if (o.no_wait) {
-    ctx.note("it goes on by itself; see how far it is, and end it, with: jackdaw reassign status --wait");
+    ctx.note("reassignment started; wait for it and remove throttles with: jackdaw reassign status --wait");
     return;
   }
   std::set<topic_partition> these;
@@ -86,35 +87,35 @@ void cancel(context& ctx, const cancel_options& o) {
     if (is_selected(selection, m.partition)) back.push_back({m.partition.first, m.partition.second, {}, {}});
   }
   if (back.empty()) {
-    ctx.note("nothing is under way" + std::string(o.topics.empty() ? "" : " there"));
+    ctx.note("no reassignments in progress" + std::string(o.topics.empty() ? "" : " for these partitions"));
   } else
     start_moves(ctx, back);
   if (back.size() == all.size()) {
     auto set = find_throttle(ctx);
     remove_throttle(ctx, set);
   }
-  if (!back.empty()) ctx.note(counted(back.size(), "partition") + " back where they were");
+  if (!back.empty()) ctx.note(counted(back.size(), "partition") + " reverted to the original replicas");
 }
 
 }  // namespace
 
 void add_reassign_run(command noun, context& ctx) {
   add_verb<run_options>(
-      noun, ctx, "run", "Moves replicas, and waits until they are there",
+      noun, ctx, "run", "Start a reassignment and wait for it to complete",
       [](command verb, run_options& o) {
         declare_plan(verb, o.plan);
         verb.add_option("--throttle", o.throttle,
-                        "Bytes per second that each broker copies at most: 50M; none once all is done");
-        verb.add_flag("--no-wait", o.no_wait, "Only start it");
+                        "Replication throttle in bytes per second per broker, removed on completion: 50M");
+        verb.add_flag("--no-wait", o.no_wait, "Start the reassignment and exit");
       },
       run);
 }
 
 void add_reassign_cancel(command noun, context& ctx) {
   add_verb<cancel_options>(
-      noun, ctx, "cancel", "Takes back what is under way: replicas stay where they were",
+      noun, ctx, "cancel", "Cancel reassignments and keep the original replicas",
       [](command verb, cancel_options& o) {
-        verb.add_option("topics", o.topics, "Only these: topic, or topic:0,2-4; else all");
+        verb.add_option("topics", o.topics, "Topics or partitions: topic or topic:0,2-4 (default: all)");
       },
       cancel);
 }

@@ -42,9 +42,9 @@ void print_moves(context& ctx, net::client& client, const std::vector<ongoing_mo
   const replica_sizes sizes = sizes_in_bytes(client, partitions_of(moves));
   if (!ctx.is_json()) {
     std::string text = counted(moves.size(), "partition") + (moves.size() == 1 ? " is" : " are") +
-                       " under way: " + progress_of(moves, sizes, client).describe();
+                       " being reassigned: " + progress_of(moves, sizes, client).describe();
     if (!limit.brokers.empty()) {
-      text += ", at most " + format_bytes(static_cast<double>(limit.bytes_per_second)) + " per second and broker";
+      text += ", throttled to " + format_bytes(static_cast<double>(limit.bytes_per_second)) + " per second per broker";
     }
     context::print(text + "\n\n");
   }
@@ -63,8 +63,8 @@ void status(context& ctx, const status_options& o) {
   auto moves = list_moves(client);
   auto limit = find_throttle(ctx);
   if (moves.empty()) {
-    ctx.note("nothing is under way");
-    if (limit.is_set()) ctx.note("a throttle is still set; take it away with: jackdaw reassign status --wait");
+    ctx.note("no reassignments in progress");
+    if (limit.is_set()) ctx.note("a replication throttle is still set; remove it with: jackdaw reassign status --wait");
   }
   if (!moves.empty() || ctx.is_json()) print_moves(ctx, client, moves, limit);
 }
@@ -106,22 +106,22 @@ void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>
     if (shown.is_due()) {
       need(client.refresh_metadata(std::nullopt));
       const replica_sizes sizes = sizes_in_bytes(client, partitions_of(left));
-      shown.show(counted(left.size(), "partition") + " under way, " + progress_of(left, sizes, client).describe());
+      shown.show(counted(left.size(), "partition") + " remaining, " + progress_of(left, sizes, client).describe());
     }
     if (!pause(client)) {
       shown.clear();
-      throw failure{exit_status::failed,
-                    "stopped waiting; the moves go on: jackdaw reassign status --wait, or take them back: jackdaw "
-                    "reassign cancel"};
+      throw failure{
+          exit_status::failed,
+          "interrupted, but the reassignment continues; run jackdaw reassign status --wait or jackdaw reassign cancel"};
     }
   }
 }
 
 void add_reassign_status(command noun, context& ctx) {
   add_verb<status_options>(
-      noun, ctx, "status", "What is under way, and how far it is",
+      noun, ctx, "status", "Show reassignments in progress",
       [](command verb, status_options& o) {
-        verb.add_flag("-w,--wait", o.wait, "Wait until all is done, then take throttles away");
+        verb.add_flag("-w,--wait", o.wait, "Wait for all reassignments to complete, then remove throttles");
       },
       status);
 }

@@ -12,8 +12,8 @@ namespace {
 namespace json = boost::json;
 
 error no_plan(const std::string& why) {
-  return fail(errc::invalid_argument, "no plan of a reassignment, " + why +
-                                          R"(; it looks like {"version":1,"partitions":[{"topic":"t","partition":0,)"
+  return fail(errc::invalid_argument, "invalid reassignment plan: " + why +
+                                          R"(; example: {"version":1,"partitions":[{"topic":"t","partition":0,)"
                                           R"("replicas":[1,2]}]})");
 }
 
@@ -39,9 +39,9 @@ result<partition_move> with_its_directories(partition_move move, const json::obj
   const auto* all = of.if_contains("log_dirs");
   if (all == nullptr) return move;
   if (!all->is_array() || all->get_array().size() != move.to.size())
-    return no_plan(name + " hasn't as many \"log_dirs\" as replicas");
+    return no_plan(name + " must have one \"log_dirs\" entry per replica");
   for (const auto& dir : all->get_array()) {
-    if (!dir.is_string()) return no_plan(name + " has \"log_dirs\" that are no paths");
+    if (!dir.is_string()) return no_plan(name + " has a \"log_dirs\" entry that is not a string");
     move.directories.emplace_back(dir.get_string());
   }
   return move;
@@ -65,25 +65,26 @@ std::optional<json::array> entries_with_topics(std::string_view text, std::strin
 
 result<partition_move> parse_move(const json::value& value, bool with_directories) {
   const auto* object = value.if_object();
-  if (object == nullptr) return no_plan("a partition is no object");
+  if (object == nullptr) return no_plan("a partition entry is not an object");
   partition_move out;
   const auto* topic = object->if_contains("topic");
   if (topic == nullptr || !topic->is_string()) return no_plan("a partition has no \"topic\"");
   out.topic = std::string(topic->get_string());
   const auto id = integer_of(object->if_contains("partition"));
-  if (!id) return no_plan("a partition of '" + out.topic + "' has no \"partition\", its number");
+  if (!id) return no_plan("a partition of '" + out.topic + "' has no valid \"partition\" number");
   out.id = partition_id{*id};
   const std::string name = out.topic + ":" + std::to_string(*id);
-  if (!with_directories && names_directories(*object)) return no_plan(name + " names \"log_dirs\" other than \"any\"");
+  if (!with_directories && names_directories(*object))
+    return no_plan(name + " specifies \"log_dirs\" other than \"any\"");
   const auto* replicas = object->if_contains("replicas");
   if (replicas == nullptr || !replicas->is_array() || replicas->get_array().empty()) {
     return no_plan(name + " has no \"replicas\"");
   }
   for (const auto& replica : replicas->get_array()) {
     const auto broker = integer_of(&replica);
-    if (!broker) return no_plan(name + " has replicas that are no ids of brokers");
+    if (!broker) return no_plan(name + " has a replica that is not a broker ID");
     if (std::find(out.to.begin(), out.to.end(), broker_id{*broker}) != out.to.end()) {
-      return no_plan(name + " names broker " + std::to_string(*broker) + " twice");
+      return no_plan(name + " lists broker " + std::to_string(*broker) + " twice");
     }
     out.to.emplace_back(*broker);
   }
@@ -96,19 +97,19 @@ result<partition_move> parse_move(const json::value& value, bool with_directorie
 result<std::vector<partition_move>> parse_moves(std::string_view text, bool with_directories) {
   boost::system::error_code bad;
   const json::value whole = json::parse({text.data(), text.size()}, bad);
-  if (bad) return no_plan("it is no JSON");
+  if (bad) return no_plan("malformed JSON");
   const auto* object = whole.if_object();
   const auto* partitions = object == nullptr ? nullptr : object->if_contains("partitions");
-  if (partitions == nullptr || !partitions->is_array()) return no_plan("it has no \"partitions\"");
+  if (partitions == nullptr || !partitions->is_array()) return no_plan("the \"partitions\" array is missing");
   const auto* version = object->if_contains("version");
-  if (version != nullptr && integer_of(version) != 1) return no_plan("its version isn't 1");
+  if (version != nullptr && integer_of(version) != 1) return no_plan("the version must be 1");
   std::vector<partition_move> out;
   std::set<std::pair<std::string, partition_id>> seen;
   for (const auto& value : partitions->get_array()) {
     auto move = parse_move(value, with_directories);
     if (!move) return move.error();
     if (!seen.emplace(move->topic, move->id).second) {
-      return no_plan(move->topic + ":" + std::to_string(move->id.value()) + " is there twice");
+      return no_plan(move->topic + ":" + std::to_string(move->id.value()) + " is listed twice");
     }
     out.push_back(std::move(*move));
   }
@@ -148,18 +149,18 @@ std::string format_moves(const std::vector<partition_move>& moves) {
 result<std::vector<std::string>> parse_topic_list(std::string_view text) {
   const auto entries = entries_with_topics(text, "topics");
   if (!entries)
-    return fail(errc::invalid_argument, R"(no list of topics; it looks like {"version":1,"topics":[{"topic":"t"}]})");
+    return fail(errc::invalid_argument, R"(invalid topic list; example: {"version":1,"topics":[{"topic":"t"}]})");
   std::set<std::string> out;
   for (const auto& entry : *entries) {
     const std::string topic(entry.at("topic").get_string());
-    if (!out.insert(topic).second) return fail(errc::invalid_argument, "topic '" + topic + "' is there twice");
+    if (!out.insert(topic).second) return fail(errc::invalid_argument, "topic '" + topic + "' is listed twice");
   }
   return std::vector(out.begin(), out.end());
 }
 
 result<std::vector<std::pair<std::string, partition_id>>> parse_partition_list(std::string_view text) {
-  const auto no_list = fail(errc::invalid_argument,
-                            R"(no list of partitions; it looks like {"partitions":[{"topic":"t","partition":0}]})");
+  const auto no_list =
+      fail(errc::invalid_argument, R"(invalid partition list; example: {"partitions":[{"topic":"t","partition":0}]})");
   const auto entries = entries_with_topics(text, "partitions");
   if (!entries) return no_list;
   std::set<std::pair<std::string, partition_id>> out;
@@ -168,7 +169,7 @@ result<std::vector<std::pair<std::string, partition_id>>> parse_partition_list(s
     const auto id = integer_of(entry.get_object().if_contains("partition"));
     if (!id) return no_list;
     if (!out.emplace(topic, partition_id{*id}).second)
-      return fail(errc::invalid_argument, topic + ":" + std::to_string(*id) + " is there twice");
+      return fail(errc::invalid_argument, topic + ":" + std::to_string(*id) + " is listed twice");
   }
   return std::vector(out.begin(), out.end());
 }

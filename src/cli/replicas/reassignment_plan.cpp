@@ -111,17 +111,19 @@ class planner {
 
   static error too_few(const plan_partition& p, std::size_t wanted, std::size_t found) {
     return fail(errc::invalid_argument,
-                "topic '" + p.topic + "' wants " + counted(wanted, "replica") + ", but " + counted(found, "broker") +
-                    " can hold them; start or keep more brokers, or lower the number: jackdaw reassign run " + p.topic +
-                    " --replicas " + std::to_string(std::max<std::size_t>(found, 1)));
+                "topic '" + p.topic + "' requires " + counted(wanted, "replica") + ", but only " +
+                    counted(found, "broker") +
+                    " can host them; add or keep more brokers, or lower the replication factor: jackdaw reassign run " +
+                    p.topic + " --replicas " + std::to_string(std::max<std::size_t>(found, 1)));
   }
 
   void refuse_down(const plan_partition& p) {
     for (const broker_id id : p.replicas) {
       if (brokers_[index_.at(id)].is != state::down) continue;
       const std::string broker = std::to_string(id.value());
-      problem_ = fail(errc::invalid_argument, "broker " + broker + " is down and holds replicas; start it, or give " +
-                                                  "them to others with --remove " + broker);
+      problem_ =
+          fail(errc::invalid_argument, "broker " + broker + " is down and holds replicas; start it, or reassign " +
+                                           "them with --remove " + broker);
     }
   }
 

@@ -107,7 +107,7 @@ std::vector<election_result> elect(net::client& client, election kind,
   }
   auto answered = need(client.call<protocol::elect_leaders_response>(asked));
   const auto& body = answered.body;
-  if (body.error_code != error_code::none) throw refused("the election", body.error_code);
+  if (body.error_code != error_code::none) throw refused("leader election failed", body.error_code);
   std::vector<election_result> out;
   for (const auto& t : body.replica_election_results) {
     for (const auto& p : t.partition_result) {

@@ -54,17 +54,18 @@ std::string url_of(const net::web_address& server) {
 
 const char* advice_for(const registry_answer& answer) {
   switch (answer.error_code) {
-    case subject_is_unknown: return "see what there is with: jackdaw schema list";
-    case 40402: return "see its versions with: jackdaw schema list SUBJECT";
-    case 409: return "see why with: jackdaw schema check SUBJECT FILE";
-    case 42206: return "delete what refers to it first";
+    case subject_is_unknown: return "see: jackdaw schema list";
+    case 40402: return "list its versions with: jackdaw schema list SUBJECT";
+    case 409: return "for details, run: jackdaw schema check SUBJECT FILE";
+    case 42206: return "first delete the schemas that reference it";
     default: break;
   }
   if (answer.status == 401) {
-    return "name a login: --registry https://user:password@host, or basic.auth.user.info in the file of --config";
+    return "provide credentials with --registry https://user:password@host, or basic.auth.user.info in the --config "
+           "file";
   }
-  return answer.status == 403 ? "this user lacks the right, ask who runs the registry; "
-                                "Jackdaw's goes by the topic's ACLs, see: jackdaw acl explain --help"
+  return answer.status == 403 ? "permission denied; contact the registry's administrator. Jackdaw's registry uses the "
+                                "topic's ACLs; see: jackdaw acl explain --help"
                               : nullptr;
 }
 
@@ -72,10 +73,10 @@ std::vector<net::web_address> parse_urls(const std::string& urls) {
   std::vector<net::web_address> servers;
   for (const auto& url : split_list(urls)) {
     auto server = net::parse_web_address(url);
-    if (!server) throw usage("the registry's address: " + server.error().detail + ", as in http://localhost:8081");
+    if (!server) throw usage("invalid registry URL: " + server.error().detail + "; example: http://localhost:8081");
     servers.push_back(std::move(*server));
   }
-  if (servers.empty()) throw usage("the registry has no address; it looks like http://localhost:8081");
+  if (servers.empty()) throw usage("the registry URL is empty; example: http://localhost:8081");
   return servers;
 }
 
@@ -131,9 +132,9 @@ std::string registry_client::url() const { return url_of(servers_[current_].serv
 failure registry_client::unreachable(const error& why) const {
   const bool is_distrust = why.detail.find("certificate") != std::string::npos;
   return {exit_status::unreachable,
-          "no schema registry answers at " + url() + " (" + why.detail + "); " +
-              (is_distrust ? "name its authority by schema.registry.ssl.truststore.location in the file of --config"
-                           : "name it with --registry URL or JACKDAW_REGISTRY")};
+          "cannot reach the schema registry at " + url() + " (" + why.detail + "); " +
+              (is_distrust ? "to trust its CA, set schema.registry.ssl.truststore.location in the --config file"
+                           : "specify it with --registry URL or JACKDAW_REGISTRY")};
 }
 
 registry_answer registry_client::ask(const registry_question& question) {
@@ -165,9 +166,10 @@ registry_answer registry_client::read(const net::http_answer& answer) const {
   if (!is_done && out.error_code != 0) return out;
   // Whoever stands in front of a registry refuses in its own words.
   const bool is_before_registry = answer.status == 401 || answer.status == 403 || answer.status >= 500;
-  const std::string said = url() + " answers with status " + std::to_string(answer.status);
+  const std::string said = url() + " returned HTTP status " + std::to_string(answer.status);
   if (is_before_registry) return registry_answer{.status = answer.status, .error_code = answer.status, .message = said};
-  throw failure{exit_status::failed, said + ", which no schema registry does; name yours with --registry URL"};
+  throw failure{exit_status::failed,
+                said + " and does not appear to be a schema registry; specify one with --registry URL"};
 }
 
 json::value registry_client::get(const registry_question& question) {

@@ -64,14 +64,14 @@ bool is_same_text(const registry_contents& from, const listed_version& a, const 
 
 std::string difference_of(const registry_contents& from, const listed_version& a, const registry_contents& to,
                           const listed_version& b) {
-  if (a.id != b.id) return "has the id " + std::to_string(b.id) + ", not " + std::to_string(a.id);
+  if (a.id != b.id) return "has ID " + std::to_string(b.id) + ", not " + std::to_string(a.id);
   auto wanted = registration_of(a);
   auto there = registration_of(b);
   wanted.erase("schema");
   there.erase("schema");
-  if (wanted != there) return "has another type, other references, metadata or rules";
-  if (!is_same_text(from, a, to, b)) return "has another schema";
-  if (a.is_deleted != b.is_deleted) return a.is_deleted ? "isn't deleted" : "is deleted";
+  if (wanted != there) return "differs in type, references, metadata or rules";
+  if (!is_same_text(from, a, to, b)) return "has a different schema";
+  if (a.is_deleted != b.is_deleted) return a.is_deleted ? "is not deleted" : "is deleted";
   return {};
 }
 
@@ -127,15 +127,17 @@ std::vector<contents_difference> compare(const registry_contents& from, const re
   for (const auto& scope : from.scopes) {
     if (!is_same(held_for(from.settings, scope), held_for(to.settings, scope))) {
       const auto* there = held_for(to.settings, scope);
-      out.push_back({scope, 0, there == nullptr ? "has no level of its own" : "has " + json::serialize(*there)});
+      out.push_back({scope, 0, there == nullptr ? "has no compatibility level set" : "has " + json::serialize(*there)});
     }
     const auto* wanted_level = held_for(from.levels_of_contexts, scope);
     const auto* level = held_for(to.levels_of_contexts, scope);
     if (wanted_level && level && *wanted_level != *level && !from.settings.contains(scope))
-      out.push_back({scope, 0, "is held to " + *level + ", not " + *wanted_level + "; give it that level"});
+      out.push_back(
+          {scope, 0,
+           "inherits compatibility level " + *level + ", not " + *wanted_level + "; set the level explicitly"});
     const auto* mode = held_for(to.modes, scope);
     if (!is_same(held_for(from.modes, scope), mode))
-      out.push_back({scope, 0, mode == nullptr ? "has no mode of its own" : "is in mode " + *mode});
+      out.push_back({scope, 0, mode == nullptr ? "has no mode set" : "is in mode " + *mode});
   }
   return out;
 }

@@ -86,8 +86,9 @@ class registry_importer {
     // Whatever became of the versions, nobody else could register any before this is done.
     auto settled = attempt([&] { return settle(); });
     if (!settled) {
-      throw failure{settled.error().status,
-                    settled.error().text + "; it may still be in mode IMPORT, until the same command comes to its end"};
+      throw failure{
+          settled.error().status,
+          settled.error().text + "; the registry may remain in IMPORT mode until you rerun this command successfully"};
     }
     if (!copied) throw failure(copied.error());
     return std::move(refusals_);
@@ -125,7 +126,7 @@ class registry_importer {
   void copy_versions() {
     std::size_t done = 0;
     for (const auto& key : plan_.registered) {
-      if (interrupted()) throw failure{exit_status::failed, "interrupted; the same command goes on"};
+      if (interrupted()) throw failure{exit_status::failed, "import interrupted; rerun the command to resume"};
       const registry_question question{.method = "POST",
                                        .path = {"subjects", key.first, "versions"},
                                        .body = registration_of(from_.versions.at(key))};
@@ -210,7 +211,7 @@ registry_contents read_contents(registry_client& registry, const import_progress
     if (settings) out.settings.emplace(scope, sendable(*settings));
     auto mode = read_own(registry, "mode", scope);
     if (mode) out.modes.emplace(scope, text_at(*mode, "mode"));
-    on_progress("levels and modes read from " + registry.url());
+    on_progress("compatibility levels and modes read from " + registry.url());
   }
   read_levels_of_contexts(registry, out);
   return out;

@@ -35,7 +35,7 @@ void list_schemas(context& ctx, const list_schemas_options& o) {
   }
   if (rows.empty())
     ctx.note("the registry at " + registry.url() +
-             " has no schemas, or none that you may see; add one: jackdaw schema register");
+             " has no schemas that you are authorized to see; add one with: jackdaw schema register");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
 }
 
@@ -46,7 +46,7 @@ struct get_schema_options {
 };
 
 void get_schema(context& ctx, const get_schema_options& o) {
-  if (o.subject.empty() == o.id.empty()) throw usage("name a subject, or a schema by its --id");
+  if (o.subject.empty() == o.id.empty()) throw usage("specify either a subject or --id");
   registry_question question{.path = {"subjects", o.subject, "versions", o.version}, .query = {{"deleted", "true"}}};
   if (!o.id.empty()) {
     parse_schema_id(o.id);  // refuses what is no id
@@ -73,9 +73,10 @@ struct delete_schema_options {
 
 void may_forget(const delete_schema_options& o) {
   if (!o.permanent || o.yes) return;
-  const auto answer = confirm("Records written with it can't be read any more. Delete " + o.subject + " for good?");
-  if (!answer) throw usage("--permanent makes records unreadable; add --yes if that is meant");
-  if (!*answer) throw failure{exit_status::failed, "nothing is deleted"};
+  const auto answer =
+      confirm("Records that use its schemas will become unreadable. Delete " + o.subject + " permanently?");
+  if (!answer) throw usage("--permanent makes records unreadable; add --yes to confirm");
+  if (!*answer) throw failure{exit_status::failed, "cancelled; nothing was deleted"};
 }
 
 // What is deleted for good has to be deleted in the other way first; it may be already.
@@ -99,7 +100,7 @@ void delete_schema(context& ctx, const delete_schema_options& o) {
     if (done.is_refusal()) throw refused(done);
   }
   const std::string what = o.version.empty() ? o.subject : "version " + question.path.back() + " of " + o.subject;
-  ctx.note(what + (o.permanent ? " is deleted for good" : " is deleted; its schemas can still be read by their ids"));
+  ctx.note(what + (o.permanent ? " permanently deleted" : " soft-deleted; its schemas remain readable by ID"));
 }
 
 struct register_schema_options {
@@ -118,39 +119,40 @@ void register_new(context& ctx, const register_schema_options& o) {
 
 void add_reading_verbs(const command& noun, context& ctx) {
   add_verb<list_schemas_options>(
-      noun, ctx, "list", "Lists subjects with their last versions, or all versions of one",
+      noun, ctx, "list", "List subjects, or the versions of one subject",
       [](command verb, list_schemas_options& o) {
-        verb.add_option("subject", o.subject, "All versions of this one");
-        verb.add_flag("--deleted", o.deleted, "All versions, and what is deleted");
+        verb.add_option("subject", o.subject, "List all versions of this subject");
+        verb.add_flag("--deleted", o.deleted, "List all versions, including soft-deleted ones");
       },
       list_schemas);
   add_verb<get_schema_options>(
-      noun, ctx, "get", "Prints a schema",
+      noun, ctx, "get", "Print a schema",
       [](command verb, get_schema_options& o) {
-        verb.add_option("subject", o.subject, "Such as orders-value, for the values of the topic orders");
-        verb.add_option("version", o.version, "A number, or latest").show_default();
-        verb.add_option("--id", o.id, "The schema with this id instead");
+        verb.add_option("subject", o.subject, "Subject, such as orders-value for the values of topic orders");
+        verb.add_option("version", o.version, "Version number or latest").show_default();
+        verb.add_option("--id", o.id, "Look up the schema by ID instead");
       },
       get_schema);
 }
 
 void add_writing_verbs(const command& noun, context& ctx) {
   add_verb<register_schema_options>(
-      noun, ctx, "register", "Makes a schema the next version of a subject",
+      noun, ctx, "register", "Register a schema as the next version of a subject",
       [](command verb, register_schema_options& o) {
-        verb.add_option("subject", o.subject, "Such as orders-value, for the values of the topic orders").required();
+        verb.add_option("subject", o.subject, "Subject, such as orders-value for the values of topic orders")
+            .required();
         declare_schema_file(verb, o.file);
       },
       register_new);
   add_schema_check(noun, ctx);
   add_schema_diff(noun, ctx);
   add_verb<delete_schema_options>(
-      noun, ctx, "delete", "Deletes a subject or one of its versions",
+      noun, ctx, "delete", "Delete a subject or one of its versions",
       [](command verb, delete_schema_options& o) {
-        verb.add_option("subject", o.subject, "Whose schemas are deleted").required();
-        verb.add_option("version", o.version, "Only this one");
-        verb.add_flag("--permanent", o.permanent, "For good: their records can't be read any more");
-        verb.add_flag("--yes", o.yes, "Don't ask whether that is meant");
+        verb.add_option("subject", o.subject, "Subject name").required();
+        verb.add_option("version", o.version, "Version to delete (default: all)");
+        verb.add_flag("--permanent", o.permanent, "Hard delete: records that use the schema become unreadable");
+        verb.add_flag("--yes", o.yes, "Skip the confirmation prompt");
       },
       delete_schema);
 }
@@ -158,7 +160,7 @@ void add_writing_verbs(const command& noun, context& ctx) {
 }  // namespace
 
 void add_schema(command app, context& ctx) {
-  const command noun = add_noun(app, "schema", "Schemas of records, in a registry");
+  const command noun = add_noun(app, "schema", "Manage schemas in a schema registry");
   add_reading_verbs(noun, ctx);
   add_writing_verbs(noun, ctx);
   add_schema_settings(noun, ctx);

@@ -43,7 +43,7 @@ void check(context& ctx, const check_schema_options& o) {
     for (const auto& reason : verdict.why.reasons) context::print("- " + reason + '\n');
   }
   if (!verdict.is_compatible) throw unfit(o.subject, verdict.why);
-  ctx.note(o.subject + " takes this schema");
+  ctx.note(o.subject + ": the schema is compatible");
 }
 
 struct diff_options {
@@ -101,22 +101,23 @@ void diff(context& ctx, const diff_options& o) {
 
 void add_schema_check(command noun, context& ctx) {
   add_verb<check_schema_options>(
-      noun, ctx, "check", "Says whether a subject would take a schema, and why not",
+      noun, ctx, "check", "Check whether a schema is compatible with a subject",
       [](command verb, check_schema_options& o) {
-        verb.add_option("subject", o.subject, "Such as orders-value, for the values of the topic orders").required();
+        verb.add_option("subject", o.subject, "Subject, such as orders-value for the values of topic orders")
+            .required();
         declare_schema_file(verb, o.file);
-        verb.add_option("--version", o.version, "Only this one counts; else those that the subject's level names");
+        verb.add_option("--version", o.version, "Version to check against (default: set by the compatibility level)");
       },
       check);
 }
 
 void add_schema_diff(command noun, context& ctx) {
   add_verb<diff_options>(
-      noun, ctx, "diff", "Shows what is different between two versions",
+      noun, ctx, "diff", "Show the differences between two schema versions",
       [](command verb, diff_options& o) {
-        verb.add_option("subject", o.subject, "Whose versions").required();
-        verb.add_option("from", o.from, "A version; else the one before the last");
-        verb.add_option("to", o.to, "A version; else the last one");
+        verb.add_option("subject", o.subject, "Subject name").required();
+        verb.add_option("from", o.from, "Old version (default: the one before the latest)");
+        verb.add_option("to", o.to, "New version (default: the latest)");
       },
       diff);
 }

@@ -111,13 +111,13 @@ incompatibility read_messages(const std::vector<std::string>& messages, std::str
 }
 
 std::string_view meaning_of(std::string_view level) noexcept {
-  if (level == "NONE") return "any schema may follow";
-  if (level == "BACKWARD") return "a new schema reads what the last version wrote";
-  if (level == "BACKWARD_TRANSITIVE") return "a new schema reads what all versions wrote";
-  if (level == "FORWARD") return "the last version reads what a new schema writes";
-  if (level == "FORWARD_TRANSITIVE") return "all versions read what a new schema writes";
-  if (level == "FULL") return "a new schema and the last version read each other's data";
-  if (level == "FULL_TRANSITIVE") return "a new schema and all versions read each other's data";
+  if (level == "NONE") return "compatibility is not checked";
+  if (level == "BACKWARD") return "a new schema must read data written with the latest version";
+  if (level == "BACKWARD_TRANSITIVE") return "a new schema must read data written with any earlier version";
+  if (level == "FORWARD") return "the latest version must read data written with a new schema";
+  if (level == "FORWARD_TRANSITIVE") return "all versions must read data written with a new schema";
+  if (level == "FULL") return "a new schema and the latest version must read each other's data";
+  if (level == "FULL_TRANSITIVE") return "a new schema and all versions must read each other's data";
   return "";
 }
 

@@ -27,7 +27,7 @@ json::object parse_reference(const std::string& text) {
   const auto colon = text.rfind(':');
   const auto version = colon == std::string::npos ? std::nullopt : number_above_0<std::int32_t>(text.substr(colon + 1));
   if (equals == std::string::npos || !version || colon < equals + 2) {
-    throw usage("'" + text + "' is no reference; it looks like NAME=SUBJECT:VERSION, as in " +
+    throw usage("'" + text + "' is not a valid reference; expected NAME=SUBJECT:VERSION, such as " +
                 "org.example.Address=address-value:1");
   }
   return json::object{{"name", text.substr(0, equals)},
@@ -59,18 +59,17 @@ std::vector<std::string> texts_in(const json::value& answer, std::string_view na
 }  // namespace
 
 void declare_schema_file(command verb, schema_file& file) {
-  verb.add_option("file", file.path, "The schema; else standard input");
-  verb.add_option("--type", file.type, "avro, protobuf or json-schema, where the file doesn't tell")
+  verb.add_option("file", file.path, "Schema file (default: standard input)");
+  verb.add_option("--type", file.type, "Schema type (default: detected from the file)")
       .one_of({"avro", "protobuf", "json-schema"});
-  verb.add_option("--reference", file.references,
-                  "NAME=SUBJECT:VERSION of a schema that this one refers to, may be given again")
-      .repeatable();
-  verb.add_flag("--normalize", file.must_normalize, "Order and spelling that mean nothing don't make a version");
+  verb.add_option("--reference", file.references, "Referenced schema: NAME=SUBJECT:VERSION (repeatable)").repeatable();
+  verb.add_flag("--normalize", file.must_normalize,
+                "Normalize the schema, so that cosmetic changes create no new version");
 }
 
 std::int32_t parse_schema_id(const std::string& text) {
   const auto id = number_above_0<std::int32_t>(text);
-  if (!id) throw usage("'" + text + "' is no schema's id; they are numbers from 1 on");
+  if (!id) throw usage("'" + text + "' is not a valid schema ID; expected an integer >= 1");
   return *id;
 }
 
@@ -78,7 +77,7 @@ json::object read_schema(const schema_file& file) {
   const bool is_input = file.path.empty() || file.path == "-";
   const auto text = disk::text_file(is_input ? standard_input : file.path);
   if (!text && text.error().code == errc::invalid_argument) throw failure{exit_status::failed, text.error().detail};
-  if (!text && is_input) throw usage("there is no schema on standard input; name a file with one");
+  if (!text && is_input) throw usage("no schema on standard input; specify a schema file");
   if (!text) throw failure{exit_status::not_found, text.error().detail};
   const auto type = type_of(file, *text);
   json::array references;
@@ -107,10 +106,10 @@ schema_verdict check_schema(registry_client& registry, const std::string& subjec
 }
 
 failure unfit(const std::string& subject, const incompatibility& why) {
-  std::string text = "the schema doesn't fit ";
+  std::string text = "the schema is incompatible with ";
   text += why.version == 0 ? subject : "version " + std::to_string(why.version) + " of " + subject;
   const auto meaning = meaning_of(why.level);
-  if (!meaning.empty()) text += " at level " + why.level + ", where " + std::string(meaning);
+  if (!meaning.empty()) text += " at compatibility level " + why.level + ", where " + std::string(meaning);
   return {exit_status::failed, std::move(text)};
 }
 

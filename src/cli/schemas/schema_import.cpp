@@ -89,7 +89,7 @@ void print_comparison(context& ctx, const registry_contents& from, const std::ve
   }
   if (!rows.empty()) ctx.print(rows);
   context::print("compared " + in_words(counts) + ": " +
-                 (found.empty() ? "all the same" : counted(found.size(), "difference")) + '\n');
+                 (found.empty() ? "no differences" : counted(found.size(), "difference")) + '\n');
 }
 
 // A registry that is only read is often the reason for an import, and a surprise after it.
@@ -98,7 +98,7 @@ void note_closed_scopes(const context& ctx, const registry_contents& contents) {
     const bool is_of_subject = !scope.empty() && !scope.ends_with(':');
     if (is_of_subject || mode == "READWRITE") continue;
     ctx.note((scope.empty() ? "the registry" : "context " + scope) + " is in mode " + mode +
-             ", as in the other registry; to register schemas: jackdaw schema mode " +
+             ", as in the source registry; to register schemas, run: jackdaw schema mode " +
              (scope.empty() ? "" : word_for_shell(scope) + ' ') + "--set READWRITE");
   }
 }
@@ -128,20 +128,22 @@ void import_registry(context& ctx, const import_options& o) {
   if (o.is_dry_run) return;
   note_closed_scopes(ctx, to);
   if (found.empty()) return;
-  throw failure{exit_status::failed, "not all of " + source.url() + " is in " + target.url()};
+  throw failure{exit_status::failed, "registries differ: not all of " + source.url() + " is in " + target.url()};
 }
 
 }  // namespace
 
 void add_schema_import(command noun, context& ctx) {
   add_verb<import_options>(
-      noun, ctx, "import", "Takes over another registry: contexts, subjects, versions, ids, references, levels, modes",
+      noun, ctx, "import", "Import another registry, preserving schema IDs, versions and settings",
       [](command verb, import_options& o) {
-        verb.add_option("--from", o.from, "Its URL: http://old:8081, or https://user:password@old").required();
-        verb.add_option("--from-config", o.from_config, "Client properties that say how to get in there")
+        verb.add_option("--from", o.from, "Source registry URL: http://old:8081 or https://user:password@old")
+            .required();
+        verb.add_option("--from-config", o.from_config,
+                        "Client properties file (TLS, credentials) for the source registry")
             .existing_file();
-        verb.add_flag("--dry-run", o.is_dry_run, "Only compare the two registries");
-        verb.footer("It may be run again: what is there already stays, and what is missing is added.");
+        verb.add_flag("--dry-run", o.is_dry_run, "Compare the registries without importing");
+        verb.footer("Safe to rerun: existing schemas are kept and missing ones are added.");
       },
       import_registry);
 }

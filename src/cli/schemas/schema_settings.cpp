@@ -24,9 +24,9 @@ struct setting {
 };
 
 std::string_view meaning_of_mode(std::string_view mode) noexcept {
-  if (mode == "READWRITE") return "schemas are read and registered";
-  if (mode == "READONLY" || mode == "READONLY_OVERRIDE") return "schemas are only read";
-  if (mode == "IMPORT") return "schemas are registered with ids of their own, by an import";
+  if (mode == "READWRITE") return "schemas can be read and registered";
+  if (mode == "READONLY" || mode == "READONLY_OVERRIDE") return "schemas can be read but not registered";
+  if (mode == "IMPORT") return "schemas can be imported with their existing IDs";
   return "";
 }
 
@@ -34,7 +34,7 @@ const setting level_setting{"config", "compatibility", "compatibilityLevel", mea
 const setting mode_setting{"mode", "mode", "mode", meaning_of_mode};
 
 void show_or_change(context& ctx, const setting& what, const setting_options& o) {
-  if (o.unset && !o.value.empty()) throw usage("give one of --set and --unset");
+  if (o.unset && !o.value.empty()) throw usage("--set and --unset are mutually exclusive");
   auto registry = connect_registry(ctx);
   registry_question question{.path = {what.path}};
   if (!o.scope.empty()) question.path.push_back(o.scope);
@@ -53,22 +53,22 @@ void show_or_change(context& ctx, const setting& what, const setting_options& o)
 }
 
 void declare_setting(command verb, setting_options& o, const char* values) {
-  verb.add_option("subject", o.scope, "Or a context, as in :.sales: ; else what holds where nothing else is set");
+  verb.add_option("subject", o.scope, "Subject, or a context such as :.sales: (default: the global setting)");
   verb.add_option("--set", o.value, values);
-  verb.add_flag("--unset", o.unset, "What holds for all holds for it, too");
+  verb.add_flag("--unset", o.unset, "Remove the override and inherit the default");
 }
 
 }  // namespace
 
 void add_schema_settings(command noun, context& ctx) {
   add_verb<setting_options>(
-      noun, ctx, "level", "Shows or sets which schemas fit those before them",
+      noun, ctx, "level", "Show or set the compatibility level",
       [](command verb, setting_options& o) {
-        declare_setting(verb, o, "NONE, BACKWARD, FORWARD or FULL; all but NONE with _TRANSITIVE, too");
+        declare_setting(verb, o, "NONE, BACKWARD, FORWARD or FULL; the last three accept a _TRANSITIVE suffix");
       },
       [](context& c, const setting_options& o) { return show_or_change(c, level_setting, o); });
   add_verb<setting_options>(
-      noun, ctx, "mode", "Shows or sets whether schemas may be registered",
+      noun, ctx, "mode", "Show or set the mode of the registry or a subject",
       [](command verb, setting_options& o) { declare_setting(verb, o, "READWRITE, READONLY or IMPORT"); },
       [](context& c, const setting_options& o) { return show_or_change(c, mode_setting, o); });
 }

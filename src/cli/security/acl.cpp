@@ -21,9 +21,9 @@ std::string principal_named(const std::string& user) {
 }
 
 void add_names(command verb, resource_options& o) {
-  verb.add_option("-t,--topic", o.topic, "A topic; * for all");
-  verb.add_option("-g,--group", o.group, "A group; * for all");
-  verb.add_option("--transactional-id", o.transactional_id, "A transactional id; * for all");
+  verb.add_option("-t,--topic", o.topic, "Topic name, or * for all");
+  verb.add_option("-g,--group", o.group, "Group ID, or * for all");
+  verb.add_option("--transactional-id", o.transactional_id, "Transactional ID, or * for all");
 }
 
 std::vector<named_resource> resources_of(const resource_options& o) {
@@ -48,8 +48,8 @@ namespace {
 
 void add_resource(command verb, resource_options& o) {
   add_names(verb, o);
-  verb.add_flag("--cluster", o.cluster, "The cluster itself");
-  verb.add_flag("--prefix", o.is_prefix, "All whose names begin so");
+  verb.add_flag("--cluster", o.cluster, "The cluster resource");
+  verb.add_flag("--prefix", o.is_prefix, "Treat resource names as prefixes");
 }
 
 // ---- list
@@ -71,7 +71,7 @@ void list(context& ctx, const list_options& o) {
         });
     return !is_theirs || !is_of_it;
   });
-  if (found.empty()) ctx.note("there are no such ACLs");
+  if (found.empty()) ctx.note("no matching ACLs");
   if (!found.empty() || ctx.is_json()) print_acls(ctx, found);
 }
 
@@ -87,14 +87,15 @@ struct change_options {
 
 std::vector<acl> entries_of(const change_options& o) {
   const auto on = resources_of(o.of);
-  if (on.empty()) throw usage("name what it is about: --topic, --group, --transactional-id or --cluster");
+  if (on.empty()) throw usage("specify a resource: --topic, --group, --transactional-id or --cluster");
   std::set<acl> all;
   for (const auto& word : o.operations) {
     const auto role = operations_of_role(word);
     const auto single = role.empty() ? security::operation_named(word) : std::nullopt;
     if (role.empty() && (!single || *single == acl_operation::any))
-      throw usage("'" + word + "' is no operation; there are read, write, create, delete, alter, describe, all and " +
-                  "others of Kafka's, and produce and consume for what clients need");
+      throw usage("'" + word +
+                  "' is not a valid operation; expected read, write, create, delete, alter, describe, all, " +
+                  "another Kafka operation, or the role produce or consume");
     for (const auto& r : on) {
       const auto add = [&](acl_operation what) {
         all.insert({r.type, o.of.is_prefix ? pattern_type::prefixed : pattern_type::literal, r.name,
@@ -105,17 +106,17 @@ std::vector<acl> entries_of(const change_options& o) {
         if (needed.on == r.type) add(needed.what);
     }
   }
-  if (all.empty()) throw usage("nothing of that is done with what you name");
+  if (all.empty()) throw usage("none of these operations applies to the specified resources");
   return std::vector<acl>(all.begin(), all.end());
 }
 
 void add_change(command verb, change_options& o) {
-  verb.add_option("user", o.user, "Who: alice, or * for everybody").required();
-  verb.add_option("operations", o.operations, "read, write, ...; produce or consume for all that clients need")
+  verb.add_option("user", o.user, "User name, or * for all users").required();
+  verb.add_option("operations", o.operations, "Operations (read, write, ...) or client roles (produce, consume)")
       .required();
   add_resource(verb, o.of);
-  verb.add_option("--host", o.host, "Only from this address, or range of them").show_default();
-  verb.add_flag("--deny", o.is_denied, "Forbids it, whatever else allows it");
+  verb.add_option("--host", o.host, "Client IP address or CIDR range").show_default();
+  verb.add_flag("--deny", o.is_denied, "Deny instead of allow; deny ACLs take precedence");
 }
 
 // The entry is added all the same, as by Kafka's tool: scripts go on, and a group may have a star in its name.
@@ -128,17 +129,18 @@ void warn_of_stars(const context& ctx, const resource_options& o) {
                                : r.type == metadata::resource_type::group ? "--group "
                                                                           : "--transactional-id ";
     const std::string way_out =
-        star == 0 ? "for all, write " + option + "'*' without --prefix"
-                  : "for all that begin so, write " + option + word_for_shell(r.name.substr(0, star)) + " --prefix";
+        star == 0 ? "to match all names, use " + option + "'*' without --prefix"
+                  : "to match a prefix, use " + option + word_for_shell(r.name.substr(0, star)) + " --prefix";
     ctx.note("warning: " + option + word_for_shell(r.name) +
-             (is_topic ? " matches nothing" : " matches only a name with that very star") +
-             ": * is no wildcard there; " + way_out);
+             (is_topic ? " matches nothing" : " matches only that literal name") + ": * is not a wildcard here; " +
+             way_out);
   }
 }
 
 void add(context& ctx, const change_options& o) {
   auto entries = entries_of(o);
-  if (!security::is_host(o.host)) throw usage("'" + o.host + "' is neither an address nor a range like 10.0.0.0/8");
+  if (!security::is_host(o.host))
+    throw usage("'" + o.host + "' is not an IP address or a CIDR range such as 10.0.0.0/8");
   warn_of_stars(ctx, o.of);
   create_acls(ctx, entries);
   if (!ctx.is_json()) ctx.note("added:");
@@ -149,7 +151,7 @@ void remove(context& ctx, const change_options& o) {
   std::vector<acl_filter> filters;
   for (const auto& e : entries_of(o)) filters.push_back(filter_for(e));
   const auto removed = delete_acls(ctx, filters);
-  if (removed.empty()) throw failure(exit_status::not_found, "there are no such ACLs; see: jackdaw acl list");
+  if (removed.empty()) throw failure(exit_status::not_found, "no matching ACLs; see: jackdaw acl list");
   if (!ctx.is_json()) ctx.note("removed:");
   print_acls(ctx, removed);
 }
@@ -157,16 +159,16 @@ void remove(context& ctx, const change_options& o) {
 }  // namespace
 
 void add_acl(command app, context& ctx) {
-  const command noun = add_noun(app, "acl", "Who may do what");
+  const command noun = add_noun(app, "acl", "Manage access control lists (ACLs)");
   add_verb<list_options>(
-      noun, ctx, "list", "Shows the ACLs: all, or those about whom and what you name",
+      noun, ctx, "list", "List ACLs, optionally filtered by user or resource",
       [](command verb, list_options& o) {
-        verb.add_option("-u,--user", o.user, "A user");
+        verb.add_option("-u,--user", o.user, "Filter by user");
         add_resource(verb, o.of);
       },
       list);
-  add_verb<change_options>(noun, ctx, "add", "Allows something: acl add alice read --topic orders", add_change, add);
-  add_verb<change_options>(noun, ctx, "remove", "Takes back what add added, named in the same way", add_change, remove);
+  add_verb<change_options>(noun, ctx, "add", "Add ACLs: acl add alice read --topic orders", add_change, add);
+  add_verb<change_options>(noun, ctx, "remove", "Remove ACLs; takes the same arguments as acl add", add_change, remove);
   add_acl_explain(noun, ctx);
 }
 

@@ -36,7 +36,7 @@ struct access_settings {
 access_settings fetch_settings(context& ctx) {
   auto& client = ctx.client();
   auto cluster = need(client.call<protocol::describe_cluster_response>(protocol::describe_cluster_request()));
-  if (cluster.body.brokers.empty()) throw failure(exit_status::unreachable, "no broker serves at the moment");
+  if (cluster.body.brokers.empty()) throw failure(exit_status::unreachable, "no broker is available");
   const resource broker{resource_type::broker, std::to_string(cluster.body.brokers.front().broker_id.value())};
   auto response = describe_configs(ctx, broker, false);
   access_settings out;
@@ -55,7 +55,8 @@ acl_operation operation_of(const std::string& word) {
   if (word == "consume") return acl_operation::read;
   const auto named = security::operation_named(word);
   if (!named || *named == acl_operation::any || *named == acl_operation::all)
-    throw usage("'" + word + "' is no operation, such as read or write; produce and consume are what clients do");
+    throw usage("'" + word +
+                "' is not a valid operation; expected one such as read or write, or the role produce or consume");
   return *named;
 }
 
@@ -65,11 +66,11 @@ std::vector<used_resource> resources_in(const explain_options& o) {
     const auto type = o.resource.size() == 2 ? security::resource_type_named(o.resource.front())
                                              : std::optional(resource_kind::topic);
     if (!type || o.resource.size() > 2)
-      throw usage("say what it is about: TOPIC, or a type and a name, as in group billing");
+      throw usage("specify a resource: TOPIC, or a type and a name such as group billing");
     all.push_back({*type, o.resource.back()});
   }
   for (auto& r : resources_of(o.with)) all.push_back({r.type, std::move(r.name)});
-  if (all.empty()) throw usage("say what it is about: a topic, or --group or --transactional-id");
+  if (all.empty()) throw usage("specify a resource: a topic, --group or --transactional-id");
   return all;
 }
 
@@ -94,7 +95,7 @@ std::string command_for(const std::string& user, const std::vector<needed_right>
   };
   for (const auto& right : missing) {
     const auto option = option_for(right);
-    if (option.empty()) return "kafka-acls.sh adds such entries";
+    if (option.empty()) return "use kafka-acls.sh for this resource type";
     add(operations, ' ' + boost::algorithm::to_lower_copy(std::string(security::word_of(right.what))));
     add(options, option);
   }
@@ -104,23 +105,23 @@ std::string command_for(const std::string& user, const std::vector<needed_right>
 std::string sentence_of(const security::ruling& r, const std::string& principal) {
   using enum security::ruling::reason;
   switch (r.why) {
-    case not_enforced: return "no ACL is asked: authorizer.class.name isn't set";
+    case not_enforced: return "ACLs are not enforced: authorizer.class.name is not set";
     case super_user: return principal + " is a super user";
-    case allowed: return "this entry allows it:";
-    case denied: return "this entry forbids it, whatever others allow; remove it if it shouldn't:";
+    case allowed: return "allowed by this ACL:";
+    case denied: return "denied by this ACL, which overrides any allow ACL; remove it if unintended:";
     case no_entries:
-      if (r.is_allowed) return "no entry speaks of it, and allow.everyone.if.no.acl.found is true";
+      if (r.is_allowed) return "the resource has no ACLs, and allow.everyone.if.no.acl.found is true";
       [[fallthrough]];
     case no_entry: break;
   }
-  return "no entry allows it";
+  return "no ACL allows it";
 }
 
 // "read orders", "read group billing", "write any topic"
 std::string deed_of(const needed_right& right) {
   const auto type = boost::algorithm::to_lower_copy(std::string(security::word_of(right.on)));
   const auto deed = boost::algorithm::to_lower_copy(std::string(security::word_of(right.what))) + ' ';
-  if (right.name.empty()) return deed + "any " + type + ", which such a client does, too";
+  if (right.name.empty()) return deed + "any " + type + ", which this client also requires";
   return deed + (right.on == resource_kind::topic ? right.name : type + ' ' + right.name);
 }
 
@@ -139,8 +140,9 @@ void tell_rights(const context& ctx, const explain_options& o, const std::vector
   table rows({{"principal"}, {"operation"}, {"type"}, {"name"}, {"is_allowed"}, {"why"}});
   for (const auto& [right, ruling] : all) {
     // People get one way out for all findings, at the end.
-    const finding found{principal + (ruling.is_allowed ? " may " : " may not ") + deed_of(right),
-                        sentence_of(ruling, principal), ""};
+    const finding found{
+        principal + (ruling.is_allowed ? " is authorized to " : " is not authorized to ") + deed_of(right),
+        sentence_of(ruling, principal), ""};
     if (ctx.is_json()) {
       const auto why = !ruling.is_allowed && ruling.entry == nullptr ? found.why + "; " + advice : found.why;
       rows.add({principal, std::string(security::word_of(right.what)), std::string(security::word_of(right.on)),
@@ -168,7 +170,7 @@ void explain(context& ctx, const explain_options& o) {
     r.is_to_be_made = !topic && topic.error().status == exit_status::not_found;
   }
   const auto needed = security::rights_needed(what, with);
-  if (needed.empty()) throw usage("nobody does " + o.operation + " with what you name");
+  if (needed.empty()) throw usage("operation " + o.operation + " does not apply to the specified resources");
   const auto image = security::image_with(entries);
   const auto principal = principal_named(o.user);
   std::vector<judged_right> all;
@@ -185,13 +187,14 @@ void explain(context& ctx, const explain_options& o) {
 
 void add_acl_explain(command noun, context& ctx) {
   add_verb<explain_options>(
-      noun, ctx, "explain", "Says which ACLs decide, and what to add: acl explain alice read orders --group billing",
+      noun, ctx, "explain", "Explain an authorization decision: acl explain alice read orders --group billing",
       [](command verb, explain_options& o) {
-        verb.add_option("user", o.user, "Who").required();
-        verb.add_option("operation", o.operation, "read, write, ...; produce or consume").required();
-        verb.add_option("resource", o.resource, "A topic; or a type and a name, as in group billing");
+        verb.add_option("user", o.user, "User name").required();
+        verb.add_option("operation", o.operation, "Operation (read, write, ...) or client role (produce, consume)")
+            .required();
+        verb.add_option("resource", o.resource, "Topic, or a resource type and name such as group billing");
         add_names(verb, o.with);
-        verb.add_option("--host", o.host, "From which address");
+        verb.add_option("--host", o.host, "Client IP address");
       },
       explain);
 }

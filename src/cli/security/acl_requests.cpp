@@ -38,7 +38,7 @@ acl acl_of(const Resource& r, const Entry& e) {
 
 template <class Result>
 void check_acl_result(const Result& r) {
-  if (r.error_code != error_code::none) throw refused("the ACLs", r.error_code, r.error_message);
+  if (r.error_code != error_code::none) throw refused("ACL request failed", r.error_code, r.error_message);
 }
 
 }  // namespace

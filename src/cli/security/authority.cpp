@@ -34,7 +34,7 @@ error openssl_failed(const char* what) {
   std::array<char, 256> text{};
   ERR_error_string_n(ERR_get_error(), text.data(), text.size());
   ERR_clear_error();
-  return fail(errc::io, std::string(what) + " can't be made: " + text.data());
+  return fail(errc::io, std::string(what) + " could not be generated: " + text.data());
 }
 
 owned_key new_key() { return {EVP_EC_gen("P-256"), EVP_PKEY_free}; }
@@ -124,13 +124,13 @@ result<authority> authority::read(const issued_keys& keys) {
   owned_certificate certificate(PEM_read_bio_X509(text.get(), nullptr, nullptr, nullptr), X509_free);
   const bool fit = key && certificate && X509_check_private_key(certificate.get(), key.get()) == 1;
   ERR_clear_error();
-  if (!fit) return fail(errc::corrupt, "the authority's key and certificate aren't PEM text that fits together");
+  if (!fit) return fail(errc::corrupt, "the CA key and certificate are not valid PEM or do not match");
   return authority(std::move(key), std::move(certificate));
 }
 
 result<issued_keys> authority::keys() const {
   issued_keys out{pem_of(key_.get()), pem_of(certificate_.get())};
-  if (out.key.empty() || out.certificates.empty()) return openssl_failed("PEM text of a certificate authority");
+  if (out.key.empty() || out.certificates.empty()) return openssl_failed("the PEM encoding of the CA");
   return out;
 }
 
@@ -176,7 +176,7 @@ result<issued_keys> authority::issue(const std::string& name, const std::vector<
   if (!hosts.empty() &&
       !(are_names && add_extension(made.get(), above, NID_subject_alt_name, alternative_names(hosts))))
     return fail(errc::invalid_argument,
-                "the hosts of a certificate are names or addresses, not " + alternative_names(hosts));
+                "invalid certificate hosts: expected DNS names or IP addresses, got " + alternative_names(hosts));
   if (X509_sign(made.get(), key_.get(), EVP_sha256()) == 0) return openssl_failed("a signature");
   return issued_keys{pem_of(key.get()), pem_of(made.get()) + pem_of(above)};
 }

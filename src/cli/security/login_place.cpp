@@ -76,7 +76,7 @@ client_login find_login(context& ctx, const std::string& authority) {
   if (brokers.empty() && silence) throw *silence;
   auto found = login_of_all(brokers);
   if (found.bootstrap.empty()) {
-    ctx.note("no listener takes logins yet: docs/security.md says how to open one");
+    ctx.note("no SASL listener is configured; see docs/security/authentication.md");
     found.bootstrap = ctx.bootstrap;
   }
   found.authority = authority_for_clients(ctx, authority);

@@ -31,8 +31,8 @@ std::vector<quota_entity_part> parts_of(const entity_options& o) {
   };
   const bool is_once = add("user", o.user, o.user_default) && add("client-id", o.client_id, o.client_id_default) &&
                        add("ip", o.ip, o.ip_default);
-  if (!is_once) throw usage("name a user, client id or ip, or its default, but not both");
-  if (out.size() > 1 && out.back().type == "ip") throw usage("a quota of an ip is for nothing else");
+  if (!is_once) throw usage("a user, client ID or IP address cannot be combined with its default option");
+  if (out.size() > 1 && out.back().type == "ip") throw usage("an IP quota cannot be combined with a user or client ID");
   return out;
 }
 
@@ -72,7 +72,7 @@ void show_quotas(context& ctx, const describe_options& o) {
   for (const auto& [row, value] : sorted) {
     rows.add({known(row[0]), known(row[1]), known(row[2]), row[3], number(value)});
   }
-  if (rows.empty()) ctx.note(parts.empty() ? "there are no quotas" : "there are no such quotas");
+  if (rows.empty()) ctx.note(parts.empty() ? "no quotas found" : "no matching quotas");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
 }
 
@@ -88,53 +88,54 @@ quota_change parse_set(const std::string& text) {
   double parsed = 0;
   const auto [end, status] = std::from_chars(value.data(), value.data() + value.size(), parsed);
   if (status == std::errc{} && end == value.data() + value.size()) return quota_change{key, parsed};
-  if (!key.ends_with("byte_rate")) throw usage("'" + value + "' is no number, as the value of " + key + " must be");
+  if (!key.ends_with("byte_rate"))
+    throw usage("'" + value + "' is not a valid value for " + key + "; expected a number");
   auto bytes = need(parse_bytes(value));
   return quota_change{key, static_cast<double>(bytes)};
 }
 
 void change(context& ctx, const change_quota_options& o, bool is_unset) {
   auto parts = parts_of(o.entity);
-  if (parts.empty()) throw usage("name whom the quota is for: --user, --client-id, --ip, or a default of them");
+  if (parts.empty()) throw usage("specify a quota entity: --user, --client-id, --ip or one of their -default options");
   std::vector<quota_change> changes;
   for (const auto& item : o.items) {
     changes.push_back(is_unset ? quota_change{item, std::nullopt} : parse_set(item));
   }
   change_quotas(ctx.client(), parts, changes, o.validate_only);
-  ctx.note(quota_entity_named(parts) + (o.validate_only ? ": could be changed" : ": changed"));
+  ctx.note(quota_entity_named(parts) + (o.validate_only ? ": can be changed (dry run)" : ": changed"));
 }
 
 void add_entity(command verb, entity_options& o) {
-  verb.add_option("-u,--user", o.user, "A user");
-  verb.add_flag("--user-default", o.user_default, "Users without a quota of their own");
-  verb.add_option("-c,--client-id", o.client_id, "A client id; with a user: of that user");
-  verb.add_flag("--client-id-default", o.client_id_default, "Client ids without a quota of their own");
-  verb.add_option("--ip", o.ip, "An address that connections come from");
-  verb.add_flag("--ip-default", o.ip_default, "Addresses without a quota of their own");
+  verb.add_option("-u,--user", o.user, "User name");
+  verb.add_flag("--user-default", o.user_default, "Default quota for users");
+  verb.add_option("-c,--client-id", o.client_id, "Client ID; can be combined with a user");
+  verb.add_flag("--client-id-default", o.client_id_default, "Default quota for client IDs");
+  verb.add_option("--ip", o.ip, "Client IP address");
+  verb.add_flag("--ip-default", o.ip_default, "Default quota for IP addresses");
 }
 
 void add_change(command verb, change_quota_options& o, const char* help) {
   add_entity(verb, o.entity);
   verb.add_option("quotas", o.items, help).required();
-  verb.add_flag("--dry-run", o.validate_only, "Only ask whether it could be done");
+  verb.add_flag("--dry-run", o.validate_only, "Validate the change without applying it");
 }
 
 }  // namespace
 
 void add_quota(command app, context& ctx) {
-  const command noun = add_noun(app, "quota", "Limits for users, client ids and addresses");
+  const command noun = add_noun(app, "quota", "Manage quotas for users, client IDs and IP addresses");
   noun.footer(
-      "Quotas are producer_byte_rate and consumer_byte_rate (bytes a second), request_percentage,\n"
-      "controller_mutation_rate (partitions a second), and for an ip connection_creation_rate.");
+      "Quota keys: producer_byte_rate and consumer_byte_rate (bytes per second), request_percentage,\n"
+      "controller_mutation_rate (partitions per second) and, for IP addresses, connection_creation_rate.");
   add_verb<describe_options>(
-      noun, ctx, "describe", "Shows quotas: all, or those that name whom you name",
+      noun, ctx, "describe", "Show quotas, optionally filtered by entity",
       [](command verb, describe_options& o) { add_entity(verb, o.entity); }, show_quotas);
   add_verb<change_quota_options>(
-      noun, ctx, "set", "Sets quotas: producer_byte_rate=10M",
+      noun, ctx, "set", "Set quotas: producer_byte_rate=10M",
       [](command verb, change_quota_options& o) { add_change(verb, o, "key=value ..."); },
       [](context& c, const change_quota_options& o) { return change(c, o, false); });
   add_verb<change_quota_options>(
-      noun, ctx, "unset", "Removes quotas",
+      noun, ctx, "unset", "Remove quotas",
       [](command verb, change_quota_options& o) { add_change(verb, o, "key ..."); },
       [](context& c, const change_quota_options& o) { return change(c, o, true); });
 }

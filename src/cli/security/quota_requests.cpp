@@ -30,7 +30,7 @@ net::answer<protocol::describe_client_quotas_response> describe_quotas(net::clie
   }
   auto answered = need(client.call<protocol::describe_client_quotas_response>(request));
   const auto& body = answered.body;
-  if (body.error_code != error_code::none) throw refused("the quotas", body.error_code, body.error_message);
+  if (body.error_code != error_code::none) throw refused("cannot describe quotas", body.error_code, body.error_message);
   return answered;
 }
 

@@ -14,7 +14,7 @@ net::answer<protocol::describe_user_scram_credentials_response> describe_credent
   all.users.reset();
   auto answered = need(client.call<protocol::describe_user_scram_credentials_response>(all));
   if (answered.body.error_code != error_code::none)
-    throw refused("the users", answered.body.error_code, answered.body.error_message);
+    throw refused("cannot describe users", answered.body.error_code, answered.body.error_message);
   return answered;
 }
 

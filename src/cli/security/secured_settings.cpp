@@ -51,7 +51,7 @@ std::string listeners(const secured_cluster& cluster, std::size_t index) {
       "advertised.listeners=CLIENTS://{}:{},NODES://{}:{}\n"
       "listener.security.protocol.map=CLIENTS:SASL_SSL,NODES:SSL,CONTROLLERS:SSL\n"
       "inter.broker.listener.name=NODES\ncontroller.listener.names=CONTROLLERS\n"
-      "\n# Only who has a certificate of this cluster gets in as a node.\n"
+      "\n# Nodes authenticate with mutual TLS (mTLS), using certificates from this cluster's CA.\n"
       "listener.name.nodes.ssl.client.auth=required\nlistener.name.controllers.ssl.client.auth=required\n",
       in_each(cluster, ',', voter), port, port + 1, port + 2, host, port, host, port + 1);
 }
@@ -70,17 +70,17 @@ std::string settings_of_node(const secured_cluster& cluster, std::size_t index) 
   const auto name = name_of_node(index);
   const bool has_others = cluster.hosts.size() > 1;
   return fmt::format(
-      "# {} of a cluster on which clients log in, and all that is sent is encrypted.\n"
+      "# Configuration for {}. Clients authenticate with SASL, and all traffic uses TLS.\n"
       "node.id={}\nprocess.roles=broker,controller\njackdaw.cluster.id={}\nlog.dirs={}/data/{}\n{}{}"
-      "\n# Newer files are taken up while the node runs.\n"
+      "\n# The node reloads these files when they change.\n"
       "ssl.keystore.location={}/{}.pem\nssl.truststore.location={}/ca.pem\n"
-      "\n# Users are made by `jackdaw user add`; the administrator's password stands here.\n"
+      "\n# Create users with `jackdaw user add`. The administrator's password is set below.\n"
       "listener.name.clients.sasl.enabled.mechanisms=SCRAM-SHA-512,PLAIN\n"
       "listener.name.clients.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required "
       "user_{}=\"{}\";\n"
-      "\n# Who may do what is said by `jackdaw acl add`.\n"
+      "\n# Grant permissions with `jackdaw acl add`.\n"
       "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\nsuper.users=User:{}{}\n"
-      "\n# Health checks for everybody, metrics for users who may `describe` the cluster; and the schema registry.\n"
+      "\n# Health checks (unauthenticated), metrics (require Describe on the cluster) and the schema registry.\n"
       "jackdaw.http.listeners=https://:{}\njackdaw.schema.registry.listeners=https://:{}\n",
       name, index + 1, cluster.id, cluster.directory, name, listeners(cluster, index),
       has_others ? "default.replication.factor=3\nmin.insync.replicas=2\n" : "", cluster.directory, name,

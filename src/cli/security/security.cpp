@@ -29,10 +29,10 @@ constexpr int everybody_reads = 0644;
 void write_new(const fs::path& path, const std::string& text, int mode) {
   const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   if (fd < 0 && errno == EEXIST)
-    throw failure{exit_status::already_exists, path.string() + " is there already, and stays as it is"};
+    throw failure{exit_status::already_exists, path.string() + " already exists and was not overwritten"};
   const bool is_written = fd >= 0 && ::write(fd, text.data(), text.size()) == static_cast<ssize_t>(text.size());
   const bool is_closed = fd >= 0 && ::close(fd) == 0;
-  if (!is_written || !is_closed) throw failure{exit_status::failed, path.string() + " can't be written"};
+  if (!is_written || !is_closed) throw failure{exit_status::failed, path.string() + " could not be written"};
 }
 
 void make_directory(const fs::path& directory) {
@@ -75,8 +75,9 @@ void tell_what_next(const context& ctx, const secured_cluster& cluster, const st
           "acl add alice produce --topic orders\n";
   const bool is_spread = std::any_of(cluster.hosts.begin(), cluster.hosts.end(),
                                      [&cluster](const auto& host) { return host != cluster.hosts.front(); });
-  if (is_spread) text += "Each host needs ca.pem and its own two files, at the same place: " + at + '\n';
-  text += "Keep " + at + "/ca.key away from servers: who has it can make certificates for this cluster\n";
+  if (is_spread)
+    text += "Copy ca.pem and each node's .pem and .properties files to the same directory on its host: " + at + '\n';
+  text += "Keep " + at + "/ca.key off the servers: anyone with this key can issue certificates for the cluster\n";
   ctx.note(text.substr(0, text.size() - 1));
 }
 
@@ -87,9 +88,9 @@ void init(context& ctx, const init_options& o) {
   cluster.hosts = o.hosts;
   if (cluster.hosts.empty()) cluster.hosts.assign(static_cast<std::size_t>(o.nodes), "localhost");
   if (cluster.hosts.size() != 1 && cluster.hosts.size() != 3)
-    throw usage("a cluster begins with one node or three, not " + counted(cluster.hosts.size(), "host"));
+    throw usage("a new cluster requires one or three nodes, not " + counted(cluster.hosts.size(), "host"));
   if (o.admin.find_first_of("\"\\=; ,") != std::string::npos)
-    throw usage("'" + o.admin + "' can't be a user's name here");
+    throw usage("'" + o.admin + "' is not a valid administrator name");
   cluster.first_port = static_cast<std::uint16_t>(o.port);
   cluster.directory = fs::absolute(o.directory).lexically_normal().string();
   while (cluster.directory.size() > 1 && cluster.directory.ends_with('/')) cluster.directory.pop_back();
@@ -134,14 +135,14 @@ void put_in_place(const fs::path& path, const std::string& text) {
 
 void certificate(context& ctx, const certificate_options& o) {
   if (o.name.empty() || o.name.find('/') != std::string::npos || o.name == "ca")
-    throw usage("'" + o.name + "' can't name a certificate and its file");
+    throw usage("'" + o.name + "' is not a valid certificate name");
   const fs::path directory(o.directory);
   auto key = disk::whole_file(directory / "ca.key");
   auto own = disk::whole_file(directory / "ca.pem");
   if (!key || !own) {
     throw failure{exit_status::not_found,
                   (key ? own.error() : key.error()).detail +
-                      ": `jackdaw security init` makes an authority; --directory says where it is"};
+                      ": create a CA with `jackdaw security init`, or specify its location with --directory"};
   }
   const auto by = need(authority::read({std::move(*key), std::move(*own)}));
   const auto path = directory / (o.name + ".pem");
@@ -154,33 +155,36 @@ void certificate(context& ctx, const certificate_options& o) {
   }
   const auto issued = need(by.issue(o.name, hosts));
   put_in_place(path, issued.key + issued.certificates);
-  ctx.note(path.string() + " is in the name of CN=" + o.name + ", for " +
+  ctx.note(path.string() + " issued to CN=" + o.name + ", for " +
            (hosts.empty() ? "a client"
-                          : fmt::format("a server at {}; a node that has this file takes it up by itself",
+                          : fmt::format("a server at {}; a node that uses this file reloads it automatically",
                                         fmt::join(hosts, ", "))));
 }
 
 }  // namespace
 
 void add_security(command app, context& ctx) {
-  const command noun = add_noun(app, "security", "Keys and settings of a cluster that nobody enters without a login");
+  const command noun = add_noun(app, "security", "Generate TLS certificates and configuration for a secure cluster");
   add_verb<init_options>(
-      noun, ctx, "init", "Makes an authority, certificates, an administrator, and the settings of one node or three",
+      noun, ctx, "init", "Generate a CA, certificates, an administrator and configuration for one or three nodes",
       [](command verb, init_options& o) {
-        verb.add_option("-d,--directory", o.directory, "Where they are written").show_default();
-        verb.add_option("-n,--nodes", o.nodes, "How many nodes on this machine: 1 or 3").show_default();
-        verb.add_option("--host", o.hosts, "Name or address by which a node is reached; once for each").repeatable();
-        verb.add_option("-p,--port", o.port, "For clients; nodes use those above it").within(1, 65000).show_default();
-        verb.add_option("--admin", o.admin, "The administrator's name").show_default();
-        verb.add_option("--name", o.name, "Remembers the cluster: --config NAME is this administrator's from then on");
+        verb.add_option("-d,--directory", o.directory, "Output directory").show_default();
+        verb.add_option("-n,--nodes", o.nodes, "Number of nodes on this machine: 1 or 3").show_default();
+        verb.add_option("--host", o.hosts, "Host name or IP address of a node; repeat for each node").repeatable();
+        verb.add_option("-p,--port", o.port, "Client port; internal listeners use higher ports")
+            .within(1, 65000)
+            .show_default();
+        verb.add_option("--admin", o.admin, "Administrator's user name").show_default();
+        verb.add_option("--name", o.name, "Save the administrator's client properties for use as --config NAME");
       },
       init);
   add_verb<certificate_options>(
-      noun, ctx, "certificate", "Makes a certificate of that authority, or a newer one: for a node or a client",
+      noun, ctx, "certificate", "Issue or renew a node or client certificate",
       [](command verb, certificate_options& o) {
-        verb.add_option("name", o.name, "Whose: node-1, alice").required();
-        verb.add_option("-d,--directory", o.directory, "Where the authority is").show_default();
-        verb.add_option("--host", o.hosts, "Of a server: a name or address by which it is reached").repeatable();
+        verb.add_option("name", o.name, "Common name (CN): node-1, alice").required();
+        verb.add_option("-d,--directory", o.directory, "Directory that contains the CA").show_default();
+        verb.add_option("--host", o.hosts, "Host name or IP address for a server certificate (repeatable)")
+            .repeatable();
       },
       certificate);
 }

@@ -34,7 +34,7 @@ void create_token(context& ctx, const new_token_options& o) {
   client_login login;
   login.has_token = true;
   if (!o.client.empty() && !snippet_for(o.client, login))
-    throw usage("'" + o.client + "' can't log in by a token: java and go can");
+    throw usage("'" + o.client + "' does not support delegation tokens; use java or go");
   const auto lifetime = period_of(o.lifetime, by_the_servers_settings);
   auto& client = ctx.client();
   std::optional<token_principal> owner;
@@ -75,7 +75,7 @@ void list_tokens(context& ctx, const list_tokens_options&) {
     rows.add({std::string(t.token_id), std::string(t.principal_name), renewers, format_time(t.expiry_timestamp),
               format_time(t.max_timestamp)});
   }
-  if (rows.empty()) ctx.note("there are no tokens that you may see; see: jackdaw token create --help");
+  if (rows.empty()) ctx.note("no tokens that you are authorized to see; see: jackdaw token create --help");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
 }
 
@@ -91,51 +91,49 @@ std::string hmac_of_token(context& ctx, const std::string& id) {
   const auto all = fetch_tokens(ctx.client(), {});
   const auto& tokens = all.body.tokens;
   const auto found = std::find_if(tokens.begin(), tokens.end(), [&id](const auto& t) { return t.token_id == id; });
-  if (found == tokens.end())
-    throw failure(exit_status::not_found, "there is no token " + id + "; see: jackdaw token list");
+  if (found == tokens.end()) throw failure(exit_status::not_found, "unknown token " + id + "; see: jackdaw token list");
   return std::string(as_text(found->hmac));
 }
 
 void renew_token(context& ctx, const token_options& o) {
   const auto period = period_of(o.period, by_the_servers_settings);
   const auto expires = extend_token(ctx.client(), hmac_of_token(ctx, o.id), period);
-  ctx.note("token " + o.id + " is good until " + format_time(expires));
+  ctx.note("token " + o.id + " is valid until " + format_time(expires));
 }
 
 void remove_token(context& ctx, const token_options& o) {
   constexpr std::int64_t at_once = -1;
   expire_token(ctx.client(), hmac_of_token(ctx, o.id), at_once);
-  ctx.note("token " + o.id + " no longer logs in");
+  ctx.note("token " + o.id + " expired");
 }
 
 }  // namespace
 
 void add_token(command app, context& ctx) {
-  const command noun = add_noun(app, "token", "Tokens with which others log in as you, for a while");
+  const command noun = add_noun(app, "token", "Manage delegation tokens");
   add_verb<new_token_options>(
-      noun, ctx, "create", "Makes a token, and tells its secret",
+      noun, ctx, "create", "Create a delegation token and print its secret",
       [](command verb, new_token_options& o) {
-        verb.add_option("--owner", o.owner, "Whom it stands for; else you");
-        verb.add_option("--renewer", o.renewers, "Who may renew it, too").repeatable();
+        verb.add_option("--owner", o.owner, "Token owner (default: the authenticated user)");
+        verb.add_option("--renewer", o.renewers, "Additional user who can renew the token (repeatable)").repeatable();
         verb.add_option("--lifetime", o.lifetime,
-                        "Until when it can be renewed at most: 7d; else as the cluster has it");
-        verb.add_option("--print-client", o.client, "How a client logs in with it: java, go");
-        verb.add_option("--ca", o.authority,
-                        "The file of certificates that this client is to trust; else that of --config");
+                        "Maximum lifetime, including renewals: 7d (default: the cluster's setting)");
+        verb.add_option("--print-client", o.client, "Print client configuration: java, go");
+        verb.add_option("--ca", o.authority, "CA certificate file for --print-client (default: from --config)");
       },
       create_token);
   add_verb<list_tokens_options>(
-      noun, ctx, "list", "Shows the tokens that you may see", [](command, list_tokens_options&) {}, list_tokens);
+      noun, ctx, "list", "List delegation tokens", [](command, list_tokens_options&) {}, list_tokens);
   add_verb<token_options>(
-      noun, ctx, "renew", "Lets a token last longer",
+      noun, ctx, "renew", "Renew a delegation token",
       [](command verb, token_options& o) {
-        verb.add_option("id", o.id, "Which").required();
-        verb.add_option("--for", o.period, "From now on: 1d; else as the cluster has it");
+        verb.add_option("id", o.id, "Token ID").required();
+        verb.add_option("--for", o.period, "Renewal period from now: 1d (default: the cluster's setting)");
       },
       renew_token);
   add_verb<token_options>(
-      noun, ctx, "remove", "Ends a token at once",
-      [](command verb, token_options& o) { verb.add_option("id", o.id, "Which").required(); }, remove_token);
+      noun, ctx, "remove", "Expire a delegation token immediately",
+      [](command verb, token_options& o) { verb.add_option("id", o.id, "Token ID").required(); }, remove_token);
 }
 
 }  // namespace jackdaw::cli

@@ -13,10 +13,11 @@ namespace {
 
 failure refused_token(error_code code) {
   if (code == error_code::delegation_token_request_not_allowed)
-    return {exit_status::failed, "only who has logged in gets tokens, and not by a token: see --config"};
+    return {exit_status::failed,
+            "token requests require authentication with credentials other than a token; see --config"};
   if (code == error_code::delegation_token_auth_disabled)
-    return {exit_status::failed, "there are no tokens until delegation.token.secret.key is set on all nodes"};
-  return refused("the token", code);
+    return {exit_status::failed, "delegation tokens are disabled; set delegation.token.secret.key on all nodes"};
+  return refused("token request failed", code);
 }
 
 template <class Request>

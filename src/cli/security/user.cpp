@@ -9,7 +9,7 @@ namespace jackdaw::cli {
 
 namespace {
 
-constexpr const char* mechanisms_known = "there are SCRAM-SHA-256 and SCRAM-SHA-512";
+constexpr const char* mechanisms_known = "expected SCRAM-SHA-256 or SCRAM-SHA-512";
 
 // ---- list
 
@@ -25,7 +25,7 @@ void list_users(context& ctx, const list_users_options&) {
                 std::int64_t{c.iterations}});
     }
   }
-  if (rows.empty()) ctx.note("nobody has a SCRAM password yet; see: jackdaw user add --help");
+  if (rows.empty()) ctx.note("no SCRAM users found; see: jackdaw user add --help");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
 }
 
@@ -41,12 +41,12 @@ struct user_options {
 
 void add_user(context& ctx, const user_options& o) {
   const auto mechanism = security::scram_mechanism_named(o.mechanism);
-  if (!mechanism) throw usage("'" + o.mechanism + "' isn't a mechanism: " + mechanisms_known);
+  if (!mechanism) throw usage("'" + o.mechanism + "' is not a supported mechanism: " + mechanisms_known);
   if (!o.client.empty() && !snippet_for(o.client, {}))
-    throw usage("no client is called '" + o.client + "': there are java, librdkafka, python, kafkajs and go");
+    throw usage("unknown client '" + o.client + "': expected java, librdkafka, python, kafkajs or go");
   const auto password = o.password.empty() ? new_password() : o.password;
   change_credentials(ctx.client(), o.name, {{*mechanism, password}});
-  ctx.note("user '" + o.name + "' logs in by " + o.mechanism);
+  ctx.note("user '" + o.name + "' can authenticate with " + o.mechanism);
   if (o.password.empty() && o.client.empty()) ctx.print("password: " + password + '\n');
   if (o.client.empty()) return;
   auto login = find_login(ctx, o.authority);
@@ -58,34 +58,33 @@ void add_user(context& ctx, const user_options& o) {
 
 void remove_user(context& ctx, const user_options& o) {
   const auto mechanism = security::scram_mechanism_named(o.mechanism);
-  if (!mechanism) throw usage("'" + o.mechanism + "' isn't a mechanism: " + mechanisms_known);
+  if (!mechanism) throw usage("'" + o.mechanism + "' is not a supported mechanism: " + mechanisms_known);
   change_credentials(ctx.client(), o.name, {{*mechanism}});
-  ctx.note("user '" + o.name + "' no longer logs in by " + o.mechanism);
+  ctx.note("user '" + o.name + "' can no longer authenticate with " + o.mechanism);
 }
 
 void add_name(command verb, user_options& o) {
-  verb.add_option("name", o.name, "Who").required();
+  verb.add_option("name", o.name, "User name").required();
   verb.add_option("-m,--mechanism", o.mechanism, "SCRAM-SHA-256 or SCRAM-SHA-512").show_default();
 }
 
 }  // namespace
 
 void add_user_noun(command app, context& ctx) {
-  const command noun = add_noun(app, "user", "Who logs in with a password (SCRAM)");
+  const command noun = add_noun(app, "user", "Manage SCRAM users");
   add_verb<list_users_options>(
-      noun, ctx, "list", "Shows the users", [](command, list_users_options&) {}, list_users);
+      noun, ctx, "list", "List SCRAM users", [](command, list_users_options&) {}, list_users);
   add_verb<user_options>(
-      noun, ctx, "add", "Makes a user, or gives one a new password",
+      noun, ctx, "add", "Create a user or change a user's password",
       [](command verb, user_options& o) {
         add_name(verb, o);
-        verb.add_option("-p,--password", o.password, "Else one is made and told");
+        verb.add_option("-p,--password", o.password, "Password (default: generate and print one)");
         verb.add_option("--print-client", o.client,
-                        "How a client logs in: java, librdkafka, python (confluent-kafka), kafkajs, go");
-        verb.add_option("--ca", o.authority,
-                        "The file of certificates that this client is to trust; else that of --config");
+                        "Print client configuration: java, librdkafka, python (confluent-kafka), kafkajs, go");
+        verb.add_option("--ca", o.authority, "CA certificate file for --print-client (default: from --config)");
       },
       add_user);
-  add_verb<user_options>(noun, ctx, "remove", "Takes a user's password away", add_name, remove_user);
+  add_verb<user_options>(noun, ctx, "remove", "Delete a user's SCRAM credential", add_name, remove_user);
 }
 
 }  // namespace jackdaw::cli

@@ -33,7 +33,7 @@ std::vector<config_entity> entities_by_type(const given_flags& given) {
   auto next = all.begin();
   for (const auto& e : given.entries()) {
     if (e.name != "--entity-name" && e.name != "--entity-default") continue;
-    if (next == all.end()) throw misuse(fmt::format("{} has no --entity-type of its own", e.name));
+    if (next == all.end()) throw misuse(fmt::format("{} has no matching --entity-type", e.name));
     next->name = e.value;
     next->is_default = !e.value;
     ++next;
@@ -57,13 +57,13 @@ void check_entity(const config_entity& e) {
   if (known == std::end(config_entity_types)) {
     std::vector<std::string_view> choices;
     for (const auto& t : config_entity_types) choices.push_back(t.type);
-    throw misuse(fmt::format("the entity type '{}' is none of {}", e.type, fmt::join(choices, ", ")));
+    throw misuse(fmt::format("invalid entity type '{}': expected one of {}", e.type, fmt::join(choices, ", ")));
   }
-  if (e.is_default && known->by_default.empty()) throw misuse(e.type + " have no default; give --entity-name");
+  if (e.is_default && known->by_default.empty()) throw misuse(e.type + " have no default; specify --entity-name");
   // An unset variable in a script would change all brokers.
-  if (e.name == "") throw misuse("the entity's name is empty; the default is meant by --entity-default");
+  if (e.name == "") throw misuse("the entity name is empty; use --entity-default for the default entity");
   if (e.name && e.type.starts_with("broker") && e.name->find_first_not_of("0123456789") != std::string::npos)
-    throw misuse(fmt::format("'{}' is no broker id; write its number", *e.name));
+    throw misuse(fmt::format("invalid broker ID '{}': expected an integer", *e.name));
 }
 
 // A separator is inside brackets where the next bracket behind it is a closing one.
@@ -85,13 +85,14 @@ std::vector<std::string> split_outside_brackets(std::string_view text, char sepa
 std::vector<config_entity> config_entities_of(const given_flags& given) {
   auto all = entities_by_type(given);
   auto others = entities_by_own_flag(given);
-  if (!all.empty() && !others.empty()) throw misuse("--entity-type doesn't go with flags like --topic or --user");
+  if (!all.empty() && !others.empty())
+    throw misuse("--entity-type cannot be used with options such as --topic or --user");
   if (all.empty()) all = std::move(others);
-  if (all.empty()) throw misuse("name what it is about: --entity-type, or a flag like --topic or --user");
+  if (all.empty()) throw misuse("specify an entity with --entity-type or an option such as --topic or --user");
   for (const auto& e : all) check_entity(e);
   const auto has = [&](std::string_view type) { return std::ranges::count(all, type, &config_entity::type) == 1; };
   if (all.size() > 1 && (all.size() != 2 || !has("users") || !has("clients")))
-    throw misuse("give one entity, or a user and a client");
+    throw misuse("specify one entity, or a user and a client");
   return all;
 }
 
@@ -102,7 +103,9 @@ std::map<std::string, std::string> parse_added_configs(std::string_view text) {
   for (const auto& item : items) {
     auto sides = split_outside_brackets(item, '=');
     if (sides.size() != 2)
-      throw misuse("--add-config takes key=value,key=value; a value with a comma or '=' stands in brackets: key=[a,b]");
+      throw misuse(
+          "invalid --add-config: expected key=value,key=value; enclose a value that contains ',' or '=' in brackets: "
+          "key=[a,b]");
     std::erase_if(sides[1], [](char c) { return c == '[' || c == ']'; });
     all[boost::trim_copy(sides[0])] = boost::trim_copy(sides[1]);
   }
@@ -120,12 +123,12 @@ scram_password parse_scram_password(std::string_view text) {
     // Checked here, since the client does the iterations before the broker can refuse them.
     if (problem != std::errc() || stop != count.data() + count.size() ||
         parsed.iterations < metadata::scram_iterations_min || parsed.iterations > metadata::scram_iterations_max)
-      throw misuse(fmt::format("SCRAM takes from {} to {} iterations", metadata::scram_iterations_min,
+      throw misuse(fmt::format("SCRAM iterations must be between {} and {}", metadata::scram_iterations_min,
                                metadata::scram_iterations_max));
     text.remove_prefix(comma + 1);
   }
   if (!text.starts_with(password_key) || text == password_key)
-    throw misuse("a SCRAM credential is [password=SECRET] or [iterations=COUNT,password=SECRET]");
+    throw misuse("invalid SCRAM credential: expected [password=SECRET] or [iterations=COUNT,password=SECRET]");
   parsed.password = text.substr(password_key.size());
   return parsed;
 }

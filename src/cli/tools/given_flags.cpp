@@ -9,8 +9,8 @@ namespace jackdaw::cli {
 namespace {
 
 constexpr retired_flag retired_everywhere[] = {
-    {"--zookeeper", "write --bootstrap-server with a broker's address, as in localhost:9092; there is no ZooKeeper"},
-    {"--broker-list", "write --bootstrap-server with the same addresses"}};
+    {"--zookeeper", "use --bootstrap-server with a broker address such as localhost:9092; ZooKeeper is not used"},
+    {"--broker-list", "use --bootstrap-server with the same addresses"}};
 
 // A negative number is a value.
 bool looks_like_flag(std::string_view word) {
@@ -28,9 +28,9 @@ misuse unknown_flag(const tool& table, std::string_view typed) {
   retired.insert(retired.end(), std::begin(retired_everywhere), std::end(retired_everywhere));
   for (const auto& r : retired) {
     if (without_dashes(r.name) == without_dashes(typed))
-      return misuse(fmt::format("{} is of an older release: {}", r.name, r.advice));
+      return misuse(fmt::format("{} is no longer supported: {}", r.name, r.advice));
   }
-  return misuse(fmt::format("there is no flag {}", typed));
+  return misuse(fmt::format("unknown option {}", typed));
 }
 
 std::string names_of_actions(const tool& table) {
@@ -61,8 +61,8 @@ std::vector<flag> flags_of(const tool& table, const action* worded) {
     if (a.name.starts_with('-') && !has_row) all.push_back({a.name, "", a.help});
   }
   const bool has_options = table.syntax == flag_syntax::options;
-  all.push_back({has_options ? "--help" : "--help -h", "", "Prints this text"});
-  if (has_options) all.push_back({"--version", "", "Prints the release of Kafka whose tool this one answers as"});
+  all.push_back({has_options ? "--help" : "--help -h", "", "Print this help"});
+  if (has_options) all.push_back({"--version", "", "Print the Kafka version that this tool is compatible with"});
   return all;
 }
 
@@ -86,7 +86,7 @@ given_flags::given_flags(const tool& table, const std::vector<std::string>& word
     } else if (found->value.starts_with('[')) {
       if (has_next && !looks_like_flag(at[1])) given.value = *++at;
     } else if (!found->value.empty()) {
-      if (!has_next) throw misuse(fmt::format("{} needs a value: {}", typed, found->value));
+      if (!has_next) throw misuse(fmt::format("{} requires a value: {}", typed, found->value));
       given.value = *++at;
     }
     entries_.push_back(given);
@@ -115,8 +115,8 @@ void given_flags::add_word(const std::string& word) {
   const auto named =
       std::ranges::find_if(table_.actions, [&](const action& a) { return is_word(a) && a.name == word; });
   if (worded_ != nullptr || std::ranges::none_of(table_.actions, is_word))
-    throw misuse("'" + word + "' belongs to no flag");
-  if (named == table_.actions.end()) throw misuse("'" + word + "' is none of " + names_of_actions(table_));
+    throw misuse("'" + word + "' is an unexpected argument");
+  if (named == table_.actions.end()) throw misuse("'" + word + "' is not one of " + names_of_actions(table_));
   worded_ = &*named;
 }
 
@@ -127,7 +127,7 @@ const action& given_flags::chosen() const {
   }
   const auto unnamed = std::ranges::find(table_.actions, "", &action::name);
   if (named.empty() && unnamed != table_.actions.end()) named.push_back(&*unnamed);
-  if (named.size() != 1) throw misuse("give exactly one of " + names_of_actions(table_));
+  if (named.size() != 1) throw misuse("specify exactly one of " + names_of_actions(table_));
   check_needs(*named.front());
   return *named.front();
 }
@@ -136,12 +136,12 @@ void given_flags::check_needs(const action& a) const {
   for (const auto needed : names_in(a.needs)) {
     const auto choices = names_in(needed, '|');
     if (std::ranges::count_if(choices, [this](auto name) { return has(name); }) == 1) continue;
-    throw misuse(choices.size() == 1 ? fmt::format("{} is missing", needed)
-                                     : fmt::format("give exactly one of {}", fmt::join(choices, ", ")));
+    throw misuse(choices.size() == 1 ? fmt::format("{} is required", needed)
+                                     : fmt::format("specify exactly one of {}", fmt::join(choices, ", ")));
   }
   for (const auto name : names_in(a.refuses)) {
     if (has(name))
-      throw misuse(fmt::format("{} doesn't go with {}", name, a.name.empty() ? "the other flags" : a.name));
+      throw misuse(fmt::format("{} cannot be used with {}", name, a.name.empty() ? "the other options" : a.name));
   }
 }
 
@@ -160,13 +160,13 @@ std::vector<std::string> given_flags::values(std::string_view name) const {
 std::optional<std::string> given_flags::find(std::string_view name) const {
   const auto all = values(name);
   if (all.size() > 1 && table_.syntax == flag_syntax::options)
-    throw misuse(fmt::format("{} may be given only once", name));
+    throw misuse(fmt::format("{} can be specified only once", name));
   return all.empty() ? std::nullopt : std::optional(all.back());
 }
 
 std::string given_flags::value(std::string_view name) const {
   auto found = find(name);
-  if (!found) throw misuse(fmt::format("{} is missing", name));
+  if (!found) throw misuse(fmt::format("{} is required", name));
   return std::move(*found);
 }
 
@@ -176,10 +176,9 @@ std::optional<std::int64_t> given_flags::number(std::string_view name, std::int6
   std::int64_t parsed = 0;
   const char* const end = text->data() + text->size();
   const auto [stop, problem] = std::from_chars(text->data() + (text->starts_with('+') ? 1 : 0), end, parsed);
-  if (problem != std::errc() || stop != end)
-    throw misuse(fmt::format("{} takes a whole number, not '{}'", name, *text));
-  if (parsed < least) throw misuse(fmt::format("{} is at least {}, not {}", name, least, parsed));
-  if (parsed > most) throw misuse(fmt::format("{} is at most {}, not {}", name, most, parsed));
+  if (problem != std::errc() || stop != end) throw misuse(fmt::format("{} must be an integer, not '{}'", name, *text));
+  if (parsed < least) throw misuse(fmt::format("{} must be at least {}, not {}", name, least, parsed));
+  if (parsed > most) throw misuse(fmt::format("{} must be at most {}, not {}", name, most, parsed));
   return parsed;
 }
 

@@ -20,7 +20,7 @@ std::vector<std::string> filter_of(const given_flags& given, std::string_view fl
     const auto found =
         std::ranges::find_if(names, [&](auto name) { return boost::iequals(name, boost::trim_copy(item)); });
     if (found == names.end())
-      throw misuse(fmt::format("{} takes some of {}, not '{}'", flag_name, fmt::join(names, ", "), item));
+      throw misuse(fmt::format("{} must be one or more of {}, not '{}'", flag_name, fmt::join(names, ", "), item));
     out.emplace_back(*found);
   }
   return out;
@@ -29,26 +29,25 @@ std::vector<std::string> filter_of(const given_flags& given, std::string_view fl
 }  // namespace
 
 std::vector<flag> common_flags(std::vector<flag> own) {
-  own.insert(
-      own.end(),
-      {bootstrap_server,
-       command_config,
-       {"--group", "GROUP", "The group; may be given again, but not for --delete-offsets"},
-       {"--all-groups", "", "Every group of this tool's kind"},
-       {"--timeout", "MS", "How long to wait for the cluster; 30000 if not given"},
-       {"--state", "[STATES]", "With --describe: the group's state. With --list: a column, or only these states"},
-       {"--members", "", "With --describe: the members"},
-       {"--offsets", "", "With --describe: offsets and lag, as without this flag"},
-       {"--verbose", "", "With --describe: epochs and assignments, too"},
-       {"--dry-run", "", "With --reset-offsets: shows the new offsets, and changes nothing"},
-       {"--execute", "", "With --reset-offsets: moves the offsets"},
-       {"--export", "", "With --reset-offsets: prints lines for --from-file"},
-       {"--from-file", "FILE", "To the offsets in lines of topic,partition,offset; for several groups, group first"},
-       {"--to-earliest", "", "To the first record that there is"},
-       {"--to-latest", "", "To the end"},
-       {"--to-current", "", "To where the group is; partitions without offset to the end"},
-       {"--to-offset", "OFFSET", "To this offset, or the nearer end of the log"},
-       {"--to-datetime", "TIME", "To the first record since then: 2026-05-01T10:20:30.000, UTC without a zone"}});
+  own.insert(own.end(),
+             {bootstrap_server,
+              command_config,
+              {"--group", "GROUP", "Group ID (repeatable, except with --delete-offsets)"},
+              {"--all-groups", "", "Select all groups of this type"},
+              {"--timeout", "MS", "Timeout for cluster requests (default: 30000)"},
+              {"--state", "[STATES]", "With --describe: show the state. With --list: add a column or filter by state"},
+              {"--members", "", "With --describe: show members"},
+              {"--offsets", "", "With --describe: show offsets and lag (default)"},
+              {"--verbose", "", "With --describe: include epochs and assignments"},
+              {"--dry-run", "", "With --reset-offsets: show the new offsets without applying them"},
+              {"--execute", "", "With --reset-offsets: apply the reset"},
+              {"--export", "", "With --reset-offsets: print CSV for --from-file"},
+              {"--from-file", "FILE", "Reset from [group,]topic,partition,offset lines"},
+              {"--to-earliest", "", "Reset to the log start offset"},
+              {"--to-latest", "", "Reset to the end of the log"},
+              {"--to-current", "", "Keep committed offsets; reset other partitions to the end"},
+              {"--to-offset", "OFFSET", "Reset to this offset, clamped to the log's range"},
+              {"--to-datetime", "TIME", "Reset to this time: 2026-05-01T10:20:30.000 (default zone: UTC)"}});
   return own;
 }
 
@@ -119,7 +118,7 @@ std::string_view chosen_view(const given_flags& given, std::string_view views) {
   if (given.find("--state")) throw misuse("--state takes no value with --describe");
   auto named = names_in(views);
   std::erase_if(named, [&given](auto name) { return !given.has(name); });
-  if (named.size() > 1) throw misuse(fmt::format("give at most one of {}", fmt::join(named, ", ")));
+  if (named.size() > 1) throw misuse(fmt::format("specify at most one of {}", fmt::join(named, ", ")));
   return named.empty() ? "--offsets" : named.front();
 }
 

@@ -26,14 +26,15 @@ struct reset_order {
 std::int64_t datetime_ms(std::string text) {
   constexpr std::size_t seconds_end = 19;
   if (text.size() <= seconds_end || text[10] != 'T' || text[seconds_end] != '.')
-    throw misuse("--to-datetime takes a time like 2026-05-01T10:20:30.000, not '" + text + "'");
+    throw misuse("--to-datetime must be a time such as 2026-05-01T10:20:30.000, not '" + text + "'");
   if (text.find_first_of("+-", seconds_end) == text.size() - 3) text += "00";  // a zone of whole hours
   return need(parse_time_ms(text, 0));
 }
 
 std::int64_t duration_ms(const std::string& text) {
   const auto upper = boost::to_upper_copy(text);
-  if (!upper.starts_with('P')) throw misuse("--by-duration takes a duration like PT5M or P1DT2H, not '" + text + "'");
+  if (!upper.starts_with('P'))
+    throw misuse("--by-duration must be a duration such as PT5M or P1DT2H, not '" + text + "'");
   return need(parse_duration_ms(upper));
 }
 
@@ -50,18 +51,18 @@ reset_target given_target(const given_flags& given) {
   if (given.has("--to-latest")) all.push_back({kind::latest});
   if (given.has("--to-current")) all.push_back({kind::current});
   if (given.has("--from-file")) all.push_back({kind::file});
-  if (all.size() != 1) throw misuse("say once where the offsets go: --to-earliest, --to-offset, --from-file, ...");
+  if (all.size() != 1) throw misuse("specify exactly one reset target: --to-earliest, --to-offset, --from-file, ...");
   return all.front();
 }
 
 reset_order given_order(const given_flags& given, const group_kind& kind) {
   reset_order order{given_target(given), selected_topics(given, kind), given.find("--from-file").value_or(""), ""};
   const bool is_all = given.has(kind.all_topics_flag);
-  if (given.has("--dry-run") && given.has("--execute")) throw misuse("give only one of --dry-run, --execute");
+  if (given.has("--dry-run") && given.has("--execute")) throw misuse("--dry-run and --execute are mutually exclusive");
   if (order.target.to == reset_target::kind::file) {
     order.file_text = read_text(order.file_name);
   } else if (!is_all && order.selection.empty()) {
-    throw misuse(fmt::format("say what to reset: {} or {}", kind.topic_flag, kind.all_topics_flag));
+    throw misuse(fmt::format("specify the topics to reset: {} or {}", kind.topic_flag, kind.all_topics_flag));
   }
   // As with Kafka's tools, the wider flag counts, and the file alone names its partitions.
   if (is_all || order.target.to == reset_target::kind::file) order.selection.clear();
@@ -96,10 +97,9 @@ void finish_plan(const reset_target& target, const topic_partition& tp, offset_m
     if (m.in.in_file) throw refused(place, protocol::error_code::unknown_topic_or_partition);
     return;
   }
-  if (!m.plan) throw misuse("the group has no offset to shift in " + place);
+  if (!m.plan) throw misuse("no committed offset to shift for " + place);
   if (target.to == kind::current && m.in.current) m.plan = reset_plan{*m.in.current};
-  if (m.plan->is_clamped)
-    fmt::print(stderr, "{}: the offset is outside of the log; {} is taken\n", place, m.plan->to.value());
+  if (m.plan->is_clamped) fmt::print(stderr, "{}: offset out of range; using {}\n", place, m.plan->to.value());
   if (target.to == kind::time && !m.in.at_time) {
     // Among exported lines the warning would spoil the file.
     fmt::print(is_export ? stderr : stdout,
@@ -164,7 +164,7 @@ partition_selection selected_topics(const given_flags& given, const group_kind& 
   for (const auto& text : texts) {
     // Kafka's tools for groups take no ranges, and kafka-get-offsets reads them otherwise than jackdaw's verbs.
     if (text.find('-', text.find(':')) != std::string::npos)
-      throw misuse("'" + text + "' has a range; name each partition, as in orders:0,1,2");
+      throw misuse("'" + text + "' contains a range; list each partition, as in orders:0,1,2");
   }
   return parse_selection(texts);
 }
@@ -177,7 +177,8 @@ committed_offsets input_offsets(committed_offsets positions, const group_descrip
 std::vector<std::string> reset_offsets(context& ctx, const given_flags& given, const group_kind& kind) {
   const auto order = given_order(given, kind);
   if (!given.has("--execute") && !given.has("--dry-run"))
-    fmt::print(stderr, "WARN: No action will be performed without --execute; write --dry-run if that is meant.\n");
+    fmt::print(stderr,
+               "WARN: No action will be performed without --execute; use --dry-run to suppress this warning.\n");
   coordinators directory(connect(ctx, given));
   // All are planned before one is moved, so that a mistake in the command line moves none.
   std::map<std::string, moved_offsets> plans;

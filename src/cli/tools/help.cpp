@@ -39,7 +39,8 @@ std::string rows_of_flags(const tool& table, std::vector<flag> flags) {
     const auto present = std::span(names).first(names.size() - older.size());
     text += help_row(with_value(fmt::format("{}", fmt::join(present, ", ")), f),
                      with_verb(f.help, named == table.actions.end() ? "" : named->verb));
-    for (const auto name : older) text += help_row(with_value(name, f), fmt::format("An older name of {}", names[0]));
+    for (const auto name : older)
+      text += help_row(with_value(name, f), fmt::format("Deprecated alias of {}", names[0]));
   }
   return text;
 }

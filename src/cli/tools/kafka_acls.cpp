@@ -58,7 +58,7 @@ std::set<std::string> principals_of(const given_flags& given, std::string_view n
   auto all = trimmed_values(given, name);
   for (const auto& principal : all) {
     if (principal.find(':') == std::string::npos)
-      throw misuse(fmt::format("{} takes a type and a name, as in User:{}", name, principal));
+      throw misuse(fmt::format("{} requires a principal type and name, such as User:{}", name, principal));
   }
   return all;
 }
@@ -68,7 +68,7 @@ pattern_type pattern_type_of(const given_flags& given) {
   for (const auto kind : {pattern_type::literal, pattern_type::prefixed, pattern_type::any, pattern_type::match}) {
     if (word_of(kind) == boost::to_upper_copy(word)) return kind;
   }
-  throw misuse("--resource-pattern-type is literal, prefixed, any or match, not '" + word + "'");
+  throw misuse("--resource-pattern-type must be literal, prefixed, any or match, not '" + word + "'");
 }
 
 std::set<pattern> patterns_of(const given_flags& given) {
@@ -87,7 +87,7 @@ std::set<pattern> patterns_of(const given_flags& given) {
   if (kind == pattern_type::literal || given.has("--list")) {
     all.insert({resource_type::cluster, std::string(metadata::cluster_resource), kind});
   } else {
-    std::fputs("the cluster is left out: its ACLs take --resource-pattern-type literal\n", stderr);
+    std::fputs("skipping the cluster resource: its ACLs require --resource-pattern-type literal\n", stderr);
   }
   return all;
 }
@@ -95,14 +95,14 @@ std::set<pattern> patterns_of(const given_flags& given) {
 void check_roles(const given_flags& given) {
   const bool is_producer = given.has("--producer");
   const bool is_consumer = given.has("--consumer");
-  if (given.has("--idempotent") && !is_producer) throw misuse("--idempotent needs --producer");
+  if (given.has("--idempotent") && !is_producer) throw misuse("--idempotent requires --producer");
   if (!is_producer && !is_consumer) return;
   if (given.has("--operation") || given.has("--deny-principal") || given.has("--deny-host"))
-    throw misuse("--producer and --consumer don't go with --operation, --deny-principal or --deny-host");
-  if (!given.has("--topic")) throw misuse("--producer and --consumer need --topic");
-  if (is_consumer && !given.has("--group")) throw misuse("--consumer needs --group");
+    throw misuse("--producer and --consumer cannot be used with --operation, --deny-principal or --deny-host");
+  if (!given.has("--topic")) throw misuse("--producer and --consumer require --topic");
+  if (is_consumer && !given.has("--group")) throw misuse("--consumer requires --group");
   if (!is_producer && (given.has("--cluster") || given.has("--transactional-id")))
-    throw misuse("--consumer alone doesn't go with --cluster or --transactional-id");
+    throw misuse("--consumer without --producer cannot be used with --cluster or --transactional-id");
 }
 
 std::set<acl_operation> operations_on(const given_flags& given, resource_type type) {
@@ -118,7 +118,7 @@ std::set<acl_operation> operations_on(const given_flags& given, resource_type ty
   for (const auto& word : trimmed_values(given, "--operation")) {
     const auto what = security::operation_named(word);
     if (!what || !security::is_done_with(*what, type))
-      throw misuse(fmt::format("'{}' is no operation on a resource of type {}", word, word_of(type)));
+      throw misuse(fmt::format("invalid operation '{}' for resource type {}", word, word_of(type)));
     all.insert(*what);
   }
   return all.empty() ? std::set{acl_operation::all} : all;
@@ -145,8 +145,7 @@ entries_by_pattern entries_of(const given_flags& given) {
   }
   if (all.empty())
     throw misuse(
-        "name a resource: --topic, --group, --cluster, --transactional-id, --delegation-token or "
-        "--user-principal");
+        "specify a resource: --topic, --group, --cluster, --transactional-id, --delegation-token or --user-principal");
   return all;
 }
 
@@ -155,9 +154,9 @@ bool has_principal(const given_flags& given) { return given.has("--allow-princip
 void add(context& ctx, const given_flags& given) {
   if (given.has("--bootstrap-controller")) turn_to_controller(ctx);
   if (const auto kind = pattern_type_of(given); kind == pattern_type::any || kind == pattern_type::match)
-    throw misuse("--add takes --resource-pattern-type literal or prefixed");
+    throw misuse("--add requires --resource-pattern-type literal or prefixed");
   auto all = entries_of(given);
-  if (!has_principal(given)) throw misuse("--add needs --allow-principal or --deny-principal");
+  if (!has_principal(given)) throw misuse("--add requires --allow-principal or --deny-principal");
   for (auto& [on, entries] : all) {
     for (const auto& e : fetch_acls(ctx, on.filter())) {
       if (entries.erase(e) != 0)
@@ -172,7 +171,8 @@ void add(context& ctx, const given_flags& given) {
 bool is_confirmed(const std::string& question) {
   context::print(question + " (y/n)\n");
   std::fflush(stdout);
-  if (::isatty(STDIN_FILENO) == 0) throw usage("there is no terminal to answer at; to remove them, give --force");
+  if (::isatty(STDIN_FILENO) == 0)
+    throw usage("cannot prompt for confirmation without a terminal; use --force to remove the ACLs");
   std::string answer;
   for (int c = std::getchar(); c != EOF && c != '\n'; c = std::getchar()) answer += static_cast<char>(c);
   return answer == "y" || answer == "Y";
@@ -185,8 +185,8 @@ void remove(context& ctx, const given_flags& given) {
   for (const auto name : names_in("--operation --allow-host --deny-host --producer --consumer")) {
     if (given.has(name) && !has_principal(given))
       throw misuse(
-          fmt::format("{} needs --allow-principal or --deny-principal; without both, all ACLs of the "
-                      "resource are removed",
+          fmt::format("{} requires --allow-principal or --deny-principal; without a principal, all ACLs of the "
+                      "resource would be removed",
                       name));
   }
   for (const auto& [on, entries] : all) {
@@ -232,41 +232,42 @@ std::vector<flag> flags() {
   return {bootstrap_server,
           bootstrap_controller,
           command_config,
-          {"--topic", "NAME", "A topic; * for all. Resources, principals, hosts and operations may be given again"},
-          {"--group", "NAME", "A group; * for all"},
-          {"--cluster", "", "The cluster itself"},
-          {"--transactional-id", "ID", "A transactional id; * for all"},
-          {"--delegation-token", "ID", "A delegation token; * for all"},
-          {"--user-principal", "User:NAME", "A user, for whom tokens are made or described"},
-          {"--resource-pattern-type", "TYPE", "literal (the default) or prefixed; to list or remove also any or match"},
-          {"--allow-principal", "User:NAME", "Who is allowed; User:* for everybody"},
-          {"--deny-principal", "User:NAME", "Who is forbidden, whatever else allows it"},
-          {"--allow-host", "ADDRESS", "From where the allowed principals come; else from anywhere"},
-          {"--deny-host", "ADDRESS", "From where the forbidden principals come; else from anywhere"},
-          {"--operation", "OPERATION", "Read, Write, Create, Delete, Alter, Describe and so on; else All"},
+          {"--topic", "NAME", "Topic name, or * for all. Resources, principals, hosts and operations are repeatable"},
+          {"--group", "NAME", "Group ID, or * for all"},
+          {"--cluster", "", "The cluster resource"},
+          {"--transactional-id", "ID", "Transactional ID, or * for all"},
+          {"--delegation-token", "ID", "Delegation token ID, or * for all"},
+          {"--user-principal", "User:NAME", "User resource, for creating or describing that user's tokens"},
+          {"--resource-pattern-type", "TYPE",
+           "literal (default) or prefixed; --list and --remove also accept any or match"},
+          {"--allow-principal", "User:NAME", "Principal to allow, or User:* for all"},
+          {"--deny-principal", "User:NAME", "Principal to deny; deny ACLs take precedence"},
+          {"--allow-host", "ADDRESS", "Client address for --allow-principal (default: any)"},
+          {"--deny-host", "ADDRESS", "Client address for --deny-principal (default: any)"},
+          {"--operation", "OPERATION", "Read, Write, Create, Delete, Alter, Describe, ... (default: All)"},
           {"--producer", "", "The operations that a producer needs"},
           {"--consumer", "", "The operations that a consumer needs"},
-          {"--idempotent", "", "With --producer: IdempotentWrite on the cluster, too"},
-          {"--principal", "[User:NAME]", "Lists only the ACLs of this principal"},
-          {"--force", "", "Removes without asking"}};
+          {"--idempotent", "", "With --producer: include IdempotentWrite on the cluster"},
+          {"--principal", "[User:NAME]", "Filter --list by principal"},
+          {"--force", "", "Skip the confirmation prompt"}};
 }
 
 }  // namespace
 
 tool declare() {
   constexpr std::string_view servers = "--bootstrap-server|--bootstrap-controller";
-  constexpr std::string_view ask_a_broker = "write --bootstrap-server with a broker's address";
-  return {.summary = "Lists, adds and removes ACLs",
+  constexpr std::string_view ask_a_broker = "use --bootstrap-server with a broker address";
+  return {.summary = "List, add and remove ACLs",
           .flags = flags(),
-          .actions = {{"--list", "Prints ACLs: all, or those of the resources", "acl list", list, servers,
+          .actions = {{"--list", "List ACLs, optionally filtered by resource", "acl list", list, servers,
                        "--producer --consumer --idempotent --allow-principal --deny-principal --allow-host "
                        "--deny-host"},
-                      {"--add", "Adds ACLs", "acl add", add, servers, "--principal"},
-                      {"--remove", "Removes ACLs; without a principal all of the resources", "acl remove", remove,
+                      {"--add", "Add ACLs", "acl add", add, servers, "--principal"},
+                      {"--remove", "Remove ACLs; without a principal, all ACLs of the resources", "acl remove", remove,
                        servers, "--principal"}},
           .retired = {{"--authorizer", ask_a_broker},
                       {"--authorizer-properties", ask_a_broker},
-                      {"--zk-tls-config-file", "write --command-config with a client's properties"}},
+                      {"--zk-tls-config-file", "use --command-config with a client properties file"}},
           .report = report};
 }
 

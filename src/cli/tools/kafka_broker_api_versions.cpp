@@ -13,7 +13,7 @@ void describe(context& ctx, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Prints the requests that each broker answers, and their versions",
+  return {.summary = "Print the API versions that each node supports",
           .flags = {bootstrap_server, command_config},
           .actions = {{"", "", "cluster brokers", describe, "--bootstrap-server"}}};
 }

@@ -63,22 +63,22 @@ void remove(context& ctx, const given_flags& given) {
 
 tool declare() {
   constexpr std::string_view of_alter = "--generate-name --interval --match --metrics";
-  return {.summary = "Shows and changes which metrics clients send to the brokers",
-          .flags = {bootstrap_server,
-                    command_config,
-                    {"--name", "NAME", "The subscription"},
-                    {"--generate-name", "", "Gives a new subscription a random name"},
-                    {"--interval", "MS", "How often clients send; empty: the default"},
-                    {"--match", "KEY=REGEX,...", "Which clients send; empty: all"},
-                    {"--metrics", "PREFIX,...", "Which metrics they send; empty: none"}},
-          .actions = {
-              {"--list", "Prints the names of subscriptions", "", list, "--bootstrap-server",
-               "--name --generate-name --interval --match --metrics"},
-              {"--describe", "Prints one subscription, or all", "config describe", describe, "--bootstrap-server",
-               of_alter},
-              {"--alter", "Makes or changes a subscription", "config set", alter,
-               "--bootstrap-server --name|--generate-name"},
-              {"--delete", "Deletes a subscription", "config unset", remove, "--bootstrap-server --name", of_alter}}};
+  return {
+      .summary = "Manage client metrics subscriptions",
+      .flags = {bootstrap_server,
+                command_config,
+                {"--name", "NAME", "Subscription name"},
+                {"--generate-name", "", "Generate a random name for a new subscription"},
+                {"--interval", "MS", "Push interval (empty: the default)"},
+                {"--match", "KEY=REGEX,...", "Client selectors (empty: all clients)"},
+                {"--metrics", "PREFIX,...", "Metric name prefixes (empty: no metrics)"}},
+      .actions = {
+          {"--list", "Print the names of subscriptions", "", list, "--bootstrap-server",
+           "--name --generate-name --interval --match --metrics"},
+          {"--describe", "Print one subscription, or all", "config describe", describe, "--bootstrap-server", of_alter},
+          {"--alter", "Create or change a subscription", "config set", alter,
+           "--bootstrap-server --name|--generate-name"},
+          {"--delete", "Delete a subscription", "config unset", remove, "--bootstrap-server --name", of_alter}}};
 }
 
 }  // namespace jackdaw::cli::kafka_client_metrics

@@ -23,7 +23,7 @@ void unregister(context& ctx, const given_flags& given) {
 void list_endpoints(context& ctx, const given_flags& given) {
   const bool are_brokers = kind_asked(given) == node_kind::broker;
   const bool with_fenced = given.has("--include-fenced-brokers");
-  if (with_fenced && !are_brokers) throw misuse("--include-fenced-brokers doesn't go with --bootstrap-controller");
+  if (with_fenced && !are_brokers) throw misuse("--include-fenced-brokers cannot be used with --bootstrap-controller");
   const auto nodes = list_nodes(ctx.client(), kind_asked(given), with_fenced).nodes;
   constexpr std::size_t width_without_racks = 10;
   std::size_t host_width = 1;
@@ -56,19 +56,19 @@ std::vector<flag> with_connection(std::vector<flag> own = {}) {
 }  // namespace
 
 tool declare() {
-  constexpr flag id{"--id -i", "ID", "Its node.id"};
-  return {.summary = "Tells of a cluster and its nodes, and forgets nodes",
+  constexpr flag id{"--id -i", "ID", "Node ID (node.id)"};
+  return {.summary = "Describe a cluster and unregister nodes",
           .syntax = flag_syntax::words,
-          .actions = {{"cluster-id", "Prints the cluster's id", "cluster describe", cluster_id, servers_or_controllers,
-                       "", with_connection()},
-                      {"unregister", "Forgets a broker that was stopped for good", "cluster unregister",
+          .actions = {{"cluster-id", "Print the cluster ID", "cluster describe", cluster_id, servers_or_controllers, "",
+                       with_connection()},
+                      {"unregister", "Unregister a decommissioned broker", "cluster unregister",
                        unregister<node_kind::broker>, servers_or_controllers, "", with_connection({id})},
-                      {"unregister-controller", "Forgets a controller that votes no more", "",
+                      {"unregister-controller", "Unregister a controller that is no longer a voter", "",
                        unregister<node_kind::controller>, servers_or_controllers, "", with_connection({id})},
-                      {"list-endpoints", "Prints the addresses of brokers, or of controllers", "cluster brokers",
-                       list_endpoints, servers_or_controllers, "",
-                       with_connection({{"--include-fenced-brokers", "", "Brokers that don't serve, too"}})},
-                      {"api-versions", "Prints the requests that each node answers", "", print_api_versions,
+                      {"list-endpoints", "List broker or controller endpoints", "cluster brokers", list_endpoints,
+                       servers_or_controllers, "",
+                       with_connection({{"--include-fenced-brokers", "", "Include fenced brokers"}})},
+                      {"api-versions", "Print the API versions that each node supports", "", print_api_versions,
                        servers_or_controllers, "", with_connection()}}};
 }
 

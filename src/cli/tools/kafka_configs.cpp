@@ -108,7 +108,7 @@ bool is_missing(context& ctx, resource_type type, const std::string& name) {
 }
 
 void describe_resources(context& ctx, const given_flags& given, const config_entity& e, resource_type type) {
-  if (type == resource_type::broker_logger && !e.name) throw misuse("name the broker whose loggers are meant");
+  if (type == resource_type::broker_logger && !e.name) throw misuse("broker-loggers requires a broker ID");
   if (e.name && !given.has("--all") && !given.has("--bootstrap-controller") && is_missing(ctx, type, *e.name))
     return context::print(
         fmt::format("The {} '{}' doesn't exist and doesn't have dynamic config.\n", e.singular(), *e.name));
@@ -173,7 +173,7 @@ std::vector<config_change> changes_of(const given_flags& given) {
   std::map<std::string, std::string> added;
   if (const auto text = given.find("--add-config")) added = parse_added_configs(*text);
   if (const auto path = given.find("--add-config-file")) {
-    if (given.has("--add-config")) throw misuse("--add-config doesn't go with --add-config-file");
+    if (given.has("--add-config")) throw misuse("--add-config cannot be used with --add-config-file");
     for (const auto& s : need(parse_properties(read_text(*path), *path))) added[s.key] = s.value;
   }
   std::vector<config_change> changes;
@@ -183,10 +183,10 @@ std::vector<config_change> changes_of(const given_flags& given) {
   for (const auto& [key, value] : added) {
     const auto is_allowed = [](unsigned char c) { return std::isalnum(c) != 0 || std::strchr("$._-", c) != nullptr; };
     if (key.empty() || !std::ranges::all_of(key, is_allowed))
-      throw misuse("a key to add is empty, or has other characters than letters, digits, '.', '_', '-' and '$'");
+      throw misuse("invalid configuration key: expected one or more letters, digits, '.', '_', '-' or '$'");
     changes.push_back({key, config_operation::set, value});
   }
-  if (changes.empty()) throw misuse("nothing to change: give --add-config, --add-config-file or --delete-config");
+  if (changes.empty()) throw misuse("nothing to change: specify --add-config, --add-config-file or --delete-config");
   return changes;
 }
 
@@ -194,9 +194,9 @@ bool is_credential(const config_change& c) { return security::scram_mechanism_na
 
 void alter_credentials(context& ctx, const entities& all, const std::vector<config_change>& changes) {
   if (all.size() != 1 || all.front().type != "users" || !all.front().name)
-    throw misuse("a SCRAM credential belongs to one user: give --user NAME alone");
+    throw misuse("a SCRAM credential requires --user NAME and no other entity");
   if (!std::ranges::all_of(changes, is_credential))
-    throw misuse("SCRAM credentials and quotas are changed by a command each");
+    throw misuse("SCRAM credentials and quotas must be changed in separate commands");
   std::vector<credential_change> credentials;
   for (const auto& c : changes) {
     auto& credential = credentials.emplace_back(credential_change{*security::scram_mechanism_named(c.name)});
@@ -221,12 +221,12 @@ void alter_quotas(context& ctx, const entities& all, const std::vector<config_ch
     auto& quota = quotas.emplace_back(quota_change{c.name, std::nullopt});
     if (c.operation == config_operation::remove) {
       if (has_quota(ctx, all, c.name)) continue;
-      throw failure(exit_status::not_found, "Invalid config(s): " + c.name + " isn't set; see --describe");
+      throw failure(exit_status::not_found, "Invalid config(s): " + c.name + " is not set; see --describe");
     }
     const char* const end = c.value.data() + c.value.size();
     const auto [stop, problem] = std::from_chars(c.value.data(), end, quota.value.emplace());
     if (problem != std::errc() || stop != end || !std::isfinite(*quota.value))
-      throw misuse(c.name + " is neither a quota with a number, nor SCRAM-SHA-256 or SCRAM-SHA-512");
+      throw misuse(c.name + " must be a quota with a numeric value, SCRAM-SHA-256 or SCRAM-SHA-512");
   }
   change_quotas(ctx.client(), quota_parts_of(all), quotas, false);
 }
@@ -234,7 +234,7 @@ void alter_quotas(context& ctx, const entities& all, const std::vector<config_ch
 void alter(context& ctx, const given_flags& given) {
   const auto all = config_entities_of(given);
   for (const auto& e : all) {
-    if (!e.name && !e.is_default) throw misuse("--alter needs --entity-name or --entity-default for " + e.type);
+    if (!e.name && !e.is_default) throw misuse("--alter requires --entity-name or --entity-default for " + e.type);
   }
   const auto changes = changes_of(given);
   const auto& first = all.front();
@@ -254,35 +254,35 @@ void alter(context& ctx, const given_flags& given) {
 
 tool declare() {
   constexpr std::string_view servers = "--bootstrap-server|--bootstrap-controller";
-  return {.summary = "Shows and changes settings, quotas and SCRAM credentials (also: jackdaw quota, jackdaw user)",
+  return {.summary = "Manage configuration, quotas and SCRAM credentials (also: jackdaw quota, jackdaw user)",
           .flags = {bootstrap_server,
                     bootstrap_controller,
                     command_config,
                     {"--entity-type", "TYPE",
                      "topics, brokers, broker-loggers, users, clients, ips, groups or client-metrics"},
-                    {"--entity-name", "NAME", "Which of that type; without it --describe shows all"},
-                    {"--entity-default", "", "The default of brokers, users, clients or ips"},
-                    {"--topic", "NAME", "A topic"},
-                    {"--broker", "ID", "A broker"},
-                    {"--broker-defaults", "", "The default of all brokers"},
-                    {"--broker-logger", "ID", "The loggers of a broker"},
-                    {"--user", "NAME", "A user"},
-                    {"--user-defaults", "", "Users without a quota of their own"},
-                    {"--client", "ID", "A client id; with a user: of that user"},
-                    {"--client-defaults", "", "Client ids without a quota of their own"},
-                    {"--ip", "ADDRESS", "An address that connections come from"},
-                    {"--ip-defaults", "", "Addresses without a quota of their own"},
-                    {"--group", "NAME", "A group"},
-                    {"--client-metrics", "NAME", "A subscription to clients' metrics"},
-                    {"--all", "", "Describes defaults and the file's settings, too"},
-                    {"--add-config", "KEY=VALUE,...", "Settings to set; a value with commas in brackets: key=[a,b]"},
-                    {"--add-config-file", "FILE", "Settings to set, as properties"},
-                    {"--delete-config", "KEY,...", "Settings that go back to their defaults"}},
-          .actions = {{"--describe", "Prints settings", "config describe", describe, servers,
-                       "--add-config --add-config-file --delete-config"},
-                      {"--alter", "Changes settings", "config set", alter, servers}},
-          .retired = {{"--force", "leave it out; nothing is asked"},
-                      {"--zk-tls-config-file", "write --command-config with a client's properties"}}};
+                    {"--entity-name", "NAME", "Entity name (default for --describe: all)"},
+                    {"--entity-default", "", "Default entity for brokers, users, clients or ips"},
+                    {"--topic", "NAME", "Topic name"},
+                    {"--broker", "ID", "Broker ID"},
+                    {"--broker-defaults", "", "Cluster-wide broker defaults"},
+                    {"--broker-logger", "ID", "Broker ID, to select its log levels"},
+                    {"--user", "NAME", "User name"},
+                    {"--user-defaults", "", "Default quota for users"},
+                    {"--client", "ID", "Client ID; can be combined with a user"},
+                    {"--client-defaults", "", "Default quota for client IDs"},
+                    {"--ip", "ADDRESS", "Client IP address"},
+                    {"--ip-defaults", "", "Default quota for IP addresses"},
+                    {"--group", "NAME", "Group ID"},
+                    {"--client-metrics", "NAME", "Client metrics subscription name"},
+                    {"--all", "", "Include default and static values"},
+                    {"--add-config", "KEY=VALUE,...", "Values to set; enclose lists in brackets: key=[a,b]"},
+                    {"--add-config-file", "FILE", "Properties file with the values to set"},
+                    {"--delete-config", "KEY,...", "Keys to reset to their defaults"}},
+          .actions = {{"--describe", "Show configuration values and their sources", "config describe", describe,
+                       servers, "--add-config --add-config-file --delete-config"},
+                      {"--alter", "Change configuration values", "config set", alter, servers}},
+          .retired = {{"--force", "omit it; the tool does not prompt"},
+                      {"--zk-tls-config-file", "use --command-config with a client properties file"}}};
 }
 
 }  // namespace jackdaw::cli::kafka_configs

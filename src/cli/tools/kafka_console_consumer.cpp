@@ -16,7 +16,7 @@ void check_one_group(const context& ctx, const given_flags& given) {
   if (!ctx.config.empty()) names.insert(setting_of(read_client_properties(ctx.config), "group.id"));
   names.erase("");
   if (names.size() > 1)
-    throw misuse("--group and group.id name different groups: " + *names.begin() + ", " + *names.rbegin());
+    throw misuse("--group and group.id specify different groups: " + *names.begin() + ", " + *names.rbegin());
 }
 
 position_spec first_position(const given_flags& given) {
@@ -28,21 +28,21 @@ position_spec first_position(const given_flags& given) {
 }
 
 void consume(context& ctx, const given_flags& given) {
-  if (given.has("--offset") && !given.has("--partition")) throw misuse("--offset needs --partition");
-  if (given.has("--offset") && given.has("--from-beginning")) throw misuse("give one of --offset and --from-beginning");
-  if (given.has("--partition") && !given.has("--topic")) throw misuse("--partition needs --topic");
+  if (given.has("--offset") && !given.has("--partition")) throw misuse("--offset requires --partition");
+  if (given.has("--offset") && given.has("--from-beginning"))
+    throw misuse("--offset and --from-beginning are mutually exclusive");
+  if (given.has("--partition") && !given.has("--topic")) throw misuse("--partition requires --topic");
   check_one_group(ctx, given);
   auto all = prepare_client(ctx, given, "console-consumer",
                             {{"--group", "group.id"}, {"--isolation-level", "isolation.level"}});
   if (given.has("--from-beginning") && all.try_emplace("auto.offset.reset", "earliest").first->second != "earliest")
-    throw misuse("--from-beginning doesn't go with auto.offset.reset=" + all["auto.offset.reset"]);
+    throw misuse("--from-beginning cannot be used with auto.offset.reset=" + all["auto.offset.reset"]);
   auto options = reading_options_of(all);
   if (given.has("--topic")) options.member.topics = {given.value("--topic")};
   options.pattern = given.find("--include");
   if (options.pattern) subscription(ctx, options).topics();  // a bad pattern is a mistake of the command line
   if (const auto partition = given.number("--partition", 0, java_int_max)) {
-    if (!options.member.group.empty())
-      throw misuse("a group shares all partitions: give one of a group and --partition");
+    if (!options.member.group.empty()) throw misuse("--partition cannot be used with a consumer group");
     options.partition = partition_id{static_cast<std::int32_t>(*partition)};
     options.first_position = first_position(given);
   }
@@ -52,20 +52,20 @@ void consume(context& ctx, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Prints the records of topics",
+  return {.summary = "Print the records of topics",
           .flags = with_console_flags(
-              {{"--topic", "TOPIC", "What to read"},
-               {"--include", "PATTERN", "Reads all topics whose whole name matches, also those that are made later"},
-               {"--group", "GROUP", "Reads as a member of this group, and commits what was printed"},
-               {"--from-beginning", "", "Where the group has no offset, starts with the oldest record, not the next"},
-               {"--partition", "NUMBER", "Reads only this partition"},
-               {"--offset", "OFFSET", "Where to start in that partition: a number, earliest, or latest"},
+              {{"--topic", "TOPIC", "Topic to consume"},
+               {"--include", "PATTERN", "Consume all topics whose whole name matches, including new ones"},
+               {"--group", "GROUP", "Join this consumer group and commit offsets"},
+               {"--from-beginning", "", "Start at the earliest offset if none is committed"},
+               {"--partition", "NUMBER", "Consume only this partition"},
+               {"--offset", "OFFSET", "Start offset for --partition: a number, earliest or latest"},
                {"--isolation-level", "LEVEL",
-                "read_committed leaves out open and aborted transactions; else read_uncommitted"},
-               {"--skip-message-on-error", "", "Goes on after a record that the deserializer can't read"},
+                "read_uncommitted (default), or read_committed to omit open and aborted transactions"},
+               {"--skip-message-on-error", "", "Skip records that cannot be deserialized"},
                {"--command-config --consumer.config", "FILE", command_config.help, flag_role::client_file}}),
           .actions = {{"", "", "consume", consume, "--topic|--include"}},
-          .retired = {{"--whitelist", "write --include with the same pattern"}, {"--new-consumer", "leave it out"}}};
+          .retired = {{"--whitelist", "use --include with the same pattern"}, {"--new-consumer", "omit it"}}};
 }
 
 }  // namespace jackdaw::cli::kafka_console_consumer

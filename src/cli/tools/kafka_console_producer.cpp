@@ -34,7 +34,7 @@ class line_feed {
       while (!is_stop_signalled() && !to_.producer().step(retry_pause, STDIN_FILENO)) continue;
       if (is_stop_signalled()) return;
       got = ::read(STDIN_FILENO, chunk.data(), chunk.size());
-      if (got < 0) throw failure{exit_status::failed, std::string("the input can't be read, ") + std::strerror(errno)};
+      if (got < 0) throw failure{exit_status::failed, std::string("cannot read input: ") + std::strerror(errno)};
       need(got == 0 ? input.finish() : input.add({chunk.data(), static_cast<std::size_t>(got)}));
       while (const auto line = input.next()) add_lines(*line);
     }
@@ -42,7 +42,7 @@ class line_feed {
 
  private:
   static void tell_loss(std::int32_t records, const std::string& why) {
-    fmt::print(stderr, "ERROR {} not written: {}\n", counted(static_cast<std::uint64_t>(records), "record"), why);
+    fmt::print(stderr, "ERROR failed to produce {}: {}\n", counted(static_cast<std::uint64_t>(records), "record"), why);
   }
 
   // To Java a carriage return ends a line, too.
@@ -73,7 +73,7 @@ class line_feed {
 
 void produce(context& ctx, const given_flags& given) {
   if (const auto name = given.find("--line-reader"); name && *name != usual_reader)
-    throw usage(fmt::format("the reader {} can't be loaded, there is no Java; {} is built in", *name, usual_reader));
+    throw usage(fmt::format("cannot load Java class {}; only {} is built in", *name, usual_reader));
   line_reader lines(properties_of_flags(given, "--reader-config", "--reader-property"));
   if (const auto ms = given.number("--request-timeout-ms", 1, java_int_max)) ctx.timeout = fmt::format("{}ms", *ms);
   auto all = prepare_client(ctx, given, "console-producer",
@@ -89,7 +89,7 @@ void produce(context& ctx, const given_flags& given) {
   // Kafka's tool overrides the property, too.
   all["compression.type"] =
       given.has("--compression-codec") ? given.find("--compression-codec").value_or("gzip") : "none";
-  if (all.contains("transactional.id")) throw usage("this tool writes no transactions; leave transactional.id out");
+  if (all.contains("transactional.id")) throw usage("this tool does not support transactions; remove transactional.id");
   topic_writer writer(ctx, given.value("--topic"), writing_options_of(all));
   const auto fed = attempt([&] { line_feed(writer, std::move(lines), given.has("--sync")).read_input(); });
   // What was read before a bad line is still delivered.
@@ -102,31 +102,30 @@ void produce(context& ctx, const given_flags& given) {
 
 tool declare() {
   return {
-      .summary = "Writes each line of standard input as a record",
+      .summary = "Produce each line of standard input as a record",
       .flags = {bootstrap_server,
-                {"--topic", "TOPIC", "Where the records go"},
+                {"--topic", "TOPIC", "Destination topic"},
                 {"--reader-property --property", "KEY=VALUE",
-                 "How a line is cut: parse.key, key.separator, parse.headers, headers.delimiter, headers.separator, "
+                 "Line parsing: parse.key, key.separator, parse.headers, headers.delimiter, headers.separator, "
                  "headers.key.separator, null.marker, ignore.error"},
-                {"--reader-config", "FILE", "Such properties in a file"},
-                {"--line-reader", "CLASS", "Only org.apache.kafka.tools.LineMessageReader"},
+                {"--reader-config", "FILE", "Reader properties file"},
+                {"--line-reader", "CLASS", "Only org.apache.kafka.tools.LineMessageReader is supported"},
                 {"--command-config --producer.config", "FILE", command_config.help, flag_role::client_file},
                 {"--command-property --producer-property", "KEY=VALUE", command_property.help,
                  flag_role::client_property},
-                {"--sync", "", "Waits for each record, and ends with status 1 when one isn't written"},
-                {"--compression-codec", "[CODEC]", "none, gzip, snappy, lz4 or zstd; without a name gzip"},
-                {"--request-required-acks", "ACKS",
-                 "Who must have a record: 0 nobody, 1 the leader, all in-sync replicas"},
-                {"--batch-size", "BYTES", "Largest batch"},
-                {"--max-partition-memory-bytes", "BYTES", "The same"},
+                {"--sync", "", "Wait for each acknowledgment; exit with status 1 on failure"},
+                {"--compression-codec", "[CODEC]", "none, gzip, snappy, lz4 or zstd (gzip if the value is omitted)"},
+                {"--request-required-acks", "ACKS", "Required acknowledgments: 0 (none), 1 (leader), all (ISR)"},
+                {"--batch-size", "BYTES", "Maximum batch size before compression"},
+                {"--max-partition-memory-bytes", "BYTES", "Same as --batch-size"},
                 {"--timeout", "MS", "How long a batch waits for more records"},
-                {"--max-block-ms", "MS", "How long a record waits for a broker and the topic"},
-                {"--max-memory-bytes", "BYTES", "Room for records that aren't written yet"},
-                {"--message-send-max-retries", "COUNT", "How often a batch is sent again; else for two minutes"},
-                {"--retry-backoff-ms", "MS", "The pause before that"},
-                {"--request-timeout-ms", "MS", "How long a broker may take to answer"},
-                {"--metadata-expiry-ms", "MS", "How often it looks for new partitions"},
-                {"--socket-buffer-size", "BYTES", "Changes nothing: the kernel sizes the buffers"}},
+                {"--max-block-ms", "MS", "Maximum wait for a broker and topic metadata"},
+                {"--max-memory-bytes", "BYTES", "Buffer size for unsent records"},
+                {"--message-send-max-retries", "COUNT", "Maximum retries per batch (default: retry for two minutes)"},
+                {"--retry-backoff-ms", "MS", "Backoff between retries"},
+                {"--request-timeout-ms", "MS", "Request timeout"},
+                {"--metadata-expiry-ms", "MS", "Metadata refresh interval"},
+                {"--socket-buffer-size", "BYTES", "Ignored: the kernel sizes socket buffers"}},
       .actions = {{"", "", "produce", produce, "--topic"}}};
 }
 

@@ -6,16 +6,16 @@ namespace jackdaw::cli::kafka_console_share_consumer {
 namespace {
 
 void consume(context& ctx, const given_flags& given) {
-  if (given.has("--reject") && given.has("--release")) throw misuse("give one of --reject and --release");
+  if (given.has("--reject") && given.has("--release")) throw misuse("--reject and --release are mutually exclusive");
   auto all = prepare_client(ctx, given, "console-share-consumer", {});
   const auto group = given.find("--group").value_or(setting_of(all, "group.id", "console-share-consumer"));
   if (all.try_emplace("group.id", group).first->second != group)
-    throw misuse("--group and group.id name different groups: " + group + ", " + all["group.id"]);
+    throw misuse("--group and group.id specify different groups: " + group + ", " + all["group.id"]);
   for (const std::string key : {"auto.offset.reset", "isolation.level"}) {
     if (all.contains(key))
       throw misuse(key + " is a setting of the share group: set share." + key + " with kafka-configs");
   }
-  if (all.contains("enable.auto.commit")) throw misuse("a share group has no enable.auto.commit; see --release");
+  if (all.contains("enable.auto.commit")) throw misuse("share groups do not support enable.auto.commit; see --release");
   auto options = reading_options_of(all);
   options.member.topics = {given.value("--topic")};
   share_options share;
@@ -28,13 +28,13 @@ void consume(context& ctx, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Prints records of a topic as a member of a share group, and accepts what was printed",
+  return {.summary = "Consume records in a share group, then print and acknowledge them",
           .flags = with_console_flags(
-              {{"--topic", "TOPIC", "What to read"},
-               {"--group", "GROUP", "The share group; else console-share-consumer"},
-               {"--release", "", "Hands each record back, to be delivered again"},
-               {"--reject", "", "Rejects each record: it isn't delivered again"},
-               {"--reject-message-on-error", "", "Rejects a record that the deserializer can't read, and goes on"},
+              {{"--topic", "TOPIC", "Topic to consume"},
+               {"--group", "GROUP", "Share group ID (default: console-share-consumer)"},
+               {"--release", "", "Release each record for redelivery"},
+               {"--reject", "", "Reject each record, so that it is not redelivered"},
+               {"--reject-message-on-error", "", "Reject records that cannot be deserialized, and continue"},
                {"--command-config --consumer-config", "FILE", command_config.help, flag_role::client_file}}),
           .actions = {{"", "", "", consume, "--topic"}}};
 }

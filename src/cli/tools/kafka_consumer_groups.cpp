@@ -128,25 +128,25 @@ void validate_regex(context&, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Lists, describes and deletes consumer groups, and moves or deletes their offsets",
+  return {.summary = "Manage consumer groups and their offsets",
           .flags = common_flags(
-              {{"--topic", "TOPIC", "Whose offsets to move or delete: orders, or orders:0,1; may be given again"},
-               {"--all-topics", "", "With --reset-offsets: all that the group has offsets of"},
-               {"--type", "[TYPES]", "With --list: a column, or only these of classic, consumer"},
-               {"--shift-by", "COUNT", "So many records on, or back when negative"},
-               {"--by-duration", "DURATION", "To the first record since so long ago: PT5M, P1DT2H"},
-               {"--validate-regex", "PATTERN", "Says whether consumers can subscribe by this pattern"}}),
-          .actions = {{"--list", "Lists the groups", "group list", list, "--bootstrap-server"},
-                      {"--describe", "Shows offsets and lag, members, or state", "group offsets", describe,
+              {{"--topic", "TOPIC", "Topic whose offsets to reset or delete: orders or orders:0,1 (repeatable)"},
+               {"--all-topics", "", "With --reset-offsets: all topics for which the group has offsets"},
+               {"--type", "[TYPES]", "With --list: add a column or filter by type (classic, consumer)"},
+               {"--shift-by", "COUNT", "Shift offsets by this amount; negative values rewind"},
+               {"--by-duration", "DURATION", "Reset to this long ago: PT5M, P1DT2H"},
+               {"--validate-regex", "PATTERN", "Check that a subscription pattern is valid"}}),
+          .actions = {{"--list", "List groups", "group list", list, "--bootstrap-server"},
+                      {"--describe", "Show offsets and lag, members, or state", "group offsets", describe,
                        "--bootstrap-server --group|--all-groups"},
-                      {"--delete", "Deletes groups that have no members", "group delete", remove,
+                      {"--delete", "Delete groups that have no members", "group delete", remove,
                        "--bootstrap-server --group|--all-groups", "--topic --all-topics --dry-run"},
-                      {"--reset-offsets", "Moves the offsets of groups that have no members", "group reset", reset,
+                      {"--reset-offsets", "Reset the offsets of empty groups", "group reset", reset,
                        "--bootstrap-server --group|--all-groups"},
-                      {"--delete-offsets", "Deletes a group's offsets of some topics", "group delete --topic",
+                      {"--delete-offsets", "Delete a group's offsets for selected topics", "group delete --topic",
                        remove_offsets, "--bootstrap-server --group --topic", "--all-groups --all-topics --dry-run"},
                       {"--validate-regex", "", "", validate_regex}},
-          .retired = {{"--new-consumer", "leave it out"}},
+          .retired = {{"--new-consumer", "omit it"}},
           .report = [](const failure& why) { return report(why, consumer_kind); }};
 }
 

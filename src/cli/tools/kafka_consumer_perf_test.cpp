@@ -29,8 +29,8 @@ std::string format_date(std::string_view pattern, std::int64_t ms) {
     } else {
       run = std::min(pattern.find_first_not_of(c), pattern.size());
       if (!fields.contains(c) || (c == 'M' && run > 2))
-        throw misuse(
-            fmt::format("--date-format has no {}; write yyyy, MM, dd, HH, mm, ss, SSS", pattern.substr(0, run)));
+        throw misuse(fmt::format("unsupported --date-format field {}; use yyyy, MM, dd, HH, mm, ss or SSS",
+                                 pattern.substr(0, run)));
       out += fmt::format("{:0{}}", c == 'y' && run == 2 ? fields.at(c) % 100 : fields.at(c), run);
     }
   }
@@ -136,25 +136,25 @@ void measure(context& ctx, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Reads records, and tells how fast",
+  return {.summary = "Measure consumer throughput",
           .flags = {bootstrap_server,
                     command_property,
                     {"--command-config --consumer.config", "FILE", command_config.help, flag_role::client_file},
-                    {"--topic", "TOPIC", "What to read"},
-                    {"--include", "PATTERN", "Reads all topics whose whole name matches"},
-                    {"--num-records --messages", "COUNT", "How many"},
-                    {"--group", "GROUP", "Reads as a member of this group, and commits"},
-                    {"--from-latest", "", "Where the group has no offset, starts with the next record, not the oldest"},
-                    {"--timeout", "MS", "Ends when no record has come for so long; else 10000"},
-                    {"--fetch-size", "BYTES", "Of one partition in one fetch"},
-                    {"--socket-buffer-size", "BYTES", "Changes nothing: the kernel sizes the buffers"},
-                    {"--show-detailed-stats", "", "A line for each interval in the place of the summary"},
-                    {"--reporting-interval", "MS", "That interval; else 5000"},
-                    {"--date-format", "PATTERN", "Of yyyy, MM, dd, HH, mm, ss and SSS"},
-                    {"--hide-header", "", "Leaves out the names of the columns"},
-                    {"--print-metrics", "", "Prints the consumer's counts at the end"}},
+                    {"--topic", "TOPIC", "Topic to consume"},
+                    {"--include", "PATTERN", "Consume all topics whose whole name matches"},
+                    {"--num-records --messages", "COUNT", "Number of records"},
+                    {"--group", "GROUP", "Join this consumer group and commit offsets"},
+                    {"--from-latest", "", "Start at the latest offset if none is committed"},
+                    {"--timeout", "MS", "Exit after this long without records (default: 10000)"},
+                    {"--fetch-size", "BYTES", "Maximum bytes per partition in a fetch"},
+                    {"--socket-buffer-size", "BYTES", "Ignored: the kernel sizes socket buffers"},
+                    {"--show-detailed-stats", "", "Print one line per interval instead of a summary"},
+                    {"--reporting-interval", "MS", "Interval between progress lines (default: 5000)"},
+                    {"--date-format", "PATTERN", "Date pattern using yyyy, MM, dd, HH, mm, ss and SSS"},
+                    {"--hide-header", "", "Omit the header row"},
+                    {"--print-metrics", "", "Print client metrics on exit"}},
           .actions = {{"", "", "bench consume", measure, "--topic|--include --num-records"}},
-          .retired = {{"--threads", "leave it out"}, {"--num-fetch-threads", "leave it out"}}};
+          .retired = {{"--threads", "omit it"}, {"--num-fetch-threads", "omit it"}}};
 }
 
 }  // namespace jackdaw::cli::kafka_consumer_perf_test

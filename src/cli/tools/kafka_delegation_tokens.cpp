@@ -16,7 +16,8 @@ std::vector<token_principal> principals_of(const given_flags& given, std::string
   for (auto text : given.values(name)) {
     boost::trim(text);
     const auto colon = text.find(':');
-    if (colon == std::string::npos) throw misuse(fmt::format("{} takes a type and a name, as in User:{}", name, text));
+    if (colon == std::string::npos)
+      throw misuse(fmt::format("{} requires a principal type and name, such as User:{}", name, text));
     all.push_back({text.substr(0, colon), text.substr(colon + 1)});
   }
   return all;
@@ -59,7 +60,7 @@ void print_token(const Token& t, const std::string& renewers, std::int64_t issue
 void create(context& ctx, const given_flags& given) {
   const auto renewers = principals_of(given, "--renewer-principal");
   const auto owners = principals_of(given, "--owner-principal");
-  if (owners.size() > 1) throw misuse("a token has one --owner-principal");
+  if (owners.size() > 1) throw misuse("--owner-principal can be specified only once");
   const auto lifetime = *given.number("--max-life-time-period");
   context::print(fmt::format("Calling create token operation with renewers :{} , max-life-time-period :{}\n",
                              list_of(renewers), lifetime));
@@ -86,7 +87,7 @@ void change(context& ctx, const given_flags& given) {
   const bool renews = given.has("--renew");
   const auto period = *given.number(renews ? "--renew-time-period" : "--expiry-time-period");
   const auto hmac = hmac_of_password(given.value("--hmac"));
-  if (!hmac) throw misuse("--hmac takes the base64 that --create has printed");
+  if (!hmac) throw misuse("--hmac must be the base64 value printed by --create");
   context::print(fmt::format("Calling {0} token operation with hmac :[hidden] , {0}-time-period :{1}\n",
                              renews ? "renew" : "expire", period));
   const auto expires = renews ? extend_token(ctx.client(), *hmac, period) : expire_token(ctx.client(), *hmac, period);
@@ -97,26 +98,27 @@ void change(context& ctx, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Creates, renews, ends and describes delegation tokens",
+  return {.summary = "Manage delegation tokens",
           .flags = {bootstrap_server,
                     command_config,
-                    {"--owner-principal", "[User:NAME]", "Whom the token stands for; else you"},
-                    {"--renewer-principal", "[User:NAME]", "Who may renew it, too; may be given again"},
-                    {"--max-life-time-period", "MS", "For how long it can be renewed; -1: as the cluster has it"},
-                    {"--renew-time-period", "MS", "How long it lasts from now on; -1: as the cluster has it"},
-                    {"--expiry-time-period", "MS", "When it ends, from now on; -1: at once"},
+                    {"--owner-principal", "[User:NAME]", "Token owner (default: the authenticated user)"},
+                    {"--renewer-principal", "[User:NAME]", "Additional user who can renew the token (repeatable)"},
+                    {"--max-life-time-period", "MS", "Maximum lifetime (-1: the cluster's setting)"},
+                    {"--renew-time-period", "MS", "Renewal period from now (-1: the cluster's setting)"},
+                    {"--expiry-time-period", "MS", "Time until expiry (-1: immediately)"},
                     {"--hmac", "BASE64", "The token's secret"}},
-          .actions = {{"--create", "Makes a token", "token create", create,
-                       "--bootstrap-server --command-config --max-life-time-period",
-                       "--hmac --renew-time-period --expiry-time-period"},
-                      {"--renew", "Lets a token last longer", "token renew", change,
-                       "--bootstrap-server --command-config --hmac --renew-time-period",
-                       "--owner-principal --renewer-principal --max-life-time-period --expiry-time-period"},
-                      {"--expire", "Ends a token", "token remove", change,
-                       "--bootstrap-server --command-config --hmac --expiry-time-period",
-                       "--owner-principal --renewer-principal --max-life-time-period --renew-time-period"},
-                      {"--describe", "Prints tokens", "token list", describe, "--bootstrap-server --command-config",
-                       "--renewer-principal --max-life-time-period --hmac --renew-time-period --expiry-time-period"}}};
+          .actions = {
+              {"--create", "Create a delegation token and print its secret", "token create", create,
+               "--bootstrap-server --command-config --max-life-time-period",
+               "--hmac --renew-time-period --expiry-time-period"},
+              {"--renew", "Renew a delegation token", "token renew", change,
+               "--bootstrap-server --command-config --hmac --renew-time-period",
+               "--owner-principal --renewer-principal --max-life-time-period --expiry-time-period"},
+              {"--expire", "Expire a delegation token", "token remove", change,
+               "--bootstrap-server --command-config --hmac --expiry-time-period",
+               "--owner-principal --renewer-principal --max-life-time-period --renew-time-period"},
+              {"--describe", "List delegation tokens", "token list", describe, "--bootstrap-server --command-config",
+               "--renewer-principal --max-life-time-period --hmac --renew-time-period --expiry-time-period"}}};
 }
 
 }  // namespace jackdaw::cli::kafka_delegation_tokens

@@ -11,7 +11,7 @@ namespace jackdaw::cli::kafka_delete_records {
 namespace {
 
 failure bad_file(const std::string& path, std::string_view why) {
-  return usage(fmt::format(R"({}: {}; it looks like {})", path, why,
+  return usage(fmt::format(R"({}: {}; example: {})", path, why,
                            R"({"version":1,"partitions":[{"topic":"orders","partition":0,"offset":5}]})"));
 }
 
@@ -25,22 +25,22 @@ const boost::json::value& field_of(const boost::json::value& object, std::string
 committed_offsets read_offsets(const std::string& path) {
   boost::system::error_code bad;
   const auto document = boost::json::parse(read_text(path), bad);
-  if (bad) throw bad_file(path, "no JSON, " + bad.message());
+  if (bad) throw bad_file(path, "malformed JSON: " + bad.message());
   const auto& version = field_of(document, "version");
-  if (!version.is_null() && version != 1) throw bad_file(path, "its version isn't 1");
+  if (!version.is_null() && version != 1) throw bad_file(path, "the version must be 1");
   const auto* rows = field_of(document, "partitions").if_array();
-  if (rows == nullptr) throw bad_file(path, "the list \"partitions\" is missing");
+  if (rows == nullptr) throw bad_file(path, "the \"partitions\" array is missing");
   committed_offsets out;
   for (const auto& row : *rows) {
     const auto* topic = field_of(row, "topic").if_string();
     const auto* partition = field_of(row, "partition").if_int64();
     const auto* before = field_of(row, "offset").if_int64();
     if (topic == nullptr || partition == nullptr || before == nullptr || !std::in_range<std::int32_t>(*partition))
-      throw bad_file(path,
-                     fmt::format("entry {} lacks a topic, or a whole number for partition or offset", out.size() + 1));
+      throw bad_file(
+          path, fmt::format("entry {} requires a topic and integer values for partition and offset", out.size() + 1));
     const topic_partition tp{std::string(*topic), partition_id{static_cast<std::int32_t>(*partition)}};
     if (!out.emplace(tp, offset{*before}).second)
-      throw usage(fmt::format("{} names {}-{} twice", path, tp.first, *partition));
+      throw usage(fmt::format("{} lists {}-{} twice", path, tp.first, *partition));
   }
   return out;
 }
@@ -60,11 +60,11 @@ void remove(context& ctx, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Deletes the records of partitions before given offsets",
+  return {.summary = "Delete records before the specified offsets",
           .flags = {bootstrap_server,
                     command_config,
                     {"--offset-json-file", "FILE",
-                     R"({"partitions":[{"topic":"orders","partition":0,"offset":5}]}; -1 is the end)"}},
+                     R"({"partitions":[{"topic":"orders","partition":0,"offset":5}]}; -1 is the high watermark)"}},
           .actions = {{"", "", "", remove, "--bootstrap-server --offset-json-file"}}};
 }
 

@@ -144,8 +144,9 @@ class segment_printer {
     if (!r.key)
       throw failure{
           exit_status::failed,
-          fmt::format("{}: the record at offset {} has no key, so it is of no internal topic; leave the decoder out",
-                      path_, r.offset.value())};
+          fmt::format(
+              "{}: the record at offset {} has no key, so it is not from an internal topic; omit the decoder option",
+              path_, r.offset.value())};
     const auto text = decode_internal_record(*how_.decoder, *r.key, r.value);
     if (!text) return fmt::format(" key: {} at offset {}, skipping.", text.error().detail, r.offset.value());
     return " key: " + text->key + " payload: " + text->value;
@@ -160,7 +161,7 @@ class segment_printer {
 
 void dump_records(const std::string& path, const settings& how, findings& found) {
   const auto base = base_offset_of(path);
-  if (!base) throw failure{exit_status::failed, path + " is not named after an offset"};
+  if (!base) throw failure{exit_status::failed, path + ": file name is not a base offset"};
   say(fmt::format("Log starting offset: {}", *base));
   const auto file = mapped_file::open(path);
   const auto size = std::min(std::ssize(file.bytes()), how.max_bytes.value_or(std::ssize(file.bytes())));
@@ -203,7 +204,7 @@ std::map<std::int64_t, batch_end> batches_beside(const std::string& index) {
 void pass_sanity_check(const std::string& path, const std::optional<failure>& damage, std::size_t entry_bytes) {
   if (damage) throw *damage;
   if (mapped_file::open(path).bytes().size() % entry_bytes != 0)
-    throw failure{exit_status::failed, path + ": ends in the middle of an entry"};
+    throw failure{exit_status::failed, path + ": last entry is truncated"};
   say(path + " passed sanity check.");
 }
 
@@ -274,16 +275,16 @@ void dump_producers(const std::string& path, const settings&, findings&) {
 settings settings_given(const given_flags& given) {
   if (given.has("--cluster-metadata-decoder"))
     throw usage(
-        "--cluster-metadata-decoder: the metadata log has records of Jackdaw's own; see what they say with: jackdaw "
-        "cluster describe, jackdaw topic describe");
+        "--cluster-metadata-decoder is not supported: Jackdaw has its own metadata record format; use jackdaw cluster "
+        "describe or jackdaw topic describe");
   if (given.has("--remote-log-metadata-decoder"))
-    throw usage("--remote-log-metadata-decoder: there is no tiered storage, and no log for it");
+    throw usage("--remote-log-metadata-decoder is not supported: Jackdaw has no tiered storage");
   settings how;
   for (const char* name : {"--key-decoder-class", "--value-decoder-class"}) {
     const auto decoder = given.find(name);
     if (decoder && !decoder->ends_with("kafka.tools.api.StringDecoder") && *decoder != "kafka.serializer.StringDecoder")
-      throw usage(fmt::format(
-          "{} {}: no Java class can be loaded; without the flag keys and values are printed as text", name, *decoder));
+      throw usage(fmt::format("{} {}: cannot load Java classes; omit the option to print keys and values as text", name,
+                              *decoder));
     how.has_contents = how.has_contents || given.has(name);
   }
   if (given.has("--share-group-state-decoder")) how.decoder = internal_log::share_states;
@@ -322,22 +323,22 @@ void dump(context&, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Prints and checks segments, indexes and producer snapshots",
-          .flags = {{"--files", "FILES", "With commas between"},
-                    {"--deep-iteration", "", "A line for each record, too"},
-                    {"--print-data-log", "", "With the records' keys and values"},
-                    {"--skip-record-metadata", "", "Without the records' offsets, times and sizes"},
-                    {"--max-bytes", "BYTES", "Only the batches within so much of each segment"},
-                    {"--max-message-size", "BYTES", "Not needed: batches of any size are read"},
-                    {"--index-sanity-check", "", "Checks only that an index is whole and in order"},
-                    {"--verify-index-only", "", "Compares an index with its segment, and doesn't print it"},
-                    {"--offsets-decoder", "", "The records are those of __consumer_offsets"},
-                    {"--transaction-log-decoder", "", "The records are those of __transaction_state"},
-                    {"--share-group-state-decoder", "", "The records are those of __share_group_state"},
-                    {"--key-decoder-class", "[CLASS]", "Only Kafka's StringDecoder is taken"},
-                    {"--value-decoder-class", "[CLASS]", "Only Kafka's StringDecoder is taken"},
-                    {"--cluster-metadata-decoder", "", "Refused: the metadata log has records of Jackdaw's own"},
-                    {"--remote-log-metadata-decoder", "", "Refused: there is no tiered storage"}},
+  return {.summary = "Print and verify segments, indexes and producer snapshots",
+          .flags = {{"--files", "FILES", "Files to dump, separated by commas"},
+                    {"--deep-iteration", "", "Also print each record"},
+                    {"--print-data-log", "", "Include record keys and values"},
+                    {"--skip-record-metadata", "", "Omit record offsets, timestamps and sizes"},
+                    {"--max-bytes", "BYTES", "Maximum bytes to read from each segment"},
+                    {"--max-message-size", "BYTES", "Ignored: batches of any size are read"},
+                    {"--index-sanity-check", "", "Only check that an index is complete and ordered"},
+                    {"--verify-index-only", "", "Verify an index against its segment without printing it"},
+                    {"--offsets-decoder", "", "Decode __consumer_offsets records"},
+                    {"--transaction-log-decoder", "", "Decode __transaction_state records"},
+                    {"--share-group-state-decoder", "", "Decode __share_group_state records"},
+                    {"--key-decoder-class", "[CLASS]", "Only Kafka's StringDecoder is supported"},
+                    {"--value-decoder-class", "[CLASS]", "Only Kafka's StringDecoder is supported"},
+                    {"--cluster-metadata-decoder", "", "Not supported: Jackdaw has its own metadata format"},
+                    {"--remote-log-metadata-decoder", "", "Not supported: Jackdaw has no tiered storage"}},
           .actions = {{"", "", "log dump", dump, "--files"}}};
 }
 

@@ -19,7 +19,7 @@ node_versions versions_asked(context& ctx, const given_flags& given) {
   const auto node = std::ranges::find(nodes, id, &listed_node::id);
   if (node == nodes.end())
     throw failure{exit_status::not_found,
-                  fmt::format("there is no node {}; see: kafka-cluster list-endpoints", id.value())};
+                  fmt::format("unknown node {}; see: kafka-cluster list-endpoints", id.value())};
   return versions_of_node(ctx, *node);
 }
 
@@ -39,14 +39,14 @@ void describe(context& ctx, const given_flags& given) {
 }
 
 void add_once(levels& all, const feature_level& one) {
-  if (!all.insert(one).second) throw misuse("feature " + one.first + " is named twice");
+  if (!all.insert(one).second) throw misuse("feature " + one.first + " is specified twice");
 }
 
 levels levels_asked(const given_flags& given, level_change how) {
   levels all;
   if (const auto release = given.find("--release-version")) {
     if (given.has("--metadata") || given.has("--feature"))
-      throw misuse("--release-version doesn't go with --metadata or --feature");
+      throw misuse("--release-version cannot be used with --metadata or --feature");
     const auto level = level_of_release(*release);
     all.emplace(metadata_version_name, level);
     for (const auto& one : levels_with_release(level)) {
@@ -55,7 +55,7 @@ levels levels_asked(const given_flags& given, level_change how) {
   }
   if (const auto release = given.find("--metadata")) all.emplace(metadata_version_name, level_of_release(*release));
   for (const auto& text : given.values("--feature")) add_once(all, parse_feature_level(text));
-  if (all.empty()) throw misuse("give --release-version or --feature");
+  if (all.empty()) throw misuse("specify --release-version or --feature");
   return all;
 }
 
@@ -91,49 +91,50 @@ void downgrade(context& ctx, const given_flags& given) {
 void disable(context& ctx, const given_flags& given) {
   levels all;
   for (const auto& name : given.values("--feature")) add_once(all, {name, 0});
-  if (all.empty()) throw misuse("--feature is missing");
+  if (all.empty()) throw misuse("--feature is required");
   change(ctx, given, "disable", kind_of_downgrade(given), all);
 }
 
 }  // namespace
 
 tool declare() {
-  constexpr flag metadata{"--metadata", "RELEASE", "Only metadata.version, as in 4.0-IV3"};
-  constexpr flag release{"--release-version", "RELEASE", "All features, as version-mapping shows them"};
-  constexpr flag feature{"--feature", "NAME=LEVEL", "May be repeated"};
-  constexpr flag unsafe{"--unsafe", "", "Also where metadata would be lost"};
-  constexpr flag dry_run{"--dry-run", "", "Only says whether it could be done"};
-  return {.summary = "Shows and changes the feature levels of a cluster",
+  constexpr flag metadata{"--metadata", "RELEASE", "Set only metadata.version, such as 4.0-IV3"};
+  constexpr flag release{"--release-version", "RELEASE",
+                         "Set all features to this release's levels (see version-mapping)"};
+  constexpr flag feature{"--feature", "NAME=LEVEL", "Feature and level (repeatable)"};
+  constexpr flag unsafe{"--unsafe", "", "Allow a downgrade that loses metadata"};
+  constexpr flag dry_run{"--dry-run", "", "Validate the change without applying it"};
+  return {.summary = "Show or set the cluster's feature levels",
           .syntax = flag_syntax::words,
           .flags = {bootstrap_server, bootstrap_controller, command_config},
           .actions = {{"describe",
-                       "Prints the levels",
+                       "Show feature levels",
                        "cluster features",
                        describe,
                        servers_or_controllers,
                        "",
-                       {{"--node-id", "ID", "As this node sees them"}}},
+                       {{"--node-id", "ID", "Node to query"}}},
                       {"upgrade",
-                       "Raises levels",
+                       "Upgrade feature levels",
                        "cluster features NAME=LEVEL",
                        upgrade,
                        servers_or_controllers,
                        "",
                        {metadata, release, feature, dry_run}},
                       {"downgrade",
-                       "Lowers levels",
+                       "Downgrade feature levels",
                        "cluster features --downgrade",
                        downgrade,
                        servers_or_controllers,
                        "",
                        {metadata, release, feature, unsafe, dry_run}},
                       {"disable",
-                       "Lowers levels to 0",
+                       "Set feature levels to 0",
                        "cluster features --downgrade",
                        disable,
                        servers_or_controllers,
                        "",
-                       {{"--feature", "NAME", "May be repeated"}, unsafe, dry_run}},
+                       {{"--feature", "NAME", "Feature name (repeatable)"}, unsafe, dry_run}},
                       version_mapping_action(),
                       feature_dependencies_action()},
           .help_status = 0};

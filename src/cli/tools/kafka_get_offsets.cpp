@@ -23,7 +23,7 @@ std::int64_t partition_number(std::string_view text) {
   std::int32_t number = 0;
   const auto [stop, problem] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (problem != std::errc() || stop != text.data() + text.size() || number < 0)
-    throw misuse(fmt::format("'{}' is no number of a partition", text));
+    throw misuse(fmt::format("invalid partition number '{}'", text));
   return number;
 }
 
@@ -43,7 +43,7 @@ std::vector<partition_rule> given_rules(const given_flags& given) {
   std::vector<partition_rule> rules;
   if (const auto list = given.find("--topic-partitions")) {
     if (given.has("--topic") || given.has("--partitions"))
-      throw misuse("--topic-partitions goes with neither --topic nor --partitions");
+      throw misuse("--topic-partitions cannot be used with --topic or --partitions");
     for (const auto& text : split_list(*list)) rules.push_back(rule_of(text));
   }
   const auto topics = given.find("--topic").value_or(".*");
@@ -68,7 +68,7 @@ void print_offsets(net::client& client, const std::string& topic, std::vector<pa
   std::erase_if(partitions, [&](partition_id p) {
     const auto* known = client.metadata().partition(topic, p);
     const bool has_leader = known != nullptr && known->leader.value() >= 0;
-    if (!has_leader) skip(p, "it has no leader now");
+    if (!has_leader) skip(p, "the partition has no leader");
     return !has_leader;
   });
   const auto found = attempt([&] { return list_offsets(client, topic, partitions, time); });
@@ -105,17 +105,17 @@ void get_offsets(context& ctx, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Prints topic:partition:offset for the ends or beginnings of partitions, or for a time",
+  return {.summary = "Print topic:partition:offset for the latest or earliest offset, or for a timestamp",
           .flags = {bootstrap_server,
                     command_config,
-                    {"--topic", "PATTERN", "Topics whose whole name matches; all if not given"},
-                    {"--partitions", "LIST", "Only these partitions: 0,1,2"},
+                    {"--topic", "PATTERN", "Pattern that must match the whole topic name (default: all)"},
+                    {"--partitions", "LIST", "Filter by partition: 0,1,2"},
                     {"--topic-partitions", "LIST",
-                     "Patterns with partitions: orders:1,pay.*:0-3,:4- (a range leaves out its end)"},
+                     "Topic patterns with partitions: orders:1,pay.*:0-3,:4- (range ends are exclusive)"},
                     {"--time", "TIME",
                      "Milliseconds since 1970, or latest (-1), earliest (-2), max-timestamp (-3), earliest-local "
                      "(-4), latest-tiered (-5), earliest-pending-upload (-6)"},
-                    {"--exclude-internal-topics", "", "Leaves out the brokers' own topics"}},
+                    {"--exclude-internal-topics", "", "Omit internal topics"}},
           .actions = {{"", "", "topic describe", get_offsets, "--bootstrap-server"}}};
 }
 

@@ -17,12 +17,12 @@ bool is_meant(const given_flags& given, const group_listing& g) {
 void list(context& ctx, const given_flags& given) {
   const int filters = int{given.has("--consumer")} + int{given.has("--share")} + int{given.has("--streams")} +
                       int{given.has("--group-type") || given.has("--protocol")};
-  if (filters > 1) throw misuse("each of --consumer, --share and --streams goes with no other filter");
+  if (filters > 1) throw misuse("--consumer, --share and --streams cannot be combined with other filters");
   std::vector<std::string> types;
   if (const auto type = given.find("--group-type")) {
     types.push_back(boost::to_lower_copy(*type));
     if (std::ranges::count(names_in("classic consumer share streams"), types.front()) == 0)
-      throw misuse("--group-type is classic, consumer, share or streams, not '" + *type + "'");
+      throw misuse("--group-type must be classic, consumer, share or streams, not '" + *type + "'");
   }
   auto groups = list_groups(ctx.client(), {}, types);
   std::erase_if(groups, [&given](const auto& g) { return !is_meant(given, g); });
@@ -34,15 +34,15 @@ void list(context& ctx, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Lists groups of all kinds",
+  return {.summary = "List groups of all types",
           .flags = {bootstrap_server,
                     command_config,
-                    {"--group-type", "TYPE", "Only groups of this type: classic, consumer, share or streams"},
-                    {"--protocol", "PROTOCOL", "Only groups of this protocol, such as consumer or connect"},
-                    {"--consumer", "", "Only consumer groups, of the classic protocol and the newer one"},
+                    {"--group-type", "TYPE", "Filter by type: classic, consumer, share, streams"},
+                    {"--protocol", "PROTOCOL", "Filter by protocol, such as consumer or connect"},
+                    {"--consumer", "", "Only consumer groups (classic and consumer protocols)"},
                     {"--share", "", "Only share groups"},
                     {"--streams", "", "Only streams groups"}},
-          .actions = {{"--list", "Lists the groups", "group list", list, "--bootstrap-server"}}};
+          .actions = {{"--list", "List groups", "group list", list, "--bootstrap-server"}}};
 }
 
 }  // namespace jackdaw::cli::kafka_groups

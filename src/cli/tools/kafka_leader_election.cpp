@@ -13,7 +13,7 @@ namespace {
 // Nothing: all.
 std::optional<std::vector<topic_partition>> partitions_asked(const given_flags& given) {
   const auto id = given.number("--partition", 0, std::numeric_limits<std::int32_t>::max());
-  if (id.has_value() != given.has("--topic")) throw misuse("--topic and --partition go together");
+  if (id.has_value() != given.has("--topic")) throw misuse("--topic and --partition must be used together");
   if (id) return std::vector<topic_partition>{{given.value("--topic"), partition_id{static_cast<std::int32_t>(*id)}}};
   const auto file = given.find("--path-to-json-file");
   if (!file) return std::nullopt;
@@ -25,7 +25,7 @@ std::optional<std::vector<topic_partition>> partitions_asked(const given_flags& 
 void elect_leaders(context& ctx, const given_flags& given) {
   const auto type = boost::to_upper_copy(given.value("--election-type"));
   if (type != "PREFERRED" && type != "UNCLEAN")
-    throw misuse("--election-type is preferred or unclean, not '" + given.value("--election-type") + "'");
+    throw misuse("--election-type must be preferred or unclean, not '" + given.value("--election-type") + "'");
   const auto partitions = partitions_asked(given);
   std::vector<std::string> elected;
   std::vector<std::string> needless;
@@ -55,17 +55,17 @@ void elect_leaders(context& ctx, const given_flags& given) {
 
 tool declare() {
   return {
-      .summary = "Gives partitions other leaders",
+      .summary = "Run a preferred or unclean leader election",
       .flags =
           {bootstrap_server,
            command_config,
-           {"--admin.config", "FILE", "The older name of --command-config", flag_role::client_file},
+           {"--admin.config", "FILE", "Deprecated alias of --command-config", flag_role::client_file},
            {"--election-type", "TYPE",
-            "preferred: the first replica leads; unclean: any replica leads where none does, which can lose records"},
-           {"--all-topic-partitions", "", "Wherever it is needed"},
-           {"--topic", "TOPIC", "Of one partition, with --partition"},
-           {"--partition", "NUMBER", "Of one partition, with --topic"},
-           {"--path-to-json-file", "FILE", R"(Of these: {"partitions":[{"topic":"orders","partition":0}]})"}},
+            "preferred (the first replica) or unclean (any live replica of an offline partition; can lose records)"},
+           {"--all-topic-partitions", "", "Select all partitions that need an election"},
+           {"--topic", "TOPIC", "Topic name; requires --partition"},
+           {"--partition", "NUMBER", "Partition number; requires --topic"},
+           {"--path-to-json-file", "FILE", R"(Partition list: {"partitions":[{"topic":"orders","partition":0}]})"}},
       .actions = {{"", "", "topic elect", elect_leaders,
                    "--bootstrap-server --election-type --topic|--all-topic-partitions|--path-to-json-file"}}};
 }

@@ -75,12 +75,13 @@ void describe(context& ctx, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Prints the data directories of brokers, and the size of each replica there",
-          .flags = {bootstrap_server,
-                    command_config,
-                    {"--broker-list", "IDS", "Only these brokers: 1,2"},
-                    {"--topic-list", "TOPICS", "Only these topics, with commas between"}},
-          .actions = {{"--describe", "Prints them as JSON", "cluster log-dirs", describe, "--bootstrap-server"}}};
+  return {
+      .summary = "Show log directories and replica sizes",
+      .flags = {bootstrap_server,
+                command_config,
+                {"--broker-list", "IDS", "Filter by broker ID: 1,2"},
+                {"--topic-list", "TOPICS", "Filter by topic (comma-separated)"}},
+      .actions = {{"--describe", "Print log directories as JSON", "cluster log-dirs", describe, "--bootstrap-server"}}};
 }
 
 }  // namespace jackdaw::cli::kafka_log_dirs

@@ -23,7 +23,7 @@ const member& leader_of(const quorum_answer& quorum) {
   for (const auto* all : {&p.current_voters, &p.observers}) {
     if (const auto at = std::ranges::find(*all, p.leader_id, &member::replica_id); at != all->end()) return *at;
   }
-  throw failure{exit_status::failed, "the quorum has no leader now; try again"};
+  throw failure{exit_status::failed, "the quorum has no leader; try again"};
 }
 
 std::string list_of(const quorum_answer& quorum, const std::vector<member>& members) {
@@ -96,7 +96,7 @@ void print_replication(const quorum_answer& quorum, bool is_for_people) {
 
 void describe(context& ctx, const given_flags& given) {
   const bool is_for_people = given.has("--human-readable");
-  if (is_for_people && given.has("--status")) throw misuse("--human-readable goes only with --replication");
+  if (is_for_people && given.has("--status")) throw misuse("--human-readable requires --replication");
   const auto quorum = ask_for_quorum(client_of_quorum(ctx, given));
   if (given.has("--replication")) return print_replication(quorum, is_for_people);
   print_status(quorum, list_nodes(ctx.client(), kind_asked(given)).cluster_id);
@@ -107,10 +107,13 @@ void add_controller(context& ctx, const given_flags& given) {
   const auto config = settings_of_node(file);
   const auto listeners = advertised_for_controllers(config);
   if (!config.is_controller || listeners.empty())
-    throw usage(file + " isn't a controller's: it needs process.roles with controller, and controller.listener.names");
+    throw usage(file +
+                " is not a controller configuration: process.roles must include controller, and "
+                "controller.listener.names must be set");
   disk::posix_disk disk;
   const auto meta = meta_properties_in(disk, config.metadata_log_dir);
-  if (!meta) throw usage(config.metadata_log_dir + " has no meta.properties: run this where the new controller runs");
+  if (!meta)
+    throw usage(config.metadata_log_dir + " has no meta.properties: run this command on the new controller's host");
   const bool is_dry = given.has("--dry-run");
   if (!is_dry) add_to_voters(client_of_quorum(ctx, given), config.node_id, meta->directory_id, listeners);
   std::vector<std::string> endpoints;
@@ -136,35 +139,35 @@ void remove_controller(context& ctx, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  constexpr flag dry_run{"--dry-run", "", "Only prints what would be done"};
-  return {.summary = "Shows the metadata quorum, and changes who votes",
+  constexpr flag dry_run{"--dry-run", "", "Show the change without applying it"};
+  return {.summary = "Describe the metadata quorum and add or remove voters",
           .syntax = flag_syntax::words,
           .flags = {bootstrap_server, bootstrap_controller, command_config},
           .actions = {{"describe",
-                       "Prints its leader, voters and observers",
+                       "Show the leader, voters and observers",
                        "quorum describe",
                        describe,
                        "--bootstrap-server|--bootstrap-controller --status|--replication",
                        "",
-                       {{"--status", "", "A summary"},
-                        {"--replication", "", "How far each node is"},
-                        {"--human-readable", "", "With --replication: times as ages"}}},
+                       {{"--status", "", "Show a summary"},
+                        {"--replication", "", "Show each node's replication progress"},
+                        {"--human-readable", "", "With --replication: show relative times"}}},
                       {"add-controller",
-                       "Lets the node vote whose server.properties is given as --command-config",
+                       "Add a voter; pass its server.properties as --command-config",
                        "quorum add-voter",
                        add_controller,
                        servers_or_controllers,
                        "",
                        {dry_run}},
                       {"remove-controller",
-                       "Takes a node's vote away",
+                       "Remove a voter",
                        "quorum remove-voter",
                        remove_controller,
                        servers_or_controllers,
                        "",
-                       {{"--controller-id -i", "ID", "Its node.id"},
-                        {"--controller-directory-id -d", "ID", "The id of its metadata directory"},
-                        {"--unregister", "", "Forgets the controller afterwards"},
+                       {{"--controller-id -i", "ID", "Node ID (node.id)"},
+                        {"--controller-directory-id -d", "ID", "ID of the node's metadata directory"},
+                        {"--unregister", "", "Also unregister the controller"},
                         dry_run}}},
           .help_status = 0};
 }

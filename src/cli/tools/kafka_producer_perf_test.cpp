@@ -30,9 +30,9 @@ class record_source {
         key_range_(static_cast<std::uint64_t>(given.number("--record-key-range", 1).value_or(0))),
         size_(given.number("--record-size", 1, java_int_max)) {
     if (keys_ != "none" && keys_ != "range" && keys_ != "random")
-      throw misuse("--key-distribution is none, range or random, not " + keys_);
+      throw misuse("--key-distribution must be none, range or random, not " + keys_);
     if ((keys_ == "none") != (key_range_ == 0))
-      throw misuse("--record-key-range and --key-distribution range or random need each other");
+      throw misuse("--record-key-range and --key-distribution range or random must be used together");
     if (const auto path = given.find("--payload-file"))
       read_payloads(*path, given.find("--payload-delimiter").value_or("\\n"));
     if (!size_) return;
@@ -62,7 +62,7 @@ class record_source {
   void read_payloads(const std::string& path, const std::string& delimiter) {
     const RE2 pattern(delimiter, RE2::Quiet);
     if (!pattern.ok() || RE2::FullMatch("", pattern))
-      throw misuse("--payload-delimiter is a regular expression, and must match some text");
+      throw misuse("--payload-delimiter must be a regular expression that matches a non-empty string");
     write_out("Reading payloads from: " + std::filesystem::absolute(path).string() + '\n');
     text_ = read_bytes(path);
     payloads_ = split_by_pattern(text_, pattern);
@@ -122,7 +122,7 @@ struct stopwatch {
   std::optional<tally> steady = {};  // after the warm-up
 
   void on_outcome(const sent_record& sent, const error* why) {
-    if (why != nullptr) return fmt::print(stderr, "ERROR a record is not written: {}\n", why->detail);
+    if (why != nullptr) return fmt::print(stderr, "ERROR failed to produce a record: {}\n", why->detail);
     const auto now = steady_clock::now();
     for (tally* to : {&total, &window, sent.is_steady ? &*steady : nullptr}) {
       if (to == nullptr) continue;
@@ -139,7 +139,8 @@ double throughput_of(const given_flags& given) {
   const auto text = given.value("--throughput");
   char* end = nullptr;
   const double rate = std::strtod(text.c_str(), &end);
-  if (text.empty() || *end != '\0' || std::isnan(rate)) throw misuse("--throughput takes a number, not '" + text + "'");
+  if (text.empty() || *end != '\0' || std::isnan(rate))
+    throw misuse("--throughput must be a number, not '" + text + "'");
   return rate;
 }
 
@@ -190,27 +191,27 @@ void measure(context& ctx, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Writes made-up records, and tells rates and latencies",
+  return {.summary = "Measure producer throughput and latency",
           .syntax = flag_syntax::words,
           .flags = {bootstrap_server,
-                    {"--topic", "TOPIC", "Where the records go"},
-                    {"--num-records", "COUNT", "How many"},
-                    {"--throughput", "RATE", "Records per second at most; -1: no limit"},
-                    {"--record-size", "BYTES", "Values are so many random letters"},
-                    {"--payload-file", "FILE", "Values are picked from the lines of this file"},
-                    {"--payload-delimiter", "PATTERN", "What stands between them, if no line end"},
-                    {"--payload-monotonic", "", "Values are the numbers from 0 on"},
-                    {"--key-distribution", "KIND", "Keys are numbers: range in turn, random by chance; else none"},
-                    {"--record-key-range", "COUNT", "So many different keys"},
-                    {"--random-seed", "NUMBER", "The same seed gives the same records"},
+                    {"--topic", "TOPIC", "Destination topic"},
+                    {"--num-records", "COUNT", "Number of records"},
+                    {"--throughput", "RATE", "Maximum records per second (-1: unlimited)"},
+                    {"--record-size", "BYTES", "Size of each randomly generated value"},
+                    {"--payload-file", "FILE", "Pick values from the lines of this file"},
+                    {"--payload-delimiter", "PATTERN", "Delimiter in --payload-file (default: newline)"},
+                    {"--payload-monotonic", "", "Use sequential integers from 0 as values"},
+                    {"--key-distribution", "KIND", "Integer keys: range (sequential), random or none (default)"},
+                    {"--record-key-range", "COUNT", "Number of distinct keys"},
+                    {"--random-seed", "NUMBER", "Seed for reproducible records"},
                     {"--command-property --producer-props", "KEY=VALUE ...", command_property.help,
                      flag_role::client_property},
                     {"--command-config --producer.config", "FILE", command_config.help, flag_role::client_file},
-                    {"--transactional-id", "ID", "Writes in transactions"},
-                    {"--transaction-duration-ms", "MS", "Writes in transactions of this length; else 3000"},
-                    {"--warmup-records", "COUNT", "A second summary leaves out so many of the first records"},
-                    {"--reporting-interval", "MS", "Between two interim lines; else 5000"},
-                    {"--print-metrics", "", "Prints the producer's counts at the end"}},
+                    {"--transactional-id", "ID", "Produce in transactions with this ID"},
+                    {"--transaction-duration-ms", "MS", "Produce in transactions of this duration (default: 3000)"},
+                    {"--warmup-records", "COUNT", "Number of initial records to exclude from the steady-state summary"},
+                    {"--reporting-interval", "MS", "Interval between progress lines (default: 5000)"},
+                    {"--print-metrics", "", "Print client metrics on exit"}},
           .actions = {{"", "", "bench produce", measure,
                        "--topic --num-records --throughput --record-size|--payload-file|--payload-monotonic"}}};
 }

@@ -80,7 +80,7 @@ void generate(context& ctx, const given_flags& given) {
   if (!topics) throw usage(file + ": " + topics.error().detail);
   broker_ids brokers;
   for (const auto id : broker_list_of(given)) {
-    if (contains(brokers, broker_id{id})) throw misuse(fmt::format("--broker-list names broker {} twice", id));
+    if (contains(brokers, broker_id{id})) throw misuse(fmt::format("--broker-list contains broker {} twice", id));
     brokers.emplace_back(id);
   }
   auto& client = ctx.client();
@@ -165,11 +165,11 @@ void execute(context& ctx, const given_flags& given) {
   const auto between_directories = given.number("--replica-alter-log-dirs-throttle").value_or(-1);
   const auto patience = patience_given(given);
   auto moves = plan_given(given);
-  if (moves.empty()) throw usage("the plan names no partition");
+  if (moves.empty()) throw usage("the plan contains no partitions");
   auto& client = ctx.client();
   if (!given.has("--additional") && !list_moves(client).empty()) {
-    say("Cannot execute because there is an existing partition assignment. Give --additional to start this plan beside "
-        "it, or to change its throttle.");
+    say("Cannot execute because there is an existing partition assignment. Use --additional to run this plan "
+        "concurrently or to change the throttle.");
     throw tool_exit(1);
   }
   need(client.refresh_metadata(std::nullopt));
@@ -289,40 +289,39 @@ int report(const failure& why) {
 
 tool declare() {
   return {
-      .summary = "Moves replicas between brokers and between their directories",
+      .summary = "Reassign replicas between brokers and log directories",
       .flags = {bootstrap_server,
                 bootstrap_controller,
                 command_config,
-                {"--reassignment-json-file", "FILE", "The plan, as --generate prints it"},
+                {"--reassignment-json-file", "FILE", "Reassignment plan, as printed by --generate"},
                 {"--topics-to-move-json-file", "FILE",
-                 R"(What to plan for: {"version":1,"topics":[{"topic":"orders"}]})"},
-                {"--broker-list", "IDS", "The brokers that are to hold these topics: 1,2,3"},
-                {"--disable-rack-aware", "", "Plans as if no broker had a rack"},
-                {"--additional", "", "Starts the plan though moves are under way; also to change their throttle"},
-                {"--throttle", "BYTES", "So much per second each broker copies to and from others at most"},
+                 R"(Topics to reassign: {"version":1,"topics":[{"topic":"orders"}]})"},
+                {"--broker-list", "IDS", "Target brokers: 1,2,3"},
+                {"--disable-rack-aware", "", "Ignore racks when planning"},
+                {"--additional", "", "Run alongside reassignments in progress, or change their throttle"},
+                {"--throttle", "BYTES", "Replication throttle in bytes per second per broker"},
                 {"--replica-alter-log-dirs-throttle", "BYTES",
-                 "So much per second each broker copies between its directories at most"},
-                {"--disallow-replication-factor-change", "", "Refuses a move that changes the number of replicas"},
-                {"--timeout", "MS", "How long to wait until moves between directories have begun; 10000 unless given"},
-                {"--preserve-throttles", "", "With --verify and --cancel: throttles stay"}},
+                 "Throttle for moves between log directories, in bytes per second per broker"},
+                {"--disallow-replication-factor-change", "", "Reject a plan that changes the replication factor"},
+                {"--timeout", "MS", "Timeout for starting log directory moves (default: 10000)"},
+                {"--preserve-throttles", "", "With --verify and --cancel: keep throttles"}},
       .actions =
-          {{"--generate", "Prints a plan, changes nothing", "reassign plan", generate,
+          {{"--generate", "Show a reassignment plan without applying it", "reassign plan", generate,
             "--bootstrap-server --topics-to-move-json-file --broker-list",
             "--bootstrap-controller --reassignment-json-file --additional --throttle --replica-alter-log-dirs-throttle "
             "--disallow-replication-factor-change --timeout --preserve-throttles"},
-           {"--execute", "Starts the moves of a plan", "reassign run", execute,
-            "--bootstrap-server --reassignment-json-file",
+           {"--execute", "Start a reassignment", "reassign run", execute, "--bootstrap-server --reassignment-json-file",
             "--bootstrap-controller --topics-to-move-json-file --broker-list --disable-rack-aware "
             "--preserve-throttles"},
-           {"--verify", "Says whether a plan is done, and then takes throttles away", "reassign status", verify,
-            "--bootstrap-server --reassignment-json-file",
+           {"--verify", "Check whether a reassignment is complete, and if so remove throttles", "reassign status",
+            verify, "--bootstrap-server --reassignment-json-file",
             "--bootstrap-controller --topics-to-move-json-file --broker-list --disable-rack-aware --additional "
             "--throttle --replica-alter-log-dirs-throttle --disallow-replication-factor-change --timeout"},
-           {"--cancel", "Takes the moves of a plan back", "reassign cancel", cancel,
+           {"--cancel", "Cancel a reassignment", "reassign cancel", cancel,
             "--bootstrap-server --reassignment-json-file",
             "--bootstrap-controller --topics-to-move-json-file --broker-list --disable-rack-aware --additional "
             "--throttle --replica-alter-log-dirs-throttle --disallow-replication-factor-change"},
-           {"--list", "Prints the moves that are under way", "reassign status", list, servers_or_controllers,
+           {"--list", "Show reassignments in progress", "reassign status", list, servers_or_controllers,
             "--reassignment-json-file --topics-to-move-json-file --broker-list --disable-rack-aware --additional "
             "--throttle --replica-alter-log-dirs-throttle --disallow-replication-factor-change --timeout "
             "--preserve-throttles"}},

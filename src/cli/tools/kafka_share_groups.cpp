@@ -73,7 +73,7 @@ void remove_offsets(context& ctx, const given_flags& given) {
   const auto name = given.value("--group");
   std::vector<std::string> topics;
   for (const auto& [topic, partitions] : selected_topics(given, share_kind)) {
-    if (partitions) throw misuse("a share group's offsets go by whole topics; write --topic " + topic);
+    if (partitions) throw misuse("share group offsets can only be deleted for a whole topic; use --topic " + topic);
     topics.push_back(topic);
   }
   coordinators directory(connect(ctx, given));
@@ -88,18 +88,18 @@ void remove_offsets(context& ctx, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Lists, describes and deletes share groups, and moves or deletes their start offsets",
+  return {.summary = "Manage share groups and their start offsets",
           .flags = common_flags(
-              {{"--topic", "TOPIC", "Whose offsets to move (orders, or orders:0,1) or delete; may be given again"},
-               {"--all-topics", "", "With --reset-offsets: all that the group has offsets of"}}),
-          .actions = {{"--list", "Lists the groups", "group list", list, "--bootstrap-server"},
-                      {"--describe", "Shows offsets and lag, members, or state", "group offsets", describe,
+              {{"--topic", "TOPIC", "Topic whose offsets to reset (orders or orders:0,1) or delete (repeatable)"},
+               {"--all-topics", "", "With --reset-offsets: all topics for which the group has offsets"}}),
+          .actions = {{"--list", "List groups", "group list", list, "--bootstrap-server"},
+                      {"--describe", "Show offsets and lag, members, or state", "group offsets", describe,
                        "--bootstrap-server --group|--all-groups"},
-                      {"--delete", "Deletes groups that have no members", "group delete", remove,
+                      {"--delete", "Delete groups that have no members", "group delete", remove,
                        "--bootstrap-server --group|--all-groups", "--topic --all-topics --dry-run"},
-                      {"--reset-offsets", "Moves the offsets of groups that have no members", "group reset", reset,
+                      {"--reset-offsets", "Reset the offsets of empty groups", "group reset", reset,
                        "--bootstrap-server --group|--all-groups --execute|--dry-run"},
-                      {"--delete-offsets", "Deletes a group's offsets of some topics", "group delete --topic",
+                      {"--delete-offsets", "Delete a group's offsets for selected topics", "group delete --topic",
                        remove_offsets, "--bootstrap-server --group --topic", "--all-groups --all-topics --dry-run"}},
           .report = [](const failure& why) { return report(why, share_kind); }};
 }

@@ -24,8 +24,8 @@ void check_levels(const given_flags& given, const broker_config& config) {
   if (!config.controller_quorum_voters.empty()) latest.emplace_back("kraft.version", 0);
   const auto refuse = [](std::string_view flag_name, const std::string& value) {
     return usage(
-        fmt::format("{0} {1}: a new cluster begins with the levels of {2}. Leave {0} out; features are turned off "
-                    "later with: kafka-features downgrade",
+        fmt::format("{0} {1}: a new cluster starts with the feature levels of {2}. Omit {0}; disable features later "
+                    "with: kafka-features downgrade",
                     flag_name, value, release_of_level(latest_release_level)));
   };
   const auto release = given.find("--release-version");
@@ -46,8 +46,8 @@ void format(context&, const given_flags& given) {
   // It becomes a line of meta.properties.
   if (wish.cluster_id.empty() ||
       std::ranges::any_of(wish.cluster_id, [](unsigned char c) { return std::isspace(c) != 0; }))
-    throw misuse("--cluster-id takes one word, such as kafka-storage random-uuid prints, not '" + wish.cluster_id +
-                 "'");
+    throw misuse("--cluster-id must be a single word, as printed by kafka-storage random-uuid, not '" +
+                 wish.cluster_id + "'");
   const auto config = settings_of_node(given.value("--config"));
   check_levels(given, config);
   auto random = seeded_random();
@@ -100,31 +100,32 @@ void print_uuid(context&, const given_flags&) {
 }  // namespace
 
 tool declare() {
-  constexpr flag config{"--config -c", "FILE", "The server.properties that the node starts with"};
-  return {
-      .summary = "Prepares the data directories of a node that doesn't run",
-      .syntax = flag_syntax::words,
-      .actions = {{"info", "Prints what they were formatted with", "storage info", info, "--config", "", {config}},
-                  {"format",
-                   "Says which cluster they belong to",
-                   "storage format",
-                   format,
-                   "--config --cluster-id",
-                   "",
-                   {config,
-                    {"--cluster-id -t", "ID", "The same for all nodes of a cluster"},
-                    {"--add-scram -S", "USER",
-                     "Who can log in from the start: SCRAM-SHA-256=[name=alice,password=secret]; may be repeated"},
-                    {"--ignore-formatted -g", "", "Leaves alone what is formatted already"},
-                    {"--release-version -r", "RELEASE", "Only the latest is taken"},
-                    {"--feature -f", "NAME=LEVEL", "Only the level that a new cluster gets anyway is taken"},
-                    {"--standalone -s", "", "This controller is a quorum of one, which others may join"},
-                    {"--no-initial-controllers -N", "", "It joins a quorum that is there"},
-                    {"--initial-controllers -I", "VOTERS", "The first voters: ID@HOST:PORT:DIRECTORY-ID,..."}}},
-                  version_mapping_action(),
-                  feature_dependencies_action(),
-                  {"random-uuid", "Prints a new id for a cluster or a directory", "storage random-uuid", print_uuid}},
-      .help_status = 0};
+  constexpr flag config{"--config -c", "FILE", "The node's server.properties"};
+  return {.summary = "Format and inspect the log directories of a stopped node",
+          .syntax = flag_syntax::words,
+          .actions =
+              {{"info", "Show the IDs stored in the log directories", "storage info", info, "--config", "", {config}},
+               {"format",
+                "Format log directories with a cluster ID and the initial voters",
+                "storage format",
+                format,
+                "--config --cluster-id",
+                "",
+                {config,
+                 {"--cluster-id -t", "ID", "Cluster ID; must be the same on all nodes"},
+                 {"--add-scram -S", "USER",
+                  "Initial SCRAM credential (repeatable): SCRAM-SHA-256=[name=alice,password=secret]"},
+                 {"--ignore-formatted -g", "", "Skip directories that are already formatted"},
+                 {"--release-version -r", "RELEASE", "Only the latest release is supported"},
+                 {"--feature -f", "NAME=LEVEL", "Only the default level is supported"},
+                 {"--standalone -s", "", "Bootstrap a quorum with this controller as its only voter"},
+                 {"--no-initial-controllers -N", "", "Join an existing quorum"},
+                 {"--initial-controllers -I", "VOTERS",
+                  "Initial voters of a new cluster, identical on each: ID@HOST:PORT:DIRECTORY-ID,..."}}},
+               version_mapping_action(),
+               feature_dependencies_action(),
+               {"random-uuid", "Generate a cluster ID or directory ID", "storage random-uuid", print_uuid}},
+          .help_status = 0};
 }
 
 }  // namespace jackdaw::cli::kafka_storage

@@ -153,7 +153,7 @@ std::map<std::string, std::vector<std::string>> doomed_topics(context& ctx, cons
   const auto named = given.values("--delete-internal-topic");
   const bool is_all = given.has("--delete-all-internal-topics");
   if (named.empty() && !is_all) return out;
-  if (given.has("--dry-run")) throw misuse("internal topics are deleted only with --execute");
+  if (given.has("--dry-run")) throw misuse("deleting internal topics requires --execute");
   coordinators directory(connect(ctx, given));
   std::set<std::string> unknown(named.begin(), named.end());
   for (const auto& name : named_groups(ctx, given, streams_kind)) {
@@ -161,7 +161,7 @@ std::map<std::string, std::vector<std::string>> doomed_topics(context& ctx, cons
       if (has_made_up_name(topic, name) && (unknown.erase(topic) != 0 || is_all)) out[name].push_back(topic);
     }
   }
-  if (!unknown.empty()) throw misuse("'" + *unknown.begin() + "' is no internal topic of the group");
+  if (!unknown.empty()) throw misuse("'" + *unknown.begin() + "' is not an internal topic of the group");
   return out;
 }
 
@@ -175,7 +175,7 @@ void delete_internal_topics(context& ctx, const std::map<std::string, std::vecto
           t.error_code == protocol::error_code::unknown_topic_or_partition)
         continue;
       print_error(
-          refused(fmt::format("internal topic '{}' is still there", t.name.value_or("")), t.error_code, t.error_message)
+          refused(fmt::format("cannot delete internal topic '{}'", t.name.value_or("")), t.error_code, t.error_message)
               .text);
     }
   }
@@ -196,28 +196,28 @@ void remove_offsets(context& ctx, const given_flags& given) { delete_committed(c
 }  // namespace
 
 tool declare() {
-  return {.summary = "Lists, describes and deletes streams groups, and moves or deletes their offsets",
-          .flags = common_flags(
-              {{"--input-topic", "TOPIC", "Whose offsets to move or delete: orders, or orders:0,1; may be given again"},
-               {"--all-input-topics", "", "All that the group has offsets of, but for its internal topics"},
-               {"--topology", "", "With --describe: sources, processors and sinks"},
-               {"--shift-by", "COUNT", "So many records on, or back when negative"},
-               {"--by-duration", "DURATION", "To the first record since so long ago: PT5M, P1DT2H"},
-               {"--delete-internal-topic", "TOPIC", "After a reset with --execute: deletes this topic of the group"},
-               {"--delete-all-internal-topics", "",
-                "After --delete or a reset: deletes changelogs and repartition topics"}}),
-          .actions = {{"--list", "Lists the groups", "group list", list, "--bootstrap-server"},
-                      {"--describe", "Shows lag, members, state, or topology", "group offsets", describe,
-                       "--bootstrap-server --group|--all-groups"},
-                      {"--delete", "Deletes groups that have no members", "group delete", remove,
-                       "--bootstrap-server --group|--all-groups",
-                       "--input-topic --all-input-topics --delete-internal-topic --dry-run"},
-                      {"--reset-offsets", "Moves the offsets of groups that have no members", "group reset", reset,
-                       "--bootstrap-server --group|--all-groups --execute|--dry-run"},
-                      {"--delete-offsets", "Deletes a group's offsets of some topics", "group delete --topic",
-                       remove_offsets, "--bootstrap-server --group --input-topic|--all-input-topics",
-                       "--all-groups --delete-internal-topic --delete-all-internal-topics --dry-run"}},
-          .report = [](const failure& why) { return report(why, streams_kind); }};
+  return {
+      .summary = "Manage streams groups and their offsets",
+      .flags = common_flags(
+          {{"--input-topic", "TOPIC", "Topic whose offsets to reset or delete: orders or orders:0,1 (repeatable)"},
+           {"--all-input-topics", "", "All topics with committed offsets, except internal topics"},
+           {"--topology", "", "With --describe: show sources, processors and sinks"},
+           {"--shift-by", "COUNT", "Shift offsets by this amount; negative values rewind"},
+           {"--by-duration", "DURATION", "Reset to this long ago: PT5M, P1DT2H"},
+           {"--delete-internal-topic", "TOPIC", "After a reset with --execute: delete this internal topic"},
+           {"--delete-all-internal-topics", "", "After --delete or a reset: delete changelog and repartition topics"}}),
+      .actions = {{"--list", "List groups", "group list", list, "--bootstrap-server"},
+                  {"--describe", "Show lag, members, state, or topology", "group offsets", describe,
+                   "--bootstrap-server --group|--all-groups"},
+                  {"--delete", "Delete groups that have no members", "group delete", remove,
+                   "--bootstrap-server --group|--all-groups",
+                   "--input-topic --all-input-topics --delete-internal-topic --dry-run"},
+                  {"--reset-offsets", "Reset the offsets of empty groups", "group reset", reset,
+                   "--bootstrap-server --group|--all-groups --execute|--dry-run"},
+                  {"--delete-offsets", "Delete a group's offsets for selected topics", "group delete --topic",
+                   remove_offsets, "--bootstrap-server --group --input-topic|--all-input-topics",
+                   "--all-groups --delete-internal-topic --delete-all-internal-topics --dry-run"}},
+      .report = [](const failure& why) { return report(why, streams_kind); }};
 }
 
 }  // namespace jackdaw::cli::kafka_streams_groups

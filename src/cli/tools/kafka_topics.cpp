@@ -29,16 +29,16 @@ bool has_partition_filter(const given_flags& given) {
 // The table's `refuses` can't say where settings are changed now, and would repeat the flags of --describe four times.
 void check_flags(const given_flags& given) {
   if (given.has("--delete-config") && given.has("--create"))
-    std::fputs("--delete-config is passed over: a new topic has no setting to delete\n", stderr);
+    std::fputs("ignoring --delete-config: a new topic has no configuration to delete\n", stderr);
   if ((given.has("--config") || given.has("--delete-config")) && !given.has("--create"))
     throw misuse(
-        "a topic's settings are changed by kafka-configs --alter --topic NAME, with --add-config or "
+        "to change a topic's configuration, use kafka-configs --alter --topic NAME with --add-config or "
         "--delete-config");
   const bool has_overrides = given.has("--topics-with-overrides");
   if ((has_overrides || has_partition_filter(given)) && !given.has("--describe"))
-    throw misuse("the flags that choose partitions, and --topics-with-overrides, go only with --describe");
+    throw misuse("partition filters and --topics-with-overrides require --describe");
   if (has_overrides && has_partition_filter(given))
-    throw misuse("--topics-with-overrides doesn't go with the flags that choose partitions");
+    throw misuse("--topics-with-overrides cannot be used with partition filters");
 }
 
 std::vector<std::string> all_names(context& ctx, const given_flags& given) {
@@ -75,14 +75,14 @@ topic_layout layout_of(const given_flags& given) {
       given.number("--replication-factor", 1, std::numeric_limits<std::int16_t>::max()).value_or(-1));
   if (const auto text = given.find("--replica-assignment")) {
     if (layout.partitions != -1 || layout.replicas != -1)
-      throw misuse("--replica-assignment doesn't go with --partitions or --replication-factor");
+      throw misuse("--replica-assignment cannot be used with --partitions or --replication-factor");
     if (!text->empty()) layout.assignment = parse_replica_assignment(*text);
   }
   std::map<std::string, std::string> configs;  // the last value of a key counts
   for (const auto& text : given.values("--config")) {
     const auto [key, value] = need(parse_pair(text));
     // An unset variable in a script would give the topic an empty cleanup.policy, which keeps all records for good.
-    if (boost::trim_copy(value).empty()) throw usage(fmt::format("--config {} has no value; write key=value", text));
+    if (boost::trim_copy(value).empty()) throw usage(fmt::format("--config {} has no value; expected key=value", text));
     configs[boost::trim_copy(key)] = boost::trim_copy(value);
   }
   layout.configs.assign(configs.begin(), configs.end());
@@ -110,7 +110,7 @@ void create(context& ctx, const given_flags& given) {
 void alter(context& ctx, const given_flags& given) {
   check_flags(given);
   const auto total = given.number("--partitions", 1, count_max);
-  if (!total) throw misuse("--partitions is missing");
+  if (!total) throw misuse("--partitions is required");
   const auto text = given.find("--replica-assignment").value_or("");
   const auto assignment = text.empty() ? std::vector<broker_ids>() : parse_replica_assignment(text);
   std::vector<topic_growth> topics;
@@ -217,7 +217,7 @@ std::optional<uuid> topic_id_of(const given_flags& given) {
   const auto text = given.find("--topic-id");
   if (!text) return std::nullopt;
   const auto id = parse_uuid(*text);
-  if (!id) throw usage(fmt::format("'{}' is no topic id, which has 22 characters of base64", *text));
+  if (!id) throw usage(fmt::format("invalid topic ID '{}': expected 22 base64 characters", *text));
   return *id == uuid{} ? std::nullopt : id;
 }
 
@@ -232,7 +232,7 @@ std::vector<std::string> names_with_id(context& ctx, const given_flags& given, c
 void describe(context& ctx, const given_flags& given) {
   check_flags(given);
   if (given.has("--if-exists") && !given.has("--topic") && !given.has("--topic-id"))
-    throw misuse("--if-exists needs --topic or --topic-id");
+    throw misuse("--if-exists requires --topic or --topic-id");
   const auto page_size = given.number("--partition-size-limit-per-response", 1, count_max);
   const auto id = topic_id_of(given);
   const auto names = id ? names_with_id(ctx, given, *id) : existing_names(ctx, given);
@@ -271,45 +271,46 @@ int report(const failure& why) {
 }
 
 std::vector<flag> flags() {
-  return {bootstrap_server,
-          command_config,
-          {"--topic", "TOPIC", "A name; except with --create a regular expression for whole names, or a list of them"},
-          {"--topic-id", "ID", "The topic to describe, by its id; it counts before --topic"},
-          {"--partitions", "COUNT", "How many partitions there shall be; else as the broker is configured"},
-          {"--replication-factor", "COUNT", "How many brokers hold each partition; else as configured"},
-          {"--replica-assignment", "1:2,2:3", "The brokers of each partition, from partition 0 on"},
-          {"--config", "KEY=VALUE", "A setting of the new topic; may be given again"},
-          {"--delete-config", "KEY", "No longer of use: see kafka-configs --alter --delete-config"},
-          {"--if-exists", "", "No failure where no topic matches"},
-          {"--if-not-exists", "", "No failure where the topic is there already"},
-          {"--exclude-internal", "", "Leaves out the cluster's own topics"},
-          {"--topics-with-overrides", "", "Only topics with settings other than the defaults, without partitions"},
-          {"--under-replicated-partitions", "", "Only partitions with a replica that isn't in sync"},
-          {"--unavailable-partitions", "", "Only partitions without leader"},
-          {"--under-min-isr-partitions", "", "Only partitions with fewer replicas in sync than min.insync.replicas"},
-          {"--at-min-isr-partitions", "", "Only partitions with just min.insync.replicas in sync"},
-          {"--partition-size-limit-per-response", "COUNT", "The page size of DescribeTopicPartitions"}};
+  return {
+      bootstrap_server,
+      command_config,
+      {"--topic", "TOPIC", "Topic name; except with --create, a list of regular expressions that match whole names"},
+      {"--topic-id", "ID", "ID of the topic to describe; overrides --topic"},
+      {"--partitions", "COUNT", "Total number of partitions (default: the cluster's num.partitions)"},
+      {"--replication-factor", "COUNT", "Replication factor (default: the cluster's default.replication.factor)"},
+      {"--replica-assignment", "1:2,2:3", "Broker IDs for each partition, starting with partition 0"},
+      {"--config", "KEY=VALUE", "Topic configuration: key=value (repeatable)"},
+      {"--delete-config", "KEY", "Obsolete: use kafka-configs --alter --delete-config"},
+      {"--if-exists", "", "Do not fail if no topic matches"},
+      {"--if-not-exists", "", "Do not fail if the topic already exists"},
+      {"--exclude-internal", "", "Omit internal topics"},
+      {"--topics-with-overrides", "", "Only topics with configuration overrides; omits partitions"},
+      {"--under-replicated-partitions", "", "Only partitions with an out-of-sync replica"},
+      {"--unavailable-partitions", "", "Only partitions without a leader"},
+      {"--under-min-isr-partitions", "", "Only partitions whose ISR is smaller than min.insync.replicas"},
+      {"--at-min-isr-partitions", "", "Only partitions whose ISR size equals min.insync.replicas"},
+      {"--partition-size-limit-per-response", "COUNT", "The page size of DescribeTopicPartitions"}};
 }
 
 }  // namespace
 
 tool declare() {
-  return {.summary = "Lists, describes, creates and deletes topics, and gives them more partitions",
+  return {.summary = "Manage topics and partitions",
           .flags = flags(),
-          .actions = {{"--list", "Prints the names of topics", "topic list", list, "--bootstrap-server",
+          .actions = {{"--list", "List topics", "topic list", list, "--bootstrap-server",
                        "--partitions --replication-factor --replica-assignment --if-exists --if-not-exists"},
-                      {"--describe", "Prints settings, leaders and replicas", "topic describe", describe,
+                      {"--describe", "Show partitions, leaders, replicas and configuration", "topic describe", describe,
                        "--bootstrap-server", "--partitions --replication-factor --replica-assignment --if-not-exists"},
-                      {"--create", "Creates a topic", "topic create", create, "--bootstrap-server --topic",
+                      {"--create", "Create a topic", "topic create", create, "--bootstrap-server --topic",
                        "--if-exists --exclude-internal --topic-id"},
-                      {"--alter", "Adds partitions", "topic add-partitions", alter, "--bootstrap-server --topic",
+                      {"--alter", "Add partitions", "topic add-partitions", alter, "--bootstrap-server --topic",
                        "--replication-factor --if-not-exists --exclude-internal --topic-id"},
-                      {"--delete", "Deletes topics with their records", "topic delete", remove,
+                      {"--delete", "Delete topics and all their records", "topic delete", remove,
                        "--bootstrap-server --topic",
                        "--partitions --replication-factor --replica-assignment --if-not-exists --exclude-internal "
                        "--topic-id"}},
-          .retired = {{"--force", "leave it out; nothing is asked"},
-                      {"--disable-rack-aware", "leave it out, or place the replicas with --replica-assignment"}},
+          .retired = {{"--force", "omit it; the tool does not prompt"},
+                      {"--disable-rack-aware", "omit it, or place the replicas with --replica-assignment"}},
           .report = report};
 }
 

@@ -90,7 +90,7 @@ void abort_transaction(context& ctx, const given_flags& given) {
   }
   const auto epoch = given.number("--producer-epoch", 0, std::numeric_limits<std::int16_t>::max());
   const auto coordinator_epoch = given.number("--coordinator-epoch", -1, std::numeric_limits<std::int32_t>::max());
-  if (!epoch || !coordinator_epoch) throw misuse("--producer-id needs --producer-epoch and --coordinator-epoch");
+  if (!epoch || !coordinator_epoch) throw misuse("--producer-id requires --producer-epoch and --coordinator-epoch");
   const open_transaction named{given.value("--topic"),
                                *given_id<partition_id>(given, "--partition"),
                                producer_id{*given.number("--producer-id", 0)},
@@ -104,7 +104,7 @@ void abort_transaction(context& ctx, const given_flags& given) {
 // Their leaders are asked, since Jackdaw's followers don't describe producers.
 partition_selection searched_partitions(context& ctx, const given_flags& given, std::optional<broker_id> replica) {
   const auto named = given.find("--topic");
-  if (!named && !replica) throw misuse("give --topic or --broker-id");
+  if (!named && !replica) throw misuse("specify --topic or --broker-id");
   if (given.has("--partition")) return given_partition(given);
   auto& client = ctx.client();
   if (named) {
@@ -156,79 +156,80 @@ void print_version(context& ctx, const given_flags&) {
   context::print(fmt::format("{} (Commit:jackdaw-{})\n", tools_release, ctx.version));
 }
 
-constexpr flag topic_flag{"--topic", "TOPIC", "The topic"};
-constexpr flag partition_flag{"--partition", "PARTITION", "The number of the topic's partition"};
+constexpr flag topic_flag{"--topic", "TOPIC", "Topic name"};
+constexpr flag partition_flag{"--partition", "PARTITION", "Partition number"};
 
 action abort_action() {
   return {"abort",
-          "Aborts a transaction in one partition",
+          "Abort a transaction in one partition",
           "txn abort --partition",
           abort_transaction,
           "--bootstrap-server --topic --partition --start-offset|--producer-id",
           "",
           {topic_flag,
            partition_flag,
-           {"--start-offset", "OFFSET", "Where the transaction begins"},
-           {"--producer-id", "ID", "Its producer, in the place of --start-offset"},
-           {"--producer-epoch", "EPOCH", "With --producer-id"},
-           {"--coordinator-epoch", "EPOCH", "With --producer-id"}}};
+           {"--start-offset", "OFFSET", "First offset of the transaction"},
+           {"--producer-id", "ID", "Producer ID, instead of --start-offset"},
+           {"--producer-epoch", "EPOCH", "Required with --producer-id"},
+           {"--coordinator-epoch", "EPOCH", "Required with --producer-id"}}};
 }
 
 action find_hanging_action() {
   return {"find-hanging",
-          "Finds transactions that no coordinator will end",
+          "Find hanging transactions, which no coordinator will complete",
           "txn find-hanging",
           find_hanging,
           "--bootstrap-server",
           "",
           {topic_flag,
            partition_flag,
-           {"--broker-id", "ID", "Searches the partitions that have a replica there"},
-           {"--max-transaction-timeout", "MINUTES", "Without a write for so long; 15 if not given"}}};
+           {"--broker-id", "ID", "Search the partitions with a replica on this broker"},
+           {"--max-transaction-timeout", "MINUTES", "Minimum time since the last write (default: 15)"}}};
 }
 
 }  // namespace
 
 tool declare() {
-  return {
-      .summary = "Shows transactions and their producers, and ends those that hang",
-      .syntax = flag_syntax::words,
-      .flags = {bootstrap_server,
-                command_config,
-                {"-v --version", "", "Prints the release of Kafka whose tool this one answers as"}},
-      .actions = {{"-v", "", "", print_version},
-                  {"list",
-                   "Lists transactional ids",
-                   "txn list",
-                   list,
-                   "--bootstrap-server",
-                   "",
-                   {{"--duration-filter", "MS", "Only transactions that have run for longer"},
-                    {"--transactional-id-pattern", "PATTERN", "Only ids that match as a whole"}}},
-                  {"describe",
-                   "Shows a transactional id",
-                   "txn describe",
-                   describe,
-                   "--bootstrap-server --transactional-id",
-                   "",
-                   {{"--transactional-id", "ID", "The transactional id"}}},
-                  {"describe-producers",
-                   "Shows the producers that a partition knows",
-                   "txn explain",
-                   show_producers,
-                   "--bootstrap-server --topic --partition",
-                   "",
-                   {topic_flag, partition_flag, {"--broker-id", "ID", "Asks this replica in the place of the leader"}}},
-                  abort_action(),
-                  find_hanging_action(),
-                  {"forceTerminateTransaction",
-                   "Aborts an id's transaction and fences its producer",
-                   "txn abort",
-                   terminate_transaction,
-                   "--bootstrap-server --transactionalId",
-                   "",
-                   {{"--transactionalId", "ID", "The transactional id"}}}},
-      .actions_word = "COMMAND"};
+  return {.summary = "Inspect and abort transactions",
+          .syntax = flag_syntax::words,
+          .flags = {bootstrap_server,
+                    command_config,
+                    {"-v --version", "", "Print the Kafka version that this tool is compatible with"}},
+          .actions = {{"-v", "", "", print_version},
+                      {"list",
+                       "List transactional IDs",
+                       "txn list",
+                       list,
+                       "--bootstrap-server",
+                       "",
+                       {{"--duration-filter", "MS", "Show only transactions open for longer than this"},
+                        {"--transactional-id-pattern", "PATTERN", "Regular expression that must match the whole ID"}}},
+                      {"describe",
+                       "Show a transaction's state, timing and partitions",
+                       "txn describe",
+                       describe,
+                       "--bootstrap-server --transactional-id",
+                       "",
+                       {{"--transactional-id", "ID", "Transactional ID"}}},
+                      {"describe-producers",
+                       "Show a partition's active producers",
+                       "txn explain",
+                       show_producers,
+                       "--bootstrap-server --topic --partition",
+                       "",
+                       {topic_flag,
+                        partition_flag,
+                        {"--broker-id", "ID", "Query this broker's replica instead of the leader"}}},
+                      abort_action(),
+                      find_hanging_action(),
+                      {"forceTerminateTransaction",
+                       "Abort a transaction and fence its producer",
+                       "txn abort",
+                       terminate_transaction,
+                       "--bootstrap-server --transactionalId",
+                       "",
+                       {{"--transactionalId", "ID", "Transactional ID"}}}},
+          .actions_word = "COMMAND"};
 }
 
 }  // namespace jackdaw::cli::kafka_transactions

@@ -31,7 +31,7 @@ writing_options options_of(context& ctx, const given_flags& given) {
   auto all = prepare_client(ctx, given, "producer-1", {});
   all.try_emplace("acks", given.find("--acks").value_or("-1"));
   all.try_emplace("retries", "0");  // so that a checker sees each failure
-  if (all.contains("transactional.id")) throw usage("this tool writes no transactions; leave transactional.id out");
+  if (all.contains("transactional.id")) throw usage("this tool does not support transactions; remove transactional.id");
   auto options = writing_options_of(all);
   // Without idempotence a retry could overtake, and an outcome be told of the wrong record.
   if (!options.producer.is_idempotent) options.producer.in_flight_max = 1;
@@ -83,16 +83,16 @@ void produce(context& ctx, const given_flags& given) {
 }  // namespace
 
 tool declare() {
-  return {.summary = "Writes the numbers from 0 on, and prints a line of JSON for what became of each",
+  return {.summary = "Produce sequential integers from 0 and print each result as a JSON line",
           .syntax = flag_syntax::words,
           .flags = {bootstrap_server,
-                    {"--topic", "TOPIC", "Where the records go"},
-                    {"--max-messages", "COUNT", "How many; else until it is stopped"},
-                    {"--throughput", "RATE", "Records per second at most; -1: no limit"},
-                    {"--acks", "ACKS", "Who must have a record: 0 nobody, 1 the leader, -1 all in-sync replicas"},
-                    {"--message-create-time", "MS", "The timestamp of the first record, since 1970"},
-                    {"--value-prefix", "NUMBER", "Stands with a dot before each value"},
-                    {"--repeating-keys", "COUNT", "Keys are the numbers below this one, in turn"},
+                    {"--topic", "TOPIC", "Destination topic"},
+                    {"--max-messages", "COUNT", "Number of records (default: unlimited)"},
+                    {"--throughput", "RATE", "Maximum records per second (-1: unlimited)"},
+                    {"--acks", "ACKS", "Required acknowledgments: 0 (none), 1 (leader), -1 (ISR)"},
+                    {"--message-create-time", "MS", "Timestamp of the first record, in epoch milliseconds"},
+                    {"--value-prefix", "NUMBER", "Prefix each value with this number and a dot"},
+                    {"--repeating-keys", "COUNT", "Cycle through keys from 0 to COUNT - 1"},
                     {"--command-config --producer.config", "FILE", command_config.help, flag_role::client_file}},
           .actions = {{"", "", "", produce, "--topic"}}};
 }

@@ -50,7 +50,7 @@ std::vector<listed_node> first_serving_nodes(net::client& client, node_kind kind
   for (;; std::this_thread::sleep_for(retry_pause)) {
     if (auto listed = list_nodes(client, kind); !listed.nodes.empty()) return std::move(listed.nodes);
     if (net::client::clock::now() >= until)
-      throw failure{exit_status::unreachable, "the cluster names no node that serves"};
+      throw failure{exit_status::unreachable, "the cluster reported no available nodes"};
   }
 }
 
@@ -89,7 +89,7 @@ net::client& client_of_quorum(context& ctx, const given_flags& given) {
 
 broker_id node_id_of(const given_flags& given, std::string_view flag_name) {
   const auto id = given.number(flag_name, 0, std::numeric_limits<std::int32_t>::max());
-  if (!id) throw misuse(fmt::format("{} is missing", flag_name));
+  if (!id) throw misuse(fmt::format("{} is required", flag_name));
   return broker_id{static_cast<std::int32_t>(*id)};
 }
 
@@ -99,7 +99,7 @@ std::vector<std::int32_t> broker_list_of(const given_flags& given) {
     boost::trim(text);
     const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), ids.emplace_back());
     if (problem != std::errc() || end != text.data() + text.size())
-      throw misuse("--broker-list takes ids of brokers, as in 1,2,3, not '" + text + "'");
+      throw misuse("--broker-list must be broker IDs such as 1,2,3, not '" + text + "'");
   }
   return ids;
 }
@@ -117,17 +117,17 @@ void print_api_versions(context& ctx, const given_flags& given) {
 
 action version_mapping_action() {
   return {.name = "version-mapping",
-          .help = "Prints the feature levels that go with a release of Kafka",
+          .help = "Print the feature levels of a Kafka release",
           .run = print_version_mapping,
-          .flags = {{"--release-version -r", "RELEASE", "As in 4.0 or 4.0-IV1; unless given, the latest"}}};
+          .flags = {{"--release-version -r", "RELEASE", "Release, such as 4.0 or 4.0-IV1 (default: the latest)"}}};
 }
 
 action feature_dependencies_action() {
   return {.name = "feature-dependencies",
-          .help = "Prints what a feature level needs",
+          .help = "Print the dependencies of a feature level",
           .run = print_feature_dependencies,
           .needs = "--feature",
-          .flags = {{"--feature -f", "NAME=LEVEL", "May be repeated"}}};
+          .flags = {{"--feature -f", "NAME=LEVEL", "Feature and level (repeatable)"}}};
 }
 
 }  // namespace jackdaw::cli

@@ -65,7 +65,7 @@ client_settings prepare_client(context& ctx, const given_flags& given, const std
   for (const auto& [name, key] : flags) {
     if (const auto value = given.find(name)) all[std::string(key)] = *value;
   }
-  if (ctx.bootstrap.empty()) throw misuse("--bootstrap-server is missing");
+  if (ctx.bootstrap.empty()) throw misuse("--bootstrap-server is required");
   ctx.client_id = setting_of(all, "client.id", usual_client_id);
   ctx.patience = {};
   ctx.client();
@@ -87,8 +87,8 @@ std::vector<flag> with_console_flags(std::vector<flag> own) {
       own.end(),
       {bootstrap_server,
        {"--command-property --consumer-property", "KEY=VALUE", command_property.help, flag_role::client_property},
-       {"--max-messages", "COUNT", "Ends after so many records"},
-       {"--timeout-ms", "MS", "Ends when no record has come for so long"},
+       {"--max-messages", "COUNT", "Exit after this many records"},
+       {"--timeout-ms", "MS", "Exit after this long without records"},
        {"--formatter", "CLASS",
         "In org.apache.kafka.tools.consumer: DefaultMessageFormatter, LoggingMessageFormatter, NoOpMessageFormatter or "
         "OffsetsMessageFormatter"},
@@ -97,11 +97,11 @@ std::vector<flag> with_console_flags(std::vector<flag> own) {
         "print.value, "
         "key.separator, line.separator, headers.separator, null.literal, key.deserializer, value.deserializer, "
         "headers.deserializer"},
-       {"--formatter-config", "FILE", "Such properties in a file"},
+       {"--formatter-config", "FILE", "Formatter properties file"},
        {"--key-deserializer", "CLASS",
-        "One of Kafka's own for texts and numbers, as org.apache.kafka.common.serialization.LongDeserializer"},
-       {"--value-deserializer", "CLASS", "The same for values"},
-       {"--enable-systest-events", "", "Prints shutdown_complete at the end"}});
+        "Kafka string or numeric deserializer, such as org.apache.kafka.common.serialization.LongDeserializer"},
+       {"--value-deserializer", "CLASS", "Like --key-deserializer, for values"},
+       {"--enable-systest-events", "", "Print shutdown_complete on exit"}});
   return own;
 }
 
@@ -123,9 +123,9 @@ void consume_to_console(const given_flags& given, reading_options& options,
   };
   console_sink sink(formatter_of(given), given.has("--skip-message-on-error"));
   const auto end = attempt([&] { return read(sink); });
-  if (!end) fmt::print(stderr, "the consumer ends: {}\n", end.error().text);
+  if (!end) fmt::print(stderr, "consumer failed: {}\n", end.error().text);
   if (end && *end == reading_end::idle)
-    fmt::print(stderr, "no record has come for {} ms\n", options.idle_limit->count());
+    fmt::print(stderr, "timed out: no records received for {} ms\n", options.idle_limit->count());
   fmt::print(stderr, "Processed a total of {} messages\n", sink.records);
   if (given.has("--enable-systest-events")) context::print("shutdown_complete\n");
   exit_if_signalled();

@@ -30,7 +30,7 @@ std::int64_t milliseconds_in(const client_settings& all, const std::string& key,
   const auto [stop, problem] = std::from_chars(text.data(), text.data() + text.size(), ms);
   if (problem != std::errc() || stop != text.data() + text.size() || ms < 0 ||
       ms > std::numeric_limits<std::int32_t>::max())
-    throw usage(key + '=' + text + " is no number of milliseconds");
+    throw usage(key + '=' + text + " is invalid: expected a number of milliseconds");
   return ms;
 }
 

@@ -24,14 +24,14 @@ struct flag {
   flag_role role = flag_role::own;
 };
 
-inline constexpr flag bootstrap_server{"--bootstrap-server", "HOST:PORT", "Brokers to ask first, with commas between",
+inline constexpr flag bootstrap_server{"--bootstrap-server", "HOST:PORT", "Bootstrap servers (comma-separated)",
                                        flag_role::servers};
 inline constexpr flag bootstrap_controller{"--bootstrap-controller", "HOST:PORT",
-                                           "Controllers to ask in the place of brokers", flag_role::servers};
-inline constexpr flag command_config{"--command-config", "FILE", "Client properties: how to encrypt and log in",
+                                           "Connect to these controllers instead of brokers", flag_role::servers};
+inline constexpr flag command_config{"--command-config", "FILE", "Client properties file (TLS, SASL)",
                                      flag_role::client_file};
 inline constexpr flag command_property{"--command-property", "KEY=VALUE",
-                                       "A client property; it counts before the file's", flag_role::client_property};
+                                       "Client property; overrides the properties file", flag_role::client_property};
 
 struct action {
   std::string_view name;  // a flag, "--create"; a word, "format"; empty: what the tool does when no other is named

@@ -17,7 +17,7 @@ std::vector<std::string> names_matching_list(std::string_view pattern, std::vect
   boost::trim_if(plain, [](char c) { return c == '"' || c == '\''; });
   const RE2 expression(plain, RE2::Quiet);
   if (!expression.ok())
-    throw usage(fmt::format("{} is an invalid regex ({}); all topics are '.*'", plain, expression.error()));
+    throw usage(fmt::format("{} is an invalid regex ({}); use '.*' to match all topics", plain, expression.error()));
   std::erase_if(names, [&](const std::string& name) { return !RE2::FullMatch(name, expression); });
   return names;
 }
@@ -31,16 +31,16 @@ std::vector<broker_ids> parse_replica_assignment(std::string_view text) {
       std::int32_t id = -1;
       const auto [stop, problem] = std::from_chars(word.data(), word.data() + word.size(), id);
       if (problem != std::errc() || stop != word.data() + word.size() || id < 0)
-        throw usage(fmt::format("'{}' is no broker id; write the assignment as in 1:2,2:3", word));
+        throw usage(fmt::format("invalid broker ID '{}'; expected an assignment such as 1:2,2:3", word));
       if (contains(replicas, broker_id{id}))
         throw usage(fmt::format("partition {} has broker {} twice among its replicas", all.size() - 1, id));
       replicas.emplace_back(id);
     }
     if (replicas.empty() || replicas.size() != all.front().size())
-      throw usage(
-          fmt::format("partition {} has {} replicas; give each the same number", all.size() - 1, replicas.size()));
+      throw usage(fmt::format("partition {} has {} replicas; all partitions must have the same replication factor",
+                              all.size() - 1, replicas.size()));
   }
-  if (all.empty()) throw usage("the replica assignment is empty; write it as in 1:2,2:3");
+  if (all.empty()) throw usage("the replica assignment is empty; example: 1:2,2:3");
   return all;
 }
 

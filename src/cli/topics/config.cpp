@@ -49,7 +49,7 @@ void describe(context& ctx, const describe_configs_options& o) {
                                               "'; see: jackdaw config describe " + o.type + ' ' +
                                               word_for_shell(o.name) + " --all"};
   }
-  if (rows.empty()) ctx.note(of.describe() + " has no settings of its own; --all shows the defaults, too");
+  if (rows.empty()) ctx.note(of.describe() + " has no configuration overrides; use --all to include defaults");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
 }
 
@@ -78,39 +78,39 @@ void change(context& ctx, const change_configs_options& o, bool is_unset) {
   auto changes = parse_changes(is_unset ? none : o.items, is_unset ? o.items : none);
   check_spelling(of, changes);
   change_configs(ctx, of, changes, o.validate_only);
-  ctx.note(of.describe() + (o.validate_only ? ": would be changed" : ": changed"));
+  ctx.note(of.describe() + (o.validate_only ? ": can be changed (dry run)" : ": changed"));
 }
 
 void add_resource(command verb, std::string& type, std::string& name) {
   verb.add_option("type", type, "topic, broker, broker-logger, group or client-metrics").required();
-  verb.add_option("name", name, "The topic's name, the broker's id (default: all brokers)").required();
+  verb.add_option("name", name, "Resource name or broker ID; use 'default' for all brokers").required();
 }
 
 void add_change(command verb, change_configs_options& o, const char* help) {
   add_resource(verb, o.type, o.name);
   verb.add_option("changes", o.items, help).required();
-  verb.add_flag("--dry-run", o.validate_only, "Only ask whether it could be done");
+  verb.add_flag("--dry-run", o.validate_only, "Validate the change without applying it");
 }
 
 }  // namespace
 
 void add_config(command app, context& ctx) {
-  const command noun = add_noun(app, "config", "Settings of topics, brokers and loggers");
+  const command noun = add_noun(app, "config", "Manage the configuration of topics, brokers, groups and loggers");
   add_verb<describe_configs_options>(
-      noun, ctx, "describe", "Shows settings and where they come from",
+      noun, ctx, "describe", "Show configuration values and their sources",
       [](command verb, describe_configs_options& o) {
         add_resource(verb, o.type, o.name);
-        verb.add_option("keys", o.keys, "Only these");
-        verb.add_flag("-a,--all", o.all, "Defaults, too");
-        verb.add_flag("--explain", o.help, "With the broker's documentation");
+        verb.add_option("keys", o.keys, "Keys to show");
+        verb.add_flag("-a,--all", o.all, "Include default values");
+        verb.add_flag("--explain", o.help, "Include the broker's description of each key");
       },
       describe);
   add_verb<change_configs_options>(
-      noun, ctx, "set", "Changes settings: key=value, or key+=item and key-=item for lists",
+      noun, ctx, "set", "Set configuration values: key=value, or key+=item and key-=item for lists",
       [](command verb, change_configs_options& o) { add_change(verb, o, "key=value ..."); },
       [](context& c, const change_configs_options& o) { return change(c, o, false); });
   add_verb<change_configs_options>(
-      noun, ctx, "unset", "Takes settings back to their defaults",
+      noun, ctx, "unset", "Reset configuration values to their defaults",
       [](command verb, change_configs_options& o) { add_change(verb, o, "key ..."); },
       [](context& c, const change_configs_options& o) { return change(c, o, true); });
 }

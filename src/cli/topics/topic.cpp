@@ -27,12 +27,12 @@ void report_created(context& ctx, const create_options& o, const protocol::creat
   table rows({{"topic"}, {"id"}, {"partitions"}, {"replicas"}});
   for (const auto& t : response.topics) {
     if (t.error_code == error_code::topic_already_exists && o.if_not_exists) {
-      ctx.note(topic_named(t.name) + " exists already");
+      ctx.note(topic_named(t.name) + " already exists");
     } else if (t.error_code != error_code::none) {
       failed = refused(topic_named(t.name), t.error_code, t.error_message);
     } else {
-      ctx.note(topic_named(t.name) + (o.validate_only ? " could be created" : " created") + ", partitions " +
-               std::to_string(t.num_partitions) + ", replicas " + std::to_string(t.replication_factor));
+      ctx.note(topic_named(t.name) + (o.validate_only ? " can be created (dry run)" : " created") + ", partitions " +
+               std::to_string(t.num_partitions) + ", replication factor " + std::to_string(t.replication_factor));
       rows.add({std::string(t.name), to_string(t.topic_id), std::int64_t{t.num_partitions},
                 std::int64_t{t.replication_factor}});
     }
@@ -62,7 +62,7 @@ void remove(context& ctx, const delete_topics_options& o) {
     if (t.error_code == error_code::none) {
       ctx.note(topic_named(name) + " deleted");
     } else if (t.error_code == error_code::unknown_topic_or_partition && o.if_exists) {
-      ctx.note(topic_named(name) + " doesn't exist");
+      ctx.note(topic_named(name) + " does not exist");
     } else {
       failed = refused(topic_named(name), t.error_code, t.error_message);
     }
@@ -78,7 +78,7 @@ struct partitions_options {
 };
 
 void add_partitions(context& ctx, const partitions_options& o) {
-  if ((o.total == 0) == (o.more == 0)) throw usage("give one of --total and --add");
+  if ((o.total == 0) == (o.more == 0)) throw usage("specify exactly one of --total and --add");
   auto& client = ctx.client();
   std::int32_t total = o.total;
   if (total == 0) {
@@ -86,7 +86,7 @@ void add_partitions(context& ctx, const partitions_options& o) {
     total = static_cast<std::int32_t>(topic->partitions.size()) + o.more;
   }
   create_partitions(client, {{o.name, total}}, o.validate_only);
-  ctx.note(topic_named(o.name) + (o.validate_only ? " could have " : " has ") +
+  ctx.note(topic_named(o.name) + (o.validate_only ? " would have " : " has ") +
            counted(static_cast<std::uint64_t>(total), "partition"));
 }
 
@@ -100,48 +100,50 @@ struct alter_options {
 void alter(context& ctx, const alter_options& o) {
   auto changes = parse_changes(o.set, o.unset);
   change_configs(ctx, {resource_type::topic, o.name}, changes, o.validate_only);
-  ctx.note(topic_named(o.name) + (o.validate_only ? " could be changed" : " changed"));
+  ctx.note(topic_named(o.name) + (o.validate_only ? " can be changed (dry run)" : " changed"));
 }
 
 void declare_create(command verb, create_options& o) {
   verb.add_option("names", o.names, "Names of the new topics").required();
-  verb.add_option("-p,--partitions", o.partitions, "How many partitions; else as the broker is configured").positive();
-  verb.add_option("-r,--replicas", o.replicas, "How many brokers hold each; else as configured").positive();
-  verb.add_option("-c,--config", o.configs, "key=value, may be given again").repeatable();
-  verb.add_flag("--if-not-exists", o.if_not_exists, "Fine when it is there already");
-  verb.add_flag("--dry-run", o.validate_only, "Only ask whether it could be done");
+  verb.add_option("-p,--partitions", o.partitions, "Number of partitions (default: the cluster's num.partitions)")
+      .positive();
+  verb.add_option("-r,--replicas", o.replicas, "Replication factor (default: the cluster's default.replication.factor)")
+      .positive();
+  verb.add_option("-c,--config", o.configs, "Topic configuration: key=value (repeatable)").repeatable();
+  verb.add_flag("--if-not-exists", o.if_not_exists, "Do not fail if the topic already exists");
+  verb.add_flag("--dry-run", o.validate_only, "Validate the change without applying it");
 }
 
 }  // namespace
 
 void add_topic(command app, context& ctx) {
-  const command noun = add_noun(app, "topic", "Topics and their partitions");
-  add_verb<create_options>(noun, ctx, "create", "Creates topics", declare_create, create);
+  const command noun = add_noun(app, "topic", "Manage topics and partitions");
+  add_verb<create_options>(noun, ctx, "create", "Create topics", declare_create, create);
   add_topic_list(noun, ctx);
   add_topic_describe(noun, ctx);
   add_verb<alter_options>(
-      noun, ctx, "alter", "Changes a topic's settings",
+      noun, ctx, "alter", "Change a topic's configuration",
       [](command verb, alter_options& o) {
-        verb.add_option("name", o.name, "The topic").required();
+        verb.add_option("name", o.name, "Topic name").required();
         verb.add_option("-s,--set", o.set, "key=value; key+=item and key-=item for lists").repeatable();
-        verb.add_option("-u,--unset", o.unset, "A key that goes back to its default").repeatable();
-        verb.add_flag("--dry-run", o.validate_only, "Only ask whether it could be done");
+        verb.add_option("-u,--unset", o.unset, "Key to reset to its default").repeatable();
+        verb.add_flag("--dry-run", o.validate_only, "Validate the change without applying it");
       },
       alter);
   add_verb<delete_topics_options>(
-      noun, ctx, "delete", "Deletes topics and all their records",
+      noun, ctx, "delete", "Delete topics and all their records",
       [](command verb, delete_topics_options& o) {
-        verb.add_option("names", o.names, "The topics").required();
-        verb.add_flag("--if-exists", o.if_exists, "Fine when there is none of that name");
+        verb.add_option("names", o.names, "Topic names").required();
+        verb.add_flag("--if-exists", o.if_exists, "Do not fail if the topic does not exist");
       },
       remove);
   add_verb<partitions_options>(
-      noun, ctx, "add-partitions", "Gives a topic more partitions (keys then go elsewhere)",
+      noun, ctx, "add-partitions", "Add partitions to a topic (changes how keys map to partitions)",
       [](command verb, partitions_options& o) {
-        verb.add_option("name", o.name, "The topic").required();
-        verb.add_option("-t,--total", o.total, "How many there shall be").positive();
-        verb.add_option("--add", o.more, "How many more").positive();
-        verb.add_flag("--dry-run", o.validate_only, "Only ask whether it could be done");
+        verb.add_option("name", o.name, "Topic name").required();
+        verb.add_option("-t,--total", o.total, "New total number of partitions").positive();
+        verb.add_option("--add", o.more, "Number of partitions to add").positive();
+        verb.add_flag("--dry-run", o.validate_only, "Validate the change without applying it");
       },
       add_partitions);
   add_topic_elect(noun, ctx);

@@ -24,7 +24,7 @@ void list_topics(context& ctx, const list_topics_options& o) {
     rows.add({name, static_cast<std::int64_t>(topic.partitions.size()), static_cast<std::int64_t>(replicas),
               std::int64_t{lagging}, to_string(topic.id)});
   }
-  if (rows.empty()) ctx.note("there are no topics, or none that you may see; make one with: jackdaw topic create NAME");
+  if (rows.empty()) ctx.note("no topics that you are authorized to see; create one with: jackdaw topic create NAME");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
 }
 
@@ -139,20 +139,18 @@ void describe(context& ctx, const describe_topics_options& o) {
 
 void add_topic_list(command noun, context& ctx) {
   add_verb<list_topics_options>(
-      noun, ctx, "list", "Lists topics",
-      [](command verb, list_topics_options& o) {
-        verb.add_flag("--internal", o.internal, "Those of the cluster itself, too");
-      },
+      noun, ctx, "list", "List topics",
+      [](command verb, list_topics_options& o) { verb.add_flag("--internal", o.internal, "Include internal topics"); },
       list_topics);
 }
 
 void add_topic_describe(command noun, context& ctx) {
   add_verb<describe_topics_options>(
-      noun, ctx, "describe", "Shows partitions, leaders, replicas and settings",
+      noun, ctx, "describe", "Show partitions, leaders, replicas and configuration",
       [](command verb, describe_topics_options& o) {
-        verb.add_option("names", o.names, "Only these topics");
-        verb.add_flag("--offsets", o.offsets, "With first and end offsets");
-        verb.add_flag("--internal", o.internal, "Topics of the cluster itself, too");
+        verb.add_option("names", o.names, "Topic names (default: all)");
+        verb.add_flag("--offsets", o.offsets, "Include start and end offsets");
+        verb.add_flag("--internal", o.internal, "Include internal topics");
       },
       describe);
 }

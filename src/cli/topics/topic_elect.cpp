@@ -30,13 +30,13 @@ std::optional<std::vector<topic_partition>> partitions_to_elect(net::client& cli
 }
 
 void may_lose_records(const elect_options& o) {
-  if (o.topics.empty()) throw usage("--unclean wants the partitions that it is for: topic, or topic:0,2-4");
+  if (o.topics.empty()) throw usage("--unclean requires explicit partitions: topic or topic:0,2-4");
   if (o.yes) return;
   const auto answer = confirm(
-      "Partitions without leader get one that may lack records which were acknowledged. Those records are lost for "
-      "good. Go on?");
-  if (!answer) throw usage("an unclean election can lose records that were acknowledged; say that you want it: --yes");
-  if (!*answer) throw failure{exit_status::failed, "nothing is changed"};
+      "An unclean leader election can elect an out-of-sync replica and permanently lose acknowledged records. "
+      "Continue?");
+  if (!answer) throw usage("an unclean leader election can lose acknowledged records; add --yes to confirm");
+  if (!*answer) throw failure{exit_status::failed, "cancelled; nothing was changed"};
 }
 
 void elect_leaders(context& ctx, const elect_options& o) {
@@ -61,10 +61,10 @@ void elect_leaders(context& ctx, const elect_options& o) {
     rows.add({r.partition.first, std::int64_t{r.partition.second.value()}, std::move(text)});
   }
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
-  ctx.note(elected == 0 ? "no partition got another leader" : counted(elected, "partition") + " got another leader");
+  ctx.note(elected == 0 ? "no leaders changed" : counted(elected, "partition") + " changed leader");
   if (failed != 0) {
     throw failure{exit_status::failed,
-                  counted(failed, "partition") + " couldn't get one; see why: jackdaw cluster explain"};
+                  counted(failed, "partition") + " could not elect a leader; see: jackdaw cluster explain"};
   }
 }
 
@@ -72,11 +72,11 @@ void elect_leaders(context& ctx, const elect_options& o) {
 
 void add_topic_elect(command noun, context& ctx) {
   add_verb<elect_options>(
-      noun, ctx, "elect", "Makes preferred replicas the leaders again",
+      noun, ctx, "elect", "Run a preferred or unclean leader election",
       [](command verb, elect_options& o) {
-        verb.add_option("topics", o.topics, "Only these: topic, or topic:0,2-4; else all");
-        verb.add_flag("--unclean", o.unclean, "Where nobody leads: anybody who is up, though records may be lost");
-        verb.add_flag("--yes", o.yes, "Don't ask whether that is meant");
+        verb.add_option("topics", o.topics, "Topics or partitions: topic or topic:0,2-4 (default: all)");
+        verb.add_flag("--unclean", o.unclean, "Elect any live replica for offline partitions; can lose records");
+        verb.add_flag("--yes", o.yes, "Skip the confirmation prompt");
       },
       elect_leaders);
 }

@@ -38,8 +38,8 @@ std::vector<std::string_view> exact(const std::vector<std::string>& wanted) {
         std::find_if(std::begin(states), std::end(states), [&](auto name) { return is_same(name, text); });
     if (known == std::end(states)) {
       throw usage("'" + text +
-                  "' is no state of a transaction; there are empty, ongoing, preparecommit, "
-                  "prepareabort, completecommit and completeabort");
+                  "' is not a valid transaction state; expected empty, ongoing, preparecommit, prepareabort, "
+                  "completecommit or completeabort");
     }
     out.push_back(*known);
   }
@@ -116,8 +116,7 @@ coordinated_transaction describe_transaction(coordinators& directory, const std:
     throw refused(directory.named(transactional_id), error_code::unknown_server_error);
   const auto& t = answered.body.transaction_states.front();
   if (t.error_code == error_code::transactional_id_not_found) {
-    throw failure{exit_status::not_found,
-                  directory.named(transactional_id) + " isn't known; see what there is with: jackdaw txn list"};
+    throw failure{exit_status::not_found, directory.named(transactional_id) + " not found; see: jackdaw txn list"};
   }
   if (t.error_code != error_code::none) throw refused(directory.named(transactional_id), t.error_code);
   coordinated_transaction out;
@@ -146,7 +145,7 @@ std::vector<active_producer> describe_producers(net::client& client, const parti
       if (known == nullptr) throw usage("topic '" + name + "' has no partition " + std::to_string(p.value()));
       if (!replica && known->leader.value() < 0) {
         throw failure{exit_status::failed, "topic '" + name + "' partition " + std::to_string(p.value()) +
-                                               " has no leader now; see: jackdaw cluster explain " + name};
+                                               " has no leader; see: jackdaw cluster explain " + name};
       }
       by_broker[replica.value_or(known->leader)].push_back(p);
     }

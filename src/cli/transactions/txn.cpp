@@ -26,7 +26,7 @@ void list_txn(context& ctx, const list_txn_options& o) {
   auto all = list_transactions(client, filter);
   table rows({{"transactional_id"}, {"producer_id"}, {"state"}});
   for (const auto& t : all) rows.add({t.transactional_id, t.producer.value(), t.state});
-  if (rows.empty()) ctx.note("there are no such transactional ids");
+  if (rows.empty()) ctx.note("no matching transactional IDs");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
 }
 
@@ -56,18 +56,18 @@ void describe_txn(context& ctx, const describe_txn_options& o) {
 }  // namespace
 
 void add_txn(command app, context& ctx) {
-  const command noun = add_noun(app, "txn", "Transactions: who has one open, and who waits for it");
+  const command noun = add_noun(app, "txn", "Inspect and abort transactions");
   add_verb<list_txn_options>(
-      noun, ctx, "list", "Lists transactional ids",
+      noun, ctx, "list", "List transactional IDs",
       [](command verb, list_txn_options& o) {
-        verb.add_option("-s,--state", o.states, "Only these: ongoing, empty, completecommit, ...").delimiter(',');
-        verb.add_option("--longer-than", o.longer_than, "Only transactions open for longer: 10s, 5m");
-        verb.add_option("--pattern", o.pattern, "Only ids that this regular expression matches as a whole");
+        verb.add_option("-s,--state", o.states, "Filter by state: ongoing, empty, completecommit, ...").delimiter(',');
+        verb.add_option("--longer-than", o.longer_than, "Show only transactions open for longer than this: 10s, 5m");
+        verb.add_option("--pattern", o.pattern, "Regular expression that must match the whole ID");
       },
       list_txn);
   add_verb<describe_txn_options>(
-      noun, ctx, "describe", "State, times and partitions of transactional ids",
-      [](command verb, describe_txn_options& o) { verb.add_option("ids", o.ids, "The transactional ids").required(); },
+      noun, ctx, "describe", "Show a transaction's state, timing and partitions",
+      [](command verb, describe_txn_options& o) { verb.add_option("ids", o.ids, "Transactional IDs").required(); },
       describe_txn);
   add_txn_explain(noun, ctx);
   add_txn_hanging(noun, ctx);

@@ -19,8 +19,8 @@ cell time_of(std::optional<std::int64_t> ms) { return ms && *ms >= 0 ? cell{form
 
 void tell_way_out(const context& ctx, const std::vector<open_transaction>& left) {
   for (const auto& o : left) {
-    const finding hangs{name_of(o), "nobody will end the transaction of producer " + std::to_string(o.producer.value()),
-                        "end it with: jackdaw txn abort --partition " + name_of(o)};
+    const finding hangs{name_of(o), "hanging transaction of producer " + std::to_string(o.producer.value()),
+                        "abort it with: jackdaw txn abort --partition " + name_of(o)};
     ctx.note(hangs.sentence());
   }
 }
@@ -53,7 +53,7 @@ void explain_txn(context& ctx, const explain_txn_options& o) {
               time_of(is_its ? std::optional(by->started_ms) : std::nullopt),
               time_of(is_its ? by->times_out_ms() : std::nullopt), time_of(t.last_write_ms)});
   }
-  if (rows.empty()) ctx.note("no transaction is open there: who reads committed records waits for nobody");
+  if (rows.empty()) ctx.note("no open transactions on these partitions; read_committed consumers are not blocked");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
   tell_way_out(ctx, left);
 }
@@ -62,7 +62,7 @@ void explain_txn(context& ctx, const explain_txn_options& o) {
 
 void add_txn_explain(command noun, context& ctx) {
   add_verb<explain_txn_options>(
-      noun, ctx, "explain", "What readers of committed records wait for, and who has to end it",
+      noun, ctx, "explain", "Show the open transactions that block read_committed consumers",
       [](command verb, explain_txn_options& o) {
         verb.add_option("partitions", o.partitions, "topic:0,2-4, or topic for all its partitions").required();
       },

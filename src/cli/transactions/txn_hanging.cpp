@@ -34,7 +34,7 @@ void find_hanging(context& ctx, const hanging_options& o) {
     rows.add({t.topic + ':' + std::to_string(t.partition.value()), t.start.value(), t.producer.value(),
               std::int64_t{t.producer_epoch}, format_time(t.last_write_ms)});
   }
-  if (rows.empty()) ctx.note("no transaction hangs");
+  if (rows.empty()) ctx.note("no hanging transactions found");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
 }
 
@@ -48,11 +48,11 @@ struct abort_options {
 void abort_of(context& ctx, coordinators& directory, const std::string& id) {
   auto now = describe_transaction(directory, id);
   if (!now.is_open()) {
-    ctx.note(directory.named(id) + " has no transaction open");
+    ctx.note(directory.named(id) + " has no open transaction");
     return;
   }
   fence_producer(directory, id, now.timeout_ms);
-  ctx.note(directory.named(id) + ": aborted, and its producer is fenced");
+  ctx.note(directory.named(id) + ": transaction aborted and producer fenced");
 }
 
 void abort_in(context& ctx, net::client& client, const std::vector<std::string>& partitions) {
@@ -61,15 +61,15 @@ void abort_in(context& ctx, net::client& client, const std::vector<std::string>&
   auto left = hanging(client, open);
   for (const auto& t : left) write_abort_marker(client, t);
   if (left.size() < open.size()) {
-    ctx.note("left alone: " + counted(open.size() - left.size(), "transaction") +
-             " that will be ended; see them with: jackdaw txn explain, and end one by its transactional id");
+    ctx.note("skipped " + counted(open.size() - left.size(), "transaction") +
+             " still tracked by a coordinator; abort by transactional ID instead; see: jackdaw txn explain");
   }
   ctx.note(counted(left.size(), "hanging transaction") + " aborted");
 }
 
 void abort_txn(context& ctx, const abort_options& o) {
   if (o.ids.empty() == o.partitions.empty())
-    throw usage("name transactional ids, or with --partition where transactions hang");
+    throw usage("specify either transactional IDs, or --partition for hanging transactions");
   auto& client = ctx.client();
   if (!o.partitions.empty()) return abort_in(ctx, client, o.partitions);
   coordinators directory(client, coordinators::coordinated::transactions);
@@ -80,20 +80,21 @@ void abort_txn(context& ctx, const abort_options& o) {
 
 void add_txn_hanging(command noun, context& ctx) {
   add_verb<hanging_options>(
-      noun, ctx, "find-hanging", "Finds transactions that nobody will end",
+      noun, ctx, "find-hanging", "Find hanging transactions, which no coordinator will complete",
       [](command verb, hanging_options& o) {
-        verb.add_option("topics", o.topics, "Only there: topic, or topic:0,2-4; else everywhere");
-        verb.add_option("--longer-than", o.longer_than, "Without a write for so long").show_default();
+        verb.add_option("topics", o.topics, "Topics or partitions: topic or topic:0,2-4 (default: all)");
+        verb.add_option("--longer-than", o.longer_than, "Minimum time since the last write").show_default();
       },
       find_hanging);
 }
 
 void add_txn_abort(command noun, context& ctx) {
   add_verb<abort_options>(
-      noun, ctx, "abort", "Aborts the transactions of transactional ids, or those that hang",
+      noun, ctx, "abort", "Abort transactions by transactional ID, or hanging transactions by partition",
       [](command verb, abort_options& o) {
-        verb.add_option("ids", o.ids, "The transactional ids; their producers are fenced");
-        verb.add_option("-p,--partition", o.partitions, "What hangs there: topic, or topic:0,2-4").repeatable();
+        verb.add_option("ids", o.ids, "Transactional IDs; their producers are fenced");
+        verb.add_option("-p,--partition", o.partitions, "Abort hanging transactions on: topic or topic:0,2-4")
+            .repeatable();
       },
       abort_txn);
 }

@@ -24,10 +24,10 @@ TEST(advice, a_star_in_an_acls_name_is_said_to_be_no_wildcard) {
     return jackdaw(resource).err;
   };
   EXPECT_TRUE(has_words(said({"--topic", "orders-*"}), "--topic 'orders-*' matches nothing"));
-  EXPECT_TRUE(has_words(said({"--topic", "orders-*"}), "write --topic orders- --prefix"));
-  EXPECT_TRUE(has_words(said({"--topic", "orders-*", "--prefix"}), "write --topic orders- --prefix"));
-  EXPECT_TRUE(has_words(said({"--group", "app*"}), "write --group app --prefix"));
-  EXPECT_TRUE(has_words(said({"--topic", "*", "--prefix"}), "write --topic '*' without --prefix"));
+  EXPECT_TRUE(has_words(said({"--topic", "orders-*"}), "use --topic orders- --prefix"));
+  EXPECT_TRUE(has_words(said({"--topic", "orders-*", "--prefix"}), "use --topic orders- --prefix"));
+  EXPECT_TRUE(has_words(said({"--group", "app*"}), "use --group app --prefix"));
+  EXPECT_TRUE(has_words(said({"--topic", "*", "--prefix"}), "use --topic '*' without --prefix"));
   EXPECT_FALSE(has_words(said({"--topic", "*"}), "warning"));
   EXPECT_FALSE(has_words(said({"--topic", "orders-", "--prefix"}), "warning"));
 }
@@ -53,7 +53,7 @@ TEST(advice, a_partition_without_segments_has_no_records_yet) {
   std::filesystem::create_directories(data / "payments-0");
   std::ofstream(data / "meta.properties") << "node.id=1\n";
   EXPECT_TRUE(has_words(jackdaw({"log", "dump", data / "payments-0/"}).err, "has no records yet"));
-  EXPECT_TRUE(has_words(jackdaw({"log", "dump", data}).err, "name a partition's directory"));
+  EXPECT_TRUE(has_words(jackdaw({"log", "dump", data}).err, "specify a partition directory"));
   std::filesystem::remove_all(data);
 }
 

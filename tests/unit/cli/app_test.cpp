@@ -26,9 +26,10 @@ TEST(app, misuse_is_status_2_and_one_line_that_says_where_to_read_on) {
     EXPECT_TRUE(seen.out.empty());
     return seen.err;
   };
-  EXPECT_EQ(line(jackdaw({})), "jackdaw: 'jackdaw' needs to know what to do; see: jackdaw --help\n");
-  EXPECT_EQ(line(jackdaw({"fly"})), "jackdaw: there is no 'jackdaw fly'; see: jackdaw --help\n");
-  EXPECT_EQ(line(jackdaw({"topic", "fly"})), "jackdaw: there is no 'jackdaw topic fly'; see: jackdaw topic --help\n");
+  EXPECT_EQ(line(jackdaw({})), "jackdaw: 'jackdaw' requires a subcommand; see: jackdaw --help\n");
+  EXPECT_EQ(line(jackdaw({"fly"})), "jackdaw: unknown command 'jackdaw fly'; see: jackdaw --help\n");
+  EXPECT_EQ(line(jackdaw({"topic", "fly"})),
+            "jackdaw: unknown command 'jackdaw topic fly'; see: jackdaw topic --help\n");
   EXPECT_NE(line(jackdaw({"topic", "create"})).find("see: jackdaw topic create --help"), std::string::npos);
   EXPECT_NE(line(jackdaw({"topic", "create", "t", "-p", "0"})).find("see: jackdaw topic create --help"),
             std::string::npos);
@@ -36,7 +37,8 @@ TEST(app, misuse_is_status_2_and_one_line_that_says_where_to_read_on) {
   EXPECT_NE(line(jackdaw({"-b", "host:99999", "topic", "list"})).find("1 to 65535"), std::string::npos);
   EXPECT_NE(line(jackdaw({"config", "set", "topic", "t", "novalue"})).find("key=value"), std::string::npos);
   EXPECT_NE(line(jackdaw({"consume", "t", "--from", "sideways"})).find("a position"), std::string::npos);
-  EXPECT_NE(line(jackdaw({"produce", "t", "-k", ":", "--key", "k"})).find("one of --key"), std::string::npos);
+  EXPECT_NE(line(jackdaw({"produce", "t", "-k", ":", "--key", "k"})).find("--key and --key-separator are mutually"),
+            std::string::npos);
 }
 
 TEST(app, a_reset_needs_one_target) {
@@ -47,19 +49,19 @@ TEST(app, a_reset_needs_one_target) {
     EXPECT_EQ(seen.status, static_cast<int>(exit_status::usage)) << seen.err;
     return seen.err;
   };
-  EXPECT_NE(said({}).find("say once where to: --to-earliest"), std::string::npos);
-  EXPECT_NE(said({"--to-earliest", "--shift-by", "-3"}).find("say once where to"), std::string::npos);
+  EXPECT_NE(said({}).find("specify exactly one reset target: --to-earliest"), std::string::npos);
+  EXPECT_NE(said({"--to-earliest", "--shift-by", "-3"}).find("specify exactly one reset target"), std::string::npos);
   EXPECT_NE(said({"--to-datetime", "someday"}).find("a time"), std::string::npos);
   EXPECT_NE(said({"--by-duration", "long"}).find("a duration"), std::string::npos);
   EXPECT_NE(said({"--to-offset", "-3"}).find("--to-offset"), std::string::npos);
   EXPECT_NE(said({"--to-earliest", "-t", "a:x"}).find("a list of partitions"), std::string::npos);
-  EXPECT_NE(said({"--to-earliest", "-t", ":1"}).find("names no topic"), std::string::npos);
+  EXPECT_NE(said({"--to-earliest", "-t", ":1"}).find("has no topic name"), std::string::npos);
   EXPECT_EQ(jackdaw({"group", "reset", "g", "--from-file", "/nowhere"}).status,
             static_cast<int>(exit_status::not_found));
 }
 
 TEST(app, a_group_s_member_takes_all_partitions_it_gets) {
-  EXPECT_NE(jackdaw({"consume", "t", "-g", "g", "-p", "0"}).err.find("can't be used with --group"), std::string::npos);
+  EXPECT_NE(jackdaw({"consume", "t", "-g", "g", "-p", "0"}).err.find("cannot be used with --group"), std::string::npos);
   EXPECT_NE(jackdaw({"consume", "t", "-g", "g", "--until", "end"}).err.find("--until"), std::string::npos);
   EXPECT_NE(jackdaw({"consume", "t", "-g", "g", "--commit-interval", "soon"}).err.find("a duration"),
             std::string::npos);
@@ -73,11 +75,13 @@ TEST(app, a_quota_is_for_somebody_and_a_number) {
     EXPECT_EQ(seen.status, static_cast<int>(exit_status::usage)) << seen.err;
     return seen.err;
   };
-  EXPECT_NE(said({"producer_byte_rate=1"}).find("name whom the quota is for"), std::string::npos);
-  EXPECT_NE(said({"--user", "u", "--user-default", "producer_byte_rate=1"}).find("not both"), std::string::npos);
-  EXPECT_NE(said({"--ip", "1.2.3.4", "--user", "u", "connection_creation_rate=1"}).find("an ip"), std::string::npos);
+  EXPECT_NE(said({"producer_byte_rate=1"}).find("specify a quota entity"), std::string::npos);
+  EXPECT_NE(said({"--user", "u", "--user-default", "producer_byte_rate=1"}).find("with its default option"),
+            std::string::npos);
+  EXPECT_NE(said({"--ip", "1.2.3.4", "--user", "u", "connection_creation_rate=1"}).find("an IP quota"),
+            std::string::npos);
   EXPECT_NE(said({"--user", "u", "producer_byte_rate=fast"}).find("a size"), std::string::npos);
-  EXPECT_NE(said({"--user", "u", "request_percentage=10k"}).find("no number"), std::string::npos);
+  EXPECT_NE(said({"--user", "u", "request_percentage=10k"}).find("expected a number"), std::string::npos);
   EXPECT_NE(said({"--user", "u", "request_percentage"}).find("key=value"), std::string::npos);
 }
 
@@ -136,7 +140,8 @@ TEST(completion, prints_a_script_for_each_shell) {
 TEST(app, a_cluster_that_does_not_answer_is_status_3) {
   const auto seen = jackdaw({"-b", "127.0.0.1:1", "topic", "list"});
   EXPECT_EQ(seen.status, static_cast<int>(exit_status::unreachable));
-  EXPECT_NE(seen.err.find("127.0.0.1:1: Connection refused; check the address"), std::string::npos) << seen.err;
+  EXPECT_NE(seen.err.find("127.0.0.1:1: Connection refused; check the --bootstrap-server address"), std::string::npos)
+      << seen.err;
 }
 
 class log_dump : public ::testing::Test {

@@ -20,7 +20,7 @@ tool tool_with_options() {
                 {"--shift", "N", ""}},
       .actions = {{"--create", "Creates", "topic create", nullptr, "--topic --bootstrap-server|--bootstrap-controller"},
                   {"--list", "Lists", "", nullptr, "", "--shift"}},
-      .retired = {{"--whitelist", "write --include"}}};
+      .retired = {{"--whitelist", "use --include"}}};
 }
 
 tool tool_with_words() {
@@ -51,15 +51,15 @@ TEST(given_flags, values_follow_their_flags_in_every_spelling) {
 TEST(given_flags, a_command_line_without_sense_is_told_why) {
   const auto table = tool_with_options();
   EXPECT_EQ(why_misused(table, {"--create", "--topic", "a", "--bootstrap-server", "b"}), "");
-  EXPECT_EQ(why_misused(table, {"--create", "--list"}), "give exactly one of --create, --list");
-  EXPECT_EQ(why_misused(table, {"--create"}), "--topic is missing");
+  EXPECT_EQ(why_misused(table, {"--create", "--list"}), "specify exactly one of --create, --list");
+  EXPECT_EQ(why_misused(table, {"--create"}), "--topic is required");
   EXPECT_THAT(why_misused(table, {"--create", "--topic", "a"}), HasSubstr("one of --bootstrap-server, --bootstrap-c"));
-  EXPECT_EQ(why_misused(table, {"--list", "--shift", "1"}), "--shift doesn't go with --list");
+  EXPECT_EQ(why_misused(table, {"--list", "--shift", "1"}), "--shift cannot be used with --list");
   EXPECT_EQ(why_misused(table, {"--list=no"}), "--list takes no value");
-  EXPECT_EQ(why_misused(table, {"--lis"}), "there is no flag --lis");
-  EXPECT_EQ(why_misused(table, {"--topic"}), "--topic needs a value: NAME");
-  EXPECT_THAT(why_misused(table, {"--zookeeper", "zk:2181"}), HasSubstr("write --bootstrap-server"));
-  EXPECT_THAT(why_misused(table, {"--whitelist=a"}), HasSubstr("write --include"));
+  EXPECT_EQ(why_misused(table, {"--lis"}), "unknown option --lis");
+  EXPECT_EQ(why_misused(table, {"--topic"}), "--topic requires a value: NAME");
+  EXPECT_THAT(why_misused(table, {"--zookeeper", "zk:2181"}), HasSubstr("use --bootstrap-server"));
+  EXPECT_THAT(why_misused(table, {"--whitelist=a"}), HasSubstr("use --include"));
 }
 
 TEST(given_flags, numbers_are_whole_single_and_in_range) {
@@ -67,9 +67,9 @@ TEST(given_flags, numbers_are_whole_single_and_in_range) {
     words.insert(words.end(), {"--create", "--topic", "a", "--bootstrap-server", "b"});
     return why_misused(tool_with_options(), words);
   };
-  EXPECT_EQ(shifted({"--shift", "1x"}), "--shift takes a whole number, not '1x'");
-  EXPECT_EQ(shifted({"--shift", "6"}), "--shift is at most 5, not 6");
-  EXPECT_EQ(shifted({"--shift", "1", "--shift", "2"}), "--shift may be given only once");
+  EXPECT_EQ(shifted({"--shift", "1x"}), "--shift must be an integer, not '1x'");
+  EXPECT_EQ(shifted({"--shift", "6"}), "--shift must be at most 5, not 6");
+  EXPECT_EQ(shifted({"--shift", "1", "--shift", "2"}), "--shift can be specified only once");
 }
 
 TEST(given_flags, a_word_names_the_action_and_brings_its_flags) {
@@ -78,10 +78,10 @@ TEST(given_flags, a_word_names_the_action_and_brings_its_flags) {
   EXPECT_EQ(given.chosen().name, "format");
   EXPECT_EQ(given.value("--cluster-id"), "-a1");
   EXPECT_EQ(given.value("--config"), "two");
-  EXPECT_EQ(why_misused(table, {"info", "-t", "a"}), "there is no flag -t");
-  EXPECT_EQ(why_misused(table, {"format", "--c", "a"}), "there is no flag --c");
-  EXPECT_EQ(why_misused(table, {"format", "info"}), "'info' belongs to no flag");
-  EXPECT_EQ(why_misused(table, {"wipe"}), "'wipe' is none of format, info");
+  EXPECT_EQ(why_misused(table, {"info", "-t", "a"}), "unknown option -t");
+  EXPECT_EQ(why_misused(table, {"format", "--c", "a"}), "unknown option --c");
+  EXPECT_EQ(why_misused(table, {"format", "info"}), "'info' is an unexpected argument");
+  EXPECT_EQ(why_misused(table, {"wipe"}), "'wipe' is not one of format, info");
 }
 
 TEST(given_flags, the_help_names_flags_actions_and_own_verbs) {

@@ -32,7 +32,7 @@ TEST(group_story, says_when_why_how_long_and_what_moved) {
             "  and     member app-2-y sent no heartbeat within its session timeout\n"
             "  all members had joined after 340 ms, partitions were assigned after 3.1 s\n"
             "  the last to join was app-3-z\n"
-            "  dropped, because it didn't join in time: app-4-w\n"
+            "  removed after the rebalance timeout: app-4-w\n"
             "  3 of 12 partitions moved to another member\n");
 }
 
@@ -44,12 +44,12 @@ TEST(group_story, what_is_under_way_or_not_known_is_not_told_as_done) {
   r.dropped_members.clear();
   r.slowest_member = {};
   const auto text = tell(r);
-  EXPECT_TRUE(text.starts_with("2024-05-01T10:20:30.123Z  not done yet\n")) << text;
+  EXPECT_TRUE(text.starts_with("2024-05-01T10:20:30.123Z  in progress\n")) << text;
   EXPECT_TRUE(text.ends_with("  not all members have joined yet\n")) << text;
   r.joined_after_ms = 5;
-  EXPECT_NE(tell(r).find("after 5 ms, partitions aren't assigned yet"), std::string::npos);
+  EXPECT_NE(tell(r).find("after 5 ms, partitions are not assigned yet"), std::string::npos);
   r.member_count = 0;
-  EXPECT_NE(tell(r).find("nobody is in the group any more"), std::string::npos) << tell(r);
+  EXPECT_NE(tell(r).find("the group is now empty"), std::string::npos) << tell(r);
 }
 
 TEST(group_story, members_that_get_there_one_by_one) {
@@ -57,15 +57,15 @@ TEST(group_story, members_that_get_there_one_by_one) {
   r.causes = {{"topics_changed", "", "", "", "", {}}, {"did_not_revoke", "m", "c", "/h", "", {}}};
   EXPECT_EQ(tell(r, rebalance_style::each_alone),
             "2024-05-01T10:20:30.123Z  led to epoch 7 with 2 members\n"
-            "  because topics were created, deleted or got more partitions\n"
-            "  and     client c at h (m) didn't give up its partitions in time\n"
-            "  partitions were assigned after 340 ms, every member had its own after 3.1 s\n"
-            "  the last to get there was app-3-z\n"
+            "  because topics were created or deleted, or partitions were added\n"
+            "  and     client c at h (m) did not revoke its partitions in time\n"
+            "  partitions were assigned after 340 ms, all members had reconciled after 3.1 s\n"
+            "  the last to reconcile was app-3-z\n"
             "  3 of 12 partitions moved to another member\n");
   r.synced_after_ms = -1;
-  EXPECT_NE(tell(r, rebalance_style::each_alone).find("not every member has got there"), std::string::npos);
+  EXPECT_NE(tell(r, rebalance_style::each_alone).find("reconciliation is in progress"), std::string::npos);
   r.member_count = 0;
-  EXPECT_NE(tell(r, rebalance_style::each_alone).find("nobody is in the group any more"), std::string::npos);
+  EXPECT_NE(tell(r, rebalance_style::each_alone).find("the group is now empty"), std::string::npos);
 }
 
 TEST(group_story, many_causes_are_counted) {

@@ -47,49 +47,49 @@ bool says(const protocol::log_outlook& o, std::string_view sentence) {
 }
 
 TEST(log_story, says_when_the_oldest_segment_goes) {
-  EXPECT_EQ(
-      tell("orders-0 on broker 1, which leads it", sample_log()),
-      "orders-0 on broker 1, which leads it: offsets 100 to 900 in 3 segments, 5.0 MiB\n"
-      "  appends go to the segment from offset 700 on (1.0 MiB); it is closed when it has 1.0 GiB (segment.bytes), "
-      "or 2024-05-02T11:20:30.123Z (in 1 d 1 h)\n"
-      "  the oldest segment, up to offset 300 (2.0 MiB), is deleted 2024-05-07T10:20:30.124Z (in 6 d): its newest "
-      "record is of 2024-04-30T10:20:30.123Z, and retention.ms is 7 d\n");
+  EXPECT_EQ(tell("orders-0 on broker 1 (leader)", sample_log()),
+            "orders-0 on broker 1 (leader): offsets 100 to 900 in 3 segments, 5.0 MiB\n"
+            "  the active segment starts at offset 700 (1.0 MiB); it rolls at 1.0 GiB (segment.bytes), "
+            "or 2024-05-02T11:20:30.123Z (in 1 d 1 h)\n"
+            "  the oldest segment, up to offset 300 (2.0 MiB), will be deleted 2024-05-07T10:20:30.124Z (in 6 d): its "
+            "largest "
+            "timestamp is 2024-04-30T10:20:30.123Z, and retention.ms is 7 d\n");
 }
 
 TEST(log_story, says_what_keeps_records_from_being_deleted) {
   auto o = sample_log();
   o.retention_bytes = 4 << 20;
-  EXPECT_TRUE(says(o, "or when 1.0 MiB more have come: retention.bytes is 4.0 MiB"));
+  EXPECT_TRUE(says(o, "size-based retention starts after another 1.0 MiB: retention.bytes is 4.0 MiB"));
   o.retention_bytes = 3 << 20;
-  EXPECT_TRUE(says(o, "is deleted at the next check: without it the log still has 3.0 MiB"));
+  EXPECT_TRUE(says(o, "will be deleted at the next retention check: without it the log still has 3.0 MiB"));
   o.high_watermark = 299;
-  EXPECT_TRUE(says(o, "stays until all replicas in sync have it: the high watermark is 299"));
+  EXPECT_TRUE(says(o, "is retained until all in-sync replicas have it: the high watermark is 299"));
   o = sample_log();
   o.retention_ms = o.oldest_goes_at_ms = -1;
-  EXPECT_TRUE(says(o, "nothing is deleted: retention.ms and retention.bytes are -1"));
+  EXPECT_TRUE(says(o, "retention is unlimited: retention.ms and retention.bytes are -1"));
   o.deletes = false;
-  EXPECT_TRUE(says(o, "cleanup.policy doesn't contain delete"));
+  EXPECT_TRUE(says(o, "cleanup.policy does not include delete"));
 }
 
 TEST(log_story, says_what_is_compacted_and_what_waits_for_what) {
   auto o = compacted_log();
   EXPECT_TRUE(says(o, "compacted up to offset 300\n"));
-  EXPECT_TRUE(says(o, "when more than 0.50 of it hasn't been (min.cleanable.dirty.ratio): now a share of 0.25"));
-  EXPECT_TRUE(says(o, "what follows offset 700 isn't compacted yet: appends go to that segment"));
+  EXPECT_TRUE(says(o, "above a dirty ratio of 0.50 (min.cleanable.dirty.ratio): the dirty ratio is 0.25"));
+  EXPECT_TRUE(says(o, "records from offset 700 cannot be compacted yet: they are in the active segment"));
   o.is_due = true;
-  EXPECT_TRUE(says(o, "it is compacted when its turn comes"));
+  EXPECT_TRUE(says(o, "compaction is queued"));
   o.is_running = true;
-  EXPECT_TRUE(says(o, "it is being compacted now"));
+  EXPECT_TRUE(says(o, "compaction is in progress"));
   o.uncleanable_because = "the batch at offset 7: a record is damaged";
-  EXPECT_TRUE(says(o, "can't be compacted any more: the batch at offset 7: a record is damaged"));
+  EXPECT_TRUE(says(o, "the log is uncleanable: the batch at offset 7: a record is damaged"));
   o.held_by = "transaction";
   o.transactions.push_back({4711, 3, 650, asked_at - hour_ms, {}});
   EXPECT_TRUE(says(o,
-                   "producer 4711 (epoch 3) has had a transaction open since offset 650; it wrote last "
+                   "producer 4711 (epoch 3) has had a transaction open since offset 650; its last write was at "
                    "2024-05-01T09:20:30.123Z (1 h ago)"));
   o.held_by = "min_lag";
   o.min_lag_ms = 90'000;
-  EXPECT_TRUE(says(o, "younger than min.compaction.lag.ms, 1 min 30 s"));
+  EXPECT_TRUE(says(o, "newer than min.compaction.lag.ms, 1 min 30 s"));
 }
 
 TEST(log_story, scripts_get_everything) {

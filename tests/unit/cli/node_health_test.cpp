@@ -21,7 +21,7 @@ TEST(node_health, a_disk_is_told_of_from_four_fifths_on) {
   EXPECT_FALSE(disk_nearly_full(broker_id{2}, "/data", -1, -1)) << "a broker too old to say";
   const auto full = disk_nearly_full(broker_id{2}, "/data", 1000, 90);
   ASSERT_TRUE(full);
-  EXPECT_EQ(full->found.what, "The disk of /data on broker 2 is 91% full");
+  EXPECT_EQ(full->found.what, "Disk nearly full: /data on broker 2 is 91% full");
 }
 
 TEST(node_health, a_certificate_is_told_of_in_its_last_month) {
@@ -29,7 +29,7 @@ TEST(node_health, a_certificate_is_told_of_in_its_last_month) {
   EXPECT_FALSE(certificate_ends(broker_id{1}, "TLS", timestamp_ms{now.value + 31 * day_ms}, now));
   const auto ends = certificate_ends(broker_id{1}, "TLS", timestamp_ms{now.value + 12 * day_ms}, now);
   ASSERT_TRUE(ends);
-  EXPECT_EQ(ends->found.what, "The certificate of the listener TLS on broker 1 ends in 12 days");
+  EXPECT_EQ(ends->found.what, "TLS certificate of listener TLS on broker 1 ends in 12 days");
 }
 
 TEST(node_health, brokers_that_differ_in_a_setting_of_groups_are_named) {
@@ -38,7 +38,8 @@ TEST(node_health, brokers_that_differ_in_a_setting_of_groups_are_named) {
   const auto differ =
       settings_differ(key, {{broker_id{1}, "525600"}, {broker_id{2}, "10080"}, {broker_id{3}, "525600"}});
   ASSERT_TRUE(differ);
-  EXPECT_EQ(differ->found.what, "Brokers differ in offsets.retention.minutes: 10080 on 2; 525600 on 1, 3");
+  EXPECT_EQ(differ->found.what,
+            "Configuration mismatch between brokers for offsets.retention.minutes: 10080 on 2; 525600 on 1, 3");
 }
 
 // What an alert's summary may look like once Prometheus has filled it in.

@@ -60,7 +60,7 @@ TEST(partition_health, replicas_of_a_broker_that_is_down_need_a_broker_that_has_
   };
   EXPECT_TRUE(mentions(way_out({1}), "add brokers"));
   EXPECT_TRUE(mentions(way_out({1, 2}), "add a broker"));
-  EXPECT_TRUE(mentions(way_out({1, 2, 4}), "let others have the replicas"));
+  EXPECT_TRUE(mentions(way_out({1, 2, 4}), "or reassign the replicas"));
 }
 
 TEST(partition_health, a_partition_without_leader_names_who_has_everything) {
@@ -69,7 +69,7 @@ TEST(partition_health, a_partition_without_leader_names_who_has_everything) {
   const auto found = explain({p}, serving({3}));
   ASSERT_EQ(found.size(), 1U);
   EXPECT_EQ(found[0].is, problem::offline);
-  EXPECT_EQ(found[0].why, "brokers 1 and 2 are down, and only broker 2 had everything that was acknowledged");
+  EXPECT_EQ(found[0].why, "brokers 1 and 2 are down, and only broker 2 had all acknowledged records");
   EXPECT_TRUE(mentions(found[0].way_out, "start broker 2;"));
   EXPECT_TRUE(mentions(found[0].way_out, "--unclean"));
   const auto all_down = explain({health_of(0, -1, {1, 2}, {2, 1})}, serving({3}));
@@ -87,7 +87,7 @@ TEST(partition_health, refused_writes_come_before_those_that_could_be) {
   const auto found = explain({tight, at, below}, serving({1, 3}));
   ASSERT_EQ(found.size(), 3U);
   EXPECT_EQ(found[0].is, problem::below_min_in_sync);
-  EXPECT_TRUE(mentions(found[0].why, "are refused; broker 2 is down")) << found[0].why;
+  EXPECT_TRUE(mentions(found[0].why, "are rejected; broker 2 is down")) << found[0].why;
   EXPECT_EQ(found[1].is, problem::at_min_in_sync);
   EXPECT_EQ(found[2].is, problem::none_to_spare);
   EXPECT_EQ(found[2].partitions.at("orders").front(), partition_id{2});
@@ -97,11 +97,11 @@ TEST(partition_health, refused_writes_come_before_those_that_could_be) {
 TEST(partition_health, tells_a_slow_replica_from_one_that_is_copied_and_one_whose_disk_failed) {
   const auto reason = [](const partition_state& p) { return explain({p}, serving({1, 2, 3})).front().why; };
   auto p = health_of(0, 1, {1, 2, 3}, {1, 3});
-  EXPECT_TRUE(mentions(reason(p), "broker 2 is up, but hasn't caught up"));
+  EXPECT_TRUE(mentions(reason(p), "broker 2 is online, but hasn't caught up"));
   p.adding = health_ids({2});
-  EXPECT_TRUE(mentions(reason(p), "a reassignment copies it to broker 2"));
+  EXPECT_TRUE(mentions(reason(p), "a reassignment is copying it to broker 2"));
   p.offline = health_ids({2});
-  EXPECT_TRUE(mentions(reason(p), "broker 2 has lost the directory"));
+  EXPECT_TRUE(mentions(reason(p), "broker 2 has lost the log directory"));
 }
 
 TEST(partition_health, says_who_leads_in_place_of_the_preferred_replica) {
@@ -116,7 +116,7 @@ TEST(partition_health, a_broker_that_runs_without_a_disk_is_not_called_down) {
   p.eligible = p.offline = health_ids({1});
   const auto found = explain({p}, serving({1, 2}));
   ASSERT_EQ(found.size(), 1U);
-  EXPECT_TRUE(mentions(found[0].why, "on a disk that broker 1 can't use")) << found[0].why;
+  EXPECT_TRUE(mentions(found[0].why, "on a disk that broker 1 cannot use")) << found[0].why;
   EXPECT_TRUE(mentions(found[0].way_out, "--unclean"));
 }
 

@@ -55,7 +55,8 @@ TEST(reassignment, too_few_brokers_are_named_with_the_way_out) {
   const auto moves = plan_moves(three, {planned(0, {1})}, {4, false});
   ASSERT_FALSE(moves);
   EXPECT_EQ(moves.error().code, errc::invalid_argument);
-  EXPECT_NE(moves.error().detail.find("'orders' wants 4 replicas, but 3 brokers can hold them"), std::string::npos);
+  EXPECT_NE(moves.error().detail.find("'orders' requires 4 replicas, but only 3 brokers can host them"),
+            std::string::npos);
 }
 
 TEST(reassignment, a_broker_that_is_down_keeps_its_replicas_and_stands_in_the_way_of_an_even_spread) {
@@ -100,18 +101,18 @@ TEST(reassignment, says_what_is_wrong_with_a_file) {
     return moves ? "fine" : moves.error().detail;
   };
   const auto one = [&](const std::string& partition) { return said(R"({"partitions":[)" + partition + "]}"); };
-  EXPECT_NE(said("[").find("no JSON"), std::string::npos);
-  EXPECT_NE(said("[]").find("no \"partitions\""), std::string::npos);
+  EXPECT_NE(said("[").find("malformed JSON"), std::string::npos);
+  EXPECT_NE(said("[]").find("\"partitions\" array is missing"), std::string::npos);
   EXPECT_NE(said(R"({"version":2,"partitions":[]})").find("version"), std::string::npos);
-  EXPECT_NE(one("3").find("no object"), std::string::npos);
+  EXPECT_NE(one("3").find("not an object"), std::string::npos);
   EXPECT_NE(one(R"({"partition":1})").find("no \"topic\""), std::string::npos);
-  EXPECT_NE(one(R"({"topic":"a","partition":-1})").find("its number"), std::string::npos);
+  EXPECT_NE(one(R"({"topic":"a","partition":-1})").find("no valid \"partition\" number"), std::string::npos);
   EXPECT_NE(one(R"({"topic":"a","partition":1,"replicas":[]})").find("a:1 has no \"replicas\""), std::string::npos);
   EXPECT_NE(one(R"({"topic":"a","partition":1,"replicas":[1,1]})").find("broker 1 twice"), std::string::npos);
-  EXPECT_NE(one(R"({"topic":"a","partition":1,"replicas":[1.5]})").find("no ids"), std::string::npos);
+  EXPECT_NE(one(R"({"topic":"a","partition":1,"replicas":[1.5]})").find("not a broker ID"), std::string::npos);
   EXPECT_NE(one(R"({"topic":"a","partition":1,"replicas":[1],"log_dirs":["/d"]})").find("log_dirs"), std::string::npos);
   const std::string a = R"({"topic":"a","partition":1,"replicas":[1]})";
-  EXPECT_NE(one(a + "," + a).find("a:1 is there twice"), std::string::npos);
+  EXPECT_NE(one(a + "," + a).find("a:1 is listed twice"), std::string::npos);
 }
 
 TEST(reassignment, a_new_broker_gets_its_share_of_users_topics_beside_the_internal_ones) {

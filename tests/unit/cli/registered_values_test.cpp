@@ -128,9 +128,10 @@ TEST_F(registered_values, others_stay_as_they_are_with_one_note_for_each_reason)
   }
   const auto notes = ::testing::internal::GetCapturedStderr();
   EXPECT_EQ(std::count(notes.begin(), notes.end(), '\n'), 3) << notes;
-  EXPECT_NE(notes.find("orders:3 offset 5: the value has no schema id; it is shown as it is"), std::string::npos);
-  EXPECT_NE(notes.find("the value has the schema id 9, which the registry doesn't know"), std::string::npos) << notes;
-  EXPECT_NE(notes.find("the value doesn't fit its schema 1"), std::string::npos) << notes;
+  EXPECT_NE(notes.find("orders:3 offset 5: the value has no schema ID; printing this and similar records"),
+            std::string::npos);
+  EXPECT_NE(notes.find("the value has schema ID 9, which is not in the registry"), std::string::npos) << notes;
+  EXPECT_NE(notes.find("the value is not valid against schema 1"), std::string::npos) << notes;
   EXPECT_EQ(server_.requests() - before, 2) << "each id is asked for once";
 }
 

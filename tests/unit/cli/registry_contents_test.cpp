@@ -52,8 +52,8 @@ TEST(registry_contents, only_what_is_missing_is_planned) {
   const auto plan = plan_import(from, to);
   EXPECT_EQ(plan.registered, (version_keys{{"came back", 1}, {"missing", 1}}));
   EXPECT_EQ(plan.deleted, (version_keys{{"deleted since", 1}}));
-  EXPECT_EQ(found(from, to), (std::vector<std::string>{"another 1 has the id 6, not 5", "came back 1 is deleted",
-                                                       "deleted since 1 isn't deleted", "missing 1 is missing"}));
+  EXPECT_EQ(found(from, to), (std::vector<std::string>{"another 1 has ID 6, not 5", "came back 1 is deleted",
+                                                       "deleted since 1 is not deleted", "missing 1 is missing"}));
 }
 
 TEST(registry_contents, texts_may_be_laid_out_in_another_way) {
@@ -62,9 +62,9 @@ TEST(registry_contents, texts_may_be_laid_out_in_another_way) {
   add(to, "a", 1, 1, R"("schema":"\"string\"")");
   EXPECT_EQ(found(from, to), std::vector<std::string>());
   add(to, "a", 1, 1, R"("schema":"\"int\"")");
-  EXPECT_EQ(found(from, to), std::vector<std::string>{"a 1 has another schema"});
+  EXPECT_EQ(found(from, to), std::vector<std::string>{"a 1 has a different schema"});
   add(to, "a", 1, 1, R"("schemaType":"JSON","schema":"{\"type\":\"string\"}")");
-  EXPECT_EQ(found(from, to), std::vector<std::string>{"a 1 has another type, other references, metadata or rules"});
+  EXPECT_EQ(found(from, to), std::vector<std::string>{"a 1 differs in type, references, metadata or rules"});
 }
 
 TEST(registry_contents, levels_and_modes_count) {
@@ -72,7 +72,7 @@ TEST(registry_contents, levels_and_modes_count) {
   from.scopes = {"", "a"};
   from.settings["a"] = {{"compatibility", "FULL"}};
   from.modes["a"] = "READONLY";
-  EXPECT_EQ(found(from, to), (std::vector<std::string>{"a 0 has no level of its own", "a 0 has no mode of its own"}));
+  EXPECT_EQ(found(from, to), (std::vector<std::string>{"a 0 has no compatibility level set", "a 0 has no mode set"}));
   to.settings["a"] = {{"compatibility", "NONE"}};
   to.modes["a"] = "IMPORT";
   to.modes["b"] = "READONLY";  // of its own

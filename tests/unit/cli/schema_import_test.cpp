@@ -52,7 +52,7 @@ void fill(const registry_server& r) {
 }
 
 constexpr const char* all_compared =
-    "compared 2 contexts, 4 subjects, 5 versions (2 deleted), 1 reference, 3 levels, 2 modes: all the same\n";
+    "compared 2 contexts, 4 subjects, 5 versions (2 deleted), 1 reference, 3 levels, 2 modes: no differences\n";
 
 TEST(schema_import, brings_all_of_a_registry) {
   const registry_server from, to;
@@ -198,7 +198,7 @@ TEST(schema_import, names_a_context_that_would_be_held_to_another_level) {
   add(from, ":.sales:a", "string");
   const auto seen = import_between(from, to);
   EXPECT_EQ(seen.status, 1);
-  EXPECT_NE(seen.out.find("is held to BACKWARD, not FULL"), std::string::npos) << seen.out;
+  EXPECT_NE(seen.out.find("inherits compatibility level BACKWARD, not FULL"), std::string::npos) << seen.out;
 }
 
 }  // namespace

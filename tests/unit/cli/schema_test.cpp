@@ -76,8 +76,8 @@ TEST_F(schema_verbs, check_says_what_is_wrong_and_where) {
   const std::string reason =
       "The field 'amount' at path '/fields/1' in the new schema has no default value and is missing in the old schema";
   const std::string end =
-      "the schema doesn't fit version 1 of orders-value at level BACKWARD, where a new schema reads what the last "
-      "version wrote";
+      "the schema is incompatible with version 1 of orders-value at compatibility level BACKWARD, where a new schema "
+      "must read data written with the latest version";
   auto seen = ask({"check", "orders-value", bad});
   EXPECT_EQ(seen.status, 1);
   EXPECT_EQ(seen.out, "- " + reason + '\n');
@@ -88,7 +88,7 @@ TEST_F(schema_verbs, check_says_what_is_wrong_and_where) {
   EXPECT_EQ(seen.status, 1);
   EXPECT_EQ(seen.err, "jackdaw: " + end + "\n- " + reason + '\n');
   expect({"level", "orders-value", "--set", "none"},
-         "SUBJECT       LEVEL  MEANING\norders-value  NONE   any schema may follow\n");
+         "SUBJECT       LEVEL  MEANING\norders-value  NONE   compatibility is not checked\n");
   expect({"check", "orders-value", bad}, "");
 }
 
@@ -127,7 +127,7 @@ TEST_F(schema_verbs, what_is_deleted_can_be_read_until_it_is_gone_for_good) {
   EXPECT_EQ(ask({"get", "--id", "1"}).status, 4);
   seen = ask({"delete", "orders-value"});
   EXPECT_EQ(seen.status, 4);
-  EXPECT_EQ(seen.err, "jackdaw: Subject 'orders-value' not found; see what there is with: jackdaw schema list\n");
+  EXPECT_EQ(seen.err, "jackdaw: Subject 'orders-value' not found; see: jackdaw schema list\n");
 }
 
 TEST_F(schema_verbs, the_latest_version_can_be_deleted_for_good) {
@@ -135,7 +135,7 @@ TEST_F(schema_verbs, the_latest_version_can_be_deleted_for_good) {
   add("orders-value", order_2);
   const auto seen = ask({"delete", "orders-value", "latest", "--permanent", "--yes"});
   EXPECT_EQ(seen.status, 0) << seen.err;
-  EXPECT_NE(seen.err.find("version 2 of orders-value is deleted for good"), std::string::npos) << seen.err;
+  EXPECT_NE(seen.err.find("version 2 of orders-value permanently deleted"), std::string::npos) << seen.err;
   expect({"list", "orders-value", "--deleted"},
          "SUBJECT       VERSION  ID  TYPE  DELETED\norders-value        1   1  AVRO  no\n");
 }
@@ -174,13 +174,14 @@ TEST_F(schema_verbs, whoever_is_no_registry_is_told_apart) {
       [](const http::request&) { return http::response{.content_type = "text/html", .body = "<html>"}; });
   auto seen = ask(page.url(), {"list"});
   EXPECT_EQ(seen.status, 1);
-  EXPECT_NE(seen.err.find("answers with status 200, which no schema registry does"), std::string::npos) << seen.err;
+  EXPECT_NE(seen.err.find("HTTP status 200 and does not appear to be a schema registry"), std::string::npos)
+      << seen.err;
   seen = ask("http://127.0.0.1:1", {"list"});
   EXPECT_EQ(seen.status, 3);
-  EXPECT_NE(seen.err.find("no schema registry answers at http://127.0.0.1:1"), std::string::npos) << seen.err;
+  EXPECT_NE(seen.err.find("cannot reach the schema registry at http://127.0.0.1:1"), std::string::npos) << seen.err;
   seen = ask("localhost:8081", {"list"});
   EXPECT_EQ(seen.status, 2);
-  EXPECT_NE(seen.err.find("as in http://localhost:8081"), std::string::npos) << seen.err;
+  EXPECT_NE(seen.err.find("example: http://localhost:8081"), std::string::npos) << seen.err;
 }
 
 TEST_F(schema_verbs, a_login_comes_with_the_url) {
@@ -192,7 +193,7 @@ TEST_F(schema_verbs, a_login_comes_with_the_url) {
   EXPECT_EQ(ask(closed.url("alice:a%20pass@"), {"list"}).status, 0);
   const auto seen = ask(closed.url("alice:other@"), {"list"});
   EXPECT_EQ(seen.status, 1);
-  EXPECT_NE(seen.err.find("Unauthorized; name a login"), std::string::npos) << seen.err;
+  EXPECT_NE(seen.err.find("Unauthorized; provide credentials"), std::string::npos) << seen.err;
   EXPECT_EQ(seen.err.find("other"), std::string::npos) << "a password is told";
 }
 

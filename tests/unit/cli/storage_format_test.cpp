@@ -106,7 +106,7 @@ TEST_F(storage_format, refuses_what_makes_no_sense) {
   EXPECT_EQ(refused(plain_broker(), standalone()), "You can only use --standalone on a controller.");
   auto two_ways = standalone();
   two_ways.no_initial_controllers = true;
-  EXPECT_NE(refused(config(), two_ways).find("exclude each other"), std::string::npos);
+  EXPECT_NE(refused(config(), two_ways).find("mutually exclusive"), std::string::npos);
   EXPECT_NE(refused(config(), initial("1@one")).find("ID@HOST:PORT:DIRECTORY-ID"), std::string::npos);
   EXPECT_FALSE(disk.exists("/a")) << "nothing was touched";
 }
