@@ -78,7 +78,7 @@ void settings::add_unknown(const config_setting& setting, bool unknown_is_error)
   // The line of a PEM key or of a JAAS text that lacks the backslash before it.
   const bool may_be_secret = setting.key.find('.') == std::string::npos && setting.key.size() > 20 &&
                              !setting.origin.starts_with("environment variable ");
-  std::string text = setting.origin + ": Unknown key " + (may_be_secret ? "[hidden]" : setting.key);
+  std::string text = setting.origin + ": unknown key " + (may_be_secret ? "[hidden]" : setting.key);
   if (const auto near = nearest_key(config_scope::broker, setting.key)) {
     text += "; did you mean " + std::string(*near) + "?";
   } else {

@@ -118,9 +118,9 @@ TEST(config_loader, the_file_of_an_article_starts_with_one_warning_for_each_fore
 TEST(config_loader, an_unknown_key_names_its_line_and_the_nearest_key) {
   EXPECT_EQ(
       warnings(file("node.id=1\n\nlog.segmet.bytes=1\n")),
-      std::vector<std::string>{"server.properties:3: Unknown key log.segmet.bytes; did you mean log.segment.bytes?"});
+      std::vector<std::string>{"server.properties:3: unknown key log.segmet.bytes; did you mean log.segment.bytes?"});
   EXPECT_EQ(warnings(file("completely.different.thing=1\n")),
-            std::vector<std::string>{"server.properties:1: Unknown key completely.different.thing; "
+            std::vector<std::string>{"server.properties:1: unknown key completely.different.thing; "
                                      "docs/reference/configuration.md lists all keys"});
 }
 
@@ -128,20 +128,20 @@ TEST(config_loader, an_unknown_override_is_an_error) {
   config_input in;
   in.overrides = {"log.dir.s=x", "nonsense"};
   EXPECT_EQ(problems(in),
-            "--override: Unknown key log.dir.s; did you mean log.dirs?\n--override nonsense: expected key=value");
+            "--override: unknown key log.dir.s; did you mean log.dirs?\n--override nonsense: expected key=value");
 }
 
 TEST(config_loader, an_unknown_variable_is_only_a_warning) {
   config_input in;
   in.environment = {{"KAFKA_LOG_SEGMET_BYTES", "5"}};
-  EXPECT_EQ(warnings(in), std::vector<std::string>{"environment variable KAFKA_LOG_SEGMET_BYTES: Unknown key "
+  EXPECT_EQ(warnings(in), std::vector<std::string>{"environment variable KAFKA_LOG_SEGMET_BYTES: unknown key "
                                                    "log.segmet.bytes; did you mean log.segment.bytes?"});
 }
 
 TEST(config_loader, strict_makes_every_unknown_key_an_error_wherever_it_is_set) {
   const std::string wanted =
-      "server.properties:1: Unknown key log.segmet.bytes; did you mean log.segment.bytes?\n"
-      "environment variable KAFKA_NUM_PARTITION: Unknown key num.partition; did you mean num.partitions?";
+      "server.properties:1: unknown key log.segmet.bytes; did you mean log.segment.bytes?\n"
+      "environment variable KAFKA_NUM_PARTITION: unknown key num.partition; did you mean num.partitions?";
   const std::vector<std::pair<std::string, std::string>> variables{{"KAFKA_NUM_PARTITION", "5"}};
   config_input in = file("log.segmet.bytes=1\njackdaw.config.strict=true\n");
   in.environment = variables;
