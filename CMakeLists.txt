@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(jackdaw VERSION 0.1.0 LANGUAGES CXX)
+project(jackdaw VERSION 0.2.0 LANGUAGES CXX)
 
 option(JACKDAW_FUZZ "Build the libFuzzer targets (needs clang)" OFF)
 set(JACKDAW_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, comma-separated (needs clang)")
@@ -13,6 +13,7 @@ set(CMAKE_ARCHIVE_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib)
 enable_testing()
 
 include(cmake/toolbox.cmake)
+include(cmake/optimization.cmake)
 
 # Binding the symbols of shared C++ libraries is a tenth of a node's start, and much of a call of the command line.
 if(NOT JACKDAW_SANITIZE)
@@ -78,8 +79,6 @@ jackdaw_module(http        LINKS jackdaw_net Threads::Threads spdlog::spdlog Ope
 jackdaw_module(app         LINKS jackdaw_http jackdaw_metrics jackdaw_net jackdaw_disk jackdaw_broker spdlog::spdlog)
 jackdaw_module(cli         LINKS jackdaw_net_client jackdaw_net jackdaw_disk jackdaw_security jackdaw_schema jackdaw_protocol CLI11::CLI11 Boost::json PkgConfig::RE2)
 jackdaw_tools()
-# No hot path of the broker is in it: what the optimizer would gain is less than the time it takes.
-target_compile_options(jackdaw_cli PRIVATE $<$<CONFIG:Release>:-Og>)
 if(JACKDAW_SANITIZE MATCHES address)
   # Their tests run longer than the optimizer does; those of all others compile longer than they run.
   foreach(name base protocol log raft coordinator broker_context broker_partitions broker_quorum broker_node)
@@ -94,7 +93,9 @@ if(JACKDAW_FUZZ)
   endforeach()
 endif()
 
+jackdaw_build_info()
 jackdaw_program(jackdawd app)
+jackdaw_link_hot_first(jackdawd)
 jackdaw_program(jackdaw cli)
 include(cmake/install.cmake)
 

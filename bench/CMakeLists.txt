@@ -6,14 +6,17 @@ foreach(source ${sources})
   add_executable(bench_micro_${stem} ${source})
   target_link_libraries(bench_micro_${stem} PRIVATE jackdaw_broker jackdaw_disk jackdaw_metrics jackdaw_registry benchmark::benchmark
     benchmark::benchmark_main jackdaw_options)
+  jackdaw_link_hot_first(bench_micro_${stem})
 endforeach()
 
 # What bench/side-by-side runs: the load that rdkafka_performance can't make, and the floor.
 file(GLOB sources CONFIGURE_DEPENDS load/*.cpp)
 add_executable(bench_load ${sources})
 target_link_libraries(bench_load PRIVATE jackdaw_protocol CLI11::CLI11 jackdaw_options)
+jackdaw_link_hot_first(bench_load)
 add_executable(bench_transactions transactions/main.cpp load/connection.cpp load/request_template.cpp)
 target_link_libraries(bench_transactions PRIVATE jackdaw_protocol CLI11::CLI11 jackdaw_options)
+jackdaw_link_hot_first(bench_transactions)
 file(GLOB sources CONFIGURE_DEPENDS floor/*.cpp)
 add_executable(bench_floor ${sources})
 target_link_libraries(bench_floor PRIVATE jackdaw_protocol jackdaw_options)

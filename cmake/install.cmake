@@ -19,7 +19,7 @@ string(CONFIGURE [[
         file(READ_SYMLINK "$ENV{DESTDIR}${link}" target)
       endif()
       if(EXISTS "$ENV{DESTDIR}${link}" AND NOT target STREQUAL "jackdaw")
-        message(STATUS "Left alone, since it is another program: $ENV{DESTDIR}${link}")
+        message(STATUS "Not replacing another program: $ENV{DESTDIR}${link}")
       else()
         file(CREATE_LINK jackdaw "$ENV{DESTDIR}${link}" SYMBOLIC)
         list(APPEND CMAKE_INSTALL_MANIFEST_FILES "${link}")

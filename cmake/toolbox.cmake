@@ -12,6 +12,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC 12 wrongly reports std::optional and inlined moves as maybe uninitialized, and std::string's operator+ as
   # overlapping (its bugs 105562 and 105651).
   target_compile_options(jackdaw_options INTERFACE -Wno-maybe-uninitialized -Wno-restrict)
+  # GCC collects garbage less often, which shortens large units and does not change the generated code.
+  target_compile_options(jackdaw_options INTERFACE --param=ggc-min-heapsize=524288)
 endif()
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "aarch64")
   # The code is tested where char has a sign. GCC's notes on its calling conventions before version 10 concern no caller.
@@ -96,8 +98,7 @@ function(jackdaw_library NAME SOURCES PRIVATE)
     add_library(jackdaw_${NAME} INTERFACE)
     set(kind INTERFACE)
   else()
-    add_library(jackdaw_${NAME} STATIC ${sources})
-    jackdaw_units(jackdaw_${NAME})
+    add_library(jackdaw_${NAME} STATIC)
     target_link_libraries(jackdaw_${NAME} PRIVATE jackdaw_options)
     set(kind PUBLIC)
   endif()
@@ -108,6 +109,9 @@ function(jackdaw_library NAME SOURCES PRIVATE)
   list(FIND ARG_LINKS ASIO asio)
   list(REMOVE_ITEM ARG_LINKS ASIO)
   target_link_libraries(jackdaw_${NAME} ${kind} ${ARG_LINKS})
+  if(sources)
+    jackdaw_add_sources(${NAME} jackdaw_${NAME} ${sources})
+  endif()
   if(asio GREATER -1 AND kind STREQUAL "PUBLIC")
     if(NOT CMAKE_UNITY_BUILD)
       target_precompile_headers(jackdaw_${NAME} PRIVATE ${CMAKE_SOURCE_DIR}/src/net/asio_pch.hpp)
@@ -122,10 +126,18 @@ function(jackdaw_library NAME SOURCES PRIVATE)
     add_custom_command(OUTPUT ${out}/${stem}.pb.cc ${out}/${stem}.pb.h
       COMMAND protobuf::protoc --cpp_out=${out} -I${proto_dir} ${CMAKE_SOURCE_DIR}/src/${SOURCES}/${ARG_PROTO}
       DEPENDS ${CMAKE_SOURCE_DIR}/src/${SOURCES}/${ARG_PROTO})
-    target_sources(jackdaw_${NAME} PRIVATE ${out}/${stem}.pb.cc)
+    jackdaw_generate_early(jackdaw_${NAME} proto ${out}/${stem}.pb.cc)
     set_source_files_properties(${out}/${stem}.pb.cc PROPERTIES COMPILE_OPTIONS "-w;$<$<CONFIG:Release>:-O1>")
     target_include_directories(jackdaw_${NAME} PRIVATE ${out})
   endif()
+endfunction()
+
+# jackdaw_generate_early(TARGET STEP FILE...): adds generated files to TARGET. Without a target of its own, the generator
+# would wait for every library that TARGET links, and so would every unit that depends on TARGET.
+function(jackdaw_generate_early TARGET STEP)
+  add_custom_target(${TARGET}_${STEP} DEPENDS ${ARGN})
+  add_dependencies(${TARGET} ${TARGET}_${STEP})
+  target_sources(${TARGET} PRIVATE ${ARGN})
 endfunction()
 
 # The generated half of the protocol module: descriptions in, structs and codecs out, in the build directory.
@@ -150,10 +162,11 @@ function(jackdaw_protocol_messages)
     DEPENDS ${dir}/generate.py ${generator} ${dir}/errors.txt ${descriptions})
   add_custom_target(jackdaw_generate DEPENDS ${out}/generated.stamp)
   set_source_files_properties(${sources} PROPERTIES GENERATED ON)
-  add_library(jackdaw_messages OBJECT ${sources})
-  set_target_properties(jackdaw_messages PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 48)
+  add_library(jackdaw_messages OBJECT)
+  set_target_properties(jackdaw_messages PROPERTIES UNITY_BUILD ON)
   target_link_libraries(jackdaw_messages PRIVATE jackdaw_options Boost::headers)
   target_include_directories(jackdaw_messages PRIVATE ${CMAKE_SOURCE_DIR}/include ${out} ${dir})
+  jackdaw_add_sources(messages jackdaw_protocol ${sources})
   add_dependencies(jackdaw_messages jackdaw_generate)
   target_sources(jackdaw_protocol PRIVATE $<TARGET_OBJECTS:jackdaw_messages>)
   target_include_directories(jackdaw_protocol PUBLIC ${out})
@@ -168,18 +181,27 @@ function(jackdaw_metadata_conversion)
   add_custom_command(OUTPUT ${generated}
     COMMAND ${Python3_EXECUTABLE} ${dir}/generate_conversion.py ${dir}/metadata.proto ${out}
     DEPENDS ${dir}/generate_conversion.py ${dir}/metadata.proto)
-  target_sources(jackdaw_metadata PRIVATE ${generated})
+  jackdaw_generate_early(jackdaw_metadata conversion ${generated})
+endfunction()
+
+# The only object that depends on the version and the commit.
+function(jackdaw_build_info)
+  set(out ${CMAKE_BINARY_DIR}/generated/build_info.cpp)
+  add_custom_target(jackdaw_commit BYPRODUCTS ${out} COMMENT "Checking the commit"
+    COMMAND ${CMAKE_COMMAND} -D VERSION=${PROJECT_VERSION} -D OUTPUT=${out} -P ${CMAKE_SOURCE_DIR}/cmake/build_info.cmake)
+  add_library(jackdaw_build_info OBJECT ${out})
+  set_target_properties(jackdaw_build_info PROPERTIES UNITY_BUILD OFF)
+  target_include_directories(jackdaw_build_info PRIVATE ${CMAKE_SOURCE_DIR}/include)
+  target_link_libraries(jackdaw_build_info PRIVATE jackdaw_options)
 endfunction()
 
 # jackdaw_program(NAME MODULE): bin/NAME from src/MODULE/main.cpp.
 function(jackdaw_program NAME MODULE)
   add_executable(${NAME} ${CMAKE_SOURCE_DIR}/src/${MODULE}/main.cpp)
-  target_link_libraries(${NAME} PRIVATE jackdaw_${MODULE} jackdaw_options)
-  target_compile_definitions(${NAME} PRIVATE JACKDAW_VERSION="${PROJECT_VERSION}")
+  target_link_libraries(${NAME} PRIVATE jackdaw_${MODULE} jackdaw_build_info jackdaw_options)
 endfunction()
 
 # jackdaw_test(NAME SOURCES files... LINKS libs...): a GoogleTest program that ctest runs whole.
-set(JACKDAW_LEAVE_OUT "" CACHE STRING "Tests that are built only by name, and not run: CI runs them in another preset")
 function(jackdaw_test NAME)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
   if(NOT ARG_SOURCES)
@@ -201,10 +223,6 @@ function(jackdaw_test NAME)
     target_precompile_headers(${NAME} PRIVATE <gmock/gmock.h> <gtest/gtest.h> <boost/system/result.hpp> <map> <memory>
       <optional> <string> <unordered_map> <vector>)
   endif()
-  if(NAME IN_LIST JACKDAW_LEAVE_OUT)
-    set_target_properties(${NAME} PROPERTIES EXCLUDE_FROM_ALL ON)
-    return()
-  endif()
   add_test(NAME ${NAME} COMMAND ${NAME})
   set_tests_properties(${NAME} PROPERTIES TIMEOUT 1200)  # seconds; a sanitizer makes them five times as slow
   if(NAME MATCHES "^property_")
@@ -215,9 +233,6 @@ endfunction()
 
 # jackdaw_divided_test(NAME COUNT): ctest runs the program in so many parts, named NAME, NAME-2 and so on, side by side.
 function(jackdaw_divided_test NAME COUNT)
-  if(NAME IN_LIST JACKDAW_LEAVE_OUT)
-    return()
-  endif()
   foreach(part RANGE 2 ${COUNT})
     add_test(NAME ${NAME}-${part} COMMAND ${NAME})
     math(EXPR index "${part} - 1")

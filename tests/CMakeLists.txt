@@ -17,6 +17,7 @@ add_custom_command(OUTPUT ${formats}/metadata_0.pb.cc ${formats}/metadata_0.pb.h
   DEPENDS support/formats/metadata_0.proto)
 add_library(jackdaw_older_formats STATIC support/formats/older_readers.cpp ${formats}/metadata_0.pb.cc)
 set_source_files_properties(${formats}/metadata_0.pb.cc PROPERTIES COMPILE_OPTIONS "-w")
+target_compile_options(jackdaw_older_formats PRIVATE $<$<CONFIG:Release>:-Og>)
 target_include_directories(jackdaw_older_formats PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} PRIVATE ${formats})
 target_link_libraries(jackdaw_older_formats PUBLIC jackdaw_base PRIVATE protobuf::libprotobuf jackdaw_options)
 

@@ -1,7 +1,9 @@
+#include "jackdaw/base/build_info.hpp"
 #include "program/app.hpp"
 #include "tools/tools.hpp"
 
 int main(int argc, char** argv) {
-  if (const auto status = jackdaw::cli::run_as_tool(argc, argv, JACKDAW_VERSION)) return *status;
-  return jackdaw::cli::run(argc, argv, JACKDAW_VERSION);
+  const auto build = jackdaw::this_build();
+  if (const auto status = jackdaw::cli::run_as_tool(argc, argv, build.version.c_str())) return *status;
+  return jackdaw::cli::run(argc, argv, build);
 }

@@ -3,6 +3,7 @@ file(GLOB sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
 add_library(jackdaw_sim STATIC ${sources})
 jackdaw_units(jackdaw_sim)
+target_compile_options(jackdaw_sim PRIVATE $<$<CONFIG:Release>:-Og>)  # in CI it compiles for longer than it runs
 target_include_directories(jackdaw_sim PUBLIC ${CMAKE_SOURCE_DIR}/tests ${CMAKE_SOURCE_DIR}/src/broker)
 target_link_libraries(jackdaw_sim PUBLIC jackdaw_broker jackdaw_test_support PRIVATE jackdaw_options fmt::fmt Boost::json)
 
@@ -58,6 +59,7 @@ set_source_files_properties(plants_of_controllers.cpp PROPERTIES SKIP_UNITY_BUIL
 
 add_executable(jackdaw-sim main.cpp)
 target_link_libraries(jackdaw-sim PRIVATE jackdaw_sim jackdaw_options fmt::fmt)
+jackdaw_link_hot_first(jackdaw-sim)
 target_compile_definitions(jackdaw_sim PRIVATE JACKDAW_SCENARIOS="${CMAKE_CURRENT_SOURCE_DIR}/scenarios")
 
 # A fixed batch: each of these scenarios once in two shapes, as long as 60 seeds of one took. Thousands more: jackdaw-sim --seed 1000 --seeds 10000 --jobs 2
