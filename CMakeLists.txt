@@ -48,6 +48,7 @@ jackdaw_module(base        LINKS Boost::headers PkgConfig::ISAL fmt::fmt)
 jackdaw_module(metrics     LINKS jackdaw_base PkgConfig::ZLIB)
 jackdaw_module(protocol    LINKS jackdaw_base PkgConfig::ZSTD PkgConfig::LZ4 PkgConfig::ZLIB Snappy::snappy)
 jackdaw_protocol_messages()
+jackdaw_module(events      LINKS jackdaw_protocol)
 jackdaw_module(log         LINKS jackdaw_protocol)
 jackdaw_module(raft        LINKS jackdaw_base protobuf::libprotobuf PROTO raft.proto)
 jackdaw_module(replica     LINKS jackdaw_base)
@@ -59,11 +60,12 @@ jackdaw_module(registry    LINKS jackdaw_schema jackdaw_metadata fmt::fmt Boost:
 jackdaw_module(controller  LINKS jackdaw_metadata jackdaw_protocol PkgConfig::RE2)
 jackdaw_module(coordinator LINKS jackdaw_metadata jackdaw_protocol fmt::fmt PkgConfig::RE2)
 jackdaw_module(security    LINKS jackdaw_metadata jackdaw_protocol PkgConfig::RE2 OpenSSL::Crypto Boost::json)
-jackdaw_folder(broker context    LINKS jackdaw_metrics jackdaw_log jackdaw_metadata jackdaw_protocol)
+jackdaw_folder(broker context    LINKS jackdaw_events jackdaw_metrics jackdaw_log jackdaw_metadata jackdaw_protocol)
 jackdaw_folder(broker partitions LINKS jackdaw_broker_context jackdaw_registry jackdaw_controller jackdaw_log jackdaw_replica jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt)
 jackdaw_folder(broker clients    LINKS jackdaw_broker_context jackdaw_controller jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt protobuf::libprotobuf
   PROTO telemetry/otlp.proto)
-jackdaw_folder(broker quorum     LINKS jackdaw_broker_context jackdaw_controller jackdaw_coordinator jackdaw_registry jackdaw_security jackdaw_log jackdaw_raft jackdaw_metadata jackdaw_protocol fmt::fmt
+jackdaw_folder(broker events     LINKS jackdaw_broker_context jackdaw_controller jackdaw_coordinator jackdaw_registry jackdaw_security fmt::fmt)
+jackdaw_folder(broker quorum     LINKS jackdaw_broker_events jackdaw_broker_context jackdaw_controller jackdaw_coordinator jackdaw_registry jackdaw_security jackdaw_log jackdaw_raft jackdaw_metadata jackdaw_protocol fmt::fmt
   protobuf::libprotobuf)
 jackdaw_folder(broker shares     LINKS jackdaw_broker_partitions jackdaw_broker_context jackdaw_log jackdaw_metadata jackdaw_protocol)
 jackdaw_folder(broker views      LINKS jackdaw_registry jackdaw_broker_partitions jackdaw_broker_context jackdaw_coordinator jackdaw_log jackdaw_metadata jackdaw_protocol fmt::fmt)
@@ -71,13 +73,13 @@ jackdaw_folder(broker entry      LINKS jackdaw_broker_quorum jackdaw_broker_part
 jackdaw_folder(broker handlers   LINKS jackdaw_registry jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_shares jackdaw_broker_views jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
 jackdaw_folder(broker metrics    LINKS jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context)
 jackdaw_folder(broker node       LINKS jackdaw_broker_metrics jackdaw_broker_handlers jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
-jackdaw_divided_module(broker context partitions clients quorum shares views entry handlers metrics node)
+jackdaw_divided_module(broker context partitions clients events quorum shares views entry handlers metrics node)
 jackdaw_module(disk        LINKS jackdaw_log Threads::Threads)
 jackdaw_module(net         LINKS jackdaw_broker jackdaw_disk Threads::Threads spdlog::spdlog OpenSSL::SSL WITHOUT client)
 jackdaw_library(net_client net/client net LINKS jackdaw_net ASIO)  # apart, so that jackdawd is built without it
 jackdaw_module(http        LINKS jackdaw_net Threads::Threads spdlog::spdlog OpenSSL::SSL PkgConfig::ZLIB ASIO)
 jackdaw_module(app         LINKS jackdaw_http jackdaw_metrics jackdaw_net jackdaw_disk jackdaw_broker spdlog::spdlog)
-jackdaw_module(cli         LINKS jackdaw_net_client jackdaw_net jackdaw_disk jackdaw_security jackdaw_schema jackdaw_protocol CLI11::CLI11 Boost::json PkgConfig::RE2)
+jackdaw_module(cli         LINKS jackdaw_net_client jackdaw_events jackdaw_net jackdaw_disk jackdaw_security jackdaw_schema jackdaw_protocol CLI11::CLI11 Boost::json PkgConfig::RE2)
 jackdaw_tools()
 if(JACKDAW_SANITIZE MATCHES address)
   # Their tests run longer than the optimizer does; those of all others compile longer than they run.

@@ -5,41 +5,35 @@
 #include "jackdaw/base/utf8.hpp"
 
 namespace jackdaw::app {
-namespace {
-
-// The code of a character that ends lines or steers terminals; 0 for any other.
-unsigned control_code(std::string_view character) noexcept {
-  const auto byte = [character](std::size_t i) { return static_cast<unsigned char>(character[i]); };
-  constexpr unsigned delete_code = 0x7f;
-  if (character.size() == 1) return byte(0) < 0x20 || byte(0) == delete_code ? byte(0) : 0;
-  if (character.size() == 2 && byte(0) == 0xc2 && byte(1) < 0xa0) return byte(1);  // U+0080 to U+009F
-  if (character == "\xe2\x80\xa8") return 0x2028;
-  if (character == "\xe2\x80\xa9") return 0x2029;
-  return 0;
-}
-
-}  // namespace
 
 void append_message(std::string& out, std::string_view message, log_format format) {
-  const std::size_t whole_size = message.size();
-  const std::size_t end = out.size() + log_message_bytes_max;
-  while (!message.empty()) {
-    if (out.size() >= end) {
-      out += fmt::format("... ({} of {} bytes omitted)", message.size(), whole_size);
-      return;
-    }
-    const std::size_t size = utf8_character_size(message);
-    const auto character = message.substr(0, size);
-    message.remove_prefix(size == 0 ? 1 : size);
-    if (size == 0) {
-      out += utf8_replacement;
-    } else if (character[0] == '\0' || control_code(character) != 0) {
-      out += fmt::format("\\u{:04x}", control_code(character));
+  const auto quotes = format == log_format::json ? quote_escaping::on : quote_escaping::off;
+  const auto omitted = message.size() - append_escaped(out, message, quotes, log_message_bytes_max);
+  if (omitted != 0) out += fmt::format("... ({} of {} bytes omitted)", omitted, message.size());
+}
+
+void append_json_string(std::string& out, std::string_view text) {
+  out += '"';
+  append_message(out, text, log_format::json);
+  out += '"';
+}
+
+std::string event_as_json(const events::event& e) {
+  std::string out;
+  append_json_string(out, to_string(e));
+  out += R"(,"event":)";
+  append_json_string(out, info_of(e.type).name);
+  for (const auto& f : e.fields) {
+    out += ',';
+    append_json_string(out, f.key);
+    out += ':';
+    if (const auto* text = std::get_if<std::string>(&f.value)) {
+      append_json_string(out, *text);
     } else {
-      if (format == log_format::json && (character == "\"" || character == "\\")) out += '\\';
-      out += character;
+      out += std::to_string(std::get<std::int64_t>(f.value));
     }
   }
+  return out;
 }
 
 }  // namespace jackdaw::app

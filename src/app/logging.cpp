@@ -25,7 +25,15 @@ class message_flag final : public spdlog::custom_flag_formatter {
 
   void format(const spdlog::details::log_msg& message, const std::tm&, spdlog::memory_buf_t& out) override {
     text_.clear();
-    append_message(text_, {message.payload.data(), message.payload.size()}, format_);
+    const std::string_view payload(message.payload.data(), message.payload.size());
+    const std::string_view logger(message.logger_name.data(), message.logger_name.size());
+    if (format_ == log_format::text) {
+      append_message(text_, payload, format_);
+    } else if (logger == name_of(broker::log_component::events)) {
+      text_ = payload;  // only log_event() writes to this logger, and it has rendered the JSON
+    } else {
+      append_json_string(text_, payload);
+    }
     out.append(text_.data(), text_.data() + text_.size());
   }
   std::unique_ptr<custom_flag_formatter> clone() const override { return std::make_unique<message_flag>(format_); }
@@ -41,7 +49,7 @@ std::unique_ptr<spdlog::formatter> formatter_for(const std::string& format, brok
                                                                  : spdlog::pattern_time_type::local);
   out->add_flag<message_flag>('*', is_json ? log_format::json : log_format::text);
   out->set_pattern(is_json ? R"({"time":"%Y-%m-%dT%H:%M:%S.%eZ","level":"%l","node":)" + std::to_string(node.value()) +
-                                 R"(,"component":"%n","message":"%*"})"
+                                 R"(,"component":"%n","message":%*})"
                            : "%Y-%m-%d %H:%M:%S.%e %-7l %-11n %*");
   return out;
 }
@@ -129,6 +137,7 @@ class component_loggers final : public broker::logger_control {
 // Made before the threads that log. Stays to the end of the process, since some threads log while another one ends the
 // log.
 std::shared_ptr<component_loggers> current;
+bool is_json_log = false;
 
 spdlog::logger& logger_of(broker::log_component component) {
   return current ? *current->at(component) : *spdlog::default_logger_raw();
@@ -149,6 +158,7 @@ level_enum level_of(broker::log_level level) noexcept {
 std::shared_ptr<broker::logger_control> start_logging(const std::string& level, const std::string& format,
                                                       broker_id node) {
   current = std::make_shared<component_loggers>(spdlog::level::from_str(level), formatter_for(format, node));
+  is_json_log = format == "json";
   spdlog::drop_all();
   for (const auto& row : broker::log_components) spdlog::register_logger(current->at(row.component));
   spdlog::set_default_logger(current->at(broker::log_component::server));
@@ -161,6 +171,10 @@ void end_logging() {
 
 void log_for_shard(broker::log_level level, broker::log_component component, const std::string& sentence) {
   logger_of(component).log(level_of(level), spdlog::string_view_t(sentence));
+}
+
+void log_event(const events::event& e) {
+  log_for_shard(broker::log_level_of(e), broker::log_component::events, is_json_log ? event_as_json(e) : to_string(e));
 }
 
 bool is_logged(broker::log_level level, broker::log_component component) {

@@ -20,6 +20,7 @@ std::shared_ptr<broker::logger_control> start_logging(const std::string& level, 
 void end_logging();
 // For net::server_options::out.
 void log_for_shard(broker::log_level level, broker::log_component component, const std::string& sentence);
+void log_event(const events::event& e);
 bool is_logged(broker::log_level level, broker::log_component component);
 
 }  // namespace jackdaw::app

@@ -1,5 +1,6 @@
 #include "jackdaw/base/utf8.hpp"
 
+#include <fmt/core.h>
 #include <cstdint>
 #include <cstring>
 
@@ -20,6 +21,40 @@ std::string_view utf8_prefix(std::string_view text, std::size_t bytes_max) noexc
   if (text.size() <= bytes_max) return text;
   while (bytes_max > 0 && (static_cast<unsigned char>(text[bytes_max]) & 0xc0) == 0x80) --bytes_max;
   return text.substr(0, bytes_max);
+}
+
+namespace {
+
+// The code of a character that ends lines or steers terminals; 0 for any other.
+unsigned control_code(std::string_view character) noexcept {
+  const auto byte = [character](std::size_t i) { return static_cast<unsigned char>(character[i]); };
+  constexpr unsigned delete_code = 0x7f;
+  if (character.size() == 1) return byte(0) < 0x20 || byte(0) == delete_code ? byte(0) : 0;
+  if (character.size() == 2 && byte(0) == 0xc2 && byte(1) < 0xa0) return byte(1);  // U+0080 to U+009F
+  if (character == "\xe2\x80\xa8") return 0x2028;
+  if (character == "\xe2\x80\xa9") return 0x2029;
+  return 0;
+}
+
+}  // namespace
+
+std::size_t append_escaped(std::string& out, std::string_view text, quote_escaping quotes, std::size_t bytes_max) {
+  const std::size_t end = out.size() + bytes_max;
+  std::size_t consumed = 0;
+  while (consumed < text.size() && out.size() < end) {
+    const std::size_t size = utf8_character_size(text.substr(consumed));
+    const auto character = text.substr(consumed, size);
+    consumed += size == 0 ? 1 : size;
+    if (size == 0) {
+      out += utf8_replacement;
+    } else if (character[0] == '\0' || control_code(character) != 0) {
+      out += fmt::format("\\u{:04x}", control_code(character));
+    } else {
+      if (quotes == quote_escaping::on && (character == "\"" || character == "\\")) out += '\\';
+      out += character;
+    }
+  }
+  return consumed;
 }
 
 }  // namespace jackdaw

@@ -4,6 +4,8 @@
 
 #include <limits>
 
+#include <google/protobuf/io/coded_stream.h>
+#include <array>
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/metadata/group_changes.hpp"
 #include "jackdaw/metadata/registry_changes.hpp"
@@ -13,6 +15,8 @@
 
 namespace jackdaw::metadata {
 namespace {
+
+constexpr std::uint8_t events_tag = 2 << 3 | 2;  // field 2 of Payload, length-delimited
 
 void add(wire::Payload& payload, std::span<const record> records) {
   for (const record& r : records) record_to_wire(r, *payload.add_records());
@@ -41,6 +45,26 @@ std::vector<std::byte> encode_batches(std::span<const record_batch> batches) {
   return encode_payload([&](wire::Payload& payload) {
     for (const auto& b : batches) add(payload, *b);
   });
+}
+
+void attach_events(std::vector<std::byte>& payload, bytes_view events) {
+  std::array<std::uint8_t, 11> head{events_tag};
+  auto* end = google::protobuf::io::CodedOutputStream::WriteVarint64ToArray(events.size(), &head[1]);
+  std::vector<std::byte> joined;
+  joined.reserve(head.size() + events.size() + payload.size());
+  for (const bytes_view part : {std::as_bytes(std::span(head.data(), end)), events, bytes_view(payload)})
+    joined.insert(joined.end(), part.begin(), part.end());
+  payload = std::move(joined);
+}
+
+bytes_view events_in(bytes_view payload) {
+  if (payload.empty() || payload.front() != std::byte{events_tag}) return {};
+  google::protobuf::io::CodedInputStream in(reinterpret_cast<const std::uint8_t*>(payload.data()),
+                                            static_cast<int>(payload.size()));
+  std::uint64_t size = 0;
+  if (!in.Skip(1) || !in.ReadVarint64(&size)) return {};
+  const auto rest = payload.subspan(static_cast<std::size_t>(in.CurrentPosition()));
+  return size <= rest.size() ? rest.first(size) : bytes_view{};
 }
 
 result<std::vector<record>> decode(bytes_view bytes) {

@@ -41,6 +41,11 @@ void peer_links::renew(broker_id peer, broker::peer_lane lane) {
   if (const auto found = links_.find({peer, lane}); found != links_.end()) found->second->renew();
 }
 
+void peer_links::expect_shutdown(broker_id peer) {
+  const auto found = links_.find({peer, broker::peer_lane::quorum});
+  if (found != links_.end()) found->second->status_log_.expect_shutdown();
+}
+
 // Where the node was last: the machine that has the names may be gone together with it.
 void peer_links::knock(const broker::peer_address& to, peer_knock::done_function done) {
   if (is_closed_) return;

@@ -37,6 +37,9 @@ class peer_links {
   // As environment::renew_connection.
   void renew(broker_id peer, broker::peer_lane lane);
 
+  // As environment::expect_shutdown.
+  void expect_shutdown(broker_id peer);
+
   // As environment::knock.
   void knock(const broker::peer_address& to, peer_knock::done_function done);
 

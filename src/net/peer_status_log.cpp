@@ -49,12 +49,18 @@ void peer_status_log::add_absence(const std::string& why) {
 
 void peer_status_log::add_loss(const std::string& why, bool was_up) {
   is_missed_ = is_missed_ || was_up;
+  if (std::exchange(is_stopping_, false)) {
+    return log_of(log_component::nodes)
+        .info("Node disconnected after its controlled shutdown (node={} address={}:{})", node_.id.value(), node_.host,
+              node_.port);
+  }
   log_of(log_component::nodes)
       .write(was_up ? spdlog::level::warn : spdlog::level::debug, "Node unreachable (node={} address={}:{}): {}",
              node_.id.value(), node_.host, node_.port, why);
 }
 
 void peer_status_log::add_return() {
+  is_stopping_ = false;
   if (std::exchange(is_missed_, false))
     log_of(log_component::nodes)
         .info("Node reachable (node={} address={}:{})", node_.id.value(), node_.host, node_.port);

@@ -44,11 +44,13 @@ class peer_status_log {
   // The node no longer answers; without `was_up` it hasn't answered before, either.
   void add_loss(const std::string& why, bool was_up);
   void add_return();
+  void expect_shutdown() noexcept { is_stopping_ = true; }
 
  private:
   const broker::peer_address& node_;
   logged_refusals& reported_;
-  bool is_missed_ = false;      // the log says that the node can't be reached
+  bool is_missed_ = false;  // the log says that the node can't be reached
+  bool is_stopping_ = false;
   std::string refusal_;         // why a connection was refused last
   std::uint32_t refusals_ = 0;  // in a row for that reason
 };

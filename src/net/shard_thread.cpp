@@ -254,12 +254,18 @@ void shard_thread::call_peer(const broker::peer_address& to, broker::peer_lane l
 
 void shard_thread::renew_connection(broker_id peer, broker::peer_lane lane) { peers_->renew(peer, lane); }
 
+void shard_thread::expect_shutdown(broker_id peer) { peers_->expect_shutdown(peer); }
+
 void shard_thread::knock(const broker::peer_address& to, unique_function<void(bool)> done) {
   peers_->knock(to, std::move(done));
 }
 
 void shard_thread::log(broker::log_level level, broker::log_component component, const std::string& sentence) const {
   if (out_.log != nullptr) out_.log(level, component, sentence);
+}
+
+void shard_thread::log_event(const events::event& e) const {
+  if (out_.log_event != nullptr) out_.log_event(e);
 }
 
 bool shard_thread::is_logged(broker::log_level level, broker::log_component component) const {

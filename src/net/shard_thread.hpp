@@ -79,8 +79,10 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   void call_peer(const broker::peer_address& to, broker::peer_lane lane, std::vector<std::byte> frame,
                  answer_function done) override;
   void renew_connection(broker_id peer, broker::peer_lane lane) override;
+  void expect_shutdown(broker_id peer) override;
   void knock(const broker::peer_address& to, unique_function<void(bool)> done) override;
   void log(broker::log_level level, broker::log_component component, const std::string& sentence) const override;
+  void log_event(const events::event& e) const override;
   bool is_logged(broker::log_level level, broker::log_component component) const override;
   void fail(const error& why) override;
   void wake_at(time_point when) override;

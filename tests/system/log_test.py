@@ -19,7 +19,8 @@ def requests_in(broker):
     """What the component `requests` said; each line must be an object."""
     written = broker.output()
     lines = [json.loads(line) for line in written[:written.rfind('\n') + 1].splitlines()]   # the last one may be under way
-    assert all({'time', 'level', 'node', 'component', 'message'} == set(line) for line in lines), lines
+    common = {'time', 'level', 'node', 'component', 'message'}
+    assert all(common < set(line) if line['component'] == 'events' else common == set(line) for line in lines), lines
     return [line['message'] for line in lines if line['component'] == 'requests' and line['level'] == 'debug']
 
 

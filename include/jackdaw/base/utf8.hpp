@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 
 namespace jackdaw {
@@ -31,5 +32,12 @@ bool is_utf8(std::string_view text) noexcept;
 
 // The longest beginning of `text` that has at most `bytes_max` bytes and doesn't end within a character.
 std::string_view utf8_prefix(std::string_view text, std::size_t bytes_max) noexcept;
+
+enum class quote_escaping : bool { off, on };
+
+// Appends `text` so that it stays on one line and can't control a terminal: control characters and Unicode line
+// separators as \u000a, invalid UTF-8 as U+FFFD. Stops once `out` has grown by `bytes_max`. Returns the number of bytes
+// consumed from `text`.
+std::size_t append_escaped(std::string& out, std::string_view text, quote_escaping quotes, std::size_t bytes_max);
 
 }  // namespace jackdaw

@@ -15,6 +15,7 @@
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/broker/log_component.hpp"
+#include "jackdaw/events/event.hpp"
 
 namespace jackdaw::broker {
 
@@ -88,6 +89,10 @@ struct peer_address {
 // Levels of lines in the broker's log. The environment knows which node writes them.
 enum class log_level : std::uint8_t { debug, info, warning, error };
 
+inline log_level log_level_of(const events::event& e) noexcept {
+  return info_of(e.type).is_warning ? log_level::warning : log_level::info;
+}
+
 // One per shard; called on that shard's thread only. Everything that it is handed runs later, never inside the call.
 class environment {
  public:
@@ -118,6 +123,9 @@ class environment {
   // Calls that wait for an answer end with errc::closed, and what is sent next goes by a new connection.
   virtual void renew_connection(broker_id peer, peer_lane lane) = 0;
 
+  // The peer has announced a controlled shutdown, so losing the connection to it is not logged as a failure.
+  virtual void expect_shutdown(broker_id /*peer*/) {}
+
   // Finds out whether the host of a node is there: `done` gets true as soon as it answers in any way, be it that nobody
   // listens there or that the process stands still, and false after 200 ms without an answer. `done` runs once, on this
   // thread, unless the shard stops.
@@ -133,6 +141,7 @@ class environment {
   virtual network_use network() const = 0;
 
   virtual void log(log_level level, log_component component, const std::string& sentence) const = 0;
+  virtual void log_event(const events::event& e) const { log(log_level_of(e), log_component::events, to_string(e)); }
   // Whether such a line would be written: asked where making it costs something.
   virtual bool is_logged(log_level level, log_component component) const = 0;
 

@@ -20,6 +20,7 @@ enum class log_component : std::uint8_t {
   groups,
   security,
   requests,
+  events,
 };
 
 struct log_component_row {
@@ -44,6 +45,8 @@ inline constexpr std::array log_components{
     log_component_row{log_component::security, "security",
                       "Authentication failures, ACL denials, certificates and keys"},
     log_component_row{log_component::requests, "requests", "Client requests; at DEBUG, one line per response"},
+    log_component_row{log_component::events, "events",
+                      "cluster events: admin changes, failovers, ISR changes and rebalances"},
 };
 
 constexpr std::string_view name_of(log_component component) noexcept {

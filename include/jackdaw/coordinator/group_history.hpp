@@ -50,6 +50,13 @@ struct rebalance_report {
   std::int32_t partitions_assigned = -1;  // assigned; -1: not a consumer's assignment
 };
 
+// A rebalance has started or completed.
+struct rebalance_notice {
+  std::string group;
+  bool is_completed = false;
+  rebalance_report report;
+};
+
 class group_history {
  public:
   // Old reports are dropped when there are more than reports_max, or more than bytes_max in all. Texts, which clients
@@ -71,6 +78,9 @@ class group_history {
   void assigned(std::int32_t moved, std::int32_t total);
   void sync_done(now_t now);
 
+  // Appends the starts and completions since `cursor`, which is 0 for a new history, and advances it.
+  void read_notices(const std::string& group, std::uint64_t& cursor, std::vector<rebalance_notice>& out) const;
+
   // About the memory that the history takes.
   std::size_t bytes() const noexcept { return bytes_; }
   // The newest last.
@@ -80,6 +90,7 @@ class group_history {
   void grow(std::size_t bytes);
 
   std::deque<rebalance_report> reports_;
+  std::uint64_t started_ = 0;  // rebalances, including those whose reports were dropped
   std::size_t bytes_ = 0;
   time_point began_{};
 };

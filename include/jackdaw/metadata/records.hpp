@@ -239,6 +239,11 @@ using record_batch = std::shared_ptr<const std::vector<record>>;
 std::vector<std::byte> encode(std::span<const record> records);
 std::vector<std::byte> encode_batches(std::span<const record_batch> batches);
 
+// Adds encoded cluster events to a payload. They change no state, and earlier releases skip them.
+void attach_events(std::vector<std::byte>& payload, bytes_view events);
+// A view into the payload; empty if it has no events. Takes constant time.
+bytes_view events_in(bytes_view payload);
+
 // About the bytes that a record takes in a payload, to keep payloads small.
 std::size_t roughly_bytes(const record& r) noexcept;
 

@@ -18,6 +18,7 @@ struct outlets {
   void (*log)(broker::log_level level, broker::log_component component, const std::string& sentence) = nullptr;
   bool (*is_logged)(broker::log_level level, broker::log_component component) = nullptr;
   void (*on_failure)(const error& why) = nullptr;  // does not return
+  void (*log_event)(const events::event& e) = nullptr;
 };
 
 }  // namespace jackdaw::net

@@ -104,6 +104,8 @@ class shard_context {
   // Tasks that live as long as the shard, and the parent of every other scope on it.
   task_scope tasks;
   work_watch work;
+  // Records an event that the controller doesn't know of, such as a truncation. Adds this broker's id.
+  unique_function<void(events::event)> report_event;
   // The cluster's state has let this process serve, once. Before that the state is about earlier processes of this
   // node: no log is led, followed, made or deleted.
   bool is_in_service = false;

@@ -62,7 +62,7 @@ void take_peer_message(shard_state& shard, const caller& by, const buffer& frame
   const bool is_authenticated = !by.proof.empty() && !m->is_stranger;
   shard.env.post(control_shard_id,
                  [from = std::move(from), is_authenticated, clock = timestamp_ms{m->wall_clock_ms},
-                  asked = m->do_you_reach, reached = m->i_reach, missed = m->i_miss,
+                  asked = m->do_you_reach, reached = m->i_reach, missed = m->i_miss, is_stopping = m->is_stopping,
                   taken_by = std::string(m->id_taken_by), payload = std::move(payload)](broker::shard& s) {
                    auto* member = s.state().metadata.get();
                    if (member == nullptr) return;
@@ -70,6 +70,7 @@ void take_peer_message(shard_state& shard, const caller& by, const buffer& frame
                    // An older program sends no time. A node that is elected by this message knows the time then.
                    if (clock.value != 0) member->heard_clock(from.id, clock);
                    member->on_peer_message(from, is_authenticated, payload);
+                   if (is_stopping) member->peer_stopping(from.id, from.incarnation);
                    if (asked != broker_id{}) member->silence().asked(from.id, asked);
                    if (reached != broker_id{}) member->silence().witness_reaches(reached);
                    if (missed != broker_id{}) member->silence().witness_misses(missed);
@@ -88,6 +89,7 @@ void greet_others(shard_state& control_shard) {
     auto greeting = message_from(control_shard.server().cluster_id, member.own_address_for(id));
     greeting.wall_clock_ms = control_shard.now.wall.value;
     greeting.to_id = id;
+    greeting.is_stopping = member.is_stopping();
     control_shard.env.send_to_peer(*at, peer_lane::quorum, protocol::encode_sized(greeting, peer_message_version));
   }
 }

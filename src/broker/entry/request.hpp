@@ -251,4 +251,10 @@ class request {
 
 using request_ptr = std::unique_ptr<request>;
 
+// The client to report in the events that the request causes; empty for a node's own request. Valid as long as `r`.
+inline events::origin origin_of(const request& r) noexcept {
+  if (r.from().identity.type == node_principal_type) return {};
+  return {r.from().name, r.from().host, r.client_id()};
+}
+
 }  // namespace jackdaw::broker

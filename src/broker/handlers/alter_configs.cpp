@@ -106,11 +106,19 @@ controller::verdict refuse_another(broker_id self, std::string_view name) {
                             fmt::format("Unexpected broker id, expected {}, but received {}", self.value(), name));
 }
 
-controller::verdict alter_here(const shard_state& shard, const replaced_resource& resource, bool) {
-  return refuse_another(shard.node_id(), resource.resource_name);
+std::string level_of_logger(const logger_control& control, std::string_view name) {
+  for (const auto& logger : control.loggers()) {
+    if (logger.name == name) return logger.level;
+  }
+  return {};
 }
 
-controller::verdict alter_here(const shard_state& shard, const requested_resource& resource, bool validate_only) {
+controller::verdict alter_here(const request& r, const replaced_resource& resource, bool) {
+  return refuse_another(r.home().node_id(), resource.resource_name);
+}
+
+controller::verdict alter_here(const request& r, const requested_resource& resource, bool validate_only) {
+  auto& shard = r.home();
   if (resource.resource_name != std::to_string(shard.node_id().value()))
     return refuse_another(shard.node_id(), resource.resource_name);
   const auto& control = shard.options.server->loggers;
@@ -120,11 +128,14 @@ controller::verdict alter_here(const shard_state& shard, const requested_resourc
   }
   if (validate_only) return {};
   for (const auto& c : resource.configs) {
+    events::event changed(events::event_type::config_changed);
+    changed.with("resource", "broker-logger").with("key", c.name).with("old", level_of_logger(*control, c.name));
     if (static_cast<config_operation>(c.config_operation) == config_operation::set) {
       control->set_level(c.name, c.value.value_or(""));
     } else {
       control->unset_level(c.name);
     }
+    shard.report_event(changed.with("new", level_of_logger(*control, c.name)).with(origin_of(r)));
   }
   return {};
 }
@@ -193,7 +204,7 @@ template <class Response, class Request>
 void answer_with_rest(request& r, const Request& asked, const own_part& own, Response message) {
   for (const auto& resource : asked.resources) {
     if (!own.has(resource)) continue;
-    const auto outcome = own.is_refused(resource) ? own.on_tls : alter_here(r.home(), resource, asked.validate_only);
+    const auto outcome = own.is_refused(resource) ? own.on_tls : alter_here(r, resource, asked.validate_only);
     auto& row = message.responses.emplace_back();
     row.resource_type = resource.resource_type;
     row.resource_name = resource.resource_name;

@@ -80,13 +80,17 @@ void ask_coordinator(request_ptr r, Ask ask, Reply reply) {
   });
 }
 
+// The changes of an admin request are reported as cluster events.
+enum class request_role : bool { member, admin };
+
 // The same for one part of the core: `ask(part, waiter, now, effects)` decides, and the waiter gets the answer.
 template <auto part, class Answer, class Ask, class Reply>
-void ask_of(request_ptr r, Ask ask, Reply reply) {
+void ask_of(request_ptr r, Ask ask, Reply reply, request_role role = request_role::member) {
   ask_coordinator<Answer>(
       std::move(r),
-      [ask = std::move(ask)](active_coordinator& host, request&, auto done) mutable {
-        host.decide<Answer>(part, std::move(ask), std::move(done));
+      [ask = std::move(ask), role](active_coordinator& host, request& it, auto done) mutable {
+        const auto from = origin_of(it);
+        host.decide<Answer>(part, std::move(ask), std::move(done), role == request_role::admin ? &from : nullptr);
       },
       std::move(reply));
 }

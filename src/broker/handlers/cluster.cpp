@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "activity.hpp"
+#include "cluster_events.hpp"
 #include "cluster_view.hpp"
 #include "decisions.hpp"
 #include "entry/forwarding.hpp"
@@ -81,6 +82,14 @@ task<> answer_controllers(request_ptr r, protocol::describe_cluster_response ans
   r->respond(answer);
 }
 
+task<> respond_with_events(request_ptr r, protocol::describe_cluster_response response, result<events::query> wanted) {
+  if (!wanted) co_return r->close_connection("invalid cluster events query: " + wanted.error().detail);
+  const auto found = co_await find_events(r.get(), std::move(*wanted));
+  const auto encoded = events::encode(found);
+  response.unknown_tags.add({events::describe_cluster_tag, encoded});
+  r->respond(response);
+}
+
 }  // namespace
 
 task<> handle_describe_cluster(request_ptr r) {
@@ -102,6 +111,8 @@ task<> handle_describe_cluster(request_ptr r) {
   const auto image = r->home().image;  // the answer has views of it
   answer.controller_id = r->home().node_id();
   add_brokers(answer, *image, c->info.listener, asked.include_fenced_brokers);
+  if (const auto* tag = asked.unknown_tags.find(events::describe_cluster_tag))
+    co_return co_await respond_with_events(std::move(r), std::move(answer), events::decode_query(tag->value));
   if (!asks_for_addition(asked) || !may_see_addition(*r)) co_return r->respond(answer);
   const auto report = co_await gather_activity(r->home());
   add_activity(*r, answer, report);

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "entry/api_entry.hpp"
 #include "entry/metadata_submit.hpp"
 #include "entry/shard_state.hpp"
 #include "handlers.hpp"
@@ -105,8 +106,11 @@ void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
   };
   if (raw->r->is_refused()) return finish(fail(errc::not_leader, "no active controller responded; try again"));
   if constexpr (with_quota<Change>) raw->user = raw->r->from().identity.name;
+  // Requests between nodes carry their connection's principal, but they are not admin changes.
+  const bool is_from_node = shard.find_api(static_cast<std::int16_t>(raw->r->api().key))->callers == audience::nodes;
   submit_metadata(
-      shard, [raw](shard_state& control_shard) { raw->prepare(control_shard); },
+      shard, is_from_node ? events::origin{} : origin_of(*raw->r),
+      [raw](shard_state& control_shard) { raw->prepare(control_shard); },
       [raw, decide](const metadata::image& image, random_source& random) {
         auto decided = decide(*raw, image, random);
         raw->reply = std::move(decided.reply);

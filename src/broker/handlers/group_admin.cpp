@@ -203,11 +203,13 @@ void handle_delete_groups(request_ptr r) {
   keep_first_of_each(asked.groups_names);
   ask_coordinator<coordinator::rows_answer>(
       std::move(r),
-      [asked](active_coordinator& groups, request&, auto done) mutable {
-        groups.remove_groups({asked.groups_names.begin(), asked.groups_names.end()},
-                             [done = std::move(done)](std::vector<error_code> codes) mutable {
-                               done(coordinator::rows_answer{error_code::none, std::move(codes)});
-                             });
+      [asked](active_coordinator& groups, request& it, auto done) mutable {
+        groups.remove_groups(
+            {asked.groups_names.begin(), asked.groups_names.end()},
+            [done = std::move(done)](std::vector<error_code> codes) mutable {
+              done(coordinator::rows_answer{error_code::none, std::move(codes)});
+            },
+            origin_of(it));
       },
       [asked](request& it, const coordinator::rows_answer& a) {
         JD_ASSERT(a.error != error_code::none || a.rows.size() == asked.groups_names.size(), a.rows.size());

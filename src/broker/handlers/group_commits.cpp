@@ -55,8 +55,8 @@ void handle_offset_commit(request_ptr r) {
   if (core.offsets.empty()) return answer_commit(*r, work, {});
   ask_coordinator<rows_answer>(
       std::move(r),
-      [core = std::move(core)](active_coordinator& groups, request&, auto done) mutable {
-        groups.commit(std::move(core), std::move(done));
+      [core = std::move(core)](active_coordinator& groups, request& it, auto done) mutable {
+        groups.commit(std::move(core), std::move(done), origin_of(it));
       },
       [work = std::move(work)](request& it, const rows_answer& a) { answer_commit(it, work, a); });
 }
@@ -86,9 +86,9 @@ void handle_offset_delete(request_ptr r) {
   });
   ask_coordinator<rows_answer>(
       std::move(r),
-      [group = std::string(asked.group_id), keys = std::move(keys)](active_coordinator& groups, request&,
+      [group = std::string(asked.group_id), keys = std::move(keys)](active_coordinator& groups, request& it,
                                                                     auto done) mutable {
-        groups.remove_offsets(group, keys, std::move(done));
+        groups.remove_offsets(group, keys, std::move(done), origin_of(it));
       },
       [asked, partitions = std::move(partitions)](request& it, const rows_answer& a) {
         answer_delete(it, asked, partitions, a);

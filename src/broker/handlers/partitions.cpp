@@ -57,6 +57,7 @@ namespace {
 struct delete_question : partition_question {
   offset before;
   duration at_most{};
+  events::origin from;
   offset low_watermark{-1};
 };
 
@@ -64,7 +65,7 @@ task<> delete_before(shard_state& owner, delete_question* q) {
   auto* p = co_await open_partition(owner, q);
   if (p == nullptr) co_return;
   const auto outcome = co_await wait_for<deletion_outcome>(
-      [&](auto done) { owner.partitions.delete_records(*p, q->before, q->at_most, std::move(done)); });
+      [&](auto done) { owner.partitions.delete_records(*p, q->before, q->at_most, std::move(done), q->from); });
   if (outcome) {
     q->low_watermark = *outcome;
   } else {
@@ -82,6 +83,7 @@ task<> handle_delete_records(request_ptr r) {
   protocol::for_each_partition(asked, [&](const named_partition& name, const auto& entry) {
     auto* q = questions.ask(*shard.image, name.topic, name.partition).first;
     q->before = entry.offset;  // if a partition is named twice, the last offset counts
+    q->from = origin_of(*r);
     q->at_most = duration_of_ms(asked.timeout_ms);
     if (is_internal_topic(name.topic)) q->error = error_code::invalid_topic_exception;
   });

@@ -93,7 +93,7 @@ task<> handle_schema_registry(request_ptr r) {
   // followed it.
   const bool is_newest = asked.is_for_newest || registry::may_change(call);
   const auto given = co_await wait_on_control_shard<registry_answer>(shard, [&](shard_state& there, auto done) {
-    there.metadata->call_registry(std::move(call), asked.is_for_newest, std::move(may), std::move(done));
+    there.metadata->call_registry(std::move(call), asked.is_for_newest, std::move(may), std::move(done), origin_of(*r));
   });
   if (given.error == error_code::not_controller && !given.may_be_done && r->can_requeue())
     co_return request::requeue(std::move(r));

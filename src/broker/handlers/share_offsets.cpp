@@ -246,7 +246,8 @@ void handle_alter_share_group_offsets(request_ptr r) {
           }
         }
         it.respond(message);
-      });
+      },
+      request_role::admin);
 }
 
 // ---- DeleteShareGroupOffsets
@@ -281,7 +282,8 @@ void handle_delete_share_group_offsets(request_ptr r) {
           to.error_message = topic == nullptr ? no_such_partition : "There is no offset information to delete.";
         }
         it.respond(message);
-      });
+      },
+      request_role::admin);
 }
 
 }  // namespace jackdaw::broker

@@ -50,7 +50,7 @@ task<> change_voters(request_ptr r, voter_change change, voter_reply respond) {
   if (r->is_refused()) co_return respond(*r, no_controller);
   const auto changed = co_await wait_on_control_shard<result<void>>(r->home(), [&](shard_state& there, auto done) {
     JD_ASSERT(there.metadata != nullptr);
-    there.metadata->change_voters(change, std::move(done));
+    there.metadata->change_voters(change, std::move(done), origin_of(*r));
   });
   if (changed) co_return respond(*r, {});
   if (changed.error().code == errc::not_leader && r->can_requeue()) co_return request::requeue(std::move(r));

@@ -235,6 +235,8 @@ void begin_recovery(shard_state& control_shard) {
 }
 
 task<> hand_over_node(shard_state& control_shard) {
+  control_shard.metadata->peer_stopping(control_shard.node_id(), control_shard.server().incarnation);
+  greet_others(control_shard);
   co_await control_shard.metadata->hand_over();
   co_await on_each_shard(control_shard, [](shard_state& s) { return s.forwarding->notify_transactional_clients(); });
 }

@@ -62,6 +62,12 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
       forwarding(std::make_unique<broker::forwarding>(*this)) {
   partitions.set_isr_proposer([this](const partition_key& key, leader_epoch epoch,
                                      const replica::isr_proposal& wanted) { isr.propose(key, epoch, wanted); });
+  report_event = [this](events::event e) {
+    e.fields.insert(e.fields.begin(), {"broker", node_id().value()});
+    env.post(control_shard_id, [e = std::move(e)](broker::shard& s) mutable {
+      if (const auto& member = s.state().metadata) member->recorder().record_local(std::move(e));
+    });
+  };
   partitions.set_schema_sources(make_schema_sources(*this));
   shares = std::make_unique<share_groups>(*this);
   internal = std::make_unique<internal_topics>(*this);

@@ -43,16 +43,16 @@ task<> follower_steps::cut(partition_key key, std::uint64_t role, replica::follo
 log::truncation_job follower_steps::prepare_cut(hosted_partition& p, broker_id leader,
                                                 const replica::follower_step& step) {
   const auto to = std::max(step.at, p.log->log_start_offset());
-  shard_.log(
-      log_level::info,
-      p.damaged_at
-          ? fmt::format("Truncating corrupt log to fetch it again from the leader (partition={} offset={} leader={})",
-                        log::directory_name(p.name), to.value(), leader.value())
-      : step.what == kind::restart
-          ? fmt::format("Truncating entire log to restart at the leader's log start offset (partition={} offset={})",
-                        log::directory_name(p.name), step.at.value())
-          : fmt::format("Truncating log that diverges from the leader (partition={} log_end_offset={} offset={})",
-                        log::directory_name(p.name), p.log->log_end_offset().value(), to.value()));
+  const auto* reason = p.damaged_at                 ? "corrupt batch"
+                       : step.what == kind::restart ? "restarting at the leader's log start offset"
+                                                    : "diverged from the leader";
+  shard_.report_event(events::event(events::event_type::log_truncated)
+                          .with("topic", p.name.topic)
+                          .with("partition", p.name.partition.value())
+                          .with("old_end_offset", p.log->log_end_offset().value())
+                          .with("new_end_offset", (step.what == kind::restart ? step.at : to).value())
+                          .with("leader", leader.value())
+                          .with("reason", reason));
   files_.use(p);
   return step.what == kind::restart ? p.log->prepare_restart(step.at) : p.log->prepare_truncation(to);
 }

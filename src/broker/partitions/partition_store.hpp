@@ -77,8 +77,9 @@ class partition_store {
   // Whether the partition's directory was there at start, and where; nothing if it wasn't, or has gone since.
   std::optional<std::size_t> found_in(const log::topic_partition& name) const { return opener_.found_in(name); }
   // record_deletions says when `done` is called.
-  void delete_records(hosted_partition& p, offset before, duration at_most, deletion_function done) {
-    deletions_.begin(p, before, at_most, std::move(done));
+  void delete_records(hosted_partition& p, offset before, duration at_most, deletion_function done,
+                      const events::origin& from = {}) {
+    deletions_.begin(p, before, at_most, std::move(done), from);
   }
   // Moves a partition to another data directory. prefer_directory(): a partition that doesn't exist yet is to be made
   // there.

@@ -13,7 +13,8 @@ offset record_deletions::low_watermark(const hosted_partition& p) {
   return p.as_leading()->core.low_watermark(p.log->log_start_offset());
 }
 
-void record_deletions::begin(hosted_partition& p, offset before, duration at_most, deletion_function done) {
+void record_deletions::begin(hosted_partition& p, offset before, duration at_most, deletion_function done,
+                             const events::origin& from) {
   JD_ASSERT(p.as_leading() != nullptr, p.name.topic, p.name.partition.value());
   if (!p.log->config().cleanup_delete) {
     return done(partition_problem{error_code::policy_violation, "cleanup.policy of the topic does not contain delete"});
@@ -21,10 +22,17 @@ void record_deletions::begin(hosted_partition& p, offset before, duration at_mos
   const offset start = before.value() == -1 ? p.high_watermark() : before;
   if (start > p.high_watermark() || start.value() < 0)
     return done(partition_problem{error_code::offset_out_of_range, "the offset is above the high watermark"});
-  if (start > p.log->log_start_offset()) {
+  if (const auto old_start = p.log->log_start_offset(); start > old_start) {
     if (auto moved = p.log->move_log_start(start); !moved)
       return done(partition_problem{error_code::kafka_storage_error, moved.error().detail});
     progress_.note_checkpoints(p);
+    // Reported before the followers confirm, because the records are deleted even if the request times out.
+    shard_.report_event(events::event(events::event_type::records_deleted)
+                            .with("topic", p.name.topic)
+                            .with("partition", p.name.partition.value())
+                            .with("old_start_offset", old_start.value())
+                            .with("new_start_offset", start.value())
+                            .with(from));
   }
   if (const auto reached = low_watermark(p); reached >= start) return done(reached);
   const auto deadline = shard_.now.steady + std::max(at_most, duration::zero());

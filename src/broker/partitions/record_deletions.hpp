@@ -23,7 +23,7 @@ class record_deletions {
       : shard_(shard), table_(table), progress_(progress) {}
 
   // Deletes the records before `before` of a partition that this broker leads; -1 is the high watermark.
-  void begin(hosted_partition& p, offset before, duration at_most, deletion_function done);
+  void begin(hosted_partition& p, offset before, duration at_most, deletion_function done, const events::origin& from);
   // A replica's log starts at `start`.
   void heard(hosted_partition& p, broker_id replica, offset start);
   // The leaders or the replicas in sync may have changed.

@@ -4,7 +4,8 @@
 
 namespace jackdaw::broker {
 
-void active_controller::submit(decide_function decide, unique_function<void(result<void>)> done) {
+void active_controller::submit(decide_function decide, unique_function<void(result<void>)> done,
+                               const events::origin& from) {
   if (is_abandoned_) return done(fail(errc::not_leader, "this node is not the active controller"));
   if (!quorum_.is_open()) return done(fail(errc::closed, "the broker is shutting down"));
   // Refused before anything is decided: so the caller can be sure that nothing was done, and ask another node.
@@ -24,7 +25,8 @@ void active_controller::submit(decide_function decide, unique_function<void(resu
     drop_newest_if_idle();
     return done(error(*trouble));
   }
-  auto proposed = quorum_.propose(raft::make_payload(metadata::encode(records)));
+  auto derived = derive_cluster_events({newest_->current(), shard_.config().settings, stopping_}, records, from);
+  auto proposed = outbox_.propose(metadata::encode(records), std::move(derived));
   if (!proposed) {
     drop_newest_if_idle();
     return done(proposed.error());

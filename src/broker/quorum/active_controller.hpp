@@ -15,6 +15,8 @@
 #include "cluster_state.hpp"
 #include "context/shard_context.hpp"
 #include "decide_function.hpp"
+#include "event_outbox.hpp"
+#include "events/derive.hpp"
 #include "quorum.hpp"
 
 namespace jackdaw::broker {
@@ -22,12 +24,13 @@ namespace jackdaw::broker {
 // Shard 0's thread only.
 class active_controller {
  public:
-  active_controller(shard_context& control_shard, quorum& q, const cluster_state& state)
-      : shard_(control_shard), quorum_(q), state_(state) {}
+  active_controller(shard_context& control_shard, quorum& q, const cluster_state& state, event_outbox& outbox,
+                    const stopping_nodes& stopping)
+      : shard_(control_shard), quorum_(q), state_(state), outbox_(outbox), stopping_(stopping) {}
 
   // `done` runs once, at once or later: with errc::not_leader, errc::closed, errc::io or errc::no_space if the decision
   // failed.
-  void submit(decide_function decide, unique_function<void(result<void>)> done);
+  void submit(decide_function decide, unique_function<void(result<void>)> done, const events::origin& from = {});
   // Waits for an entry that was proposed otherwise: `done` as in submit().
   void wait_for(raft_index index, unique_function<void(result<void>)> done);
   // The epoch for a new registration: above all epochs that were given out.
@@ -52,6 +55,8 @@ class active_controller {
   shard_context& shard_;
   quorum& quorum_;
   const cluster_state& state_;
+  event_outbox& outbox_;
+  const stopping_nodes& stopping_;
   // The newest state, entries in flight included; null while there are none.
   std::unique_ptr<metadata::image_builder> newest_;
   raft_index last_proposed_;

@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "events/derive.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/shell_words.hpp"
 
@@ -17,6 +18,8 @@ using protocol::error_code;
 namespace {
 
 constexpr auto pause_between_turns = std::chrono::milliseconds(1);
+
+constexpr events::origin retention_expired{.reason = "expired (offsets.retention.minutes)"};
 
 // As Kafka names members: the client's own name, and a uuid in the usual form.
 std::string new_member_id(std::string_view named_by, const uuid& id) {
@@ -79,25 +82,29 @@ void active_coordinator::tell_of(const coordinator::broken_part& b) {
                         b.name, b.why, word_for_shell(b.name)));
 }
 
-void active_coordinator::perform(coordinator::coordinator_effects effects) {
+void active_coordinator::perform(coordinator::coordinator_effects effects, const events::origin* from) {
   for (const auto& b : core_.groups.take_broken()) tell_of(b);
-  for (auto& p : effects.proposals) to_propose_.push_back(std::move(p));
+  for (const auto& notice : effects.rebalances) log_.report(derive_rebalance_event(notice));
+  for (auto& p : effects.proposals) {
+    auto derived = from != nullptr ? derive_group_events(*image_, committed_, *p.records, *from) : events::event_list();
+    to_propose_.emplace_back(std::move(p), std::move(derived));
+  }
   for (auto& order : effects.markers) write_markers_(std::move(order));
   for (auto& [w, answer] : effects.answers) waiting_.answer(w, std::move(answer));
   // The log may refuse a proposal at once. The consequences come after the proposals that were decided before.
   if (std::exchange(is_proposing_, true)) return;
   while (!to_propose_.empty()) {
-    auto p = std::move(to_propose_.front());
+    auto [p, derived] = std::move(to_propose_.front());
     to_propose_.pop_front();
-    propose(std::move(p));
+    propose(std::move(p), std::move(derived));
   }
   is_proposing_ = false;
 }
 
-void active_coordinator::propose(coordinator::proposal p) {
+void active_coordinator::propose(coordinator::proposal p, events::event_list derived) {
   JD_ASSERT(p.records && !p.records->empty() && p.id > last_proposed_, p.id, last_proposed_);
   last_proposed_ = p.id;
-  log_.append(std::move(p.records),
+  log_.append(std::move(p.records), std::move(derived),
               [this, id = p.id, alive = std::weak_ptr<char>(alive_)](const result<void>& outcome) mutable {
                 if (alive.expired()) return;
                 coordinator::coordinator_effects effects;
@@ -139,9 +146,13 @@ error_code active_coordinator::leave(const std::string& group, const std::string
 
 // ---- offsets
 
-void active_coordinator::commit(coordinator::commit_request request, unique_function<void(rows_answer)> done) {
+void active_coordinator::commit(coordinator::commit_request request, unique_function<void(rows_answer)> done,
+                                const events::origin& from) {
+  const bool may_be_reset = request.generation < 0;
   const auto w = waiting_.add(std::move(done));
-  act(w, [&](auto& effects) { core_.offsets.commit(std::move(request), w, host_.now(), effects); });
+  act(
+      w, [&](auto& effects) { core_.offsets.commit(std::move(request), w, host_.now(), effects); },
+      may_be_reset ? &from : nullptr);
 }
 
 void active_coordinator::confirm(unique_function<void(code)> done) {
@@ -149,9 +160,10 @@ void active_coordinator::confirm(unique_function<void(code)> done) {
 }
 
 void active_coordinator::remove_offsets(const std::string& group, const std::vector<coordinator::offset_key>& offsets,
-                                        unique_function<void(rows_answer)> done) {
+                                        unique_function<void(rows_answer)> done, const events::origin& from) {
   const auto w = waiting_.add(std::move(done));
-  act(w, [&](auto& effects) { core_.offsets.remove(group, offsets, w, effects); });
+  act(
+      w, [&](auto& effects) { core_.offsets.remove(group, offsets, w, effects); }, &from);
 }
 
 // ---- transactions
@@ -254,7 +266,7 @@ void active_coordinator::expire_some(sweep& s, Part& part) {
   JD_ASSERT(s.is_running, s.after);
   coordinator::coordinator_effects effects;
   s.after = part.expire(s.after, groups_per_turn, wait_for_sweep(), host_.now(), effects);
-  perform(std::move(effects));
+  perform(std::move(effects), &retention_expired);
   s.is_running = !s.after.empty();
   if (!s.is_running) return;
   s.next =

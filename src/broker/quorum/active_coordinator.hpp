@@ -46,17 +46,22 @@ class active_coordinator {
   code leave(const std::string& group, const std::string& member_id, const std::optional<std::string>& instance_id,
              const std::string& reason);
   // `done` runs once the offsets are on the disk: an error of the whole commit, or a code for each offset.
-  void commit(coordinator::commit_request request, unique_function<void(rows_answer)> done);
+  void commit(coordinator::commit_request request, unique_function<void(rows_answer)> done,
+              const events::origin& from = {});
   void remove_offsets(const std::string& group, const std::vector<coordinator::offset_key>& offsets,
-                      unique_function<void(rows_answer)> done);
+                      unique_function<void(rows_answer)> done, const events::origin& from = {});
   // `done` gets a code for each group.
-  void remove_groups(std::vector<std::string> groups, unique_function<void(std::vector<code>)> done);
+  void remove_groups(std::vector<std::string> groups, unique_function<void(std::vector<code>)> done,
+                     const events::origin& from = {});
 
   // Any other request to the core: `ask(part, waiter, now, effects)` makes it, and `done` gets the answer.
+  // `from` is set for admin requests, whose changes are reported as events.
   template <class Answer, class Part, class Ask>
-  void decide(Part coordinator::group_coordinator::*part, Ask ask, unique_function<void(Answer)> done) {
+  void decide(Part coordinator::group_coordinator::*part, Ask ask, unique_function<void(Answer)> done,
+              const events::origin* from = nullptr) {
     const auto w = waiting_.add(std::move(done));
-    act(w, [&](coordinator::coordinator_effects& effects) { ask(core_.*part, w, host_.now(), effects); });
+    act(
+        w, [&](coordinator::coordinator_effects& effects) { ask(core_.*part, w, host_.now(), effects); }, from);
   }
   void markers_written(const std::string& transactional_id, producer_epoch epoch);
   const coordinator::transaction_requests& transactions() const noexcept { return core_.transactions; }
@@ -113,15 +118,15 @@ class active_coordinator {
   // Lets the core work on one group or transaction by `ask(effects)`. If its state makes no sense, its clients get an
   // error, and all other groups go on.
   template <class Ask>
-  void act(coordinator::waiter w, Ask ask) {
+  void act(coordinator::waiter w, Ask ask, const events::origin* from = nullptr) {
     coordinator::coordinator_effects effects;
     const bool makes_sense = core_.groups.contain([&] { ask(effects); });
-    perform(std::move(effects));
+    perform(std::move(effects), from);
     if (!makes_sense && w != coordinator::no_waiter) waiting_.refuse(w, code::unknown_server_error);
   }
   void tell_of(const coordinator::broken_part& b);
-  void perform(coordinator::coordinator_effects effects);
-  void propose(coordinator::proposal p);
+  void perform(coordinator::coordinator_effects effects, const events::origin* from = nullptr);
+  void propose(coordinator::proposal p, events::event_list derived);
   void sweep_topics();
   void sweep_shares();
   // Removes what has expired in a part of the core, a few groups at a time.
@@ -135,7 +140,7 @@ class active_coordinator {
   config_map broker_settings_;  // the core's settings point to it
   coordinator::group_coordinator core_;
   waiting_answers waiting_;
-  std::deque<coordinator::proposal> to_propose_;
+  std::deque<std::pair<coordinator::proposal, events::event_list>> to_propose_;
   coordinator::newest_groups::batch_id last_proposed_ = 0;  // to the log, which takes them in the order of ids
   bool is_proposing_ = false;
   bool goes_by_clock_ = false;

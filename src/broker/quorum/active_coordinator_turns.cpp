@@ -32,7 +32,8 @@ void active_coordinator::take_turn(const std::shared_ptr<turns>& t) {
   });
 }
 
-void active_coordinator::remove_groups(std::vector<std::string> groups, unique_function<void(std::vector<code>)> done) {
+void active_coordinator::remove_groups(std::vector<std::string> groups, unique_function<void(std::vector<code>)> done,
+                                       const events::origin& from) {
   struct removal {
     std::vector<std::string> groups;
     unique_function<void(std::vector<code>)> done;
@@ -46,7 +47,7 @@ void active_coordinator::remove_groups(std::vector<std::string> groups, unique_f
   };
   auto r = std::make_shared<removal>(removal{std::move(groups), std::move(done)});
   r->codes.assign(r->groups.size(), error_code::not_coordinator);
-  const auto remove_some = [this, r] {
+  const auto remove_some = [this, r, from] {
     if (r->next == r->groups.size()) return false;
     const auto first = r->next;
     r->next = std::min(first + groups_per_turn, r->groups.size());
@@ -61,7 +62,8 @@ void active_coordinator::remove_groups(std::vector<std::string> groups, unique_f
       }
       r->answered();
     });
-    act(w, [&](auto& effects) { core_.groups.remove_groups(some, w, effects); });
+    act(
+        w, [&](auto& effects) { core_.groups.remove_groups(some, w, effects); }, &from);
     return true;
   };
   in_turns(remove_some, [r](bool) { r->answered(); });

@@ -1,7 +1,5 @@
 #include "broker_watch.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <chrono>
 #include <memory>
@@ -127,7 +125,6 @@ void broker_watch::look() {
 void broker_watch::fence_if_served(broker_id id, const char* why) {
   const auto* broker = state_.committed()->find_broker(id);
   if (broker == nullptr || broker->fenced || id == shard_.node_id()) return;
-  shard_.log(log_level::warning, fmt::format("Fencing broker: {1} (broker={0})", id.value(), why));
   const bool was_left_out = left_out_.erase(id) != 0;
   decides_.submit(
       [id, epoch = broker->epoch, was_left_out](const metadata::image& image, random_source&) {
@@ -138,7 +135,7 @@ void broker_watch::fence_if_served(broker_id id, const char* why) {
         }
         return records;
       },
-      [](const result<void>&) {});
+      [](const result<void>&) {}, {.reason = why});
   walk();
 }
 
@@ -147,14 +144,10 @@ void broker_watch::fence_if_served(broker_id id, const char* why) {
 void broker_watch::leave_out(broker_id id) {
   const auto* broker = state_.committed()->find_broker(id);
   if (broker == nullptr || broker->fenced || broker->shutting_down || id == shard_.node_id()) return;
-  shard_.log(
-      log_level::warning,
-      fmt::format("Broker unreachable: moving its partition leadership to other brokers until it returns (broker={})",
-                  id.value()));
   left_out_.insert(id);
   decides_.submit(
       [id](const metadata::image& image, random_source&) { return controller::leave_out_broker(image, id); },
-      [](const result<void>&) {});
+      [](const result<void>&) {}, {.reason = "its host does not respond"});
   walk();
 }
 

@@ -4,10 +4,6 @@
 
 #include "first_users.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/controller/features.hpp"
-#include "jackdaw/controller/silent_brokers.hpp"
-#include "jackdaw/controller/walks.hpp"
-#include "peer_calls.hpp"
 
 namespace jackdaw::broker {
 
@@ -46,6 +42,7 @@ void cluster_member::start(unique_function<void(result<void>)> ready) {
   if (is_broker) lifecycle_.start(std::exchange(ready, nullptr));
   state_.restore(std::move(restored->image), std::move(restored->parts));
   report_broken_records();
+  recorder_.start({quorum_.raft()->last_index(), quorum_.raft()->term()});
   quorum_.begin();
   silence_.begin();
   if (is_broker) return;
@@ -56,22 +53,32 @@ void cluster_member::start(unique_function<void(result<void>)> ready) {
 void cluster_member::close(unique_function<void(bool)> done) {
   quorum_.close([this, done = std::move(done)](bool clean) mutable {
     give_up_roles(fail(errc::closed, "the broker is shutting down"));
+    recorder_.flush();
     done(clean);
   });
 }
 
 // ---- deciding
 
-void cluster_member::submit(decide_function decide, unique_function<void(result<void>)> done) {
+void cluster_member::submit(decide_function decide, unique_function<void(result<void>)> done,
+                            const events::origin& from) {
   if (!roles_) return done(fail(errc::not_leader, "this node is not the active controller"));
   roles_->appends.end_gathering();
-  roles_->controller.submit(std::move(decide), std::move(done));
+  roles_->controller.submit(std::move(decide), std::move(done), from);
 }
 
-void cluster_member::change_voters(const voter_change& change, unique_function<void(result<void>)> done) {
+void cluster_member::change_voters(const voter_change& change, unique_function<void(result<void>)> done,
+                                   const events::origin& from) {
   if (!roles_) return done(fail(errc::not_leader, "this node is not the active controller"));
   const auto proposed = quorum_.change_voters(change);
   if (!proposed) return done(proposed.error());
+  if (change.what != voter_change::kind::update) {
+    // In the next entry, which can only be committed if the change is.
+    using enum events::event_type;
+    events::event changed(change.what == voter_change::kind::add ? voter_added : voter_removed);
+    roles_->outbox.add(changed.with("voter", change.voter.id.value()).with(from));
+    roles_->outbox.flush();
+  }
   roles_->controller.wait_for(proposed->index, [done = std::move(done)](result<void> outcome) mutable {
     if (!outcome && outcome.error().code == errc::not_leader) {
       outcome = fail(errc::timed_out,
@@ -89,7 +96,7 @@ void cluster_member::end_coordinating() {
 void cluster_member::take_up_roles() {
   JD_ASSERT(!roles_ && quorum_.raft()->is_leader());
   compare_clocks();
-  roles_ = std::make_unique<roles>(shard_, quorum_, state_, clock_, quorum_.raft()->term(), down_, markers_);
+  roles_ = std::make_unique<roles>(shard_, quorum_, state_, clock_, quorum_.raft()->term(), down_, stopping_, markers_);
   // The last coordinator may have ended before it removed the offsets of deleted topics.
   roles_->coordinator->cluster_changed(state_.committed(), topics_effect::deleted);
   for (const broker_id id : silence_.just_silent()) roles_->watch.leave_out(id);
@@ -158,6 +165,7 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
     if (roles_) c.records = roles_->appends.find(e.position());
     if (c.records == nullptr && e.kind == raft::entry_kind::data) c.bytes = e.bytes();
     committed.push_back(c);
+    if (e.kind == raft::entry_kind::data) recorder_.on_committed(c.position, e.bytes());
     if (e.kind == raft::entry_kind::voters) voter_registration_.voters_changed();
   }
   const auto topics = state_.apply(committed);
@@ -215,131 +223,6 @@ void cluster_member::when_published(raft_index index, unique_function<void()> do
   const bool is_there = published_ >= index || (state_.is_published() && state_.committed()->position().index >= index);
   if (is_there) return done();
   wait_for_publication_.emplace(index, std::move(done));
-}
-
-// ---- other nodes, and this broker's own way into the cluster
-
-// If no answer comes, broker_lifecycle asks again.
-task<> cluster_member::ask_controller(broker_id controller, broker_request request) {
-  if (auto* r = std::get_if<registration_request>(&request)) r->voter_directory = quorum_.directory_id();
-  const auto answered = [this](const broker_answer& answer) { lifecycle_.answered(answer); };
-  if (controller == shard_.node_id()) co_return on_request(request, answered);
-  const auto to = quorum_.address_of(controller);
-  if (!to) co_return;
-  const auto came = co_await call_peer(shard_, *to, peer_lane::forward, encode(request));
-  if (!came) co_return;
-  if (const auto answer = decode_answer(request, (*came)->view())) answered(*answer);
-}
-
-void cluster_member::on_request(const broker_request& request, answer_function done) {
-  if (!roles_) {
-    return done({protocol::error_code::not_controller, "this node is not the active controller"});
-  }
-  std::visit([this, &done](const auto& r) { on(r, std::move(done)); }, request);
-}
-
-namespace {
-
-broker_answer to_answer(const controller::verdict& verdict, const result<void>& outcome) {
-  broker_answer a;
-  a.error = verdict.code;
-  a.why = verdict.message.value_or("");
-  if (outcome) return a;
-  const auto code = outcome.error().code;
-  a.error = code == errc::io || code == errc::no_space ? protocol::error_code::kafka_storage_error
-                                                       : protocol::error_code::not_controller;
-  a.why = outcome.error().detail;
-  return a;
-}
-
-}  // namespace
-
-void cluster_member::on(const registration_request& request, answer_function done) {
-  heard_of(request.registration.id);
-  if (!reads_schemas(request.registration)) {
-    return done(
-        {protocol::error_code::unsupported_version,
-         "Unable to register because the broker does not support schema registry records. Upgrade the broker."});
-  }
-  auto decided = std::make_shared<controller::registered>();
-  submit(
-      [request, decided, epoch = roles_->controller.next_broker_epoch(), &config = shard_.config(),
-       &users = first_users_, &watch = roles_->watch](const metadata::image& image, random_source&) {
-        std::vector<metadata::record> records;
-        if (!image.cluster_id().empty() && image.cluster_id() != request.cluster_id) {
-          decided->outcome = controller::refuse(
-              protocol::error_code::inconsistent_cluster_id,
-              "Cluster ID mismatch: the broker has " + request.cluster_id + ", expected " + image.cluster_id());
-          return records;
-        }
-        // The broker asked again before it saw that it is registered, or to say what an older controller left out.
-        const auto* known = image.find_broker(request.registration.id);
-        if (known != nullptr && known->incarnation == request.registration.incarnation) {
-          decided->epoch = known->epoch;
-          auto more = *known;
-          if (controller::update_registration(more, request.registration)) records.emplace_back(std::move(more));
-          return records;
-        }
-        if (request.is_complement) return records;  // another process has taken over its id
-        if (image.cluster_id().empty()) {
-          records = controller::records_of_new_cluster(request.cluster_id, config);
-          records.insert(records.end(), users.begin(), users.end());
-        }
-        auto made = controller::register_broker(image, request.registration, epoch, watch.has_double(image, request));
-        *decided = std::move(made.reply);
-        for (auto& r : made.records) records.push_back(std::move(r));
-        return records;
-      },
-      [decided, done = std::move(done)](const result<void>& outcome) mutable {
-        auto answer = to_answer(decided->outcome, outcome);
-        if (answer.error == protocol::error_code::none) answer.epoch = decided->epoch;
-        done(answer);
-      });
-}
-
-void cluster_member::on(const heartbeat_request& request, answer_function done) {
-  heard_of(request.id);
-  if (request.wants_shutdown) return shut_down(request, std::move(done));
-  auto verdict = std::make_shared<controller::verdict>();
-  submit(
-      [request, verdict, &config = shard_.config()](const metadata::image& image, random_source&) {
-        auto back = controller::take_back_broker(image, request.id, request.epoch);
-        if (!back.records.empty()) return std::move(back.records);
-        auto decided = controller::unfence_broker(image, config, request.id, request.epoch);
-        *verdict = std::move(decided.reply);
-        return std::move(decided.records);
-      },
-      [this, verdict, id = request.id, done = std::move(done)](const result<void>& outcome) mutable {
-        auto answer = to_answer(*verdict, outcome);
-        const auto* broker = state_.committed()->find_broker(id);
-        answer.is_fenced = broker == nullptr || broker->fenced;
-        done(answer);
-      });
-}
-
-// The broker may end when it leads no partition that another broker could take over.
-void cluster_member::shut_down(const heartbeat_request& request, answer_function done) {
-  auto answer = std::make_shared<broker_answer>();
-  submit(
-      [request, answer](const metadata::image& image, random_source&) {
-        auto decided = controller::begin_shutdown(image, request.id, request.epoch);
-        answer->error = decided.reply.code;
-        answer->why = decided.reply.message.value_or("");
-        return std::move(decided.records);
-      },
-      [](const result<void>&) {});
-  roles_->watch.when_in_line([this, answer, id = request.id, done = std::move(done)]() mutable {
-    if (!roles_) return done({protocol::error_code::not_controller, "this node is not the active controller"});
-    submit(
-        [answer, id](const metadata::image& image, random_source&) {
-          answer->may_shut_down = controller::may_shut_down(image, id);
-          return std::vector<metadata::record>{};
-        },
-        [answer, done = std::move(done)](const result<void>& outcome) mutable {
-          if (!outcome) return done({protocol::error_code::not_controller, outcome.error().detail});
-          done(*answer);
-        });
-  });
 }
 
 }  // namespace jackdaw::broker

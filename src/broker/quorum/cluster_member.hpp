@@ -13,6 +13,7 @@
 //   active_controller    decisions on topics, brokers, ...
 //   active_coordinator   decisions on groups and offsets
 //   record_appends       records of groups into the log
+//   event_outbox         cluster events into the log
 //   registry_requests    requests to the schema registry
 //   broker_requests      what brokers ask of the controller
 //   broker_watch         which brokers are alive, and what follows
@@ -33,6 +34,7 @@
 #include "cluster_clock.hpp"
 #include "cluster_state.hpp"
 #include "context/waits.hpp"
+#include "events/event_recorder.hpp"
 #include "pause_recovery.hpp"
 #include "peer_silence.hpp"
 #include "quorum.hpp"
@@ -67,16 +69,17 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void when_vote_is_settled(unique_function<void()> done) { voter_registration_.when_settled(std::move(done)); }
 
   // errc::not_leader unless this node is the active controller; else as active_controller::submit.
-  void submit(decide_function decide, unique_function<void(result<void>)> done);
+  void submit(decide_function decide, unique_function<void(result<void>)> done, const events::origin& from = {});
   // Another set of voters. Errors as quorum::change_voters; errc::not_leader: nothing was changed; errc::timed_out:
   // another node became the active controller, and may commit the change.
-  void change_voters(const voter_change& change, unique_function<void(result<void>)> done);
+  void change_voters(const voter_change& change, unique_function<void(result<void>)> done,
+                     const events::origin& from = {});
   // Null unless this node leads.
   active_coordinator* coordinator() noexcept { return roles_ ? roles_->coordinator.get() : nullptr; }
   // A call of the schema registry. Calls that may change a schema, or that want the newest state, are answered by the
   // active controller only; on other nodes they get not_controller.
   void call_registry(registry::rest_call call, bool is_for_newest, registry::right_check may,
-                     registry_requests::answer_function done);
+                     registry_requests::answer_function done, const events::origin& from = {});
   // Before the end: other nodes get the lead of this node's partitions and of the quorum, if there are any; all work
   // goes on meanwhile. Ends when they lead, or when that has taken too long.
   task<> hand_over();
@@ -116,6 +119,10 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void on_request(const broker_request& request, answer_function done);
   void peer_up(broker_id id);
   void peer_down(broker_id id);
+  // That process, which may be this one, has begun a controlled shutdown.
+  void peer_stopping(broker_id id, const uuid& incarnation);
+  bool is_stopping() const { return stopping_.contains(shard_.node_id()); }
+  event_recorder& recorder() noexcept { return recorder_; }
   // The connection is lost, and the node's host doesn't answer.
   void peer_silent(broker_id id) { silence_.suspect(id); }
   peer_silence& silence() noexcept { return silence_; }
@@ -150,11 +157,12 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   // The parts that exist only while this node leads and has applied all entries that were committed before.
   struct roles {
     roles(shard_context& control_shard, quorum& q, cluster_state& state, const cluster_clock& clock, raft_term in_term,
-          const std::set<broker_id>& down, active_coordinator::marker_function& markers)
+          const std::set<broker_id>& down, const stopping_nodes& stopping, active_coordinator::marker_function& markers)
         : term(in_term),
-          controller(control_shard, q, state),
+          outbox(control_shard, q),
+          controller(control_shard, q, state, outbox, stopping),
           watch(control_shard, q, state, controller, down),
-          appends(control_shard, q),
+          appends(control_shard, q, outbox),
           schemas(control_shard, state, &appends),
           coordinator(std::make_unique<active_coordinator>(
               coordinator_host(control_shard, clock, coordinator::limits_of_node(control_shard.config())),
@@ -162,6 +170,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
     // A request that hears of the coordinator's end may ask it again at once, and must not find half of it.
     ~roles() { coordinator.reset(); }
     raft_term term;
+    event_outbox outbox;
     active_controller controller;
     broker_watch watch;
     record_appends appends;
@@ -196,6 +205,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void heard_of(broker_id id) { down_.erase(id); }
 
   shard_context& shard_;
+  event_recorder recorder_{shard_};
+  stopping_nodes stopping_;
   state_publication publication_;
   cluster_state state_;
   quorum quorum_;

@@ -21,6 +21,14 @@ void cluster_member::peer_down(broker_id id) {
   if (roles_) roles_->watch.peer_down(id);
 }
 
+void cluster_member::peer_stopping(broker_id id, const uuid& incarnation) {
+  const auto* registered = state_.committed()->find_broker(id);
+  const bool is_current = id == shard_.node_id() ? incarnation == shard_.server().incarnation
+                                                 : registered != nullptr && registered->incarnation == incarnation;
+  if (is_current) stopping_[id] = incarnation;
+  shard_.env.expect_shutdown(id);
+}
+
 void cluster_member::fell_silent(broker_id id) {
   neighbours_.is_there(id, false);
   quorum_.peer_changed(id, false);

@@ -7,7 +7,7 @@
 namespace jackdaw::broker {
 
 void cluster_member::call_registry(registry::rest_call call, bool is_for_newest, registry::right_check may,
-                                   registry_requests::answer_function done) {
+                                   registry_requests::answer_function done, const events::origin& from) {
   const bool changes = registry::may_change(call);
   auto& reader = call.body.empty() ? schema_reader_ : schema_checker_;
   if (!changes && !is_for_newest) return reader.ask(std::move(call), std::move(may), std::move(done));
@@ -18,7 +18,7 @@ void cluster_member::call_registry(registry::rest_call call, bool is_for_newest,
     when_published(state_.committed()->position().index,
                    [done = std::move(done), given = std::move(given)]() mutable { done(std::move(given)); });
   };
-  roles_->schemas.ask(std::move(call), std::move(may), std::move(answer));
+  roles_->schemas.ask(std::move(call), std::move(may), std::move(answer), from);
 }
 
 bool cluster_member::reads_schemas(const controller::registration& registration) {

@@ -3,6 +3,7 @@
 
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/unique_function.hpp"
+#include "jackdaw/events/event.hpp"
 #include "jackdaw/metadata/records.hpp"
 
 namespace jackdaw::broker {
@@ -12,7 +13,10 @@ class proposer {
  public:
   // Proposes records, in the order of calls. `done` runs once, at once or later: when the records are replayed into the
   // committed state, or with why they won't be. Successful calls end in their order.
-  virtual void append(metadata::record_batch records, unique_function<void(result<void>)> done) = 0;
+  virtual void append(metadata::record_batch records, events::event_list derived,
+                      unique_function<void(result<void>)> done) = 0;
+  // Replicates an event that has no records.
+  virtual void report(events::event e) = 0;
   // `done` runs once, at once or later: when this node is known to have decided after the call, so that the committed
   // state has every change that a client was told of before the call; or with why that can't be known.
   virtual void confirm(unique_function<void(result<void>)> done) = 0;

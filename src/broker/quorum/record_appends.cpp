@@ -34,12 +34,17 @@ void record_appends::confirm(unique_function<void(result<void>)> done) {
   next_entry().done.push_back(std::move(done));
 }
 
-void record_appends::append(metadata::record_batch records, unique_function<void(result<void>)> done) {
+void record_appends::append(metadata::record_batch records, events::event_list derived,
+                            unique_function<void(result<void>)> done) {
   JD_ASSERT(records && !records->empty());
   if (const auto refused = refusal()) return done(*refused);
   if (const auto& trouble = quorum_.disk_trouble()) return done(error(*trouble));
   auto& last = next_entry();
   for (const auto& r : *records) last.roughly_bytes += metadata::roughly_bytes(r);
+  for (auto& e : derived) {
+    last.roughly_bytes += e.bytes();
+    last.derived.push_back(std::move(e));
+  }
   last.records.push_back(std::move(records));
   last.done.push_back(std::move(done));
 }
@@ -71,7 +76,7 @@ void record_appends::before_work() {
 void record_appends::propose_waiting() {
   for (auto& e : std::exchange(waiting_, {})) {
     JD_ASSERT(!e.done.empty() && e.records.size() <= e.done.size(), e.records.size(), e.done.size());
-    auto proposed = quorum_.propose(raft::make_payload(metadata::encode_batches(e.records)));
+    auto proposed = outbox_.propose(metadata::encode_batches(e.records), std::move(e.derived));
     if (!proposed) {
       for (auto& done : e.done) done(proposed.error());
       continue;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "context/shard_context.hpp"
+#include "event_outbox.hpp"
 #include "group_commit_delay.hpp"
 #include "jackdaw/metadata/records.hpp"
 #include "proposer.hpp"
@@ -17,12 +18,15 @@ namespace jackdaw::broker {
 // Shard 0's thread only. Made and destroyed with the leadership.
 class record_appends final : public proposer {
  public:
-  record_appends(shard_context& control_shard, quorum& q) : shard_(control_shard), quorum_(q) {}
+  record_appends(shard_context& control_shard, quorum& q, event_outbox& outbox)
+      : shard_(control_shard), quorum_(q), outbox_(outbox) {}
   ~record_appends();
 
   // `done` runs once, at once or later: when the records are replayed, or with why they can't be: errc::not_leader
   // (they may still become committed under the next leader), errc::closed, errc::io, errc::no_space.
-  void append(metadata::record_batch records, unique_function<void(result<void>)> done) override;
+  void append(metadata::record_batch records, events::event_list derived,
+              unique_function<void(result<void>)> done) override;
+  void report(events::event e) override { outbox_.add(std::move(e)); }
   // A committed entry of this term shows that this node leads; it has no records if none are waiting (Raft, section 8).
   // Another node may have been elected, and have answered commits, before this one hears of it. A node that votes alone
   // knows at once, and one whose disk takes no writes goes on answering reads without an entry.
@@ -48,6 +52,7 @@ class record_appends final : public proposer {
     raft::log_position position;
     std::vector<metadata::record_batch> records;
     std::vector<unique_function<void(result<void>)>> done;
+    events::event_list derived;
     std::size_t roughly_bytes = 0;
   };
 
@@ -58,6 +63,7 @@ class record_appends final : public proposer {
 
   shard_context& shard_;
   quorum& quorum_;
+  event_outbox& outbox_;
   std::deque<entry> waiting_;    // the next entries
   std::deque<entry> in_flight_;  // positions ascend
   group_commit_delay group_commit_delay_;

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "events/derive.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/features.hpp"
 
@@ -34,7 +35,8 @@ error_code code_of(const error& why) {
 // Decides the calls one after the other, each on what those before it have changed, until a round has enough: a short
 // call may have a long answer, or store much that it inherits.
 void decide(registry::rest_interface& by, registry::registry_table table, timestamp_ms now, const auto& calls,
-            std::vector<registry::rest_answer>& answers, std::vector<metadata::record>& changes) {
+            std::vector<registry::rest_answer>& answers, std::vector<metadata::record>& changes,
+            events::event_list& derived) {
   std::size_t bytes = 0;
   for (const auto& c : calls) {
     if (bytes >= bytes_per_round) return;
@@ -46,6 +48,8 @@ void decide(registry::rest_interface& by, registry::registry_table table, timest
       changes.emplace_back(metadata::registry_changed{std::move(one)});
       bytes += metadata::roughly_bytes(changes.back());
     }
+    for (auto& e : derive_schema_events(record_span(changes).last(decision.changes.size()), c.from))
+      derived.push_back(std::move(e));
     answers.push_back(std::move(decision.answer));
   }
 }
@@ -61,9 +65,10 @@ registry_requests::~registry_requests() {
   for (auto& c : left) c.done(nobody(error_code::not_controller, why));
 }
 
-void registry_requests::ask(registry::rest_call call, registry::right_check may, answer_function done) {
+void registry_requests::ask(registry::rest_call call, registry::right_check may, answer_function done,
+                            const events::origin& from) {
   JD_ASSERT(log_ != nullptr || !registry::may_change(call), call.method);
-  waiting_.push_back({std::move(call), std::move(may), std::move(done)});
+  waiting_.push_back({std::move(call), std::move(may), std::move(done), from});
   if (!running_) begin();
 }
 
@@ -92,7 +97,7 @@ void registry_requests::begin() {
   shard_.env.run_on_worker(
       bytes == 0 ? work_class::read : work_class::schemas,
       [w, r = running_, by = interface_, now = shard_.now.wall] {
-        decide(*by, std::move(w->table), now, w->calls, r->answers, r->changes);
+        decide(*by, std::move(w->table), now, w->calls, r->answers, r->changes, r->derived);
       },
       [this, w, r = running_, alive = std::weak_ptr(alive_)] {
         if (alive.expired()) {
@@ -125,7 +130,7 @@ void registry_requests::decided(const std::shared_ptr<round>& r) {
                                                    older->value())));
   }
   auto records = std::make_shared<const std::vector<metadata::record>>(std::move(r->changes));
-  log_->append(std::move(records), std::move(ended));
+  log_->append(std::move(records), std::move(r->derived), std::move(ended));
 }
 
 void registry_requests::end(const std::shared_ptr<round>& r, const result<void>& outcome) {

@@ -36,18 +36,20 @@ class registry_requests {
   ~registry_requests();
 
   // `may` is asked on a worker thread. `done` runs once, on this thread, later.
-  void ask(registry::rest_call call, registry::right_check may, answer_function done);
+  void ask(registry::rest_call call, registry::right_check may, answer_function done, const events::origin& from = {});
 
  private:
   struct asked {
     registry::rest_call call;
     registry::right_check may;
     answer_function done;
+    events::origin from;  // valid as long as `done` is
   };
   struct round {
     std::vector<asked> calls;
     std::vector<registry::rest_answer> answers;  // in the order of the calls
     std::vector<metadata::record> changes;
+    events::event_list derived;
   };
 
   void begin();

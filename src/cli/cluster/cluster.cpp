@@ -140,6 +140,7 @@ void add_cluster(command app, context& ctx) {
       unregister);
   add_cluster_log_dirs(noun, ctx);
   add_cluster_explain(noun, ctx);
+  add_cluster_events(noun, ctx);
   add_cluster_features(noun, ctx);
   add_cluster_drain(noun, ctx);
 }

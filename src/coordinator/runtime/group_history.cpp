@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include <algorithm>
 #include "jackdaw/base/assert.hpp"
 
 namespace jackdaw::coordinator {
@@ -57,6 +58,7 @@ void group_history::caused(rebalance_cause cause, bool begins, now_t now) {
     rebalance_report r;
     r.began = now.wall;
     reports_.push_back(std::move(r));
+    ++started_;
     grow(sizeof(rebalance_report));
     began_ = now.steady;
   }
@@ -118,6 +120,21 @@ void group_history::assigned(std::int32_t moved, std::int32_t total) {
 
 void group_history::sync_done(now_t now) {
   if (!reports_.empty()) reports_.back().synced_after_ms = ms_between(began_, now.steady);
+}
+
+// The cursor counts two steps for each rebalance. One that was superseded never completes.
+void group_history::read_notices(const std::string& group, std::uint64_t& cursor,
+                                 std::vector<rebalance_notice>& out) const {
+  const auto first = started_ - reports_.size();
+  for (cursor = std::max(cursor, 2 * first); cursor < 2 * started_; ++cursor) {
+    const auto& report = reports_[cursor / 2 - first];
+    const bool is_completion = cursor % 2 == 1;
+    if (!is_completion || report.synced_after_ms >= 0) {
+      out.push_back({group, is_completion, report});
+    } else if (&report == &reports_.back()) {
+      return;
+    }
+  }
 }
 
 }  // namespace jackdaw::coordinator

@@ -129,6 +129,7 @@ std::int32_t stored_generation(const group_entry* entry) noexcept {
 void group_runtime::become(live_group& l, group_kind by) noexcept {
   l.generation = std::max(l.generation, generation_of(l.kind));
   l.kind = std::move(by);
+  l.history_cursor = 0;
   if (auto* classic = std::get_if<classic_group>(&l.kind)) classic->count_from(l.generation);
 }
 
@@ -174,6 +175,8 @@ std::optional<group_kind> group_runtime::successor_of(group_kind& kind, group_ef
 }
 
 void group_runtime::settle(live_map::iterator at, group_effects& from, coordinator_effects& out) {
+  std::visit([&](const auto& g) { g.history().read_notices(at->first, at->second.history_cursor, out.rebalances); },
+             at->second.kind);
   if (auto next = successor_of(at->second.kind, from)) become(at->second, std::move(*next));
   std::move(from.answers.begin(), from.answers.end(), std::back_inserter(out.answers));
   if (!from.records.empty()) {

@@ -23,3 +23,4 @@ fields
   i_miss: int32 as broker_id = -1 tag 13
   id_taken_by: string tag 14
   incarnation: uuid tag 15
+  is_stopping: boolean tag 16

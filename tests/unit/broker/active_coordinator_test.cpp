@@ -20,9 +20,10 @@ using broker::active_coordinator;
 using coordinator::rows_answer;
 
 struct held_log final : broker::proposer {
-  void append(metadata::record_batch records, unique_function<void(result<void>)> done) override {
+  void append(metadata::record_batch records, events::event_list, unique_function<void(result<void>)> done) override {
     waiting.emplace_back(std::move(records), std::move(done));
   }
+  void report(events::event) override {}
   void confirm(unique_function<void(result<void>)> done) override { done({}); }
   bool takes_requests() const noexcept override { return true; }
   void commit_next() {

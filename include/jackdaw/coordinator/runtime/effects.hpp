@@ -13,6 +13,7 @@
 #include "jackdaw/base/config.hpp"
 #include "jackdaw/coordinator/classic/classic_messages.hpp"
 #include "jackdaw/coordinator/consumer/consumer_messages.hpp"
+#include "jackdaw/coordinator/group_history.hpp"
 #include "jackdaw/coordinator/group_messages.hpp"
 #include "jackdaw/coordinator/runtime/newest_groups.hpp"
 #include "jackdaw/coordinator/share/share_messages.hpp"
@@ -54,6 +55,7 @@ struct coordinator_effects {
   answer_list answers;
   boost::container::small_vector<proposal, 1> proposals;
   std::vector<marker_order> markers;
+  std::vector<rebalance_notice> rebalances;
 };
 
 // Turns an answer into a refusal of the same request.

@@ -132,6 +132,7 @@ class group_runtime {
     std::int32_t generation = 0;  // the last one that members were told before the group became one of another kind
     std::size_t counted_bytes = 0;
     std::size_t counted_members = 0;
+    std::uint64_t history_cursor = 0;
   };
   using live_map = std::map<std::string, live_group, std::less<>>;
   // What follows when a proposal is finished.

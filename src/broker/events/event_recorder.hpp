@@ -1,0 +1,43 @@
+// Writes a node's events to the server log and keeps the recent ones for `jackdaw cluster events`.
+#pragma once
+
+#include "context/shard_context.hpp"
+#include "jackdaw/events/journal.hpp"
+#include "jackdaw/events/log_limiter.hpp"
+
+namespace jackdaw::broker {
+
+// Shard 0's thread only.
+class event_recorder {
+ public:
+  explicit event_recorder(shard_context& control_shard) noexcept : shard_(control_shard) {}
+  event_recorder(const event_recorder&) = delete;
+  event_recorder& operator=(const event_recorder&) = delete;
+  ~event_recorder() { shard_.timers.cancel(window_end_); }
+
+  // At startup, with the end of the metadata log on disk and the stored term.
+  void start(metadata::log_position stored);
+  // Records the events in the payload of a committed entry.
+  void on_committed(metadata::log_position position, bytes_view payload);
+  // Records an event that only this node knows of.
+  void record_local(events::event e);
+  // Logs the summaries of suppressed events.
+  void flush();
+
+  const events::journal& recent() const noexcept { return journal_; }
+
+ private:
+  static constexpr std::size_t journal_bytes = 4 << 20;
+
+  bool is_replay(metadata::log_position position, timestamp_ms time) const noexcept;
+  void log(const events::event& e);
+
+  shard_context& shard_;
+  events::journal journal_{journal_bytes};
+  events::log_limiter limiter_;
+  timer_queue::handle window_end_{};
+  metadata::log_position stored_;
+  now_t started_;
+};
+
+}  // namespace jackdaw::broker

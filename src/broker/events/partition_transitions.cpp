@@ -1,0 +1,153 @@
+#include "partition_transitions.hpp"
+
+#include <algorithm>
+
+#include "jackdaw/base/config_lookup.hpp"
+#include "value_lists.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+using events::event_type;
+using metadata::broker_list;
+
+std::string list_brokers(const broker_list& brokers, const broker_list& except = {}) {
+  std::string list;
+  for (const broker_id id : brokers) {
+    if (id != broker_id{} && !except.contains(id)) append_item(list, std::to_string(id.value()));
+  }
+  return list;
+}
+
+// "0-3,7".
+std::string list_ranges(std::vector<partition_id> partitions) {
+  constexpr std::size_t bytes_max = 200;
+  std::sort(partitions.begin(), partitions.end());
+  std::string list;
+  for (std::size_t first = 0, last = 0; first < partitions.size(); first = ++last) {
+    if (list.size() > bytes_max) return list + ",...";
+    while (last + 1 < partitions.size() && partitions[last + 1].value() == partitions[last].value() + 1) ++last;
+    append_item(list, std::to_string(partitions[first].value()));
+    if (last != first) list += '-' + std::to_string(partitions[last].value());
+  }
+  return list;
+}
+
+std::pair<std::string_view, std::string_view> field_names(event_type type) {
+  switch (type) {
+    case event_type::reassignment_started:
+    case event_type::reassignment_completed:
+    case event_type::reassignment_cancelled: return {"old_replicas", "new_replicas"};
+    case event_type::isr_shrunk:
+    case event_type::isr_expanded: return {"removed", "added"};
+    case event_type::under_min_isr:
+    case event_type::min_isr_restored: return {"min_isr", "isr_size"};
+    default: return {"old_leader", "new_leader"};
+  }
+}
+
+bool is_reassigning(const metadata::partition_state& s) {
+  return !s.adding_replicas.empty() || !s.removing_replicas.empty();
+}
+
+}  // namespace
+
+void partition_transitions::add(const metadata::partition_changed& change) {
+  const auto& image = before_.image;
+  const auto* old = image.find_partition(change.topic, change.partition);
+  if (old == nullptr) return;
+  if (topic_ == nullptr || topic_->id() != change.topic) {
+    topic_ = image.find_topic(change.topic);
+    const config_layers layers{
+        .resource = &image.configs(metadata::config_resource::topic, topic_->name()),
+        .dynamic_default = &image.configs(metadata::config_resource::broker, metadata::default_broker_resource),
+        .static_broker = &before_.static_config};
+    min_isr_ = static_cast<std::size_t>(setting<std::int32_t>(config_scope::topic, "min.insync.replicas", layers));
+  }
+  partition_ = change.partition;
+  compare_replicas(*old, change.state);
+  compare_leaders(*old, change.state);
+  compare_isr(*old, change.state);
+}
+
+void partition_transitions::note(event_type type, std::string previous, std::string next, std::string_view reason) {
+  auto& topics = found_[{type, std::move(previous), std::move(next), reason}];
+  if (topics.empty() || topics.back().topic != topic_) topics.push_back({topic_, {}});
+  topics.back().partitions.push_back(partition_);
+}
+
+void partition_transitions::compare_replicas(const state& old, const state& now) {
+  if (old.replicas == now.replicas && old.removing_replicas == now.removing_replicas &&
+      old.adding_replicas == now.adding_replicas)
+    return;
+  auto source = list_brokers(old.replicas, old.adding_replicas);
+  auto target = list_brokers(now.replicas, now.removing_replicas);
+  const auto type = is_reassigning(now) ? event_type::reassignment_started
+                    : source == target  ? event_type::reassignment_cancelled
+                                        : event_type::reassignment_completed;
+  note(type, std::move(source), std::move(target));
+}
+
+void partition_transitions::compare_leaders(const state& old, const state& now) {
+  if (old.leader == now.leader) return;
+  const auto note_leaders = [&](event_type type, std::string_view reason) {
+    note(type, list_brokers({old.leader}), list_brokers({now.leader}), reason);
+  };
+  if (now.leader == broker_id{})
+    return note_leaders(event_type::partition_offline, why_unavailable(old.leader, now, {}));
+  const bool was_complete = old.isr.contains(now.leader) || old.elr.contains(now.leader);
+  if (now.leader_recovering && !was_complete && now.replicas.size() > 1)
+    note_leaders(event_type::unclean_election, "the new leader may lack acknowledged records");
+  if (old.leader == broker_id{}) return note_leaders(event_type::partition_online, {});
+  const auto* planned = now.leader == now.replicas[0] ? "preferred leader election" : "";
+  note_leaders(event_type::leader_changed, why_unavailable(old.leader, now, planned));
+}
+
+void partition_transitions::compare_isr(const state& old, const state& now) {
+  for (const broker_id id : old.isr) {
+    if (!now.isr.contains(id))
+      note(event_type::isr_shrunk, list_brokers({id}), {}, why_unavailable(id, now, "replica lagging"));
+  }
+  if (auto added = list_brokers(now.isr, old.isr); !added.empty()) note(event_type::isr_expanded, {}, std::move(added));
+  // With a minimum of one, these would only repeat that the partition is offline or online.
+  if (is_under_min_isr(old) == is_under_min_isr(now) || min_isr_ == 1) return;
+  note(is_under_min_isr(now) ? event_type::under_min_isr : event_type::min_isr_restored, std::to_string(min_isr_),
+       std::to_string(now.isr.size()));
+}
+
+bool partition_transitions::is_under_min_isr(const state& s) const noexcept {
+  return s.isr.size() < std::min(min_isr_, s.replicas.size());
+}
+
+std::string_view partition_transitions::why_unavailable(broker_id id, const state& now,
+                                                        std::string_view otherwise) const {
+  if (!now.replicas.contains(id)) return "reassignment";
+  const auto* b = before_.image.find_broker(id);
+  if (b == nullptr) return "broker unregistered";
+  if (b->shutting_down && before_.is_stopping(*b)) return "controlled shutdown";
+  if (b->fenced) return "broker fenced";
+  if (b->shutting_down) return "broker unreachable";
+  return now.lost_replicas.contains(id) ? "replica offline" : otherwise;
+}
+
+void partition_transitions::append_events(events::event_list& out) const {
+  for (const auto& [what, topics] : found_) {
+    const auto finish = [&change = what](events::event& e, std::int64_t partitions) {
+      const auto names = field_names(change.type);
+      e.with("partition_count", partitions).with_optional(names.first, change.previous);
+      e.with_optional(names.second, change.next).with_optional("reason", change.reason);
+    };
+    if (topics.size() > topics_max) {
+      std::int64_t partitions = 0;
+      for (const auto& t : topics) partitions += std::ssize(t.partitions);
+      finish(out.emplace_back(what.type).with("topic_count", std::ssize(topics)), partitions);
+      continue;
+    }
+    for (const auto& t : topics) {
+      auto& e = out.emplace_back(what.type).with("topic", t.topic->name());
+      finish(e.with("partitions", list_ranges(t.partitions)), std::ssize(t.partitions));
+    }
+  }
+}
+
+}  // namespace jackdaw::broker

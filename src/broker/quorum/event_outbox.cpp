@@ -1,0 +1,58 @@
+#include "event_outbox.hpp"
+
+#include "jackdaw/events/codec.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+constexpr duration event_linger = std::chrono::milliseconds(100);
+
+}  // namespace
+
+event_outbox::event_outbox(shard_context& control_shard, quorum& q) : shard_(control_shard), quorum_(q) {
+  events::event elected(events::event_type::controller_elected);
+  elected.with("controller", shard_.node_id().value()).with("epoch", quorum_.raft()->term().value());
+  add(std::move(elected));
+}
+
+void event_outbox::enqueue(events::event e) {
+  if (bytes_ >= bytes_max) {
+    ++dropped_;
+    return;
+  }
+  bytes_ += e.bytes();
+  e.time = shard_.now.wall;
+  e.id.sequence = static_cast<std::int32_t>(waiting_.size());
+  waiting_.push_back(std::move(e));
+}
+
+events::event_list event_outbox::take() {
+  shard_.timers.cancel(std::exchange(flush_timer_, {}));
+  bytes_ = 0;
+  if (dropped_ != 0)
+    enqueue(events::event(events::event_type::events_dropped).with("count", std::exchange(dropped_, 0)));
+  return std::exchange(waiting_, {});
+}
+
+result<raft::log_position> event_outbox::propose(std::vector<std::byte> records, events::event_list derived) {
+  for (auto& e : derived) enqueue(std::move(e));
+  if (!waiting_.empty()) metadata::attach_events(records, events::encode(take()));
+  return quorum_.propose(raft::make_payload(std::move(records)));
+}
+
+void event_outbox::add(events::event e) {
+  enqueue(std::move(e));
+  if (flush_timer_ != timer_queue::handle{}) return;
+  flush_timer_ = shard_.timers.schedule(shard_.now.steady + event_linger, [this] {
+    flush_timer_ = {};
+    flush();
+    quorum_.pump();
+  });
+}
+
+void event_outbox::flush() {
+  // A failure means that this node no longer leads, and then its uncommitted events are void like its decisions.
+  if (!waiting_.empty() && !quorum_.disk_trouble()) static_cast<void>(propose({}, {}));
+}
+
+}  // namespace jackdaw::broker

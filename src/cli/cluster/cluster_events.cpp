@@ -1,0 +1,133 @@
+// jackdaw cluster events
+#include <chrono>
+#include <iostream>
+#include <map>
+
+#include "cluster.hpp"
+#include "jackdaw/events/codec.hpp"
+#include "jackdaw/protocol/messages/describe_cluster.hpp"
+#include "kit/arguments.hpp"
+#include "kit/brokers_up.hpp"
+#include "kit/terminal.hpp"
+
+namespace jackdaw::cli {
+namespace {
+
+struct events_options {
+  std::string since;
+  std::string topic;
+  std::string group;
+  std::int32_t limit = events::query{}.limit;
+};
+
+timestamp_ms parse_since(const std::string& text) {
+  using namespace std::chrono;
+  const timestamp_ms now{duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count()};
+  // A duration that reaches back before 1970 is a time in milliseconds.
+  if (const auto ago = parse_duration_ms(text); ago && *ago >= 0 && *ago < now.value) return subtract_ms(now, *ago);
+  if (const auto at = parse_time_ms(text, now.value)) return {*at};
+  throw usage("Invalid value \"" + text +
+              "\" for --since: expected a duration such as 1h, or a time such as 2024-05-01T10:20:00Z");
+}
+
+result<events::event_list> events_in_response(result<net::raw_reply> reply) {
+  if (!reply) return reply.error();
+  const auto response = net::decode_answer<protocol::describe_cluster_response>(std::move(*reply));
+  if (!response) return response.error();
+  const auto* tag = response->body.unknown_tags.find(events::describe_cluster_tag);
+  if (tag == nullptr) return fail(errc::unsupported, "cluster events require Jackdaw 0.2.0 or later");
+  return events::decode_events(tag->value);
+}
+
+using events_by_broker = std::map<broker_id, result<events::event_list>>;
+
+// Queries every broker, because each has local events, and a restarted one has fewer replicated events.
+events_by_broker fetch_events(net::client& client, const events::query& wanted) {
+  need(client.refresh_metadata(std::vector<std::string>{}));
+  const auto brokers = brokers_up(client);
+  const auto responses = std::make_shared<events_by_broker>();  // requests outlive an interrupted call
+  for (const broker_id broker : brokers) {
+    net::raw_request raw;
+    raw.key = protocol::api_key::describe_cluster;
+    raw.encode = [&client, query = events::encode(wanted)](std::int16_t version, correlation_id id) {
+      protocol::describe_cluster_request request;
+      request.unknown_tags.add({events::describe_cluster_tag, query});
+      return client.encode_frame(request, version, id);
+    };
+    raw.done = [responses, broker](result<net::raw_reply> reply) {
+      responses->emplace(broker, events_in_response(std::move(reply)));
+    };
+    client.send(std::move(raw), broker);
+  }
+  while (responses->size() < brokers.size() && !interrupted()) client.poll(std::chrono::milliseconds(250));
+  return std::move(*responses);
+}
+
+void print_events_as_json(const events::event_list& list) {
+  protocol::json_printer json;
+  const auto put = [&json](std::string_view key, std::string_view value) {
+    json.key(key);
+    json.value(value);
+  };
+  json.begin_array();
+  for (const auto& e : list) {
+    json.begin_object();
+    put("time", format_time(e.time.value));
+    put("level", info_of(e.type).is_warning ? "warning" : "info");
+    put("message", to_string(e));
+    put("event", info_of(e.type).name);
+    for (const auto& f : e.fields) {
+      json.key(f.key);
+      std::visit([&json](const auto& value) { json.value(value); }, f.value);
+    }
+    json.end_object();
+  }
+  json.end_array();
+  context::print(json);
+}
+
+// Lines, not a table: a table would cut the fields to the terminal's width.
+void print_events_as_lines(const events::event_list& list) {
+  for (const auto& e : list)
+    context::print(format_time(e.time.value) + (info_of(e.type).is_warning ? " WARN " : " INFO ") + to_string(e) +
+                   '\n');
+}
+
+void list_events(context& ctx, const events_options& o) {
+  events::query wanted{.limit = o.limit};
+  if (!o.since.empty()) wanted.since = parse_since(o.since);
+  if (!o.topic.empty()) wanted.topic = o.topic;
+  if (!o.group.empty()) wanted.group = o.group;
+  events::event_list all;
+  bool has_response = false;
+  for (auto& [broker, found] : fetch_events(ctx.client(), wanted)) {
+    if (found) {
+      has_response = true;
+      std::move(found->begin(), found->end(), std::back_inserter(all));
+    } else {
+      std::cerr << "Failed to read the events of broker " << broker.value() << ": " << found.error().detail << '\n';
+    }
+  }
+  if (!has_response) throw failure(exit_status::failed, "No broker returned its events");
+  events::merge(all, static_cast<std::size_t>(o.limit));
+  if (ctx.is_json()) return print_events_as_json(all);
+  print_events_as_lines(all);
+  if (all.empty()) ctx.note("No matching events that you are authorized to see.");
+  if (std::ssize(all) == o.limit) ctx.note("Showing only the newest events. Increase --limit to see more.");
+}
+
+}  // namespace
+
+void add_cluster_events(command noun, context& ctx) {
+  add_verb<events_options>(
+      noun, ctx, "events", "Show recent cluster events: admin changes, failovers, ISR changes and rebalances",
+      [](command verb, events_options& o) {
+        verb.add_option("--since", o.since, "Only events after this time or within this duration, such as 1h");
+        verb.add_option("-t,--topic", o.topic, "Only events of this topic");
+        verb.add_option("-g,--group", o.group, "Only events of this group");
+        verb.add_option("--limit", o.limit, "Maximum number of events; the newest are shown").positive().show_default();
+      },
+      list_events);
+}
+
+}  // namespace jackdaw::cli

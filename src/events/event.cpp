@@ -1,0 +1,84 @@
+#include "jackdaw/events/event.hpp"
+
+#include <algorithm>
+
+#include "jackdaw/base/utf8.hpp"
+
+namespace jackdaw::events {
+namespace {
+
+template <class T>
+const T* find_value(const std::vector<field>& fields, std::string_view key) noexcept {
+  for (const auto& f : fields) {
+    if (f.key == key) return std::get_if<T>(&f.value);
+  }
+  return nullptr;
+}
+
+bool needs_quotes(char c) noexcept {
+  return c <= ' ' || c > '~' || std::string_view("\"\\=()").find(c) != std::string_view::npos;
+}
+
+void append_value(std::string& out, std::string_view value) {
+  if (!value.empty() && std::none_of(value.begin(), value.end(), needs_quotes)) {
+    out += value;
+    return;
+  }
+  out += '"';
+  // Escapes count against the limit. Otherwise one value could push the principal past the end of a log line.
+  if (append_escaped(out, value, quote_escaping::on, value_bytes_max) < value.size()) out += "...";
+  out += '"';
+}
+
+}  // namespace
+
+event& event::with(std::string_view key, std::string_view value) {
+  std::string kept(utf8_prefix(value, value_bytes_max));
+  if (kept.size() < value.size()) kept += "...";
+  fields.push_back({std::string(key), std::move(kept)});
+  return *this;
+}
+
+event& event::with(std::string_view key, std::int64_t value) {
+  fields.push_back({std::string(key), value});
+  return *this;
+}
+
+event& event::with_optional(std::string_view key, std::string_view value) {
+  return value.empty() ? *this : with(key, value);
+}
+
+event& event::with(const origin& from) {
+  if (text("reason") == nullptr) with_optional("reason", from.reason);
+  with_optional("principal", from.principal);
+  return with_optional("client", from.host).with_optional("client_id", from.client_id);
+}
+
+const std::string* event::text(std::string_view key) const noexcept { return find_value<std::string>(fields, key); }
+
+const std::int64_t* event::number(std::string_view key) const noexcept { return find_value<std::int64_t>(fields, key); }
+
+std::size_t event::bytes() const noexcept {
+  std::size_t sum = sizeof(event) + fields.capacity() * sizeof(field);
+  for (const auto& f : fields) {
+    if (const auto* value = std::get_if<std::string>(&f.value)) sum += value->size();
+  }
+  return sum;
+}
+
+std::string to_string(const event& e) {
+  std::string out(info_of(e.type).phrase);
+  for (const auto& f : e.fields) {
+    out += &f == e.fields.data() ? " (" : " ";
+    append_value(out, f.key);
+    out += '=';
+    if (const auto* value = std::get_if<std::string>(&f.value)) {
+      append_value(out, *value);
+    } else {
+      out += std::to_string(std::get<std::int64_t>(f.value));
+    }
+  }
+  return e.fields.empty() ? out : out + ')';
+}
+
+}  // namespace jackdaw::events

@@ -1,0 +1,73 @@
+// The table of event types. Names and phrases are interfaces: operators search and alert on them.
+#include "jackdaw/events/event.hpp"
+
+namespace jackdaw::events {
+namespace type_table {
+
+using enum event_type;
+using enum permission;
+
+// Log bursts. One broker failure changes thousands of partitions alike, whereas each admin change is of interest.
+constexpr std::size_t admin = 200;
+constexpr std::size_t nodes = 200;
+constexpr std::size_t groups = 50;
+constexpr std::size_t partitions = 12;
+
+constexpr bool warning = true;
+
+constexpr type_info rows[] = {
+    {topic_created, "topic_created", "Topic created", admin},
+    {topic_deleted, "topic_deleted", "Topic deleted", admin},
+    {partitions_added, "partitions_added", "Partitions added", admin},
+    {records_deleted, "records_deleted", "Records deleted", admin},
+    {config_changed, "config_changed", "Config changed", admin, describe_configs},
+    {feature_changed, "feature_changed", "Feature level changed", admin},
+    {quota_changed, "quota_changed", "Quota changed", admin, describe_configs},
+    {acl_created, "acl_created", "ACL created", admin},
+    {acl_deleted, "acl_deleted", "ACL deleted", admin},
+    {credential_set, "credential_set", "User credential set", admin},
+    {credential_deleted, "credential_deleted", "User credential deleted", admin},
+    {token_created, "token_created", "Delegation token created", admin, alter},
+    {token_renewed, "token_renewed", "Delegation token renewed", admin, alter},
+    {token_removed, "token_removed", "Delegation token removed", admin, alter},
+    {schema_registered, "schema_registered", "Schema registered", admin},
+    {schema_deleted, "schema_deleted", "Schema deleted", admin},
+    {schema_config_changed, "schema_config_changed", "Schema config changed", admin, describe_configs},
+    {offsets_reset, "offsets_reset", "Group offsets reset", admin},
+    {offsets_deleted, "offsets_deleted", "Group offsets deleted", admin},
+    {group_deleted, "group_deleted", "Group deleted", admin},
+    {rebalance_started, "rebalance_started", "Group rebalance started", groups},
+    {rebalance_completed, "rebalance_completed", "Group rebalance completed", groups},
+    {controller_elected, "controller_elected", "Active controller elected", nodes},
+    {voter_added, "voter_added", "Quorum voter added", nodes},
+    {voter_removed, "voter_removed", "Quorum voter removed", nodes},
+    {broker_registered, "broker_registered", "Broker registered", nodes},
+    {broker_unfenced, "broker_unfenced", "Broker unfenced", nodes},
+    {broker_fenced, "broker_fenced", "Broker fenced", nodes, describe, warning},
+    {broker_unreachable, "broker_unreachable", "Broker unreachable", nodes, describe, warning},
+    {broker_reachable, "broker_reachable", "Broker reachable again", nodes},
+    {broker_shutting_down, "broker_shutting_down", "Broker controlled shutdown started", nodes},
+    {broker_stopped, "broker_stopped", "Broker controlled shutdown completed", nodes},
+    {broker_unregistered, "broker_unregistered", "Broker unregistered", nodes},
+    {reassignment_started, "reassignment_started", "Partition reassignment started", partitions},
+    {reassignment_completed, "reassignment_completed", "Partition reassignment completed", partitions},
+    {reassignment_cancelled, "reassignment_cancelled", "Partition reassignment cancelled", partitions},
+    {leader_changed, "leader_changed", "Partition leader changed", partitions},
+    {unclean_election, "unclean_election", "Unclean leader election", partitions, describe, warning},
+    {isr_shrunk, "isr_shrunk", "ISR shrunk", partitions},
+    {isr_expanded, "isr_expanded", "ISR expanded", partitions},
+    {under_min_isr, "under_min_isr", "Partition under min ISR", partitions, describe, warning},
+    {min_isr_restored, "min_isr_restored", "Partition min ISR restored", partitions},
+    {partition_offline, "partition_offline", "Partition offline", partitions, describe, warning},
+    {partition_online, "partition_online", "Partition online", partitions},
+    {log_truncated, "log_truncated", "Log truncated", partitions},
+    {events_dropped, "events_dropped", "Events dropped", admin, describe, warning},
+};
+
+}  // namespace type_table
+
+std::span<const type_info> all_types() noexcept { return type_table::rows; }
+
+const type_info& info_of(event_type type) noexcept { return all_types()[static_cast<std::size_t>(type)]; }
+
+}  // namespace jackdaw::events
