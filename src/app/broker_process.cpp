@@ -150,14 +150,14 @@ struct broker_process::parts final : broker::node_host {
   broker::environment& environment_of(shard_id id) override { return server.environment(id); }
   void run_at(shard_id id, unique_function<void()> task) override { server.run_at(id, std::move(task)); }
 
-  result<void> open(broker_config config, const std::string& version, std::shared_ptr<broker::logger_control> loggers);
-  broker::node_options options_of(broker_config config, const std::string& version,
+  result<void> open(broker_config config, const build_info& build, std::shared_ptr<broker::logger_control> loggers);
+  broker::node_options options_of(broker_config config, const build_info& build,
                                   std::shared_ptr<broker::logger_control> loggers);
   result<void> start_node();
   result<void> open_listeners();
   void hand_over();
   void close_node();
-  void log_start(const std::string& version, time_point started_at) const;
+  void log_start(const build_info& build, time_point started_at) const;
 
   stop_question is_stop_wanted;
   net::admission_options admission;              // what the server was told last; shard 0's, once it runs
@@ -177,7 +177,7 @@ struct broker_process::parts final : broker::node_host {
   bool are_listeners_open = false;
 };
 
-result<void> broker_process::parts::open(broker_config config, const std::string& version,
+result<void> broker_process::parts::open(broker_config config, const build_info& build,
                                          std::shared_ptr<broker::logger_control> loggers) {
   if (const auto bound = server.bind(); !bound) return bound.error();
   for (auto& l : registry_listeners) {
@@ -186,7 +186,7 @@ result<void> broker_process::parts::open(broker_config config, const std::string
   }
   http = std::make_unique<http_service>(std::move(http_listeners), config, *this, http_callers);
   http->start();
-  auto opened = broker::node::open(options_of(std::move(config), version, std::move(loggers)), disk, *this);
+  auto opened = broker::node::open(options_of(std::move(config), build, std::move(loggers)), disk, *this);
   if (!opened) return opened.error();
   node = std::move(*opened);
   std::vector<net::request_handler*> all;
@@ -210,10 +210,11 @@ result<void> broker_process::parts::open_listeners() {
   return std::exchange(are_listeners_open, true) ? result<void>() : server.open();
 }
 
-broker::node_options broker_process::parts::options_of(broker_config config, const std::string& version,
+broker::node_options broker_process::parts::options_of(broker_config config, const build_info& build,
                                                        std::shared_ptr<broker::logger_control> loggers) {
   broker::node_options o;
-  o.version = version;
+  o.version = build.version;
+  o.commit = build.commit;
   o.shard_count = server.shard_count();
   o.random_seed = random_seed();
   o.login_policies = std::move(policies);
@@ -273,10 +274,11 @@ void broker_process::parts::close_node() {
   }
 }
 
-void broker_process::parts::log_start(const std::string& version, time_point started_at) const {
+void broker_process::parts::log_start(const build_info& build, time_point started_at) const {
   const auto& made = node->info();
   net::server_log().info("Broker {} of cluster {} has {}, version {}: Transitioning from RECOVERY to RUNNING",
-                         made.config.node_id.value(), made.cluster_id, counted(server.shard_count(), "shard"), version);
+                         made.config.node_id.value(), made.cluster_id, counted(server.shard_count(), "shard"),
+                         build.text());
   if (!made.config.controller_listeners.empty()) {
     net::server_log().info("Controller listeners: {}",
                            listener_list(with_bound_ports(made.config, made.config.controller_listeners, server)));
@@ -296,7 +298,7 @@ void broker_process::parts::log_start(const std::string& version, time_point sta
 broker_process::broker_process() = default;
 broker_process::~broker_process() = default;
 
-result<std::unique_ptr<broker_process>> broker_process::start(broker_config config, const std::string& version,
+result<std::unique_ptr<broker_process>> broker_process::start(broker_config config, const build_info& build,
                                                               std::shared_ptr<broker::logger_control> loggers,
                                                               time_point started_at, stop_question is_stop_wanted) {
   const auto chosen = choose_shard_count(config, threads_beside_shards(config));
@@ -320,14 +322,14 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
   process->parts_ =
       std::make_unique<parts>(config, static_cast<std::uint32_t>(shards), std::move(*secured), is_stop_wanted);
   auto& parts = *process->parts_;
-  const auto opened = parts.open(std::move(config), version, std::move(loggers));
+  const auto opened = parts.open(std::move(config), build, std::move(loggers));
   if (!opened) {
     process->stop();
     return opened.error();
   }
   // Before the lines that tests wait for: a producer would create these topics with other settings.
   auto waiting = create_first_topics(parts, *parts.node, of_image->topics, false);
-  parts.log_start(version, started_at);
+  parts.log_start(build, started_at);
   await_first_topics(parts, *parts.node, std::move(waiting), is_stop_wanted);
   return process;
 }

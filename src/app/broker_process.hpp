@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 
+#include "jackdaw/base/build_info.hpp"
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/time.hpp"
@@ -23,7 +24,7 @@ class broker_process {
   // Returns when clients are served. `started_at` is when the process began, for the line that says how long it took.
   // errc::closed: `is_stop_wanted`, which is called again and again, returned true while this node waited for other
   // nodes.
-  static result<std::unique_ptr<broker_process>> start(broker_config config, const std::string& version,
+  static result<std::unique_ptr<broker_process>> start(broker_config config, const build_info& build,
                                                        std::shared_ptr<broker::logger_control> loggers,
                                                        time_point started_at, stop_question is_stop_wanted = nullptr);
   ~broker_process();

@@ -30,6 +30,9 @@ void take_latin_1_spelling(std::string& directory) {
   }
   std::error_code ignored;
   if (!is_utf8(directory) || latin_1 == directory || !std::filesystem::is_directory(latin_1, ignored)) return;
+  // An emptied Latin-1 directory must not hide the data that was moved out of it.
+  if (std::filesystem::is_empty(latin_1, ignored) && std::filesystem::exists(directory + "/meta.properties", ignored))
+    return;
   net::server_log().warn("Using a directory whose name is encoded in Latin-1 (path={}). Rename it to UTF-8", directory);
   directory = std::move(latin_1);
 }

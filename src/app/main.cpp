@@ -51,7 +51,7 @@ int serve(loaded_config loaded, time_point started_at) {
   }
   for (const auto& warning : loaded.warnings) net::server_log().warn("{}", warning);
   notify_service_manager(service_state::starting);
-  auto process = broker_process::start(std::move(loaded.config), JACKDAW_VERSION, std::move(loggers), started_at,
+  auto process = broker_process::start(std::move(loaded.config), this_build(), std::move(loggers), started_at,
                                        is_stop_signal_pending);
   if (!process && process.error().code == errc::closed && is_stop_signal_pending()) {
     net::server_log().info("Stopped: {}", process.error().detail);
@@ -86,7 +86,7 @@ int main_of(int argc, char** argv) {
   const auto called = parse_command_line({argv + 1, argv + argc});
   if (!called) return complain(called.error().detail);
   switch (called->what) {
-    case command_line::action::version: return std::puts("jackdawd " JACKDAW_VERSION), 0;
+    case command_line::action::version: return std::puts(("jackdawd " + this_build().text()).c_str()), 0;
     case command_line::action::help: return std::fputs(help_text().c_str(), stdout), 0;
     case command_line::action::help_config: return std::fputs(config_help(called->help_word).c_str(), stdout), 0;
     case command_line::action::run: break;

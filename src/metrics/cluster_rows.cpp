@@ -97,7 +97,7 @@ constexpr metric_row process_table[] = {
     {metric::certificate_expiry, gauge, apart, "seconds", "listener",
      "Expiry time of the listener's TLS certificate as a Unix timestamp.",
      called(own("jackdaw_certificate_expiry_seconds"))},
-    {metric::build, gauge, apart, "1", "version", "1, with the version of this program.",
+    {metric::build, gauge, apart, "1", "version,commit", "Always 1. The labels identify the build of the server.",
      called(own("jackdaw_build_info"))},
 };
 

@@ -166,8 +166,8 @@ class CommandLine(unittest.TestCase):
         self.assertEqual(sorted(read), sorted(f'{p}:{p}' for p in range(4) for _ in range(10)), 'each once')
         self.assertEqual(self.lag(self.name), 0)
         told = self.jackdaw('group', 'explain', self.name, '-n', '20')[0]
-        self.assertIn('joined: the consumer starts', told)
-        self.assertIn('left: the consumer ends', told)
+        self.assertIn('joined: the consumer is starting', told)
+        self.assertIn('left: the consumer is closing', told)
         self.assertIn('the group is now empty', told)
 
     def test_offsets_are_reset_in_every_way(self):

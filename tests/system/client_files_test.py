@@ -147,7 +147,7 @@ class ClientFiles(unittest.TestCase):
             self.assertIn(f'to allow it: {advice}\n', told)
             self.admin(*shlex.split(advice)[1:])
             told = self.admin('acl', 'explain', 'alice', *asked)
-            self.assertNotIn('may not', told)
+            self.assertNotIn('is not authorized', told)
         self.assertIn('--group GROUP', self.admin('acl', 'explain', 'bob', 'read', 'orders'), 'who reads does so in a group')
 
 

@@ -87,7 +87,7 @@ class Configuration(unittest.TestCase):
 
     def test_a_comment_behind_a_number_is_warned_of_and_left_out(self):
         broker = self.article('num.partitions=3  # a few\n').start()
-        self.assertIn('num.partitions=3  # a few is taken as 3', broker.said(STARTED))
+        self.assertIn('num.partitions=3  # a few is read as 3', broker.said(STARTED))
         self.assertEqual(partitions_of(broker, 'fresh'), 3)
 
     def test_a_bad_value_is_refused_with_what_is_allowed(self):

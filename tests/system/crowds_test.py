@@ -28,7 +28,7 @@ class Crowds(unittest.TestCase):
             forgotten = [kafka.Client(broker.port) for _ in range(120)]
             for client in forgotten:
                 self.addCleanup(client.socket.close)
-            broker.said('logs need the other descriptors')
+            broker.said('File descriptor limit for connections reached')
             first.create_topic('t', 60)
             for partition in range(60):
                 self.assertEqual(first.produce('t', partition, [b'x']), 0)

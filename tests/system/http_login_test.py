@@ -125,7 +125,7 @@ class HttpLogin(unittest.TestCase):
         self.assertEqual(old, {401}, 'programs with an old password are no guessers')
         self.other_proofs()
         self.assertEqual(self.broker.stop(), 0)
-        told = [line for line in self.broker.output().splitlines() if 'A login from' in line and '(guessed)' in line]
+        told = [line for line in self.broker.output().splitlines() if 'Authentication failed: ' in line and '(user=guessed ' in line]
         self.assertEqual(len(told), 1, 'each trouble is told once, then counted')
 
     def a_wrong_password_tells_nothing(self):
@@ -136,7 +136,7 @@ class HttpLogin(unittest.TestCase):
             self.assertGreaterEqual(time.monotonic() - began, 0.1)
             answers.append((status, text))
         self.assertEqual(set(answers), {(401, answers[0][1])})
-        self.broker.said(r'on HTTP by a password was refused: unknown user, or a wrong password \(nobody\)')
+        self.broker.said(r'Authentication failed: unknown user or wrong password \(user=nobody client=\S+ listener=HTTP mechanism=Basic\)')
         with concurrent.futures.ThreadPoolExecutor(40) as guessers:
             tried = list(guessers.map(lambda number: self.get('/metrics', basic('guessed', str(number)))[0], range(40)))
         self.assertEqual(set(tried), {401, 429}, tried)

@@ -66,7 +66,7 @@ def main():
         with Broker([f'jackdaw.http.listeners=http://localhost:{port}']) as second:
             with second.client() as client:
                 client.create_topic('served', 1)
-            second.said('No HTTP')
+            second.said('Failed to start an HTTP listener')
     other = Broker(['jackdaw.http.listeners=ftp://localhost:21'])
     status, said = other.refusal()
     assert status == 1 and 'http://HOST:PORT' in said, said

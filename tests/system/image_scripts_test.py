@@ -51,7 +51,7 @@ class ImageScripts(unittest.TestCase):
         entrypoint = self.root / 'usr/lib/jackdaw/entrypoint'
         self.assertEqual(self.call(entrypoint, 'bash', '-c', 'echo a; exit 3', status=3), 'a\n')
         self.assertIn('jackdawd', self.call(entrypoint, '--version'))
-        self.assertIn("can't be read", self.call(entrypoint, self.root / 'none', status=1))
+        self.assertIn('cannot read file', self.call(entrypoint, self.root / 'none', status=1))
         settings = self.root / 'settings'
         settings.write_text('node.id=7\n')
         settings.chmod(0o777)
@@ -95,7 +95,7 @@ class ImageScripts(unittest.TestCase):
                               KAFKA_CLIENT_USERS='alice', KAFKA_CLIENT_PASSWORDS_FILE=f'{self.root}/passwords',
                               KAFKA_AUTHORIZER_CLASS_NAME='org.apache.kafka.metadata.authorizer.StandardAuthorizer',
                               KAFKA_SUPER_USERS='User:alice', KAFKA_CREATE_TOPICS='orders:3:1:compact,wide:1:2,bad name:1:1')
-        node.said(STARTED, 'topic orders is created', 'topic wide waits', "topic bad name isn't created")
+        node.said(STARTED, 'created topic orders', 'more nodes to create topic wide', 'failed to create topic bad name')
         login = self.root / 'login.properties'
         for mechanism, module, password, status in [('PLAIN', 'plain.Plain', 'first\\\\"secret', 0), ('PLAIN', 'plain.Plain', 'bitnami', 2),
                                                     ('SCRAM-SHA-512', 'scram.Scram', 'first\\\\"secret', 0)]:

@@ -130,13 +130,13 @@ class KeyStores(unittest.TestCase):
         self.certify('old', '/CN=old', 'ca', digest='-sha1')
         with self.broker() as broker:
             self.assertRaises(OSError, self.connect, 'old')
-            broker.said('signatures by SHA-256 or better')
+            broker.said('SHA-256 or stronger signatures')
 
     def test_only_suites_that_are_named_are_served(self):
         with self.broker('ssl.cipher.suites=TLS_AES_256_GCM_SHA384,TLS_EMPTY_RENEGOTIATION_INFO_SCSV') as broker:
             self.assertEqual(self.connect().socket.cipher()[0], 'TLS_AES_256_GCM_SHA384')
             self.assertRaises(OSError, self.connect, newest=ssl.TLSVersion.TLSv1_2)
-            broker.said('passes over .* TLS_EMPTY_RENEGOTIATION_INFO_SCSV')
+            broker.said('Ignoring unsupported ssl.cipher.suites .* TLS_EMPTY_RENEGOTIATION_INFO_SCSV')
         with self.broker('ssl.cipher.suites=TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256'):
             self.assertEqual(self.connect().socket.version(), 'TLSv1.2')
 

@@ -58,7 +58,7 @@ class Lifecycle(unittest.TestCase):
         self.addCleanup(broker.__exit__)
         broker.launch()
         until = time.monotonic() + 60
-        while "Node 2 at nobody.invalid:9093 isn't there yet" not in broker.output():
+        while 'Node not reachable yet (node=2 address=nobody.invalid:9093)' not in broker.output():
             self.assertIsNone(broker.process.poll(), broker.output())
             self.assertLess(time.monotonic(), until, broker.output())
             time.sleep(0.05)

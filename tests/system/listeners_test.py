@@ -79,14 +79,14 @@ class Listeners(unittest.TestCase):
             self.addCleanup(broker.__exit__)
             status, output = broker.refusal()
             self.assertNotEqual(status, 0)
-            self.assertIn("clients can't connect to", output)
+            self.assertIn("clients cannot connect to", output)
 
     def test_a_star_is_refused_with_what_to_write(self):
         broker = Broker(overrides=['listeners=PLAINTEXT://*:9092'])
         self.addCleanup(broker.__exit__)
         status, output = broker.refusal()
         self.assertNotEqual(status, 0)
-        self.assertIn('all interfaces are an empty HOST', output)
+        self.assertIn('leave HOST empty to bind all interfaces', output)
 
 
 if __name__ == '__main__':

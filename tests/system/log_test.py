@@ -43,7 +43,7 @@ def main():
             client.client_id = 'nobody hears of it'
             client.metadata()
         told = jackdaw(broker, 'config', 'set', 'broker-logger', '1', 'kafka.server=DEBUG', status=1)
-        assert 'There are root, server, network' in told, told
+        assert 'Valid loggers: root, server, network' in told, told
         assert broker.stop() == 0
         assert 'nobody hears of it' not in broker.output(), broker.output()
 

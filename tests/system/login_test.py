@@ -55,7 +55,7 @@ class Login(unittest.TestCase):
         refused = self.jackdaw('b', 'topic', 'list')
         self.assertEqual((refused.returncode, refused.stdout), (2, ''))
         self.assertIn('Invalid username or password', refused.stderr)
-        self.broker.said(r'A login from 127.0.0.1:\d+ on SECURE by PLAIN was refused: .*\(alice\)')
+        self.broker.said(r'Authentication failed: .*\(user=alice client=127.0.0.1:\d+ listener=SECURE mechanism=PLAIN\)')
 
     def test_a_listener_takes_no_keys_that_it_cant_use(self):
         key = 'listener.name.secure.ssl.keystore.location'
@@ -66,7 +66,7 @@ class Login(unittest.TestCase):
         for unusable in 'missing.pem', 'certificate.pem':   # the second has no private key
             refused = set_keys(unusable)
             self.assertNotEqual(refused.returncode, 0)
-            for part in 'SECURE', 'ssl.keystore.location', unusable, 'keeps its old keys':
+            for part in 'SECURE', 'ssl.keystore.location', unusable, 'keeps its current TLS keys':
                 self.assertIn(part, refused.stderr)
         shutil.copy(self.broker.folder / 'server.pem', self.broker.folder / 'new.pem')
         self.assertEqual(set_keys('new.pem').returncode, 0)
@@ -89,7 +89,7 @@ class Login(unittest.TestCase):
         for client, text in (reader, None), (member, None), (writer, 'three\n'):
             _, said = client.communicate(text, timeout=30)
             self.assertNotEqual(client.returncode, 0)
-            self.assertIn('refuses the login of alice', said)
+            self.assertIn('authentication failed for user alice', said)
 
     def test_a_leader_whose_certificate_is_for_another_host_is_told_at_once(self):
         self.jackdaw('a', 'topic', 'create', 'orders')
@@ -104,7 +104,7 @@ class Login(unittest.TestCase):
                 client.stdin.write('one\n')
                 client.stdin.flush()   # it stays open: there might be more
                 self.assertEqual(client.wait(30), status)
-                self.assertIn("isn't for localhost", client.stderr.read())
+                self.assertIn('is not valid for localhost', client.stderr.read())
 
 
 if __name__ == '__main__':

@@ -59,7 +59,7 @@ class Machines(unittest.TestCase):
         broker = self.broker(f'listeners=PLAINTEXT://localhost:{port}', f'jackdaw.http.listeners=http://localhost:{free_port()}',
                              OTHER_HOSTS='twice')
         broker.port = port
-        self.assertNotIn('No HTTP', broker.start().said(STARTED))
+        self.assertNotIn('Failed to start an HTTP listener', broker.start().said(STARTED))
 
     def check_control_group(self, groups: str, mounts: str, files: dict[str, bytes]) -> None:
         """The files allow half a core and 256 MiB."""
@@ -68,7 +68,7 @@ class Machines(unittest.TestCase):
         write_files(broker.folder, {'cgroup': groups.encode(), 'mountinfo': mounts.format(broker.folder).encode(), **files})
         output = broker.start().said(STARTED)
         self.assertIn('has 1 shard,', output)
-        self.assertIn(f'may use 256 MiB of memory, so it takes jackdaw.memory.shard.bytes={64 * MIB}', output)
+        self.assertIn(f'to fit a limit of 256 MiB: jackdaw.memory.shard.bytes={64 * MIB}', output)
         self.assertIn(f'jackdaw.memory.connection.bytes={16 * MIB}', output)
         self.assertNotIn('sessions.bytes', output, 'a budget that is set stays')
         self.assertNotIn('groups.bytes', output, 'stored groups may need more')
@@ -95,7 +95,7 @@ class Machines(unittest.TestCase):
                 self.assertEqual({client.produce_answer()[1] for _ in range(40)}, {kafka.NONE})
         self.assertEqual(broker.stop(), 0, broker.output())
         self.assertIn('1 shard instead of 16', broker.output())
-        self.assertEqual(broker.output().count('goes on with those that it has'), 1, broker.output())
+        self.assertEqual(broker.output().count('continuing with the existing workers'), 1, broker.output())
 
     def test_more_shards_than_the_limit_of_open_files_allows_become_fewer(self) -> None:
         broker = self.broker('jackdaw.shards=128')
@@ -133,7 +133,7 @@ class Machines(unittest.TestCase):
             """Of the listening socket, and how often the log tells of them."""
             broker = self.broker(f'socket.send.buffer.bytes={size}', f'socket.receive.buffer.bytes={size}').start()
             told = subprocess.run(['ss', '-Hltnm', f'sport = :{broker.port}'], capture_output=True, text=True, check=True).stdout
-            return [part for part in told.split(',') if part[:2] in ('rb', 'tb')], broker.said(STARTED).count('counts as unset')
+            return [part for part in told.split(',') if part[:2] in ('rb', 'tb')], broker.said(STARTED).count('is treated as unset')
 
         by_the_system, _ = buffers(-1)
         self.assertEqual(buffers(102400), (by_the_system, 1))
@@ -150,7 +150,7 @@ class Machines(unittest.TestCase):
             write_files(broker.data, files)
             status, output = broker.refusal()
             self.assertEqual(status, 1)
-            self.assertRegex(output, f'{broker.data} is a directory of Apache Kafka.*MirrorMaker')
+            self.assertRegex(output, f'{broker.data} is an Apache Kafka data directory.*MirrorMaker')
             self.assertEqual(files_in(broker.data), files)
 
     def test_a_directory_that_an_older_kafka_storage_formatted_stays_usable(self) -> None:

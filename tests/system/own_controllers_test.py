@@ -28,7 +28,7 @@ class OwnControllers(unittest.TestCase):
         nodes.set(4, controller_quorum_bootstrap_servers=nodes.addresses(NODES))
         status, said = forgetful.refusal()
         self.assertNotEqual(status, 0)
-        self.assertIn('began a cluster of its own', said)
+        self.assertIn('bootstrapped a new cluster', said)
         self.assertEqual(nodes.voters(), {*NODES})
 
         # Node 3 keeps its vote, and is no controller any more.

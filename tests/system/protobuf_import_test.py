@@ -54,7 +54,7 @@ class ProtobufImport(unittest.TestCase):
             self.assertEqual(node.register('new', text), 422)
             self.assertEqual(source.register(f'{topic}-value', text, id=number, version=1), 200)
         source.ask('PUT', '/mode', {'mode': 'READWRITE'})
-        self.assertIn('all the same', self.succeeds(node, 'schema', 'import', '--from', source.registry))
+        self.assertIn('no differences', self.succeeds(node, 'schema', 'import', '--from', source.registry))
         node.broker.stop()
         node.broker.start()
         for number, (topic, (_, record, next_text)) in enumerate(OLD.items(), 1):
@@ -62,7 +62,7 @@ class ProtobufImport(unittest.TestCase):
             self.succeeds(node, 'config', 'set', 'topic', topic, 'jackdaw.schema.validation=payload')
             self.succeeds(node, 'produce', topic, '--schema', 'latest', stdin=json.dumps(record).encode() + b'\n')
             cut_off = node.jackdaw('produce', topic, stdin=b'\0' + number.to_bytes(4, 'big') + b'\0\x08\n')
-            self.assertIn(f"doesn't fit schema {number}", cut_off.stderr.decode())
+            self.assertIn(f'is not valid against schema {number}', cut_off.stderr.decode())
             self.assertEqual(json.loads(self.succeeds(node, 'consume', topic, '--until', 'end', '--value', 'protobuf')), record)
             self.assertEqual(node.register(f'{topic}-value', 'message A { double other = 1; }'), 409)
             self.assertEqual(node.register(f'{topic}-value', next_text), 200)

@@ -36,12 +36,12 @@ class RefusedNodes(unittest.TestCase):
     def test_each_reason_is_told_once_with_what_mends_it(self):
         users = 'listener.name.controller.plain.sasl.jaas.config'
         reasons = {
-            'a wrong password': (('node', 'wrong'), {}, f'refuses the login of node by PLAIN: .*{users}'),
-            'an unknown user': (('nobody', 'n'), {}, f'refuses the login of nobody by PLAIN: .*{users}'),
-            'a missing right': (('other', 'o'), {}, 'User:other .* needs CLUSTER_ACTION: .* super.users'),
+            'a wrong password': (('node', 'wrong'), {}, f'authentication failed for user node with PLAIN: .*{users}'),
+            'an unknown user': (('nobody', 'n'), {}, f'authentication failed for user nobody with PLAIN: .*{users}'),
+            'a missing right': (('other', 'o'), {}, 'denied CLUSTER_ACTION .*User:other .* super.users'),
             'another cluster': (('node', 'n'), {'cluster': '5L6g3nShT-eMCtK--X86sw'}, 'of cluster 5L6g3nShT-eMCtK--X86sw, .* CLUSTER_ID'),
-            'no login': (('node', 'n'), {'controllers': 'PLAINTEXT'}, "hasn't logged in: .* listener.security.protocol.map"),
-            'TLS': (('node', 'n'), {'controllers': 'SASL_SSL'}, 'without TLS, .* listener.security.protocol.map')}
+            'no login': (('node', 'n'), {'controllers': 'PLAINTEXT'}, 'has not authenticated.* listener.security.protocol.map'),
+            'TLS': (('node', 'n'), {'controllers': 'SASL_SSL'}, 'does not use TLS, .* listener.security.protocol.map')}
         for reason, (login, settings, line) in reasons.items():
             with self.subTest(reason):
                 newcomer = self.node(2, 'broker', *login, **settings)
@@ -55,8 +55,8 @@ class RefusedNodes(unittest.TestCase):
         healthy, double = (self.node(2, 'broker', 'node', 'n') for _ in range(2))
         healthy.start()
         double.launch()
-        double.said('runs with node.id 2, too')
-        self.first.said("isn't let in: it has node.id 2")
+        double.said('also has node.id 2')
+        self.first.said('rejected the node at .* node.id 2 is in use')
         for _ in range(3):
             self.first.kill()
             healthy.process.send_signal(signal.SIGSTOP)   # so that the controller hears the double first

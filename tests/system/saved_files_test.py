@@ -62,8 +62,16 @@ class SavedFiles(unittest.TestCase):
         exported = {'JACKDAW_BOOTSTRAP': elsewhere, 'JACKDAW_REGISTRY': f'http://{elsewhere}', 'JACKDAW_CONFIG': str(typed)}
         done = subprocess.run([BIN / 'jackdaw', '--config', typed, 'produce', 't', '--schema', self.save('a.avsc', '"string"')],
                               input=b'"a"\n"\xe9"\n', capture_output=True, timeout=60, check=False, env={**os.environ, **exported})
-        self.assertIn(b"line 2: the value: it isn't UTF-8", done.stderr)
+        self.assertIn(b"line 2: invalid value: not valid UTF-8", done.stderr)
         self.assertEqual(self.jackdaw('consume', 't', '--until', 'end', '--value', 'avro'), '"a"\n')
+
+    def test_an_empty_latin_1_directory_does_not_hide_the_data(self):
+        with Broker([f'log.dirs={self.folder}/thé']) as broker, broker.client() as client:
+            client.create_topic('kept', 1)
+            broker.stop()
+        (self.folder / os.fsdecode(b'th\xe9')).mkdir()
+        with Broker([f'log.dirs={self.folder}/thé']) as broker, broker.client() as client:
+            self.assertIn('kept', client.metadata(None)[1])
 
     def test_a_data_directory_with_a_name_in_latin_1_is_found(self):
         in_latin_1 = self.folder / os.fsdecode(b'caf\xe9')

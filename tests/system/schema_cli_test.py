@@ -113,7 +113,7 @@ class Schemas(unittest.TestCase):
         large = self.schema('h.avsc', {**ORDER, 'doc': 'x' * 2_000_000})
         self.jackdaw('schema', 'register', 'large', large, registry=registry)
         self.jackdaw('-b', f'127.0.0.1:{broker.port}', 'consume', '_schemas', '--until', 'end')
-        broker.said('"subject":"large","version":1.* of _schemas is larger')
+        broker.said('"subject":"large","version":1.* of _schemas exceeds')
 
     def test_a_setting_names_the_hosts_of_a_proxy(self) -> None:
         port = free_port()
@@ -126,7 +126,7 @@ class Schemas(unittest.TestCase):
                 self.assertEqual(connection.getresponse().status, status)
         status, said = Broker(['jackdaw.http.host.names=https://schemas.example']).refusal()
         self.assertEqual(status, 1)
-        self.assertIn('allowed are whole names of hosts', said)
+        self.assertIn('expected full host names', said)
 
 
 if __name__ == '__main__':

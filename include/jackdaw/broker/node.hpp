@@ -33,6 +33,7 @@ class node_host {
 struct node_options {
   broker_config config;
   std::string version;  // of this program
+  std::string commit;
   std::uint32_t shard_count = 1;
   std::uint64_t random_seed = 0;
   std::size_t open_files_max = 1 << 20;     // beside accepted connections

@@ -32,7 +32,8 @@ struct server_info {
   broker_config config;
   std::string cluster_id;
   std::string version;  // of this program
-  uuid incarnation;     // drawn at each start
+  std::string commit;
+  uuid incarnation;  // drawn at each start
   std::uint32_t shard_count = 1;
   std::shared_ptr<broker::storage> storage;
   std::size_t open_files_max = 1 << 20;     // beside accepted connections; logs use at most three quarters of them

@@ -259,7 +259,7 @@ void add_cluster_metrics(const shard_state& control_shard, chosen_samples& out) 
   if (control_shard.metadata) add_quorum_activity(control_shard.metadata->activity(), control_shard.now.steady, out);
   out.add(metric::offline_log_directories, control_shard.storage().failed_count());
   out.add(metric::broker_state, control_shard.is_in_service ? 3 : 1);
-  out.add(metric::build, 1, out.keep({control_shard.server().version}));
+  out.add(metric::build, 1, out.keep({control_shard.server().version, control_shard.server().commit}));
   if (const auto& certificates = control_shard.server().certificates) {
     for (const auto& c : certificates())
       out.add(metric::certificate_expiry, c.until.value / 1000, out.keep({c.listener}));

@@ -19,6 +19,7 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
   info->cluster_id = (*storage)->cluster_id();
   info->storage = std::move(*storage);
   info->version = std::move(options.version);
+  info->commit = std::move(options.commit);
   info->incarnation = random_uuid(random);
   info->shard_count = options.shard_count;
   info->open_files_max = options.open_files_max;

@@ -105,12 +105,12 @@ void add_nouns(const command& program, context& ctx) {
 
 }  // namespace
 
-int run(int argc, char** argv, const char* version) {
+int run(int argc, char** argv, const build_info& build) {
   context ctx;
-  ctx.version = version;
+  ctx.version = build.version;
   ctx.bootstrap = default_bootstrap(environment_variables(environ));
   CLI::App app("Command-line client for Jackdaw and other Kafka-compatible clusters.", "jackdaw");
-  app.set_version_flag("--version", std::string("jackdaw ") + version);
+  app.set_version_flag("--version", "jackdaw " + build.text());
   app.require_subcommand(1);
   app.fallthrough();
   app.footer(footer);

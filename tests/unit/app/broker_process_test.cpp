@@ -31,7 +31,7 @@ class broker_process_test : public ::testing::Test {
     return loaded->config;
   }
   static result<std::unique_ptr<broker_process>> start(broker_config c) {
-    return broker_process::start(std::move(c), "test", nullptr, net::system_now().steady);
+    return broker_process::start(std::move(c), {}, nullptr, net::system_now().steady);
   }
   std::string meta_properties() const {
     std::ifstream in(directory_ + "/data/meta.properties");

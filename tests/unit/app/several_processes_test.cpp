@@ -76,7 +76,7 @@ class several_processes : public ::testing::Test {
     for (std::size_t i = 0; i < roles.size(); ++i) {
       const auto more = i == 0 ? settings_of_first : std::vector<std::string>();
       starting.push_back(std::async(std::launch::async, [c = config(i, roles[i], more)] {
-        return broker_process::start(c, "test", nullptr, net::system_now().steady);
+        return broker_process::start(c, {}, nullptr, net::system_now().steady);
       }));
     }
     for (auto& s : starting) {
@@ -204,7 +204,7 @@ TEST_F(several_processes, a_node_that_stops_is_let_in_again) {
   start({"broker,controller", "broker,controller", "broker,controller"});
   processes_[0]->stop();
   processes_[0].reset();
-  auto again = broker_process::start(config(0, "broker,controller"), "test", nullptr, net::system_now().steady);
+  auto again = broker_process::start(config(0, "broker,controller"), {}, nullptr, net::system_now().steady);
   ASSERT_TRUE(again) << again.error().detail;
   processes_[0] = std::move(*again);
   EXPECT_GE(brokers(1), 1u);
@@ -214,8 +214,8 @@ TEST_F(several_processes, a_node_that_waits_for_others_can_be_told_to_stop) {
   client_ports_ = {free_port()};
   controller_ports_ = {free_port()};
   voters_ = "1@127.0.0.1:" + std::to_string(controller_ports_[0]) + ",2@127.0.0.1:" + std::to_string(free_port());
-  const auto alone = broker_process::start(config(0, "broker,controller"), "test", nullptr, net::system_now().steady,
-                                           [] { return true; });
+  const auto alone =
+      broker_process::start(config(0, "broker,controller"), {}, nullptr, net::system_now().steady, [] { return true; });
   ASSERT_FALSE(alone);
   EXPECT_EQ(alone.error().code, errc::closed) << alone.error().detail;
 }
@@ -237,7 +237,7 @@ TEST_F(several_processes, one_that_ran_alone_is_joined_by_others_and_goes_on_wit
       joins = {"controller.quorum.auto.join.enable=true",
                "controller.quorum.bootstrap.servers=127.0.0.1:" + std::to_string(controller_ports_[0])};
     }
-    auto started = broker_process::start(config(i, roles, joins), "test", nullptr, net::system_now().steady);
+    auto started = broker_process::start(config(i, roles, joins), {}, nullptr, net::system_now().steady);
     EXPECT_TRUE(started) << started.error().detail;
     return started ? std::move(*started) : nullptr;
   };
@@ -269,7 +269,7 @@ TEST_F(several_processes, nodes_without_a_common_cluster_id_are_refused) {
   voters_ = "1@127.0.0.1:" + std::to_string(controller_ports_[0]) + ",2@127.0.0.1:" + std::to_string(free_port());
   auto c = config(0, "broker,controller");
   c.cluster_id.clear();
-  const auto refused = broker_process::start(c, "test", nullptr, net::system_now().steady);
+  const auto refused = broker_process::start(c, {}, nullptr, net::system_now().steady);
   ASSERT_FALSE(refused);
   EXPECT_NE(refused.error().detail.find("CLUSTER_ID"), std::string::npos) << refused.error().detail;
 }

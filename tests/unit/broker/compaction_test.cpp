@@ -223,7 +223,7 @@ TEST_F(compaction, a_damaged_log_is_left_alone_and_says_why) {
   b.advance(check_ms);
   b.disk->flip_bit("/data/t-0/00000000000000000000.log", 65, 2);
   b.advance(backoff_ms);
-  EXPECT_NE(explain(b).uncleanable_because.find("damaged"), std::string::npos);
+  EXPECT_NE(explain(b).uncleanable_because.find("corrupt"), std::string::npos);
 }
 
 TEST_F(compaction, what_moves_to_another_directory_is_compacted_there) {

@@ -16,7 +16,7 @@ namespace fs = std::filesystem;
 TEST(app, tells_its_version) {
   const auto seen = jackdaw({"--version"});
   EXPECT_EQ(seen.status, 0);
-  EXPECT_EQ(seen.out, "jackdaw 1.2.3\n");
+  EXPECT_EQ(seen.out, "jackdaw 1.2.3 (commit 0123abcd)\n");
 }
 
 TEST(app, misuse_is_status_2_and_one_line_that_says_where_to_read_on) {

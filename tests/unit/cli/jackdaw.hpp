@@ -24,7 +24,7 @@ inline outcome_seen jackdaw(std::vector<std::string> arguments) {
   ::testing::internal::CaptureStdout();
   ::testing::internal::CaptureStderr();
   outcome_seen seen;
-  seen.status = run(static_cast<int>(argv.size()), argv.data(), "1.2.3");
+  seen.status = run(static_cast<int>(argv.size()), argv.data(), build_info{"1.2.3", "0123abcd"});
   seen.out = ::testing::internal::GetCapturedStdout();
   seen.err = ::testing::internal::GetCapturedStderr();
   return seen;

@@ -29,7 +29,7 @@ TEST(node_health, a_certificate_is_told_of_in_its_last_month) {
   EXPECT_FALSE(certificate_ends(broker_id{1}, "TLS", timestamp_ms{now.value + 31 * day_ms}, now));
   const auto ends = certificate_ends(broker_id{1}, "TLS", timestamp_ms{now.value + 12 * day_ms}, now);
   ASSERT_TRUE(ends);
-  EXPECT_EQ(ends->found.what, "TLS certificate of listener TLS on broker 1 ends in 12 days");
+  EXPECT_EQ(ends->found.what, "TLS certificate of listener TLS on broker 1 expires in 12 days");
 }
 
 TEST(node_health, brokers_that_differ_in_a_setting_of_groups_are_named) {

@@ -251,8 +251,8 @@ INSTANTIATE_TEST_SUITE_P(
         refused_change{{BROKER, "1", {{"log.retention.ms", APPEND, "1"}}},
                        "40: Config value append is not allowed for config key: log.retention.ms"},
         refused_change{{BROKER, "1", {{"max.connections.per.ip.overrides", SET, "127.0.0.1:3,foo"}}},
-                       "42: Error parsing configuration property 'max.connections.per.ip.overrides': allowed is a "
-                       "comma-separated list of HOST:COUNT, not foo"},
+                       "42: Error parsing configuration property 'max.connections.per.ip.overrides': expected a "
+                       "comma-separated list of HOST:COUNT, got foo"},
         refused_change{{BROKER, "1", {{"log.retension.ms", APPEND, "1"}}},
                        "40: Unknown config name: log.retension.ms"}));
 
@@ -302,9 +302,10 @@ TEST(incremental_alter_configs, groups_and_subscriptions) {
                                             {METRICS, "m", {{"match", SET, "client_id=a.*"}, {"metrics", SET, "*"}}}});
   for (const auto& row : d.reply) EXPECT_EQ(text(row.outcome), "0");
   EXPECT_EQ(d.records.size(), 3u);
-  EXPECT_EQ(d.reply[0].notes,
-            std::vector<std::string>{
-                "share.assignment.interval.ms has no effect: who reads what is settled with each change, at once"});
+  EXPECT_EQ(
+      d.reply[0].notes,
+      std::vector<std::string>{
+          "share.assignment.interval.ms has no effect: assignments are recomputed immediately after each change"});
 }
 
 TEST(incremental_alter_configs, loggers_are_left_to_their_broker) {

@@ -270,7 +270,8 @@ TEST(create_topics, ids_differ_and_follow_from_the_seed) {
 
 TEST(create_topics, settings_without_effect_are_noted) {
   const auto d = decide(cluster().brokers(1), {{"t", 1, 1, {}, {{"remote.copy.lag.ms", "5"}, {"flush.ms", "5"}}}});
-  EXPECT_EQ(d.reply[0].notes, std::vector<std::string>{"remote.copy.lag.ms has no effect: there is no remote storage"});
+  EXPECT_EQ(d.reply[0].notes,
+            std::vector<std::string>{"remote.copy.lag.ms has no effect: tiered storage is not supported"});
 }
 
 TEST(create_topics, the_decision_applies) {
