@@ -12,9 +12,9 @@ using ::testing::IsEmpty;
 using ::testing::StartsWith;
 using record_list = std::vector<metadata::record>;
 
-constexpr broker_id one{1};
-constexpr broker_id two{2};
-constexpr broker_id three{3};
+constexpr broker_id b1{1};
+constexpr broker_id b2{2};
+constexpr broker_id b3{3};
 
 std::vector<std::string> lines_of(const events::event_list& list) {
   std::vector<std::string> lines;
@@ -24,7 +24,7 @@ std::vector<std::string> lines_of(const events::event_list& list) {
 
 metadata::partition_state led_by(broker_id leader, metadata::broker_list isr) {
   metadata::partition_state state;
-  state.replicas = {one, two};
+  state.replicas = {b1, b2};
   state.leader = leader;
   state.isr = std::move(isr);
   return state;
@@ -34,7 +34,7 @@ class derive_events : public ::testing::Test {
  protected:
   derive_events() {
     metadata::broker_registered first;
-    first.id = one;
+    first.id = b1;
     first.incarnation = {9, 9};
     apply({metadata::cluster_created{"c"}, first});
     create_topic(0);
@@ -43,7 +43,7 @@ class derive_events : public ::testing::Test {
   void create_topic(std::uint64_t number) {
     apply({metadata::topic_created{"t" + std::to_string(number), {1, number}}});
     for (int p = 0; p < 4; ++p)
-      apply({metadata::partition_created{{1, number}, partition_id{p}, led_by(one, {one, two})}});
+      apply({metadata::partition_created{{1, number}, partition_id{p}, led_by(b1, {b1, b2})}});
   }
   std::vector<std::string> apply(const record_list& records, const events::origin& from = {}) {
     const auto derived = broker::derive_cluster_events({cluster.current(), settings, stopping}, records, from);
@@ -80,23 +80,23 @@ TEST_F(derive_events, hides_passwords_and_unknown_keys) {
 }
 
 TEST_F(derive_events, distinguishes_controlled_shutdown_from_an_unreachable_broker) {
-  stopping[one] = {8, 8};  // an earlier process
-  EXPECT_THAT(apply({metadata::broker_changed{one, {}, false, true}}), ElementsAre("Broker unreachable (broker=1)"));
-  EXPECT_THAT(apply({metadata::broker_changed{one, {}, false, false}}),
+  stopping[b1] = {8, 8};  // an earlier process
+  EXPECT_THAT(apply({metadata::broker_changed{b1, {}, false, true}}), ElementsAre("Broker unreachable (broker=1)"));
+  EXPECT_THAT(apply({metadata::broker_changed{b1, {}, false, false}}),
               ElementsAre("Broker reachable again (broker=1)"));
-  stopping[one] = {9, 9};
-  EXPECT_THAT(apply({metadata::broker_changed{one, {}, false, true}}),
+  stopping[b1] = {9, 9};
+  EXPECT_THAT(apply({metadata::broker_changed{b1, {}, false, true}}),
               ElementsAre("Broker controlled shutdown started (broker=1)"));
-  EXPECT_THAT(apply({metadata::broker_changed{one, {}, true, true}}, {.reason = "connection refused"}),
+  EXPECT_THAT(apply({metadata::broker_changed{b1, {}, true, true}}, {.reason = "connection refused"}),
               ElementsAre("Broker controlled shutdown completed (broker=1)"));
 }
 
 TEST_F(derive_events, groups_the_partitions_of_a_topic) {
   settings["min.insync.replicas"] = "2";
-  apply({metadata::broker_changed{one, {}, true, false}});
+  apply({metadata::broker_changed{b1, {}, true, false}});
   record_list records;
   for (const int p : {0, 1, 3})
-    records.emplace_back(metadata::partition_changed{{1, 0}, partition_id{p}, led_by(two, {two})});
+    records.emplace_back(metadata::partition_changed{{1, 0}, partition_id{p}, led_by(b2, {b2})});
   const std::string which = " (topic=t0 partitions=0-1,3 partition_count=3 ";
   EXPECT_THAT(apply(records),
               ElementsAre("Partition leader changed" + which + "old_leader=1 new_leader=2 reason=\"broker fenced\")",
@@ -108,7 +108,7 @@ TEST_F(derive_events, summarizes_many_topics) {
   record_list records;
   for (std::uint64_t t = 1; t <= 100; ++t) {
     create_topic(t);
-    records.emplace_back(metadata::partition_changed{{1, t}, partition_id{0}, led_by(two, {one, two})});
+    records.emplace_back(metadata::partition_changed{{1, t}, partition_id{0}, led_by(b2, {b1, b2})});
   }
   EXPECT_THAT(apply(records),
               ElementsAre("Partition leader changed (topic_count=100 partition_count=100 old_leader=1 new_leader=2)"));
@@ -116,22 +116,22 @@ TEST_F(derive_events, summarizes_many_topics) {
 
 TEST_F(derive_events, reports_offline_partition_and_unclean_election) {
   EXPECT_THAT(change(led_by({}, {})), Contains(StartsWith("Partition offline")));
-  auto unclean = led_by(two, {two});
+  auto unclean = led_by(b2, {b2});
   unclean.leader_recovering = true;
   EXPECT_THAT(change(unclean), ElementsAre(StartsWith("Unclean leader election"), StartsWith("ISR expanded"),
                                            StartsWith("Partition online")));
 }
 
 TEST_F(derive_events, follows_a_reassignment) {
-  auto moving = led_by(one, {one, two});
-  moving.replicas = {one, three, two};
-  moving.adding_replicas = {three};
-  moving.removing_replicas = {two};
+  auto moving = led_by(b1, {b1, b2});
+  moving.replicas = {b1, b3, b2};
+  moving.adding_replicas = {b3};
+  moving.removing_replicas = {b2};
   const std::string fields = " (topic=t0 partitions=0 partition_count=1 old_replicas=1,2 new_replicas=1,3)";
   EXPECT_THAT(change(moving), ElementsAre("Partition reassignment started" + fields));
-  EXPECT_THAT(change(led_by(one, {one, two})), ElementsAre(StartsWith("Partition reassignment cancelled")));
+  EXPECT_THAT(change(led_by(b1, {b1, b2})), ElementsAre(StartsWith("Partition reassignment cancelled")));
   change(moving);
-  auto moved = led_by(one, {one, three});
+  auto moved = led_by(b1, {b1, b3});
   moved.replicas = moved.isr;
   EXPECT_THAT(change(moved), Contains("Partition reassignment completed" + fields));
 }
