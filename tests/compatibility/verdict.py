@@ -6,7 +6,7 @@ import records
 HERE = pathlib.Path(__file__).resolve().parent
 ANSWERS, DIFFERENCES = HERE / 'answers.txt', HERE / 'differences.txt'
 HEAD = '# What Apache Kafka 4.3.1 answers to the questions of this folder, with the versions that were asked. Written by compare --record.'
-NOTES_HEAD = '# Where Jackdaw answers something else than Apache Kafka, and why.'
+NOTES_HEAD = '# Intentional differences from the responses of Apache Kafka, with reasons.'
 NEWER = {'streams_group_topology_description_update', 'unregister_controller'}   # Kafka has them since 4.4
 UNKNOWN = 'not yet as Kafka'
 SETTINGS = ('group.initial.rebalance.delay.ms=0',)   # of a broker that is asked

@@ -51,7 +51,7 @@ add('a voter that is there', **voter('$node'))
 add('voter -1', **voter(-1))
 add('a directory of zeros', **voter(directory=bytes(16)))
 add('no listeners', **voter(listeners=()))
-add('no listener that the voters need', **voter(listeners=[('ANOTHER', 'localhost', 9)]))
+add('no controller listener', **voter(listeners=[('ANOTHER', 'localhost', 9)]))
 
 remove = about('remove_raft_voter')
 remove('a voter of another cluster', cluster_id='another', voter_id=77, voter_directory_id=NOT_MINE)

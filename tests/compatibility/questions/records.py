@@ -45,12 +45,12 @@ produce('acks of -2', **written(batch(), acks=-2))
 produce('acks of 0', answered=False, **written(batch(), acks=0))
 produce('acks of 0 to an unknown partition', answered=False, **written(batch(), partition=9, acks=0))
 produce('a negative timeout', **{**written(batch()), 'timeout_ms': -1})
-produce('records of null', **written(None))
+produce('null records', **written(None))
 produce('no bytes of records', **written(b''))
 produce('a batch without records', **written(batch([], last=0)))
 produce('a batch that is cut off', **written(batch()[:-3]))
 produce('half a batch header', **written(batch()[:30]))
-produce('bytes behind the batch', **written(batch() + b'xxx'))
+produce('trailing bytes after the batch', **written(batch() + b'xxx'))
 produce('two batches for one partition', **written(batch() * 2))
 produce('a wrong checksum', **written(batch(crc=1)))
 produce('a batch length of -1', **written(batch(length=-1)))
@@ -81,7 +81,7 @@ produce('bytes behind the last record', **written(batch(record() + b'more', 1)))
 produce('an unknown compression', **written(batch(attributes=5)))
 produce('gzip as it should be', **written(batch(attributes=GZIP)))
 for codec, name in (GZIP, 'gzip'), (SNAPPY, 'snappy'), (LZ4, 'lz4'), (ZSTD, 'zstd'):
-    produce(f'{name} that can\'t be unpacked', **written(batch(b'no compressed data', 1, attributes=codec)))
+    produce(f'{name} data that is corrupt', **written(batch(b'no compressed data', 1, attributes=codec)))
 produce('a batch above max.message.bytes', steps.small_batches_topic, **written(batch([record(value=b'x' * 200)]), FRESH))
 produce('a record without a key for a compacted topic', steps.compacted_topic, **written(batch(), FRESH))
 produce('a record from two hours ahead', **written(batch(age_ms=-7_200_000)))
@@ -138,7 +138,7 @@ def read(topic=None, partition=0, offset=3, **more):
 
 
 NO_SESSION = {'session_id': 0, 'session_epoch': -1}
-fetch('what is there', **read())
+fetch('a valid request', **read())
 fetch('an unknown topic', **read(UNKNOWN))
 fetch('an empty topic name', until=12, **read({}))
 fetch('a topic id of zeros', since=13, **read({}))
@@ -155,8 +155,8 @@ fetch('a leader epoch that nobody has reached', since=9, **read(current_leader_e
 fetch('leader epoch -2', since=9, **read(current_leader_epoch=-2))
 fetch('a last fetched epoch that nobody has reached', since=12, **read(last_fetched_epoch=99))
 fetch('0 bytes of a partition', **read(partition_max_bytes=0))
-fetch('-1 bytes of a partition', **read(partition_max_bytes=-1))
-fetch('-1 bytes in all', **read(max_bytes=-1))
+fetch('a partition limit of -1 bytes', **read(partition_max_bytes=-1))
+fetch('a response limit of -1 bytes', **read(max_bytes=-1))
 fetch('a minimum of -1 bytes', **{**read(), 'min_bytes': -1})
 fetch('a negative wait', **{**read(), 'max_wait_ms': -1})
 fetch('an unknown isolation level', **read(isolation_level=7))
@@ -197,7 +197,7 @@ def wanted(timestamp=LATEST, topic='$there', partition=0, epoch=-1, **more):
     return {'replica_id': -1, 'topics': [{'name': topic, 'partitions': [row]}], 'timeout_ms': 5000, **more}
 
 
-offsets('what is there', **wanted())
+offsets('a valid request', **wanted())
 offsets('an unknown topic', **wanted(topic='$topic'))
 offsets('an empty topic name', **wanted(topic=''))
 offsets('an unknown partition', **wanted(partition=2))
@@ -228,7 +228,7 @@ def ended(epoch=0, topic='$there', partition=0, current=-1, **more):
     return {'replica_id': -1, 'topics': [{'topic': topic, 'partitions': [row]}], **more}
 
 
-epochs('what is there', **ended())
+epochs('a valid request', **ended())
 epochs('an unknown topic', **ended(topic='$topic'))
 epochs('an unknown partition', **ended(partition=2))
 epochs('partition -1', **ended(partition=-1))

@@ -2,11 +2,11 @@
 import codec
 from question import Question
 
-EMPTY = 'nothing but zeros and empty fields'
+EMPTY = 'all fields zero or empty'
 EARLY = 'a request that ends too early'
-LATE = 'bytes behind the end of the request'
+LATE = 'trailing bytes after the request'
 TAGGED = 'an unknown tagged field'
-ONES = 'nothing but bits that are set'
+ONES = 'a body of 0xff bytes'
 NAMES = EMPTY, EARLY, LATE, TAGGED, ONES
 ALL_TOPICS = {'metadata', 'describe_topic_partitions'}   # what no topics can mean there: that depends on who asked before
 

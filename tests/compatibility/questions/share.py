@@ -68,12 +68,12 @@ def session(s):
     s.do('share_fetch', **read())
 
 
-fetch('what is there', member, **read())
+fetch('a valid request', member, **read())
 fetch('an unknown group', **read(member_id='AAAAAAAAAAAAAAAAAAAAAQ'))
 fetch('null as the group id', **read(group_id=None, member_id='AAAAAAAAAAAAAAAAAAAAAQ'))
 fetch('null as the member id', **read(member_id=None))
 fetch('an unknown member', member, **read(member_id='AAAAAAAAAAAAAAAAAAAAAQ'))
-fetch('a member id that is none', member, **read(member_id='nobody'))
+fetch('a malformed member id', member, **read(member_id='nobody'))
 fetch('an unknown topic id', member, **read({'topic_id': '$unknown_id'}))
 fetch('an unknown partition', member, **read(None, 7))
 fetch('partition -1', member, **read(None, -1))

@@ -46,7 +46,7 @@ beat('an illegal source topic', **joining(topology=topology(source_topics=['no/t
 beat('a source pattern', **joining(topology=topology(source_topic_regex=['there.*'])))
 beat('a source pattern that can\'t be read', **joining(topology=topology(source_topic_regex=['('])))
 beat('an illegal changelog topic', **joining(topology=topology(state_changelog_topics=[{'name': 'no/topic'}])))
-beat('copartitions of topics that aren\'t there', **joining(topology=topology(copartition_groups=[{'source_topics': [5]}])))
+beat('copartitioning of unknown topics', **joining(topology=topology(copartition_groups=[{'source_topics': [5]}])))
 beat('an empty instance id', **joining(instance_id=''))
 beat('an instance id', **joining(instance_id='instance'))
 beat('an empty rack', **joining(rack_id=''))

@@ -6,7 +6,7 @@ from question import about
 show = about('metadata')
 NOT_MADE = {'allow_auto_topic_creation': False}
 show('an unknown topic', since=4, topics=[{'name': '$topic'}], **NOT_MADE)
-show('an unknown topic that may be made', topics=[{'name': '$topic'}])
+show('an unknown topic with auto-creation', topics=[{'name': '$topic'}])
 show('an illegal topic name', topics=[{'name': 'no/topic'}])
 show('an illegal topic name that isn\'t made', since=4, topics=[{'name': 'no/topic'}], **NOT_MADE)
 show('an empty topic name', topics=[{'name': ''}])

@@ -164,7 +164,7 @@ mark('an unknown partition', **marked(partition=2))
 mark('an unknown producer id', **marked())
 mark('a producer id of -1', **marked(producer_id=-1))
 mark('an epoch of -1', **marked(epoch=-1))
-mark('a transaction that is open, by an epoch of the past', steps.transaction, **marked(producer_id='$producer_id', epoch=-1))
+mark('an open transaction with a stale epoch', steps.transaction, **marked(producer_id='$producer_id', epoch=-1))
 mark('two topics, one of them unknown', markers=[{'producer_id': 765431, 'producer_epoch': 0, 'topics': [
     {'name': '$ledger', 'partition_indexes': [0]}, {'name': '$topic', 'partition_indexes': [0]}]}])
 mark('no markers', markers=[])
