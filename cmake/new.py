@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""./dev new: makes the files and rows of a common change. What is left to write is marked, and `./dev check` fails until it is."""
+"""./dev new: generates the skeleton of a common change. `./dev check` fails until the marked places are completed."""
 import argparse
 import pathlib
 import re
@@ -15,7 +15,7 @@ def text_of(path: str | pathlib.Path) -> str:
 
 def create(path: str | pathlib.Path, text: str) -> None:
     if pathlib.Path(path).exists():
-        sys.exit(f'dev new: {path} exists already: choose another name')
+        sys.exit(f'dev new: {path} already exists: choose another name')
     changed[pathlib.Path(path)] = text
 
 
@@ -23,8 +23,8 @@ def insert(path: str | pathlib.Path, after: str, text: str, absent: str) -> None
     """Puts `text` behind the first match of the pattern `after`, unless the file has the text `absent`."""
     old = text_of(path)
     if absent in old:
-        sys.exit(f'dev new: {path} has {absent.strip()} already: choose another name')
-    found = re.search(after, old, re.DOTALL) or sys.exit(f'dev new: {path} has no place for it: see docs/development/architecture.md')
+        sys.exit(f'dev new: {path} already contains {absent.strip()}: choose another name')
+    found = re.search(after, old, re.DOTALL) or sys.exit(f'dev new: no insertion point in {path}: see docs/development/common-changes.md')
     changed[pathlib.Path(path)] = old[:found.end()] + text + old[found.end():]
 
 
@@ -32,8 +32,9 @@ def new_api(name: str, key: str) -> None:
     keys = {match[1]: int(match[2]) for path in pathlib.Path('src/protocol/messages').glob('*.msg')
             if (match := re.search(r'^api (\w+) (\d+)', path.read_text(), re.MULTILINE))}
     if not key.isdigit() or int(key) in keys.values():
-        sys.exit(f'dev new: {key} is no free key of an api')
-    create(f'src/protocol/messages/{name}.msg', f'# {MARK}: what it is for; docs/development/formats/messages.md has the notation.\napi {name} {key}\n'
+        sys.exit(f'dev new: API key {key} is invalid or already in use')
+    create(f'src/protocol/messages/{name}.msg',
+           f'# {MARK}: what it is for; docs/development/formats/messages.md has the notation.\napi {name} {key}\n'
            'versions 0\nflexible 0\n\nrequest\n  timeout_ms: int32\n\n'
            'response\n  throttle_time_ms: int32\n  error_code: int16 as error_code\n')
     create(f'src/broker/handlers/{name}.cpp', f'''#include "jackdaw/protocol/messages/{name}.hpp"
@@ -46,7 +47,7 @@ task<> handle_{name}(request_ptr r) {{
   protocol::{name}_request request;
   if (!r->decode(request)) co_return;
   protocol::{name}_response response;
-  // {MARK}: the answer; the rights in api_table.cpp; vectors in tests/golden/vectors
+  // {MARK}: the response; the permissions in api_table.cpp; vectors in tests/golden/vectors
   r->respond(response);
 }}
 
@@ -61,7 +62,7 @@ task<> handle_{name}(request_ptr r) {{
 
 def new_setting(name: str, default: str) -> None:
     if not re.fullmatch(r'-?\d+|true|false', default):
-        sys.exit(f'dev new: the default {default} is no number, true or false: write the row of such a setting by hand')
+        sys.exit(f'dev new: unsupported default {default}: expected an integer, true or false. Add other settings manually')
     field, kind = name.replace('.', '_'), 'bool' if default.isalpha() else 'std::int64_t'
     insert('include/jackdaw/base/config_topic.hpp', r'struct topic_config \{.*?\n(?=\n  bool operator)',
            f'  {kind} {field} = {default};\n', f' {field} =')
@@ -76,10 +77,10 @@ def new_setting(name: str, default: str) -> None:
 def new_metric(name: str, beside: str) -> None:
     tables = [path for path in pathlib.Path('src/metrics').glob('*_rows.cpp') if f'{{metric::{beside},' in path.read_text()]
     if not tables:
-        sys.exit(f'dev new: there is no metric {beside}: include/jackdaw/metrics/table.hpp has their names')
+        sys.exit(f'dev new: unknown metric {beside}: see include/jackdaw/metrics/table.hpp')
     insert('include/jackdaw/metrics/table.hpp', rf'\n(?=  {beside},)', f'  {name},\n', f'\n  {name},')
     insert(tables[0], rf'\n(?=    \{{metric::{beside},)', f'    {{metric::{name}, counter, sum, "events", "", '
-           f'"{MARK}: what it counts; its labels; its value (docs/development/architecture.md).", called(own("jackdaw_{name}_total"))}},\n',
+           f'"{MARK}: description, labels and value (docs/development/common-changes.md).", called(own("jackdaw_{name}_total"))}},\n',
            f'metric::{name},')
 
 
@@ -87,7 +88,7 @@ def new_verb(noun: str, verb: str) -> None:
     definition = rf'void add_{noun}(?:_noun)?\(command app, context& ctx\) \{{\n  const command noun = add_noun'
     sources = [path for path in pathlib.Path('src/cli').glob('*/*.cpp') if re.search(definition, path.read_text())]
     if not sources:
-        sys.exit(f'dev new: jackdaw has no noun {noun} with verbs: docs/development/architecture.md says how one is added')
+        sys.exit(f'dev new: {noun} is not a jackdaw command with subcommands: see docs/development/common-changes.md')
     name = f'{noun}_{verb.replace("-", "_")}'
     create(sources[0].with_name(f'{name}.cpp'), f'''// jackdaw {noun} {verb}
 #include "kit/verbs.hpp"
@@ -117,9 +118,9 @@ void add_{name}(command noun, context& ctx) {{
 
 
 KINDS = {'api': (new_api, 'name', 'key', 'a request and its handler'),
-         'setting': (new_setting, 'name', 'default', 'a setting of topics that acts in the log'),
+         'setting': (new_setting, 'name', 'default', 'a topic setting used by the log'),
          'metric': (new_metric, 'name', 'before', 'a metric, listed before the existing metric BEFORE, in the same table'),
-         'verb': (new_verb, 'noun', 'verb', 'a verb of the command line')}
+         'verb': (new_verb, 'command', 'subcommand', 'a CLI subcommand')}
 
 
 def main() -> None:
@@ -132,7 +133,7 @@ def main() -> None:
     given = parser.parse_args()
     is_named = re.fullmatch(r'[a-z][a-z0-9.]*' if given.kind == 'setting' else r'[a-z][a-z0-9_]*', given.first)
     if not is_named or not re.fullmatch(r'[a-z0-9_-]+', given.second):
-        sys.exit(f'dev new: {given.first} {given.second}: names have small letters and digits, a setting dots, others underscores')
+        sys.exit(f'dev new: invalid name in "{given.first} {given.second}": use a-z, 0-9 and underscores (dots in a setting)')
     KINDS[given.kind][0](given.first, given.second)
     for path, text in changed.items():
         path.write_text(text)

@@ -1,8 +1,13 @@
 # fuzz_*.cpp: one libFuzzer target each, built by the preset `asan` (clang). ctest runs each for FUZZ_SECONDS (10).
+file(GLOB targets CONFIGURE_DEPENDS fuzz_*.cpp)
 if(NOT JACKDAW_FUZZ)
+  # Never built: it only provides the compile commands for clang-tidy.
+  add_library(lint_fuzzers OBJECT EXCLUDE_FROM_ALL ${targets})
+  set_target_properties(lint_fuzzers PROPERTIES UNITY_BUILD OFF)
+  target_link_libraries(lint_fuzzers PRIVATE jackdaw_any_message jackdaw_http jackdaw_registry jackdaw_options)
+  target_include_directories(lint_fuzzers PRIVATE ${CMAKE_SOURCE_DIR}/src/http)
   return()
 endif()
-file(GLOB targets CONFIGURE_DEPENDS fuzz_*.cpp)
 foreach(source ${targets})
   get_filename_component(target ${source} NAME_WE)
   add_executable(${target} ${source})

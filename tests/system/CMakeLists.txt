@@ -23,3 +23,10 @@ add_test(NAME system_random_operations_3 COMMAND ${random_operations} --nodes 3 
 list(APPEND system_tests system_random_operations system_random_operations_3)
 
 set_tests_properties(${system_tests} PROPERTIES LABELS system TIMEOUT 300 ENVIRONMENT JACKDAW_BIN=${CMAKE_BINARY_DIR}/bin)
+
+# These tests run their three nodes (three_nodes.py) with dedicated controllers. In all others, each node is both broker and
+# controller. JACKDAW_SHAPE overrides the assignment.
+set(dedicated cluster_cli_test controller_login_test random_operations_3 tools_cluster_test tools_groups_test)
+list(TRANSFORM dedicated PREPEND system_)
+set_property(TEST ${dedicated} APPEND PROPERTY ENVIRONMENT JACKDAW_DEFAULT_SHAPE=apart)
+set_property(TEST ${dedicated} APPEND PROPERTY LABELS dedicated)

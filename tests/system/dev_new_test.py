@@ -26,7 +26,7 @@ class New(unittest.TestCase):
     def test_each_kind_goes_to_its_place_once(self):
         for words, files in (('api ping 1000', 4), ('setting scrub.ms 0', 2), ('metric scrubs bytes_in', 2), ('verb txn count', 3)):
             self.assertEqual(len(self.new(*words.split()).stdout.split()), files, words)
-            self.assertRegex(self.new(*words.split()).stderr, 'already|no free key')
+            self.assertRegex(self.new(*words.split()).stderr, 'already')
         self.assert_in_order('src/broker/handlers/api_table.cpp', 'unregister_controller', 'api_key::ping', 'call_schema_registry')
         self.assert_in_order('src/base/config/topic_keys.cpp', '{"retention.ms"', '{"scrub.ms"', '{"segment.bytes"')
         self.assert_in_order('src/metrics/client_rows.cpp', 'metric::messages_in', 'metric::scrubs', 'metric::bytes_in')

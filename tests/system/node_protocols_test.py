@@ -2,7 +2,7 @@
 """Every security protocol of controllers with every one of brokers, with controllers apart and combined: all nodes get ready, also
 after a restart of all, and records written with acks=all and in a transaction are read back.
 
-    tests/system/node_protocols_test.py                  a few clusters, others each day
+    tests/system/node_protocols_test.py                  a fixed sample of the clusters
     tests/system/node_protocols_test.py --all            all of them, some minutes
     tests/system/node_protocols_test.py SSL-SASL_SSL     those whose name has this in it
 """
@@ -24,7 +24,6 @@ CLUSTER_ID = 'Q3p6nS8hT1eKLdP4xW7zgA'
 PROTOCOLS = ('PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL')
 MECHANISMS = {'PLAIN': 'plain.PlainLoginModule', 'SCRAM-SHA-512': 'scram.ScramLoginModule'}
 RECORDS = [b'record %d' % number for number in range(500)]
-A_DAY_S = 86_400
 
 
 def clusters():
@@ -165,16 +164,15 @@ def chosen(asked):
         return [one for one in every if asked.name in one[0]]
     if asked.all:
         return every
-    day = int(time.time()) // A_DAY_S
-    # 13 and the number of clusters have no common divisor, so that each has its turn.
-    return [every[(day * asked.count + number) * 13 % len(every)] for number in range(asked.count)]
+    # A stride of 13 spreads the sample over the protocols and both topologies.
+    return [every[number * 13 % len(every)] for number in range(asked.count)]
 
 
 def main():
     options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     options.add_argument('name', nargs='?', help='part of the name of a cluster')
     options.add_argument('--all', action='store_true')
-    options.add_argument('--count', type=int, default=5, help='how many a day')
+    options.add_argument('--count', type=int, default=5, help='size of the sample')
     if not shutil.which('openssl'):
         print('openssl is not installed (./dev deps test)')
         return

@@ -111,7 +111,7 @@ class Jackdaws(Cluster):
     'combined' for those who write listeners or roles into the settings."""
 
     def __init__(self, settings=(), hosts=None, ports=None, data=None, command=None, program=PROGRAM, shape=None):
-        self.is_apart = (shape or os.environ.get('JACKDAW_SHAPE')) == APART
+        self.is_apart = (shape or os.environ.get('JACKDAW_SHAPE') or os.environ.get('JACKDAW_DEFAULT_SHAPE')) == APART
         self.hosts = hosts or self.hosts
         self.ports, quorum = ports or {node: free_port() for node in NODES}, {}
         for node in NODES:

@@ -15,8 +15,7 @@ def check(tree, build, commands=None, tests=None):
         listed = subprocess.run(ctest, capture_output=True, text=True, check=True)
         tests = json.dumps([test.get('command', []) for test in json.loads(listed.stdout)['tests']])
     for path in tree.cpp('tests', 'bench', 'src'):
-        # The fuzz targets are built by the preset of that name only; tests/fuzz/run names each of them.
-        if path.endswith('.cpp') and path not in commands and not path.startswith('tests/fuzz/'):
+        if path.endswith('.cpp') and path not in commands:
             yield path, 1, 'no target builds this file'
     for path in tree.files:
         if path.startswith('tests/') and path.endswith('_test.py') and path not in tests:

@@ -1,27 +1,28 @@
 #!/usr/bin/env python3
-"""clang-tidy on the sources that changed since the merge base, and on one source for each header that changed. Public
-headers that a change may have broken are compiled alone.
+"""Runs clang-tidy on new C++ code (see changes.py), and compiles on their own the public headers that it may have broken.
 
-Looks at the work tree against JACKDAW_BASE, or where this branch left origin/main (main), or the commit before.
-Takes JACKDAW_TIDY_SECONDS (300) at most; what that leaves out is named. What passed before, unchanged in every
-header it includes, isn't looked at again. `clang_tidy.py --all` takes every source, in an hour at most.
+Headers account for most of clang-tidy's time, so the selected sources of a unity unit are checked together. Units that
+passed are recorded in the user's cache directory. `clang_tidy.py --all` checks every line of every file.
 """
 import concurrent.futures
 import hashlib
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
-import time
+import tempfile
 
+import changes
 import compilation
 import layers
-from tree import ROOT, Tree
+from tree import ROOT, Tree, module_of
 
 BUILD = pathlib.Path(os.environ.get('JACKDAW_BUILD', ROOT / 'build/release'))
-PASSED = ROOT / 'build/clang-tidy'
+PASSED = pathlib.Path(os.environ.get('XDG_CACHE_HOME') or pathlib.Path.home() / '.cache', 'jackdaw/clang-tidy')
 CLANG_TIDY = 'clang-tidy-16'
+LINE_MARKER = re.compile(r'^# 1 "(/.+)"', re.MULTILINE)
 GCC_ONLY = {'-Winvalid-pch', '-fpch-preprocess', '-Wno-maybe-uninitialized', '-Wno-stringop-overflow'}
 
 
@@ -34,42 +35,17 @@ def for_clang(words):
             skip = False
         elif word == '-include' and 'cmake_pch' in words[position + 1]:
             skip = True
-        elif word not in GCC_ONLY:
+        elif word not in GCC_ONLY and not word.startswith('--param='):
             kept.append(word)
     return kept
-
-
-def git(*arguments):
-    done = subprocess.run(['git', '-c', 'safe.directory=*', *arguments], cwd=ROOT, capture_output=True, text=True)
-    return done.stdout.split('\n')[:-1] if done.returncode == 0 else None
-
-
-def base():
-    """The commit to compare with; None when there is none, as in the first commit."""
-    if given := os.environ.get('JACKDAW_BASE'):
-        return given
-    head = git('rev-parse', 'HEAD')
-    for branch in ('origin/main', 'main'):
-        at = git('merge-base', 'HEAD', branch)
-        if at and at != head:
-            return at[0]
-    before = git('rev-parse', '--verify', '-q', 'HEAD~1')
-    return before[0] if before else None
-
-
-def changed():
-    """Paths that differ from the base, the uncommitted and the new ones among them; None for all."""
-    since = base()
-    if since is None:
-        return None
-    return set(git('diff', '--name-only', since) or []) | set(git('ls-files', '--others', '--exclude-standard') or [])
 
 
 def includes_of(tree, path, seen):
     """Adds to `seen` the project's own headers that the file includes, directly or not."""
     for match in layers.INCLUDE.finditer(tree.text(path)):
         name = match.group(2)
-        for candidate in (f'include/{name}', f'{os.path.dirname(path)}/{name}', f'tests/{name}'):
+        for folder in ('include', os.path.dirname(path), f'src/{module_of(path)}', 'tests'):
+            candidate = os.path.normpath(f'{folder}/{name}')
             if candidate not in seen and (tree.root / candidate).is_file():
                 seen.add(candidate)
                 includes_of(tree, candidate, seen)
@@ -85,15 +61,6 @@ def affected(changed_paths, uses):
             module = pathlib.PurePath(header).parent.name
             chosen.append(min(users, key=lambda source: (f'src/{module}/' not in source, len(uses[source]), source)))
     return chosen
-
-
-def prepare(entries):
-    """A compilation database for clang beside the record of what passed."""
-    PASSED.mkdir(parents=True, exist_ok=True)
-    rows = [{'directory': entry['directory'], 'file': entry['file'], 'arguments': for_clang(entry['arguments'])}
-            for entry in entries]
-    (PASSED / 'compile_commands.json').write_text(json.dumps(rows))
-    return {os.path.relpath(row['file'], ROOT): row['arguments'] for row in rows}
 
 
 def make_generated():
@@ -115,53 +82,59 @@ def headers_alone(tree, paths, entries):
     return found
 
 
-def fingerprint(tree, path, headers, arguments):
-    parts = [tree.text(name) for name in [path, '.clang-tidy', *sorted(headers)]]
-    return hashlib.sha256('\0'.join(parts + arguments).encode()).hexdigest()
+def group_by_unit(sources: list[str], commands: dict[str, list[str]]) -> list[list[str]]:
+    """Groups the sources by object file, largest group first."""
+    units: dict[str, list[str]] = {}
+    for source in sorted(sources):
+        units.setdefault(commands[source][commands[source].index('-o') + 1], []).append(source)
+    return sorted(units.values(), key=len, reverse=True)
 
 
-def look(path, mark, deadline):
-    """(path, what clang-tidy says); '' when it passes, None when the time is up."""
-    left = deadline - time.monotonic()
-    if left <= 0:
-        return path, None
-    command = [CLANG_TIDY, '-p', str(PASSED), '--quiet', str(ROOT / path)]
-    try:
-        done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=left)
-    except subprocess.TimeoutExpired:
-        return path, None
-    if done.returncode == 0:
-        mark.touch()
-        return path, ''
-    return path, done.stdout + done.stderr
+def lint(sources: list[str], command: list[str], lines: changes.Lines) -> str:
+    """Returns the findings in `lines`, or an empty string if there are none."""
+    compiler, *flags = command[:command.index('-o')]
+    text = ''.join(f'#include "{ROOT / source}"\n' for source in sources)
+    preprocessed = subprocess.run([compiler, *flags, '-E', '-C', '-xc++', '-'], input=text, capture_output=True, text=True,
+                                  errors='replace')
+    # The filter compares file names as the compiler spells them, which can include "..".
+    names = sorted(set(LINE_MARKER.findall(preprocessed.stdout)))
+    line_filter = json.dumps([{'name': name, 'lines': ranges} for name in names if (ranges := lines.get(os.path.relpath(name, ROOT)))])
+    if preprocessed.returncode != 0:
+        return f'Preprocessing failed: {" ".join(sources)}\n{preprocessed.stderr}'
+    inputs = '\0'.join([CLANG_TIDY, (ROOT / '.clang-tidy').read_text(), line_filter, preprocessed.stdout, *flags])
+    record = PASSED / hashlib.sha256(inputs.replace(str(ROOT), '').encode()).hexdigest()
+    if record.exists():
+        return ''
+    with tempfile.TemporaryDirectory() as folder:
+        unit = pathlib.Path(folder, 'unit.cpp')
+        unit.write_text(text)
+        done = subprocess.run([CLANG_TIDY, '--quiet', f'--config-file={ROOT}/.clang-tidy', f'--line-filter={line_filter}', str(unit),
+                               '--', *flags], capture_output=True, text=True, errors='replace')
+    if done.returncode != 0:
+        return f'{done.stdout}{done.stderr}clang-tidy exited with status {done.returncode}'
+    PASSED.mkdir(parents=True, exist_ok=True)
+    record.touch()
+    return ''
 
 
-def main():
-    everything = sys.argv[1:] == ['--all']
-    limit_s = 3600 if everything else float(os.environ.get('JACKDAW_TIDY_SECONDS', 300))
-    make_generated()
+def main() -> None:
     tree = Tree()
+    lines = changes.whole_files(tree, tree.cpp()) if sys.argv[1:] == ['--all'] else changes.new_lines(tree)
+    make_generated()
     entries = list(compilation.entries(BUILD))
-    commands = prepare(entries)
-    uses = {path: includes_of(tree, path, set()) for path in commands if path in tree.files and path.startswith('src/')}
-    paths = None if everything else changed()
-    if objects := headers_alone(tree, paths, entries):
+    if objects := headers_alone(tree, set(lines), entries):
         subprocess.run(['ninja', '-C', BUILD, '--quiet', *objects], check=True)
-    chosen = sorted(uses) if paths is None or '.clang-tidy' in paths else affected(paths, uses)
-    marks = {path: PASSED / fingerprint(tree, path, uses[path], commands[path]) for path in chosen}
-    chosen = [path for path in chosen if not marks[path].exists()]
-    deadline, late, bad = time.monotonic() + limit_s, [], 0
-    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        for path, said in pool.map(lambda path: look(path, marks[path], deadline), chosen):
-            if said is None:
-                late.append(path)
-            elif said:
-                bad += 1
-                print(said)
-    print(f'clang-tidy: {len(chosen) - len(late)} sources looked at, {bad} with findings')
-    if late:
-        print(f'clang-tidy: not looked at within {limit_s:.0f} s: {" ".join(late)}')
-    sys.exit(bad > 0)
+    commands = {os.path.relpath(entry['file'], ROOT): for_clang(entry['arguments']) for entry in entries}
+    uses = {path: includes_of(tree, path, set()) for path in tree.cpp() if path in commands}
+    sources = affected({path for path in lines if lines[path]}, uses)
+    units = group_by_unit(sources, commands)
+    failures = 0
+    with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        for findings in filter(None, pool.map(lambda unit: lint(unit, commands[unit[0]], lines), units)):
+            failures += 1
+            print(findings, flush=True)
+    print(f'clang-tidy: checked {len(sources)} sources in {len(units)} units, {failures} failed')
+    sys.exit(failures > 0)
 
 
 if __name__ == '__main__':

@@ -60,7 +60,7 @@ def main() -> None:
         for command in commands(linter, paths) if paths else []:
             (ROOT / 'build').mkdir(exist_ok=True)
             bad += subprocess.run(command, cwd=ROOT).returncode != 0
-        print(f'{linter}: {len(paths)} scripts looked at')
+        print(f'{linter}: checked {len(paths)} scripts')
     sys.exit(bad > 0)
 
 

@@ -280,9 +280,16 @@ class Text(RuleTest):
 
     def test_a_link_that_leads_nowhere_is_reported(self):
         self.put('docs/b.md')
-        tree = self.put('docs/a.md', 'see [b](b.md), [web](https://example.org), [c](#part)\nand [d](missing.md#part)\n')
-        self.assert_reports(text.check(tree), 'a.md:2: the link to missing.md leads nowhere')
+        tree = self.put('docs/a.md', 'see [b](b.md), [web](https://example.org), [c](#part)\nand [d](missing.md#part)\n# Part\n')
+        self.assert_reports(text.check(tree), 'a.md:2: broken link: missing.md does not exist')
         self.assertEqual(len(list(text.check(tree))), 1)
+
+    def test_missing_anchors_and_pages_are_reported(self):
+        self.put('docs/b.md', '# The `log.dirs` key\n## Verify\n## Verify\n```\n# comment\n```\n')
+        self.put('docs/a.md', '[a](b.md#the-logdirs-key) [b](b.md#verify-1) [c](b.md#comment) [d](#verify)\n')
+        found = list(text.check(self.put('src/a.cpp', '// docs/b.md#verify, docs/gone.md, https://example.org/docs/c.md\n')))
+        self.assert_reports(found, 'b.md#comment matches no', ' #verify matches no', 'a.cpp:1: broken link: docs/gone.md')
+        self.assertEqual(len(found), 3)
 
     def test_a_source_that_is_not_there_is_reported(self):
         self.put('src/log/log_read.cpp')

@@ -8,7 +8,7 @@ import cpp
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SKIP = {'build', 'data', '.git', '__pycache__', 'node_modules', 'third_party'}
 TEXT = {'.cpp', '.hpp', '.py', '.txt', '.md', '.cmake', '.json', '.proto', '.msg', '.properties', '.yaml', '.yml', '.sh',
-        ''}
+        '.service', ''}
 MODULE_ROOTS = ('include/jackdaw', 'src')
 
 
