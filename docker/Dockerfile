@@ -1,9 +1,9 @@
-# The server, its command line, and the scripts and paths of Kafka's images (docs/install/containers.md):
-#     docker build -f docker/Dockerfile -t jackdaw .
-# With BuildKit, which keeps what was compiled for the next build (before Docker 23: DOCKER_BUILDKIT=1). For another
-# processor add --platform linux/arm64 or linux/amd64: no step runs a program of that platform, so it needs no emulator.
+# The server, the CLI, and the scripts and paths of the common Kafka images (docs/install/containers.md).
+# Build it with docker/build-image, which passes the version and the commit. A plain `docker build` also works, but leaves
+# the commit and both labels "unknown". BuildKit is required. With --platform linux/arm64 or linux/amd64 the programs are
+# cross-compiled; no step needs an emulator.
 
-# Or an image with /usr/bin/jackdawd and the rest of `cmake --install`, which saves compiling.
+# To skip compilation, set this to an image that has the output of `cmake --install` under /usr.
 ARG PROGRAMS=compiled
 
 FROM --platform=$BUILDPLATFORM debian:bookworm-slim AS compiler
@@ -15,6 +15,7 @@ RUN docker/compile deps "$TARGETARCH"
 
 FROM compiler AS build
 ARG TARGETARCH
+ARG JACKDAW_COMMIT
 COPY . .
 RUN --mount=type=cache,id=jackdaw-ccache,target=/ccache CCACHE_DIR=/ccache docker/compile programs "$TARGETARCH" /programs
 
@@ -34,6 +35,11 @@ RUN /add-jackdaw /image
 
 FROM scratch
 COPY --from=assembly /image /
+ARG JACKDAW_VERSION=unknown
+ARG JACKDAW_COMMIT=unknown
+LABEL org.opencontainers.image.title=Jackdaw \
+      org.opencontainers.image.version=$JACKDAW_VERSION \
+      org.opencontainers.image.revision=$JACKDAW_COMMIT
 USER 1000
 ENV JACKDAW_CONTAINER=1
 WORKDIR /var/lib/kafka

@@ -36,6 +36,9 @@ class Install(unittest.TestCase):
     @unittest.skipIf(BUILD.name in ('asan', 'tsan'), "a sanitizer's runtime is not packed")
     def test_the_tarball(self) -> None:
         run(ROOT / 'packaging/package', BUILD, self.folder, 'tarball')
+        _, version, _, commit = run(BIN / 'jackdawd', '--version').rstrip(')\n').split()
+        suffix = '' if commit == 'unknown' else f'+*.g{commit}'
+        self.assertTrue(list(self.folder.glob(f'jackdaw-{version}{suffix}-linux-*.tar.gz')))
         tree = self.folder / 'un:packed'
         tree.mkdir()
         run('tar', '-xf', *self.folder.glob('*.tar.gz'), '-C', tree, '--strip-components', 1)
