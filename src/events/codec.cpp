@@ -30,7 +30,9 @@ std::vector<std::byte> encode(const event_list& list) {
 }
 
 result<event_list> decode_events(bytes_view bytes) {
-  const auto message = protocol::decode_message<protocol::cluster_events>(bytes, 0);
+  // The allowance for client requests is too small for the events of a mass change.
+  protocol::reader in(bytes, protocol::reader::trusted_allowance_bytes(bytes.size()));
+  const auto message = protocol::decode_message<protocol::cluster_events>(in, 0);
   if (!message) return message.error();
   event_list list;
   const auto types = all_types();

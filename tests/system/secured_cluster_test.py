@@ -61,7 +61,8 @@ class SecuredCluster(unittest.TestCase):
             added = self.jackdaw('admin', 'a', 'acl', 'add', 'alice', role, '--topic', 'orders')
             self.assertEqual(added.returncode, 0, added.stderr)
         wait_until_each(self.cluster.servers().split(','), lambda server: self.jackdaw(
-            'admin', 'a', 'acl', 'explain', 'alice', 'write', 'orders', servers=server), lambda said: 'is authorized to write orders' in said.stdout)
+            'admin', 'a', 'acl', 'explain', 'alice', 'write', 'orders', servers=server),
+            lambda said: 'is authorized to write orders' in said.stdout)
         self.cluster.kill(NODES[-1])
         lines = [str(number) for number in range(300)]
         written = self.jackdaw('alice', 'b', 'produce', 'orders', text='\n'.join(lines) + '\n')

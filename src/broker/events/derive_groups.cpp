@@ -3,6 +3,7 @@
 #include <set>
 
 #include "derive.hpp"
+#include "jackdaw/coordinator/runtime/stored_kinds.hpp"
 #include "jackdaw/metadata/group_changes.hpp"
 #include "value_lists.hpp"
 
@@ -33,13 +34,17 @@ std::optional<offset> committed_in(const coordinator::group_entry* group, std::s
 }
 
 // The protocol has no request for a reset: admin clients commit exactly like consumers that assign partitions
-// manually. Such consumers move forward, in groups that never had members.
+// manually. Such consumers move forward, and they continue from their own commits, not from those of group members.
 bool is_reset(const metadata::offsets_committed& r, const coordinator::group_entry* group, std::string_view client_id) {
   if (client_id.starts_with("adminclient-") || client_id == "jackdaw") return true;
   if (group == nullptr) return false;
-  if (group->stored() != nullptr || group->kind() != nullptr) return true;
-  return std::any_of(r.offsets.begin(), r.offsets.end(),
-                     [group](const auto& o) { return committed_in(group, o.topic, o.partition) > o.offset; });
+  timestamp_ms last_member_left;
+  if (group->stored() != nullptr) last_member_left = group->stored()->state_since;
+  if (group->kind() != nullptr) last_member_left = empty_since(*group->kind());
+  return std::any_of(r.offsets.begin(), r.offsets.end(), [&](const auto& o) {
+    const auto* old = group->offsets().find(coordinator::offset_key_view{o.topic, o.partition});
+    return old != nullptr && (old->offset > o.offset || old->committed_at <= last_member_left);
+  });
 }
 
 struct group_event_builder {

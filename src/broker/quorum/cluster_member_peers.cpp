@@ -26,7 +26,8 @@ void cluster_member::peer_stopping(broker_id id, const uuid& incarnation) {
   const bool is_current = id == shard_.node_id() ? incarnation == shard_.server().incarnation
                                                  : registered != nullptr && registered->incarnation == incarnation;
   if (is_current) stopping_[id] = incarnation;
-  shard_.env.expect_shutdown(id);
+  // Dedicated controllers have no registration.
+  if (is_current || registered == nullptr) shard_.env.expect_shutdown(id);
 }
 
 void cluster_member::fell_silent(broker_id id) {

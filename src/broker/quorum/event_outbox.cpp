@@ -16,7 +16,7 @@ event_outbox::event_outbox(shard_context& control_shard, quorum& q) : shard_(con
 }
 
 void event_outbox::enqueue(events::event e) {
-  if (bytes_ >= bytes_max) {
+  if (bytes_ >= bytes_max && e.type != events::event_type::events_dropped) {
     ++dropped_;
     return;
   }
@@ -28,9 +28,9 @@ void event_outbox::enqueue(events::event e) {
 
 events::event_list event_outbox::take() {
   shard_.timers.cancel(std::exchange(flush_timer_, {}));
-  bytes_ = 0;
   if (dropped_ != 0)
     enqueue(events::event(events::event_type::events_dropped).with("count", std::exchange(dropped_, 0)));
+  bytes_ = 0;
   return std::exchange(waiting_, {});
 }
 
@@ -42,6 +42,10 @@ result<raft::log_position> event_outbox::propose(std::vector<std::byte> records,
 
 void event_outbox::add(events::event e) {
   enqueue(std::move(e));
+  flush_later();
+}
+
+void event_outbox::flush_later() {
   if (flush_timer_ != timer_queue::handle{}) return;
   flush_timer_ = shard_.timers.schedule(shard_.now.steady + event_linger, [this] {
     flush_timer_ = {};
@@ -51,8 +55,9 @@ void event_outbox::add(events::event e) {
 }
 
 void event_outbox::flush() {
-  // A failure means that this node no longer leads, and then its uncommitted events are void like its decisions.
-  if (!waiting_.empty() && !quorum_.disk_trouble()) static_cast<void>(propose({}, {}));
+  if (waiting_.empty() || !quorum_.is_open()) return;
+  if (quorum_.disk_trouble() || !quorum_.takes_proposals()) return flush_later();
+  static_cast<void>(propose({}, {}));
 }
 
 }  // namespace jackdaw::broker

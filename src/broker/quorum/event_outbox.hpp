@@ -23,7 +23,7 @@ class event_outbox {
   result<raft::log_position> propose(std::vector<std::byte> records, events::event_list derived);
   // For an event without records.
   void add(events::event e);
-  // Proposes the waiting events now.
+  // Proposes the waiting events now, or as soon as the log accepts entries.
   void flush();
 
  private:
@@ -32,6 +32,7 @@ class event_outbox {
 
   void enqueue(events::event e);
   events::event_list take();
+  void flush_later();
 
   shard_context& shard_;
   quorum& quorum_;

@@ -58,6 +58,7 @@ class derive_events : public ::testing::Test {
     committed.topic = "t0";
     committed.partition = partition_id{0};
     committed.offset = offset{at};
+    committed.committed_at = {++clock_ms};
     const record_list records{metadata::offsets_committed{"g", {committed}}};
     const auto derived = broker::derive_group_events(cluster.current(), groups, records, {.client_id = client_id});
     groups.replay(records[0]);
@@ -67,6 +68,7 @@ class derive_events : public ::testing::Test {
   metadata::image_builder cluster{metadata::image::empty()};
   coordinator::group_table groups;
   config_map settings;
+  std::int64_t clock_ms = 0;
   broker::stopping_nodes stopping;
 };
 
@@ -142,6 +144,16 @@ TEST_F(derive_events, progress_of_a_standalone_consumer_is_not_a_reset) {
   const std::string reset = "Group offsets reset (group=g topic=t0 partition_count=1 ";
   EXPECT_THAT(commit(5, "app"), ElementsAre(reset + "old_offsets=0:20 new_offsets=0:5 client_id=app)"));
   EXPECT_THAT(commit(50, "adminclient-1"), ElementsAre(StartsWith(reset + "old_offsets=0:5 new_offsets=0:50")));
+}
+
+TEST_F(derive_events, only_the_first_commit_after_the_members_left_is_a_reset) {
+  commit(10, "app");
+  metadata::group_stored emptied;
+  emptied.group = "g";
+  emptied.state_since = {++clock_ms};
+  groups.replay(emptied);
+  EXPECT_THAT(commit(20, "app"), ElementsAre(StartsWith("Group offsets reset")));
+  EXPECT_THAT(commit(30, "app"), IsEmpty());
 }
 
 TEST(payload_events, leave_the_records_readable) {

@@ -55,6 +55,13 @@ TEST(event_codec, round_trips_and_rejects_truncated_input) {
   for (std::size_t size = 0; size < bytes.size(); ++size) EXPECT_FALSE(decode_events({bytes.data(), size})) << size;
 }
 
+TEST(event_codec, decodes_the_events_of_a_mass_change) {
+  const event_list list(40'000, deletion("t"));
+  const auto decoded = decode_events(encode(list));
+  ASSERT_TRUE(decoded);
+  EXPECT_TRUE(*decoded == list);
+}
+
 TEST(event_codec, skips_unknown_types) {
   auto bytes = encode(event_list{event(event_type::voter_added), deletion("t")});
   bytes.at(as_text(bytes).find("voter")) = std::byte{'x'};
