@@ -113,6 +113,15 @@ class Metrics(unittest.TestCase):
                         str(int(time.time() + 3000) * 1000)], check=True, capture_output=True)
         self.await_value(web, LAG_SECONDS, '"g"', lambda seconds: seconds > 0)
 
+    def test_version_and_commit_match_everywhere(self) -> None:
+        broker, web = self.node()
+        build = subprocess.check_output([BIN / 'jackdawd', '--version'], text=True).removeprefix('jackdawd ').strip()
+        version, commit = re.fullmatch(r'([0-9.]+) [(]commit ([0-9a-f]+|unknown)[)]', build).groups()
+        self.assertEqual(subprocess.check_output([BIN / 'jackdaw', '--version'], text=True).strip(), f'jackdaw {build}')
+        self.assertIn(build, broker.output())
+        for label in (f'version="{version}"', f'commit="{commit}"'):
+            self.await_value(web, 'jackdaw_build_info', label, lambda value: value == 1)
+
     def test_a_scrape_has_the_label_values_of_the_table(self) -> None:
         broker, web = self.node('authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
                                 'jackdaw.http.allow.anonymous=true', 'allow.everyone.if.no.acl.found=true')

@@ -1,7 +1,7 @@
 # The house rules as tests, and two that the compiler and the linker decide: every public header compiles alone (those
 # that a change may have broken: clang_tidy.py builds them), every library links whole against exactly what it declares.
 set(tidy ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py)
-foreach(rule layers folders calls coordinator sizes text names monitoring headers coroutines)
+foreach(rule layers folders calls coordinator sizes text names messages monitoring headers coroutines)
   add_test(NAME tidy_${rule} COMMAND ${tidy} ${rule})
 endforeach()
 add_test(NAME tidy_built COMMAND ${tidy} --build ${CMAKE_BINARY_DIR} built)

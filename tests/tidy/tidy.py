@@ -12,6 +12,7 @@ import coordinator
 import coroutines
 import headers
 import layers
+import messages
 import monitoring
 import names
 import sizes
@@ -20,7 +21,7 @@ from tree import Tree
 
 RULES = {'layers': layers.check, 'folders': layers.check_folders, 'calls': calls.check, 'sizes': sizes.check, 'text': text.check,
          'names': names.check, 'coordinator': coordinator.check, 'monitoring': monitoring.check, 'headers': headers.check,
-         'coroutines': coroutines.check}
+         'coroutines': coroutines.check, 'messages': messages.check}
 
 
 def main():

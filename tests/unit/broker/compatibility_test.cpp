@@ -20,7 +20,7 @@ std::string versions(int first, int last) {
 
 std::string made_table() {
   std::string text =
-      "| key | API | versions in the protocol | answered | by controllers, too |\n|---|---|---|---|---|\n";
+      "| Key | API | Protocol versions | Supported versions | Controller listener |\n|---|---|---|---|---|\n";
   for (const auto& api : protocol::all_apis()) {
     const auto* row = broker::find_answered_api(static_cast<std::int16_t>(api.key));
     if (row != nullptr && row->callers == broker::audience::parts) continue;  // no client sees it
