@@ -75,7 +75,7 @@ key_watch::key_watch(const broker_config& config, std::vector<keys_in_use> all) 
     one.seen = keys.made_of;
     one.keys = std::move(keys);
   }
-  if (!all_.empty()) thread_ = disk::start_essential_thread("watching certificates", [this] { run(); });
+  if (!all_.empty()) thread_ = disk::start_essential_thread("certificate reloading", [this] { run(); });
 }
 
 key_watch::~key_watch() {

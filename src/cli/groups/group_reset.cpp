@@ -87,8 +87,8 @@ void print_moves(context& ctx, const reset_options& o, const moved_offsets& all)
   table rows({{"topic"}, {"partition"}, {"current"}, {"new"}, {"log_start"}, {"log_end"}, {"note"}});
   for (const auto& [tp, m] : all) {
     cell note;
-    if (!m.plan) note = std::string(m.in.log_end.value() < 0 ? "topic does not exist" : "no committed offset to shift");
-    if (m.plan && m.plan->is_clamped) note = std::string("clamped to the log's range");
+    if (!m.plan) note = std::string(m.in.log_end.value() < 0 ? "topic is gone" : "nothing committed to shift");
+    if (m.plan && m.plan->is_clamped) note = std::string("moved into the log");
     rows.add({tp.first, std::int64_t{tp.second.value()}, m.in.current ? cell{m.in.current->value()} : cell{},
               m.plan ? cell{m.plan->to.value()} : cell{}, known(m.in.log_start), known(m.in.log_end), note});
   }

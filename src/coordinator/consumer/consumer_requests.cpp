@@ -81,7 +81,7 @@ std::optional<consumer_answer> consumer_requests::make(const consumer_heartbeat&
     if (classic->members().size() >= static_cast<std::size_t>(s.settings.consumer.max_size))
       return refused("it has more members than group.consumer.max.size allows");
     change = consumer_group::converted(*classic, s);
-    if (!change) return refused("its members aren't consumers");
+    if (!change) return refused("its members do not use the consumer protocol");
   } else if (classic->generation() > 0) {
     // Epochs go on where generations ended, so that no old member of the classic group is taken for a member of this
     // one.
