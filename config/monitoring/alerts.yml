@@ -186,7 +186,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            {{ $value | humanize }} authentication failures per second on {{ $labels.listener }} on {{ $labels.instance }}
+            {{ $value | humanize }} authentication failures per second
+            on {{ $labels.listener }} on {{ $labels.instance }}
           description: Outdated credentials or password guessing. The server log lists the client addresses.
           command: jackdaw user list
 
