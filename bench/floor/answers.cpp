@@ -104,7 +104,7 @@ result<std::vector<std::byte>> answer(mutable_bytes frame, const floor_options& 
       if (request->acks == 0) return std::vector<std::byte>{};
       return protocol::encode_response_frame(id, response, version).bytes;
     }
-    default: return fail(errc::unsupported, "the floor only takes records, not api " + std::to_string(header->api_key));
+    default: return fail(errc::unsupported, "unsupported API key " + std::to_string(header->api_key));
   }
 }
 

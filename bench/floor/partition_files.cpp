@@ -56,7 +56,7 @@ offset partition_files::append(std::string_view topic, partition_id partition, m
     to.next = patched.next_offset();
   }
   if (::write(to.descriptor, records.data(), records.size()) != static_cast<ssize_t>(records.size())) {
-    give_up("a write came back short");
+    give_up("short write");
   }
   return first;
 }

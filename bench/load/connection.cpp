@@ -24,7 +24,7 @@ connection::connection(int port) : descriptor_(::socket(AF_INET, SOCK_STREAM | S
   address.sin_port = htons(static_cast<std::uint16_t>(port));
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   if (::connect(descriptor_, reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0) {
-    give_up(fmt::format("nobody listens on 127.0.0.1:{}", port));
+    give_up(fmt::format("cannot connect to 127.0.0.1:{}", port));
   }
   const int on = 1;
   ::setsockopt(descriptor_, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);

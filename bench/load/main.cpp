@@ -175,7 +175,7 @@ class load {
   void deliveries() {
     for (const std::int32_t partition : reader_->receive()) {
       auto& due = unread_[static_cast<std::size_t>(partition)];
-      if (due.empty()) give_up("somebody else writes to the topic");
+      if (due.empty()) give_up("another producer is writing to the topic");
       note_time(clock::now() - due.front());
       due.pop_front();
       --outstanding_;
@@ -190,7 +190,7 @@ class load {
       const request_outcome outcome = read(frame);
       if (!outcome.error.empty()) give_up(outcome.error);
       const auto expected = on.next_id - static_cast<std::int32_t>(on.due.size());
-      if (outcome.correlation_id != expected) give_up("answers out of order");
+      if (outcome.correlation_id != expected) give_up("responses out of order");
       const auto now = clock::now();
       if (!reader_) note_time(now - on.due.front());
       on.due.pop_front();
@@ -205,7 +205,7 @@ class load {
       return took_us_[std::min(took_us_.size() - 1,
                                static_cast<std::size_t>(share * static_cast<double>(took_us_.size())))];
     };
-    if (took_us_.empty()) give_up("no request was answered");
+    if (took_us_.empty()) give_up("no response received");
     const double requests = static_cast<double>(took_us_.size());
     fmt::print(R"({{"requests": {}, "seconds": {:.3f}, "requests_per_s": {:.1f}, "records_per_s": {:.1f}, )",
                took_us_.size(), seconds, requests / seconds, requests * options_.shape.records / seconds);
@@ -232,18 +232,16 @@ int main(int argc, char** argv) {
   CLI::App app{"Sends Produce or OffsetCommit requests to a broker on 127.0.0.1 and prints rate and latency as JSON."};
   app.add_option("--port", o.port)->required();
   app.add_option("--topic", o.shape.topic)->required();
-  app.add_flag("--commits", o.commits, "OffsetCommit instead of Produce, each connection for a group of its own");
-  app.add_flag("--read", o.reads, "a consumer reads the topic, and times end when it has the records")
-      ->excludes("--commits");
-  app.add_option("--partitions", o.partitions,
-                 "of the topic; connection i writes to, or commits, partition i modulo this");
-  app.add_option("--records", o.shape.records, "in each request");
+  app.add_flag("--commits", o.commits, "Send OffsetCommit instead of Produce, with one group per connection");
+  app.add_flag("--read", o.reads, "Consume the topic and measure end-to-end latency")->excludes("--commits");
+  app.add_option("--partitions", o.partitions, "Partition count; connection i uses partition i modulo this");
+  app.add_option("--records", o.shape.records, "Records per request");
   app.add_option("--record-bytes", o.shape.record_bytes);
-  app.add_option("--key", o.shape.key, "of every record: a compacted topic wants one");
+  app.add_option("--key", o.shape.key, "Record key (required for a compacted topic)");
   app.add_option("--acks", o.shape.acks);
   app.add_option("--connections", o.connections);
-  app.add_option("--in-flight", o.in_flight, "requests that a connection has on the way, unless there is a rate");
-  app.add_option("--rate", o.rate, "requests a second over all connections; 0: as fast as they are answered");
+  app.add_option("--in-flight", o.in_flight, "Requests in flight per connection (ignored with --rate)");
+  app.add_option("--rate", o.rate, "Total requests per second (0: unlimited)");
   app.add_option("--seconds", o.seconds);
   CLI11_PARSE(app, argc, argv);
   jackdaw::bench::load(o).run();

@@ -38,5 +38,5 @@ def handshakes(port, seconds):
                           capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL).stdout
     found = re.search(r'(\d+) connections in \d+ real seconds', said)
     if not found:
-        raise SystemExit(f'side-by-side: openssl s_time said: {said[-2000:]}')
+        raise SystemExit(f'Unexpected output from openssl s_time: {said[-2000:]}')
     return int(found.group(1))

@@ -44,7 +44,7 @@ class Topic:
                 producer.stdin.write(block)
             producer.stdin.close()
         if producer.returncode:
-            sys.exit(f'{self.name}: the records could not be written')
+            sys.exit(f'Produce failed (topic={self.name})')
 
     def mib(self):
         """As DescribeLogDirs tells it."""
@@ -56,12 +56,12 @@ class Topic:
             return self.is_clean_in_kafka()
         now = json.loads(self.run('-o', 'json', 'log', 'explain', f'{self.name}-0'))
         if now['cannot_be_compacted']:
-            sys.exit(f"{self.name}: {now['cannot_be_compacted']}")
+            sys.exit(f"Compaction failed (topic={self.name}): {now['cannot_be_compacted']}")
         return now['dirty_bytes'] == 0 and not now['is_being_compacted']
 
     def is_clean_in_kafka(self):
         """Kafka tells nobody how far it is but the file that it writes for itself."""
-        data = self.server.home / 'data1'
+        data = self.server.data
         told = '\n'.join(path.read_text() for path in data.rglob('cleaner-offset-checkpoint'))
         found = re.search(rf'^{re.escape(self.name)} 0 (\d+)$', told, re.MULTILINE)
         active = max(int(path.stem) for path in next(data.rglob(f'{self.name}-0')).glob('*.log'))

@@ -6,29 +6,16 @@ import re
 import subprocess
 import sys
 
+import dependencies
 import encryption
 import servers
-
-
-RDKAFKA_PERFORMANCE = pathlib.Path(os.environ.get('PEER_HOME', '/tmp/peer')) / 'bin/rdkafka_performance'
-
-
-def has_rdkafka_performance():
-    """Only produce, consume and memory need it."""
-    return RDKAFKA_PERFORMANCE.exists()
-
-
-def rdkafka_performance():
-    if not has_rdkafka_performance():
-        sys.exit(f'side-by-side: no {RDKAFKA_PERFORMANCE}: the peer folder\'s setup builds it')
-    return RDKAFKA_PERFORMANCE
 
 
 def run(command, statuses=(0,), **environment):
     done = subprocess.run([str(word) for word in command], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False,
                           env={**os.environ, **environment})
     if done.returncode not in statuses:
-        sys.exit(f'side-by-side: {" ".join(str(word) for word in command)}: {done.stdout[-2000:]}{done.stderr[-2000:]}')
+        sys.exit(f'Load generator failed: {" ".join(str(word) for word in command)}: {done.stdout[-2000:]}{done.stderr[-2000:]}')
     return done.stdout + done.stderr
 
 
@@ -39,23 +26,23 @@ def listener(server, tls):
 
 def produce(server, topic, records, acks=1, codec='none', size=100, tls=False):
     """Records a second. Each record goes to a random partition, so that all six are busy all the time."""
-    said = run([rdkafka_performance(), '-P', '-t', topic, *listener(server, tls), '-s', size, '-c', records,
+    said = run([dependencies.rdkafka_performance(), '-P', '-t', topic, *listener(server, tls), '-s', size, '-c', records,
                 '-a', acks, '-z', codec, '-q', '-X', 'sticky.partitioning.linger.ms=0'],
                statuses=(0, 1))   # the program now and then counts one record too few as produced; deliveries count here
     found = re.search(r'(\d+) delivered .*, (\d+) failed\) in (\d+)ms', said)
     if not found or int(found.group(1)) != records or found.group(2) != '0':
-        sys.exit(f'side-by-side: {server.name} did not take all records: {said[-2000:]}')
+        sys.exit(f'Produce incomplete: {server.name} did not acknowledge all records: {said[-2000:]}')
     return records / (int(found.group(3)) / 1000)
 
 
 def consume(server, topic, records, partitions, tls=False):
     """Records a second, all partitions from the beginning."""
     chosen = [word for partition in range(partitions) for word in ('-p', partition)]
-    said = run([rdkafka_performance(), '-C', '-t', topic, *listener(server, tls), *chosen, '-o', 'beginning',
+    said = run([dependencies.rdkafka_performance(), '-C', '-t', topic, *listener(server, tls), *chosen, '-o', 'beginning',
                 '-c', records, '-q'])
     found = re.findall(r'(\d+) messages \(\d+ bytes\) consumed in (\d+)ms', said)
     if not found or int(found[-1][0]) < records:
-        sys.exit(f'side-by-side: {server.name} did not give all records: {said[-2000:]}')
+        sys.exit(f'Consume incomplete: {server.name} did not return all records: {said[-2000:]}')
     return int(found[-1][0]) / (int(found[-1][1]) / 1000)
 
 
@@ -72,16 +59,17 @@ def transactions(server, topic, **options):
 def rebalance(server, topic, **options):
     """What bench_rebalance prints. JACKDAW_RDKAFKA is a newer librdkafka than the system's: KIP-848 needs 2.12."""
     if not (servers.BIN / 'bench_rebalance').exists():
-        sys.exit('side-by-side: bench_rebalance was not built: librdkafka\'s headers are missing (./dev deps bench)')
-    newer = os.environ.get('JACKDAW_RDKAFKA')
+        sys.exit('Load generator not found: bench_rebalance. Run: ./dev build release benchmarks')
+    newer = str(dependencies.kip_848_librdkafka()) if options['protocol'] == 'consumer' else os.environ.get('JACKDAW_RDKAFKA')
     return tell('bench_rebalance', server, topic, (), options, **({'LD_PRELOAD': newer} if newer else {}))
 
 
 def share(server, topic, records, rate=0, consumers=8, each=False):
     """What ShareLoad prints: only Kafka's own Java client reads in share groups."""
     source = pathlib.Path(__file__).resolve().parent.parent / 'share/ShareLoad.java'
-    libraries = RDKAFKA_PERFORMANCE.parent.parent / 'libs/*'
-    said = run(['java', '-Xmx1g', '-cp', libraries, source, server.port, topic, consumers, records, rate, 'each' if each else 'batch'])
+    libraries = dependencies.kafka_jars() / '*'
+    said = run([dependencies.java(), '-Xmx1g', '-cp', libraries, source, server.port, topic, consumers, records, rate,
+                'each' if each else 'batch'])
     return json.loads(said[said.index('{'):].splitlines()[0])
 
 

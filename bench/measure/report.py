@@ -1,23 +1,30 @@
-"""Medians and ratios with their spread, for people and as JSON."""
+"""Medians and ratios with their ranges, as Markdown and as JSON."""
 import os
 import pathlib
 import re
 import statistics
+import subprocess
+
+import dependencies
+import servers
 
 
 OTHERS = ('kafka', 'before', 'floor')   # what Jackdaw is compared with
+TITLES = {'kafka': 'Kafka', 'before': 'Previous build', 'floor': 'Baseline', 'jackdaw': 'Jackdaw'}
 
 
 def spread(values):
     """'median (least to most)'."""
     middle = statistics.median(values)
+    if len(values) == 1:
+        return short(middle)
     return f'{short(middle)} ({short(min(values))}-{short(max(values))})'
 
 
 def short(value):
     if value == 0:
         return '0'
-    return f'{value:,.0f}' if abs(value) >= 1000 else f'{value:.3g}'
+    return f'{value:,.0f}' if abs(value) >= 100 else f'{value:.3g}'
 
 
 def ratios(rounds, over, figure, worst):
@@ -28,18 +35,20 @@ def ratios(rounds, over, figure, worst):
     return [ours / theirs for ours, theirs in pairs if theirs]
 
 
-def verdict(figure, found):
-    if figure.target is None:
-        return ''
-    middle = statistics.median(found)
-    met = middle <= figure.target if figure.best == 'low' else middle >= figure.target
-    return f'{"met" if met else "MISSED"}: at {"most" if figure.best == "low" else "least"} {short(figure.target)}'
-
-
 def machine():
     cpu = re.search(r'model name\s*: (.*)', pathlib.Path('/proc/cpuinfo').read_text())
     load = os.getloadavg()[0]
     return f'{os.cpu_count()} cores ({cpu.group(1) if cpu else "unknown"}), Linux {os.uname().release}, load {load:.2f}'
+
+
+def environment(without: list[str]) -> str:
+    """The machine and the versions under test."""
+    parts = [machine()]
+    if 'jackdaw' not in without:
+        parts.append(subprocess.check_output([servers.Jackdaw.program, '--version'], text=True).strip())
+    if 'kafka' not in without:
+        parts.append(dependencies.kafka_version())
+    return '; '.join(parts)
 
 
 def summary(scenario, rounds):
@@ -54,21 +63,23 @@ def summary(scenario, rounds):
         for over in OTHERS:
             if found := ratios(rounds, over, name, figure.worst):
                 row[f'of_{over}'] = found
-        if 'of_kafka' in row:
-            row['verdict'] = verdict(figure, row['of_kafka'])
         rows[name] = row
     return rows
 
 
-def table(title, about, rows):
-    lines = [f'{title}: {about}']
+def markdown_row(cells: list[str]) -> str:
+    return f'| {" | ".join(cells)} |'
+
+
+def markdown_header(cells: list[str]) -> str:
+    return f'{markdown_row(cells)}\n{"|---" * len(cells)}|'
+
+
+def table(title, scenario, rows):
+    headings = {**TITLES, **{f'of_{over}': f'Jackdaw / {TITLES[over]}' for over in OTHERS}}
+    columns = [column for column in headings if any(column in row for row in rows.values())]
+    lines = [f'`{title}`: {scenario.about}.', '', markdown_header(['Metric', *(headings[column] for column in columns)])]
     for name, row in rows.items():
-        lines.append(f'  {name}, {row["unit"]}')
-        for server in ('jackdaw', *OTHERS):
-            if server in row:
-                lines.append(f'    {server:<16} {spread(row[server])}')
-        for over in OTHERS:
-            if f'of_{over}' in row:
-                note = f'   {row["verdict"]}' if over == 'kafka' and row.get('verdict') else ''
-                lines.append(f'    jackdaw/{over:<8} {spread(row[f"of_{over}"])}{note}')
+        cells = [spread(row[column]) if column in row else '' for column in columns]
+        lines.append(markdown_row([f'{scenario.figures[name].label} ({row["unit"]})', *cells]))
     return '\n'.join(lines) + '\n'

@@ -21,10 +21,8 @@ TLS = {**PLAIN, 'tls': True}
 
 @dataclasses.dataclass
 class Figure:
+    label: str
     unit: str
-    best: str                 # 'low' or 'high'
-    target: float = None      # of Jackdaw's value to Kafka's: at most, or at least, by `best`
-    of_floor: float = None    # of Jackdaw's value to the floor's: what is aimed at
     worst: bool = False       # compare the worst of all rounds, not the rounds
 
 
@@ -170,7 +168,7 @@ def rebalance(protocol, name='rebalance'):
         said = loads.rebalance(server, topic, partitions=MANY_PARTITIONS, members=MANY_PARTITIONS // 2, rate=2000,
                                every=options.restart_every, first_pause=turn * MANY_PARTITIONS, protocol=protocol)
         if said['delivered'] < 0.99 * said['produced']:
-            raise SystemExit(f'side-by-side: {server.name} delivered {said["delivered"]} of {said["produced"]} records')
+            raise SystemExit(f'Consume incomplete: {server.name} delivered {said["delivered"]} of {said["produced"]} records')
         return {'longest': said['longest_s'], 'median': said['median_s']}
     return measure
 
@@ -208,60 +206,57 @@ def idle(server, turn, options):
     return {'cpu': (server.cpu_s() - before) / (time.monotonic() - began) * 100}
 
 
-def produced(target, of_floor):
-    return {'cpu': Figure('s CPU / million records', 'low', target, of_floor), 'rate': Figure('records/s', 'high')}
+def throughput_and_cpu(item: str) -> dict[str, Figure]:
+    return {'rate': Figure('Throughput', f'{item}s/s'), 'cpu': Figure('Broker CPU', f'us/{item}')}
 
 
-def stops(target):
-    return {'longest': Figure('s, of all partitions', 'low', target, worst=True), 'median': Figure('s, of all partitions', 'low', target)}
-
-
-SHARED = {'rate': Figure('records/s', 'high'), 'cpu': Figure('us CPU / record', 'low'),
-          'p50': Figure('ms from produce to delivery', 'low'), 'p99': Figure('ms from produce to delivery', 'low')}
+BULK = {'cpu': Figure('Broker CPU', 's/million records'), 'rate': Figure('Throughput', 'records/s')}
+P99 = {'p99': Figure('p99 latency', 'ms')}
+PERCENTILES = {'p50': Figure('p50 latency', 'ms'), **P99}
+UTILIZATION = {'cpu': Figure('Broker CPU', '% of a core')}
+PACED = PERCENTILES | UTILIZATION
+STALLS = {'longest': Figure('Longest stall, worst partition', 's', worst=True), 'median': Figure('Longest stall, median partition', 's')}
+SHARED = throughput_and_cpu('record') | PERCENTILES
 BOTH = {'kafka': PLAIN, 'jackdaw': PLAIN}
 SCENARIOS = {
-    'produce': Scenario('100-byte records, 6 partitions, acks=1', produce('produce'), produced(0.25, 1.2)),
-    'produce-lz4': Scenario('the same, lz4', produce('produce-lz4', 'lz4'), produced(0.65, 1.2)),
-    'consume': Scenario('the same records read back', consume, {
-        'cpu': Figure('s CPU / million records', 'low', 0.5), 'rate': Figure('records/s', 'high', 1.4)}, BOTH),
-    'tls': Scenario('records of 100 bytes and of 1 KiB over TLS 1.3, written and read back', tls, {
-        'produce-100': Figure('s CPU / million records', 'low', 1 / 3), 'consume-100': Figure('s CPU / million records', 'low', 1 / 3),
-        'produce-1024': Figure('s CPU / GB', 'low', 1 / 3), 'consume-1024': Figure('s CPU / GB', 'low', 1 / 3),
-        'written-100': Figure('records/s', 'high'), 'read-100': Figure('records/s', 'high'),
-        'written-1024': Figure('records/s', 'high'), 'read-1024': Figure('records/s', 'high')}, {'kafka': TLS, 'jackdaw': TLS}),
-    'handshakes': Scenario('connections with TLS, one after the other, each with a full handshake', handshakes, {
-        'rate': Figure('handshakes/s', 'high'), 'cpu': Figure('us CPU / handshake', 'low', 1 / 3)}, {'kafka': TLS, 'jackdaw': TLS}),
-    'single': Scenario('one record per request, 16 connections, acks=1', single, {
-        'rate': Figure('requests/s', 'high', 1.5), 'cpu': Figure('us CPU / request', 'low', 0.5), 'p99': Figure('ms', 'low')}),
-    'latency': Scenario('2,000 single records a second, acks=all', latency, {
-        'p50': Figure('ms', 'low'), 'p99': Figure('ms', 'low', 1 / 3), 'cpu': Figure('% of a core', 'low')}),
-    'end-to-end': Scenario('2,000 single records a second, written and read at once', end_to_end, {
-        'p50': Figure('ms', 'low', 0.5), 'p99': Figure('ms', 'low'), 'cpu': Figure('% of a core', 'low', 0.2)}, BOTH),
-    'history': Scenario('2,000 single records a second, while a consumer reads 2 GB from the disk', history, {
-        'p99': Figure('ms', 'low'), 'longest': Figure('ms', 'low'), 'rate': Figure('records/s read', 'high')}, BOTH),
-    'synced': Scenario('acks=1, 6 partitions; Jackdaw syncs each record before its acknowledgement, Kafka never does', produce('synced'), {
-        'rate': Figure('records/s', 'high', 1.0), 'cpu': Figure('s CPU / million records', 'low')},
-        {'kafka': PLAIN, 'jackdaw': SYNCED}),
-    'in-flight': Scenario('five in flight on one connection, acks=all, each record synced', in_flight, {
-        'requests': Figure('requests/s of 1 record', 'high'), 'p50': Figure('ms', 'low'), 'p99': Figure('ms', 'low'),
-        'rate': Figure('records/s, 100 a request', 'high')}, {'kafka': SYNCED, 'jackdaw': SYNCED}),
-    'commits': Scenario('32 groups commit one offset at a time; on the disk before the answer in Jackdaw, not so in Kafka', commits, {
-        'rate': Figure('commits/s', 'high', 2.0), 'cpu': Figure('us CPU / commit', 'low', 1 / 3),
-        'p50': Figure('ms', 'low'), 'p99': Figure('ms', 'low', 0.7)}, BOTH),
-    'transactions': Scenario('16 producers commit one record to one partition, again and again; alone: a single producer', transactions, {
-        'rate': Figure('transactions/s', 'high', 10.0), 'cpu': Figure('us CPU / transaction', 'low', 0.1),
-        'p50': Figure('ms', 'low'), 'p99': Figure('ms', 'low'), 'alone': Figure('transactions/s', 'high', 5.0)}, BOTH),
-    'rebalance': Scenario('how long a partition stands still while 50 cooperative members, 100 partitions, restart in turn',
-                          rebalance('classic'), stops(1.0), BOTH),
-    'rebalance-848': Scenario('the same with the consumer protocol of KIP-848', rebalance('consumer'), stops(0.1), BOTH),
-    'rebalance-848-at-once': Scenario('the same, and Kafka assigns at once, too', rebalance('consumer', 'at-once'), stops(0.1),
+    'produce': Scenario('Produce 100-byte records to 6 partitions, acks=1', produce('produce'), BULK),
+    'produce-lz4': Scenario('Produce LZ4-compressed 100-byte records to 6 partitions, acks=1', produce('produce-lz4', 'lz4'), BULK),
+    'consume': Scenario('One consumer reads 100-byte records from 6 partitions', consume, BULK, BOTH),
+    'tls': Scenario('Produce and consume 100-byte and 1 KiB records over TLS 1.3', tls, {
+        'produce-100': Figure('Produce CPU, 100 B', 's/million records'), 'consume-100': Figure('Consume CPU, 100 B', 's/million records'),
+        'produce-1024': Figure('Produce CPU, 1 KiB', 's/GB'), 'consume-1024': Figure('Consume CPU, 1 KiB', 's/GB'),
+        'written-100': Figure('Produce rate, 100 B', 'records/s'), 'read-100': Figure('Consume rate, 100 B', 'records/s'),
+        'written-1024': Figure('Produce rate, 1 KiB', 'records/s'), 'read-1024': Figure('Consume rate, 1 KiB', 'records/s')},
+        {'kafka': TLS, 'jackdaw': TLS}),
+    'handshakes': Scenario('Sequential TLS connections, each with a full handshake', handshakes, throughput_and_cpu('handshake'),
+                           {'kafka': TLS, 'jackdaw': TLS}),
+    'single': Scenario('One record per request, 16 connections, acks=1', single, throughput_and_cpu('request') | P99),
+    'latency': Scenario('Produce latency at 2,000 single-record requests/s, acks=all', latency, PACED),
+    'end-to-end': Scenario('Producer-to-consumer latency at 2,000 single-record requests/s', end_to_end, PACED, BOTH),
+    'history': Scenario('Produce latency at 2,000 requests/s while a consumer reads 2 GB from disk', history, {
+        **P99, 'longest': Figure('Maximum latency', 'ms'), 'rate': Figure('Consumer throughput', 'records/s')}, BOTH),
+    'synced': Scenario('Produce with acks=1; Jackdaw fsyncs before each acknowledgement, Kafka does not', produce('synced'), BULK,
+                       {'kafka': PLAIN, 'jackdaw': SYNCED}),
+    'in-flight': Scenario('Five requests in flight on one connection, acks=all; both brokers fsync each request', in_flight, {
+        'requests': Figure('Throughput, 1 record per request', 'requests/s'), **PERCENTILES,
+        'rate': Figure('Throughput, 100 records per request', 'records/s')}, {'kafka': SYNCED, 'jackdaw': SYNCED}),
+    'commits': Scenario('32 groups commit one offset at a time; Jackdaw fsyncs before responding, Kafka does not', commits,
+                        throughput_and_cpu('commit') | PERCENTILES, BOTH),
+    'transactions': Scenario('16 producers commit single-record transactions', transactions, {
+        **throughput_and_cpu('transaction'), **PERCENTILES, 'alone': Figure('Throughput, one producer', 'transactions/s')}, BOTH),
+    'rebalance': Scenario('Rolling restart of 50 consumers on 100 partitions, cooperative classic protocol',
+                          rebalance('classic'), STALLS, BOTH),
+    'rebalance-848': Scenario('Rolling restart of 50 consumers on 100 partitions, KIP-848 protocol', rebalance('consumer'), STALLS, BOTH),
+    'rebalance-848-at-once': Scenario('Like rebalance-848, with group.consumer.assignment.interval.ms=0 for Kafka',
+                                      rebalance('consumer', 'at-once'), STALLS,
                                       {'kafka': {**PLAIN, 'group.consumer.assignment.interval.ms': 0}, 'jackdaw': PLAIN}),
-    'share': Scenario('a share group of 8 consumers that acknowledge with the next poll; latency at 1,000/s', share(False, 500_000, 1000),
+    'share': Scenario('8 share consumers acknowledge on the next poll; delivery latency at 1,000 records/s', share(False, 500_000, 1000),
                       SHARED, BOTH),
-    'share-each': Scenario('the same, each record acknowledged by itself; latency at 200/s', share(True, 20_000, 200), SHARED, BOTH),
-    'memory': Scenario('resident memory, fresh and after 5 million records', memory, {
-        'idle': Figure('MiB', 'low'), 'after': Figure('MiB', 'low', 1 / 8)}, BOTH, fresh=True),
-    'startup': Scenario('exec to the first metadata answer that names the broker', startup, {
-        'time': Figure('ms', 'low', 1 / 30)}, BOTH, fresh=True),
-    'idle': Scenario('CPU when nobody asks for anything', idle, {'cpu': Figure('% of a core', 'low', 1 / 5)}, BOTH, fresh=True),
+    'share-each': Scenario('8 share consumers commit each acknowledgement; delivery latency at 200 records/s', share(True, 20_000, 200),
+                           SHARED, BOTH),
+    'memory': Scenario('Resident memory after startup and after producing (5 million records by default)', memory, {
+        'idle': Figure('After startup', 'MiB'), 'after': Figure('After producing', 'MiB')}, BOTH, fresh=True),
+    'startup': Scenario('Time from exec to the first Metadata response that lists the broker', startup, {
+        'time': Figure('Startup time', 'ms')}, BOTH, fresh=True),
+    'idle': Scenario('CPU usage without client requests, shortly after startup', idle, UTILIZATION, BOTH, fresh=True),
 }

@@ -12,6 +12,7 @@ import time
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / 'tests/system'))
 
+import apache_kafka   # noqa: E402
 import encryption   # noqa: E402
 import broker   # noqa: E402  (tests/system: how to start jackdawd)
 import kafka    # noqa: E402
@@ -21,19 +22,9 @@ SCHEDULER_CLOCK = 2   # of clock_getcpuclockid(3), which Python doesn't offer
 
 
 def cpu_of(pid):
-    """User and system time of all threads of a process so far: what /proc/PID/stat shows, but in ns instead of ticks of 10 ms."""
+    """User and system time of all threads of a process so far: what /proc/PID/stat shows, but in ns instead of ticks of 10 ms.
+    Unlike a sum over /proc/PID/task, it includes threads that have exited and does not race with them."""
     return time.clock_gettime((~pid << 3) | SCHEDULER_CLOCK)
-
-
-def peer_folder(script):
-    """(the folder that has Kafka's `script`, where it is set up)"""
-    peer = pathlib.Path(os.environ.get('JACKDAW_PEER', ROOT / '../shared/peer')).resolve()
-    home = pathlib.Path(os.environ.get('PEER_HOME', '/tmp/peer'))
-    if not (peer / script).exists():
-        sys.exit(f'no {script} in {peer}: set JACKDAW_PEER to the folder that has it, or --without kafka')
-    if not (home / 'libs').exists():
-        sys.exit(f'Kafka is not set up in {home}: run {peer}/setup')
-    return peer, home
 
 
 class Server:
@@ -96,31 +87,17 @@ class Before(Jackdaw):
 
 
 class Kafka(Server):
-    """A folder with a script `kafka1 start|stop`; its README says how to set it up."""
     name = 'kafka'
 
-    def __init__(self):
-        self.peer, self.home = peer_folder('kafka1')
-        self.data = self.home / 'data1'
-
-    def kafka1(self, *arguments):
-        return subprocess.run([self.peer / 'kafka1', *arguments], env={**os.environ, 'PEER_HOME': str(self.home)},
-                              stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-
     def start(self, settings):
-        for _ in range(3):   # on a busy machine kafka1 may look for the JVM before it is there
-            self.port = broker.free_port()
-            words = self.with_listeners(settings, self.port, self.port + 100).items()
-            done = self.kafka1('start', '--port', str(self.port), *(f'{key}={value}' for key, value in words))
-            if started := re.search(r'pid (\d+).* start-up (\d+) ms', done.stdout):
-                self.pid, self.startup_ms = int(started.group(1)), float(started.group(2))
-                return
-            self.kafka1('stop')
-        sys.exit(f'side-by-side: Kafka did not start: {done.stdout}{done.stderr}')
+        self.port, controller_port = broker.free_port(), broker.free_port()
+        settings = self.with_listeners(settings, self.port, controller_port)
+        self.node = apache_kafka.Node(1, self.port, controller_port)
+        self.startup_ms = 1000 * apache_kafka.start([self.node], [f'{key}={value}' for key, value in settings.items()])
+        self.pid, self.data = self.node.pid, self.node.data
 
     def stop(self):
-        self.kafka1('stop')
-        shutil.rmtree(self.data, ignore_errors=True)
+        self.node.remove()
 
 
 class Floor(Server):
@@ -140,7 +117,7 @@ class Floor(Server):
             except OSError:
                 time.sleep(0.001)
         self.stop()
-        sys.exit('side-by-side: the floor does not listen')
+        sys.exit('Baseline server failed to start: bench_floor is not listening')
 
     def stop(self):
         self.process.send_signal(signal.SIGTERM)

@@ -1,11 +1,8 @@
 """Three nodes of Jackdaw and of Apache Kafka, to be killed, paused and restarted alike."""
-import os
-import pathlib
-import subprocess
-import sys
-
 import servers   # puts tests/system on the path
+import apache_kafka
 import three_nodes
+from broker import free_port
 from three_nodes import NODES
 
 
@@ -25,29 +22,25 @@ class Jackdaw(three_nodes.Jackdaws):
 
 
 class Kafka(three_nodes.Cluster):
-    """A peer folder's `kafka3 start|stop|restart N`."""
+    """Takes `settings`, `hosts` and `command` as three_nodes.Jackdaws does."""
     name = 'kafka'
-    ports = {node: 19091 + node for node in NODES}
 
-    def __init__(self, settings=()):
-        self.peer, self.home = servers.peer_folder('kafka3')
-        self.settings = settings
-
-    def kafka3(self, *arguments):
-        done = subprocess.run([self.peer / 'kafka3', *map(str, arguments)], env={**os.environ, 'PEER_HOME': str(self.home)},
-                              stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-        if done.returncode != 0:
-            sys.exit(f'kafka3 {" ".join(map(str, arguments))}: {done.stdout[-2000:]}{done.stderr[-2000:]}')
+    def __init__(self, settings=(), hosts=None, command=None):
+        self.settings, self.hosts, self.command = settings, hosts or self.hosts, command or {}
+        self.ports, self.nodes = {node: free_port() for node in NODES}, {}
 
     def __enter__(self):
-        self.kafka3('start', *self.settings)
+        for node in NODES:
+            self.nodes[node] = apache_kafka.Node(node, self.ports[node], free_port(), self.hosts[node], self.command.get(node, ()))
+        apache_kafka.start([*self.nodes.values()], self.settings)
         return self
 
     def __exit__(self, *_):
-        self.kafka3('stop')
+        for node in self.nodes.values():
+            node.remove()
 
     def pid(self, node):
-        return int(pathlib.Path(self.home, f'data3/node{node}/pid').read_text())
+        return self.nodes[node].pid
 
     def restart(self, node):
-        self.kafka3('restart', node)
+        self.nodes[node].restart()

@@ -89,19 +89,17 @@ void run(const options& o) {
 
 int main(int argc, char** argv) {
   jackdaw::bench::options o;
-  CLI::App app{"Restarts each member of a group in turn and prints how long partitions stood still, as JSON."};
+  CLI::App app{"Restarts each member of a group in turn and prints how long partitions stalled, as JSON."};
   app.add_option("--port", o.port)->required();
-  app.add_option("--topic", o.topic, "also the group's name")->required();
-  app.add_option("--partitions", o.partitions, "of the topic");
+  app.add_option("--topic", o.topic, "Topic name, also used as the group ID")->required();
+  app.add_option("--partitions", o.partitions, "Partition count");
   app.add_option("--members", o.members);
-  app.add_option("--rate", o.rate, "records a second over all partitions");
-  app.add_option("--every", o.every_s,
-                 "seconds from one restart to the next, on average: a quarter to seven quarters of it");
-  app.add_option("--protocol", o.protocol, "classic, or consumer (KIP-848), which librdkafka has since 2.12");
-  app.add_option("--strategy", o.strategy, "of classic members");
-  app.add_option("--first-pause", o.first_pause,
-                 "of the endless row of pauses between restarts: other runs, other pauses");
-  app.add_option("--client", o.client, "KEY=VALUE of every member: another setting of librdkafka");
+  app.add_option("--rate", o.rate, "Total records per second");
+  app.add_option("--every", o.every_s, "Mean seconds between restarts; intervals vary from 25% to 175% of this");
+  app.add_option("--protocol", o.protocol, "classic or consumer (KIP-848; needs librdkafka 2.12)");
+  app.add_option("--strategy", o.strategy, "Assignment strategy for the classic protocol");
+  app.add_option("--first-pause", o.first_pause, "Start index in the sequence of restart intervals");
+  app.add_option("--client", o.client, "librdkafka setting for every member, as KEY=VALUE");
   CLI11_PARSE(app, argc, argv);
   jackdaw::bench::run(o);
 }

@@ -225,8 +225,8 @@ int main(int argc, char** argv) {
   CLI::App app{"Commits transactions of one record at a broker on 127.0.0.1 and prints rate and latency as JSON."};
   app.add_option("--port", o.port)->required();
   app.add_option("--topic", o.topic)->required();
-  app.add_option("--partitions", o.partitions, "of the topic; producer i writes to partition i modulo this");
-  app.add_option("--producers", o.producers, "each with one transaction at a time");
+  app.add_option("--partitions", o.partitions, "Partition count; producer i writes to partition i modulo this");
+  app.add_option("--producers", o.producers, "Number of producers, each with one transaction at a time");
   app.add_option("--record-bytes", o.record_bytes);
   app.add_option("--seconds", o.seconds);
   CLI11_PARSE(app, argc, argv);

@@ -1,0 +1,101 @@
+"""Apache Kafka and third-party load generators, installed into build/bench on first use."""
+import functools
+import hashlib
+import os
+import pathlib
+import re
+import shlex
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+SETUP = ROOT / 'bench/setup'
+CACHE = ROOT / 'build/bench'
+COPY_DEPENDENCIES = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies'
+PERFORMANCE_SOURCE = 'usr/share/doc/librdkafka-dev/examples/rdkafka_performance.c'
+KIP_848_LIBRDKAFKA = '2.12.2'
+INSTALL_PACKAGES = 'Run: ./dev deps bench'
+
+
+def run(command: list[str], directory: pathlib.Path, fix: str = INSTALL_PACKAGES) -> None:
+    try:
+        result = subprocess.run(command, cwd=directory, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    except FileNotFoundError:
+        sys.exit(f'Command not found: {command[0]}. {INSTALL_PACKAGES}')
+    if result.returncode != 0:
+        sys.exit(f'Command failed: {shlex.join(command)}\n{result.stdout[-2000:]}{result.stderr[-2000:]}\n{fix}')
+
+
+def cached(name: str, install: Callable[[pathlib.Path], None]) -> pathlib.Path:
+    """The directory gets its final name last, so an interrupted download is never mistaken for a complete one."""
+    target = CACHE / name
+    if not target.exists():
+        print(f'Installing {target}', file=sys.stderr, flush=True)
+        CACHE.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(dir=CACHE) as scratch:
+            staging = pathlib.Path(scratch, name)
+            staging.mkdir()
+            install(staging)
+            staging.rename(target)
+    return target
+
+
+def java() -> str:
+    home = os.environ.get('JAVA_HOME')
+    return f'{home}/bin/java' if home else 'java'
+
+
+def kafka_jars() -> pathlib.Path:
+    if home := os.environ.get('KAFKA_HOME'):
+        jars = pathlib.Path(home, 'libs').resolve()
+        if not any(jars.glob('kafka_2.*.jar')):
+            sys.exit(f'Invalid KAFKA_HOME: no Kafka broker jar in {jars}. '
+                     'Point it to an extracted Kafka release, or unset it to download Kafka.')
+        return jars
+    pom = SETUP / 'pom.xml'
+    return cached(f'kafka-{hashlib.sha256(pom.read_bytes()).hexdigest()[:8]}', lambda directory: run(
+        ['mvn', '--batch-mode', '--quiet', '--strict-checksums', '--file', str(pom), f'-Dmaven.repo.local={CACHE}/maven',
+         COPY_DEPENDENCIES, '-DincludeScope=runtime', f'-DoutputDirectory={directory}/libs'], directory,
+        'Check access to Maven Central, or set KAFKA_HOME to an extracted Kafka release.')) / 'libs'
+
+
+@functools.cache
+def kafka_version() -> str:
+    """The versions of Kafka and of the JVM that runs it."""
+    version = min((jar.stem for jar in kafka_jars().glob('kafka_2.*.jar')), key=len).partition('-')[2]
+    try:
+        jvm = subprocess.check_output([java(), '--version'], text=True).split()[:2]
+    except (OSError, subprocess.CalledProcessError) as error:
+        sys.exit(f'Cannot run Java: {error}. Kafka needs Java 17 or later. {INSTALL_PACKAGES}')
+    return f'Apache Kafka {version} on {" ".join(jvm)}'
+
+
+def build_rdkafka_performance(directory: pathlib.Path) -> None:
+    source = pathlib.Path('/', PERFORMANCE_SOURCE)
+    if not source.exists():   # slim container images exclude /usr/share/doc
+        run(['apt-get', 'download', 'librdkafka-dev'], directory, 'Run: apt-get update')
+        run(['dpkg-deb', '--extract', str(next(directory.glob('*.deb'))), '.'], directory)
+        source = directory / PERFORMANCE_SOURCE
+    (directory / 'main.c').write_text(re.sub(r'(?m)^#include ".*$', '', source.read_text()))
+    run(['cc', '-O2', '-D_GNU_SOURCE=', '-include', str(SETUP / 'rdkafka_shim.h'), 'main.c', '-lrdkafka', '-o', 'rdkafka_performance'],
+        directory)
+
+
+def rdkafka_performance() -> pathlib.Path:
+    """librdkafka's load generator, which Debian ships only as source."""
+    return cached('rdkafka-performance', build_rdkafka_performance) / 'rdkafka_performance'
+
+
+def download_librdkafka(directory: pathlib.Path) -> None:
+    run([sys.executable, '-m', 'pip', 'install', '--no-deps', '--only-binary=:all:', '--target', '.',
+         f'confluent-kafka=={KIP_848_LIBRDKAFKA}'], directory,
+        'Check access to PyPI, or set JACKDAW_RDKAFKA to the shared library of librdkafka 2.12 or later.')
+
+
+def kip_848_librdkafka() -> pathlib.Path:
+    """Debian's librdkafka predates the consumer protocol. The confluent-kafka wheel bundles a newer one."""
+    if library := os.environ.get('JACKDAW_RDKAFKA'):
+        return pathlib.Path(library)
+    return next(cached(f'librdkafka-{KIP_848_LIBRDKAFKA}', download_librdkafka).rglob('librdkafka*.so*'))
