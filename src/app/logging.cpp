@@ -174,7 +174,13 @@ void log_for_shard(broker::log_level level, broker::log_component component, con
 }
 
 void log_event(const events::event& e) {
-  log_for_shard(broker::log_level_of(e), broker::log_component::events, is_json_log ? event_as_json(e) : to_string(e));
+  auto& logger = logger_of(broker::log_component::events);
+  auto level = level_of(broker::log_level_of(e));
+  // The log must show who silenced it, and the new level is in effect already.
+  const auto* resource = e.type == events::event_type::config_changed ? e.text("resource") : nullptr;
+  if (resource != nullptr && *resource == "broker-logger" && logger.level() != spdlog::level::off)
+    level = std::max(level, logger.level());
+  if (logger.should_log(level)) logger.log(level, spdlog::string_view_t(is_json_log ? event_as_json(e) : to_string(e)));
 }
 
 bool is_logged(broker::log_level level, broker::log_component component) {

@@ -19,7 +19,9 @@ bool is_utf8(std::string_view text) noexcept {
 
 std::string_view utf8_prefix(std::string_view text, std::size_t bytes_max) noexcept {
   if (text.size() <= bytes_max) return text;
-  while (bytes_max > 0 && (static_cast<unsigned char>(text[bytes_max]) & 0xc0) == 0x80) --bytes_max;
+  // A character has at most three continuation bytes. More are invalid, and must not empty the prefix.
+  const std::size_t least = bytes_max > 3 ? bytes_max - 3 : 0;
+  while (bytes_max > least && (static_cast<unsigned char>(text[bytes_max]) & 0xc0) == 0x80) --bytes_max;
   return text.substr(0, bytes_max);
 }
 
@@ -31,9 +33,10 @@ unsigned control_code(std::string_view character) noexcept {
   constexpr unsigned delete_code = 0x7f;
   if (character.size() == 1) return byte(0) < 0x20 || byte(0) == delete_code ? byte(0) : 0;
   if (character.size() == 2 && byte(0) == 0xc2 && byte(1) < 0xa0) return byte(1);  // U+0080 to U+009F
-  if (character == "\xe2\x80\xa8") return 0x2028;
-  if (character == "\xe2\x80\xa9") return 0x2029;
-  return 0;
+  if (character.size() != 3 || byte(0) != 0xe2) return 0;
+  // Line separators, and the bidirectional controls, which could reverse the rest of the line on a screen.
+  const unsigned code = 0x2000U | (byte(1) & 0x3fU) << 6 | (byte(2) & 0x3fU);
+  return (code >= 0x2028 && code <= 0x202e) || (code >= 0x2066 && code <= 0x2069) ? code : 0;
 }
 
 }  // namespace

@@ -15,12 +15,12 @@ const T* find_value(const std::vector<field>& fields, std::string_view key) noex
   return nullptr;
 }
 
-bool needs_quotes(char c) noexcept {
+bool is_special(char c) noexcept {
   return c <= ' ' || c > '~' || std::string_view("\"\\=()").find(c) != std::string_view::npos;
 }
 
 void append_value(std::string& out, std::string_view value) {
-  if (!value.empty() && std::none_of(value.begin(), value.end(), needs_quotes)) {
+  if (!needs_quotes(value)) {
     out += value;
     return;
   }
@@ -32,10 +32,18 @@ void append_value(std::string& out, std::string_view value) {
 
 }  // namespace
 
-event& event::with(std::string_view key, std::string_view value) {
+bool needs_quotes(std::string_view value) noexcept {
+  return value.empty() || std::any_of(value.begin(), value.end(), is_special);
+}
+
+std::string truncated(std::string_view value) {
   std::string kept(utf8_prefix(value, value_bytes_max));
   if (kept.size() < value.size()) kept += "...";
-  fields.push_back({std::string(key), std::move(kept)});
+  return kept;
+}
+
+event& event::with(std::string_view key, std::string_view value) {
+  fields.push_back({std::string(key), truncated(value)});
   return *this;
 }
 

@@ -7,11 +7,11 @@ namespace type_table {
 using enum event_type;
 using enum permission;
 
-// Log bursts. One broker failure changes thousands of partitions alike, whereas each admin change is of interest.
-constexpr std::size_t admin = 200;
-constexpr std::size_t nodes = 200;
-constexpr std::size_t groups = 50;
-constexpr std::size_t partitions = 12;
+// One broker failure changes thousands of partitions alike, whereas each admin change is of interest.
+constexpr log_policy admin{200, true};
+constexpr log_policy nodes{200, true};
+constexpr log_policy groups{50, false};
+constexpr log_policy partitions{12, false};
 
 constexpr bool warning = true;
 

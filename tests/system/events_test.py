@@ -97,6 +97,10 @@ class SecuredNode(EventTest):
         self.assert_once(lines, 'rebalance_started', group=group, reason='member left')
         self.assertEqual(select(lines, 'offsets_reset') + select(lines, 'forged'), [])
 
+    def test_silencing_the_events_is_logged(self):
+        self.run_as('admin', 'config set broker-logger 1 events=ERROR')
+        self.assert_once(logged(self.broker, 'key=events.*\n'), 'config_changed', new='ERROR', principal='User:admin')
+
     def test_restart_restores_events_without_logging_them_again(self):
         self.run_as('admin', 'topic create before')
         self.broker.said('topic=before.*\n')

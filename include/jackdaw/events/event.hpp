@@ -67,11 +67,16 @@ enum class event_type : std::uint8_t {
 // The ACL operation that a caller needs on the event's topic and group, or on the cluster if the event has neither.
 enum class permission : std::uint8_t { describe, describe_configs, alter };
 
+struct log_policy {
+  std::size_t burst;  // individual lines per log_limiter window
+  bool is_audited;    // summaries must list every resource
+};
+
 struct type_info {
   event_type type;
   std::string_view name;    // in JSON and in the metadata log
   std::string_view phrase;  // starts the log line
-  std::size_t log_burst;    // lines per log_limiter window
+  log_policy log;
   permission needs = permission::describe;
   bool is_warning = false;
 };
@@ -81,6 +86,9 @@ const type_info& info_of(event_type type) noexcept;
 
 // Clients choose many of the values, so each is truncated to this size.
 inline constexpr std::size_t value_bytes_max = 1000;
+std::string truncated(std::string_view value);
+// Whether to_string() quotes the value.
+bool needs_quotes(std::string_view value) noexcept;
 
 struct field {
   std::string key;

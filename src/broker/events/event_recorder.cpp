@@ -43,12 +43,16 @@ void event_recorder::record_local(events::event e) {
 }
 
 void event_recorder::log(const events::event& e) {
+  // Otherwise the summary of one broker's restart could follow the shutdown of the next.
+  using enum events::event_type;
+  if (e.type == broker_shutting_down || e.type == broker_fenced || e.type == broker_unreachable ||
+      e.type == broker_unfenced)
+    flush();
   if (window_end_ == timer_queue::handle{})
     window_end_ = shard_.timers.schedule(shard_.now.steady + events::log_limiter::window, [this] { flush(); });
-  if (!limiter_.admit(e)) return;
   const auto delay_ms = subtract_ms(shard_.now.wall, e.time.value).value;
-  if (delay_ms < late_after_ms) return shard_.env.log_event(e);
-  shard_.env.log_event(events::event(e).with("delay_ms", delay_ms));
+  for (auto& line : limiter_.add(e))
+    shard_.env.log_event(delay_ms < late_after_ms ? line : line.with("delay_ms", delay_ms));
 }
 
 void event_recorder::flush() {

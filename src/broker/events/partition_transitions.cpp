@@ -126,7 +126,8 @@ std::string_view partition_transitions::why_unavailable(broker_id id, const stat
   if (b == nullptr) return "broker unregistered";
   if (b->shutting_down && before_.is_stopping(*b)) return "controlled shutdown";
   if (b->fenced) return "broker fenced";
-  if (b->shutting_down) return "broker unreachable";
+  // A controller that started after the announcement can't tell which.
+  if (b->shutting_down) return "broker stopping or unreachable";
   return now.lost_replicas.contains(id) ? "replica offline" : otherwise;
 }
 

@@ -97,7 +97,7 @@ void list_events(context& ctx, const events_options& o) {
   events::query wanted{.limit = o.limit};
   if (!o.since.empty()) wanted.since = parse_since(o.since);
   if (!o.topic.empty()) wanted.topic = o.topic;
-  if (!o.group.empty()) wanted.group = o.group;
+  if (!o.group.empty()) wanted.group = events::truncated(o.group);
   events::event_list all;
   bool has_response = false;
   for (auto& [broker, found] : fetch_events(ctx.client(), wanted)) {
@@ -112,7 +112,8 @@ void list_events(context& ctx, const events_options& o) {
   events::merge(all, static_cast<std::size_t>(o.limit));
   if (ctx.is_json()) return print_events_as_json(all);
   print_events_as_lines(all);
-  if (all.empty()) ctx.note("No matching events that you are authorized to see.");
+  if (all.empty())
+    ctx.note("No matching events. Events are filtered by your ACLs, and older ones are only in the server logs.");
   if (std::ssize(all) == o.limit) ctx.note("Showing only the newest events. Increase --limit to see more.");
 }
 

@@ -46,6 +46,10 @@ TEST(event_text, long_values_are_truncated_after_escaping) {
   EXPECT_THAT(line, EndsWith("...\" partition_count=3 principal=User:alice client=::1)"));
 }
 
+TEST(event_text, escapes_bidirectional_controls) {
+  EXPECT_THAT(to_string(deletion(std::string{'\xe2', '\x80', '\xae'})), ::testing::HasSubstr("topic=\"\\u202e\""));
+}
+
 TEST(event_codec, round_trips_and_rejects_truncated_input) {
   event_list list{deletion(""), event(event_type::broker_fenced).with("broker", 0)};
   list[1].id = {raft_index{7}, 2};
@@ -102,6 +106,7 @@ TEST(event_query, needs_permission_on_every_resource_and_hides_clients) {
   EXPECT_EQ(line(event(event_type::offsets_reset).with("group", "own").with("topic", "other")), "hidden");
   EXPECT_EQ(line(event(event_type::acl_created).with("resource", "own")), "hidden");
   EXPECT_EQ(line(event(event_type::group_deleted).with("group", "own" + std::string(2000, 'x'))), "hidden");
+  EXPECT_EQ(line(event(event_type::group_deleted).with("group", "own-" + std::string(2000, '\x80'))), "hidden");
 }
 
 TEST(event_query, merge_removes_copies_of_replicated_events_only) {
@@ -116,16 +121,46 @@ TEST(event_query, merge_removes_copies_of_replicated_events_only) {
   EXPECT_EQ(list, (event_list{at("local", 2, 0), at("local", 2, 0), at("b", 3, 5)}));
 }
 
-TEST(event_log_limiter, summarizes_by_type_and_principal_beyond_the_burst) {
+event_list limited(const event_list& all) {
   log_limiter limiter;
-  for (std::size_t i = 0; i < info_of(event_type::topic_deleted).log_burst; ++i)
-    ASSERT_TRUE(limiter.admit(deletion("t")));
-  for (const auto& e : {deletion("a"), deletion("b", "User:bob"), deletion("c")}) EXPECT_FALSE(limiter.admit(e));
-  EXPECT_TRUE(limiter.admit(event(event_type::acl_created)));
-  EXPECT_THAT(lines_of(limiter.end_window()),
-              ElementsAre("Topic deleted (summarized_events=2 partition_count=6 first=a last=c principal=User:alice)",
-                          "Topic deleted (summarized_events=1 partition_count=3 first=b last=b principal=User:bob)"));
-  EXPECT_TRUE(limiter.admit(deletion("d")));
+  event_list lines;
+  for (const auto& e : all) {
+    for (const auto& line : limiter.add(e)) lines.push_back(line);
+  }
+  for (const auto& line : limiter.end_window()) lines.push_back(line);
+  EXPECT_EQ(limiter.add(all.front()), event_list{all.front()}) << "a new window has begun";
+  lines.erase(lines.begin(), lines.begin() + static_cast<std::ptrdiff_t>(info_of(all.front().type).log.burst));
+  return lines;
+}
+
+TEST(event_log_limiter, summarizes_by_principal_beyond_the_burst) {
+  event_list all(200, deletion("t"));
+  all.insert(all.end(), {deletion("a"), deletion("b", "User:bob"), deletion("c"), deletion("x,y")});
+  EXPECT_THAT(
+      lines_of(limited(all)),
+      ElementsAre(to_string(deletion("x,y")),
+                  "Topic deleted (summarized_events=2 partition_count=6 principal=User:alice client=::1 names=a,c)",
+                  "Topic deleted (summarized_events=1 partition_count=3 principal=User:bob client=::1 names=b)"));
+}
+
+TEST(event_log_limiter, lists_every_topic_of_a_mass_deletion) {
+  event_list all;
+  for (int i = 0; i < 3000; ++i) all.push_back(deletion("t" + std::to_string(i)));
+  const auto lines = limited(all);
+  EXPECT_LT(lines.size(), 20u);
+  std::string names;
+  for (const auto& line : lines) names += *line.text("names") + ',';
+  for (int i = 200; i < 3000; ++i) ASSERT_NE(names.find("t" + std::to_string(i) + ','), std::string::npos) << i;
+}
+
+TEST(event_log_limiter, summarizes_a_failover_by_broker) {
+  event_list all;
+  for (int i = 0; i < 30'012; ++i)
+    all.push_back(
+        event(event_type::isr_shrunk).with("topic", "t" + std::to_string(i)).with("removed", i % 2 == 0 ? "1" : "2"));
+  EXPECT_THAT(lines_of(limited(all)),
+              ElementsAre(::testing::StartsWith("ISR shrunk (summarized_events=15000 removed=1 names=t"),
+                          ::testing::StartsWith("ISR shrunk (summarized_events=15000 removed=2 names=t")));
 }
 
 }  // namespace
