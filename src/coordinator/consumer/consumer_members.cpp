@@ -247,6 +247,7 @@ void consumer_group::remove(consumer_draft& draft, const std::string& id, rebala
   if (draft.size() != 0) return;
   draft.head.state_since = now.wall;
   history_.epoch_done(draft.head.group_epoch, 0, now);
+  history_.sync_done(now);
 }
 
 void consumer_group::erase_member(consumer_draft& draft, const std::string& id) {

@@ -50,6 +50,7 @@ void streams_group::update_assignment(assignment_context& t) {
   if (t.draft.size() == 0) {
     if (head.group_epoch != head.assignment_epoch) head.state_since = t.now.wall;
     head.assignment_epoch = head.group_epoch;
+    if (history_.epoch_done(head.group_epoch, 0, t.now)) history_.sync_done(t.now);
     head.shutdown_by.clear();
     delayed_until_.reset();
   } else if (head.group_epoch != head.assignment_epoch && !must_wait(t)) {

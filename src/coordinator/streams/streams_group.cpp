@@ -140,6 +140,7 @@ void streams_group::note_revocation(const streams_member* before, const streams_
 void streams_group::note_settled(const assignment_context& t, const streams_member* before, const streams_member& m) {
   const auto& head = t.draft.head;
   if (!is_reconciled(m, head) || (before != nullptr && is_reconciled(*before, head))) return;
+  if (head.assignment_epoch != head.group_epoch) return;  // the assignment is still being delayed
   const bool is_recorded = history_.reports().empty() || history_.reports().back().synced_after_ms >= 0;
   if (!is_recorded && t.draft.all_members([&head](const streams_member& each) { return is_reconciled(each, head); }))
     history_.sync_done(t.now);

@@ -81,6 +81,7 @@ TEST_F(consumer_group_test, who_is_silent_is_out_and_who_leaves_is_missed_at_onc
   EXPECT_EQ(told(beat("B", leaving_epoch)), "-1");
   EXPECT_EQ(told(beat("C", 4)), "6 t:0,1,2,3");
   EXPECT_EQ(told(beat("C", leaving_epoch)), "-1");
+  EXPECT_GE(core->groups.describe("g").history.back().synced_after_ms, 0) << "an empty group is not rebalancing";
   EXPECT_EQ(state(), "Empty");
   EXPECT_EQ(told(beat(joining("D"))), "8 t:0,1,2,3") << "epochs never fall";
 }

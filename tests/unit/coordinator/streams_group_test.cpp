@@ -94,6 +94,7 @@ TEST_F(streams_group_test, the_first_members_wait_for_others) {
   beat(b);
   EXPECT_TRUE(a.running.empty() && b.running.empty());
   advance(1000);
+  EXPECT_EQ(core->groups.describe("g").history.back().synced_after_ms, -1) << "the rebalance has not completed";
   store();
   beat(a);
   beat(b);
@@ -328,6 +329,7 @@ TEST_F(streams_group_test, a_group_without_members_changes_its_kind_and_keeps_it
   leaves.member_id = "a";
   leaves.member_epoch = leaving_epoch;
   EXPECT_EQ(ask(leaves).error, error_code::none);
+  EXPECT_GE(core->groups.describe("g").history.back().synced_after_ms, 0);
   EXPECT_STREQ(state(), "Empty");
   const auto w = join(request(""), "m-1");
   advance(0);
