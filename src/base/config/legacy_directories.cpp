@@ -41,6 +41,17 @@ std::string directory_identity(const std::string& directory, read_file_function 
   return text ? *text : std::string();
 }
 
+bool is_missing(const std::string& path, read_file_function read_file) {
+  const auto text = read_file(path);
+  return !text && text.error().code == errc::not_found;
+}
+
+// Whether `copy` was started from `original`, but has no metadata log yet.
+bool is_partial_copy(const std::string& copy, const std::string& original, read_file_function read_file) {
+  const std::string state = "/__cluster_metadata-0/quorum-state";
+  return is_missing(copy + state, read_file) && !is_missing(original + state, read_file);
+}
+
 }  // namespace
 
 void check_legacy_directories(settings& from, const config_input& input, const broker_config& config) {
@@ -48,7 +59,9 @@ void check_legacy_directories(settings& from, const config_input& input, const b
   std::set<std::string> configured(config.log_dirs.begin(), config.log_dirs.end());
   configured.insert(config.metadata_log_dir);
   std::map<std::string, std::string> unused;  // path to identity
+  auto replacements = configured;  // a directory in both lists may be empty because its disk is new or has failed
   for (const auto& directory : legacy_directories(input)) {
+    if (legacy_encodings(directory, false).size() == 1) replacements.erase(directory);
     // The server itself falls back to the Latin-1 name of a configured directory.
     for (const auto& path : legacy_encodings(directory, !configured.contains(directory))) {
       if (configured.contains(path)) continue;
@@ -57,12 +70,16 @@ void check_legacy_directories(settings& from, const config_input& input, const b
     }
   }
   if (unused.empty()) return;
-  std::set<std::string> identities;
-  for (const auto& directory : configured) identities.insert(directory_identity(directory, input.read_file));
+  std::map<std::string, std::string> by_identity;
+  for (const auto& directory : configured) by_identity[directory_identity(directory, input.read_file)] = directory;
+  const bool would_start_empty = std::any_of(replacements.begin(), replacements.end(), [&](const auto& directory) {
+    return is_missing(directory + "/meta.properties", input.read_file);
+  });
   for (const auto& [path, identity] : unused) {
-    if (identities.contains(identity)) continue;  // the same directory under another name, or a copy of it
+    const auto copy = by_identity.find(identity);  // or the same directory under another name
+    if (copy != by_identity.end() && !is_partial_copy(copy->second, path, input.read_file)) continue;
     const std::string paths = "(previous=" + path + " configured=" + config_text::join(configured, ",") + "). ";
-    if (identities.contains("")) {
+    if (would_start_empty || copy != by_identity.end()) {
       from.problem(
           "Data found in a previous log directory: an earlier version resolved this configuration to a different "
           "path " +

@@ -59,6 +59,18 @@ TEST_F(config_legacy_directories, a_node_with_data_in_both_directories_starts_wi
               ::testing::ElementsAre(::testing::HasSubstr("previous=${env:DATA} configured=/new")));
 }
 
+TEST_F(config_legacy_directories, a_new_disk_does_not_fail_a_node_that_has_run_in_the_resolved_directory) {
+  files = {{"${env:DATA}/meta.properties", "a"}, {"/new/meta.properties", "b"}};
+  EXPECT_EQ(problems(input("log.dirs=${env:DATA},/empty")), "");
+}
+
+TEST_F(config_legacy_directories, a_copy_without_the_metadata_log_fails_startup) {
+  files = {{"${env:DATA}/meta.properties", "a"},
+           {"/new/meta.properties", "a"},
+           {"${env:DATA}/__cluster_metadata-0/quorum-state", "q"}};
+  EXPECT_THAT(problems(input("log.dirs=${env:DATA}")), ::testing::HasSubstr("previous=${env:DATA} configured=/new"));
+}
+
 TEST_F(config_legacy_directories, a_file_variable_does_not_hide_the_default_directory) {
   files = {{"./data/meta.properties", "a"}, {"/run/dirs", "/new\n"}};
   auto in = input("");

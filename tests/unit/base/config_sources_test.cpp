@@ -81,9 +81,14 @@ TEST(config_sources, a_mounted_file_does_not_lead_away_from_the_data_of_an_earli
     return some_files(path);
   };
   EXPECT_EQ(problems(in), "");
-  in.overrides = {"log.dirs=/tmp/logs"};
+  in.read_file = [](const std::string& path) -> result<std::string> {
+    if (path.ends_with("data/meta.properties")) return std::string("x");
+    if (path == "/mnt/shared/config/server.properties") return std::string("log.dirs=/tmp/logs\n");
+    return some_files(path);
+  };
   EXPECT_THAT(problems(in), HasSubstr("previous=./data configured=/tmp/logs"));
   in.file_name = "named.properties";
+  in.file_text = "log.dirs=/tmp/logs";
   EXPECT_EQ(problems(in), "") << "a file that is named was always read";
 }
 
