@@ -51,7 +51,7 @@ http_service::http_service(std::vector<http::listener_options> listeners, const 
 
 void http_service::start() {
   for (const auto& port : server_.start()) {
-    if (!port) net::server_log().warn("Failed to start an HTTP listener: {}", to_string(port.error()));
+    if (!port) net::server_log().warn("Failed to start an HTTP listener: {}", port.error().detail);
   }
 }
 

@@ -71,9 +71,9 @@ std::string majority_is_lost(const raft::voter_set& voters, const voter_list& lo
   }
   return fmt::format(
       "Metadata quorum lost: {} restarted without the original disks, and {} of {} voters is not a majority. Restore "
-      "the original disks if possible. Otherwise, to recover from this node's metadata log, stop each of the following "
-      "nodes, add the given line to __cluster_metadata-0/quorum-state in its metadata directory, and restart it: {}. "
-      "See Quorum loss in docs/operations/disaster-recovery.md",
+      "the original disks if possible. Recovering from this node's metadata log loses acknowledged records if that log "
+      "is behind, so follow Quorum loss in docs/operations/disaster-recovery.md. The line that it adds to "
+      "__cluster_metadata-0/quorum-state is {}. Back up every node first",
       names_of(lost), left, voters.size(), lines);
 }
 

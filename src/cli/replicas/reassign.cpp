@@ -75,7 +75,7 @@ void plan(context& ctx, const plan_options& o) {
               numbers(m.removed())});
   }
   ctx.print(rows);
-  ctx.note(summary_of(ctx, moves) + "; apply with: jackdaw reassign run");
+  ctx.note(summary_of(ctx, moves) + "; to apply it, pass the same arguments to: jackdaw reassign run");
 }
 
 }  // namespace
