@@ -83,7 +83,7 @@ groups:
         expr: kafka_log_logmanager_offlinelogdirectorycount > 0
         labels: {severity: critical}
         annotations:
-          summary: "A log directory on {{ $labels.instance }} has failed"
+          summary: "Log directory failed on {{ $labels.instance }}"
           description: Its replicas are offline. Leadership moves to other in-sync replicas, if any.
           command: jackdaw cluster explain
 
@@ -101,7 +101,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            The disk of {{ $labels.directory }} on {{ $labels.instance }} is {{ $value | humanizePercentage }} full
+            Disk nearly full: {{ $labels.directory }} on {{ $labels.instance }}
+            is {{ $value | humanizePercentage }} full
           description: The broker rejects writes when the disk is full.
           command: jackdaw cluster log-dirs
 
@@ -111,7 +112,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            The disk of {{ $labels.directory }} on {{ $labels.instance }} is {{ $value | humanizePercentage }} full
+            Disk nearly full: {{ $labels.directory }} on {{ $labels.instance }}
+            is {{ $value | humanizePercentage }} full
           description: The broker rejects writes when the disk is full.
           command: jackdaw cluster log-dirs
 
@@ -129,7 +131,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            The TLS certificate of listener {{ $labels.listener }} on {{ $labels.instance }}
+            TLS certificate of listener {{ $labels.listener }} on {{ $labels.instance }}
             {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}
           description: Clients reject an expired certificate. Replace the file; it is reloaded within seconds.
           command: jackdaw cluster explain

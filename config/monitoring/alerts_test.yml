@@ -203,7 +203,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: jackdaw, instance: a}
             exp_annotations:
-              summary: A log directory on a has failed
+              summary: Log directory failed on a
               description: Its replicas are offline. Leadership moves to other in-sync replicas, if any.
               command: jackdaw cluster explain
       - eval_time: 10m
@@ -211,7 +211,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: jackdaw, instance: a, directory: /data}
             exp_annotations:
-              summary: The disk of /data on a is 85% full
+              summary: "Disk nearly full: /data on a is 85% full"
               description: The broker rejects writes when the disk is full.
               command: jackdaw cluster log-dirs
       - {eval_time: 10m, alertname: JackdawDiskFull, exp_alerts: []}
@@ -220,7 +220,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: jackdaw, instance: a, directory: /data}
             exp_annotations:
-              summary: The disk of /data on a is 98% full
+              summary: "Disk nearly full: /data on a is 98% full"
               description: The broker rejects writes when the disk is full.
               command: jackdaw cluster log-dirs
       - eval_time: 10m
@@ -228,7 +228,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: jackdaw, instance: a, listener: TLS}
             exp_annotations:
-              summary: The TLS certificate of listener TLS on a expires in 10d 0h 0m 0s
+              summary: TLS certificate of listener TLS on a expires in 10d 0h 0m 0s
               description: Clients reject an expired certificate. Replace the file; it is reloaded within seconds.
               command: jackdaw cluster explain
 

@@ -81,7 +81,7 @@ class CommandLine(unittest.TestCase):
         self.jackdaw('health')
         env = {'KAFKA_LISTENERS': f'PLAINTEXT://127.0.0.1:{self.broker.port}'}
         done = subprocess.run([BIN / 'jackdaw', 'health'], env=env, capture_output=True, text=True, timeout=60, check=False)
-        self.assertEqual((done.returncode, done.stderr), (OK, f'127.0.0.1:{self.broker.port} serves\n'))
+        self.assertEqual((done.returncode, done.stderr), (OK, f'127.0.0.1:{self.broker.port} is healthy\n'))
         self.jackdaw('-b', 'localhost:1', 'health', status=UNREACHABLE)
 
     def test_a_member_goes_on_where_the_group_was(self):

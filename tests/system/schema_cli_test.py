@@ -79,7 +79,7 @@ class Schemas(unittest.TestCase):
         self.assertRegex(said, r'jackdaw: line 2: invalid value: .*\bid\b')
         self.assertEqual(self.consumed('--value', 'avro')[0], '{"id":1}\n')
         said = self.jackdaw('produce', self.name, '--value', 'avro', status=USAGE)[1]
-        self.assertIn('--schema FILE', said)
+        self.assertIn('requires --schema', said)
 
     def test_what_has_no_schema_does_not_end_the_reading(self):
         self.jackdaw('topic', 'create', self.name, '-p', '1')

@@ -75,7 +75,7 @@ class ServiceManager(unittest.TestCase):
             broker = Broker()
             broker.environment = {'NOTIFY_SOCKET': str(broker.folder / name)}
             with self.subTest(reason), broker:
-                broker.said(f'NOTIFY_SOCKET=.*{name}: .*{reason}')
+                broker.said(rf'NOTIFY_SOCKET=.*{name}\): .*{reason}')
                 self.assertEqual(broker.stop(), 0)
 
 

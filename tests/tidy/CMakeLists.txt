@@ -6,6 +6,7 @@ foreach(rule layers folders calls coordinator sizes text names messages monitori
 endforeach()
 add_test(NAME tidy_built COMMAND ${tidy} --build ${CMAKE_BINARY_DIR} built)
 add_test(NAME tidy_selftest COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/selftest.py)
+add_test(NAME tidy_selftest_messages COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/messages_test.py)
 add_test(NAME tidy_changes COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/changes_test.py)
 
 file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/link.cpp CONTENT "int main() { return 0; }\n")

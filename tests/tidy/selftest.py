@@ -14,7 +14,6 @@ import coroutines
 import cpp
 import headers
 import layers
-import messages
 import monitoring
 import names
 import scripts
@@ -350,16 +349,6 @@ class Monitoring(RuleTest):
         found = list(monitoring.check(tree))
         self.assert_reports(found, 'yml:4: Bare names no command', 'not say what to do about Bare', 'no test sees Bare fire')
         self.assertEqual(len(found), 3)
-
-
-class Messages(RuleTest):
-    def test_quoted_phrases_must_be_in_string_literals(self):
-        self.put('src/log/a.cpp', 'warn("Disk is "\n     "full: {}");  // "Old text"\n')
-        tree = self.put(messages.PAGE, '| Message | Fix |\n| `Disk is full`, `Old text` | `df` |\n\n| Symptom |\n| `slow` |\n')
-        self.assertEqual(list(messages.check(tree)), [(messages.PAGE, 2, 'message not found in src/ or include/: Old text')])
-
-    def test_a_page_without_message_tables_is_reported(self):
-        self.assert_reports(list(messages.check(self.put(messages.PAGE, '| Text |\n| `x` |\n'))), 'no message table')
 
 
 class Scripts(RuleTest):

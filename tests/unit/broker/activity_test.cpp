@@ -131,7 +131,7 @@ TEST_F(activity, is_told_in_every_version_and_only_to_those_who_ask) {
   EXPECT_TRUE(
       b.call<protocol::describe_cluster_response>(2, protocol::describe_cluster_request{}).unknown_tags.all().empty());
   protocol::describe_cluster_request other;
-  other.unknown_tags.add({10001, {}});
+  other.unknown_tags.add({10999, {}});
   EXPECT_TRUE(b.call<protocol::describe_cluster_response>(2, other).unknown_tags.all().empty());
   protocol::describe_cluster_request with_bytes;
   const std::string bytes = "what is in it doesn't matter";

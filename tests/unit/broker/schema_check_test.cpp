@@ -89,7 +89,7 @@ TEST_F(schema_checking, divides_a_batch_and_keeps_offsets_and_sequence_numbers) 
     EXPECT_EQ(letters[0].value, "bad");
     EXPECT_EQ(letters[0].timestamp, 1001);
     EXPECT_THAT(letters[0].headers, ElementsAre("origin=test", "__dlq.errors.topic=t", "__dlq.errors.partition=3",
-                                                StartsWith("__dlq.errors.message=its value names no schema")));
+                                                StartsWith("__dlq.errors.message=value has no schema ID")));
     check.leave_out_refused();
     const protocol::batch_view rest(check.batch().valid()->bytes);
     EXPECT_EQ(rest.record_count(), 2);

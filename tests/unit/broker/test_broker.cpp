@@ -35,7 +35,7 @@ struct test_broker::test_environment final : broker::environment {
   void renew_connection(broker_id, broker::peer_lane) override { ADD_FAILURE() << "no peers"; }
   void knock(const broker::peer_address&, unique_function<void(bool)>) override { ADD_FAILURE() << "no peers"; }
   void log(broker::log_level, broker::log_component component, const std::string& sentence) const override {
-    logged().push_back(sentence);
+    if (component != broker::log_component::events) logged().push_back(sentence);
     owner.said_by[component].push_back(sentence);
   }
   bool is_logged(broker::log_level, broker::log_component) const override { return owner.logs_everything; }

@@ -44,7 +44,7 @@ TEST(http_routes, nothing_there_and_no_such_method_are_two_answers) {
   const auto refused = answer_of(table, "PUT", "/subjects");
   EXPECT_EQ(refused.status, 405);
   EXPECT_EQ(refused.headers, (header_list{{"Allow", "GET, HEAD, DELETE"}}));
-  EXPECT_EQ(answer_of(table, "GET", "/\"%0a").body, R"({"error_code":404,"message":"There is nothing at /\"\u000a"})");
+  EXPECT_EQ(answer_of(table, "GET", "/\"%0a").body, R"({"error_code":404,"message":"Not found: /\"\u000a"})");
 }
 
 TEST(http_targets, are_read_by_their_parts) {

@@ -45,7 +45,7 @@ void expect_lasting(const error& why, std::string_view advice) {
 
 TEST(client, says_what_mends_a_certificate_that_is_not_accepted) {
   const certified_server server;
-  expect_lasting(server.refusal("localhost", server.root.certificate_pem()), "isn't for localhost");
+  expect_lasting(server.refusal("localhost", server.root.certificate_pem()), "is not valid for localhost");
   const auto other = testing::certify("Other", nullptr);
   expect_lasting(server.refusal("127.0.0.1", other.certificate_pem()), "ssl.truststore.location");
 }

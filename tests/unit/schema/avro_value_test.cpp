@@ -96,8 +96,9 @@ TEST(avro_value, errors_name_the_field) {
   EXPECT_EQ(json_or_error(order_schema, "020204ff61"), "field to.zip: a string is not valid UTF-8");
   EXPECT_EQ(json_or_error(order_schema, "0202f00161"), "field to.zip: expected 120 bytes, but only 1 remain");
   EXPECT_EQ(value_schema(order_schema)->check_value(bytes_of("020000")).error().code, errc::corrupt);
-  EXPECT_EQ(hex_or_error(order_schema, R"({"id": 1, "to": {"zip": "1"}})"),
-            R"(field to.zip: a union's value is null or an object such as {"string": "a"}, which names the branch)");
+  EXPECT_EQ(
+      hex_or_error(order_schema, R"({"id": 1, "to": {"zip": "1"}})"),
+      R"(field to.zip: a union value must be null or an object such as {"string": "a"}, whose key is the branch)");
   EXPECT_EQ(hex_or_error(order_schema, R"({"id": 1.5, "to": {"zip": null}})"), "field id: 1.5 is not a valid int");
   EXPECT_THAT(hex_or_error(order_schema, R"({"id": 1})"), HasSubstr("field to: missing value"));
   EXPECT_EQ(hex_or_error(order_schema, R"({"id": 1, "to": {"zip": null}, "x": 1})"),

@@ -124,7 +124,7 @@ TEST(json_schema, values_that_dont_fit_name_the_field) {
             "field /name doesn't match the pattern \"^[A-Z]\"");
   EXPECT_EQ(json_misfit(person, R"({"name":"Eli","age":3.0,"tags":["a",1.0]})"), "");
   EXPECT_EQ(json_misfit(person, "{}"), "the value is missing the required property \"name\"");
-  EXPECT_EQ(json_misfit(person, R"({"name":"É"})"), "field /name has 1 characters, and needs 2");
+  EXPECT_EQ(json_misfit(person, R"({"name":"É"})"), "field /name has 1 characters, but the minimum is 2");
   EXPECT_EQ(json_misfit(person, R"({"name":"Eli","age":1.5})"), "field /age is 1.5, not integer");
   EXPECT_EQ(json_misfit(person, R"({"name":"Eli","tags":["a","b"]})"),
             "field /tags/1 is \"b\", which is not one of the \"enum\" values");

@@ -43,7 +43,7 @@ TEST(json_text, only_what_must_be_is_escaped) {
 TEST(json_text, comments_are_skipped_and_nothing_else) {
   EXPECT_EQ(again("/* ours */ [1, // one\n 2]"), "[1,2]");
   EXPECT_EQ(again("[1] x"), "trailing text after the JSON at byte 4");
-  EXPECT_EQ(again("// only"), "not JSON: incomplete JSON at byte 7");
+  EXPECT_EQ(again("// only"), "invalid JSON: incomplete JSON at byte 7");
   EXPECT_FALSE(read_json("", 32).has_value());
   EXPECT_FALSE(read_json("[1,]", 32).has_value());
   EXPECT_EQ(read_json("[[[1]]]", 2).error().code, errc::too_large);

@@ -249,9 +249,9 @@ TEST(protobuf_schema, a_description_that_is_no_valid_text_is_refused) {
 
 TEST(protobuf_schema, mistakes_are_named_by_line_and_column) {
   EXPECT_EQ(refusal_of("syntax = \"proto3\";\nmessage Order {\n  string note = ;\n}\n"),
-            "The Protobuf schema isn't valid: line 3, column 17: Expected field number.");
+            "The Protobuf schema is invalid: line 3, column 17: Expected field number.");
   EXPECT_EQ(refusal_of("message Order {\n  optional Parcel parcel = 1;\n}\n"),
-            "The Protobuf schema isn't valid: line 2, column 12: \"Parcel\" is not defined.");
+            "The Protobuf schema is invalid: line 2, column 12: \"Parcel\" is not defined.");
   EXPECT_NE(refusal_of("this is not valid protobuf at all"), "accepted");
   EXPECT_NE(refusal_of("AAAA"), "accepted");
 }

@@ -80,7 +80,7 @@ TEST(protobuf_value, groups_are_looked_into) {
   };
   EXPECT_EQ(misfit("\x00\x0b\x12\x01x\x0c"s), "");
   EXPECT_EQ(misfit("\x00\x0b\x0c"s), "field place.city is required, but missing");
-  EXPECT_EQ(misfit("\x00\x0b\x12\x01x"s), "field place has no end");
+  EXPECT_EQ(misfit("\x00\x0b\x12\x01x"s), "field place has no end-group tag");
   EXPECT_EQ(misfit("\x00\x0b\x12\x01x\x1c"s), "field place has a truncated unknown field 3");
 }
 
