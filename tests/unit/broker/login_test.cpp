@@ -1,6 +1,7 @@
 // Who has to log in: what is answered before, how users come and go, how long a login lasts.
 #include "broker_fixture.hpp"
 #include "entry/held_requests.hpp"
+#include "entry/shard_state.hpp"
 #include "handlers/api_table.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/alter_user_scram_credentials.hpp"
