@@ -10,7 +10,9 @@ namespace jackdaw::raft {
 
 void raft_node::restart_election_timer() {
   const bool runs = role_ == node_role::candidate || role_ == node_role::pre_candidate;
-  const duration base = runs ? config_.candidate_timeout : config_.election_timeout;
+  // Candidates keep splitting the vote until their jitter exceeds the latency between them.
+  const int backoff = role_ == node_role::candidate ? 1 << std::min(tally_.retries, 4) : 1;
+  const duration base = runs ? config_.candidate_timeout * backoff : config_.election_timeout;
   times_.election_due = now_ + base + duration(random_.below(static_cast<std::uint64_t>(base.count()) + 1));
 }
 
@@ -31,7 +33,7 @@ void raft_node::become_follower(raft_term term, broker_id leader) {
   leader_ = leader;
   if (leader != broker_id{}) times_.leader_heard = now_;
   matched_ = raft_index{0};
-  votes_.clear();
+  tally_ = {};
   lead_.followers.clear();
   lead_.transfer.reset();
   restart_election_timer();
@@ -41,13 +43,13 @@ void raft_node::become_follower(raft_term term, broker_id leader) {
 }
 
 void raft_node::become_leader() {
-  JD_ASSERT(role_ == node_role::candidate && hard_state_.voted_for == config_.self, name_of(role_),
-            hard_state_.term.value(), hard_state_.voted_for.value());
+  JD_ASSERT(tally_.votes && hard_state_.voted_for == config_.self, name_of(role_), hard_state_.term.value(),
+            hard_state_.voted_for.value());
   JD_ASSERT(!incoming_ || !incoming_->complete, hard_state_.term.value());
   role_ = node_role::leader;
   leader_ = config_.self;
   times_.leader_heard = now_;
-  votes_.clear();
+  tally_ = {};
   incoming_.reset();
   lead_.followers.clear();
   for (const voter& v : voters().voters) {
@@ -82,6 +84,8 @@ void raft_node::on_election_timeout() {
     return;
   }
   if (is_voter()) {
+    // Requests would wait for the disk, and then compete with the election that this node is still voting in.
+    if (voters().size() > 1 && writes_.hard_state_id > writes_.durable_id) return restart_election_timer();
     start_election(voters().size() > 1, false);
     return;
   }
@@ -109,31 +113,34 @@ void raft_node::start_election(bool pre_vote, bool transfer) {
   leader_ = broker_id{};
   matched_ = raft_index{0};
   role_ = pre_vote ? node_role::pre_candidate : node_role::candidate;
+  if (!pre_vote && tally_.votes) ++tally_.retries;
   if (!pre_vote) set_hard_state({hard_state_.term + 1, config_.self});
   restart_election_timer();
-  votes_.clear();
+  tally_.pre_votes.clear();
+  if (!pre_vote) tally_.votes.emplace();
   const raft_term term = pre_vote ? hard_state_.term + 1 : hard_state_.term;
   for (const voter& v : voters().voters) {
     if (v.id != config_.self) send(v.id, term, vote_request{log_.last(), pre_vote, transfer, v.directory});
   }
-  count_vote(config_.self, true);
+  count_vote(config_.self, true, pre_vote);
 }
 
-void raft_node::count_vote(broker_id from, bool granted) {
-  JD_ASSERT(role_ == node_role::candidate || role_ == node_role::pre_candidate, name_of(role_), from.value());
+void raft_node::count_vote(broker_id from, bool granted, bool pre_vote) {
+  JD_ASSERT(pre_vote ? role_ == node_role::pre_candidate : tally_.votes.has_value(), name_of(role_), from.value());
   if (!voters().contains(from)) return;
-  votes_[from] = granted;
+  auto& votes = pre_vote ? tally_.pre_votes : *tally_.votes;
+  votes[from] = granted;
   std::size_t yes = 0;
-  for (const auto& [id, vote] : votes_) yes += vote ? 1 : 0;
+  for (const auto& [id, vote] : votes) yes += vote ? 1 : 0;
   if (yes >= (needs_all_votes() ? voters().size() : voters().majority())) {
-    if (role_ == node_role::pre_candidate) {
+    if (pre_vote) {
       start_election(false, false);
     } else {
       become_leader();
     }
-  } else if (votes_.size() - yes >= voters().majority()) {
+  } else if (votes.size() - yes >= voters().majority()) {
     // The voters that refuse may not have noticed yet that the leader is gone.
-    const bool is_gone = doubtful_.dead.is_of(hard_state_.term, now_) && role_ == node_role::pre_candidate;
+    const bool is_gone = doubtful_.dead.is_of(hard_state_.term, now_) && pre_vote;
     become_follower(hard_state_.term, broker_id{});
     if (!is_gone) return;
     times_.election_due =
@@ -163,8 +170,10 @@ void raft_node::on(const message& m, const vote_request& request) {
   // candidate learns it and may ask again.
   const raft_term refusal = may_vote ? hard_state_.term : raft_term{0};
   if (request.pre_vote) {
-    const bool granted =
-        may_vote && m.term > hard_state_.term && !hears_leader() && is_up_to_date(request.last, log_.last());
+    // The grant would leave together with this node's vote, and depose the leader that the vote elects.
+    const bool is_voting = hard_state_.voted_for != broker_id{} && writes_.hard_state_id > writes_.durable_id;
+    const bool granted = may_vote && !is_voting && m.term > hard_state_.term && !hears_leader() &&
+                         is_up_to_date(request.last, log_.last());
     send(m.from, granted ? m.term : refusal, vote_response{true, granted, is_new()});
     // The candidate was removed while it was away, or came back with another disk, and doesn't know it: the log will
     // tell it.
@@ -185,9 +194,9 @@ void raft_node::on(const message& m, const vote_response& response) {
   if (!voters().names(m.from, m.directory)) return;
   if (response.pre_vote) {
     const raft_term expected = response.granted ? hard_state_.term + 1 : hard_state_.term;
-    if (role_ == node_role::pre_candidate && m.term == expected) count_vote(m.from, response.granted);
-  } else if (role_ == node_role::candidate) {
-    count_vote(m.from, response.granted);
+    if (role_ == node_role::pre_candidate && m.term == expected) count_vote(m.from, response.granted, true);
+  } else if (tally_.votes) {
+    count_vote(m.from, response.granted, false);
   }
 }
 

@@ -28,7 +28,7 @@ bool raft_node::needs_all_votes() const noexcept {
 
 // Of a node that knows no leader, and may not begin an election by itself.
 void raft_node::ask_for_words() {
-  if (role_ == node_role::candidate) become_follower(hard_state_.term, broker_id{});
+  if (role_ == node_role::candidate) role_ = node_role::follower;  // late votes still count
   for (const voter& v : voters().voters) {
     if (v.id != config_.self) send(v.id, hard_state_.term + 1, vote_request{log_.last(), true, false, v.directory});
   }
@@ -39,6 +39,9 @@ void raft_node::ask_for_words() {
 void raft_node::note_word(const message& m) {
   const auto* answer = std::get_if<vote_response>(&m.body);
   if (answer == nullptr || !answer->pre_vote || !answer->is_new || !voters().contains(m.from)) return;
+  // Only a response to a request that followed the vote request can show that the vote is lost, and not just late.
+  const bool is_stale = answer->granted ? m.term <= hard_state_.term : m.term < hard_state_.term;
+  if (tally_.votes && is_stale && *answer->is_new && voters().names(m.from, m.directory)) return;
   words_[m.from] = {m.directory, m.term, *answer->is_new, now_};
   // All votes are needed, so only one node stands: nothing is gained by a split vote.
   const bool may_stand = is_new() && needs_all_votes() && role_ != node_role::candidate;
@@ -58,6 +61,7 @@ void raft_node::note_word(const message& m) {
   // A voter that is asked by its disk can tell that this node knows it, and hasn't mistaken it for an earlier one.
   membership_.reset({{}, std::move(first)});
   if (newest > hard_state_.term) set_hard_state({newest, broker_id{}});
+  words_.clear();
   start_election(false, false);
 }
 

@@ -143,6 +143,10 @@ void raft_node::persisted(std::uint64_t persist_id, time_point now) {
     writes_.in_flight.pop_front();
   }
   JD_ASSERT(durable_ <= log_.last_index(), durable_.value(), log_.last_index().value());
+  // A vote, or a request for votes, leaves only now. The election gets its full timeout from here.
+  const bool releases_vote = writes_.durable_id < writes_.hard_state_id && writes_.hard_state_id <= persist_id &&
+                             hard_state_.voted_for != broker_id{};
+  if (releases_vote && leader_ == broker_id{} && role_ != node_role::observer) restart_election_timer();
   writes_.durable_id = std::max(writes_.durable_id, persist_id);
   while (!writes_.held.empty() && writes_.held.front().after <= writes_.durable_id) {
     out_.messages.push_back(std::move(writes_.held.front().m));

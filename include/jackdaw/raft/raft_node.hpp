@@ -35,6 +35,7 @@
 #include "jackdaw/raft/messages.hpp"
 #include "jackdaw/raft/progress.hpp"
 #include "jackdaw/raft/types.hpp"
+#include "jackdaw/raft/vote_tally.hpp"
 
 namespace jackdaw::raft {
 
@@ -205,7 +206,7 @@ class raft_node {
   void become_follower(raft_term term, broker_id leader);
   void become_leader();
   void start_election(bool pre_vote, bool transfer);
-  void count_vote(broker_id from, bool granted);
+  void count_vote(broker_id from, bool granted, bool pre_vote);
   void on_election_timeout();
   bool may_be_needed() const noexcept;
   void on(const message& m, const vote_request& request);
@@ -295,8 +296,7 @@ class raft_node {
   raft_index leader_commit_ = raft_index{std::numeric_limits<std::int64_t>::max()};
   std::size_t ask_next_ = 0;  // observers: the next node to ask
 
-  // Candidates: the answers of voters, yes or no.
-  std::map<broker_id, bool> votes_;
+  vote_tally tally_;
   std::map<broker_id, voter_word> words_;  // of other voters
 
   // Leaders.

@@ -79,17 +79,17 @@ std::string majority_is_lost(const raft::voter_set& voters, const voter_list& lo
 
 std::string majority_is_silent(const raft::voter_set& voters, const voter_list& silent) {
   return fmt::format(
-      "No metadata quorum leader: an election needs {} of {} voters, and {} cannot be reached. Start the missing "
-      "voters. If one is permanently lost, start a replacement with the same node.id and an empty disk; this log will "
-      "then show the recovery steps",
+      "No metadata quorum leader: an election needs {} of {} voters, and there is no recent response from {}. Check "
+      "that those nodes are running and reachable, and that their disks are not stalled. See Quorum loss in "
+      "docs/operations/disaster-recovery.md",
       voters.majority(), voters.size(), names_of(silent));
 }
 
 // The others may know of a change of the voters that this node hasn't got.
 std::string silent_one_is_needed(const voter_list& silent) {
   return fmt::format(
-      "No metadata quorum leader: {} cannot be reached. If a voter change was in progress, the remaining voters are "
-      "not a majority. Start the missing voter",
+      "No metadata quorum leader: no recent response from {}. The remaining voters are a majority unless a voter "
+      "change was in progress. Check the missing voter, and the disks of the others",
       names_of(silent));
 }
 
