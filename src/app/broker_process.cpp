@@ -191,7 +191,7 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
   node = std::move(*opened);
   std::vector<net::request_handler*> all;
   for (std::uint32_t i = 0; i < server.shard_count(); ++i) {
-    handlers.push_back(std::make_unique<shard_handler>(node->at(shard_id{i})));
+    handlers.push_back(std::make_unique<shard_handler>(node->at(shard_id{i}), node->info().cluster_id));
     all.push_back(handlers.back().get());
   }
   server.start(all, [this](auto stopped) { node->stop(std::move(stopped)); });

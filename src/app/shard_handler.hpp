@@ -13,7 +13,7 @@ namespace jackdaw::app {
 class shard_handler final : public net::request_handler {
  public:
   // The shard outlives this handler.
-  explicit shard_handler(broker::shard& shard) : shard_(shard) {}
+  shard_handler(broker::shard& shard, std::string cluster_id) : shard_(shard), cluster_id_(std::move(cluster_id)) {}
 
   void open_connection(broker::connection_info info, now_t now) override {
     shard_.open_connection(std::move(info), now);
@@ -34,9 +34,11 @@ class shard_handler final : public net::request_handler {
   void on_peer_up(broker_id id, now_t now) override { shard_.on_peer_up(id, now); }
   void on_peer_down(broker_id id, now_t now) override { shard_.on_peer_down(id, now); }
   void on_peer_silent(broker_id id, now_t now) override { shard_.on_peer_silent(id, now); }
+  std::string_view cluster_id() const override { return cluster_id_; }
 
  private:
   broker::shard& shard_;
+  std::string cluster_id_;
 };
 
 }  // namespace jackdaw::app

@@ -82,6 +82,7 @@ bool peer_connection::connect(poller& sockets, const peer_place& place, int& err
   }
   socket_ = fd.get();
   security_ = place.security;
+  expected_ = place.expected;
   stream_ = security_->tls ? make_tls_stream_to(sockets, std::move(fd), security_->tls, *place.host, error)
                            : make_plain_stream(sockets, std::move(fd), error);
   if (error != 0) return false;
@@ -95,7 +96,7 @@ void peer_connection::on_ready(readiness what) {
     case readiness::readable: is_readable_ = true; return stage_ == stage::greeting ? greet() : read();
     case readiness::writable:
       if (stage_ == stage::connecting) return finish_connecting();
-      if (login_) return write_login();
+      if (login_ || stage_ == stage::verifying) return write_login();
       if (stage_ == stage::up) user_->on_writable();
       return;
     case readiness::broken: return;
@@ -114,7 +115,7 @@ void peer_connection::finish_connecting() {
 void peer_connection::greet() {
   const auto outcome = stream_->greet();
   is_readable_ = false;  // the other side speaks when it is asked
-  if (outcome.what == io_result::state::some) return security_->mechanism.empty() ? become_up() : log_in();
+  if (outcome.what == io_result::state::some) return verify();
   if (outcome.what == io_result::state::full && !stream_->has_refused()) return wait(readiness::readable);
   if (outcome.what == io_result::state::end || outcome.error == ECONNRESET)
     return end(0, "the peer closed the connection during the TLS handshake; if its listener does not use TLS, " +
@@ -123,7 +124,23 @@ void peer_connection::greet() {
   end(0, refused ? "the peer's certificate was rejected: " + refused->why : stream_->trouble(outcome));
 }
 
+// Before SASL, so that no credentials go to a node of another cluster.
+void peer_connection::verify() {
+  if (expected_.cluster_id.empty()) return log_in();
+  stage_ = stage::verifying;
+  send_login(identity_request(expected_));
+}
+
+void peer_connection::on_frame(std::shared_ptr<buffer> frame) {
+  if (stage_ == stage::verifying) {
+    const auto verified = verify_identity(expected_, frame->view());
+    return verified ? log_in() : end(EACCES, verified.error().detail);
+  }
+  is_for_login(*frame) ? go_on_logging_in(frame->view()) : user_->on_answer(std::move(frame));
+}
+
 void peer_connection::log_in() {
+  if (security_->mechanism.empty()) return become_up();
   stage_ = stage::logging_in;
   login_ = std::make_unique<peer_login>(*security_);
   send_login(login_->begin());
@@ -148,7 +165,7 @@ void peer_connection::write_login() {
   if (unsent_login_.empty()) return;
   iovec part{unsent_login_.data(), unsent_login_.size()};
   const auto outcome = stream_->write({&part, 1}, false);
-  if (outcome.what == io_result::state::failed) return end(outcome.error, "failed to send the authentication request");
+  if (outcome.what == io_result::state::failed) return end(outcome.error, "failed to send a handshake request");
   unsent_login_.erase(unsent_login_.begin(), unsent_login_.begin() + static_cast<std::ptrdiff_t>(outcome.bytes));
   if (!unsent_login_.empty()) wait(readiness::writable);
   if (!is_readable_) wait(readiness::readable);
@@ -202,9 +219,7 @@ bool peer_connection::hand_over_answers() {
   while (user_ != nullptr) {
     std::shared_ptr<buffer> frame;
     switch (reader_.next(frame)) {
-      case frame_reader::status::frame:
-        is_for_login(*frame) ? go_on_logging_in(frame->view()) : user_->on_answer(std::move(frame));
-        break;
+      case frame_reader::status::frame: on_frame(std::move(frame)); break;
       case frame_reader::status::need_more: return true;
       case frame_reader::status::bad_size:
         end(EPROTO, is_tls_alert(reader_.claimed())

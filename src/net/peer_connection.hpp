@@ -12,6 +12,7 @@
 #include "byte_stream.hpp"
 #include "frame_reader.hpp"
 #include "jackdaw/net/ip_address.hpp"
+#include "peer_identity.hpp"
 #include "peer_login.hpp"
 
 namespace jackdaw::net {
@@ -27,10 +28,10 @@ struct peer_place {
   std::uint16_t port = 0;
   const std::string* host = nullptr;  // what its certificate has to name
   const peer_security* security = nullptr;
+  peer_identity expected{};
 };
 
-//   connecting --the socket is writable--> greeting --TLS, if wanted--> logging in --SASL, if wanted--> up
-//       \-------------------------------------\--------------------------\---end, break, close()------\--> closed
+// The stages, each only if needed: connecting, greeting (TLS), verifying the identity, logging in (SASL), up.
 // Once closed it lives until the batch is over.
 class peer_connection final : public stream_watcher {
  public:
@@ -73,10 +74,12 @@ class peer_connection final : public stream_watcher {
   peer_connection(const peer_reading& reading, user& of)
       : reading_(reading), user_(&of), reader_(reading.answer_bytes_max) {}
 
-  enum class stage : std::uint8_t { connecting, greeting, logging_in, up };
+  enum class stage : std::uint8_t { connecting, greeting, verifying, logging_in, up };
   bool connect(poller& sockets, const peer_place& place, int& error);
   void finish_connecting();
   void greet();
+  void verify();
+  void on_frame(std::shared_ptr<buffer> frame);
   void log_in();
   void go_on_logging_in(bytes_view answer);
   void send_login(const result<std::vector<std::byte>>& frame);
@@ -94,6 +97,7 @@ class peer_connection final : public stream_watcher {
   frame_reader reader_;
   stage stage_ = stage::connecting;
   const peer_security* security_ = nullptr;
+  peer_identity expected_;
   std::unique_ptr<peer_login> login_;  // while it logs in
   std::vector<std::byte> unsent_login_;
   duration login_lasts_{};

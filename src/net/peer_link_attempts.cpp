@@ -70,8 +70,10 @@ void peer_link::addresses_found(const result<std::vector<ip_address>>& found) {
 void peer_link::connect_to_next() {
   const auto& ip = addresses_[next_address_++];
   int error = 0;
-  connection_ =
-      peer_connection::open(table_.sockets(), table_.reading(), *this, {ip, to_.port, &to_.host, &security_}, error);
+  // Each quorum message names its cluster and receiver, and the receiver closes the connection if they are wrong.
+  const auto expected = is_quorum() ? peer_identity{} : peer_identity{table_.cluster_id(), to_.id};
+  connection_ = peer_connection::open(table_.sockets(), table_.reading(), *this,
+                                      {ip, to_.port, &to_.host, &security_, expected}, error);
   if (connection_) return watch_attempt(answer_patience);
   failed_connect_ = error;
   table_.take_turn_later(*this);

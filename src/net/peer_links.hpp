@@ -57,6 +57,7 @@ class peer_links {
 
   // For links.
   const peer_options& options() const noexcept { return options_; }
+  std::string_view cluster_id() const { return handler_.cluster_id(); }
   time_point now() const noexcept { return now_.steady; }
   poller& sockets() noexcept { return sockets_; }
   timer_queue& timers() noexcept { return timers_; }

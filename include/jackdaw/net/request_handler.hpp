@@ -3,6 +3,7 @@
 
 #include <memory>
 
+#include <string_view>
 #include "jackdaw/base/buffer.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/base/unique_function.hpp"
@@ -37,6 +38,9 @@ class request_handler {
   virtual void on_peer_up(broker_id id, now_t now) = 0;
   virtual void on_peer_down(broker_id id, now_t now) = 0;
   virtual void on_peer_silent(broker_id id, now_t now) = 0;
+
+  // The cluster that peers must belong to. Valid as long as the handler; empty if peers are not verified.
+  virtual std::string_view cluster_id() const { return {}; }
 };
 
 }  // namespace jackdaw::net

@@ -30,8 +30,7 @@ bool is_half_addressed(const api_versions_request& asked) {
 // Whether the client wanted another broker, say because this one has got its port meanwhile: the client has to begin
 // anew with the addresses that it was configured with.
 bool is_misrouted(const api_versions_request& asked, const shard_state& shard) {
-  const auto& ours = shard.image->cluster_id();  // empty: the id isn't known yet
-  return asked.cluster_id && ((!ours.empty() && *asked.cluster_id != ours) || asked.node_id != shard.node_id());
+  return asked.cluster_id && (*asked.cluster_id != shard.server().cluster_id || asked.node_id != shard.node_id());
 }
 
 // Clients that are told of the telemetry apis ask for an instance id, and some say so on their console. Like Kafka

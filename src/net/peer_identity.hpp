@@ -1,0 +1,23 @@
+// Verifies that a new connection leads to the intended node (KIP-1242). Addresses are reused, even by other clusters.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "jackdaw/base/bytes.hpp"
+#include "jackdaw/base/ids.hpp"
+#include "jackdaw/base/result.hpp"
+
+namespace jackdaw::net {
+
+struct peer_identity {
+  std::string_view cluster_id;  // empty: nothing to verify
+  broker_id node;
+};
+
+// An ApiVersions request, with its size.
+result<std::vector<std::byte>> identity_request(const peer_identity& expected);
+// `response` is without its size.
+result<void> verify_identity(const peer_identity& expected, bytes_view response);
+
+}  // namespace jackdaw::net
