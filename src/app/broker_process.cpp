@@ -117,7 +117,8 @@ std::vector<disk::worker_pool::options> worker_threads(const broker_config& conf
       {1, behind_others},                                             // checks
       {half},                                                         // removal
       {std::max<std::size_t>(1, usable_cores() / 2), behind_others},  // logins
-      {2, behind_others}};                                            // schemas
+      {2, behind_others},                                             // schemas
+      {8}};                                                           // dns
   for (auto& pool : pools) pool.on_thread_refused = tell_of_thread_limit;
   return pools;
 }

@@ -28,7 +28,10 @@ result<addresses> look_up(const std::string& host) {
   hints.ai_flags = AI_PASSIVE;
   addrinfo* found = nullptr;
   const int rc = ::getaddrinfo(host.c_str(), nullptr, &hints, &found);
-  if (rc != 0) return fail(errc::not_found, "cannot resolve host '" + host + "': " + ::gai_strerror(rc));
+  const bool is_unknown = rc == EAI_NONAME || rc == EAI_NODATA;
+  if (rc != 0)
+    return fail(is_unknown ? errc::not_found : errc::unreachable,
+                "cannot resolve host '" + host + "': " + ::gai_strerror(rc));
   return addresses(found);
 }
 

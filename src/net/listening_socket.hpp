@@ -24,6 +24,7 @@ result<bound_listener> bind_listener(const listener_options& listener, const soc
 result<void> start_listening(const bound_listener& bound, const listener_options& listener, int backlog);
 
 // The addresses that a host name has; for the overrides of max.connections.per.ip.
+// errc::not_found: the name has no address. errc::unreachable: the lookup itself failed.
 result<std::vector<ip_address>> resolve(const std::string& host);
 
 }  // namespace jackdaw::net

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "listening_socket.hpp"
+
 namespace jackdaw::net {
 
 namespace {
@@ -11,7 +13,11 @@ constexpr std::size_t peer_scratch_bytes = 64 * 1024;
 
 peer_links::peer_links(const peer_options& options, poller& sockets, timer_queue& timers, request_handler& handler,
                        peer_names::run_function run_on_worker)
-    : options_(options), sockets_(sockets), timers_(timers), handler_(handler), names_(std::move(run_on_worker)) {}
+    : options_(options),
+      sockets_(sockets),
+      timers_(timers),
+      handler_(handler),
+      names_(timers, std::move(run_on_worker), resolve) {}
 
 peer_links::~peer_links() {
   knocks_.clear();

@@ -10,13 +10,12 @@
 #include <optional>
 #include <utility>
 
-#include "listening_socket.hpp"
-
 namespace jackdaw::net {
 
 namespace {
 
 constexpr duration good_for = std::chrono::seconds(5);
+constexpr duration fall_back_after = std::chrono::milliseconds(500);
 constexpr std::size_t v4_at = 12;  // where an IPv4 address lies in the IPv6 address that maps it
 
 bool is_v4(const ip_address& ip) noexcept {
@@ -56,21 +55,32 @@ std::uint32_t socket_address_of(const ip_address& ip, std::uint16_t port, sockad
 void peer_names::find(const std::string& host, time_point now, unique_function<void(const found&)> done) {
   if (const auto ip = address_in(host)) return done(std::vector<ip_address>{*ip});
   auto& n = names_[host];
-  if (n.waiting.empty() && now < n.good_until) return done(n.addresses);
+  if (now < n.good_until) return done(n.addresses);
   n.waiting.push_back(std::move(done));
-  if (n.waiting.size() > 1) return;
-  auto answer = std::make_shared<found>(std::vector<ip_address>{});
-  run_([answer, host] { *answer = resolve(host); },
-       [this, answer, host, until = now + good_for]() { looked_up(host, std::move(*answer), until); });
+  if (std::exchange(n.is_resolving, true)) return;
+  if (!n.addresses.empty()) {
+    n.fallback = timers_.schedule(now + fall_back_after, [&n] {
+      n.good_until = time_point::max();  // until the lookup returns
+      notify(n, n.addresses);
+    });
+  }
+  auto outcome = std::make_shared<found>(std::vector<ip_address>{});
+  run_([outcome, host, resolver = resolve_] { *outcome = resolver(host); },
+       [this, &n, outcome, until = now + good_for]() { looked_up(n, *outcome, until); });
 }
 
-// A name that has no address may get one at any moment: that isn't kept.
-void peer_names::looked_up(const std::string& host, found addresses, time_point good_until) {
-  auto& n = names_[host];
-  n.addresses = std::move(addresses);
-  n.good_until = n.addresses ? good_until : time_point{};
-  const found now_known = n.addresses;
-  for (auto& done : std::exchange(n.waiting, {})) done(now_known);
+void peer_names::looked_up(name& n, const found& outcome, time_point good_until) {
+  timers_.cancel(n.fallback);
+  n.is_resolving = false;
+  if (outcome) n.addresses = *outcome;
+  // The name is gone, so its old address may belong to another host. It may get a new one at any moment.
+  if (!outcome && outcome.error().code == errc::not_found) n.addresses.clear();
+  n.good_until = outcome ? good_until : time_point{};
+  notify(n, n.addresses.empty() ? outcome : found(n.addresses));
+}
+
+void peer_names::notify(name& n, const found& outcome) {
+  for (auto& done : std::exchange(n.waiting, {})) done(outcome);
 }
 
 }  // namespace jackdaw::net

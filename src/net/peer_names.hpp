@@ -1,5 +1,5 @@
 // Addresses of other nodes by name. A look-up may take seconds, so a worker does it, and what it found is used for a
-// short time.
+// short time. While DNS fails or is slow, the last addresses stay in use.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +9,7 @@
 
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/time.hpp"
+#include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/net/ip_address.hpp"
 
@@ -23,20 +24,28 @@ class peer_names {
   // Runs `work` on a worker, then `done` on the shard's thread.
   using run_function = unique_function<void(unique_function<void()> work, unique_function<void()> done)>;
 
-  explicit peer_names(run_function run_on_worker) : run_(std::move(run_on_worker)) {}
+  using resolve_function = found (*)(const std::string& host);
+
+  peer_names(timer_queue& timers, run_function run_on_worker, resolve_function resolver)
+      : timers_(timers), run_(std::move(run_on_worker)), resolve_(resolver) {}
 
   // `done` runs at once when `host` is an address, or was looked up a moment ago; else in a later batch.
   void find(const std::string& host, time_point now, unique_function<void(const found&)> done);
 
  private:
   struct name {
-    found addresses = std::vector<ip_address>{};
+    std::vector<ip_address> addresses;  // of the last successful lookup
     time_point good_until{};
-    std::vector<unique_function<void(const found&)>> waiting;  // a worker looks it up while there are some
+    bool is_resolving = false;
+    timer_queue::handle fallback{};
+    std::vector<unique_function<void(const found&)>> waiting;
   };
-  void looked_up(const std::string& host, found addresses, time_point good_until);
+  void looked_up(name& n, const found& outcome, time_point good_until);
+  static void notify(name& n, const found& outcome);
 
+  timer_queue& timers_;
   run_function run_;
+  resolve_function resolve_;
   std::map<std::string, name> names_;
 };
 

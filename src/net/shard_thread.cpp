@@ -58,7 +58,7 @@ void shard_thread::serve(request_handler& handler, const connection_options& opt
       loop_.sockets(), timers_, handler, std::move(on_closed),
       [this](auto work, auto done) { run_on_worker(broker::work_class::logins, std::move(work), std::move(done)); });
   peers_ = std::make_unique<peer_links>(peers, loop_.sockets(), timers_, handler, [this](auto work, auto done) {
-    run_on_worker(broker::work_class::bulk, std::move(work), std::move(done));
+    run_on_worker(broker::work_class::dns, std::move(work), std::move(done));
   });
 }
 

@@ -37,14 +37,15 @@ enum class work_class : std::uint8_t {
   quorum,   // the metadata log's syncs and repairs
   sync,     // of partitions
   read,     // of records and indexes that are not in memory
-  bulk,     // opening, recovery, copying, renames, checkpoints, scans of directories, name look-ups
+  bulk,     // opening, recovery, copying, renames, checkpoints, scans of directories
   upkeep,   // compaction: much work that no request waits for, so it gets the processor's time that others leave
   checks,   // of batches that unpack to gigabytes: one at a time, which bounds their memory
   removal,  // of files that nobody uses: slow on a hard disk, and nothing waits for it
   logins,   // TLS handshakes, and what is derived from passwords: milliseconds each, and any stranger can ask for them
   schemas,  // requests to the schema registry that bring a schema: seconds for some
+  dns,      // lookups, which block for many seconds while a name server is down
 };
-inline constexpr std::size_t work_classes = 9;
+inline constexpr std::size_t work_classes = 10;
 
 // What a shard sends to another node keeps its order within a lane, and no lane waits for another.
 enum class peer_lane : std::uint8_t {
