@@ -66,6 +66,8 @@ class peer_link final : peer_connection::user {
   void on_end(int error, const std::string& why) override;
 
   bool is_quorum() const noexcept { return lane_ == broker::peer_lane::quorum; }
+  // Whether the link reconnects by itself and reports if the node is up. A bootstrap address is no node.
+  bool monitors_peer() const noexcept { return is_quorum() && to_.id != broker_id{}; }
   bool may_queue(std::size_t bytes) const noexcept;
   void queue(std::vector<std::byte> frame, bool is_call);
   void use_address(const broker::peer_address& to);

@@ -97,7 +97,7 @@ void peer_link::attempt_failed(const std::string& why, bool is_refused) {
   if (is_known_dead_) report_peer_down(why, is_refused);
   if (is_quorum() && failures_ == failures_until_missed && connected_at_ == time_point{}) status_log_.add_absence(why);
   drop_all(why);
-  if (is_quorum()) retry_after(pause_after(failures_));
+  if (monitors_peer()) retry_after(pause_after(failures_));
 }
 
 void peer_link::watch_attempt(duration patience) {
@@ -149,7 +149,7 @@ void peer_link::on_end(int error, const std::string& why) {
   if (!lasted && error != 0 && is_quorum()) status_log_.add_refusal(error, why, true, table_.now());
   drop_connection();
   drop_all(why);
-  if (!is_quorum()) return;
+  if (!monitors_peer()) return;
   if (short_lives_ > 1) {
     failed_at_ = table_.now();
     return retry_after(pause_after(short_lives_ - 1));
@@ -164,7 +164,7 @@ void peer_link::on_end(int error, const std::string& why) {
 }
 
 void peer_link::tell_up() {
-  if (!is_quorum()) return;
+  if (!monitors_peer()) return;
   status_log_.add_return();
   presence_ = presence::up;
   table_.tell_presence_later(to_.id, &request_handler::on_peer_up);
@@ -172,7 +172,7 @@ void peer_link::tell_up() {
 
 void peer_link::report_peer_down(const std::string& why, bool is_refused) {
   const auto found = is_refused ? presence::down : presence::silent;
-  if (!is_quorum() || presence_ == found || presence_ == presence::down) return;
+  if (!monitors_peer() || presence_ == found || presence_ == presence::down) return;
   if (presence_ != presence::silent) status_log_.add_loss(why, presence_ == presence::up);
   presence_ = found;
   table_.tell_presence_later(to_.id, is_refused ? &request_handler::on_peer_down : &request_handler::on_peer_silent);

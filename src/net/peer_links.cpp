@@ -9,6 +9,7 @@ namespace jackdaw::net {
 
 namespace {
 constexpr std::size_t peer_scratch_bytes = 64 * 1024;
+constexpr std::int32_t unnamed_links_max = 32;
 }  // namespace
 
 peer_links::peer_links(const peer_options& options, poller& sockets, timer_queue& timers, request_handler& handler,
@@ -25,8 +26,23 @@ peer_links::~peer_links() {
   destroy_ended();
 }
 
+// The id of a bootstrap server is unknown. Each such address gets a link of its own, so that
+// trying the next one doesn't cancel a handshake in progress. Beyond the limit, the least recently used link is reused.
+std::int32_t peer_links::slot_of(const broker::peer_address& to, broker::peer_lane lane) const {
+  if (to.id != broker_id{}) return 0;
+  std::pair oldest{time_point::max(), 0};
+  for (std::int32_t slot = 0; slot < unnamed_links_max; ++slot) {
+    const auto found = links_.find({to.id, lane, slot});
+    if (found == links_.end()) return slot;
+    const auto& link = *found->second;
+    if (link.to_.host == to.host && link.to_.port == to.port) return slot;
+    oldest = std::min(oldest, {link.used_at_, slot});
+  }
+  return oldest.second;
+}
+
 peer_link& peer_links::link_to(const broker::peer_address& to, broker::peer_lane lane) {
-  auto& link = links_[{to.id, lane}];
+  auto& link = links_[{to.id, lane, slot_of(to, lane)}];
   if (!link) {
     if (scratch_.empty()) scratch_ = buffer(peer_scratch_bytes);
     link = std::make_unique<peer_link>(*this, to, lane);

@@ -75,6 +75,14 @@ class peer_links {
   void bury_later(std::unique_ptr<peer_connection> closed) { closed_.push_back(std::move(closed)); }
 
  private:
+  struct link_key {
+    broker_id node;
+    broker::peer_lane lane;
+    std::int32_t slot = 0;  // distinguishes the links to unknown nodes
+    auto operator<=>(const link_key&) const = default;
+  };
+
+  std::int32_t slot_of(const broker::peer_address& to, broker::peer_lane lane) const;
   peer_link& link_to(const broker::peer_address& to, broker::peer_lane lane);
 
   peer_options options_;
@@ -84,7 +92,7 @@ class peer_links {
   peer_names names_;
   now_t now_;
   buffer scratch_;  // made with the first link
-  std::map<std::pair<broker_id, broker::peer_lane>, std::unique_ptr<peer_link>> links_;
+  std::map<link_key, std::unique_ptr<peer_link>> links_;
   std::vector<std::unique_ptr<peer_knock>> knocks_;  // under way
   std::vector<peer_link*> flushes_;
   std::vector<peer_link*> turns_;

@@ -17,6 +17,17 @@ std::string letters(std::size_t size) {
   return out;
 }
 
+TEST(peer_link, trying_another_bootstrap_server_keeps_the_connection_to_the_first) {
+  other_node first;
+  other_node second;
+  linked_shard shard;
+  shard.send({broker_id{}, "127.0.0.1", first.port()}, "one");
+  auto connection = first.accept();
+  shard.send({broker_id{}, "127.0.0.1", second.port()}, "two");
+  shard.send({broker_id{}, "127.0.0.1", first.port()}, "three");
+  for (const auto* body : {"one", "three"}) EXPECT_EQ(receive_request(connection).value_or(peer_request{}).body, body);
+}
+
 TEST(peer_link, requests_arrive_in_the_order_sent_and_answers_find_who_asked) {
   other_node node;
   linked_shard shard;
