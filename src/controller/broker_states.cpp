@@ -86,8 +86,9 @@ decision<verdict> fence_broker(const metadata::image& image, broker_id id, broke
   decision<verdict> out;
   const auto* broker = image.find_broker(id);
   out.reply = check_epoch(broker, id, epoch);
+  // An unreachable broker is not shutting down, and may be unfenced without registering again.
   if (out.reply.ok() && !broker->fenced)
-    out.records.push_back(metadata::broker_changed{id, epoch, true, broker->shutting_down});
+    out.records.push_back(metadata::broker_changed{id, epoch, true, broker->shutting_down && !broker->unreachable});
   return out;
 }
 
@@ -95,7 +96,7 @@ decision<verdict> begin_shutdown(const metadata::image& image, broker_id id, bro
   decision<verdict> out;
   const auto* broker = image.find_broker(id);
   out.reply = check_epoch(broker, id, epoch);
-  if (out.reply.ok() && !broker->shutting_down)
+  if (out.reply.ok() && (!broker->shutting_down || broker->unreachable))
     out.records.push_back(metadata::broker_changed{id, epoch, broker->fenced, true});
   return out;
 }

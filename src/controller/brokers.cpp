@@ -95,6 +95,9 @@ bool update_registration(metadata::broker_registered& known, const registration&
   if (!request.node_listener.empty()) known.node_listener = request.node_listener;
   if (request.coordinator_settings) known.coordinator_settings = request.coordinator_settings;
   known.is_noted = known.is_noted || request.is_noted;
+  // A delayed request must not restore an earlier policy.
+  if (request.fast_failover && (!known.fast_failover || request.fast_failover->version > known.fast_failover->version))
+    known.fast_failover = request.fast_failover;
   return known != before;
 }
 

@@ -21,6 +21,16 @@ cluster_rules::cluster_rules(const metadata::image& image, const broker_config& 
   }
 }
 
+bool cluster_rules::must_keep_leader(const uuid& topic, const metadata::partition_state& state) const noexcept {
+  if (!is_stopping(state.leader) || !state.isr.contains(state.leader) || state.lost_replicas.contains(state.leader))
+    return false;
+  const auto& leader = *image_.find_broker(state.leader);
+  if (!leader.unreachable) return false;
+  if (!leader.fast_failover || !leader.fast_failover->enabled) return true;
+  const auto& excluded = leader.fast_failover->excluded_topics;
+  return std::find(excluded.begin(), excluded.end(), topic) != excluded.end();
+}
+
 bool cluster_rules::has_log(const metadata::partition_state& state, broker_id id) const noexcept {
   if (state.directories.empty() && !has(incomplete_, id)) return true;
   const auto* broker = image_.find_broker(id);

@@ -23,6 +23,8 @@ class cluster_rules {
   bool is_anybody_active() const noexcept { return !active_.empty(); }
   // Whether the broker is about to stop, but still there: it leads on where no other replica can.
   bool is_stopping(broker_id id) const noexcept { return has(stopping_, id); }
+  // Whether the leader is unreachable, and replacing it before it is fenced could lose acks=0 or acks=1 records.
+  bool must_keep_leader(const uuid& topic, const metadata::partition_state& state) const noexcept;
   // Whether the broker has the data directory with its log of the partition.
   bool has_log(const metadata::partition_state& state, broker_id id) const noexcept;
   // Whether the broker may lead this partition: it is active, and can use its log.

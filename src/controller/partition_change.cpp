@@ -27,9 +27,14 @@ struct replica_report {
 
 class partition_step {
  public:
-  partition_step(const cluster_rules& rules, const cluster_rules::topic_demands& demands, const partition_state& before,
+  partition_step(cluster_rules& rules, const metadata::topic& topic, const partition_state& before,
                  partition_state wanted, const replica_report& report = {})
-      : rules_(rules), demands_(demands), before_(before), next_(std::move(wanted)), report_(report) {}
+      : rules_(rules),
+        topic_(topic.id()),
+        demands_(rules.demands_of(topic)),
+        before_(before),
+        next_(std::move(wanted)),
+        report_(report) {}
 
   // `extents`: see next_state(); null: not known.
   std::optional<partition_state> run(leader_choice choice, const replica_extents* extents = nullptr) {
@@ -149,6 +154,7 @@ class partition_step {
     if (choice == leader_choice::preferred && can_lead(next_.replicas[0])) return lead(next_.replicas[0]);
     const broker_id leader = next_.leader;
     if (next_.isr.contains(leader) && can_lead(leader)) return;
+    if (rules_.must_keep_leader(topic_, next_)) return;
     for (const broker_id id : next_.replicas) {
       if (can_lead(id)) return lead(id);
     }
@@ -211,6 +217,7 @@ class partition_step {
   }
 
   const cluster_rules& rules_;
+  uuid topic_;
   const cluster_rules::topic_demands& demands_;
   const partition_state& before_;
   partition_state next_;
@@ -220,11 +227,13 @@ class partition_step {
 };
 
 // The replicas that may stay in the ISR.
-broker_list isr_in_line(const cluster_rules& rules, const partition_state& s) {
+broker_list isr_in_line(const cluster_rules& rules, const uuid& topic, const partition_state& s) {
   auto trusted = filtered(s.isr, [&](broker_id id) { return !rules.is_distrusted(s, id); });
   // If the cluster keeps no eligible replicas, the last one stays (KIP-966 calls it the last replica standing).
   if (trusted.empty() && !rules.has_eligible_replicas()) trusted = s.isr;
-  auto active = filtered(trusted, [&](broker_id id) { return rules.can_serve(s, id); });
+  const bool keeps_leader = rules.must_keep_leader(topic, s);
+  auto active =
+      filtered(trusted, [&](broker_id id) { return rules.can_serve(s, id) || (keeps_leader && id == s.leader); });
   if (!active.empty()) return active;
   if (trusted.contains(s.leader) && rules.is_stopping(s.leader) && !s.lost_replicas.contains(s.leader))
     return {s.leader};
@@ -236,7 +245,7 @@ broker_list isr_in_line(const cluster_rules& rules, const partition_state& s) {
 std::optional<partition_state> next_state(cluster_rules& rules, const metadata::topic& topic,
                                           const partition_state& before, partition_state wanted, leader_choice choice,
                                           const replica_extents* extents) {
-  return partition_step(rules, rules.demands_of(topic), before, std::move(wanted)).run(choice, extents);
+  return partition_step(rules, topic, before, std::move(wanted)).run(choice, extents);
 }
 
 bool may_be_out_of_line(const cluster_rules& rules, const partition_state& s) {
@@ -248,7 +257,7 @@ std::optional<partition_state> in_line(cluster_rules& rules, const metadata::top
                                        const partition_state& before, leader_choice choice,
                                        const replica_extents* extents) {
   auto wanted = before;
-  wanted.isr = isr_in_line(rules, before);
+  wanted.isr = isr_in_line(rules, topic.id(), before);
   return next_state(rules, topic, before, std::move(wanted), choice, extents);
 }
 
@@ -259,9 +268,8 @@ std::optional<partition_state> with_replica_in(cluster_rules& rules, const metad
   wanted.lost_replicas = without(before.lost_replicas, broker);
   if (!is_usable) wanted.lost_replicas = with(wanted.lost_replicas, broker);
   if (is_usable && rules.names_directory(before, broker, where)) wanted.directories.set(broker, where);
-  wanted.isr = isr_in_line(rules, wanted);
-  auto next = partition_step(rules, rules.demands_of(topic), before, std::move(wanted), {broker, where})
-                  .run(leader_choice::keep);
+  wanted.isr = isr_in_line(rules, topic.id(), wanted);
+  auto next = partition_step(rules, topic, before, std::move(wanted), {broker, where}).run(leader_choice::keep);
   // The leader still counts the records that the replica had before it lost them. In a new epoch only new fetches
   // count.
   const bool is_back = next && next->lost_replicas.size() < before.lost_replicas.size();

@@ -10,7 +10,7 @@ std::vector<metadata::record> leave_out_broker(const metadata::image& image, bro
   if (broker == nullptr || broker->fenced || broker->shutting_down) return {};
   // A controller of an older release would never take it back.
   if (!metadata::all_know_directories(image)) return {};
-  return {metadata::broker_changed{id, broker->epoch, false, true}};
+  return {metadata::broker_changed{id, broker->epoch, false, true, true}};
 }
 
 decision<verdict> take_back_broker(const metadata::image& image, broker_id id, broker_epoch epoch) {

@@ -84,6 +84,7 @@ decision<walked<partition_cursor>> balance_leaders(const metadata::image& image,
       [&](const metadata::topic& topic, partition_id p, const partition_state& state) {
         const broker_id preferred = state.replicas[0];
         if (state.leader == preferred || !state.isr.contains(preferred) || !rules.can_serve(state, preferred)) return;
+        if (rules.must_keep_leader(topic.id(), state)) return;
         auto next = next_state(rules, topic, state, state, leader_choice::preferred);
         JD_ASSERT(next && next->leader == preferred, topic.name(), p.value(), preferred.value());
         out.records.push_back(metadata::partition_changed{topic.id(), p, std::move(*next)});

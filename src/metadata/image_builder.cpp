@@ -156,6 +156,7 @@ result<void> image_builder::on(const broker_changed& r) {
   auto changed = std::make_shared<broker_registered>(*old);
   changed->fenced = r.fenced;
   changed->shutting_down = r.shutting_down;
+  changed->unreachable = r.unreachable;
   if (!r.fenced) changed->unclean_end = false;
   next_.brokers_.set(edit_, r.id, std::move(changed));
   changes_.brokers.insert(r.id);

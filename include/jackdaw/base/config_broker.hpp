@@ -135,6 +135,7 @@ struct broker_config {
   std::int64_t log_initial_task_delay_ms = 30000;
   std::int64_t replica_lag_time_max_ms = 30000;
   std::int32_t broker_session_timeout_ms = 9000;  // 100 or more
+  std::string fast_failover = "safe";             // safe, always, never
   bool controlled_shutdown_enable = true;
   std::int32_t replica_fetch_wait_max_ms = 500;
   std::int32_t replica_fetch_min_bytes = 1;

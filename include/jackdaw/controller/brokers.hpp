@@ -30,6 +30,7 @@ struct registration {
   broker_epoch kept_epoch = {};
   bool is_noted = false;          // its data directories name the epoch that it has now
   broker_epoch noted_epoch = {};  // the last one that they named at its start
+  std::optional<metadata::fast_failover_policy> fast_failover = {};
 };
 
 // Takes over what the same process says of itself anew: an older controller may have left it out. False: it is known.

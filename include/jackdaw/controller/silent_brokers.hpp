@@ -1,7 +1,6 @@
-// Brokers whose machine has vanished, or can't be reached. Such a broker stays unfenced for broker.session.timeout.ms,
-// since it may be back soon, but others lead its partitions: the state counts it as about to stop, so that it leads on
-// only where nobody else can, gets no new partitions, and coordinates no group. Programs that know no such brokers read
-// the same state.
+// Unreachable brokers. Such a broker stays unfenced for broker.session.timeout.ms, because it may return soon.
+// Meanwhile it is treated as shutting down: it leaves the ISRs in which it is a follower, gets no new partitions and
+// coordinates no groups. It loses only the leaderships that its fast failover policy allows.
 #pragma once
 
 #include "jackdaw/controller/decision.hpp"

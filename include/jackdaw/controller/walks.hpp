@@ -45,7 +45,7 @@ struct walked {
 // - An inactive leader gives way to the first active replica in the ISR, or in the ELR if the ISR is empty (KIP-966).
 //   If there is none, and unclean.leader.election.enable holds for the topic, any active replica leads, marked as
 //   recovering; else the partition has no leader. A broker that shuts down leads on where no other replica can, until
-//   it is fenced.
+//   it is fenced. So does an unreachable broker where its fast failover policy requires it (silent_brokers.hpp).
 // - Inactive brokers leave the ISR, all but the last one. Where the cluster keeps eligible replicas the last one
 //   leaves, too, and is eligible. Brokers that came back from an unclean end leave ISR and ELR.
 // - A partition without a leader gets one as soon as a replica can lead it.

@@ -125,6 +125,14 @@ struct feature_support {
   bool operator==(const feature_support&) const = default;
 };
 
+// Which of a broker's leaderships may move while it is unreachable but not yet fenced.
+struct fast_failover_policy {
+  std::int64_t version = 0;  // increases with each change within one incarnation of the broker
+  bool enabled = false;
+  std::vector<uuid> excluded_topics = {};
+  bool operator==(const fast_failover_policy&) const = default;
+};
+
 // A broker that is new or came back. Replaces the broker's earlier registration.
 struct broker_registered {
   broker_id id;
@@ -147,6 +155,8 @@ struct broker_registered {
   std::optional<config_map> coordinator_settings = {};
   // The broker's data directories name this epoch. Directories that name an earlier epoch are older copies.
   bool is_noted = false;
+  std::optional<fast_failover_policy> fast_failover = {};  // absent: disabled
+  bool unreachable = false;  // `shutting_down` is set because no node can reach the broker
   bool operator==(const broker_registered&) const = default;
 };
 
@@ -155,6 +165,7 @@ struct broker_changed {
   broker_epoch epoch;
   bool fenced = false;
   bool shutting_down = false;
+  bool unreachable = false;
   bool operator==(const broker_changed&) const = default;
 };
 

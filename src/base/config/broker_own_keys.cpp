@@ -25,6 +25,11 @@ constexpr key_row broker_own_table[] = {
      "`used`: connect with TLS, accept both. `required`: TLS only."},
     {"jackdaw.disk.threads", &broker_config::disk_threads, "0", between(0, 1024), read_only, low, honoured, "",
      "Number of threads for blocking disk I/O. 0 derives it from the number of CPU cores."},
+    {"jackdaw.fast.failover", &broker_config::fast_failover, "safe", one_of("safe,always,never"), read_only, medium,
+     honoured, "",
+     "Which of this broker's leaderships move before `broker.session.timeout.ms` if its host becomes unreachable. "
+     "`safe`: those of topics without recent `acks=0` or `acks=1` writes. `always`: all, which can lose such writes. "
+     "`never`: none, as in Kafka."},
     {"jackdaw.http.allow.anonymous", &broker_config::http_allows_anonymous, "false", any, read_only, medium, honoured,
      "",
      "Whether unauthenticated HTTP requests are accepted even though Kafka clients must authenticate. They are "

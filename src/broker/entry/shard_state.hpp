@@ -39,6 +39,7 @@ class internal_topics;
 class request;
 class share_groups;
 class transaction_markers;
+class unreplicated_writes;
 struct api_entry;
 
 // Producer ids that the controller gave to this shard and that no producer has yet: next to end - 1.
@@ -100,6 +101,7 @@ class shard_state final : public shard_context, private partition_events {
   producer_id_block producer_ids;
   std::unique_ptr<share_groups> shares;
   std::unique_ptr<internal_topics> internal;
+  std::unique_ptr<unreplicated_writes> unreplicated;
   wait_list next_image;  // woken at the end of apply()
   held_requests held;    // until this node is ready for the first time
   // Topics that clients named before they existed, and the tasks that wait for the controller's answer.

@@ -5,6 +5,7 @@
 #include "cluster_view.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/group_coordinators.hpp"
+#include "entry/unreplicated_writes.hpp"
 #include "handlers.hpp"
 #include "internal_topics.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
@@ -50,10 +51,11 @@ class produce_operation {
   // requests of the same connection wait behind this one.
   bool must_wait() const {
     auto* from = connection();
-    if (from == nullptr) return has_lost_leader();
+    const bool is_blocked = awaits_admission() || has_lost_leader();
+    if (from == nullptr) return is_blocked;
     auto& line = from->produces_in_line;
     const bool is_behind = !line.empty() && line.front() != r_.get();
-    if (!is_behind && !has_lost_leader()) {
+    if (!is_behind && !is_blocked) {
       if (!line.empty()) line.erase(line.begin());
       return false;
     }
@@ -94,6 +96,24 @@ class produce_operation {
                return leader != r_->home().node_id() && lost.is_lost(leader);
              });
     });
+  }
+
+  bool awaits_admission() const {
+    auto& writes = *r_->home().unreplicated;
+    if ((request_.acks != 0 && request_.acks != 1) || !writes.is_enabled()) return false;
+    bool waits = false;
+    for (const auto& topic : request_.topic_data) {
+      const auto* known = find(topic);
+      // Followers are included: the partition's shard may already have an image in which this broker leads.
+      const auto is_replicated_here = [&](const auto& p) {
+        if (!known->has(p.index)) return false;
+        const auto& replicas = known->partition(p.index).replicas;
+        return replicas.size() > 1 && replicas.contains(r_->home().node_id());
+      };
+      if (known != nullptr && std::ranges::any_of(topic.partition_data, is_replicated_here))
+        waits |= !writes.admit(known->id());
+    }
+    return waits;
   }
 
   void fail_all(error_code code) {
@@ -248,7 +268,9 @@ class produce_operation {
 
   static void conclude(const ptr& op) {
     auto& shard = op->r_->home();
-    if (op->request_.acks == 0 || !is_leaving(*shard.image, shard.node_id())) return op->finish_produce();
+    const bool relays = op->request_.acks == 0 ? shard.unreplicated->relays_unacknowledged()
+                                               : is_leaving(*shard.image, shard.node_id());
+    if (!relays) return op->finish_produce();
     auto* from = op->connection();
     if (from == nullptr || from->produces.is_first(op->turn_)) return pass_on(op);
     const auto turn = op->turn_;

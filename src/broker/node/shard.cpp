@@ -11,6 +11,7 @@
 #include "entry/peer_messages.hpp"
 #include "entry/request.hpp"
 #include "entry/shard_calls.hpp"
+#include "entry/unreplicated_writes.hpp"
 #include "handlers/api_table.hpp"
 #include "handlers/fetch_operation.hpp"
 #include "handlers/internal_topics.hpp"
@@ -47,6 +48,7 @@ void shard::close_connection(connection_id id, now_t now) {
   const auto found = state_->connections.find(id);
   if (found == state_->connections.end()) return;
   state_->held.forget(id);
+  if (found->second.is_for_controller) close_peer_route(*state_, id);
   state_->activity.connections[found->second.info.listener].closed.add(1, now.steady);
   const auto fetches = std::move(found->second.parked_fetches);
   const auto sessions = std::move(found->second.sessions);
@@ -81,7 +83,7 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   if (c->login && c->login->takes_tokens()) return take_sasl_token(*state_, *c, std::move(frame), std::move(sink));
   if (is_peer_message(frame->view())) {
     if (auto why = why_no_node(*state_, *c, now.steady); !why.empty()) return sink(reply::refuse_node(std::move(why)));
-    return take_peer_message(*state_, *c->from, *frame, std::move(sink));
+    return take_peer_message(*state_, *c, std::move(frame), std::move(sink));
   }
   protocol::reader in(frame->view());
   auto header = protocol::decode_request_header(in);
@@ -218,6 +220,10 @@ void note_peer(shard_state& control_shard, broker_id id, bool is_there) {
   });
 }
 
+void note_unreachable(shard_state& control_shard) {
+  post_to_each_shard(control_shard, [](shard_state& s) { s.unreplicated->note_unreachable(); });
+}
+
 // Answers the requests that clients sent before this node was ready.
 void serve_clients(shard_state& control_shard) {
   for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) control_shard.env.post(shard_id{i}, serve_held);
@@ -269,7 +275,8 @@ void shard::start(unique_function<void(result<void>)> ready) {
       [&s = *state_](const controller_location& at) { controller_moved(s, at); },
       [&s = *state_](coordinator::marker_order order) { s.markers->write(std::move(order)); },
       cluster_member::neighbour_functions{[&s = *state_](broker_id id, bool is_there) { note_peer(s, id, is_there); },
-                                          [&s = *state_] { hold_requests(s); }});
+                                          [&s = *state_] { hold_requests(s); },
+                                          [&s = *state_] { note_unreachable(s); }});
   state_->metadata->start([&s = *state_, ready = std::move(ready)](result<void> outcome) mutable {
     if (!outcome) return ready(std::move(outcome));
     serve_clients(s);
@@ -287,12 +294,17 @@ void shard::on_peer_up(broker_id id, now_t now) {
 void shard::on_peer_down(broker_id id, now_t now) {
   set_now(now);
   note_leader(*state_, id, false);
-  if (state_->metadata) state_->metadata->peer_down(id);
+  if (state_->metadata) state_->metadata->crashes().on_refused(id);
 }
 
 void shard::on_peer_silent(broker_id id, now_t now) {
   set_now(now);
   if (state_->metadata) state_->metadata->peer_silent(id);
+}
+
+void shard::on_peer_frame(const peer_address& link, std::shared_ptr<buffer> frame, now_t now) {
+  set_now(now);
+  take_controller_message(*state_, link, *frame);
 }
 
 broker_epoch shard::epoch() const noexcept {

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include <functional>
 #include "directory_watch.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/request.hpp"
 #include "entry/shard_calls.hpp"
+#include "entry/unreplicated_writes.hpp"
 #include "handlers/fetch_operation.hpp"
 #include "handlers/internal_topics.hpp"
 #include "handlers/schema_lookups.hpp"
@@ -26,6 +28,12 @@ client_telemetry::limits telemetry_limits(std::uint32_t shards) {
   l.clients_max = std::max<std::size_t>(1, l.clients_max / shards);
   l.metrics_max_bytes /= shards;
   return l;
+}
+
+void post_peer_frame(environment& env, shard_id to, connection_id connection, std::vector<std::byte> frame) {
+  env.post(to, [connection, frame = std::move(frame)](shard& s) mutable {
+    s.state().env.send_on_connection(connection, std::move(frame));
+  });
 }
 
 // Other leaders follow a broker that ends in order as surely as one that has died.
@@ -71,7 +79,9 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
   partitions.set_schema_sources(make_schema_sources(*this));
   shares = std::make_unique<share_groups>(*this);
   internal = std::make_unique<internal_topics>(*this);
+  unreplicated = std::make_unique<unreplicated_writes>(*this);
   if (id() != control_shard_id) return;
+  send_on_shard = std::bind_front(post_peer_frame, std::ref(env));
   markers = std::make_unique<transaction_markers>(*this);
   directories = std::make_unique<directory_watch>(*this, [this](std::size_t failed) {
     post_to_each_shard(*this, [failed](shard_state& s) {
@@ -110,6 +120,7 @@ void shard_state::note_lost_brokers(const metadata::delta& change) {
   for (const broker_id id : change.brokers) {
     const auto* broker = change.after->find_broker(id);
     const auto* before = change.before->find_broker(id);
+    if (id == node_id() && is_in_service && broker != nullptr && broker->unreachable) unreplicated->note_unreachable();
     if (broker == nullptr || !broker->fenced) {
       lost_since_.erase(id);
     } else if (before != nullptr && !before->fenced) {

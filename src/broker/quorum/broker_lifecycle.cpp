@@ -13,10 +13,10 @@
 namespace jackdaw::broker {
 namespace {
 
-constexpr duration ask_again_after = std::chrono::milliseconds(100);
 // A stop waits for so long until other brokers lead, and until there is a controller to ask.
 constexpr duration shutdown_at_most = std::chrono::seconds(10);
-constexpr duration without_controller_at_most = std::chrono::seconds(1);
+constexpr duration without_controller_at_most = std::chrono::seconds(6);
+constexpr duration quorum_check_interval = std::chrono::seconds(1);
 
 bool is_alone(const metadata::image& image, broker_id self) {
   const auto& brokers = image.brokers();
@@ -26,6 +26,15 @@ bool is_alone(const metadata::image& image, broker_id self) {
 
 }  // namespace
 
+broker_lifecycle::broker_lifecycle(shard_context& control_shard, send_function send,
+                                   unique_function<bool()> is_quorum_down)
+    : shard_(control_shard),
+      send_(std::move(send)),
+      is_quorum_down_(std::move(is_quorum_down)),
+      failover_(
+          control_shard, [this] { update_registration(); },
+          [this] { return state_ != state::ended && !is_quorum_down_(); }) {}
+
 void broker_lifecycle::start(unique_function<void(result<void>)> ready) {
   JD_ASSERT(state_ == state::idle, static_cast<int>(state_));
   state_ = state::joining;
@@ -34,6 +43,7 @@ void broker_lifecycle::start(unique_function<void(result<void>)> ready) {
 
 void broker_lifecycle::controller_is(broker_id controller) {
   const bool has_moved = std::exchange(controller_, controller) != controller;
+  failover_.controller_changed(controller);
   if (has_moved) shutdown_news_.wake_all();
   if (has_moved) completed_at_ = broker_id{};
   ask();
@@ -46,6 +56,11 @@ void broker_lifecycle::controller_is(broker_id controller) {
 void broker_lifecycle::complete_registration() {
   if (state_ != state::serving || controller_ == broker_id{} || completed_at_ == controller_) return;
   completed_at_ = controller_;
+  update_registration();
+}
+
+void broker_lifecycle::update_registration() {
+  if (!can_ask() || !epoch_ || state_ == state::ended) return;
   auto r = registration();
   r.is_complement = true;
   r.registration.is_noted = noted_ == epoch_;
@@ -75,6 +90,7 @@ registration_request broker_lifecycle::registration() const {
   }
   if (!shard_.config().rack.empty()) r.registration.rack = shard_.config().rack;
   r.registration.features = controller::features_of_registration();
+  r.registration.fast_failover = failover_.policy();
   r.registration.node_listener = shard_.config().inter_broker_listener;
   r.registration.coordinator_settings = coordinator::settings_to_register(shard_.config().settings);
   return r;
@@ -83,18 +99,20 @@ registration_request broker_lifecycle::registration() const {
 void broker_lifecycle::ask() {
   if (!wants_something() || !can_ask()) return;
   asking_.cancel();
+  backoff_.reset();
   asking_.spawn(keep_asking());
 }
 
 // Doesn't wait for answers: only the image ends a wish, and a request may be lost without a sign.
 task<> broker_lifecycle::keep_asking() {
   while (wants_something() && can_ask()) {
-    send_(controller_, next_request());
-    co_await pause(shard_, ask_again_after);
+    if (backoff_.try_attempt(shard_.now.steady)) send_(controller_, next_request());
+    co_await pause(shard_, retry_backoff::initial);
   }
 }
 
 void broker_lifecycle::image_published(const metadata::image& image) {
+  failover_.image_published(image);
   if (state_ != state::joining && state_ != state::serving) return;
   const auto* self = image.find_broker(shard_.node_id());
   // The registration of an earlier run of this node doesn't count, a later one of another process does.
@@ -118,9 +136,7 @@ void broker_lifecycle::image_published(const metadata::image& image) {
     return;
   }
   state_ = state::serving;
-  is_left_out_ = self->shutting_down;
-  asking_.cancel();
-  ask();
+  if (std::exchange(is_left_out_, self->shutting_down) != self->shutting_down) ask();
   if (ready_) {
     std::exchange(ready_, nullptr)({});
     compare_settings(image);
@@ -170,6 +186,7 @@ task<> broker_lifecycle::note_registered(broker_epoch epoch) {
 
 void broker_lifecycle::answered(const broker_answer& answer) {
   using protocol::error_code;
+  backoff_.reset();
   if (state_ == state::shutting_down && answer.error == error_code::none && answer.may_shut_down) {
     state_ = state::ended;
     return shutdown_news_.wake_all();
@@ -189,11 +206,12 @@ task<> broker_lifecycle::shut_down() {
   const bool hands_over = state_ == state::serving && !is_alone(*shard_.image, shard_.node_id());
   state_ = hands_over ? state::shutting_down : state::ended;
   ask();
-  // Each new controller gets the whole time.
+  auto since = shard_.now.steady;
   while (state_ == state::shutting_down) {
-    const auto most = controller_ == broker_id{} ? without_controller_at_most : shutdown_at_most;
-    const bool has_news = co_await shutdown_news_.wait_until(shard_, shard_.now.steady + most);
-    if (has_news) continue;
+    const bool has_news = co_await shutdown_news_.wait_until(shard_, shard_.now.steady + quorum_check_interval);
+    if (has_news) since = shard_.now.steady;  // each new controller gets the whole time
+    const auto timeout = controller_ == broker_id{} ? without_controller_at_most : shutdown_at_most;
+    if (has_news || (shard_.now.steady < since + timeout && !is_quorum_down_())) continue;
     shard_.log(log_level::warning,
                "Controlled shutdown timed out: exiting although this broker may still lead partitions");
     state_ = state::ended;

@@ -14,7 +14,9 @@
 
 #include "broker_requests.hpp"
 #include "context/waits.hpp"
+#include "fast_failover.hpp"
 #include "jackdaw/base/say_once.hpp"
+#include "retry_backoff.hpp"
 
 namespace jackdaw::broker {
 
@@ -23,7 +25,8 @@ class broker_lifecycle {
  public:
   using send_function = unique_function<void(broker_id controller, const broker_request& request)>;
 
-  broker_lifecycle(shard_context& control_shard, send_function send) : shard_(control_shard), send_(std::move(send)) {}
+  // `is_quorum_down`: whether so many voters are known to be dead that nothing can be committed.
+  broker_lifecycle(shard_context& control_shard, send_function send, unique_function<bool()> is_quorum_down);
 
   // `ready` runs once: when every shard has an image in which this broker serves, or with the error that prevents that.
   void start(unique_function<void(result<void>)> ready);
@@ -49,6 +52,7 @@ class broker_lifecycle {
 
   // This broker's epoch in the image; nothing before the first registration of this run.
   std::optional<broker_epoch> epoch() const noexcept { return epoch_; }
+  fast_failover& failover() noexcept { return failover_; }
 
  private:
   enum class state : std::uint8_t { idle, joining, serving, shutting_down, ended };
@@ -63,12 +67,16 @@ class broker_lifecycle {
   broker_request next_request() const;
   registration_request registration() const;
   void complete_registration();
+  void update_registration();
   task<> note_registered(broker_epoch epoch);
   void register_again();
   void compare_settings(const metadata::image& image) const;
 
   shard_context& shard_;
   send_function send_;
+  unique_function<bool()> is_quorum_down_;
+  fast_failover failover_;
+  retry_backoff backoff_;  // while the controller does not respond
   unique_function<void(result<void>)> ready_;
   broker_id controller_;
   broker_id completed_at_;  // the controller that was sent the registration again

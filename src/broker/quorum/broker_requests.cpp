@@ -56,6 +56,11 @@ std::vector<std::byte> encode_one(const registration_request& r) {
   details.kept_epoch = r.registration.kept_epoch;
   details.is_noted = r.registration.is_noted;
   details.noted_epoch = r.registration.noted_epoch;
+  if (const auto& policy = r.registration.fast_failover) {
+    details.fast_failover_version = policy->version;
+    details.fast_failover_enabled = policy->enabled;
+    details.fast_failover_excluded_topics = policy->excluded_topics;
+  }
   if (r.registration.coordinator_settings) {
     for (const auto& [name, value] : *r.registration.coordinator_settings) {
       auto& setting = details.settings.emplace_back();
@@ -87,7 +92,9 @@ result<broker_answer> answer_to(const registration_request&, bytes_view frame) {
     why += ": " + std::string(as_text(reason_tag->value));
   if (body.error_code == protocol::error_code::cluster_authorization_failed)
     why += ": the broker's principal lacks the CLUSTER_ACTION permission. Add it to super.users on every node";
-  return broker_answer{body.error_code, std::move(why), body.broker_epoch};
+  broker_answer response{body.error_code, std::move(why), body.broker_epoch};
+  response.supports_fast_failover = body.unknown_tags.find(fast_failover_tag) != nullptr;
+  return response;
 }
 
 result<broker_answer> answer_to(const heartbeat_request&, bytes_view frame) {
@@ -123,6 +130,10 @@ registration_request from_message(const broker_registration_request& message) {
     r.registration.kept_epoch = details->kept_epoch;
     r.registration.is_noted = details->is_noted;
     r.registration.noted_epoch = details->noted_epoch;
+    if (details->fast_failover_version > 0) {
+      r.registration.fast_failover = {details->fast_failover_version, details->fast_failover_enabled,
+                                      details->fast_failover_excluded_topics};
+    }
     auto& settings = r.registration.coordinator_settings.emplace();
     for (const auto& s : details->settings) settings.emplace(s.name, s.value);
   }

@@ -103,8 +103,13 @@ bool broker_watch::has_double(const metadata::image& image, const registration_r
 
 void broker_watch::look_later() {
   const auto session = duration_of_ms(shard_.config().broker_session_timeout_ms);
-  next_look_ = shard_.timers.schedule(shard_.now.steady + std::max<duration>(session / 4, std::chrono::milliseconds(1)),
-                                      [this] { look(); });
+  auto due = shard_.now.steady + session / 4;
+  // Partitions that keep an unreachable leader are unavailable until it is fenced, so that must not be late.
+  for (const auto& [id, b] : state_.committed()->brokers()) {
+    const auto expiry = heard(id) + session + std::chrono::milliseconds(1);
+    if (!b->fenced && expiry > shard_.now.steady) due = std::min(due, expiry);
+  }
+  next_look_ = shard_.timers.schedule(due, [this] { look(); });
 }
 
 void broker_watch::look() {
@@ -125,15 +130,9 @@ void broker_watch::look() {
 void broker_watch::fence_if_served(broker_id id, const char* why) {
   const auto* broker = state_.committed()->find_broker(id);
   if (broker == nullptr || broker->fenced || id == shard_.node_id()) return;
-  const bool was_left_out = left_out_.erase(id) != 0;
   decides_.submit(
-      [id, epoch = broker->epoch, was_left_out](const metadata::image& image, random_source&) {
-        auto records = controller::fence_broker(image, id, epoch).records;
-        // One that was only left out doesn't stop: it may come back as it is.
-        for (auto& r : records) {
-          if (was_left_out) std::get<metadata::broker_changed>(r).shutting_down = false;
-        }
-        return records;
+      [id, epoch = broker->epoch](const metadata::image& image, random_source&) {
+        return controller::fence_broker(image, id, epoch).records;
       },
       [](const result<void>&) {}, {.reason = why});
   walk();
@@ -144,7 +143,6 @@ void broker_watch::fence_if_served(broker_id id, const char* why) {
 void broker_watch::leave_out(broker_id id) {
   const auto* broker = state_.committed()->find_broker(id);
   if (broker == nullptr || broker->fenced || broker->shutting_down || id == shard_.node_id()) return;
-  left_out_.insert(id);
   decides_.submit(
       [id](const metadata::image& image, random_source&) { return controller::leave_out_broker(image, id); },
       [](const result<void>&) {}, {.reason = "its host does not respond"});
@@ -152,14 +150,13 @@ void broker_watch::leave_out(broker_id id) {
 }
 
 void broker_watch::take_back(broker_id id) {
-  const auto* broker = state_.committed()->find_broker(id);
-  if (left_out_.erase(id) == 0 || broker == nullptr) return;
   decides_.submit(
-      [id, epoch = broker->epoch](const metadata::image& image, random_source&) {
-        return controller::take_back_broker(image, id, epoch).records;
+      [id](const metadata::image& image, random_source&) {
+        const auto* broker = image.find_broker(id);
+        if (broker == nullptr || !broker->unreachable) return std::vector<metadata::record>{};
+        return controller::take_back_broker(image, id, broker->epoch).records;
       },
       [](const result<void>&) {});
-  walk();
 }
 
 // ---- partitions follow

@@ -2,7 +2,7 @@
 // silent, and brings partitions in line with the active ones. Exists only while this node leads.
 //
 //   unfenced --the transport says dead, or nothing heard for broker.session.timeout.ms--> fenced --it asks--> unfenced
-//   unfenced --no node reaches it (peer_silence.hpp)--> left out: others lead its partitions --heard again--> unfenced
+//   unfenced --no node reaches it (peer_silence.hpp)--> left out (silent_brokers.hpp) --heard again--> unfenced
 //                                                           '--broker.session.timeout.ms--> fenced
 //
 // A broker is heard by its answers to the metadata log's appends: if it follows the log, it is alive.
@@ -70,7 +70,6 @@ class broker_watch {
   cluster_state& state_;
   active_controller& decides_;
   const std::set<broker_id>& down_;
-  std::set<broker_id> left_out_;  // by this controller; a later one is told by the broker itself
   std::map<broker_id, time_point> known_since_;
   time_point looked_at_;
   time_point listens_since_ = time_point::min();

@@ -17,8 +17,9 @@ cluster_member::cluster_member(shard_context& control_shard, cluster_state::publ
       quorum_(control_shard, *this),
       silence_(control_shard, quorum_, *this),
       snapshots_(control_shard, quorum_, state_),
-      lifecycle_(control_shard,
-                 [this](broker_id to, const auto& request) { tasks_.spawn(ask_controller(to, request)); }),
+      lifecycle_(
+          control_shard, [this](broker_id to, const auto& request) { tasks_.spawn(ask_controller(to, request)); },
+          [this] { return is_quorum_down(); }),
       voter_registration_(control_shard, quorum_),
       pause_(
           control_shard, quorum_,

@@ -7,8 +7,11 @@
 //   state_snapshots      when the state goes to the disk whole
 //   voter_registration   this node among the voters
 //   broker_lifecycle     how this broker comes to serve
+//   fast_failover        which leaderships may move while this broker is unreachable
 //   controlled_shutdown  what this node hands over before it ends
 //   peer_silence         which nodes have vanished, and whether this one may have
+//   crash_detector       which nodes have exited
+//   reverse_calls        requests from a dedicated controller to brokers
 //   pause_recovery       what comes after the process stood still, or the node was cut off
 //   active_controller    decisions on topics, brokers, ...
 //   active_coordinator   decisions on groups and offsets
@@ -34,12 +37,14 @@
 #include "cluster_clock.hpp"
 #include "cluster_state.hpp"
 #include "context/waits.hpp"
+#include "crash_detector.hpp"
 #include "events/event_recorder.hpp"
 #include "pause_recovery.hpp"
 #include "peer_silence.hpp"
 #include "quorum.hpp"
 #include "record_appends.hpp"
 #include "registry_requests.hpp"
+#include "reverse_calls.hpp"
 #include "state_publication.hpp"
 #include "state_snapshots.hpp"
 #include "voter_registration.hpp"
@@ -57,6 +62,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
     unique_function<void(broker_id, bool)> is_there;
     // Requests of clients wait, on every shard, until when_up_to_date() says so.
     unique_function<void()> hold_requests;
+    // Other nodes may consider this one unreachable.
+    unique_function<void()> note_unreachable;
   };
   cluster_member(shard_context& control_shard, cluster_state::publish_function publish, moved_function moved,
                  active_coordinator::marker_function markers, neighbour_functions neighbours);
@@ -104,13 +111,12 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   // `done` runs once this node knows what was decided while it stood still or was cut off; at once unless it did.
   void when_up_to_date(unique_function<void()> done) { pause_.when_over(std::move(done)); }
   std::optional<broker_epoch> epoch() const noexcept { return lifecycle_.epoch(); }
+  fast_failover& failover() noexcept { return lifecycle_.failover(); }
   bool is_active_controller() const noexcept { return roles_ != nullptr; }
 
   // A message of the metadata quorum; arguments as in quorum.
-  void on_peer_message(const peer_address& from, bool is_authenticated, bytes_view message) {
-    silence_.heard(from.id);
-    quorum_.on_message(from, is_authenticated, message);
-  }
+  void on_peer_message(const peer_address& from, const peer_origin& origin, bytes_view message);
+  void on_connection_closed(const inbound_connection& connection);
   void id_is_taken(const std::string& by) {
     if (quorum_.id_is_taken(by) && lifecycle_.epoch()) lifecycle_.end_as_replaced();
   }
@@ -118,7 +124,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   using answer_function = unique_function<void(const broker_answer&)>;
   void on_request(const broker_request& request, answer_function done);
   void peer_up(broker_id id);
-  void peer_down(broker_id id);
+  crash_detector& crashes() noexcept { return crashes_; }
   // That process, which may be this one, has begun a controlled shutdown.
   void peer_stopping(broker_id id, const uuid& incarnation);
   bool is_stopping() const { return stopping_.contains(shard_.node_id()); }
@@ -134,12 +140,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
 
   // As in quorum.
   std::optional<peer_address> address_of(broker_id id) const { return quorum_.address_of(id); }
-  // On a controller that is no broker: where a broker answers other brokers, and how the controller gets in there.
-  std::optional<peer_address> address_of_broker(broker_id id) const {
-    const auto* b = state_.committed()->find_broker(id);
-    return b == nullptr ? std::nullopt : quorum_.find_broker(*b);
-  }
-  const peer_address& own_address_for(broker_id id) const { return quorum_.own_address_for(id); }
+  quorum& peers() noexcept { return quorum_; }
+  reverse_calls& broker_calls() noexcept { return broker_calls_; }
   // The voters, and where they listen for messages of the quorum; an empty host: unknown.
   std::vector<raft::voter> controllers() const { return voter_registration_.everybody(); }
   // For DescribeQuorum; null before start.
@@ -192,6 +194,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void fell_silent(broker_id id) override;
   void came_back(broker_id id) override;
   void cut_off(bool is_cut_off) override;
+  bool is_quorum_down() const;
   void confirm_lead(unique_function<void(result<void>)> done);
 
   void take_up_roles();
@@ -203,6 +206,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void on(const heartbeat_request& request, answer_function done);
   void shut_down(const heartbeat_request& request, answer_function done);
   void heard_of(broker_id id) { down_.erase(id); }
+  void peer_connected(broker_id id);
+  void peer_down(broker_id id);
 
   shard_context& shard_;
   event_recorder recorder_{shard_};
@@ -211,6 +216,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   cluster_state state_;
   quorum quorum_;
   peer_silence silence_;
+  crash_detector crashes_{shard_, quorum_, silence_.probes(), [this](broker_id id) { peer_down(id); }};
+  reverse_calls broker_calls_{shard_, quorum_};
   cluster_clock clock_;
   state_snapshots snapshots_;
   broker_lifecycle lifecycle_;

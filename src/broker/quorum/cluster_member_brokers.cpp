@@ -16,7 +16,11 @@ task<> cluster_member::ask_controller(broker_id controller, broker_request reque
   if (!to) co_return;
   const auto came = co_await call_peer(shard_, *to, peer_lane::forward, encode(request));
   if (!came) co_return;
-  if (const auto answer = decode_answer(request, (*came)->view())) answered(*answer);
+  const auto response = decode_answer(request, (*came)->view());
+  if (!response) co_return;
+  if (std::holds_alternative<registration_request>(request) && response->error == protocol::error_code::none)
+    failover().registration_accepted(controller, response->supports_fast_failover);
+  answered(*response);
 }
 
 void cluster_member::on_request(const broker_request& request, answer_function done) {

@@ -1,16 +1,47 @@
 // What this node knows of others: which are there, and what follows when one isn't.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 
 #include "cluster_member.hpp"
 
 namespace jackdaw::broker {
 
-void cluster_member::peer_up(broker_id id) {
+void cluster_member::on_peer_message(const peer_address& from, const peer_origin& origin, bytes_view message) {
+  silence_.heard(from.id);
+  const auto route = quorum_.routes().route_to(from.id);
+  quorum_.on_message(from, origin, message);
+  if (quorum_.routes().route_to(from.id) == route) return;
+  peer_connected(from.id);
+  broker_calls_.fail_calls_to(from.id);
+}
+
+void cluster_member::on_connection_closed(const inbound_connection& connection) {
+  const auto id = quorum_.routes().on_closed(connection);
+  if (!id) return;
+  broker_calls_.fail_calls_to(*id);
+  // In a controlled shutdown, the listeners close long before this connection does.
+  const auto* broker = state_.committed()->find_broker(*id);
+  const auto stopping = stopping_.find(*id);
+  if (broker != nullptr && stopping != stopping_.end() && stopping->second == broker->incarnation)
+    crashes_.on_report(*id);
+  crashes_.on_route_closed(*id);
+}
+
+void cluster_member::peer_connected(broker_id id) {
   heard_of(id);
-  silence_.heard(id);
   quorum_.peer_changed(id, true);
+  if (const auto at = quorum_.address_of(id)) silence_.probes().calibrate(*at, crashes_.was_connected(id));
+}
+
+void cluster_member::peer_up(broker_id id) {
+  crashes_.on_connected(id);
+  silence_.heard(id);
+  peer_connected(id);
+  // A controller can use the new connection only after it has received a message on it.
+  if (const auto* raft = quorum_.raft(); raft != nullptr && (raft->voters().contains(id) || raft->leader() == id))
+    quorum_.send(quorum_.message_to(id));
   lifecycle_.peer_up(id);
 }
 
@@ -32,6 +63,7 @@ void cluster_member::peer_stopping(broker_id id, const uuid& incarnation) {
 
 void cluster_member::fell_silent(broker_id id) {
   neighbours_.is_there(id, false);
+  broker_calls_.fail_calls_to(id);
   quorum_.peer_changed(id, false);
   if (roles_) roles_->watch.leave_out(id);
 }
@@ -51,9 +83,24 @@ void cluster_member::stood_still(duration pause) {
 // at the end what was decided without it.
 void cluster_member::cut_off(bool is_cut_off) {
   const bool may_be_replaced = shard_.is_in_service && shard_.image->brokers().size() > 1;
+  if (may_be_replaced) neighbours_.note_unreachable();
+  // As in Kafka, a broker that remains the leader continues to serve its clients.
+  if (failover().keeps_leaderships()) return;
   if (!may_be_replaced || (!is_cut_off && !pause_.was_in_vain())) return;
   pause_.begin("Lost contact with a majority of the controllers");
   neighbours_.hold_requests();
+}
+
+bool cluster_member::is_quorum_down() const {
+  const auto* raft = quorum_.raft();
+  if (raft == nullptr) return false;
+  // `down_` can be out of date for voters that this node rarely contacts.
+  const broker_id leader = raft->leader();
+  if (leader != broker_id{} && leader != shard_.node_id() && !down_.contains(leader)) return false;
+  const auto& voters = raft->voters().voters;
+  const auto alive =
+      std::count_if(voters.begin(), voters.end(), [this](const auto& v) { return !down_.contains(v.id); });
+  return static_cast<std::size_t>(alive) < raft->voters().majority();
 }
 
 // An entry that is committed now shows that no other node leads: a leader that stood still may have been replaced.
@@ -63,7 +110,8 @@ void cluster_member::confirm_lead(unique_function<void(result<void>)> done) {
         std::vector<metadata::record> same;
         const auto* self = image.find_broker(id);
         if (self != nullptr)
-          same.push_back(metadata::broker_changed{id, self->epoch, self->fenced, self->shutting_down});
+          same.push_back(
+              metadata::broker_changed{id, self->epoch, self->fenced, self->shutting_down, self->unreachable});
         return same;
       },
       std::move(done));

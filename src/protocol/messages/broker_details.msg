@@ -14,3 +14,6 @@ fields
   kept_epoch: int64 as broker_epoch = -1 tag 1
   is_noted: boolean tag 2
   noted_epoch: int64 as broker_epoch = -1 tag 3
+  fast_failover_version: int64 tag 4
+  fast_failover_enabled: boolean tag 5
+  fast_failover_excluded_topics: [uuid] tag 6

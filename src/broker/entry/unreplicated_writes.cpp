@@ -1,0 +1,49 @@
+#include "unreplicated_writes.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "forwarding.hpp"
+#include "quorum/cluster_member.hpp"
+#include "shard_calls.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+constexpr duration exclusion_idle_time = std::chrono::minutes(5);
+// Clients refresh their metadata every 5 or 10 minutes by default, and then write to the new leader.
+constexpr duration relay_period = std::chrono::minutes(11);
+
+}  // namespace
+
+unreplicated_writes::unreplicated_writes(shard_state& shard)
+    : shard_(shard), is_enabled_(shard.config().fast_failover == "safe"), tasks_(shard.tasks) {}
+
+bool unreplicated_writes::admit(const uuid& topic) {
+  const auto [entry, is_new] = topics_.try_emplace(topic);
+  entry->second.last_write = shard_.now.steady;
+  if (is_new) tasks_.spawn(exclude_while_in_use(topic));
+  return entry->second.is_admitted;
+}
+
+task<> unreplicated_writes::exclude_while_in_use(uuid topic) {
+  co_await on_shard(shard_, control_shard_id, [&](shard_state& s) { return s.metadata->failover().exclude(topic); });
+  topics_.at(topic).is_admitted = true;
+  shard_.forwarding->leaders().look_again();
+  // By then, every follower either has the last write or has left the ISR.
+  const auto lag = std::min<duration>(duration_of_ms(shard_.config().replica_lag_time_max_ms), std::chrono::years(1));
+  const auto idle_time = std::max(exclusion_idle_time, 2 * lag);
+  while (shard_.now.steady < topics_.at(topic).last_write + idle_time) {
+    co_await pause_until(shard_, topics_.at(topic).last_write + idle_time);
+  }
+  topics_.erase(topic);
+  shard_.env.post(control_shard_id, [topic](broker::shard& s) { s.state().metadata->failover().include(topic); });
+}
+
+void unreplicated_writes::note_unreachable() {
+  if (is_enabled_) relay_until_ = shard_.now.steady + relay_period;
+}
+
+bool unreplicated_writes::relays_unacknowledged() const noexcept { return shard_.now.steady < relay_until_; }
+
+}  // namespace jackdaw::broker

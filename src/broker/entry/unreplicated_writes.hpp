@@ -1,0 +1,45 @@
+// Admits acks=0 and acks=1 writes to replicated topics. Replacing a leader that still accepts such writes would lose
+// them, so a topic's first write waits until the topic is excluded from fast failover (quorum/fast_failover.hpp).
+//
+//   unknown --first write--> pending --the exclusion is committed--> admitted --no writes for minutes--> unknown
+#pragma once
+
+#include <unordered_map>
+
+#include "context/waits.hpp"
+
+namespace jackdaw::broker {
+
+class shard_state;
+
+// One per shard, for the requests of that shard's connections.
+class unreplicated_writes {
+ public:
+  explicit unreplicated_writes(shard_state& shard);
+
+  // Whether jackdaw.fast.failover is `safe`. Otherwise, writes need no admission.
+  bool is_enabled() const noexcept { return is_enabled_; }
+  // False: the request must wait in lost_leaders, which is woken when the topic is admitted.
+  bool admit(const uuid& topic);
+
+  // This broker was unreachable, so it may have lost leaderships that a Kafka broker would still have.
+  void note_unreachable();
+  // Whether acks=0 writes that reach a former leader are relayed. Their producers cannot retry.
+  bool relays_unacknowledged() const noexcept;
+
+ private:
+  struct topic_state {
+    bool is_admitted = false;
+    time_point last_write{};
+  };
+
+  task<> exclude_while_in_use(uuid topic);
+
+  shard_state& shard_;
+  bool is_enabled_;
+  std::unordered_map<uuid, topic_state> topics_;
+  time_point relay_until_ = time_point::min();
+  task_scope tasks_;
+};
+
+}  // namespace jackdaw::broker
