@@ -1,5 +1,6 @@
 #include "replica_logs.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <memory>
@@ -24,7 +25,8 @@ using protocol::get_replica_log_info_response;
 
 constexpr std::int16_t log_info_version = 0;
 constexpr std::size_t measured_max = 1'000;  // partitions in one answer, as in Kafka
-constexpr duration patience = std::chrono::seconds(1);
+constexpr duration log_info_timeout_min = std::chrono::seconds(1);
+constexpr duration log_info_timeout_max = std::chrono::seconds(16);
 
 struct log_question : partition_question {
   leader_epoch current{};
@@ -53,8 +55,9 @@ task<> ask_for_extents(shard_state& shard, broker_id replica, get_replica_log_in
   }
 }
 
-task<> measure_and_elect(shard_state& control_shard, std::vector<controller::partition_number> partitions) {
-  auto found = co_await measure_logs(control_shard, std::move(partitions));
+task<> measure_and_elect(shard_state& control_shard, std::vector<controller::partition_number> partitions,
+                         duration timeout) {
+  auto found = co_await measure_logs(control_shard, std::move(partitions), timeout);
   if (found.empty()) co_return;
   const auto shared = std::make_shared<const controller::log_extents>(std::move(found));
   control_shard.metadata->submit(
@@ -90,7 +93,8 @@ task<> handle_get_replica_log_info(request_ptr r) {
   r->respond(response);
 }
 
-task<controller::log_extents> measure_logs(shard_state& shard, std::vector<controller::partition_number> partitions) {
+task<controller::log_extents> measure_logs(shard_state& shard, std::vector<controller::partition_number> partitions,
+                                           duration timeout) {
   std::map<broker_id, get_replica_log_info_request> requests;
   const auto found = std::make_shared<controller::log_extents>();
   if (partitions.size() > measured_max) partitions.resize(measured_max);
@@ -106,7 +110,7 @@ task<controller::log_extents> measure_logs(shard_state& shard, std::vector<contr
   if (requests.empty()) co_return controller::log_extents();
   std::vector<task<>> parts;
   for (auto& [id, question] : requests) parts.push_back(ask_for_extents(shard, id, std::move(question), found));
-  const auto deadline = shard.now.steady + patience;
+  const auto deadline = shard.now.steady + timeout;
   co_await wait_at_most<bool>(shard, deadline, [&](first_of<bool> all_answered) {
     shard.tasks.spawn(then_call(when_all(std::move(parts)), std::move(all_answered)));
   });
@@ -116,15 +120,19 @@ task<controller::log_extents> measure_logs(shard_state& shard, std::vector<contr
 task<> elect_longest_logs(shard_state& control_shard) {
   constexpr duration period = std::chrono::milliseconds(500);
   const auto began = control_shard.now.steady;
+  auto timeout = log_info_timeout_min;
   while (true) {
     co_await pause(control_shard, period - (control_shard.now.steady - began) % period);
     auto* watch = control_shard.metadata->watch();
     if (watch == nullptr) continue;
     auto partitions = watch->partitions_to_measure(measured_max);
     if (partitions.empty()) {
+      timeout = log_info_timeout_min;
       co_await control_shard.next_image.wait();  // so that an idle node sleeps
     } else {
-      control_shard.tasks.spawn(measure_and_elect(control_shard, std::move(partitions)));
+      const auto deadline = control_shard.now.steady + timeout;
+      co_await measure_and_elect(control_shard, std::move(partitions), timeout);
+      if (control_shard.now.steady >= deadline) timeout = std::min(2 * timeout, log_info_timeout_max);
     }
   }
 }

@@ -9,9 +9,10 @@
 
 namespace jackdaw::broker {
 
-// Asks the brokers that serve for their logs of these partitions. Gives what they have answered within a second;
+// Asks the brokers that serve for their logs of these partitions. Gives what they have answered within `timeout`;
 // nothing while a broker of an older release is registered.
-task<controller::log_extents> measure_logs(shard_state& shard, std::vector<controller::partition_number> partitions);
+task<controller::log_extents> measure_logs(shard_state& shard, std::vector<controller::partition_number> partitions,
+                                           duration timeout = std::chrono::seconds(4));
 
 // Runs on shard 0 for as long as the node does. While the node is the active controller, the task looks for partitions
 // that wait for an unclean election, and elects the replica with the longest log.

@@ -14,7 +14,6 @@ namespace {
 using protocol::describe_quorum_request;
 using protocol::describe_quorum_response;
 
-constexpr duration next_question_after = std::chrono::milliseconds(100);
 constexpr duration pause_recovery_at_most = std::chrono::seconds(5);
 constexpr std::int16_t describe_version = 1;
 
@@ -53,18 +52,20 @@ void pause_recovery::when_over(unique_function<void()> done) {
 
 // Questions run side by side, since a connection may be dead without a sign. The first answer that counts ends all.
 task<> pause_recovery::keep_asking() {
+  broker_id last_leader;
   while (quorum_.raft() != nullptr && shard_.now.steady < began_ + pause_recovery_at_most) {
     const auto& raft = *quorum_.raft();
     // A leader that was replaced meanwhile hears of that, or hears from no majority, within an election timeout.
     const bool is_confirmed =
         raft.voters().voters.size() == 1 || shard_.now.steady > began_ + quorum_.election_timeout();
     if (raft.is_leader() && is_confirmed) co_return tasks_.spawn(catch_up_to(raft.commit_index()));
+    if (std::exchange(last_leader, raft.leader()) != raft.leader()) backoff_.reset();
     if (raft.is_leader()) {
-      tasks_.spawn(confirm_own_lead());
+      if (backoff_.try_attempt(shard_.now.steady)) tasks_.spawn(confirm_own_lead());
     } else if (const auto leader = quorum_.address_of(raft.leader())) {
-      tasks_.spawn(ask_leader(*leader));
+      if (backoff_.try_attempt(shard_.now.steady)) tasks_.spawn(ask_leader(*leader));
     }
-    co_await pause(shard_, next_question_after);
+    co_await pause(shard_, retry_backoff::initial);
   }
   was_in_vain_ = true;
   end();
@@ -72,6 +73,7 @@ task<> pause_recovery::keep_asking() {
 
 task<> pause_recovery::ask_leader(peer_address leader) {
   const auto came = co_await call_peer(shard_, leader, peer_lane::forward, question());
+  backoff_.reset();
   if (!came) co_return;
   const auto committed = committed_by((*came)->view());
   if (committed) co_await catch_up_to(*committed);
@@ -79,6 +81,7 @@ task<> pause_recovery::ask_leader(peer_address leader) {
 
 task<> pause_recovery::confirm_own_lead() {
   const auto outcome = co_await wait_for<result<void>>([&](resumer<result<void>> done) { confirm_(std::move(done)); });
+  backoff_.reset();
   if (outcome) end();
 }
 

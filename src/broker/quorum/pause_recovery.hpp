@@ -15,6 +15,7 @@
 #include "context/shard_context.hpp"
 #include "jackdaw/base/result.hpp"
 #include "quorum.hpp"
+#include "retry_backoff.hpp"
 
 namespace jackdaw::broker {
 
@@ -54,6 +55,7 @@ class pause_recovery {
   bool was_in_vain_ = false;
   time_point began_{};
   std::string why_;
+  retry_backoff backoff_;           // while an attempt is in flight
   task_scope tasks_{shard_.tasks};  // of the latest pause: answers to questions of an earlier one don't count
 };
 

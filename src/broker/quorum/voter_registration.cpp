@@ -15,6 +15,8 @@ namespace {
 constexpr duration vote_again_after = std::chrono::seconds(1);
 constexpr duration settles_again_after = std::chrono::milliseconds(100);
 constexpr duration settles_within = std::chrono::seconds(5);
+// With a leader, an address update is only a matter of time: a connection and a commit, which can take seconds each.
+constexpr duration address_update_timeout = std::chrono::seconds(30);
 // Other voters that are there have said by then whether they have a log; if no voter answers, the network may be late.
 constexpr duration voters_answer_within = std::chrono::seconds(1);
 constexpr duration nobody_answers_for = std::chrono::seconds(10);
@@ -54,7 +56,7 @@ void voter_registration::look() {
   const auto wanted = wish();
   if (!wanted && !settled_) return;
   look_later();
-  if (wanted) ask(*wanted);
+  if (wanted && backoff_.try_attempt(shard_.now.steady)) ask(*wanted);
 }
 
 void voter_registration::when_settled(unique_function<void()> done) {
@@ -73,7 +75,8 @@ bool voter_registration::is_settled() const {
     const auto& here = shard_.server().quorum_endpoint;
     const bool has_moved = known != nullptr && raft->voters().size() > 1 && raft->last_index() > raft_index{0} &&
                            !here.host.empty() && (known->host != here.host || known->port != here.port);
-    return !has_moved || shard_.now.steady >= waits_since_ + settles_within;
+    const auto timeout = raft->leader() == broker_id{} ? settles_within : address_update_timeout;
+    return !has_moved || shard_.now.steady >= waits_since_ + timeout;
   }
   if (raft->leader() != broker_id{}) return raft->has_caught_up() && !wish();
   // The first nodes of a new cluster may be started one after the other, each when the one before is ready.
@@ -85,9 +88,9 @@ bool voter_registration::is_settled() const {
 
 // Where no voter leads, missing_votes tells why.
 void voter_registration::tell_of_waiting() {
-  const bool is_late = waits_since_ != time_point{} && shard_.now.steady >= waits_since_ + settles_within;
+  const bool is_late = !has_logged_wait_ && shard_.now.steady >= waits_since_ + settles_within;
   if (!is_late || quorum_.raft() == nullptr || quorum_.raft()->leader() == broker_id{}) return;
-  waits_since_ = {};
+  has_logged_wait_ = true;
   shard_.log(log_level::warning, fmt::format("Node not ready: waiting to catch up with the metadata log and become a "
                                              "voter (leader={}). Do not stop another voter until this node is ready",
                                              quorum_.raft()->leader().value()));

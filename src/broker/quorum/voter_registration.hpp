@@ -13,6 +13,7 @@
 
 #include "context/shard_context.hpp"
 #include "quorum.hpp"
+#include "retry_backoff.hpp"
 
 namespace jackdaw::broker {
 
@@ -25,12 +26,18 @@ class voter_registration {
   ~voter_registration() { shard_.timers.cancel(again_); }
 
   // The quorum has another leader, perhaps this node.
-  void leader_changed() { look(); }
+  void leader_changed() {
+    backoff_.reset();
+    look();
+  }
   // `done` runs once this node votes, at once on most starts, or is known not to be a voter. Who stops one voter after
   // the other waits for that: a node with an empty disk doesn't count for a majority before.
   void when_settled(unique_function<void()> done);
   // The set of voters has changed.
-  void voters_changed() { settled_ ? look() : look_later(); }
+  void voters_changed() {
+    backoff_.reset();
+    settled_ ? look() : look_later();
+  }
   // All voters, and where they listen for messages of the quorum; an empty host: unknown.
   std::vector<raft::voter> everybody() const;
 
@@ -47,8 +54,10 @@ class voter_registration {
   shard_context& shard_;
   quorum& quorum_;
   timer_queue::handle again_{};
+  retry_backoff backoff_;
   bool names_voters_ = false;  // the settings, when they were last compared
   bool has_logged_role_ = false;
+  bool has_logged_wait_ = false;
   unique_function<void()> settled_;
   time_point waits_since_{};
 };
