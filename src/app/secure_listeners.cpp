@@ -74,16 +74,14 @@ result<net::peer_security> security_to(const broker_config& config, const listen
   return to;
 }
 
-// A controller that is no broker needn't know the brokers' listener. It learns each broker's protocol and a password
-// from the broker itself, so only the authorities that it trusts have to come from its settings. If none are set for
-// brokers, those for controllers count.
-result<net::peer_security> security_to_brokers(const broker_config& config, const net::peer_security& to_controllers,
-                                               std::vector<keys_in_use>& all) {
+// A dedicated controller connects only to brokers of release 0.1.0, which send it their protocol and a password. It
+// prefers the stores that are configured for the brokers' listener. Those need not exist, because Kafka ignores them.
+net::peer_security security_to_brokers(const broker_config& config, const net::peer_security& to_controllers,
+                                       std::vector<keys_in_use>& all) {
   const auto l = listener_of_brokers(config);
   net::peer_security to;
   to.tls = to_controllers.tls;
-  if (!has_trust_store(config, l)) return to;
-  if (auto opened = open_client_keys(config, l, to, all); !opened) return opened.error();
+  if (has_trust_store(config, l)) static_cast<void>(open_client_keys(config, l, to, all));
   return to;
 }
 
@@ -105,10 +103,7 @@ result<void> open_ways_to_others(const broker_config& config, const security::ja
     out.to_controllers = std::move(*to);
     if (config.controllers_tls == "accepted") out.to_controllers.tls = nullptr;
   }
-  if (config.is_broker) return {};
-  auto to = security_to_brokers(config, out.to_controllers, out.keys);
-  if (!to) return to.error();
-  out.to_brokers = std::move(*to);
+  if (!config.is_broker) out.to_brokers = security_to_brokers(config, out.to_controllers, out.keys);
   return {};
 }
 

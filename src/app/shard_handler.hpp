@@ -34,6 +34,9 @@ class shard_handler final : public net::request_handler {
   void on_peer_up(broker_id id, now_t now) override { shard_.on_peer_up(id, now); }
   void on_peer_down(broker_id id, now_t now) override { shard_.on_peer_down(id, now); }
   void on_peer_silent(broker_id id, now_t now) override { shard_.on_peer_silent(id, now); }
+  void on_peer_frame(const broker::peer_address& link, std::shared_ptr<buffer> frame, now_t now) override {
+    shard_.on_peer_frame(link, std::move(frame), now);
+  }
   std::string_view cluster_id() const override { return cluster_id_; }
 
  private:

@@ -197,6 +197,16 @@ void connection::complete_reply(reply_queue::ticket ticket, broker::reply answer
   if (ticket == replies_.first_ticket()) table_.flush_later(*this);
 }
 
+void connection::send(bytes_view frame) {
+  // More than Raft has in flight to one follower.
+  constexpr std::size_t unsent_bytes_max = 64 * 1024 * 1024;
+  if (is_ending_ || unsent_bytes_ > unsent_bytes_max) return;
+  broker::reply message;
+  message.bytes = buffer(frame.size());
+  std::copy(frame.begin(), frame.end(), message.bytes.data());
+  complete_reply(replies_.reserve(), std::move(message));
+}
+
 void connection::look_for_late() {
   for (std::size_t i = 0; i < replies_.size(); ++i) {
     const auto& slot = replies_.at(i);

@@ -59,6 +59,8 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   void read();
   // Sends what is ready; at the end of a batch.
   void flush();
+  // Queues a frame that is not a response. Drops it if the peer does not read.
+  void send(bytes_view frame);
   // It closes at the first moment at which it asks nothing: a client that is cut off while it waits for an answer tries
   // again only after a pause of its own.
   void part();

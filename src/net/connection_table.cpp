@@ -75,7 +75,13 @@ void connection_table::adopt(accepted_socket socket) {
   c->place_in_table_ = static_cast<std::uint32_t>(open_.size());
   touch(*c);
   c->wait_until_readable();
+  if (c->socket().use == listener_use::controllers) on_controller_listeners_.emplace(id, c.get());
   open_.push_back(std::move(c));
+}
+
+void connection_table::send(broker::connection_id id, bytes_view frame) {
+  if (const auto found = on_controller_listeners_.find(id); found != on_controller_listeners_.end())
+    found->second->send(frame);
 }
 
 void connection_table::introduce(connection& c, std::string certificate_subject) {
@@ -139,6 +145,7 @@ void connection_table::close(connection& c, const std::string& why, bool is_prot
     log_of(log_component::network)
         .debug("Connection closed (connection={} client={}): {}", c.id().value(), c.socket().peer, why);
   }
+  on_controller_listeners_.erase(c.id());
   c.unmute();
   timers_.cancel(c.stranger_end_);
   c.budget_->forget(c);

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include <map>
 #include "connection.hpp"
 #include "handshake_queue.hpp"
 #include "jackdaw/base/timer_queue.hpp"
@@ -39,6 +40,8 @@ class connection_table {
     batch_received_bytes_ = 0;
   }
   void adopt(accepted_socket socket);
+  // As environment::send_on_connection.
+  void send(broker::connection_id id, bytes_view frame);
 
   // Connections that had more to read or send than one turn allows.
   bool has_turns() const noexcept { return !turns_.empty(); }
@@ -112,7 +115,8 @@ class connection_table {
   std::vector<late_reply> late_;  // of the connection that is being flushed
   std::size_t batch_received_bytes_ = 0;
   std::vector<std::unique_ptr<connection>> open_;
-  std::vector<std::unique_ptr<connection>> closed_;  // until the batch ends
+  std::vector<std::unique_ptr<connection>> closed_;                       // until the batch ends
+  std::map<broker::connection_id, connection*> on_controller_listeners_;  // a subset of open_
   std::vector<connection*> flushes_;
   std::vector<connection*> turns_;
   bool closed_some_ = false;

@@ -132,9 +132,12 @@ void peer_connection::verify() {
 }
 
 void peer_connection::on_frame(std::shared_ptr<buffer> frame) {
+  if (stage_ != stage::up) user_->on_reached();
   if (stage_ == stage::verifying) {
-    const auto verified = verify_identity(expected_, frame->view());
-    return verified ? log_in() : end(EACCES, verified.error().detail);
+    auto verified = verify_identity(expected_, frame->view());
+    if (!verified) return end(wrong_peer_error, verified.error().detail);
+    versions_ = std::move(*verified);
+    return log_in();
   }
   is_for_login(*frame) ? go_on_logging_in(frame->view()) : user_->on_answer(std::move(frame));
 }

@@ -17,6 +17,9 @@
 
 namespace jackdaw::net {
 
+// In place of an errno: another process has the address.
+inline constexpr int wrong_peer_error = -1;
+
 // How much an answer may have, and where bytes are received first.
 struct peer_reading {
   std::uint32_t answer_bytes_max = 0;
@@ -37,7 +40,7 @@ class peer_connection final : public stream_watcher {
  public:
   class user {
    public:
-    // Somebody is there; what is to be agreed on before on_connected takes its time.
+    // TCP has connected, or a step of the handshake has completed.
     virtual void on_reached() = 0;
     virtual void on_connected() = 0;
     // One whole answer, without its size. It may close the connection.
@@ -62,6 +65,7 @@ class peer_connection final : public stream_watcher {
   void read();
   // As byte_stream::write; when it is full, on_writable follows.
   io_result write(std::span<const iovec> parts);
+  const peer_versions& versions() const noexcept { return versions_; }
   // How long a login lasts here; zero: as long as the connection.
   duration login_lasts() const noexcept { return login_lasts_; }
   // Logs in anew, between two frames. Nothing may be written until on_writable; answers go on coming.
@@ -98,6 +102,7 @@ class peer_connection final : public stream_watcher {
   stage stage_ = stage::connecting;
   const peer_security* security_ = nullptr;
   peer_identity expected_;
+  peer_versions versions_;
   std::unique_ptr<peer_login> login_;  // while it logs in
   std::vector<std::byte> unsent_login_;
   duration login_lasts_{};

@@ -10,7 +10,7 @@
 namespace jackdaw::net {
 namespace {
 
-// Three tries within 200 ms: a single packet may be lost.
+// A single packet may be lost.
 constexpr int knocks = 3;
 constexpr duration next_knock_after = std::chrono::milliseconds(67);
 // A timer that comes so late says that this process stood still, not that the other host is silent.
@@ -25,7 +25,7 @@ bool is_no_answer(int error) noexcept {
 
 void peer_knock::begin(const result<std::vector<ip_address>>& at) {
   // Without an address there is no sign of a death.
-  if (!at || at->empty()) return end(true);
+  if (!at || at->empty()) return end(broker::host_state::unknown);
   addresses_ = *at;
   tries_left_ = knocks;
   try_once();
@@ -33,32 +33,38 @@ void peer_knock::begin(const result<std::vector<ip_address>>& at) {
 
 void peer_knock::try_once() {
   --tries_left_;
+  failures_ = 0;
   for (const auto& ip : addresses_) {
     int error = 0;
     auto made = peer_connection::open(table_.sockets(), table_.reading(), *this,
                                       {ip, port_, nullptr, &nothing_to_show_}, error);
-    if (!made && !is_no_answer(error)) return end(true);
+    if (!made) on_end(error, {});
+    if (!done_) return;
     if (made) tries_.push_back(std::move(made));
   }
-  wait(next_knock_after);
+  wait(tries_left_ > 0 ? next_knock_after : timeout_ - (knocks - 1) * next_knock_after);
 }
 
 void peer_knock::wait(duration how_long) {
   const time_point due = table_.now() + how_long;
   timer_ = table_.timers().schedule(due, [this, due] {
     if (table_.now() - due > late_knock) tries_left_ = knocks;
-    tries_left_ > 0 ? try_once() : end(false);
+    tries_left_ > 0 ? try_once() : end(was_refused_ ? broker::host_state::refuses : broker::host_state::unreachable);
   });
 }
 
 void peer_knock::on_end(int error, const std::string&) {
-  if (!is_no_answer(error)) end(true);
+  if (is_no_answer(error)) return;
+  const bool is_refusal = error == ECONNREFUSED || error == ECONNRESET;
+  was_refused_ = was_refused_ || is_refusal;
+  // The node may listen on only one of its host's addresses.
+  if (++failures_ >= addresses_.size()) end(was_refused_ ? broker::host_state::refuses : broker::host_state::unknown);
 }
 
-void peer_knock::end(bool is_there) {
+void peer_knock::end(broker::host_state state) {
   if (!done_) return;
   give_up();
-  table_.knock_ended(*this, [done = std::exchange(done_, nullptr), is_there]() mutable { done(is_there); });
+  table_.knock_ended(*this, [done = std::exchange(done_, nullptr), state]() mutable { done(state); });
 }
 
 void peer_knock::give_up() noexcept {

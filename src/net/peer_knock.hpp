@@ -9,6 +9,7 @@
 
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/base/unique_function.hpp"
+#include "jackdaw/broker/environment.hpp"
 #include "jackdaw/net/ip_address.hpp"
 #include "peer_connection.hpp"
 
@@ -18,10 +19,10 @@ class peer_links;
 
 class peer_knock final : peer_connection::user {
  public:
-  using done_function = unique_function<void(bool is_there)>;
+  using done_function = unique_function<void(broker::host_state)>;
 
-  peer_knock(peer_links& table, std::uint16_t port, done_function done)
-      : table_(table), port_(port), done_(std::move(done)) {}
+  peer_knock(peer_links& table, std::uint16_t port, duration timeout, done_function done)
+      : table_(table), port_(port), timeout_(timeout), done_(std::move(done)) {}
   peer_knock(const peer_knock&) = delete;
   peer_knock& operator=(const peer_knock&) = delete;
   ~peer_knock() { give_up(); }
@@ -33,7 +34,7 @@ class peer_knock final : peer_connection::user {
  private:
   // peer_connection::user
   void on_reached() override {}
-  void on_connected() override { end(true); }
+  void on_connected() override { end(broker::host_state::accepts); }
   void on_answer(std::shared_ptr<buffer>) override {}
   void on_writable() override {}
   void on_more_to_read() override {}
@@ -41,16 +42,19 @@ class peer_knock final : peer_connection::user {
 
   void try_once();
   void wait(duration how_long);
-  void end(bool is_there);
+  void end(broker::host_state state);
   void give_up() noexcept;
 
   peer_links& table_;
   std::uint16_t port_;
+  duration timeout_;
   done_function done_;
   std::vector<ip_address> addresses_;
   peer_security nothing_to_show_;
   std::vector<std::unique_ptr<peer_connection>> tries_;
   int tries_left_ = 0;
+  std::size_t failures_ = 0;  // since the last try
+  bool was_refused_ = false;
   timer_queue::handle timer_{};
 };
 

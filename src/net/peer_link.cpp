@@ -9,6 +9,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/endian.hpp"
+#include "jackdaw/protocol/messages/peer_message.hpp"
 #include "peer_links.hpp"
 
 namespace jackdaw::net {
@@ -65,6 +66,14 @@ void peer_link::call(const broker::peer_address& to, std::vector<std::byte> fram
   queue(std::move(frame), true);
 }
 
+bool peer_link::connect(const broker::peer_address& to) {
+  const bool is_retrying = to == to_ && attempt_ != 0 && table_.now() < used_at_ + std::chrono::seconds(10);
+  use_address(to);
+  used_at_ = table_.now();
+  if (stage_ == stage::idle && !is_retrying) begin_attempt();
+  return stage_ == stage::up;
+}
+
 void peer_link::use_address(const broker::peer_address& to) {
   if (to == to_) return;
   JD_ASSERT(to.id == to_.id, to.id.value(), to_.id.value());
@@ -72,7 +81,7 @@ void peer_link::use_address(const broker::peer_address& to) {
   to_ = to;
   is_login_old_ = true;
   // Another way to log in there is for the next connection: on this one calls wait for their answers.
-  if (is_same_place && stage_ == stage::up) return;
+  if (is_same_place && connection_ != nullptr) return;
   close("the node's address changed");
   addresses_.clear();
   presence_ = presence::unknown;
@@ -81,7 +90,9 @@ void peer_link::use_address(const broker::peer_address& to) {
 }
 
 void peer_link::renew() {
-  if (stage_ == stage::up) close("the connection was closed in order to reconnect");
+  if (stage_ != stage::up) return;
+  close("the connection was closed in order to reconnect");
+  if (monitors_peer()) retry_after(duration::zero());
 }
 
 void peer_link::flush() {
@@ -91,10 +102,12 @@ void peer_link::flush() {
 
 void peer_link::write() {
   while (!queue_.empty() && !is_blocked_ && failed_write_ == 0 && !renews_login()) {
+    if (rejects_front_call()) continue;
     std::array<iovec, frames_in_a_write> parts;
     std::size_t count = 0;
     std::size_t skip = front_written_;
     for (auto it = queue_.begin(); it != queue_.end() && count < parts.size(); ++it, skip = 0) {
+      if (it->is_call && !connection_->versions().supports(it->frame)) break;
       parts[count++] = {it->frame.data() + skip, it->frame.size() - skip};
     }
     const auto outcome = connection_->write({parts.data(), count});
@@ -104,6 +117,21 @@ void peer_link::write() {
     failed_write_ = outcome.error;
     table_.take_turn_later(*this);
   }
+}
+
+// The peer would close the connection, which would fail the other calls too.
+bool peer_link::rejects_front_call() {
+  const auto& front = queue_.front();
+  if (!front.is_call || connection_->versions().supports(front.frame)) return false;
+  const auto rejected = calls_.begin() + static_cast<std::ptrdiff_t>(calls_given_);
+  table_.fail_later(
+      std::move(rejected->done),
+      fail(errc::unreachable,
+           fmt::format("node {} does not support the request's API version; upgrade it", to_.id.value())));
+  calls_.erase(rejected);
+  queued_bytes_ -= front.frame.size();
+  queue_.pop_front();
+  return true;
 }
 
 // A login that has ended may be renewed, too, so a link that sends nothing needs no timer.
@@ -138,6 +166,8 @@ void peer_link::on_writable() {
 
 void peer_link::on_answer(std::shared_ptr<buffer> frame) {
   const auto id = frame->size() < sizeof last_correlation_id_ ? 0 : load_be<std::int32_t>(frame->data());
+  static const auto message_key = protocol::peer_message{}.api_key;
+  if (is_quorum() && id >> 16 == message_key) return table_.deliver(to_, std::move(frame));
   const auto given_end = calls_.begin() + static_cast<std::ptrdiff_t>(calls_given_);
   const auto found = std::find_if(calls_.begin(), given_end, [id](const auto& c) { return c.correlation_id == id; });
   if (id == broker::reply::refusal_id) return on_end(EACCES, refusal_in(*frame));

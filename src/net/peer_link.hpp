@@ -34,6 +34,8 @@ class peer_link final : peer_connection::user {
 
   void send(const broker::peer_address& to, std::vector<std::byte> frame);
   void call(const broker::peer_address& to, std::vector<std::byte> frame, broker::environment::answer_function done);
+  // Whether the link is up. If not, it connects although nothing is queued.
+  bool connect(const broker::peer_address& to);
   // Ends the connection if it is up. What is sent next goes by another one.
   void renew();
   // At the end of a batch: connects, or writes what is queued.
@@ -78,14 +80,17 @@ class peer_link final : peer_connection::user {
   void connect_failed(int error, const std::string& why);
   // `is_refused`: its host answered at the last address, and nobody listens there.
   void attempt_failed(const std::string& why, bool is_refused = false);
-  void watch_attempt(duration patience);
-  void attempt_is_late(time_point due, duration patience);
+  // After `timeout`, calls `expired`, unless this process was paused.
+  void watch_attempt(duration timeout, void (peer_link::*expired)());
+  void on_no_response();
+  void on_timeout();
   void retry_after(duration pause);
   void tell_up();
   void report_peer_down(const std::string& why, bool is_refused);
   // sending
   void write();
   bool renews_login();
+  bool rejects_front_call();
   void written(std::size_t bytes);
   // Whoever waits is told; what is queued is dropped.
   void drop_all(const std::string& why);
@@ -109,11 +114,14 @@ class peer_link final : peer_connection::user {
   std::vector<ip_address> addresses_;  // of to_.host, the one that worked last first
   std::size_t next_address_ = 0;
   std::uint64_t attempt_ = 0;    // a look-up that was for an earlier one is late
+  bool was_rejected_ = false;    // in this attempt
   bool is_known_dead_ = true;    // of this attempt: every failure so far says so
   timer_queue::handle timer_{};  // the attempt's, or the next one's
   std::uint32_t failures_ = 0;   // attempts in a row
   std::uint32_t short_lives_ = 0;
-  peer_status_log status_log_;  // on other lanes only of refused logins
+  peer_status_log status_log_;    // on other lanes only of refused logins
+  time_point connect_started_{};  // zero once TCP has connected
+  duration round_trip_{};         // of the last TCP handshake
   time_point connected_at_{};
   time_point logged_in_at_{};
   time_point failed_at_ = time_point::min();

@@ -14,12 +14,12 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// A node that is there answers within this, or it is taken for dead.
-constexpr duration answer_patience = milliseconds(200);
-// An attempt goes on for longer, since the first packet may have been lost.
-constexpr duration connect_patience = milliseconds(1000);
-// For the TLS handshake and the login, once the node was reached.
-constexpr duration greeting_patience = std::chrono::seconds(10);
+// Plus two round trips. Without a response by then, the host is suspected, and the attempt continues.
+constexpr duration local_response_timeout = milliseconds(200);
+// The kernel resends the SYN after one second, and next after two more. A new attempt finds a restored network sooner.
+constexpr duration connect_timeout = milliseconds(1800);
+// For each step after TCP has connected: TLS, ApiVersions and each SASL exchange.
+constexpr duration handshake_step_timeout = std::chrono::seconds(10);
 // A timer that comes so late says that this process stood still, not that the other node is silent.
 constexpr duration late_wake = milliseconds(100);
 constexpr duration first_pause = milliseconds(20);
@@ -70,20 +70,23 @@ void peer_link::addresses_found(const result<std::vector<ip_address>>& found) {
 void peer_link::connect_to_next() {
   const auto& ip = addresses_[next_address_++];
   int error = 0;
-  // Each quorum message names its cluster and receiver, and the receiver closes the connection if they are wrong.
-  const auto expected = is_quorum() ? peer_identity{} : peer_identity{table_.cluster_id(), to_.id};
+  // The ID of a bootstrap server is unknown. It checks the cluster ID in each message instead.
+  const auto expected = to_.id == broker_id{} ? peer_identity{} : peer_identity{table_.cluster_id(), to_.id};
+  connect_started_ = table_.now();
   connection_ = peer_connection::open(table_.sockets(), table_.reading(), *this,
                                       {ip, to_.port, &to_.host, &security_, expected}, error);
-  if (connection_) return watch_attempt(answer_patience);
+  if (connection_) return watch_attempt(local_response_timeout + 2 * round_trip_, &peer_link::on_no_response);
   failed_connect_ = error;
   table_.take_turn_later(*this);
 }
 
 void peer_link::connect_failed(int error, const std::string& why) {
   table_.timers().cancel(timer_);
-  if (is_quorum() || error == EACCES) status_log_.add_refusal(error, why, false, table_.now());
+  const bool is_wrong_peer = error == wrong_peer_error;
+  if (is_quorum() || error == EACCES || is_wrong_peer)
+    status_log_.add_refusal(is_wrong_peer ? EACCES : error, why, false, table_.now());
   is_known_dead_ = is_known_dead_ && means_dead(error);
-  if (!means_dead(error)) was_refused_ = !was_refused_;
+  was_rejected_ = was_rejected_ || (!means_dead(error) && !is_wrong_peer);
   drop_connection();
   stage_ = stage::connecting;
   if (next_address_ < addresses_.size()) return connect_to_next();
@@ -94,25 +97,31 @@ void peer_link::attempt_failed(const std::string& why, bool is_refused) {
   drop_connection();
   failed_at_ = table_.now();
   ++failures_;
+  if (std::exchange(was_rejected_, false)) was_refused_ = !was_refused_;
   if (is_known_dead_) report_peer_down(why, is_refused);
-  if (is_quorum() && failures_ == failures_until_missed && connected_at_ == time_point{}) status_log_.add_absence(why);
+  if (monitors_peer() && failures_ == failures_until_missed && connected_at_ == time_point{})
+    status_log_.add_absence(why);
   drop_all(why);
-  if (monitors_peer()) retry_after(pause_after(failures_));
+  // The listener of a dying process may still have accepted the first attempt.
+  const bool may_be_dying = failures_ == 1 && presence_ == presence::up;
+  if (monitors_peer()) retry_after(may_be_dying ? duration::zero() : pause_after(failures_));
 }
 
-void peer_link::watch_attempt(duration patience) {
-  const time_point due = table_.now() + patience;
-  timer_ = table_.timers().schedule(due, [this, due, patience] { attempt_is_late(due, patience); });
+void peer_link::watch_attempt(duration timeout, void (peer_link::*expired)()) {
+  const time_point due = table_.now() + timeout;
+  timer_ = table_.timers().schedule(due, [this, due, timeout, expired] {
+    table_.now() - due > late_wake ? watch_attempt(timeout, expired) : (this->*expired)();
+  });
 }
 
-void peer_link::attempt_is_late(time_point due, duration patience) {
-  if (table_.now() - due > late_wake) return watch_attempt(patience);
+void peer_link::on_no_response() {
   // An address that never worked may be the wrong one of several.
   const bool is_telling = presence_ == presence::up || addresses_.size() == 1;
-  if (patience != answer_patience) return connect_failed(ETIMEDOUT, std::strerror(ETIMEDOUT));
   if (is_telling && is_known_dead_) report_peer_down("timed out waiting for a response", false);
-  watch_attempt(connect_patience - answer_patience);
+  watch_attempt(connect_timeout, &peer_link::on_timeout);
 }
+
+void peer_link::on_timeout() { connect_failed(ETIMEDOUT, std::strerror(ETIMEDOUT)); }
 
 void peer_link::retry_after(duration pause) {
   if (table_.now() >= used_at_ + wanted_for) return;
@@ -125,7 +134,9 @@ void peer_link::retry_after(duration pause) {
 void peer_link::on_reached() {
   is_known_dead_ = false;
   table_.timers().cancel(timer_);
-  watch_attempt(greeting_patience);
+  if (connect_started_ != time_point{})
+    round_trip_ = std::min(table_.now() - std::exchange(connect_started_, {}), connect_timeout);
+  watch_attempt(handshake_step_timeout, &peer_link::on_timeout);
 }
 
 void peer_link::on_connected() {
@@ -133,6 +144,7 @@ void peer_link::on_connected() {
   stage_ = stage::up;
   connected_at_ = logged_in_at_ = table_.now();
   failures_ = 0;
+  was_rejected_ = false;
   std::swap(addresses_.front(), addresses_[next_address_ - 1]);
   tell_up();
   table_.flush_later(*this);

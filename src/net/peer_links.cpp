@@ -18,7 +18,7 @@ peer_links::peer_links(const peer_options& options, poller& sockets, timer_queue
       sockets_(sockets),
       timers_(timers),
       handler_(handler),
-      names_(timers, std::move(run_on_worker), resolve) {}
+      names_(timers, std::move(run_on_worker), resolve, options.addresses) {}
 
 peer_links::~peer_links() {
   knocks_.clear();
@@ -69,9 +69,9 @@ void peer_links::expect_shutdown(broker_id peer) {
 }
 
 // Where the node was last: the machine that has the names may be gone together with it.
-void peer_links::knock(const broker::peer_address& to, peer_knock::done_function done) {
+void peer_links::knock(const broker::peer_address& to, duration timeout, peer_knock::done_function done) {
   if (is_closed_) return;
-  auto* made = knocks_.emplace_back(std::make_unique<peer_knock>(*this, to.port, std::move(done))).get();
+  auto* made = knocks_.emplace_back(std::make_unique<peer_knock>(*this, to.port, timeout, std::move(done))).get();
   const auto link = links_.find({to.id, broker::peer_lane::quorum});
   if (link != links_.end() && link->second->to_.host == to.host && !link->second->addresses_.empty())
     return made->begin(link->second->addresses_);

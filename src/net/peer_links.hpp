@@ -40,8 +40,11 @@ class peer_links {
   // As environment::expect_shutdown.
   void expect_shutdown(broker_id peer);
 
-  // As environment::knock.
-  void knock(const broker::peer_address& to, peer_knock::done_function done);
+  // As environment::connect_peer and probe_host.
+  bool connect(const broker::peer_address& to, broker::peer_lane lane) {
+    return !is_closed_ && link_to(to, lane).connect(to);
+  }
+  void knock(const broker::peer_address& to, duration timeout, peer_knock::done_function done);
 
   // What was left for this batch.
   bool has_turns() const noexcept { return !turns_.empty() || !notifications_.empty(); }
@@ -64,6 +67,10 @@ class peer_links {
   peer_names& names() noexcept { return names_; }
   logged_refusals& refusals() const noexcept { return *options_.refusals; }
   peer_reading reading() noexcept { return {options_.answer_bytes_max, scratch_.span()}; }
+  // Takes a copy of the address, which the handler may change.
+  void deliver(broker::peer_address link, std::shared_ptr<buffer> frame) {
+    handler_.on_peer_frame(link, std::move(frame), now_);
+  }
   void flush_later(peer_link& link);
   void take_turn_later(peer_link& link);
   void tell_later(unique_function<void()> what) { notifications_.push_back(std::move(what)); }

@@ -58,6 +58,7 @@ void peer_names::find(const std::string& host, time_point now, unique_function<v
   if (now < n.good_until) return done(n.addresses);
   n.waiting.push_back(std::move(done));
   if (std::exchange(n.is_resolving, true)) return;
+  n.addresses = last_->get(host);
   if (!n.addresses.empty()) {
     n.fallback = timers_.schedule(now + fall_back_after, [&n] {
       n.good_until = time_point::max();  // until the lookup returns
@@ -66,15 +67,17 @@ void peer_names::find(const std::string& host, time_point now, unique_function<v
   }
   auto outcome = std::make_shared<found>(std::vector<ip_address>{});
   run_([outcome, host, resolver = resolve_] { *outcome = resolver(host); },
-       [this, &n, outcome, until = now + good_for]() { looked_up(n, *outcome, until); });
+       [this, host, outcome, until = now + good_for]() { looked_up(host, *outcome, until); });
 }
 
-void peer_names::looked_up(name& n, const found& outcome, time_point good_until) {
+void peer_names::looked_up(const std::string& host, const found& outcome, time_point good_until) {
+  auto& n = names_[host];
   timers_.cancel(n.fallback);
   n.is_resolving = false;
-  if (outcome) n.addresses = *outcome;
+  if (outcome) last_->set(host, *outcome);
   // The name is gone, so its old address may belong to another host. It may get a new one at any moment.
-  if (!outcome && outcome.error().code == errc::not_found) n.addresses.clear();
+  if (!outcome && outcome.error().code == errc::not_found) last_->set(host, {});
+  n.addresses = last_->get(host);
   n.good_until = outcome ? good_until : time_point{};
   notify(n, n.addresses.empty() ? outcome : found(n.addresses));
 }

@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include <memory>
+#include <mutex>
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/base/timer_queue.hpp"
@@ -17,6 +19,23 @@ struct sockaddr_storage;
 
 namespace jackdaw::net {
 
+// The last result for each name. All shards share it, because one may first need a name while DNS is down.
+class last_addresses {
+ public:
+  std::vector<ip_address> get(const std::string& host) {
+    const std::lock_guard lock(mutex_);
+    return by_host_[host];
+  }
+  void set(const std::string& host, std::vector<ip_address> addresses) {
+    const std::lock_guard lock(mutex_);
+    by_host_[host] = std::move(addresses);
+  }
+
+ private:
+  std::mutex mutex_;
+  std::map<std::string, std::vector<ip_address>> by_host_;
+};
+
 // One shard's, on its thread.
 class peer_names {
  public:
@@ -26,8 +45,9 @@ class peer_names {
 
   using resolve_function = found (*)(const std::string& host);
 
-  peer_names(timer_queue& timers, run_function run_on_worker, resolve_function resolver)
-      : timers_(timers), run_(std::move(run_on_worker)), resolve_(resolver) {}
+  peer_names(timer_queue& timers, run_function run_on_worker, resolve_function resolver,
+             std::shared_ptr<last_addresses> last = std::make_shared<last_addresses>())
+      : timers_(timers), run_(std::move(run_on_worker)), resolve_(resolver), last_(std::move(last)) {}
 
   // `done` runs at once when `host` is an address, or was looked up a moment ago; else in a later batch.
   void find(const std::string& host, time_point now, unique_function<void(const found&)> done);
@@ -40,12 +60,13 @@ class peer_names {
     timer_queue::handle fallback{};
     std::vector<unique_function<void(const found&)>> waiting;
   };
-  void looked_up(name& n, const found& outcome, time_point good_until);
+  void looked_up(const std::string& host, const found& outcome, time_point good_until);
   static void notify(name& n, const found& outcome);
 
   timer_queue& timers_;
   run_function run_;
   resolve_function resolve_;
+  std::shared_ptr<last_addresses> last_;
   std::map<std::string, name> names_;
 };
 

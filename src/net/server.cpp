@@ -4,6 +4,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/net/log.hpp"
 #include "listening_socket.hpp"
+#include "peer_names.hpp"
 #include "peer_status_log.hpp"
 #include "shard_thread.hpp"
 
@@ -47,6 +48,7 @@ server::server(server_options options, disk::worker_pools& workers, clock_functi
     : options_(std::move(options)) {
   JD_ASSERT(options_.shards > 0);
   options_.peers.refusals = std::make_shared<logged_refusals>();
+  options_.peers.addresses = std::make_shared<last_addresses>();
   for (std::uint32_t i = 0; i < options_.shards; ++i) {
     shards_.push_back(std::make_unique<shard_thread>(shard_id{i}, workers, options_.out, clock));
   }

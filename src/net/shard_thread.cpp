@@ -256,8 +256,17 @@ void shard_thread::renew_connection(broker_id peer, broker::peer_lane lane) { pe
 
 void shard_thread::expect_shutdown(broker_id peer) { peers_->expect_shutdown(peer); }
 
-void shard_thread::knock(const broker::peer_address& to, unique_function<void(bool)> done) {
-  peers_->knock(to, std::move(done));
+bool shard_thread::connect_peer(const broker::peer_address& to, broker::peer_lane lane) {
+  return peers_->connect(to, lane);
+}
+
+void shard_thread::send_on_connection(broker::connection_id id, std::vector<std::byte> frame) {
+  connections_->send(id, frame);
+}
+
+void shard_thread::probe_host(const broker::peer_address& to, duration timeout,
+                              unique_function<void(broker::host_state)> done) {
+  peers_->knock(to, timeout, std::move(done));
 }
 
 void shard_thread::log(broker::log_level level, broker::log_component component, const std::string& sentence) const {

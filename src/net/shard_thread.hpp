@@ -80,7 +80,10 @@ class shard_thread final : public broker::environment, private batch_loop::user 
                  answer_function done) override;
   void renew_connection(broker_id peer, broker::peer_lane lane) override;
   void expect_shutdown(broker_id peer) override;
-  void knock(const broker::peer_address& to, unique_function<void(bool)> done) override;
+  bool connect_peer(const broker::peer_address& to, broker::peer_lane lane) override;
+  void send_on_connection(broker::connection_id id, std::vector<std::byte> frame) override;
+  void probe_host(const broker::peer_address& to, duration timeout,
+                  unique_function<void(broker::host_state)> done) override;
   void log(broker::log_level level, broker::log_component component, const std::string& sentence) const override;
   void log_event(const events::event& e) const override;
   bool is_logged(broker::log_level level, broker::log_component component) const override;

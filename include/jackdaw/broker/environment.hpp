@@ -21,6 +21,9 @@ namespace jackdaw::broker {
 
 class shard;
 
+// Unique in the process for all time; the low bits say nothing.
+using connection_id = strong<struct connection_id_tag, std::uint64_t>;
+
 // What a shard's connections have moved since the start, those included that are closed, and what they hold.
 struct network_use {
   std::uint64_t received_bytes = 0;
@@ -87,6 +90,14 @@ struct peer_address {
   bool operator==(const peer_address&) const = default;
 };
 
+// The outcome of a connection attempt. The kernel accepts connections even for a process that is paused.
+enum class host_state : std::uint8_t {
+  accepts,
+  refuses,
+  unreachable,
+  unknown,  // the name does not resolve, or this node could not make the attempt
+};
+
 // Levels of lines in the broker's log. The environment knows which node writes them.
 enum class log_level : std::uint8_t { debug, info, warning, error };
 
@@ -127,10 +138,16 @@ class environment {
   // The peer has announced a controlled shutdown, so losing the connection to it is not logged as a failure.
   virtual void expect_shutdown(broker_id /*peer*/) {}
 
-  // Finds out whether the host of a node is there: `done` gets true as soon as it answers in any way, be it that nobody
-  // listens there or that the process stands still, and false after 200 ms without an answer. `done` runs once, on this
-  // thread, unless the shard stops.
-  virtual void knock(const peer_address& to, unique_function<void(bool is_there)> done) = 0;
+  // Whether the connection to that address is up. If not, the transport keeps trying to open it, as for a message.
+  virtual bool connect_peer(const peer_address& to, peer_lane lane) = 0;
+
+  // Sends a quorum message, with its size, on a connection that a peer opened to this shard. The peer passes it to
+  // shard::on_peer_frame. It is dropped if the connection is closed or congested.
+  virtual void send_on_connection(connection_id id, std::vector<std::byte> frame) = 0;
+
+  // Opens a TCP connection and closes it without sending anything. `done` runs once, on this thread, unless the shard
+  // stops.
+  virtual void probe_host(const peer_address& to, duration timeout, unique_function<void(host_state)> done) = 0;
 
   // Calls shard::on_wake at `when` or soon after. A later call replaces an earlier one; time_point::max() is never.
   virtual void wake_at(time_point when) = 0;

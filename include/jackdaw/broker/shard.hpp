@@ -19,9 +19,6 @@ struct message_ref;
 
 namespace jackdaw::broker {
 
-// Unique in the process for all time; the low bits say nothing.
-using connection_id = strong<struct connection_id_tag, std::uint64_t>;
-
 struct connection_info {
   connection_id id;
   std::string listener;      // name of the listener that accepted it
@@ -87,6 +84,8 @@ class shard {
   void on_peer_up(broker_id id, now_t now);
   void on_peer_down(broker_id id, now_t now);
   void on_peer_silent(broker_id id, now_t now);
+  // Shard 0 only: a quorum message, without its size, arrived on the connection that this node opened to `link`.
+  void on_peer_frame(const peer_address& link, std::shared_ptr<buffer> frame, now_t now);
 
   // Shard 0 only, before stop: other brokers take over the partitions that this node leads, as far as they have
   // replicas; it serves on meanwhile. `done` runs when that is so, or has taken too long.

@@ -15,6 +15,7 @@
 
 namespace jackdaw::net {
 
+class last_addresses;
 class logged_refusals;
 class tls_context;
 
@@ -88,6 +89,7 @@ struct peer_options {
   peer_security controllers;  // where they listen for controllers
 
   std::shared_ptr<logged_refusals> refusals;  // the server's, for all its shards
+  std::shared_ptr<last_addresses> addresses;  // the same
 
   // Of each link, not sent yet: more than raft has under way to one follower. One frame may be larger.
   std::size_t queue_bytes_max = 64 * 1024 * 1024;

@@ -106,6 +106,8 @@ class shard_context {
   work_watch work;
   // Records an event that the controller doesn't know of, such as a truncation. Adds this broker's id.
   unique_function<void(events::event)> report_event;
+  // environment::send_on_connection, for a connection of another shard.
+  unique_function<void(shard_id, connection_id, std::vector<std::byte>)> send_on_shard;
   // The cluster's state has let this process serve, once. Before that the state is about earlier processes of this
   // node: no log is led, followed, made or deleted.
   bool is_in_service = false;

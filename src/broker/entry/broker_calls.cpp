@@ -1,5 +1,6 @@
 #include "broker_calls.hpp"
 
+#include "api_entry.hpp"
 #include "own_requests.hpp"
 #include "quorum/cluster_member.hpp"
 #include "shard_calls.hpp"
@@ -19,12 +20,27 @@ void send_to_broker(shard_state& shard, const std::optional<peer_address>& to, s
                       });
 }
 
-// A controller that is no broker logs in with a password that the broker has sent, and shard 0 knows it.
+void send_from_controller(shard_state& control_shard, broker_id to, std::vector<std::byte> frame, frame_function done) {
+  auto* member = control_shard.metadata.get();
+  const auto* broker = member == nullptr ? nullptr : member->committed()->find_broker(to);
+  if (broker == nullptr) return done({});
+  const auto at = member->peers().find_broker(*broker);
+  if (at && member->peers().routes().connects_to(*at))
+    return send_to_broker(control_shard, at, std::move(frame), std::move(done));
+  member->broker_calls().call(to, bytes_view(frame).subspan(sizeof(std::int32_t)), std::move(done));
+}
+
 task<std::vector<std::byte>> send_from_control_shard(shard_state& shard, broker_id to, std::vector<std::byte> frame) {
   co_return co_await wait_on_control_shard<std::vector<std::byte>>(shard, [&](shard_state& there, auto done) {
-    const auto at = there.metadata ? there.metadata->address_of_broker(to) : std::nullopt;
-    send_to_broker(there, at, std::move(frame), with_copy_of_frame(std::move(done)));
+    send_from_controller(there, to, std::move(frame), with_copy_of_frame(std::move(done)));
   });
+}
+
+bool is_sent_by_controllers(const api_entry& api, std::int16_t version) {
+  using protocol::api_key;
+  return version >= api.version_min && version <= api.version_max &&
+         (api.key == api_key::write_txn_markers || api.key == api_key::get_replica_log_info ||
+          api.key == api_key::list_offsets);
 }
 
 }  // namespace
@@ -47,7 +63,20 @@ void call_broker(shard_state& shard, broker_id to, std::int16_t version, const p
   if (is_broker) return send_to_broker(shard, shard.node_address_of(*broker), std::move(*frame), std::move(done));
   if (!shard.metadata)
     return shard.tasks.spawn(then_call(send_from_control_shard(shard, to, std::move(*frame)), std::move(done)));
-  send_to_broker(shard, shard.metadata->address_of_broker(to), std::move(*frame), std::move(done));
+  send_from_controller(shard, to, std::move(*frame), std::move(done));
+}
+
+void serve_reverse_call(shard_state& control_shard, bytes_view request, frame_function done) {
+  protocol::reader in(request);
+  const auto header = protocol::decode_request_header(in);
+  const auto* api = header ? control_shard.find_api(header->api_key) : nullptr;
+  if (api == nullptr || !is_sent_by_controllers(*api, header->api_version) || !control_shard.config().is_broker)
+    return done({});
+  if (control_shard.held.is_holding() && waits_for_readiness(*api, *header, request.subspan(in.position())))
+    return done({});
+  execute_request(control_shard, {}, request, [done = std::move(done)](const reply& response) mutable {
+    done(response.what == reply::action::send ? response.bytes.view().subspan(sizeof(std::int32_t)) : bytes_view{});
+  });
 }
 
 }  // namespace jackdaw::broker

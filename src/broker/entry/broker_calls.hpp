@@ -17,6 +17,9 @@ namespace jackdaw::broker {
 void call_broker(shard_state& shard, broker_id to, std::int16_t version, const protocol::message_ref& message,
                  unique_function<void(bytes_view frame)> done);
 
+// The broker's side of a call from a dedicated controller (quorum/reverse_calls.hpp). `done` is as above.
+void serve_reverse_call(shard_state& control_shard, bytes_view request, unique_function<void(bytes_view frame)> done);
+
 // A decoded answer with the bytes that its views point into.
 template <class Response>
 struct decoded_answer {

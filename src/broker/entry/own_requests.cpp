@@ -35,18 +35,23 @@ void ask_for_all(shard_state& shard, const asker& in_name_of, std::int16_t versi
   header.client_id = in_name_of.client_id;
   const auto encoded = protocol::encode_request_frame(std::move(header), message);
   JD_ASSERT(encoded, message.name, version);
-  auto frame = std::make_shared<buffer>(encoded->size() - sizeof(std::int32_t));
-  std::memcpy(frame->data(), encoded->data() + sizeof(std::int32_t), frame->size());
+  execute_request(shard, in_name_of, bytes_view(*encoded).subspan(sizeof(std::int32_t)), std::move(done));
+}
+
+void execute_request(shard_state& shard, const asker& in_name_of, bytes_view encoded, reply_sink done) {
+  auto frame = std::make_shared<buffer>(encoded.size());
+  std::memcpy(frame->data(), encoded.data(), frame->size());
   protocol::reader in(frame->view());
   auto decoded = protocol::decode_request_header(in);
-  JD_ASSERT(decoded, message.name, version);
-  const auto* entry = shard.find_api(message.api_key);
-  JD_ASSERT(entry != nullptr, message.name);
+  JD_ASSERT(decoded, encoded.size());
+  const auto key = decoded->api_key;
+  const auto* entry = shard.find_api(key);
+  JD_ASSERT(entry != nullptr, key);
   const auto body_at = in.position();
   auto client = std::make_unique<connection>();
   client->info.peer_address = in_name_of.address;
   client->from = in_name_of.from;
-  auto r = std::make_unique<request>(shard, connection_id{}, in_name_of.from, *protocol::find_api(message.api_key),
+  auto r = std::make_unique<request>(shard, connection_id{}, in_name_of.from, *protocol::find_api(key),
                                      std::move(*decoded), std::move(frame), body_at, std::move(done));
   r->on_behalf_of(std::move(client));
   r->skip_quotas();

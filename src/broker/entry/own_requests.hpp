@@ -30,4 +30,7 @@ void ask_here(shard_state& shard, const asker& in_name_of, std::int16_t version,
 void ask_for_all(shard_state& shard, const asker& in_name_of, std::int16_t version,
                  const protocol::message_ref& message, reply_sink done);
 
+// The same for an encoded request without its size. Its header is valid, and its API and version are supported.
+void execute_request(shard_state& shard, const asker& in_name_of, bytes_view encoded, reply_sink done);
+
 }  // namespace jackdaw::broker

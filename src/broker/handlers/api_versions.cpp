@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api_table.hpp"
+#include "entry/peer_messages.hpp"
 #include "handlers.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
@@ -94,6 +95,9 @@ void handle_api_versions(request_ptr r) {
   }
   if (is_misrouted(asked, r->home())) {
     answer.error_code = error_code::rebootstrap_required;
+    // Only this side knows both identities, so its log explains a misconfigured node.
+    if (asked.client_software_name == "jackdaw" && asked.client_software_version == "node")
+      r->close_after_answer(identity_mismatch(r->home(), *asked.cluster_id, asked.node_id));
     r->respond(answer);
     return;
   }

@@ -51,6 +51,7 @@ protocol::peer_message message_from(const std::string& cluster_id, const peer_ad
   m.reply_protocol = from.security_protocol;
   m.reply_password = from.password;
   m.incarnation = from.incarnation;
+  m.accepts_replies = true;
   return m;
 }
 

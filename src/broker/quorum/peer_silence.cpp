@@ -114,7 +114,7 @@ void peer_silence::suspect(broker_id id) {
   p.lacks_witness = raft->is_leader() && !p.silent && ask_witnesses(id);
   if (p.lacks_witness) tasks_.spawn(wait_for_witness(id));
   tasks_.spawn(check_host(id, *at));
-  tasks_.spawn(judge_own_place_later());
+  tasks_.spawn(judge_own_place_later(cut_off_after + 2 * probes_.round_trip(id)));
   // A node that doesn't hear the active controller any more may itself be cut off.
   if (id != raft->leader()) return;
   for (const auto& v : raft->voters().voters) {
@@ -122,22 +122,26 @@ void peer_silence::suspect(broker_id id) {
   }
 }
 
-task<bool> peer_silence::knock(peer_address at) {
-  co_return co_await wait_for<bool>([&](resumer<bool> done) { shard_.env.knock(at, std::move(done)); });
-}
-
 task<> peer_silence::check_host(broker_id id, peer_address at) {
   const auto suspected = shard_.now.steady;
-  const bool is_there = co_await knock(at);
+  const bool has_other_evidence = peers_[id].lacks_witness || peers_[id].silent;
+  const auto state = co_await probes_.probe(at);
+  // A firewall's refusal says nothing about the host behind it, and a container's name disappears with the container.
+  const bool is_inconclusive =
+      state == host_state::unknown || (state != host_state::accepts && probes_.blocks_probes(id));
+  const bool is_there = is_inconclusive ? !has_other_evidence : state != host_state::unreachable;
   auto& p = peers_[id];
   if (p.suspected != suspected) co_return;  // it was heard meanwhile
   p.patience = std::min(2 * p.patience, longest_patience);
   p.lacks_own_knock = false;
   if (is_there) co_return host_answers(id);
-  if (!p.lacks_witness) falls_silent(p);
+  if (!p.lacks_witness) falls_silent(id);
 }
 
-void peer_silence::falls_silent(peer& p) {
+void peer_silence::falls_silent(broker_id id) {
+  auto& p = peers_[id];
+  // TCP doubles its retransmission timeout, so the old connection would make the interruption up to twice as long.
+  if (!p.silent) shard_.env.renew_connection(id, peer_lane::quorum);
   p.suspected.reset();
   p.heard = shard_.now.steady;
   if (!p.silent) p.silent = shard_.now.steady;
@@ -162,9 +166,10 @@ bool peer_silence::ask_witnesses(broker_id about) {
 
 task<> peer_silence::wait_for_witness(broker_id about) {
   const auto suspected = shard_.now.steady;
-  co_await pause(shard_, witnesses_answer_within);
+  const auto timeout = witnesses_answer_within + 3 * probes_.longest_round_trip();
+  co_await pause(shard_, timeout);
   if (peers_[about].suspected != suspected) co_return;
-  if (ask_witnesses(about)) co_await pause(shard_, witnesses_answer_within);
+  if (ask_witnesses(about)) co_await pause(shard_, timeout);
   if (peers_[about].suspected == suspected) witness_misses(about);
 }
 
@@ -176,26 +181,25 @@ void peer_silence::witness_reaches(broker_id about) {
 void peer_silence::witness_misses(broker_id about) {
   auto& p = peers_[about];
   p.lacks_witness = false;
-  if (p.suspected && !p.lacks_own_knock) falls_silent(p);
+  if (p.suspected && !p.lacks_own_knock) falls_silent(about);
 }
 
 task<> peer_silence::bear_witness(broker_id asker, broker_id about) {
   const auto at = quorum_.address_of(about);
-  if (!at || about == shard_.node_id()) co_return;
+  if (!at || about == shard_.node_id() || probes_.blocks_probes(about)) co_return;
   const auto knocked = shard_.now.steady;
-  const bool is_there = co_await knock(*at);
+  const auto state = co_await probes_.probe(*at);
+  const bool is_there = state != host_state::unreachable;
   send(asker, is_there ? &protocol::peer_message::i_reach : &protocol::peer_message::i_miss, about);
   // Requests that wait here for that node's answers needn't any longer.
-  if (!is_there && peers_[about].heard < knocked) falls_silent(peers_[about]);
+  if (!is_there && peers_[about].heard < knocked) falls_silent(about);
 }
 
 void peer_silence::send(broker_id to, broker_id protocol::peer_message::*what, broker_id about) {
-  const auto at = quorum_.address_of(to);
-  if (!at) return;
-  auto m = message_from(shard_.server().cluster_id, quorum_.own_address_for(to));
-  m.to_id = to;
+  if (quorum_.raft() == nullptr) return;
+  auto m = quorum_.message_to(to);
   m.*what = about;
-  shard_.env.send_to_peer(*at, peer_lane::quorum, protocol::encode_sized(m, peer_message_version));
+  quorum_.send(m);
 }
 
 // ---- this node
@@ -208,13 +212,14 @@ bool peer_silence::may_be_cut_off() const {
     const auto found = peers_.find(v.id);
     if (v.id == shard_.node_id() || found == peers_.end()) continue;
     const auto& p = found->second;
-    if (p.silent || (p.suspected && shard_.now.steady >= *p.suspected + cut_off_after)) ++out_of_reach;
+    if (p.silent || (p.suspected && shard_.now.steady >= *p.suspected + cut_off_after + 2 * probes_.round_trip(v.id)))
+      ++out_of_reach;
   }
   return out_of_reach >= raft->voters().majority();
 }
 
-task<> peer_silence::judge_own_place_later() {
-  co_await pause(shard_, cut_off_after);
+task<> peer_silence::judge_own_place_later(duration delay) {
+  co_await pause(shard_, delay);
   judge_own_place();
 }
 

@@ -7,6 +7,7 @@
 //
 // The active controller asks other nodes, its witnesses, and needs the word of one that misses the host, too: a
 // question may be lost, and a witness may stand still. Without any word it waits 600 ms.
+// These are the times on a local network. All but the first grow with the round-trip time (host_probes.hpp).
 //
 // The host's kernel is asked, not the process: one that stands still, or waits for a processor or a disk, hasn't
 // vanished. Raft's timeouts and broker sessions are for that.
@@ -23,6 +24,7 @@
 
 #include "context/shard_context.hpp"
 #include "context/waits.hpp"
+#include "host_probes.hpp"
 #include "quorum.hpp"
 
 namespace jackdaw::broker {
@@ -44,8 +46,7 @@ class peer_silence {
   };
 
   // All outlive this.
-  peer_silence(shard_context& control_shard, const quorum& q, listener& out)
-      : shard_(control_shard), quorum_(q), out_(out) {}
+  peer_silence(shard_context& control_shard, quorum& q, listener& out) : shard_(control_shard), quorum_(q), out_(out) {}
 
   // Once the quorum is open.
   void begin() { tasks_.spawn(watch()); }
@@ -61,6 +62,7 @@ class peer_silence {
   // The nodes that have just fallen silent. Of others, silent for longer, a new active controller knows from the state;
   // it may have missed that they are back.
   std::vector<broker_id> just_silent() const;
+  host_probes& probes() noexcept { return probes_; }
 
  private:
   static constexpr duration silent_after = std::chrono::milliseconds(300);
@@ -79,19 +81,20 @@ class peer_silence {
   task<> watch();
   time_point look(bool stood_still);
   void host_answers(broker_id id);
-  task<bool> knock(peer_address at);
+
   task<> check_host(broker_id id, peer_address at);
-  void falls_silent(peer& p);
+  void falls_silent(broker_id id);
   bool ask_witnesses(broker_id about);
   task<> wait_for_witness(broker_id about);
   task<> bear_witness(broker_id asker, broker_id about);
   void send(broker_id to, broker_id protocol::peer_message::*what, broker_id about);
   void judge_own_place();
-  task<> judge_own_place_later();
+  task<> judge_own_place_later(duration delay);
   bool may_be_cut_off() const;
 
   shard_context& shard_;
-  const quorum& quorum_;
+  quorum& quorum_;
+  host_probes probes_{shard_};
   listener& out_;
   std::map<broker_id, peer> peers_;
   std::set<broker_id> expected_;  // at the last look

@@ -122,9 +122,9 @@ result<raft::log_position> quorum::propose(raft::payload_ptr payload) {
   return raft_->propose({std::move(payload)}, shard_.now.steady);
 }
 
-void quorum::on_message(const peer_address& from, bool is_authenticated, bytes_view message) {
+void quorum::on_message(const peer_address& from, const peer_origin& origin, bytes_view message) {
   if (!raft_) return;
-  if (message.empty()) return static_cast<void>(judge_sender(from, is_authenticated, {}));
+  if (message.empty()) return static_cast<void>(judge_sender(from, origin, {}));
   activity_.received(message.size());
   auto m = raft::decode_message(message);
   if (!m) {
@@ -134,12 +134,12 @@ void quorum::on_message(const peer_address& from, bool is_authenticated, bytes_v
     if (unreadable_messages_.should_say(what)) shard_.log(log_level::warning, what);
     return;
   }
-  const auto sender = judge_sender(from, is_authenticated, raft::disk_of(*m));
+  const auto sender = judge_sender(from, origin, raft::disk_of(*m));
   const bool asks_for_log = std::holds_alternative<raft::observe_request>(m->body);
   const bool is_doubtful = sender == node_claims::verdict::is_double || sender == node_claims::verdict::left_to_leader;
   if (is_doubtful && (!asks_for_log || raft_->is_leader())) return;
   if (asks_for_log && m->to == broker_id{}) m->to = shard_.node_id();
-  if (asks_for_log && !raft_->is_leader()) return pass_on(from, is_authenticated, std::move(*m));
+  if (asks_for_log && !raft_->is_leader()) return pass_on(from, origin, std::move(*m));
   raft_->step(*m, shard_.now.steady);
 }
 
@@ -154,15 +154,6 @@ void quorum::tell_of_stranger(broker_id leader) {
           "cluster's controllers in its controller.quorum.bootstrap.servers. If every controller lost its disk, the "
           "brokers still have the metadata log: see Quorum loss in docs/operations/disaster-recovery.md",
           leader.value(), at.host, at.port));
-}
-
-// The leader answers any node that asks for the log, and by that tells where it is.
-void quorum::pass_on(const peer_address& from, bool is_authenticated, raft::message m) {
-  const auto leader = raft_->leader();
-  const auto to = leader == broker_id{} || leader == from.id ? std::nullopt : address_of(leader);
-  if (!to) return raft_->step(m, shard_.now.steady);
-  m.to = leader;
-  shard_.env.send_to_peer(*to, peer_lane::quorum, to_frame(m, from, !is_authenticated));
 }
 
 // ---- other voters, another leader
@@ -230,6 +221,7 @@ std::vector<std::byte> quorum::to_frame(const raft::message& m, const peer_addre
   message.to_id = m.to;
   message.payload = payload;
   message.is_stranger = is_stranger;
+  message.accepts_replies = m.from == shard_.node_id();
   if (m.from == shard_.node_id()) message.wall_clock_ms = shard_.now.wall.value;
   return protocol::encode_sized(message, peer_message_version);
 }
@@ -254,7 +246,18 @@ void quorum::send(const raft::message& m) {
   if (!to) return;
   auto frame = to_frame(m, own_address_for(m.to));
   activity_.sent(frame.size());
-  shard_.env.send_to_peer(*to, peer_lane::quorum, std::move(frame));
+  routes_.send(*to, std::move(frame));
+}
+
+protocol::peer_message quorum::message_to(broker_id id) const {
+  auto m = message_from(shard_.server().cluster_id, own_address_for(id));
+  m.to_id = id;
+  return m;
+}
+
+void quorum::send(const protocol::peer_message& m) {
+  const auto to = address_of(m.to_id);
+  if (to && !to->host.empty()) routes_.send(*to, protocol::encode_sized(m, peer_message_version));
 }
 
 void quorum::hand_out(const raft::ready& r) {

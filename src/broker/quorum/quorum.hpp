@@ -19,6 +19,7 @@
 #include "missing_votes.hpp"
 #include "node_claims.hpp"
 #include "peer_addresses.hpp"
+#include "peer_routes.hpp"
 #include "quorum_activity.hpp"
 #include "raft_log.hpp"
 #include "raft_snapshot.hpp"
@@ -77,7 +78,9 @@ class quorum {
   result<raft::log_position> change_voters(const voter_change& change);
 
   // From the outside: a message of raft (empty: a greeting), and what the transport knows of a peer.
-  void on_message(const peer_address& from, bool is_authenticated, bytes_view message);
+  void on_message(const peer_address& from, const peer_origin& origin, bytes_view message);
+  // Sends a request for the metadata log to an address at which the leader may be. The ID may be -1.
+  void request_log(const peer_address& at);
   void peer_changed(broker_id id, bool is_up) {
     if (!is_up) claims_.forget(id);
     if (raft_) raft_->peer_changed(id, is_up, shard_.now.steady);
@@ -117,8 +120,10 @@ class quorum {
   std::optional<timestamp_ms> newest_entry_time() { return log_->newest_entry_time(); }
   // As peer_addresses::find_broker.
   std::optional<peer_address> find_broker(const metadata::broker_registered& b) const { return peers_.find_broker(b); }
-  // Where this node is reached for messages of the quorum, as that node is told it. Only once the log is open.
-  const peer_address& own_address_for(broker_id id) const { return peers_.own_for(id, raft_->voters()); }
+  // An empty message from this node. Only while the log is open.
+  protocol::peer_message message_to(broker_id id) const;
+  void send(const protocol::peer_message& m);
+  peer_routes& routes() noexcept { return routes_; }
   // The size of the entries since the last snapshot_begins().
   std::uint64_t bytes_since_snapshot() const noexcept { return bytes_since_snapshot_; }
   quorum_activity& activity() noexcept { return activity_; }
@@ -135,10 +140,11 @@ class quorum {
   raft::raft_config settings() const;
   // `is_stranger`: the node to be answered hasn't authenticated itself to this one, which only passes its message on.
   std::vector<std::byte> to_frame(const raft::message& m, const peer_address& reply_to, bool is_stranger = false) const;
-  void pass_on(const peer_address& from, bool is_authenticated, raft::message m);
+  const peer_address& own_address_for(broker_id id) const { return peers_.own_for(id, raft_->voters()); }
+  void pass_on(const peer_address& from, const peer_origin& origin, raft::message m);
   void look_for_voters();
-  node_claims::verdict judge_sender(const peer_address& from, bool is_authenticated, const uuid& disk);
-  void tell_double(const peer_address& from);
+  node_claims::verdict judge_sender(const peer_address& from, const peer_origin& origin, const uuid& disk);
+  void tell_double(const peer_address& from, const peer_origin& origin);
   void tell_of_stranger(broker_id leader);
   void ask_everybody(raft::message m);
   raft_log::open_options log_options(raft::voter_set first) const;
@@ -162,6 +168,7 @@ class quorum {
   shard_context& shard_;
   listener& out_;
   peer_addresses peers_;
+  peer_routes routes_{shard_};
   snapshot_transfer transfer_;
   std::unique_ptr<raft_log> log_;
   std::unique_ptr<raft::raft_node> raft_;

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "jackdaw/protocol/frames.hpp"
 #include "quorum.hpp"
 
 namespace jackdaw::broker {
@@ -58,12 +59,37 @@ void quorum::look_for_voters() {
                            "controller: jackdaw storage format --standalone",
                            at.host, at.port));
   }
-  const auto disk = directory_id();
-  raft::message m{shard_.node_id(), broker_id{}, raft_->term(), raft::observe_request{{raft_->last_index(), {}}, disk},
-                  disk};
+  request_log({broker_id{}, at.host, at.port});
+}
+
+void quorum::request_log(const peer_address& at) {
   const auto& here = shard_.server().quorum_endpoint;
-  const bool is_here = at.host == here.host && at.port == here.port;
-  if (!is_here) shard_.env.send_to_peer({broker_id{}, at.host, at.port}, peer_lane::quorum, to_frame(m, peers_.own()));
+  if (!raft_ || (at.host == here.host && at.port == here.port)) return;
+  const auto disk = directory_id();
+  const raft::message m{shard_.node_id(), at.id, raft_->term(), raft::observe_request{{raft_->last_index(), {}}, disk},
+                        disk};
+  // Giving a node's connection another address would cancel its handshake.
+  auto to = at.id == broker_id{} ? std::nullopt : address_of(at.id);
+  if (!to || to->host != at.host || to->port != at.port) to = peer_address{broker_id{}, at.host, at.port};
+  shard_.env.send_to_peer(*to, peer_lane::quorum, to_frame(m, peers_.own()));
+}
+
+// A broker is redirected, because the leader may be unable to connect to it. For other nodes, the request is forwarded,
+// and the leader's response carries its address.
+void quorum::pass_on(const peer_address& from, const peer_origin& origin, raft::message m) {
+  const auto leader = raft_->leader();
+  const auto to = leader == broker_id{} || leader == from.id ? std::nullopt : address_of(leader);
+  if (!to) return raft_->step(m, shard_.now.steady);
+  if (origin.connection && from.listener == peer_listener::brokers) {
+    auto redirect = message_to(from.id);
+    redirect.reply_password = {};
+    redirect.leader_id = leader;
+    redirect.leader_host = to->host;
+    redirect.leader_port = to->port;
+    return routes_.send_on(*origin.connection, protocol::encode_sized(redirect, peer_message_version));
+  }
+  m.to = leader;
+  routes_.send(*to, to_frame(m, from, !origin.is_authenticated));
 }
 
 }  // namespace jackdaw::broker

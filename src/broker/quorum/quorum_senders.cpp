@@ -8,21 +8,22 @@
 
 namespace jackdaw::broker {
 
-node_claims::verdict quorum::judge_sender(const peer_address& from, bool is_authenticated, const uuid& disk) {
+node_claims::verdict quorum::judge_sender(const peer_address& from, const peer_origin& origin, const uuid& disk) {
   using verdict = node_claims::verdict;
   if (from.host.empty()) return verdict::believed;
   const auto leader = raft_->leader();
   const bool follows_another = leader != broker_id{} && leader != from.id && !raft_->is_leader();
   const auto judged = claims_.judge(from, disk, {raft_->voters(), *shard_.image, follows_another}, shard_.now.steady);
-  if (judged == verdict::is_double && raft_->is_leader()) tell_double(from);
+  if (judged == verdict::is_double && raft_->is_leader()) tell_double(from, origin);
   if (judged == verdict::is_double || judged == verdict::left_to_leader) return judged;
-  peers_.learn(from, is_authenticated);
+  peers_.learn(from, origin.is_authenticated);
+  routes_.learn(from, origin);
   if (judged == verdict::believed_as_voter) peers_.believe_as_voter(from.id);
   return judged;
 }
 
 // A double hears no leader, and would wait without a word.
-void quorum::tell_double(const peer_address& from) {
+void quorum::tell_double(const peer_address& from, const peer_origin& origin) {
   const int notices = claims_.take_notice(from, shard_.now.steady);
   if (notices == 0) return;
   const auto at = fmt::format("{}:{}", from.host, from.port);
@@ -35,6 +36,7 @@ void quorum::tell_double(const peer_address& from) {
   auto m = message_from(shard_.server().cluster_id, {shard_.node_id(), peers_.own().host, peers_.own().port});
   m.to_id = from.id;
   m.id_taken_by = other;
+  if (origin.connection) return routes_.send_on(*origin.connection, protocol::encode_sized(m, peer_message_version));
   auto to = from;
   to.id = broker_id{};  // the connection of this id leads to the other node
   shard_.env.send_to_peer(to, peer_lane::quorum, protocol::encode_sized(m, peer_message_version));

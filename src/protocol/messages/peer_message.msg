@@ -24,3 +24,11 @@ fields
   id_taken_by: string tag 14
   incarnation: uuid tag 15
   is_stopping: boolean tag 16
+  accepts_replies: boolean tag 17
+  call_id: int64 tag 18
+  request: bytes tag 19
+  response: bytes tag 20
+  refusing_node: int32 as broker_id = -1 tag 21
+  leader_id: int32 as broker_id = -1 tag 22
+  leader_host: string tag 23
+  leader_port: uint16 tag 24

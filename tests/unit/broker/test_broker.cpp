@@ -33,7 +33,11 @@ struct test_broker::test_environment final : broker::environment {
     ADD_FAILURE() << "no peers";
   }
   void renew_connection(broker_id, broker::peer_lane) override { ADD_FAILURE() << "no peers"; }
-  void knock(const broker::peer_address&, unique_function<void(bool)>) override { ADD_FAILURE() << "no peers"; }
+  bool connect_peer(const broker::peer_address&, broker::peer_lane) override { return true; }
+  void send_on_connection(broker::connection_id, std::vector<std::byte>) override { ADD_FAILURE() << "no peers"; }
+  void probe_host(const broker::peer_address&, duration, unique_function<void(broker::host_state)>) override {
+    ADD_FAILURE() << "no peers";
+  }
   void log(broker::log_level, broker::log_component component, const std::string& sentence) const override {
     if (component != broker::log_component::events) logged().push_back(sentence);
     owner.said_by[component].push_back(sentence);

@@ -24,10 +24,16 @@ void test_cluster::kill(broker_id id, crash_kind kind, bool noticed) {
   dead.forget();
   dead.is_known_down = noticed;
   if (!noticed) return;
+  std::erase_if(network_, [id](const auto& p) { return p.second.from.node == id && p.second.call == 0; });
   end_calls_to(id);
   for (auto& n : nodes_) {
-    if (n->is_up()) n->at(0).on_peer_down(id, now_of(*n));
-    if (n->is_up()) n->at(0).end_of_batch(now_of(*n));
+    if (!n->is_up()) continue;
+    if (const auto inbound = n->connections.extract({id, shard_id{0}, broker::peer_lane::quorum})) {
+      for (std::uint32_t i = 0; i < n->environments.size(); ++i) disconnect(n->id, i, inbound.mapped());
+    }
+    n->at(0).on_peer_up(id, now_of(*n));  // connections are implicit here, and only the loss of one proves a crash
+    n->at(0).on_peer_down(id, now_of(*n));
+    n->at(0).end_of_batch(now_of(*n));
   }
 }
 
@@ -129,12 +135,29 @@ void test_cluster::end_calls_to(broker_id id) {
   }
 }
 
+void test_cluster::sim_environment::send_on_connection(broker::connection_id connection, std::vector<std::byte> frame) {
+  for (const auto& [key, open] : owner.connections) {
+    const auto [node, shard, lane] = key;
+    if (open == connection)
+      owner.cluster.send({{node, shard}, owner.id, lane, 0, copy_of(bytes_view(frame).subspan(4)), true});
+  }
+}
+
+void test_cluster::sim_environment::probe_host(const broker::peer_address& to, duration timeout,
+                                               unique_function<void(broker::host_state)> done) {
+  using enum broker::host_state;
+  auto& c = owner.cluster;
+  const auto state = !c.answers(owner.id, to.id) ? unreachable : c.is_up(to.id) ? accepts : refuses;
+  c.knocks_.emplace(c.now_ + (state == unreachable ? timeout : std::chrono::milliseconds(1)),
+                    knock_answer{owner.id, id, owner.life, state, std::move(done)});
+}
+
 void test_cluster::answer_knock() {
   auto k = std::move(knocks_.extract(knocks_.begin()).mapped());
   auto& n = node_of(k.node);
   if (!n.is_up() || n.life != k.life) return;
   n.environments[k.shard.value()]->inbox.push_back(
-      [done = std::move(k.done), is_there = k.is_there](broker::shard&) mutable { done(is_there); });
+      [done = std::move(k.done), state = k.state](broker::shard&) mutable { done(state); });
 }
 
 bool test_cluster::step() {
@@ -194,6 +217,10 @@ void test_cluster::deliver_answer(packet p) {
   auto& n = node_of(p.from.node);
   if (!n.is_up() || n.is_cut_off) return;
   auto& env = *n.environments.at(p.from.shard.value());
+  if (p.call == 0) {
+    n.at(0).on_peer_frame({p.to, "node" + std::to_string(p.to.value()), 9093}, std::move(p.bytes), now_of(n));
+    return n.at(0).end_of_batch(now_of(n));
+  }
   // A connection that breaks takes the answer along.
   if (random_.below(100) < lost_percent) return env.end_call(p.call, errc::closed);
   env.answered(p.call, std::move(p.bytes));

@@ -156,12 +156,10 @@ class test_cluster {
       owner.cluster.deaf_.erase({owner.id, id, peer, lane});
       end_calls(peer, lane);
     }
-    void knock(const broker::peer_address& to, unique_function<void(bool)> done) override {
-      auto& c = owner.cluster;
-      const bool is_there = c.answers(owner.id, to.id);
-      c.knocks_.emplace(c.now_ + std::chrono::milliseconds(is_there ? 1 : 200),
-                        knock_answer{owner.id, id, owner.life, is_there, std::move(done)});
-    }
+    bool connect_peer(const broker::peer_address&, broker::peer_lane) override { return true; }
+    void send_on_connection(broker::connection_id connection, std::vector<std::byte> frame) override;
+    void probe_host(const broker::peer_address& to, duration timeout,
+                    unique_function<void(broker::host_state)> done) override;
     void answered(std::uint64_t number, std::shared_ptr<buffer> answer) {
       const auto found = calls.extract(number);
       if (!found) return;
@@ -303,8 +301,8 @@ class test_cluster {
     broker_id node;
     shard_id shard;
     int life = 0;  // of the node that asked
-    bool is_there = false;
-    unique_function<void(bool)> done;
+    broker::host_state state{};
+    unique_function<void(broker::host_state)> done;
   };
   // Whether a connection is accepted or refused, which a process that stands still doesn't keep its host from.
   bool answers(broker_id from, broker_id to) {

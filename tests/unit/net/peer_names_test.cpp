@@ -67,6 +67,21 @@ TEST_F(peer_name_cache, uses_the_last_address_until_a_slow_lookup_returns) {
   EXPECT_EQ(found, (outcomes{1, 1, 2}));
 }
 
+TEST_F(peer_name_cache, shares_the_last_address_between_shards) {
+  const auto last = std::make_shared<last_addresses>();
+  for (const auto& response : {address(7), peer_names::found(fail(errc::unreachable, "SERVFAIL"))}) {
+    dns_response = response;
+    const auto run = [](unique_function<void()> work, unique_function<void()> done) {
+      work();
+      done();
+    };
+    peer_names of_shard(
+        timers, run, [](const std::string&) { return dns_response; }, last);
+    of_shard.find("node.test", now, [this](const auto& f) { found.push_back(f ? f->front().bytes.back() : -1); });
+  }
+  EXPECT_EQ(found, (outcomes{7, 7}));
+}
+
 TEST_F(peer_name_cache, forgets_the_address_of_a_deleted_name) {
   for (const auto code : {errc::not_found, errc::unreachable}) {
     find();

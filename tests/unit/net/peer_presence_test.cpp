@@ -124,25 +124,28 @@ TEST(peer_presence, a_pause_of_this_process_does_not_make_others_dead) {
 }
 
 // What a knock there finds out.
-bool is_there(linked_shard& shard, std::uint16_t port) {
-  std::promise<bool> answer;
-  shard.server().run(0, [&] { shard.env().knock(shard.at(port), [&](bool there) { answer.set_value(there); }); });
+broker::host_state probe(linked_shard& shard, std::uint16_t port) {
+  std::promise<broker::host_state> answer;
+  shard.server().run(0, [&] {
+    shard.env().probe_host(shard.at(port), std::chrono::milliseconds(200),
+                           [&](broker::host_state state) { answer.set_value(state); });
+  });
   return answer.get_future().get();
 }
 
 TEST(peer_presence, whoever_accepts_or_refuses_a_connection_is_there) {
   other_node node;
   linked_shard shard;
-  EXPECT_TRUE(is_there(shard, node.port())) << "its process does nothing";
+  EXPECT_EQ(probe(shard, node.port()), broker::host_state::accepts) << "its process does nothing";
   node.stop_listening();
-  EXPECT_TRUE(is_there(shard, node.port()));
+  EXPECT_EQ(probe(shard, node.port()), broker::host_state::refuses);
 }
 
 TEST(peer_presence, a_host_that_answers_nothing_is_not_there) {
   other_node node(0, 0);
   full_queue full(node.port());
   linked_shard shard;
-  EXPECT_FALSE(is_there(shard, node.port()));
+  EXPECT_EQ(probe(shard, node.port()), broker::host_state::unreachable);
 }
 
 TEST(peer_presence, a_silent_connection_is_not_a_dead_node) {

@@ -1,0 +1,51 @@
+#include "host_probes.hpp"
+
+#include <algorithm>
+
+namespace jackdaw::broker {
+namespace {
+
+constexpr duration local_probe_timeout = std::chrono::milliseconds(200);
+constexpr duration round_trip_max = std::chrono::seconds(2);
+// The first sample may include a DNS lookup.
+constexpr int round_trip_samples = 2;
+
+}  // namespace
+
+host_probes::host host_probes::find(broker_id id) const {
+  const auto found = hosts_.find(id);
+  return found == hosts_.end() ? host{} : found->second;
+}
+
+duration host_probes::longest_round_trip() const {
+  duration longest{};
+  for (const auto& [id, h] : hosts_) longest = std::max(longest, h.round_trip);
+  return longest;
+}
+
+task<host_state> host_probes::probe_within(peer_address at, duration timeout) {
+  co_return co_await wait_for<host_state>(
+      [&](resumer<host_state> done) { shard_.env.probe_host(at, timeout, std::move(done)); });
+}
+
+task<host_state> host_probes::probe(peer_address at) {
+  const auto timeout = local_probe_timeout + 2 * round_trip(at.id);
+  co_return co_await probe_within(at, timeout);
+}
+
+task<> host_probes::measure(peer_address at, bool is_connected) {
+  auto& h = hosts_[at.id];
+  const auto number = ++h.measurements;
+  if (is_connected) h.when_running = host_state::accepts;
+  auto shortest = round_trip_max;
+  for (int i = 0; i < round_trip_samples; ++i) {
+    const auto started = shard_.now.steady;
+    const auto state = co_await probe_within(at, round_trip_max);
+    if (h.measurements != number) co_return;
+    if (i == 0 && !is_connected) h.when_running = state;
+    if (state != host_state::accepts) co_return;
+    h.round_trip = shortest = std::min(shortest, shard_.now.steady - started);
+  }
+}
+
+}  // namespace jackdaw::broker

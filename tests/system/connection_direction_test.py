@@ -1,0 +1,57 @@
+#!/usr/bin/env python3
+"""Dedicated controllers need no connections to brokers, and no keys for the brokers' listeners."""
+import pathlib
+import re
+import tempfile
+import unittest
+
+from broker import free_port
+from node_protocols_test import Nodes, make_keys
+
+
+def edit_properties(node, pattern, replacement):
+    file = node.folder / 'server.properties'
+    text, count = re.subn(pattern, replacement, file.read_text(), flags=re.MULTILINE)
+    assert count > 0, pattern
+    file.write_text(text)
+
+
+class ConnectionDirection(unittest.TestCase):
+    def setUp(self):
+        keys = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-test-')))
+        make_keys(keys)
+        self.cluster = self.enterContext(Nodes(keys, 'apart', 'PLAINTEXT', 'SASL_SSL', 'PLAIN'))
+        self.controllers = [node for number, node in self.cluster.nodes.items() if number not in self.cluster.clients]
+        for controller in self.controllers:
+            edit_properties(controller, r'\.pem$', '.missing')
+
+    def commit_and_read(self):
+        self.cluster.start()
+        self.cluster.write()
+        self.cluster.check()
+        for controller in self.controllers:
+            self.assertNotIn('Handshake with node failed', controller.output())
+
+    def test_transactions_and_crash_detection_need_no_keys(self):
+        self.commit_and_read()
+        self.cluster.nodes[2].kill()
+        self.cluster.nodes[1].said('Broker fenced.*new connections refused')
+
+    def test_any_controller_serves_as_the_only_bootstrap_server(self):
+        # At least one of the two is not the active controller.
+        for broker, voter in zip(self.cluster.clients, self.cluster.voters.split(',')[:2], strict=True):
+            edit_properties(self.cluster.nodes[broker], r'^controller\.quorum\.voters=.*',
+                            'controller.quorum.bootstrap.servers=' + voter.partition('@')[2])
+        self.commit_and_read()
+
+    def test_broker_whose_address_refuses_connections_serves_transactions(self):
+        self.cluster.nodes.pop(2).__exit__()
+        del self.cluster.clients[2]
+        advertised = f'CLIENTS://127.0.0.1:{self.cluster.clients[1]},NODES://127.0.0.1:{free_port()}'
+        edit_properties(self.cluster.nodes[1], '^min.insync.replicas=2', f'advertised.listeners={advertised}')
+        self.commit_and_read()
+        self.assertNotIn('Broker fenced', self.cluster.nodes[1].output())
+
+
+if __name__ == '__main__':
+    unittest.main()
