@@ -1,9 +1,5 @@
 #include "peer_connection.hpp"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
-#include <sys/socket.h>
-
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
@@ -11,7 +7,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/endian.hpp"
-#include "peer_names.hpp"
+#include "peer_socket.hpp"
 
 namespace jackdaw::net {
 
@@ -19,49 +15,12 @@ namespace {
 
 // What one connection may read before others have a turn.
 constexpr std::size_t peer_turn_bytes = 1024 * 1024;
-// A connection that was cut without a word ends after so long: unacknowledged bytes, or none to send.
-constexpr int silent_cut_ms = 10'000;
-constexpr int keepalive_idle_s = 5;
-constexpr int keepalive_probes = 5;  // one each second
 
 constexpr std::string_view same_protocol =
     "set the same protocol for that listener in both nodes' listener.security.protocol.map";
 
 // A server that speaks TLS answers plain text with an alert (RFC 8446, 5.1 and 6), which is read as a size.
 constexpr bool is_tls_alert(std::int32_t size) noexcept { return size >> 16 == 0x1503; }
-
-void set_peer_option(int fd, int level, int name, int value) { ::setsockopt(fd, level, name, &value, sizeof value); }
-
-unique_fd peer_socket(int family) {
-  unique_fd fd(::socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (!fd) return fd;
-  set_peer_option(fd.get(), IPPROTO_TCP, TCP_NODELAY, 1);
-  set_peer_option(fd.get(), IPPROTO_TCP, TCP_USER_TIMEOUT, silent_cut_ms);
-  set_peer_option(fd.get(), SOL_SOCKET, SO_KEEPALIVE, 1);
-  set_peer_option(fd.get(), IPPROTO_TCP, TCP_KEEPIDLE, keepalive_idle_s);
-  set_peer_option(fd.get(), IPPROTO_TCP, TCP_KEEPINTVL, 1);
-  set_peer_option(fd.get(), IPPROTO_TCP, TCP_KEEPCNT, keepalive_probes);
-  return fd;
-}
-
-// What became of connect(): 0, EINPROGRESS while the outcome is open, or what stands against it.
-int connect_outcome(int fd) {
-  int error = 0;
-  socklen_t size = sizeof error;
-  if (::getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size) != 0) return errno;
-  if (error != 0) return error;
-  sockaddr_storage there{};
-  sockaddr_storage here{};
-  socklen_t there_size = sizeof there;
-  socklen_t here_size = sizeof here;
-  if (::getpeername(fd, reinterpret_cast<sockaddr*>(&there), &there_size) != 0) {
-    return errno == ENOTCONN ? EINPROGRESS : errno;
-  }
-  ::getsockname(fd, reinterpret_cast<sockaddr*>(&here), &here_size);
-  // On one machine a socket may get the very port that it connects to, and then talks to itself: no node listens there.
-  const bool is_itself = here_size == there_size && std::memcmp(&here, &there, here_size) == 0;
-  return is_itself ? ECONNREFUSED : 0;
-}
 
 }  // namespace
 
@@ -73,18 +32,9 @@ std::unique_ptr<peer_connection> peer_connection::open(poller& sockets, const pe
 }
 
 bool peer_connection::connect(poller& sockets, const peer_place& place, int& error) {
-  sockaddr_storage to{};
-  const socklen_t size = socket_address_of(place.ip, place.port, to);
-  unique_fd fd = peer_socket(to.ss_family);
-  if (!fd || (::connect(fd.get(), reinterpret_cast<const sockaddr*>(&to), size) != 0 && errno != EINPROGRESS)) {
-    error = errno;
-    return false;
-  }
-  socket_ = fd.get();
   security_ = place.security;
   expected_ = place.expected;
-  stream_ = security_->tls ? make_tls_stream_to(sockets, std::move(fd), security_->tls, *place.host, error)
-                           : make_plain_stream(sockets, std::move(fd), error);
+  stream_ = open_peer_socket(sockets, place, socket_, error);
   if (error != 0) return false;
   wait(readiness::writable);
   return true;
