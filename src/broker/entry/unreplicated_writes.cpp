@@ -19,6 +19,13 @@ constexpr duration relay_period = std::chrono::minutes(11);
 unreplicated_writes::unreplicated_writes(shard_state& shard)
     : shard_(shard), is_enabled_(shard.config().fast_failover == "safe"), tasks_(shard.tasks) {}
 
+// Followers are included: the partition's shard may already have an image in which this broker leads.
+bool unreplicated_writes::needs_admission(const metadata::topic& topic, partition_id partition) const {
+  if (!topic.has(partition)) return false;
+  const auto& replicas = topic.partition(partition).replicas;
+  return replicas.size() > 1 && replicas.contains(shard_.node_id());
+}
+
 bool unreplicated_writes::admit(const uuid& topic) {
   const auto [entry, is_new] = topics_.try_emplace(topic);
   entry->second.last_write = shard_.now.steady;

@@ -19,6 +19,7 @@ class unreplicated_writes {
 
   // Whether jackdaw.fast.failover is `safe`. Otherwise, writes need no admission.
   bool is_enabled() const noexcept { return is_enabled_; }
+  bool needs_admission(const metadata::topic& topic, partition_id partition) const;
   // False: the request must wait in lost_leaders, which is woken when the topic is admitted.
   bool admit(const uuid& topic);
 

@@ -104,13 +104,8 @@ class produce_operation {
     bool waits = false;
     for (const auto& topic : request_.topic_data) {
       const auto* known = find(topic);
-      // Followers are included: the partition's shard may already have an image in which this broker leads.
-      const auto is_replicated_here = [&](const auto& p) {
-        if (!known->has(p.index)) return false;
-        const auto& replicas = known->partition(p.index).replicas;
-        return replicas.size() > 1 && replicas.contains(r_->home().node_id());
-      };
-      if (known != nullptr && std::ranges::any_of(topic.partition_data, is_replicated_here))
+      const auto is_affected = [&](const auto& p) { return writes.needs_admission(*known, p.index); };
+      if (known != nullptr && std::ranges::any_of(topic.partition_data, is_affected))
         waits |= !writes.admit(known->id());
     }
     return waits;

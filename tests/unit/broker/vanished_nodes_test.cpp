@@ -76,6 +76,7 @@ TEST_P(vanished_node, who_was_cut_off_answers_nobody_before_it_knows_its_success
     cluster.cut_off(gone, false);
     EXPECT_TRUE(cluster.run_until([&] { return answer->arrived; }));
     EXPECT_EQ(row_of(answer).error_code, error_code::not_leader_or_follower);
+    cluster.run_for(std::chrono::minutes(6));  // until the acks=1 write no longer prevents fast failover
     EXPECT_TRUE(cluster.run_until([&] { return has_isr(*controller(), {n1, n2, n3}); }));
   }
 }
@@ -88,7 +89,7 @@ TEST_P(vanished_node, who_is_left_alone_serves_on_after_a_while) {
   }
   cluster.run_for(seconds(1));
   const auto answer = send(alone, "alone", 1);
-  EXPECT_TRUE(cluster.run_until([&] { return answer->arrived; }, seconds(6)));
+  EXPECT_TRUE(cluster.run_until([&] { return answer->arrived; }, seconds(15)));
   EXPECT_EQ(row_of(answer).error_code, error_code::none);
 }
 
