@@ -216,7 +216,7 @@ void active_coordinator::sweep_shares() {
   perform(std::move(effects));
   shares_.is_running = !shares_.after.empty() || shares_.again;
   if (!shares_.is_running) return;
-  shares_.next = host_.timers().schedule(host_.now().steady + pause_between_turns, [this] { sweep_shares(); });
+  shares_.next = host_.timers().schedule(host_.after(pause_between_turns), [this] { sweep_shares(); });
 }
 
 void active_coordinator::sweep_topics() {
@@ -231,7 +231,7 @@ void active_coordinator::sweep_topics() {
   perform(std::move(effects));
   topics_.is_running = !topics_.after.empty() || topics_.again;
   if (!topics_.is_running) return;
-  topics_.next = host_.timers().schedule(host_.now().steady + pause_between_turns, [this] { sweep_topics(); });
+  topics_.next = host_.timers().schedule(host_.after(pause_between_turns), [this] { sweep_topics(); });
 }
 
 // Looks that wait are put off if the interval has changed.
@@ -245,7 +245,7 @@ void active_coordinator::repeat_look(periodic_look& p, std::int64_t interval_ms,
   if (p.interval_ms == interval_ms && p.next != timer_queue::handle{}) return;
   host_.timers().cancel(p.next);
   p.interval_ms = interval_ms;
-  p.next = host_.timers().schedule(host_.now().steady + duration_of_ms(interval_ms), [this, &p, look] {
+  p.next = host_.timers().schedule(host_.after(duration_of_ms(interval_ms)), [this, &p, look] {
     p.next = {};
     (this->*look)();
     repeat_look(p, p.interval_ms, look);
@@ -269,8 +269,7 @@ void active_coordinator::expire_some(sweep& s, Part& part) {
   perform(std::move(effects), &retention_expired);
   s.is_running = !s.after.empty();
   if (!s.is_running) return;
-  s.next =
-      host_.timers().schedule(host_.now().steady + pause_between_turns, [this, &s, &part] { expire_some(s, part); });
+  s.next = host_.timers().schedule(host_.after(pause_between_turns), [this, &s, &part] { expire_some(s, part); });
 }
 
 }  // namespace jackdaw::broker

@@ -83,7 +83,9 @@ class active_coordinator {
   // This node's clock was compared with others.
   void clocks_compared();
   void on_wake();
-  time_point wake_at() const noexcept { return core_.next_deadline(); }
+  time_point wake_at() const noexcept { return host_.to_shard_time(core_.next_deadline()); }
+  // The process was paused. It could not receive heartbeats, so the pause does not count toward any timeout.
+  void skip_pause(duration pause) noexcept { host_.skip_pause(pause); }
 
   const coordinator::group_runtime& groups() const noexcept { return core_.groups; }
   // The groups as they are committed at this moment, to be read on any thread.

@@ -106,6 +106,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   // Shard 0 has read no message for so long, so the silence of other nodes in that time says nothing about them.
   void did_not_listen(duration time) {
     quorum_.did_not_listen(time);
+    // Only a leader with followers wakes often enough to distinguish a pause from idle time.
+    if (coordinator() != nullptr && !raft()->followers().empty()) coordinator()->skip_pause(time);
     if (roles_) roles_->watch.listens_again();
   }
   // `done` runs once this node knows what was decided while it stood still or was cut off; at once unless it did.

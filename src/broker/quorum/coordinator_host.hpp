@@ -20,8 +20,19 @@ class coordinator_host {
                    const coordinator::node_limits& limits) noexcept
       : control_shard_(control_shard), clock_(clock), limits_(limits) {}
 
-  // When the event came that is being worked on, by the cluster's time.
-  now_t now() const noexcept { return clock_.read(control_shard_.now); }
+  // When the event came that is being worked on, by the cluster's time. The steady time excludes pauses.
+  now_t now() const noexcept {
+    auto now = clock_.read(control_shard_.now);
+    now.steady -= paused_;
+    return now;
+  }
+  void skip_pause(duration pause) noexcept { paused_ += pause; }
+  // Converts a time based on now() to the shard's clock.
+  time_point to_shard_time(time_point when) const noexcept {
+    return when > time_point::max() - paused_ ? time_point::max() : when + paused_;
+  }
+  // A deadline for timers().
+  time_point after(duration delay) const noexcept { return control_shard_.now.steady + delay; }
   // Whether that is right, as far as the nodes' clocks tell.
   bool is_time_known() const noexcept { return clock_.is_agreed(); }
   // Whether what is old by this time may be removed.
@@ -39,6 +50,7 @@ class coordinator_host {
   shard_context& control_shard_;
   const cluster_clock& clock_;
   coordinator::node_limits limits_;
+  duration paused_{};
 };
 
 }  // namespace jackdaw::broker
