@@ -21,6 +21,7 @@ constexpr source_row sources[] = {
     {"/partitions/", log_component::partitions},
     {"/shares/", log_component::partitions},
     {"/views/", log_component::groups},
+    {"/entry/quorum_outage", log_component::groups},
     {"/handlers/sasl", log_component::security},
     {"/entry/denials", log_component::security},
     {"/entry/refused_logins", log_component::security},

@@ -20,11 +20,8 @@
 namespace jackdaw::broker {
 namespace {
 
-// Elections take milliseconds; two that fail, by lost messages, seconds. Kafka's clients wait 30 s for an answer, so
-// after a refusal they still have time to try another broker.
-constexpr duration controller_wait_max = std::chrono::seconds(5);
 // A node that lags behind the controller mustn't keep clients from hearing what the controller did.
-constexpr duration settle_at_most = std::chrono::seconds(1);
+constexpr duration settle_timeout_min = std::chrono::seconds(1);
 constexpr duration first_pause = std::chrono::milliseconds(1);
 constexpr duration longest_pause = std::chrono::milliseconds(100);
 
@@ -54,11 +51,9 @@ std::int32_t timeout_ms_of(const request& r, protocol::api_key key) {
   }
 }
 
-duration longest_wait(const request& r, protocol::api_key key) {
+duration longest_wait(const request& r, protocol::api_key key, duration limit) {
   const auto requested_timeout_ms = timeout_ms_of(r, key);
-  return requested_timeout_ms > 0
-             ? std::min<duration>(controller_wait_max, std::chrono::milliseconds(requested_timeout_ms))
-             : controller_wait_max;
+  return requested_timeout_ms > 0 ? std::min<duration>(limit, std::chrono::milliseconds(requested_timeout_ms)) : limit;
 }
 
 // A client whose JoinGroup is refused here may join through another broker as a new member (KafkaJS does): the other
@@ -112,11 +107,11 @@ void forwarding::pass_on(request_ptr r, const api_entry& entry) {
     if (entry.key == protocol::api_key::join_group) withdraw_join(shard_, *r);
     return refuse(n, {std::move(r), &entry});
   }
-  const auto give_up = shard_.now.steady + longest_wait(*r, entry.key);
+  const auto give_up = shard_.now.steady + longest_wait(*r, entry.key, controller_wait_max);
   passed p{std::move(r), &entry, give_up};
   // Requests that wait already go first.
   const bool waits = !waiting_.empty() || !is_controller_known();
-  if (!waits && shard_.controller.is_here) return handle_here(n, std::move(p));
+  if (!waits && shard_.controller.is_here) return route(n, std::move(p));
   if (has_stopped_) return refuse(n, std::move(p));
   if (auto* c = p.r->client()) c->forwarded.push_back(n);
   if (waits) return enqueue(n, std::move(p));
@@ -124,11 +119,12 @@ void forwarding::pass_on(request_ptr r, const api_entry& entry) {
 }
 
 void forwarding::enqueue(number n, passed p) {
-  p.timer = shard_.timers.schedule(p.give_up, [this, n] { give_up(n); });
+  p.timer = shard_.timers.schedule(deadline_of(p), [this, n] { give_up(n); });
   waiting_.emplace(n, std::move(p));
 }
 
 void forwarding::route(number n, passed p) {
+  if (take_full_heartbeat_requirement(p)) return refuse(n, std::move(p));
   if (shard_.controller.is_here) return handle_here(n, std::move(p));
   send(n, std::move(p));
 }
@@ -193,7 +189,9 @@ void forwarding::on_response(number n, passed p, std::shared_ptr<buffer> frame) 
 // Answers when this node has the change, too, so that the client finds it here at once.
 void forwarding::settle(number n, passed p, raft_index changed) {
   if (changed <= raft_index{}) return hand_back(n, p);
-  p.timer = shard_.timers.schedule(shard_.now.steady + settle_at_most, [this, n] { send_settled(n); });
+  // The request's own duration reflects the network and the disks, which also delay this node's copy of the log.
+  const auto timeout = std::min<duration>(settle_timeout_min + 2 * (shard_.now.steady - p.sent), controller_wait_max);
+  p.timer = shard_.timers.schedule(shard_.now.steady + timeout, [this, n] { send_settled(n); });
   away_.emplace(n, std::move(p));
   tasks_.spawn(send_when_published(n, changed));
 }
@@ -234,6 +232,7 @@ void forwarding::on_response_lost(number n, passed p) {
     p.give_up = shard_.now.steady + controller_wait_max;
     return retry(n, std::move(p));
   }
+  if (outage_.since()) require_full_heartbeat(*p.r);
   refuse(n, std::move(p));
 }
 
@@ -249,6 +248,7 @@ void forwarding::forget(number n, const request& r) {
 
 void forwarding::closed(const connection& c) {
   forget_producer(c.info.id);
+  needs_full_heartbeat_.erase(c.info.id);
   for (const auto n : c.forwarded) {
     if (auto gone = waiting_.extract(n)) shard_.timers.cancel(gone.mapped().timer);
     if (auto gone = away_.extract(n)) shard_.timers.cancel(gone.mapped().timer);
@@ -262,7 +262,9 @@ void forwarding::controller_moved() {
   if (!away_.empty()) {
     shard_.timers.schedule(shard_.now.steady + controller_wait_max, [this, n = last_] { abandon(n); });
   }
-  if (is_controller_known()) route_waiting();
+  if (!is_controller_known()) return begin_outage();
+  outage_.end();
+  route_waiting();
 }
 
 void forwarding::abandon(number n) {
@@ -297,12 +299,14 @@ void forwarding::route_waiting() {
 void forwarding::give_up(number n) {
   auto found = waiting_.extract(n);
   JD_ASSERT(found, n);
+  unblock_heartbeat(n, found.mapped());
   refuse(n, std::move(found.mapped()));
 }
 
 void forwarding::stop() {
   has_stopped_ = true;
   leaders_.stop();
+  outage_.end();
   for (auto& [n, p] : std::exchange(waiting_, {})) {
     shard_.timers.cancel(p.timer);
     refuse(n, std::move(p));

@@ -12,14 +12,17 @@
 // A request is executed at most once, unless it is repeatable, and never after a later one of its connection.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <unordered_map>
+#include <unordered_set>
 
 #include "api_entry.hpp"
 #include "context/waits.hpp"
 #include "lost_leaders.hpp"
+#include "quorum_outage.hpp"
 #include "shard_state.hpp"
 
 namespace jackdaw::broker {
@@ -43,11 +46,19 @@ class forwarding {
   task<> notify_transactional_clients();
   // Requests that wait for the next leader of a partition.
   lost_leaders& leaders() noexcept { return leaders_; }
+  quorum_outage& outage() noexcept { return outage_; }
+  // The member may have missed a new assignment, and a local response would hide that. Its connection's first heartbeat
+  // after the outage is rejected, so that the client sends all fields and receives its assignment.
+  void require_full_heartbeat(const request& r);
   // From here on no request waits for a controller, or for a controller's answer.
   void stop();
   bool has_stopped() const noexcept { return has_stopped_; }
 
  private:
+  // Elections take milliseconds; two that fail, by lost messages, seconds. Kafka's clients wait 30 s for an answer, so
+  // after a refusal they still have time to try another broker.
+  static constexpr duration controller_wait_max = std::chrono::seconds(5);
+
   struct passed {
     request_ptr r;
     const api_entry* entry = nullptr;
@@ -84,9 +95,16 @@ class forwarding {
   void try_later();
   void route_waiting();
   void give_up(number n);
+  // forwarding_outage.cpp
+  time_point deadline_of(const passed& p) const;
+  void begin_outage();
+  void unblock_heartbeat(number n, const passed& p);
+  bool take_full_heartbeat_requirement(const passed& p);
 
   shard_state& shard_;
   lost_leaders leaders_;
+  quorum_outage outage_{shard_};
+  std::unordered_set<connection_id> needs_full_heartbeat_;
   number last_ = 0;
   std::map<number, passed> waiting_;
   std::unordered_map<number, passed> away_;  // sent to a controller, or settling

@@ -5,14 +5,12 @@
 #include "jackdaw/protocol/coordinator_partition.hpp"
 
 namespace jackdaw::broker {
-namespace {
-
-bool may_coordinate(const metadata::broker_registered& b) { return !b.fenced && !b.shutting_down; }
-
-}  // namespace
 
 std::optional<broker_id> coordinator_of(const metadata::image& image, coordinator::state_topic topic,
-                                        std::string_view key) {
+                                        std::string_view key, const std::set<broker_id>& unavailable) {
+  const auto may_coordinate = [&](const metadata::broker_registered& b) {
+    return !b.fenced && !b.shutting_down && !unavailable.contains(b.id);
+  };
   if (const auto* found = image.find_topic(coordinator::name_of(topic))) {
     const auto partition = protocol::coordinator_partition(key, found->partition_count());
     const auto* leader = image.find_broker(found->partition(partition).leader);

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string_view>
 
 #include "context/shard_context.hpp"
@@ -16,9 +17,9 @@ namespace jackdaw::broker {
 
 // As in Kafka the leader of the partition of `topic` that the key's hash gives. While this leader doesn't serve, or the
 // topic doesn't exist, another serving broker: the same one on every broker that has this image. Nothing: no broker
-// serves.
+// serves. `unavailable` brokers are skipped; no controller could fence them.
 std::optional<broker_id> coordinator_of(const metadata::image& image, coordinator::state_topic topic,
-                                        std::string_view key);
+                                        std::string_view key, const std::set<broker_id>& unavailable = {});
 
 // Removes the rows that another broker than this one coordinates.
 template <class Rows, class Key>

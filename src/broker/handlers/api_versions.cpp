@@ -6,6 +6,7 @@
 #include "entry/peer_messages.hpp"
 #include "handlers.hpp"
 #include "jackdaw/controller/features.hpp"
+#include "jackdaw/protocol/controller_status.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
 
 namespace jackdaw::broker {
@@ -71,6 +72,12 @@ void add_features(api_versions_response& answer, const shard_state& shard, std::
   }
 }
 
+protocol::controller_status controller_status_on(const shard_state& shard) {
+  using enum protocol::controller_status;
+  if (shard.controller.id != broker_id{}) return known;
+  return shard.held.is_first() ? absent_since_startup : absent;
+}
+
 }  // namespace
 
 void handle_api_versions(request_ptr r) {
@@ -111,6 +118,9 @@ void handle_api_versions(request_ptr r) {
     if (is_advertised(e, *c, r->home())) answer.api_keys.push_back(version_row(e));
   }
   if (r->version() >= 3) add_features(answer, r->home(), r->version());
+  const auto status = static_cast<std::byte>(controller_status_on(r->home()));
+  if (asked.unknown_tags.find(protocol::controller_status_tag) != nullptr)
+    answer.unknown_tags.add({protocol::controller_status_tag, bytes_view(&status, 1)});
   r->respond(answer);
 }
 

@@ -10,6 +10,7 @@
 #include "jackdaw/protocol/messages/consumer_group_describe.hpp"
 #include "jackdaw/protocol/messages/consumer_group_heartbeat.hpp"
 #include "jackdaw/security/host_rights.hpp"
+#include "local_heartbeat.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -93,6 +94,8 @@ void handle_consumer_group_heartbeat(request_ptr r) {
   protocol::consumer_group_heartbeat_request asked;
   if (!r->decode(asked)) return;
   auto core = to_core(*r, asked);
+  if (is_local_heartbeat(*r))
+    return answer_locally<consumer_answer>(std::move(r), asked.group_id, std::move(core), answer_heartbeat);
   ask_of<&coordinator::group_coordinator::consumer, consumer_answer>(
       std::move(r),
       [core = std::move(core)](coordinator::consumer_requests& groups, coordinator::waiter w, now_t now,

@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "cluster_view.hpp"
+#include "entry/forwarding.hpp"
 #include "entry/group_coordinators.hpp"
 #include "entry/shard_state.hpp"
 #include "handler_waits.hpp"
@@ -85,8 +86,9 @@ found_coordinator verdict_on_kind(std::int8_t kind, std::int16_t version, const 
   return {};
 }
 
-found_coordinator find_by_key(const metadata::image& image, state_topic topic, std::string_view key,
+found_coordinator find_by_key(const shard_state& shard, state_topic topic, std::string_view key,
                               std::string_view listener) {
+  const auto& image = *shard.image;
   if (topic == state_topic::shares && !is_share_key(key)) {
     return {error_code::invalid_request, "Invalid share coordinator key: expected GROUP:TOPIC-ID:PARTITION."};
   }
@@ -96,7 +98,7 @@ found_coordinator find_by_key(const metadata::image& image, state_topic topic, s
   if (image.find_topic(coordinator::name_of(topic)) == nullptr) {
     return {none, "The coordinator's internal topic is being created; try again."};
   }
-  const auto id = coordinator_of(image, topic, key);
+  const auto id = coordinator_of(image, topic, key, shard.forwarding->outage().status().unavailable_brokers);
   if (!id) return {none, "No broker is available; try again."};
   const auto* endpoint = endpoint_of(*image.find_broker(*id), listener);
   if (endpoint == nullptr) return {none, "The coordinator does not have the listener on which this request arrived."};
@@ -123,7 +125,7 @@ void answer_find(request& r, const find_coordinator_request& asked) {
       return found_coordinator{why, "Authorization failed."};
     return verdict.error != error_code::none
                ? verdict
-               : find_by_key(*image, *topic_of_kind(asked.key_type), key, c->info.listener);
+               : find_by_key(r.home(), *topic_of_kind(asked.key_type), key, c->info.listener);
   };
   protocol::find_coordinator_response answer;
   if (r.version() < version_many_keys) fill(answer, look_up(asked.key));

@@ -1,6 +1,7 @@
 // OffsetCommit, OffsetDelete.
 
 #include "ask_coordinator.hpp"
+#include "entry/forwarding.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/messages/offset_commit.hpp"
 #include "jackdaw/protocol/messages/offset_delete.hpp"
@@ -53,6 +54,9 @@ void handle_offset_commit(request_ptr r) {
   if (!r->decode(work.asked)) return;
   auto core = to_core(*r, work);
   if (core.offsets.empty()) return answer_commit(*r, work, {});
+  // After NOT_COORDINATOR, clients suspend their heartbeats to look for another coordinator. There is none to find.
+  if (r->is_refused() && r->home().forwarding->outage().status().verdict == outage_verdict::confirmed)
+    return answer_commit(*r, work, {error_code::coordinator_load_in_progress, {}});
   ask_coordinator<rows_answer>(
       std::move(r),
       [core = std::move(core)](active_coordinator& groups, request& it, auto done) mutable {

@@ -9,6 +9,7 @@
 #include "jackdaw/protocol/messages/join_group.hpp"
 #include "jackdaw/protocol/messages/leave_group.hpp"
 #include "jackdaw/protocol/messages/sync_group.hpp"
+#include "local_heartbeat.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -120,17 +121,19 @@ void handle_sync_group(request_ptr r) {
 void handle_heartbeat(request_ptr r) {
   protocol::heartbeat_request asked;
   if (!r->decode(asked)) return;
+  const coordinator::member_claim claim{asked.member_id, asked.group_instance_id, asked.generation_id};
+  const auto respond = [](request& it, error_code code) {
+    protocol::heartbeat_response message;
+    message.error_code = code;
+    it.respond(message);
+  };
+  if (is_local_heartbeat(*r)) return answer_locally<error_code>(std::move(r), asked.group_id, claim, respond);
   ask_coordinator<error_code>(
       std::move(r),
-      [asked](active_coordinator& groups, request&, auto done) mutable {
-        const coordinator::member_claim claim{asked.member_id, asked.group_instance_id, asked.generation_id};
-        done(groups.heartbeat(std::string(asked.group_id), claim));
+      [group = asked.group_id, claim](active_coordinator& groups, request&, auto done) mutable {
+        done(groups.heartbeat(std::string(group), claim));
       },
-      [](request& it, error_code code) {
-        protocol::heartbeat_response message;
-        message.error_code = code;
-        it.respond(message);
-      });
+      respond);
 }
 
 namespace {

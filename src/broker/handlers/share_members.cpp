@@ -8,6 +8,7 @@
 #include "jackdaw/coordinator/runtime/blank.hpp"
 #include "jackdaw/protocol/messages/share_group_describe.hpp"
 #include "jackdaw/protocol/messages/share_group_heartbeat.hpp"
+#include "local_heartbeat.hpp"
 #include "share_groups.hpp"
 
 namespace jackdaw::broker {
@@ -61,13 +62,16 @@ void handle_share_group_heartbeat(request_ptr r) {
   core.client_host = client_host_of(*r);
   if (asked.subscribed_topic_names)
     core.topics.emplace(asked.subscribed_topic_names->begin(), asked.subscribed_topic_names->end());
+  const auto respond = [id = asked.member_id](request& it, const share_answer& a) { answer_beat(it, id, a); };
+  if (is_local_heartbeat(*r))
+    return answer_locally<share_answer>(std::move(r), asked.group_id, std::move(core), respond);
   ask_of<&coordinator::group_coordinator::share, share_answer>(
       std::move(r),
       [group = std::string(asked.group_id), core = std::move(core)](
           coordinator::share_requests& shares, coordinator::waiter w, now_t now, auto& effects) mutable {
         shares.heartbeat(group, std::move(core), w, now, effects);
       },
-      [asked](request& it, const share_answer& a) { answer_beat(it, asked.member_id, a); });
+      respond);
 }
 
 // ---- ShareGroupDescribe

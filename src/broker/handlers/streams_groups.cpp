@@ -10,6 +10,7 @@
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/streams_group_heartbeat.hpp"
 #include "jackdaw/protocol/messages/streams_group_topology_description_update.hpp"
+#include "local_heartbeat.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -266,6 +267,8 @@ void handle_streams_group_heartbeat(request_ptr r) {
   if (asked.topology) {
     if (const auto wrong = take_topology(*asked.topology, core)) return answer_streams_heartbeat(*r, *wrong);
   }
+  if (is_local_heartbeat(*r))
+    return answer_locally<streams_answer>(std::move(r), asked.group_id, std::move(core), answer_streams_heartbeat);
   ask_of<&coordinator::group_coordinator::streams, streams_answer>(
       std::move(r),
       [group = std::string(asked.group_id), core = std::move(core)](

@@ -1,0 +1,125 @@
+#include "quorum_outage.hpp"
+
+#include <chrono>
+
+#include "forwarding.hpp"
+#include "jackdaw/coordinator/broker_settings.hpp"
+#include "jackdaw/protocol/controller_status.hpp"
+#include "quorum/cluster_member.hpp"
+#include "quorum/peer_calls.hpp"
+#include "shard_calls.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+constexpr duration outage_poll_interval = std::chrono::milliseconds(500);
+constexpr duration outage_report_lifetime = std::chrono::seconds(5);
+constexpr duration outage_probe_timeout = std::chrono::seconds(3);
+// Slow elections are not worth a warning.
+constexpr duration outage_logged_after = std::chrono::seconds(5);
+
+const char* outage_warning(outage_verdict verdict) {
+  switch (verdict) {
+    case outage_verdict::confirmed:
+      return "Group coordinator unavailable: the cluster has no active controller. This broker answers the heartbeats "
+             "of stable group members; offset commits, rebalances and transactions fail until the quorum returns";
+    case outage_verdict::partitioned:
+      return "Group coordinator unavailable: other nodes have an active controller, but this broker does not. It "
+             "rejects group heartbeats. Check its connections to the controllers";
+    case outage_verdict::unconfirmed: break;
+  }
+  return "Group coordinator unavailable: too few nodes respond to distinguish quorum loss from a network partition. "
+         "This broker answers the heartbeats of stable group members for one session timeout";
+}
+
+}  // namespace
+
+void quorum_outage::begin() {
+  if (since_) return;
+  since_ = unconfirmed_since_ = shard_.now.steady;
+  if (shard_.metadata && shard_.config().is_broker) tasks_.spawn(monitor());
+}
+
+void quorum_outage::end() {
+  tasks_.cancel();
+  since_.reset();
+  status_ = {};
+  reports_.clear();
+  polls_in_flight_.clear();
+  around_.reset();
+}
+
+std::optional<coordinator::local_groups> quorum_outage::local_groups() {
+  if (!since_ || status_.verdict == outage_verdict::partitioned) return std::nullopt;
+  if (!around_) {
+    const auto& image = shard_.metadata->committed();
+    broker_settings_ = coordinator::settings_of_brokers(*image);
+    around_ = coordinator::surroundings{coordinator::settings_from(broker_settings_, true, {}), image};
+  }
+  return coordinator::local_groups{shard_.metadata->state().groups(), *around_, shard_.now.steady - unconfirmed_since_};
+}
+
+task<> quorum_outage::monitor() {
+  std::optional<outage_verdict> logged;
+  for (;;) {
+    co_await pause(shard_, outage_poll_interval);
+    if (shard_.metadata->raft() == nullptr || shard_.metadata->state().groups().occupied().empty()) co_return;
+    const auto evidence = collect_evidence();
+    const auto status = assess_outage(evidence);
+    if (status.verdict == outage_verdict::confirmed) unconfirmed_since_ = shard_.now.steady;
+    if (status != status_) publish(status);
+    if (logged != status.verdict && shard_.is_in_service && shard_.now.steady >= *since_ + outage_logged_after) {
+      logged = status.verdict;
+      shard_.log(log_level::warning, outage_warning(status.verdict));
+    }
+    for (const auto id : evidence.voters) tasks_.spawn(poll(id, true));
+    for (const auto id : evidence.brokers) tasks_.spawn(poll(id, false));
+  }
+}
+
+outage_evidence quorum_outage::collect_evidence() const {
+  outage_evidence evidence{shard_.node_id()};
+  for (const auto& voter : shard_.metadata->raft()->voters().voters) evidence.voters.insert(voter.id);
+  for (const auto& [id, registration] : shard_.image->brokers()) evidence.brokers.insert(id);
+  for (const auto& [id, dated] : reports_) {
+    if (shard_.now.steady < dated.received + outage_report_lifetime) evidence.reports.emplace(id, dated.report);
+  }
+  return evidence;
+}
+
+// One request per node is in flight, without a timeout, so that a slow connection can complete.
+task<> quorum_outage::poll(broker_id id, bool is_voter) {
+  const auto address = is_voter ? shard_.metadata->address_of(id) : shard_.address_of_broker(id);
+  if (id == shard_.node_id() || !address || !polls_in_flight_.insert(id).second) co_return;
+  const auto report = co_await request_report(*address, is_voter ? peer_lane::forward : peer_lane::relay);
+  polls_in_flight_.erase(id);
+  if (report) reports_.insert_or_assign(id, dated_report{*report, shard_.now.steady});
+}
+
+task<std::optional<node_report>> quorum_outage::request_report(peer_address address, peer_lane lane) {
+  using protocol::controller_status;
+  constexpr auto version = protocol::controller_status_version;
+  auto request = own_request_frame(version, protocol::controller_status_request());
+  const auto frame = co_await call_peer(shard_, address, lane, std::move(request));
+  if (!frame) {
+    const auto host = co_await wait_for<host_state>(
+        [&](resumer<host_state> done) { shard_.env.probe_host(address, outage_probe_timeout, std::move(done)); });
+    if (host == host_state::refuses) co_return node_report::down;
+    co_return std::nullopt;
+  }
+  const auto response = protocol::decode_response<protocol::api_versions_response>((*frame)->view(), version);
+  if (!response) co_return std::nullopt;
+  const auto status = protocol::controller_status_of(response->body);
+  if (!status) co_return std::nullopt;
+  if (*status == controller_status::known) co_return node_report::has_controller;
+  co_return *status == controller_status::absent ? node_report::no_controller : node_report::starting;
+}
+
+void quorum_outage::publish(const outage_status& status) {
+  post_to_each_shard(shard_, [status](shard_state& s) {
+    auto& outage = s.forwarding->outage();
+    if (outage.since_) outage.status_ = status;
+  });
+}
+
+}  // namespace jackdaw::broker
