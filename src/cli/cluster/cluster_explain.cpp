@@ -43,17 +43,20 @@ namespace {
 void explain_cluster(context& ctx, const explain_cluster_options& o) {
   auto selection = parse_selection(o.topics);
   auto& client = ctx.client();
-  auto moves = list_moves(client);
+  const auto no_controller = controller_problem(client);
+  // Only the active controller can list reassignments.
+  auto moves = no_controller ? std::vector<ongoing_move>() : list_moves(client);
   auto partitions = partition_states(client, selection, moves);
   const auto found = explain(partitions, brokers_up(client));
-  const auto of_nodes = o.topics.empty() ? node_problems(client) : std::vector<node_problem>();
+  auto of_nodes = o.topics.empty() ? node_problems(client) : std::vector<node_problem>();
+  if (no_controller) of_nodes.insert(of_nodes.begin(), *no_controller);
   if (ctx.is_json()) {
     auto rows = rows_of(found);
     for (const auto& n : of_nodes) rows.add({std::string(n.name), {}, {}, n.found.what, n.found.way_out});
     ctx.print(rows);
     return;
   }
-  if (found.empty()) {
+  if (found.empty() && !no_controller) {
     ctx.note(counted(partitions.size(), "partition") + (partitions.size() == 1 ? " is" : " are") +
              " healthy: led by the preferred replica, with all replicas in sync");
   } else {

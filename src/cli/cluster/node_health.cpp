@@ -6,6 +6,25 @@
 
 namespace jackdaw::cli {
 
+node_problem no_active_controller(const std::set<broker_id>& brokers, bool is_partial) {
+  std::string ids;
+  for (const auto id : brokers) ids += fmt::format("{}{}", ids.empty() ? "" : ", ", id.value());
+  const auto where = fmt::format("{} {}", brokers.size() == 1 ? "broker" : "brokers", ids);
+  if (is_partial) {
+    return {"controller_unreachable",
+            {"Active controller unreachable from " + where + ": group and transaction requests fail there", "",
+             "check the server logs and the network connections to the controllers"}};
+  }
+  return {"no_active_controller",
+          {"No active controller (reported by " + where +
+               "). Unlike in Kafka, offset commits, rebalances, transactions and share acknowledgements need a "
+               "majority of the controllers. Members of stable groups keep their partitions, but only for a limited "
+               "time if their broker cannot rule out a network partition. Leader and ISR information may be stale",
+           "",
+           "start the stopped controllers or restore the network; see Quorum loss in "
+           "docs/operations/disaster-recovery.md"}};
+}
+
 node_problem broker_down(broker_id broker) {
   return {
       "broker_down",

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "jackdaw/base/ids.hpp"
@@ -21,6 +22,8 @@ struct node_problem {
 // From this share of its size on a disk is nearly full.
 inline constexpr double disk_share_warning = 0.8;
 
+// `is_partial`: other brokers have an active controller.
+node_problem no_active_controller(const std::set<broker_id>& brokers, bool is_partial);
 node_problem broker_down(broker_id broker);
 node_problem directory_failed(broker_id broker, const std::string& directory);
 // Nothing if there is room, or if the sizes, in bytes, aren't known (-1).

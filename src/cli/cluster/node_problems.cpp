@@ -6,9 +6,11 @@
 
 #include "jackdaw/base/config.hpp"
 #include "jackdaw/net/outlets.hpp"
+#include "jackdaw/protocol/controller_status.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/protocol/messages/describe_configs.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
+#include "kit/brokers_up.hpp"
 #include "top_activity.hpp"
 
 namespace jackdaw::cli {
@@ -85,6 +87,25 @@ void compare_settings(net::client& client, const std::vector<broker_id>& brokers
 }
 
 }  // namespace
+
+std::optional<node_problem> controller_problem(net::client& client) {
+  if (!client.refresh_metadata(std::vector<std::string>())) return std::nullopt;
+  std::set<broker_id> without_controller;
+  bool has_controller = false;
+  for (const auto id : brokers_up(client)) {
+    const auto response = client.call<protocol::api_versions_response>(protocol::controller_status_request(), id,
+                                                                       protocol::controller_status_version);
+    if (!response) continue;
+    const auto status = protocol::controller_status_of(response->body);
+    if (status == protocol::controller_status::known) {
+      has_controller = true;
+    } else if (status) {
+      without_controller.insert(id);
+    }
+  }
+  if (without_controller.empty()) return std::nullopt;
+  return no_active_controller(without_controller, has_controller);
+}
 
 std::vector<node_problem> node_problems(net::client& client) {
   std::vector<node_problem> out;

@@ -7,6 +7,9 @@
 
 namespace jackdaw::cli {
 
+// Nothing if every broker that responds has an active controller.
+std::optional<node_problem> controller_problem(net::client& client);
+
 // Asks every broker that serves. What one doesn't answer, or its user may not ask, is left out.
 std::vector<node_problem> node_problems(net::client& client);
 
