@@ -2,6 +2,7 @@
 
 #include "api_entry.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
+#include "jackdaw/protocol/messages/produce.hpp"
 #include "jackdaw/protocol/messages/sasl_handshake.hpp"
 #include "jackdaw/security/sasl.hpp"
 
@@ -31,6 +32,21 @@ bool waits_for_readiness(const api_entry& api, const protocol::request_header& h
   if (api.key == api_key::sasl_handshake) return needs_known_users(header.api_version, body);
   if (api.key == api_key::sasl_authenticate) return false;  // its handshake has waited
   return api.key != protocol::api_key::fetch || !is_of_replica(header.api_version, body);
+}
+
+bool is_group_liveness_request(const api_entry& api) {
+  using protocol::api_key;
+  return api.key == api_key::heartbeat || api.key == api_key::consumer_group_heartbeat ||
+         api.key == api_key::share_group_heartbeat || api.key == api_key::streams_group_heartbeat ||
+         api.key == api_key::find_coordinator;
+}
+
+bool is_unreplicated_write(const api_entry& api, const protocol::request_header& header, bytes_view body) {
+  if (api.key != protocol::api_key::produce) return false;
+  protocol::reader in(body);
+  protocol::produce_request produce;
+  produce.decode(in, header.api_version);
+  return in.ok() && (produce.acks == 0 || produce.acks == 1);
 }
 
 }  // namespace jackdaw::broker

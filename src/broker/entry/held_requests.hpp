@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -21,6 +22,11 @@ struct api_entry;
 // before they send anything. `body` is what follows `header`.
 bool waits_for_readiness(const api_entry& api, const protocol::request_header& header, bytes_view body);
 
+// Group heartbeats and FindCoordinator. They do not depend on partition leadership, and a delay can expire a session.
+bool is_group_liveness_request(const api_entry& api);
+// Produce with acks=0 or acks=1.
+bool is_unreplicated_write(const api_entry& api, const protocol::request_header& header, bytes_view body);
+
 // The held requests of one shard, in order. A connection has no more of them than it may have unanswered.
 class held_requests {
  public:
@@ -33,21 +39,27 @@ class held_requests {
   bool is_holding() const noexcept { return is_holding_; }
   // This node has yet to become ready for the first time.
   bool is_first() const noexcept { return is_first_; }
-  void hold(one request) { requests_.push_back(std::move(request)); }
+  bool contains(connection_id id) const { return connections_.contains(id); }
+  void hold(one request) {
+    connections_.insert(request.connection);
+    requests_.push_back(std::move(request));
+  }
   // Holds requests again, until end() is called once more.
   void begin_again() noexcept { is_holding_ = true; }
   // The connection is closed: the sinks of its requests go uncalled.
   void forget(connection_id id) {
-    std::erase_if(requests_, [id](const one& r) { return r.connection == id; });
+    if (connections_.erase(id) != 0) std::erase_if(requests_, [id](const one& r) { return r.connection == id; });
   }
   // Ends holding. Returns the requests that were held.
   std::vector<one> end() {
     is_holding_ = is_first_ = false;
+    connections_.clear();
     return std::exchange(requests_, {});
   }
 
  private:
   std::vector<one> requests_;
+  std::unordered_set<connection_id> connections_;  // of `requests_`
   bool is_holding_ = true;
   bool is_first_ = true;
 };

@@ -47,9 +47,12 @@ task<> unreplicated_writes::exclude_while_in_use(uuid topic) {
   shard_.env.post(control_shard_id, [topic](broker::shard& s) { s.state().metadata->failover().include(topic); });
 }
 
-void unreplicated_writes::note_unreachable() {
+void unreplicated_writes::note_unreachable(bool bypass_hold) {
   if (is_enabled_) relay_until_ = shard_.now.steady + relay_period;
+  if (bypass_hold) bypass_until_ = shard_.now.steady + duration_of_ms(shard_.config().broker_session_timeout_ms);
 }
+
+bool unreplicated_writes::bypasses_hold() const noexcept { return shard_.now.steady < bypass_until_; }
 
 bool unreplicated_writes::relays_unacknowledged() const noexcept { return shard_.now.steady < relay_until_; }
 

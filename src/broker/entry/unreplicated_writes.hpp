@@ -24,7 +24,9 @@ class unreplicated_writes {
   bool admit(const uuid& topic);
 
   // This broker was unreachable, so it may have lost leaderships that a Kafka broker would still have.
-  void note_unreachable();
+  // `bypass_hold`: acks=0 and acks=1 writes continue while other requests are held (held_requests.hpp).
+  void note_unreachable(bool bypass_hold);
+  bool bypasses_hold() const noexcept;
   // Whether acks=0 writes that reach a former leader are relayed. Their producers cannot retry.
   bool relays_unacknowledged() const noexcept;
 
@@ -40,6 +42,7 @@ class unreplicated_writes {
   bool is_enabled_;
   std::unordered_map<uuid, topic_state> topics_;
   time_point relay_until_ = time_point::min();
+  time_point bypass_until_ = time_point::min();
   task_scope tasks_;
 };
 

@@ -69,8 +69,11 @@ bool is_to_wait(const shard_state& s, const connection& c, const api_entry& api,
                 bytes_view body) {
   const bool is_login = api.key == protocol::api_key::sasl_handshake || api.key == protocol::api_key::sasl_authenticate;
   const bool is_exempt = c.is_for_controller && (is_login || !s.held.is_first());
-  return s.held.is_holding() && !is_exempt &&
-         (waits_for_readiness(api, header, body) || needs_stored_password(c, header, body));
+  if (!s.held.is_holding() || is_exempt) return false;
+  const bool may_bypass =
+      is_group_liveness_request(api) || (s.unreplicated->bypasses_hold() && is_unreplicated_write(api, header, body));
+  if (may_bypass && !s.held.is_first() && !s.held.contains(c.info.id)) return false;
+  return waits_for_readiness(api, header, body) || needs_stored_password(c, header, body);
 }
 
 }  // namespace
@@ -220,8 +223,8 @@ void note_peer(shard_state& control_shard, broker_id id, bool is_there) {
   });
 }
 
-void note_unreachable(shard_state& control_shard) {
-  post_to_each_shard(control_shard, [](shard_state& s) { s.unreplicated->note_unreachable(); });
+void note_unreachable(shard_state& control_shard, bool bypass_hold) {
+  post_to_each_shard(control_shard, [bypass_hold](shard_state& s) { s.unreplicated->note_unreachable(bypass_hold); });
 }
 
 // Answers the requests that clients sent before this node was ready.
@@ -276,7 +279,7 @@ void shard::start(unique_function<void(result<void>)> ready) {
       [&s = *state_](coordinator::marker_order order) { s.markers->write(std::move(order)); },
       cluster_member::neighbour_functions{[&s = *state_](broker_id id, bool is_there) { note_peer(s, id, is_there); },
                                           [&s = *state_] { hold_requests(s); },
-                                          [&s = *state_] { note_unreachable(s); }});
+                                          [&s = *state_](bool bypass_hold) { note_unreachable(s, bypass_hold); }});
   state_->metadata->start([&s = *state_, ready = std::move(ready)](result<void> outcome) mutable {
     if (!outcome) return ready(std::move(outcome));
     serve_clients(s);

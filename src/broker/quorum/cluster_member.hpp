@@ -62,8 +62,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
     unique_function<void(broker_id, bool)> is_there;
     // Requests of clients wait, on every shard, until when_up_to_date() says so.
     unique_function<void()> hold_requests;
-    // Other nodes may consider this one unreachable.
-    unique_function<void()> note_unreachable;
+    // As unreplicated_writes::note_unreachable, on every shard.
+    unique_function<void(bool bypass_hold)> note_unreachable;
   };
   cluster_member(shard_context& control_shard, cluster_state::publish_function publish, moved_function moved,
                  active_coordinator::marker_function markers, neighbour_functions neighbours);

@@ -83,9 +83,7 @@ void cluster_member::stood_still(duration pause) {
 // at the end what was decided without it.
 void cluster_member::cut_off(bool is_cut_off) {
   const bool may_be_replaced = shard_.is_in_service && shard_.image->brokers().size() > 1;
-  if (may_be_replaced) neighbours_.note_unreachable();
-  // As in Kafka, a broker that remains the leader continues to serve its clients.
-  if (failover().keeps_leaderships()) return;
+  if (may_be_replaced) neighbours_.note_unreachable(is_cut_off && failover().protects_writes());
   if (!may_be_replaced || (!is_cut_off && !pause_.was_in_vain())) return;
   pause_.begin("Lost contact with a majority of the controllers");
   neighbours_.hold_requests();

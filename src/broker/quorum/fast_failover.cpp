@@ -15,11 +15,7 @@ fast_failover::fast_failover(shard_context& control_shard, unique_function<void(
       can_commit_(std::move(can_commit)),
       exclusions_(control_shard.config().fast_failover != "never") {}
 
-bool fast_failover::keeps_leaderships() const {
-  const auto* self = shard_.image->find_broker(shard_.node_id());
-  if (self == nullptr || !self->fast_failover || is_ignored_) return false;
-  return !self->fast_failover->enabled || !self->fast_failover->excluded_topics.empty();
-}
+bool fast_failover::protects_writes() const { return !is_ignored_ && shard_.config().fast_failover != "always"; }
 
 task<> fast_failover::exclude(uuid topic) {
   constexpr duration poll_interval = std::chrono::milliseconds(100);  // of can_commit_

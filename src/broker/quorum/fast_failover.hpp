@@ -19,8 +19,8 @@ class fast_failover {
   fast_failover(shard_context& control_shard, unique_function<void()> send, unique_function<bool()> can_commit);
 
   const metadata::fast_failover_policy& policy() const noexcept { return exclusions_.policy(); }
-  // Whether the controller would leave this broker some leaderships while it is unreachable.
-  bool keeps_leaderships() const;
+  // Whether acks=0 and acks=1 writes are safe from fast failover.
+  bool protects_writes() const;
 
   // Completes when every shard has an image with the exclusion, and therefore with every leader change before it. Gives
   // up after broker.session.timeout.ms without a controller: by then, the broker may be fenced in any case.

@@ -73,7 +73,9 @@ class short_partition : public replication_test {
     const auto write_for = [&](duration time) {
       for (const auto end = cluster.now() + time; cluster.now() < end; cluster.run_for(milliseconds(100))) {
         values.push_back(std::to_string(values.size()));
-        EXPECT_EQ(write(leader, values.back(), 1).error_code, error_code::none);
+        const auto response = send(leader, values.back(), 1);
+        ASSERT_TRUE(cluster.run_until([&] { return response->arrived; }, seconds(2)));
+        EXPECT_EQ(row_of(response).error_code, error_code::none);
       }
     };
     for (const int ms : {1500, 700, 6000}) {
