@@ -7,6 +7,16 @@ target_compile_options(jackdaw_sim PRIVATE $<$<CONFIG:Release>:-Og>)  # in CI it
 target_include_directories(jackdaw_sim PUBLIC ${CMAKE_SOURCE_DIR}/tests ${CMAKE_SOURCE_DIR}/src/broker)
 target_link_libraries(jackdaw_sim PUBLIC jackdaw_broker jackdaw_test_support PRIVATE jackdaw_options fmt::fmt Boost::json)
 
+# The product's connections between nodes, compiled again without their system calls, which transport/ replaces.
+set(net ${CMAKE_SOURCE_DIR}/src/net)
+file(GLOB transport CONFIGURE_DEPENDS ${net}/peer_*.cpp transport/*.cpp)
+list(REMOVE_ITEM transport ${net}/peer_socket.cpp)
+list(APPEND transport ${net}/frame_reader.cpp ${net}/ip_address.cpp ${net}/sasl_login.cpp)
+target_sources(jackdaw_sim PRIVATE ${transport})
+set_source_files_properties(${transport} PROPERTIES UNITY_GROUP transport)
+target_include_directories(jackdaw_sim PRIVATE ${CMAKE_SOURCE_DIR}/src)
+target_link_libraries(jackdaw_sim PRIVATE spdlog::spdlog)
+
 # Functions between the broker and its cores that a planted mistake may change (plants_of_controllers.cpp and others).
 set(alter_partition _ZN7jackdaw10controller15alter_partitionERKNS_8metadata5imageERKNS_8protocol23alter_partition_requestERKNS_13broker_configE)
 set(eligible _ZN7jackdaw7replica16partition_leader8eligibleENS_6strongINS_13broker_id_tagEiLin1EEEb)
@@ -64,14 +74,16 @@ target_compile_definitions(jackdaw_sim PRIVATE JACKDAW_SCENARIOS="${CMAKE_CURREN
 
 # A fixed batch: each of these scenarios once in two shapes, as long as 60 seeds of one took. Thousands more: jackdaw-sim --seed 1000 --seeds 10000 --jobs 2
 foreach(shape combined apart)
-  add_test(NAME sim_${shape} COMMAND jackdaw-sim --shape ${shape} --seed 1 --seeds 33 --as-found
+  add_test(NAME sim_${shape} COMMAND jackdaw-sim --shape ${shape} --seed 1 --seeds 40 --as-found
     --scenario calm --scenario crashes --scenario disks --scenario networks --scenario votes
     --scenario replicas --scenario transactions --scenario transactions-alone --scenario assigned --scenario shares --scenario compacted
     --scenario recreated --scenario recreated-alone --scenario recreated-compacted --scenario directories
     --scenario retention --scenario snapshots --scenario moved-back --scenario transactions-compacted --scenario differences --scenario rights
     --scenario schemas --scenario limits
     --scenario lost-disks --scenario metadata-disks --scenario unmounted --scenario identities --scenario last-copies --scenario lost-votes
-    --scenario moves --scenario moves-taken-back --scenario unregistered --scenario timestamps)
+    --scenario moves --scenario moves-taken-back --scenario unregistered --scenario timestamps
+    --scenario short-cuts --scenario failovers --scenario firewall --scenario dns-outage --scenario addresses --scenario wide-area
+    --scenario quorum-loss)
   set_tests_properties(sim_${shape} PROPERTIES TIMEOUT 300)
 endforeach()
 

@@ -9,11 +9,12 @@ namespace jackdaw::sim {
 void client::send(broker_id to, correlation_id number, std::vector<std::byte> frame, duration at_most,
                   answer_function done) {
   auto& c = connections_[to];
-  if (!c.link) c.link = net_.connect(self_, to.value(), port::clients, *this);
+  if (!c.link) c.link = net_.connect(self_, to.value(), port_, *this);
   c.waiting.emplace(number.value(), std::move(done));
   auto bytes = std::make_shared<buffer>(frame.size() - 4);
   std::memcpy(bytes->data(), frame.data() + 4, bytes->size());
   if (c.link->is_open) net_.send(*c.link, std::move(bytes));
+  at_most += net_.conditions.extra_client_timeout;
   time_.after(at_most, [this, alive = std::weak_ptr(alive_), to, link_number = c.link->number, call = number.value()] {
     if (!alive.expired()) give_up(to, link_number, call);
   });

@@ -17,7 +17,8 @@ namespace jackdaw::sim {
 
 class client final : link_user {
  public:
-  client(timeline& time, network& net, host_id self) : time_(time), net_(net), self_(self) {}
+  client(timeline& time, network& net, host_id self, port to = port::clients)
+      : time_(time), net_(net), self_(self), port_(to) {}
   ~client() { close(); }
   client(const client&) = delete;
   client& operator=(const client&) = delete;
@@ -54,13 +55,13 @@ class client final : link_user {
   void send(broker_id to, correlation_id number, std::vector<std::byte> frame, duration at_most, answer_function done);
   void give_up(broker_id to, std::uint64_t link_number, std::int32_t call);
   void end(broker_id to);
-  void on_open(link&) override {}
   void on_answer(link& l, const frame_ptr& answer) override;
   void on_closed(link& l, bool was_open) override;
 
   timeline& time_;
   network& net_;
   host_id self_;
+  port port_;
   std::map<broker_id, connection> connections_;
   std::int32_t last_correlation_ = 0;
   std::shared_ptr<char> alive_ = std::make_shared<char>();

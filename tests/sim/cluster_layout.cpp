@@ -20,6 +20,13 @@ std::string to_string(node_roles roles) {
 
 std::string host_name(broker_id id) { return "node" + std::to_string(id.value()); }
 
+std::optional<int> cluster_layout::node_named(const std::string& host) const {
+  for (int id = 1; id <= size(); ++id) {
+    if (host == host_name(broker_id{id})) return id;
+  }
+  return std::nullopt;
+}
+
 node_roles cluster_layout::first_roles(broker_id id) const {
   const bool is_broker = id.value() <= brokers;
   return {is_broker, !is_broker || shape != cluster_shape::apart};

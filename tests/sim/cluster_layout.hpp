@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,8 @@ struct node_roles {
 };
 // The value of process.roles.
 std::string to_string(node_roles roles);
+
+inline constexpr const char* cluster_id = "4L6g3nShT-eMCtK--X86sw";
 
 // Nodes listen at the same ports, each at its own host.
 inline constexpr std::uint16_t client_port = 9092;
@@ -35,6 +38,7 @@ struct cluster_layout {
   int size() const noexcept { return brokers + lone_controllers; }
   node_roles first_roles(broker_id id) const;
   std::vector<broker_id> first_voters() const;
+  std::optional<int> node_named(const std::string& host) const;
 };
 
 // Draws by the seed what the scenario leaves open.

@@ -39,6 +39,8 @@ void start_later(world& w, sim_node& n, duration wait);
 // Each is in a file of its own, faults_of_*.cpp.
 std::span<const fault_kind> process_faults();
 std::span<const fault_kind> network_faults();
+std::span<const fault_kind> infrastructure_faults();
+std::span<const fault_kind> quorum_faults();
 std::span<const fault_kind> disk_faults();
 std::span<const fault_kind> directory_faults();
 std::span<const fault_kind> lost_disk_faults();

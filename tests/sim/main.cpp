@@ -30,6 +30,7 @@ struct arguments {
   bool wants_scenarios = false;
   bool is_short = false;
   bool is_aloud = false;
+  bool keeps_going = false;
 };
 
 struct totals {
@@ -102,19 +103,11 @@ std::optional<duration> time_of(const arguments& a) {
   return std::nullopt;
 }
 
-int run(const arguments& a) {
-  const auto* planted = a.planted.empty() ? nullptr : find_plant(a.planted);
-  if (!a.planted.empty() && planted == nullptr) {
-    fmt::print(stderr, "there is no mistake {}: --list-plants names them\n", a.planted);
-    return 2;
-  }
-  const auto scenarios = load(a, planted);
-  const auto time = a.time.empty() ? std::optional<duration>() : time_of(a);
-  if (!a.time.empty() && !time) return 2;
-  if (!scenarios) return fmt::print(stderr, "{}\n", to_string(scenarios.error())), 2;
+int run_seeds(const arguments& a, const std::vector<scenario>& scenarios, std::optional<duration> time,
+              const plant* planted) {
   // Seed after seed, each with the next scenario.
   const auto plan_of = [&](std::size_t i) {
-    return run_plan{with_shape((*scenarios)[i % scenarios->size()], a.seed + i),
+    return run_plan{with_shape(scenarios[i % scenarios.size()], a.seed + i),
                     a.seed + i,
                     {a.without.begin(), a.without.end()},
                     a.strikes,
@@ -132,9 +125,10 @@ int run(const arguments& a) {
           [&](std::size_t i, const run_outcome& o) {
             sum.add(plan_of(i), o);
             if (o.violations.empty()) return true;
+            if (failed) print_failure(plan_of(*failed), plan_of(*failed).scenario.name, found);
             failed = i;
             found = o;
-            return false;
+            return a.keeps_going;
           });
   if (failed) {
     const auto plan = plan_of(*failed);
@@ -146,6 +140,19 @@ int run(const arguments& a) {
   if (!failed) return fmt::print("{} was not caught\n", planted->name), 1;
   fmt::print("{} was caught after {} seeds, by: {}\n", planted->name, sum.runs, found.violations.front().rule);
   return 0;
+}
+
+int run(const arguments& a) {
+  const auto* planted = a.planted.empty() ? nullptr : find_plant(a.planted);
+  if (!a.planted.empty() && planted == nullptr) {
+    fmt::print(stderr, "there is no mistake {}: --list-plants names them\n", a.planted);
+    return 2;
+  }
+  const auto scenarios = load(a, planted);
+  const auto time = a.time.empty() ? std::optional<duration>() : time_of(a);
+  if (!a.time.empty() && !time) return 2;
+  if (!scenarios) return fmt::print(stderr, "{}\n", to_string(scenarios.error())), 2;
+  return run_seeds(a, *scenarios, time, planted);
 }
 
 }  // namespace
@@ -165,6 +172,7 @@ int main(int argc, char** argv) {
       ->check(CLI::IsMember({"combined", "apart", "mixed", "any"}));
   app.add_flag("--once", a.is_once, "don't run each seed a second time to compare");
   app.add_flag("--as-found", a.is_short, "don't look for a shorter run that shows the same");
+  app.add_flag("--keep-going", a.keeps_going, "report every failing seed instead of stopping at the first");
   app.add_flag("--aloud", a.is_aloud, "print what nodes, clients and faults say, as it happens");
   app.add_flag("--list-plants", a.wants_plants, "the mistakes that can be planted");
   app.add_flag("--list-scenarios", a.wants_scenarios, "the scenarios that there are");

@@ -50,19 +50,19 @@ void network::send_unanswered(link& l, frame_ptr frame) {
 
 void network::answer(link& l, frame_ptr frame) { move(l, true, std::move(frame)); }
 
-duration network::draw_delay() {
+duration network::draw_delay(host_id from, host_id to) {
   const auto span = static_cast<std::uint64_t>((odds.delay_max - odds.delay_min).count() + 1);
   auto delay = odds.delay_min + duration(static_cast<std::int64_t>(random_.below(span)));
   if (random_.below(1000) < odds.late_permille) {
     delay += duration(static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(odds.late_max.count()))));
   }
-  return delay;
+  return delay + conditions.latency(from, to);
 }
 
 void network::move(link& l, bool is_answer, frame_ptr frame) {
   if (!l.is_open) return;
   auto& d = is_answer ? l.back_ : l.out_;
-  d.last_due = std::max(d.last_due, time_.now() + draw_delay());
+  d.last_due = std::max(d.last_due, time_.now() + draw_delay(l.from, l.to));
   time_.at(d.last_due, [this, kept = links_.at(l.number), is_answer, frame = std::move(frame)]() mutable {
     arrive(kept, is_answer, std::move(frame));
   });
@@ -71,8 +71,16 @@ void network::move(link& l, bool is_answer, frame_ptr frame) {
 void network::arrive(const link_ptr& l, bool is_answer, frame_ptr frame) {
   if (!l->is_open) return;
   auto& d = is_answer ? l->back_ : l->out_;
-  const bool is_cut = is_answer ? is_blocked(l->to, l->from) : is_blocked(l->from, l->to);
-  if (is_cut || !d.stuck.empty()) return stick(*l, is_answer, std::move(frame));
+  if (!can_pass(*l, is_answer) || !d.stuck.empty()) return stick(*l, is_answer, std::move(frame));
+  deliver(l, is_answer, std::move(frame));
+}
+
+bool network::can_pass(const link& l, bool is_answer) const {
+  return is_answer ? !is_blocked(l.to, l.from) : !is_blocked(l.from, l.to) && !servers_.at(l.to)->is_silent();
+}
+
+void network::deliver(const link_ptr& l, bool is_answer, frame_ptr frame) {
+  if (!l->is_open) return;
   if (!is_answer) return arrive_at_server(l, std::move(frame));
   trace_.note(l->from < first_client ? l->from : 0, time_.now(), "answer", l->number, frame->size());
   if (l->user != nullptr) l->user->on_answer(*l, frame);
@@ -80,16 +88,13 @@ void network::arrive(const link_ptr& l, bool is_answer, frame_ptr frame) {
 
 void network::arrive_at_server(const link_ptr& l, frame_ptr frame) {
   auto* server = servers_.at(l->to);
-  if (server->is_silent()) return stick(*l, false, std::move(frame));
   if (!server->listens(l->port)) return break_link(*l);
   trace_.note(l->to, time_.now(), "request", l->number, frame->size());
   if (!l->is_accepted) {
     l->is_accepted = true;
     server->accept(*l);
-    time_.after(draw_delay(), [l] {
-      if (l->is_open && l->user != nullptr) l->user->on_open(*l);
-    });
   }
+  if (frame->size() == 0) return answer(*l, std::move(frame));
   server->take(l, std::move(frame));
 }
 
@@ -103,12 +108,14 @@ void network::stick(link& l, bool is_answer, frame_ptr frame) {
   });
 }
 
+// The frames stay queued until their retransmission arrives, so that later frames cannot overtake them.
 void network::flush(link& l, bool is_answer) {
   auto& d = is_answer ? l.back_ : l.out_;
-  const auto server = servers_.at(l.to);
-  if (d.stuck.empty() || server->is_silent()) return;
-  if (is_answer ? is_blocked(l.to, l.from) : is_blocked(l.from, l.to)) return;
-  for (auto& frame : std::exchange(d.stuck, {})) move(l, is_answer, std::move(frame));
+  if (!l.is_open || d.stuck.empty() || servers_.at(l.to)->is_silent()) return;
+  time_.after(draw_delay(l.from, l.to), [this, kept = links_.at(l.number), &d, is_answer] {
+    if (!can_pass(*kept, is_answer)) return;
+    for (auto& frame : std::exchange(d.stuck, {})) deliver(kept, is_answer, std::move(frame));
+  });
 }
 
 void network::break_link(link& l) {
@@ -117,11 +124,19 @@ void network::break_link(link& l) {
   const auto kept = links_.at(l.number);
   links_.erase(l.number);
   trace_.note(l.from < first_client ? l.from : 0, time_.now(), "broken", l.number, static_cast<std::uint64_t>(l.to));
-  time_.after(between(50, 2'000), [kept] {
+  const auto latency = conditions.latency(l.from, l.to);
+  time_.after(latency + between(50, 2'000), [kept] {
     if (auto* user = std::exchange(kept->user, nullptr)) user->on_closed(*kept, kept->is_accepted);
   });
   if (!l.is_accepted) return;
-  time_.after(between(50, 2'000), [this, kept] { servers_.at(kept->to)->hang_up(*kept); });
+  time_.after(latency + between(50, 2'000),
+              [this, kept] { notify_server_of_close(kept, time_.now() + std::chrono::seconds(10)); });
+}
+
+// During a cut the server keeps a half-open connection, until the reset passes or its own timeout expires.
+void network::notify_server_of_close(const link_ptr& l, duration deadline) {
+  if (!is_blocked(l->from, l->to) || time_.now() >= deadline) return servers_.at(l->to)->hang_up(*l);
+  time_.after(std::chrono::milliseconds(500), [this, l, deadline] { notify_server_of_close(l, deadline); });
 }
 
 void network::abandon(link& l, bool is_told) {

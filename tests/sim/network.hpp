@@ -9,9 +9,11 @@
 #include <set>
 #include <utility>
 
+#include "infrastructure.hpp"
 #include "jackdaw/base/buffer.hpp"
 #include "jackdaw/base/random.hpp"
 #include "jackdaw/broker/shard.hpp"
+#include "name_service.hpp"
 #include "timeline.hpp"
 #include "trace.hpp"
 
@@ -23,9 +25,8 @@ inline constexpr host_id first_client = 100;
 
 using frame_ptr = std::shared_ptr<buffer>;  // without its size
 
-// `observers`: the clients' listener, by which the quorum reaches brokers that have no listener for controllers. It is
-// open before the broker serves clients.
-enum class port : std::uint8_t { clients, quorum, replication, observers };
+// `brokers` is the clients' listener as other nodes use it. It accepts them before the broker serves clients.
+enum class port : std::uint8_t { clients, quorum, brokers };
 
 class link;
 using link_ptr = std::shared_ptr<link>;
@@ -33,7 +34,6 @@ using link_ptr = std::shared_ptr<link>;
 // Who opened a connection.
 class link_user {
  public:
-  virtual void on_open(link& l) = 0;  // the other side has taken it
   virtual void on_answer(link& l, const frame_ptr& answer) = 0;
   // `was_open`: something may have been done there.
   virtual void on_closed(link& l, bool was_open) = 0;
@@ -48,6 +48,7 @@ class link_server {
   virtual bool listens(port p) const = 0;
   // Its host is gone: nobody says that a port is closed.
   virtual bool is_silent() const = 0;
+  virtual bool is_controller() const = 0;
   virtual void accept(link& l) = 0;
   virtual void take(const link_ptr& l, frame_ptr frame) = 0;
   virtual void hang_up(link& l) = 0;
@@ -106,11 +107,17 @@ class network {
   network(timeline& time, trace& told, random_source random) : time_(time), trace_(told), random_(random) {}
 
   network_odds odds;
+  infrastructure conditions;
+  name_service names;
 
-  void add_server(host_id id, link_server& s) { servers_[id] = &s; }
+  void add_server(host_id id, link_server& s) {
+    servers_[id] = &s;
+    names.assign(id, id);
+  }
   const link_server& server(host_id id) const { return *servers_.at(id); }
   // Frames may be sent at once; a refusal comes back as on_closed.
   link_ptr connect(host_id from, host_id to, port p, link_user& user);
+  // An empty frame is a step of a handshake, which the server echoes.
   void send(link& l, frame_ptr frame);
   // The same, and with some luck twice.
   void send_unanswered(link& l, frame_ptr frame);
@@ -135,6 +142,8 @@ class network {
   void server_changed(host_id id);
   // Breaks every connection between the two; how many there were.
   std::size_t break_between(host_id a, host_id b);
+  // How long one packet takes.
+  duration draw_delay(host_id from, host_id to);
 
  private:
   void move(link& l, bool is_answer, frame_ptr frame);
@@ -142,7 +151,9 @@ class network {
   void arrive_at_server(const link_ptr& l, frame_ptr frame);
   void stick(link& l, bool is_answer, frame_ptr frame);
   void flush(link& l, bool is_answer);
-  duration draw_delay();
+  void deliver(const link_ptr& l, bool is_answer, frame_ptr frame);
+  bool can_pass(const link& l, bool is_answer) const;
+  void notify_server_of_close(const link_ptr& l, duration deadline);
   duration between(std::int64_t min_us, std::int64_t max_us) {
     return std::chrono::microseconds(
         min_us + static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(max_us - min_us + 1))));

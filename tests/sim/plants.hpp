@@ -20,6 +20,13 @@ class sim_node;
 class mistake {
  public:
   virtual ~mistake() = default;
+  // Overrides for every node.
+  virtual std::vector<std::string> settings() const { return {}; }
+  // Bugs of the connections between nodes, which transport/ injects.
+  virtual bool forgets_addresses() const { return false; }
+  virtual bool cancels_bootstrap_handshakes() const { return false; }
+  // Quorum recovery ignores the brokers' metadata logs.
+  virtual bool recovers_from_voter() const { return false; }
   // What a node sees of its disk; null: the disk itself.
   virtual std::unique_ptr<log::disk> wrap(testing::sim_disk&) { return nullptr; }
   // Before a process looks at its disk.
@@ -50,6 +57,7 @@ std::span<const plant> plants_of_replicas();
 std::span<const plant> plants_of_controllers();
 std::span<const plant> plants_of_coordinators();
 std::span<const plant> plants_of_groups();
+std::span<const plant> plants_of_networks();
 std::span<const plant> plants_of_shares();
 std::span<const plant> plants_of_rights();
 std::span<const plant> plants_of_schemas();

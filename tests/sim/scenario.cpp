@@ -32,6 +32,11 @@ constexpr option_rule network_options[] = {{"delay", option_type::wait, "50us-40
                                            {"late_max", option_type::wait, "20ms"},
                                            {"doubled", option_type::percent, "0%"}};
 
+constexpr option_rule infrastructure_options[] = {{"round_trip", option_type::wait, "0ms-300ms"},
+                                                  {"handshake", option_type::count, "0-5"},
+                                                  {"fsync", option_type::wait, "0ms-1s"},
+                                                  {"firewall", option_type::percent, "50%"}};
+
 result<option_values> parse_options(std::span<const option_rule> rules, std::span<const std::string_view> given) {
   option_values values;
   for (const auto& rule : rules) values.set(rule.name, *parse_option(rule, rule.otherwise));
@@ -98,6 +103,13 @@ result<void> parse_network(scenario& s, const words& line) {
   return {};
 }
 
+result<void> parse_infrastructure(scenario& s, const words& line) {
+  auto options = parse_options(infrastructure_options, std::span(line).subspan(1));
+  if (!options) return options.error();
+  s.infrastructure = std::move(*options);
+  return {};
+}
+
 result<std::int64_t> parse_single(const words& line, option_type type) {
   if (line.size() != 2) return bad(fmt::format("{} takes one value", line[0]));
   auto v = parse_option({line[0], type, {}}, line[1]);
@@ -108,6 +120,7 @@ result<std::int64_t> parse_single(const words& line, option_type type) {
 // What a line answers with yes or no; null: it is none of those.
 bool* question(scenario& s, std::string_view what) {
   if (what == "in_sync") return &s.must_be_in_sync;
+  if (what == "keeps_acks_one") return &s.must_keep_acks_one;
   if (what == "remembers") return &s.must_remember;
   return what == "metadata_disk" ? &s.has_metadata_disk : nullptr;
 }
@@ -116,6 +129,7 @@ result<void> parse_line(scenario& s, int number, const words& line) {
   const auto what = line[0];
   if (what == "workload" || what == "fault") return parse_kind(s, number, what == "fault", line);
   if (what == "topic") return parse_topic(s, line);
+  if (what == "infrastructure") return parse_infrastructure(s, line);
   if (what == "network") return parse_network(s, line);
   if (what == "setting" || what == "broker_setting") {
     if (line.size() != 2 || line[1].find('=') == std::string_view::npos)

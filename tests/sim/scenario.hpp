@@ -110,7 +110,9 @@ struct scenario {
   bool must_be_in_sync = true;                 // at the end: every replica
   bool must_remember = false;                  // leaders know what was committed 15 s ago, whatever happens
   std::optional<std::int64_t> moves_max{};     // of leaderships, without need
+  bool must_keep_acks_one = false;             // its faults lose no record that was acknowledged with acks=1
   network_odds network;
+  std::optional<option_values> infrastructure{};
   std::vector<std::string> settings;         // in the files of all nodes
   std::vector<std::string> broker_settings;  // in those of brokers, not of controllers that run apart
   std::vector<topic_plan> topics;

@@ -1,26 +1,18 @@
 #include "sim_environment.hpp"
 
 #include <algorithm>
-#include <cstring>
 
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/base/endian.hpp"
+#include "plant_frames.hpp"
 #include "sim_node.hpp"
+#include "transport/transport.hpp"
 
 namespace jackdaw::sim {
 
-namespace {
+sim_environment::sim_environment(sim_node& n, shard_id id)
+    : owner_(n), id_(id), transport_(std::make_unique<transport>(n, *this, id)) {}
 
-constexpr std::size_t size_bytes = 4;
-constexpr std::size_t correlation_at = size_bytes + 4;  // after api key and version
-
-frame_ptr without_size(const std::vector<std::byte>& frame) {
-  auto out = std::make_shared<buffer>(frame.size() - size_bytes);
-  std::memcpy(out->data(), frame.data() + size_bytes, out->size());
-  return out;
-}
-
-}  // namespace
+sim_environment::~sim_environment() { leave(false); }
 
 // ---- batches
 
@@ -40,6 +32,7 @@ void sim_environment::batch() {
   auto& s = owner_.at(id_.value());
   owner_.note("batch", id_.value(), inbox_.size());
   s.set_now(now);
+  transport_->begin_batch(now);
   if (wake_ <= now.steady) {
     wake_ = time_point::max();
     s.on_wake(now);
@@ -49,8 +42,10 @@ void sim_environment::batch() {
     inbox_.pop_front();
     message(s);
   }
+  transport_->run_timers(now.steady);
   s.end_of_batch(now);
-  if (!inbox_.empty()) plan_batch();
+  if (transport_->end_batch() || !inbox_.empty()) plan_batch();
+  plan_wake();
 }
 
 void sim_environment::post(shard_id to, unique_function<void(broker::shard&)> message) {
@@ -64,15 +59,19 @@ void sim_environment::wake_at(time_point when) {
   plan_wake();
 }
 
+time_point sim_environment::next_wake() const noexcept {
+  return transport_ ? std::min(wake_, transport_->next_timer()) : wake_;
+}
+
 void sim_environment::plan_wake() {
-  if (wake_ == time_point::max()) return;
-  const auto due = owner_.world_time_of(wake_);
+  if (next_wake() == time_point::max()) return;
+  const auto due = owner_.world_time_of(next_wake());
   if (due >= wake_planned_) return;
   wake_planned_ = due;
   owner_.at_time(due, [this, due] {
     if (wake_planned_ != due) return;
     wake_planned_ = duration::max();
-    if (wake_ <= owner_.now().steady) {
+    if (next_wake() <= owner_.now().steady) {
       plan_batch();
     } else {
       plan_wake();
@@ -96,103 +95,62 @@ void sim_environment::work(std::uint64_t number) {
   auto found = jobs_.extract(number);
   if (!found || owner_.has_failed()) return;
   owner_.note("worked", id_.value(), number);
+  const auto count_syncs = [&disk = owner_.disk()] {
+    return disk.operations(testing::disk_operation::sync) + disk.operations(testing::disk_operation::sync_directory);
+  };
+  const auto before = count_syncs();
   found.mapped().work();
-  put([done = std::move(found.mapped().done)](broker::shard&) mutable { done(); });
+  const auto sync_time =
+      static_cast<std::int64_t>(count_syncs() - before) * owner_.net().conditions.fsync_time(owner_.id().value());
+  if (sync_time == duration{}) return put([done = std::move(found.mapped().done)](broker::shard&) mutable { done(); });
+  // The job stays in jobs_ while it waits, so that it is destroyed with its process.
+  found.mapped().work = [] {};
+  jobs_.insert(std::move(found));
+  owner_.at_time(owner_.around().time.now() + sync_time, [this, number] { work(number); });
 }
 
 // ---- other nodes
 
-sim_environment::peer_link& sim_environment::link_to(const broker::peer_address& to, broker::peer_lane lane) {
-  const auto [host, port] = owner_.find(to, lane);
-  // A connection to another address is given up.
-  const auto known = peers_.find({to.id, lane});
-  const auto* link = known == peers_.end() ? nullptr : known->second.connection.get();
-  if (link != nullptr && (link->to != host || link->port != port)) renew_connection(to.id, lane);
-  auto& p = peers_[{to.id, lane}];
-  if (!p.connection) p.connection = owner_.net().connect(owner_.id().value(), host, port, *this);
-  return p;
-}
+bool sim_environment::is_online() const noexcept { return transport_ && !owner_.has_failed(); }
 
 void sim_environment::send_to_peer(const broker::peer_address& to, broker::peer_lane lane,
                                    std::vector<std::byte> frame) {
-  if (owner_.has_failed()) return;
-  auto& p = link_to(to, lane);
-  if (p.connection->is_open) owner_.net().send_unanswered(*p.connection, without_size(frame));
+  if (!is_online()) return;
+  transport_->before_send(to, lane);
+  transport_->links().send(to, lane, std::move(frame));
 }
 
 void sim_environment::call_peer(const broker::peer_address& to, broker::peer_lane lane, std::vector<std::byte> frame,
                                 answer_function done) {
-  if (owner_.has_failed()) return;
-  auto& p = link_to(to, lane);
-  const auto number = ++p.last_call;
-  store_be<std::int32_t>(frame.data() + correlation_at, number);
-  p.calls.emplace(number, std::move(done));
-  if (p.connection->is_open) owner_.net().send(*p.connection, without_size(frame));
+  if (!is_online()) return;
+  transport_->before_send(to, lane);
+  transport_->links().call(to, lane, std::move(frame), std::move(done));
+}
+
+void sim_environment::send_on_connection(broker::connection_id id, std::vector<std::byte> frame) {
+  if (is_online()) owner_.send_on_connection(id, unsized_copy(frame));
+}
+
+bool sim_environment::connect_peer(const broker::peer_address& to, broker::peer_lane lane) {
+  return is_online() && transport_->links().connect(to, lane);
 }
 
 void sim_environment::renew_connection(broker_id peer, broker::peer_lane lane) {
-  auto given_up = peers_.extract({peer, lane});
-  if (!given_up) return;
-  if (given_up.mapped().connection) owner_.net().close(*given_up.mapped().connection);
-  end_calls(given_up.mapped(), errc::closed);
+  if (is_online()) transport_->links().renew(peer, lane);
 }
 
-void sim_environment::knock(const broker::peer_address& to, unique_function<void(bool)> done) {
-  try_knock(owner_.find(to, broker::peer_lane::quorum).host, 3, std::move(done));
+void sim_environment::expect_shutdown(broker_id peer) {
+  if (is_online()) transport_->links().expect_shutdown(peer);
 }
 
-// The host answers, whatever its processes do, unless it is off or nothing passes.
-void sim_environment::try_knock(host_id to, int tries_left, unique_function<void(bool)> done) {
-  const auto from = owner_.id().value();
-  auto& net = owner_.net();
-  const bool is_there = !net.server(to).is_silent() && !net.is_blocked(from, to) && !net.is_blocked(to, from);
-  const auto wait = is_there ? std::chrono::milliseconds(1) : std::chrono::milliseconds(67);
-  owner_.at_time(owner_.world_time_of(read_clock() + wait),
-                 [this, to, tries_left, is_there, done = std::move(done)]() mutable {
-                   if (!is_there && tries_left > 1) return try_knock(to, tries_left - 1, std::move(done));
-                   put([done = std::move(done), is_there](broker::shard&) mutable { done(is_there); });
-                 });
-}
-
-std::map<sim_environment::peer_key, sim_environment::peer_link>::iterator sim_environment::find(const link& l) {
-  return std::find_if(peers_.begin(), peers_.end(), [&](const auto& p) { return p.second.connection.get() == &l; });
-}
-
-void sim_environment::on_open(link& l) {
-  const auto at = find(l);
-  if (at == peers_.end() || at->first.second != broker::peer_lane::quorum || id_ != shard_id{0}) return;
-  put([this, peer = at->first.first](broker::shard& s) { s.on_peer_up(peer, owner_.now()); });
-}
-
-void sim_environment::on_answer(link& l, const frame_ptr& answer) {
-  const auto at = find(l);
-  if (at == peers_.end() || answer->size() < 4) return;
-  auto found = at->second.calls.extract(load_be<std::int32_t>(answer->data()));
-  if (!found) return;
-  put([done = std::move(found.mapped()), answer](broker::shard&) mutable { done(answer); });
-}
-
-void sim_environment::end_calls(peer_link& p, errc why) {
-  for (auto& [number, done] : std::exchange(p.calls, {})) {
-    put([done = std::move(done), why](broker::shard&) mutable { done(error{why, "the connection ended"}); });
-  }
-}
-
-void sim_environment::on_closed(link& l, bool was_open) {
-  const auto at = find(l);
-  if (at == peers_.end()) return;
-  const auto [peer, lane] = at->first;
-  auto ended = std::move(at->second);
-  peers_.erase(at);
-  end_calls(ended, was_open ? errc::closed : errc::unreachable);
-  if (lane != broker::peer_lane::quorum || id_ != shard_id{0} || !owner_.is_refused(l)) return;
-  put([this, peer = peer](broker::shard& s) { s.on_peer_down(peer, owner_.now()); });
+void sim_environment::probe_host(const broker::peer_address& to, duration timeout,
+                                 unique_function<void(broker::host_state)> done) {
+  if (is_online()) transport_->links().knock(to, timeout, std::move(done));
 }
 
 void sim_environment::leave(bool is_told) {
-  for (auto& [key, p] : std::exchange(peers_, {})) {
-    if (p.connection) owner_.net().abandon(*p.connection, is_told);
-  }
+  if (transport_) transport_->is_host_up = is_told;
+  transport_.reset();
 }
 
 // ---- people

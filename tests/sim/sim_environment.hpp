@@ -3,6 +3,7 @@
 
 #include <deque>
 #include <map>
+#include <memory>
 #include <utility>
 
 #include "jackdaw/broker/environment.hpp"
@@ -11,11 +12,12 @@
 namespace jackdaw::sim {
 
 class sim_node;
+class transport;
 
-class sim_environment final : public broker::environment, link_user {
+class sim_environment final : public broker::environment {
  public:
-  sim_environment(sim_node& n, shard_id id) : owner_(n), id_(id) {}
-  ~sim_environment() { leave(false); }
+  sim_environment(sim_node& n, shard_id id);
+  ~sim_environment() override;
 
   // As if another thread had sent it. Runs in one of the next batches.
   void put(unique_function<void(broker::shard&)> message);
@@ -28,7 +30,11 @@ class sim_environment final : public broker::environment, link_user {
   void call_peer(const broker::peer_address& to, broker::peer_lane lane, std::vector<std::byte> frame,
                  answer_function done) override;
   void renew_connection(broker_id peer, broker::peer_lane lane) override;
-  void knock(const broker::peer_address& to, unique_function<void(bool)> done) override;
+  void send_on_connection(broker::connection_id id, std::vector<std::byte> frame) override;
+  bool connect_peer(const broker::peer_address& to, broker::peer_lane lane) override;
+  void expect_shutdown(broker_id peer) override;
+  void probe_host(const broker::peer_address& to, duration timeout,
+                  unique_function<void(broker::host_state)> done) override;
   void wake_at(time_point when) override;
   time_point read_clock() const override;
   broker::network_use network() const override { return {}; }
@@ -39,25 +45,13 @@ class sim_environment final : public broker::environment, link_user {
   void fail(const error& why) override;
 
  private:
-  struct peer_link {
-    link_ptr connection;  // null: none
-    std::map<std::int32_t, answer_function> calls;
-    std::int32_t last_call = 0;
-  };
-  using peer_key = std::pair<broker_id, broker::peer_lane>;
   struct job {
     unique_function<void()> work;
     unique_function<void()> done;
   };
 
-  void on_open(link& l) override;
-  void on_answer(link& l, const frame_ptr& answer) override;
-  void on_closed(link& l, bool was_open) override;
-
-  peer_link& link_to(const broker::peer_address& to, broker::peer_lane lane);
-  std::map<peer_key, peer_link>::iterator find(const link& l);
-  void end_calls(peer_link& p, errc why);
-  void try_knock(host_id to, int tries_left, unique_function<void(bool)> done);
+  bool is_online() const noexcept;
+  time_point next_wake() const noexcept;
   void plan_batch();
   void plan_wake();
   void batch();
@@ -67,7 +61,7 @@ class sim_environment final : public broker::environment, link_user {
   shard_id id_;
   std::deque<unique_function<void(broker::shard&)>> inbox_;
   std::map<std::uint64_t, job> jobs_;
-  std::map<peer_key, peer_link> peers_;
+  std::unique_ptr<transport> transport_;  // null once the process has exited
   std::uint64_t last_job_ = 0;
   time_point wake_ = time_point::max();
   duration wake_planned_ = duration::max();

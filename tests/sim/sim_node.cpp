@@ -88,8 +88,9 @@ void sim_node::on_renamed(const std::string& from, const std::string& to) {
 // ---- one life
 
 void sim_node::start() {
-  if (is_up()) return;
+  if (is_up() || is_kept_down_) return;
   ++life_;
+  peer_options_ = make_peer_options();
   is_ready_ = is_leaving_ = is_stopping_ = is_silent_ = has_failed_ = false;
   say("starts, its life " + std::to_string(life_));
   if (world_.planted != nullptr) world_.planted->before_start(disk_);
@@ -118,6 +119,7 @@ void sim_node::forget(bool is_told) {
   paused_until_ = {};
   for (auto& e : environments_) e->leave(is_told);
   node_.reset();
+  connections_.clear();
   environments_.clear();
 }
 
@@ -210,13 +212,12 @@ void sim_node::run_at(shard_id i, unique_function<void()> task) {
 
 bool sim_node::listens(port p) const {
   const bool has_role = p == port::quorum ? roles_.is_controller : roles_.is_broker;
-  const bool is_for_clients = p == port::clients || p == port::replication;
-  return has_role && (is_for_clients ? is_serving() : is_up() && !has_failed_);
+  return has_role && (p == port::clients ? is_serving() : is_up() && !has_failed_ && !is_stopping_);
 }
 
-bool sim_node::is_refused(const link& l) const {
-  const auto& other = world_.network.server(l.to);
-  return !other.is_silent() && !other.listens(l.port) && !world_.network.is_blocked(l.from, l.to);
+void sim_node::send_on_connection(broker::connection_id id, frame_ptr frame) {
+  const auto found = connections_.find(id);
+  if (found != connections_.end() && !has_failed_) world_.network.answer(*found->second, std::move(frame));
 }
 
 void sim_node::accept(link& l) {
@@ -224,7 +225,8 @@ void sim_node::accept(link& l) {
   l.shard = static_cast<std::uint32_t>(l.number % shards);
   l.connection = broker::connection_id{++last_connection_ * 64 + l.shard};
   const char* listener = l.port == port::quorum ? "CONTROLLER" : "PLAINTEXT";
-  broker::connection_info info{l.connection, listener, "10.0.0." + std::to_string(l.from) + ":1"};
+  const auto address = l.from < first_client ? world_.network.names.address_of(l.from) : l.from;
+  broker::connection_info info{l.connection, listener, "10.0.0." + std::to_string(address) + ":1"};
   environment_at(shard_id{l.shard}).put([this, info = std::move(info)](broker::shard& s) mutable {
     s.open_connection(std::move(info), now());
   });
@@ -232,6 +234,7 @@ void sim_node::accept(link& l) {
 
 void sim_node::take(const link_ptr& l, frame_ptr frame) {
   if (l->life != life_ || !is_up()) return;
+  connections_.try_emplace(l->connection, l);
   if (world_.planted != nullptr) frame = world_.planted->request(*this, l, std::move(frame));
   if (!frame) return;
   environment_at(shard_id{l->shard}).put([this, l, frame = std::move(frame)](broker::shard& s) mutable {
@@ -272,23 +275,20 @@ void sim_node::answered(const link_ptr& l, std::uint64_t turn, const frame_ptr& 
 
 void sim_node::hang_up(link& l) {
   if (l.life != life_ || !is_up()) return;
+  connections_.erase(l.connection);
   environment_at(shard_id{l.shard}).put([this, id = l.connection](broker::shard& s) { s.close_connection(id, now()); });
 }
 
-sim_node::destination sim_node::find(const broker::peer_address& to, broker::peer_lane lane) {
+void sim_node::check_address(const broker::peer_address& to, broker::peer_lane lane) {
   // A node that looks for the quorum knows addresses, and no ids.
   const auto& layout = world_.layout;
-  int host = 1;
-  while (host <= layout.size() && to.host != host_name(broker_id{host})) ++host;
-  const bool is_known = host <= layout.size() && (to.id == broker_id{} || to.id.value() == host);
+  const int host = layout.node_named(to.host).value_or(0);
+  const bool is_known = host != 0 && (to.id == broker_id{} || to.id.value() == host);
   const bool is_ever_controller = host > layout.brokers || layout.shape != cluster_shape::apart;
-  if (is_known && to.port == client_port && host <= layout.brokers)
-    return {host, broker::is_for_brokers(lane) ? port::replication : port::observers};
-  if (is_known && to.port == quorum_port && is_ever_controller && !broker::is_for_brokers(lane))
-    return {host, port::quorum};
+  if (is_known && to.port == client_port && host <= layout.brokers) return;
+  if (is_known && to.port == quorum_port && is_ever_controller && !broker::is_for_brokers(lane)) return;
   world_.violated("addresses of nodes", fmt::format("{} sends to {} at {}:{}, lane {}", host_name(id_),
                                                     host_name(to.id), to.host, to.port, static_cast<int>(lane)));
-  return {id_.value(), port::observers};
 }
 
 }  // namespace jackdaw::sim

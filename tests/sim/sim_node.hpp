@@ -4,6 +4,7 @@
 //   starting, serving, stopping --crash, fail--> down
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -25,6 +26,10 @@ namespace jackdaw::broker {
 struct hosted_partition;
 }
 
+namespace jackdaw::net {
+struct peer_options;
+}
+
 namespace jackdaw::sim {
 
 class mistake;  // plants.hpp
@@ -42,6 +47,9 @@ struct surroundings {
   // A node removes a partition's log.
   unique_function<void(broker_id node, const uuid& topic, partition_id partition)> log_removed;
 };
+
+// Defined in transport/transport.cpp.
+std::shared_ptr<const net::peer_options> make_peer_options();
 
 class sim_node final : broker::node_host, link_server {
  public:
@@ -71,6 +79,8 @@ class sim_node final : broker::node_host, link_server {
 
   // ---- faults
   void start();
+  // While set, start() has no effect.
+  void keep_down(bool is_kept) noexcept { is_kept_down_ = is_kept; }
   // `is_silent`: nobody says that the process is gone.
   void crash(testing::crash_kind kind, bool is_silent);
   // In order; `done` once it is down.
@@ -95,8 +105,9 @@ class sim_node final : broker::node_host, link_server {
   sim::network& net() noexcept { return world_.network; }
   sim_environment& environment_at(shard_id i) { return *environments_.at(i.value()); }
   bool has_failed() const noexcept { return has_failed_; }
-  // Whether the other end answers that nobody listens there.
-  bool is_refused(const link& l) const;
+  surroundings& around() noexcept { return world_; }
+  const net::peer_options& peer_options() const noexcept { return *peer_options_; }
+  void send_on_connection(broker::connection_id id, frame_ptr frame);
   void after_on_cpu(timeline::task t);
   void after_on_disk(broker::work_class what, timeline::task t);
   void at_time(duration when, timeline::task t);
@@ -105,12 +116,8 @@ class sim_node final : broker::node_host, link_server {
   }
   void say(const std::string& sentence) { world_.told.say(id_.value(), world_.time.now(), sentence); }
   void fail(const std::string& why);
-  // Where the network leads to by this address.
-  struct destination {
-    host_id host = 0;
-    sim::port port = port::clients;
-  };
-  destination find(const broker::peer_address& to, broker::peer_lane lane);
+  // Reports a violation unless that node can have a listener for this lane at this address.
+  void check_address(const broker::peer_address& to, broker::peer_lane lane);
 
  private:
   static constexpr std::uint32_t shards = 2;
@@ -119,6 +126,7 @@ class sim_node final : broker::node_host, link_server {
   void run_at(shard_id i, unique_function<void()> task) override;
   bool listens(port p) const override;
   bool is_silent() const override { return is_silent_; }
+  bool is_controller() const override { return roles_.is_controller; }
   void accept(link& l) override;
   void take(const link_ptr& l, frame_ptr frame) override;
   void hang_up(link& l) override;
@@ -144,6 +152,8 @@ class sim_node final : broker::node_host, link_server {
   node_disks disks_;
   std::unique_ptr<log::disk> seen_disk_;  // what a mistake makes of it; null: the disk itself
   sim_clock clock_;
+  std::shared_ptr<const net::peer_options> peer_options_;
+  std::map<broker::connection_id, link_ptr> connections_;  // accepted by this process
   std::vector<std::unique_ptr<sim_environment>> environments_;
   std::unique_ptr<broker::node> node_;
   std::uint64_t life_ = 0;
@@ -157,6 +167,7 @@ class sim_node final : broker::node_host, link_server {
   bool is_silent_ = false;
   bool has_failed_ = false;
   bool may_fail_ = false;
+  bool is_kept_down_ = false;
 };
 
 }  // namespace jackdaw::sim

@@ -8,12 +8,11 @@
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
 #include "jackdaw/log/log_directory.hpp"
+#include "plants.hpp"
 #include "sim_node.hpp"
 
 namespace jackdaw::sim {
 namespace {
-
-constexpr const char* cluster_id = "4L6g3nShT-eMCtK--X86sw";
 
 // "controller.quorum.voters=1@node1:9093,2@node2:9093"
 std::string static_voters(const cluster_layout& layout) {
@@ -91,6 +90,7 @@ result<broker::node_options> sim_node::options() {
   const auto add = [&input](const auto& all) { input.overrides.insert(input.overrides.end(), all.begin(), all.end()); };
   add(world_.scenario.settings);
   if (roles_.is_broker) add(world_.scenario.broker_settings);
+  if (world_.planted != nullptr) add(world_.planted->settings());
   auto loaded = load_broker_config(input);
   if (!loaded) return loaded.error();
   broker::node_options o;

@@ -156,7 +156,8 @@ class producer {
     found->is_in_flight = false;
     const bool is_done = code == error_code::none || code == error_code::duplicate_sequence_number;
     if (is_done) {
-      const bool is_durable = acks_ == -1 || world_.topic_of(l.log).replicas == 1;
+      const bool is_durable =
+          acks_ == -1 || world_.topic_of(l.log).replicas == 1 || world_.scenario().must_keep_acks_one;
       world_.facts().add(records_acknowledged{l.log, first, found->records.count, base, is_durable});
       l.unacknowledged.erase(found);
       if (is_finishing_) l.is_shown = true;

@@ -34,6 +34,10 @@ world::world(const run_plan& plan)
           [this](std::string_view rule, const std::string& what) { violated(rule, what); })) {
   if (plan_.is_aloud) trace_.speak();
   network_.odds = plan_.scenario.network;
+  if (plan_.scenario.infrastructure) {
+    network_.conditions = draw_infrastructure(*plan_.scenario.infrastructure, layout_.size(), source(2));
+    trace_.say(0, time_.now(), to_string(network_.conditions));
+  }
   for (int i = 1; i <= layout_.size(); ++i) {
     nodes_.push_back(
         std::make_unique<sim_node>(surroundings_, broker_id{i}, source(100 + static_cast<std::uint64_t>(i)).next()));

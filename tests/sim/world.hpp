@@ -78,6 +78,7 @@ class world {
   sim::network& net() noexcept { return network_; }
   const sim::network& net() const noexcept { return network_; }
   sim::history& facts() noexcept { return *history_; }
+  const mistake* planted() const noexcept { return planted_.get(); }
   trace& told() noexcept { return trace_; }
   // A source of its own for each purpose, so that leaving out one thing doesn't change the others' luck.
   random_source source(std::uint64_t purpose) const { return random_source(random_source(seed_ + purpose).next()); }

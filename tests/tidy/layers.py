@@ -39,6 +39,8 @@ def allowed_for(path, table):
     test = TEST_OF.match(path)
     if test and test.group(1) in table.modules:
         return None, table.modules[test.group(1)]
+    if path.startswith('tests/sim/transport/'):   # runs net's peer links, with their system calls replaced
+        return None, table.modules['broker'] | {'net'}
     if path.startswith('tests/sim/'):
         return None, table.modules['broker']
     return None, None
