@@ -25,6 +25,29 @@ std::vector<std::byte> to_frame(const Message& message, std::int16_t version) {
   return std::move(*frame);
 }
 
+auto encode_broker_details(const registration_request& r) {
+  protocol::broker_details details;
+  details.is_complement = r.is_complement;
+  details.node_listener = r.registration.node_listener;
+  details.voter_directory = r.voter_directory;
+  details.kept_epoch = r.registration.kept_epoch;
+  details.is_noted = r.registration.is_noted;
+  details.noted_epoch = r.registration.noted_epoch;
+  if (const auto& policy = r.registration.fast_failover) {
+    details.fast_failover_version = policy->version;
+    details.fast_failover_enabled = policy->enabled;
+    details.fast_failover_excluded_topics = policy->excluded_topics;
+  }
+  if (r.registration.coordinator_settings) {
+    for (const auto& [name, value] : *r.registration.coordinator_settings) {
+      auto& setting = details.settings.emplace_back();
+      setting.name = name;
+      setting.value = value;
+    }
+  }
+  return protocol::encode_message(details, 0);
+}
+
 std::vector<std::byte> encode_one(const registration_request& r) {
   broker_registration_request message;
   message.broker_id = r.registration.id;
@@ -49,26 +72,7 @@ std::vector<std::byte> encode_one(const registration_request& r) {
     feature.max_supported_version = f.max;
   }
   message.previous_broker_epoch = r.registration.previous_epoch.value();
-  protocol::broker_details details;
-  details.is_complement = r.is_complement;
-  details.node_listener = r.registration.node_listener;
-  details.voter_directory = r.voter_directory;
-  details.kept_epoch = r.registration.kept_epoch;
-  details.is_noted = r.registration.is_noted;
-  details.noted_epoch = r.registration.noted_epoch;
-  if (const auto& policy = r.registration.fast_failover) {
-    details.fast_failover_version = policy->version;
-    details.fast_failover_enabled = policy->enabled;
-    details.fast_failover_excluded_topics = policy->excluded_topics;
-  }
-  if (r.registration.coordinator_settings) {
-    for (const auto& [name, value] : *r.registration.coordinator_settings) {
-      auto& setting = details.settings.emplace_back();
-      setting.name = name;
-      setting.value = value;
-    }
-  }
-  const auto tag = protocol::encode_message(details, 0);
+  const auto tag = encode_broker_details(r);
   message.unknown_tags.add({details_tag, tag});
   return to_frame(message, registration_version);
 }
