@@ -41,8 +41,11 @@ bool votes_alone(const raft_node& n, const raft_config& self) {
 }
 
 bool leads_another_log(const raft_node& n, const log_view& log, const raft_config& self, const message& m) {
-  if (has_another_id(m, n.log_id())) return true;
   const auto* request = std::get_if<append_request>(&m.body);
+  // A recovery changes the ID and the voters. admit_across_forks() has checked those.
+  if (!m.forks.empty() && m.log != n.voters().log)
+    return request != nullptr && contradicts(log, n.commit_index(), *request);
+  if (m.forks.empty() && has_another_id(m, n.log_id())) return true;
   // What the present leader said some time ago may have been overtaken.
   const bool is_known = m.from == n.leader() && m.term == n.term();
   if (request != nullptr && (contradicts(log, n.commit_index(), *request) || has_another_disk(m, n.voters())))
@@ -71,7 +74,7 @@ error began_by_mistake(broker_id leader, raft_index own, raft_index theirs) {
                   " entries, and node " + text(leader) + " leads a metadata log with " + text(theirs) +
                   ". One of them bootstrapped a new cluster after losing its disk, or because its configuration listed "
                   "no other controllers. Before you change anything, find out which cluster has your topics (jackdaw "
-                  "topic list) and keep it. On the nodes of the other cluster, empty the metadata directories and "
+                  "topic list) and keep it. On the nodes of the other cluster, move the data directories aside and "
                   "point controller.quorum.bootstrap.servers at the cluster that you keep");
 }
 

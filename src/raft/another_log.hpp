@@ -22,4 +22,15 @@ bool may_be_late(const message& m, raft_term term, overtaken_leader& known, time
 // Says to an operator how the two logs came to be, and which one to keep.
 error began_by_mistake(broker_id leader, raft_index own, raft_index theirs);
 
+// Whether a log that ends at `last` has entries that a recovery abandoned.
+bool is_beyond_a_fork(const log_position& last, const voter_set& voters);
+
+// Adds to a leader's message what the receiver needs to decide whether it can follow a recovered log.
+inline message with_forks(message m, const voter_set& voters) {
+  if (voters.forks.empty()) return m;
+  m.log = voters.log;
+  m.forks = voters.forks;
+  return m;
+}
+
 }  // namespace jackdaw::raft

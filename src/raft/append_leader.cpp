@@ -11,6 +11,8 @@ namespace {
 
 // Until the leader knows where the logs part, many of the entries may be sent in vain.
 constexpr std::size_t probe_bytes_max = 64 * 1024;
+// A leader appointed by a recovery has yet to sync its term and connect to the voters, and cannot be reelected.
+constexpr duration recovery_grace = std::chrono::seconds(20);
 
 }  // namespace
 
@@ -93,7 +95,9 @@ bool has_quorum(const raft_node& n, const raft_config& config, time_point now) {
 }  // namespace
 
 void raft_node::heartbeat() {
-  if (!has_quorum(*this, config_, now_)) {
+  const bool is_recovering = !voters().forks.empty() && voters().forks.back().last.index + 1 == lead_.term_start &&
+                             !has_committed_in_term() && now_ < times_.leader_heard + recovery_grace;
+  if (!is_recovering && !has_quorum(*this, config_, now_)) {
     become_follower(hard_state_.term, broker_id{});
     return;
   }

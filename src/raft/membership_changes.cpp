@@ -1,6 +1,7 @@
 // Changes of voters, observers and the leader: chapters 3.10 and 4, KIP-853.
 #include <algorithm>
 
+#include "another_log.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/raft/raft_node.hpp"
 #include "jackdaw/raft/wire.hpp"
@@ -179,7 +180,7 @@ result<void> raft_node::transfer_leadership(broker_id target, time_point now) {
   if (const auto p = lead_.followers.find(target); p == lead_.followers.end() || !p->second.voter) {
     return fail(errc::invalid_argument, "node " + std::to_string(target.value()) + " is not a voter");
   }
-  lead_.transfer = transfer_state{target, now_ + config_.election_timeout, false};
+  lead_.transfer = transfer_state{target, transfer_deadline(), false};
   try_transfer();
   return {};
 }
@@ -210,6 +211,9 @@ void raft_node::on(const message& m, const observe_request& request) {
     send(m.from, observe_response{leader_});
     return;
   }
+  // The node will reject this request and log why. It is not tracked, so its broker session expires.
+  if (is_beyond_a_fork(request.last, voters()))
+    return send(m.from, append_request{log_.last(), commit_, {}, {}, log_.last_index(), voters().log});
   const auto [at, is_new] = lead_.followers.try_emplace(m.from);
   progress& p = at->second;
   p.heard = now_;

@@ -33,9 +33,10 @@ raft_node::raft_node(const raft_config& config, restored_state state, log_reader
     hard_state_ = {log_.last_term(), broker_id{}, hard_state_.is_replaced || is_blank(), hard_state_.log};
   if (!state.is_synced) {
     durable_ = commit_;
-    writes_.hard_state_id = ++writes_.last_id;
-    writes_.in_flight.push_back({writes_.last_id, log_.last_index()});
+    writes_.vote_id = writes_.hard_state_id = ++writes_.last_id;
+    writes_.in_flight.push_back({writes_.last_id, log_.last_index(), now});
   }
+  set_commit(std::max(commit_, state.committed));
   role_ = is_voter() ? node_role::follower : node_role::observer;
   told_leadership_ = leadership_of(*this);
   restart_election_timer();
@@ -66,7 +67,7 @@ void note_disk(progress& p, const message& m, const voter_set& voters, raft_inde
 
 void raft_node::step(const message& m, time_point now) {
   now_ = now;
-  if (failed_ || m.to != config_.self || m.from == config_.self) return;
+  if (failed_ || m.to != config_.self || m.from == config_.self || !admit_across_forks(m)) return;
   if (leads_another_log(*this, log_, config_, m)) {
     if (may_be_late(m, hard_state_.term, doubtful_.overtaken, now_, 2 * config_.election_timeout)) return;
     out_.stranger = m.from;
@@ -140,12 +141,14 @@ void raft_node::persisted(std::uint64_t persist_id, time_point now) {
   const raft_index was = durable_;
   while (!writes_.in_flight.empty() && writes_.in_flight.front().id <= persist_id) {
     durable_ = std::max(durable_, writes_.in_flight.front().last);
+    // The limit keeps one stalled write from blocking proposals for long during a later transfer.
+    writes_.latency = std::min(now - writes_.in_flight.front().started, 4 * config_.election_timeout);
     writes_.in_flight.pop_front();
   }
   JD_ASSERT(durable_ <= log_.last_index(), durable_.value(), log_.last_index().value());
   // A vote, or a request for votes, leaves only now. The election gets its full timeout from here.
-  const bool releases_vote = writes_.durable_id < writes_.hard_state_id && writes_.hard_state_id <= persist_id &&
-                             hard_state_.voted_for != broker_id{};
+  const bool releases_vote = !is_vote_durable() && writes_.vote_id <= persist_id &&
+                             hard_state_.voted_for != broker_id{} && !doubtful_.dead.is_of(hard_state_.term, now_);
   if (releases_vote && leader_ == broker_id{} && role_ != node_role::observer) restart_election_timer();
   writes_.durable_id = std::max(writes_.durable_id, persist_id);
   while (!writes_.held.empty() && writes_.held.front().after <= writes_.durable_id) {
@@ -242,7 +245,7 @@ void raft_node::take_writes() {
   if (has_hard_state) out_.hard_state = hard_state_;
   check_writes(out_, log_.last_index());
   out_.persist_id = ++writes_.last_id;
-  writes_.in_flight.push_back({out_.persist_id, log_.last_index()});
+  writes_.in_flight.push_back({out_.persist_id, log_.last_index(), now_});
 }
 
 time_point raft_node::wake_at() const noexcept {
@@ -257,15 +260,19 @@ time_point raft_node::wake_at() const noexcept {
 
 // A message may depend on the newest hard state, so it waits until that is durable. Answers to appends don't wait: what
 // they say of the log is true in any term, and a leader commits nothing by them before an entry of its own is durable
-// here. So a node whose disk is full still hears what a new leader commits.
+// here. So a node whose disk is full still hears what a new leader commits. Nor does discovery wait, or a broker with a
+// slow disk would be late in finding each new leader.
 void raft_node::send(broker_id to, raft_term term, message_body body) {
   JD_ASSERT(to != config_.self, to.value(), name_of(role_));
-  const bool is_about_log = std::holds_alternative<append_response>(body);
+  const bool is_about_log = std::holds_alternative<append_response>(body) ||
+                            std::holds_alternative<observe_request>(body) ||
+                            std::holds_alternative<observe_response>(body);
   message m{config_.self, to, term, std::move(body), config_.directory};
-  if (!is_about_log && writes_.hard_state_id > writes_.durable_id) {
-    JD_ASSERT(writes_.held.empty() || writes_.held.back().after <= writes_.hard_state_id, writes_.held.back().after,
-              writes_.hard_state_id);
-    writes_.held.push_back({writes_.hard_state_id, std::move(m)});
+  if (is_leader()) m = with_forks(std::move(m), voters());
+  if (!is_about_log && !is_vote_durable()) {
+    JD_ASSERT(writes_.held.empty() || writes_.held.back().after <= writes_.vote_id, writes_.held.back().after,
+              writes_.vote_id);
+    writes_.held.push_back({writes_.vote_id, std::move(m)});
   } else {
     out_.messages.push_back(std::move(m));
   }
@@ -278,7 +285,7 @@ void raft_node::set_hard_state(const raft::hard_state& state) {
   JD_ASSERT(state.term > hard_state_.term || is_first_vote, state.term.value(), state.voted_for.value(),
             hard_state_.voted_for.value());
   hard_state_ = {state.term, state.voted_for, hard_state_.is_replaced || state.is_replaced, hard_state_.log};
-  writes_.hard_state_id = writes_.last_id + 1;
+  writes_.vote_id = writes_.hard_state_id = writes_.last_id + 1;
 }
 
 void raft_node::set_commit(raft_index index) {
@@ -292,7 +299,7 @@ void raft_node::set_commit(raft_index index) {
   }
   if (!is_leader()) return;
   sends_due_ = true;
-  if (!was_leaving && is_leaving()) lead_.transfer = transfer_state{broker_id{}, now_ + config_.election_timeout, true};
+  if (!was_leaving && is_leaving()) lead_.transfer = transfer_state{broker_id{}, transfer_deadline(), true};
 }
 
 void raft_node::check() const {

@@ -1,6 +1,7 @@
 // Snapshots: chapter 5. The shell reads and writes the bytes; this decides which node gets which piece.
 #include <algorithm>
 
+#include "another_log.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/raft/raft_node.hpp"
 
@@ -32,6 +33,7 @@ void raft_node::start_snapshot(broker_id to, progress& p) {
   p.state = progress::mode::snapshot;
   p.snapshot = snapshot_;
   p.snapshot_byte = 0;
+  p.snapshot_backoff = 1;
   p.snapshot_retry = now_ + config_.election_timeout;
   p.in_flight.clear();
   out_.snapshot_sends.push_back({to, p.snapshot, 0});
@@ -39,13 +41,17 @@ void raft_node::start_snapshot(broker_id to, progress& p) {
 
 void raft_node::retry_snapshot(broker_id to, progress& p) {
   if (now_ < p.snapshot_retry) return;
-  p.snapshot_retry = now_ + config_.election_timeout;
+  // On a slow link the piece is still in flight, and copies of it would delay the following pieces even more.
+  constexpr int backoff_max = 8;
+  p.snapshot_backoff = std::min(2 * p.snapshot_backoff, backoff_max);
+  p.snapshot_retry = now_ + p.snapshot_backoff * config_.election_timeout;
   out_.snapshot_sends.push_back({to, p.snapshot, p.snapshot_byte});
 }
 
 message raft_node::snapshot_piece(const ready::snapshot_send& piece, std::vector<std::byte> bytes, bool last) const {
-  return {config_.self, piece.to, hard_state_.term,
-          snapshot_request{piece.snapshot, piece.at_byte, std::move(bytes), last}, config_.directory};
+  return with_forks({config_.self, piece.to, hard_state_.term,
+                     snapshot_request{piece.snapshot, piece.at_byte, std::move(bytes), last}, config_.directory},
+                    voters());
 }
 
 void raft_node::on(const message& m, const snapshot_response& response) {
@@ -63,7 +69,7 @@ void raft_node::on(const message& m, const snapshot_response& response) {
   // A slow node answers a piece that was sent again, too, when the next one is on its way already.
   if (response.next_byte == p.snapshot_byte) return;
   p.snapshot_byte = response.next_byte;
-  p.snapshot_retry = now_ + config_.election_timeout;
+  p.snapshot_retry = now_ + p.snapshot_backoff * config_.election_timeout;
   out_.snapshot_sends.push_back({m.from, p.snapshot, p.snapshot_byte});
 }
 

@@ -24,6 +24,11 @@ void put(wire::Uuid* to, const uuid& id) {
   to->set_low(id.low);
 }
 
+void put(wire::LogFork* to, const log_fork& fork) {
+  put(to->mutable_log(), fork.log);
+  put(to->mutable_last(), fork.last);
+}
+
 void put(wire::VoterSet* to, const voter_set& set) {
   for (const voter& v : set.voters) {
     wire::Voter* one = to->add_voters();
@@ -34,6 +39,7 @@ void put(wire::VoterSet* to, const voter_set& set) {
   }
   for (const broker_id id : set.vacant) to->add_vacant(id.value());
   if (!set.log.is_zero()) put(to->mutable_log(), set.log);
+  for (const log_fork& fork : set.forks) put(to->add_forks(), fork);
 }
 
 void put(wire::Message* to, const vote_request& m) {
@@ -114,6 +120,12 @@ log_position get(const wire::Position& from) { return {raft_index{from.index()},
 
 uuid get(const wire::Uuid& from) { return {from.high(), from.low()}; }
 
+std::vector<log_fork> get(const google::protobuf::RepeatedPtrField<wire::LogFork>& from) {
+  std::vector<log_fork> forks;
+  for (const auto& fork : from) forks.push_back({get(fork.log()), get(fork.last())});
+  return forks;
+}
+
 result<voter_set> get(const wire::VoterSet& from) {
   voter_set set;
   for (const wire::Voter& v : from.voters()) {
@@ -127,6 +139,7 @@ result<voter_set> get(const wire::VoterSet& from) {
   }
   for (const std::int32_t id : from.vacant()) set.vacant.emplace_back(id);
   set.log = get(from.log());
+  set.forks = get(from.forks());
   return set;
 }
 
@@ -205,6 +218,8 @@ std::vector<std::byte> encode(const message& m) {
   to->set_to(m.to.value());
   to->set_term(m.term.value());
   if (!m.directory.is_zero()) put(to->mutable_directory(), m.directory);
+  if (!m.log.is_zero()) put(to->mutable_log(), m.log);
+  for (const log_fork& fork : m.forks) put(to->add_forks(), fork);
   std::visit([to](const auto& body) { put(to, body); }, m.body);
   return serialize(*to);
 }
@@ -216,7 +231,7 @@ result<message> decode_message(bytes_view bytes) {
   auto body = get_body(*from);
   if (!body) return body.error();
   return message{broker_id{from->from()}, broker_id{from->to()}, raft_term{from->term()}, std::move(*body),
-                 get(from->directory())};
+                 get(from->directory()),  get(from->log()),      get(from->forks())};
 }
 
 std::vector<std::byte> encode(const voter_set& voters) {

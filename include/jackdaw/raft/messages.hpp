@@ -97,6 +97,9 @@ struct message {
   raft_term term;
   message_body body;
   uuid directory{};  // the sender's disk; zero: it doesn't say
+  // From the latest voter set of a leader whose log has been recovered; otherwise empty.
+  uuid log{};
+  std::vector<log_fork> forks{};
 };
 
 // The id of the sender's disk; zero: it doesn't say.

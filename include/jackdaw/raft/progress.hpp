@@ -37,6 +37,7 @@ struct progress {
   snapshot_info snapshot;
   std::uint64_t snapshot_byte = 0;  // the piece that is outstanding
   time_point snapshot_retry{};
+  int snapshot_backoff = 1;  // election timeouts until a piece is sent again
 
   // A node that answers nothing for so many election timeouts is gone: nothing is kept for it.
   bool is_gone(time_point now, duration election_timeout) const noexcept {

@@ -34,6 +34,7 @@
 #include "jackdaw/raft/membership.hpp"
 #include "jackdaw/raft/messages.hpp"
 #include "jackdaw/raft/progress.hpp"
+#include "jackdaw/raft/ready.hpp"
 #include "jackdaw/raft/types.hpp"
 #include "jackdaw/raft/vote_tally.hpp"
 
@@ -67,6 +68,7 @@ struct restored_state {
   restored_log log;
   // False: the state was read, but may not be on the disk for sure. It is once persisted(1) was called.
   bool is_synced = true;
+  raft_index committed{};  // a lower bound on the commit index; at most the last entry
 };
 
 // What a voter has last said when it was asked for its vote.
@@ -75,53 +77,6 @@ struct voter_word {
   raft_term term;
   bool is_new = false;  // as in a vote_response
   time_point heard{};
-};
-
-struct leadership {
-  node_role role = node_role::follower;
-  raft_term term;
-  broker_id leader;  // -1: not known
-  bool operator==(const leadership&) const noexcept = default;
-};
-
-struct ready {
-  // 1. To disk. 0: nothing to write.
-  std::uint64_t persist_id = 0;
-  std::optional<raft::hard_state> hard_state;
-  // The log is replaced by an installed snapshot: remove all entries, the next one is reset_log->index + 1.
-  std::optional<log_position> reset_log;
-  std::optional<raft_index> truncate_from;  // remove this entry and all after it
-  std::vector<entry> append;
-
-  // 2. To the network.
-  std::vector<message> messages;
-
-  // 3. To the state machine. `leadership` is set when role, term or leader changed since the last ready, which was
-  // before the entries here were committed. An entry that this node proposed in an earlier term and that is not
-  // committed yet may still be, under the next leader, or may vanish.
-  std::optional<raft::leadership> leadership;
-  std::vector<entry> committed;
-
-  // Whenever convenient, but not before the writes of this and earlier readies: entries before this one are no longer
-  // needed.
-  std::optional<raft_index> drop_before;
-  // Read the piece of the snapshot at `at_byte` and send the message that snapshot_piece() makes of it.
-  struct snapshot_send {
-    broker_id to;
-    snapshot_info snapshot;
-    std::uint64_t at_byte = 0;
-  };
-  std::vector<snapshot_send> snapshot_sends;
-  // Write pieces of an incoming snapshot; at_byte 0 starts anew. Then call snapshot_piece_written(); after the last
-  // one make the snapshot durable and the state machine's state, and call snapshot_installed(). Nothing is committed
-  // between the last piece and that call.
-  std::vector<snapshot_request> snapshot_pieces;
-
-  // This node leads another log, or one that has lost entries. Its messages are dropped.
-  std::optional<broker_id> stranger;
-
-  // The log could not be read; the node can't go on.
-  std::optional<error> failure;
 };
 
 class raft_node {
@@ -149,8 +104,11 @@ class raft_node {
   result<log_position> update_voter(const voter& v, time_point now);
   result<log_position> remove_voter(broker_id id, time_point now);
   // Hands leadership to `target`, or to the most caught-up follower when it is -1. Proposals are refused meanwhile;
-  // given up after an election timeout.
+  // given up after an election timeout plus the time of two syncs.
   result<void> transfer_leadership(broker_id target, time_point now);
+  // Leads without an election, with the voters and log ID of `next`, in a term above `highest_term`. Only for a quorum
+  // that is permanently lost, on the node with the most recent log. errc::already_exists: there is a leader.
+  result<void> recover(voter_set next, raft_term highest_term, time_point now);
   // The shell has a durable snapshot of the state after entry `index`, which was in `committed`. Of the older ones it
   // keeps those that followers() are being sent.
   void snapshot_taken(raft_index index, time_point now);
@@ -176,6 +134,7 @@ class raft_node {
   raft_index last_index() const noexcept { return log_.last_index(); }
   raft_index durable_index() const noexcept { return durable_; }
   raft_index first_index() const noexcept { return log_.first_index(); }
+  const log_view& log() const noexcept { return log_; }
   const snapshot_info& snapshot() const noexcept { return snapshot_; }
   // voter_set::log of the log that this node follows; zero: not known.
   const uuid& log_id() const noexcept { return hard_state_.log; }
@@ -252,6 +211,8 @@ class raft_node {
   void leave();
   void try_transfer();
   void look_for_leader(broker_id ask);
+  // recovery.cpp
+  bool admit_across_forks(const message& m);
   // raft_node.cpp
   bool admit(const message& m);
   void answer_old_term(const message& m);
@@ -265,6 +226,9 @@ class raft_node {
     return self->directory.is_zero() ? !hard_state_.is_replaced && !is_blank()
                                      : voters().names(config_.self, config_.directory);
   }
+  bool is_vote_durable() const noexcept { return writes_.vote_id <= writes_.durable_id; }
+  // The successor may have to finish one sync before it can start the one with the last entries.
+  time_point transfer_deadline() const noexcept { return now_ + config_.election_timeout + 2 * writes_.latency; }
   bool may_hand_out() const noexcept;
   void take_committed();
   void take_writes();
@@ -330,6 +294,7 @@ class raft_node {
   struct write_in_flight {
     std::uint64_t id = 0;
     raft_index last;
+    time_point started;
   };
   // Messages that wait for a hard state to be durable, in order.
   struct held_message {
@@ -341,8 +306,13 @@ class raft_node {
     std::uint64_t last_id = 0;
     std::uint64_t durable_id = 0;
     std::uint64_t hard_state_id = 0;  // the one with the newest hard state; the next one if it isn't taken yet
+    std::uint64_t vote_id = 0;        // the same, ignoring changes of the log ID, on which no message depends
+    duration latency{};               // of the last write
     std::deque<held_message> held;
   } writes_;
 };
+
+// The ID of the log as of its last entry, committed or not; zero if unknown.
+uuid latest_log_id(const raft_node& n) noexcept;
 
 }  // namespace jackdaw::raft

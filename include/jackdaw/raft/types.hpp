@@ -62,6 +62,13 @@ struct voter {
   bool operator==(const voter&) const noexcept = default;
 };
 
+// A quorum recovery continued the log with this ID after `last`, under a new ID.
+struct log_fork {
+  uuid log;
+  log_position last;
+  bool operator==(const log_fork&) const noexcept = default;
+};
+
 struct voter_set {
   std::vector<voter> voters;  // in the order of ids
   // Nodes that were voters until their disks were replaced, and are voters again as soon as they ask with the new disk.
@@ -69,6 +76,7 @@ struct voter_set {
   // The id of the whole log, which its first leader has drawn: a cluster that began anew after all controllers had lost
   // their disks has another one. Zero: not known, since an older program began the log, or has written the set.
   uuid log{};
+  std::vector<log_fork> forks{};  // oldest first
 
   const voter* find(broker_id id) const noexcept {
     const auto at = std::find_if(voters.begin(), voters.end(), [id](const voter& v) { return v.id == id; });
