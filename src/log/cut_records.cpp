@@ -25,10 +25,10 @@ result<void> copy_slice(const read_slice& from, file& to, std::uint64_t position
 }
 
 // Returns the offset behind the last record that was copied.
-result<offset> copy_batches(partition_log& log, offset from, file& to) {
+result<offset> copy_batches(partition_log& log, offset from, file& to, std::uint64_t bytes_max) {
   std::uint64_t copied = 0;
-  while (from < log.log_end_offset() && copied < cut_bytes_max) {
-    const auto room = static_cast<std::uint32_t>(std::min<std::uint64_t>(copied_at_once, cut_bytes_max - copied));
+  while (from < log.log_end_offset() && copied < bytes_max) {
+    const auto room = static_cast<std::uint32_t>(std::min<std::uint64_t>(copied_at_once, bytes_max - copied));
     auto found = log.read(from, room, log.log_end_offset(), copied == 0);
     if (!found) return found.error();
     auto slice = found->cold ? found->cold->run() : result<read_slice>(std::move(found->slice));
@@ -39,6 +39,20 @@ result<offset> copy_batches(partition_log& log, offset from, file& to) {
     from = slice->end;
   }
   return from;
+}
+
+result<void> copy_to_segments(disk& d, partition_log& log, offset from, const std::string& directory) {
+  constexpr std::uint64_t segment_bytes = 1 << 30;
+  while (from < log.log_end_offset()) {
+    auto target = d.open(segment_path(directory, from, ".log"), open_mode::truncate);
+    if (!target) return target.error();
+    const auto end = copy_batches(log, from, **target, segment_bytes);
+    if (!end) return end.error();
+    if (auto synced = (*target)->sync(); !synced) return synced;
+    if (*end == from) break;  // compaction has removed the rest
+    from = *end;
+  }
+  return {};
 }
 
 // Makes room for one more.
@@ -66,7 +80,7 @@ result<std::string> truncation_job::keep_what_is_cut() {
   const auto unfinished = segment_path(directory, from, ".cut.tmp");
   auto target = d.open(unfinished, open_mode::truncate);
   if (!target) return target.error();
-  const auto end = copy_batches(*log_, from, **target);
+  const auto end = copy_batches(*log_, from, **target, cut_bytes_max);
   auto done = end ? (*target)->sync() : result<void>(end.error());
   if (!done) {
     static_cast<void>(d.remove(unfinished));
@@ -77,6 +91,19 @@ result<std::string> truncation_job::keep_what_is_cut() {
   if (done) done = d.rename(unfinished, path);
   if (done) done = d.sync_directory(directory);
   return done ? result<std::string>(path) : done.error();
+}
+
+result<std::string> truncation_job::quarantine(const std::string& directory) {
+  JD_ASSERT(log_ != nullptr, to_.value());
+  disk& d = log_->disk_;
+  if (d.exists(directory)) return fail(errc::io, directory + " already exists");
+  auto done = d.create_directory(directory);
+  if (done) done = copy_to_segments(d, *log_, std::max(to_, log_->log_start_offset()), directory);
+  if (done) done = d.sync_directory(directory);
+  if (done) done = d.sync_directory(parent_directory(directory));
+  if (done) return directory;
+  static_cast<void>(d.remove_all(directory));
+  return done.error();
 }
 
 }  // namespace jackdaw::log

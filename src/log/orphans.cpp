@@ -23,6 +23,7 @@ std::string_view name_of(orphan_reason reason) noexcept {
     case orphan_reason::no_topic_id: return "no-topic-id";
     case orphan_reason::unfinished_copy: return "unfinished-copy";
     case orphan_reason::older_copy: return "older-copy";
+    case orphan_reason::quorum_recovery: return "quorum-recovery";
   }
   return "unknown";
 }

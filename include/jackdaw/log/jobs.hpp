@@ -91,6 +91,8 @@ class truncation_job {
   // most 16 MiB, to a file in the log's directory, and returns its path. Only the last four such files of a log, by
   // their offsets, stay. errc::io, errc::no_space, errc::corrupt: then nothing is kept.
   result<std::string> keep_what_is_cut();
+  // Like keep_what_is_cut(), but copies all records, into a new `directory`.
+  result<std::string> quarantine(const std::string& directory);
   // errc::io, errc::no_space, errc::corrupt: as partition_log::truncate_to.
   result<void> run();
 

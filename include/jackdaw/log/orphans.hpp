@@ -22,6 +22,7 @@ enum class orphan_reason {
   no_topic_id,      // partition.metadata is missing or can't be read
   unfinished_copy,  // of an unknown partition that was moving to this data directory
   older_copy,       // of a partition whose log in another data directory has more records
+  quorum_recovery,  // not assigned to this node in the recovered metadata
 };
 std::string_view name_of(orphan_reason reason) noexcept;
 

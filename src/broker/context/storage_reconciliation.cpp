@@ -7,6 +7,7 @@
 
 #include "directory_notes.hpp"
 #include "directory_survey.hpp"
+#include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/broker/storage.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 
@@ -28,6 +29,12 @@ fate fate_of(const metadata::image& image, const std::set<uuid>& deleted, const 
   const auto* topic = image.find_topic(*id);
   if (topic == nullptr || topic->name() != tp.topic || !topic->has(tp.partition)) return fate::orphan;
   return has_replica(topic, tp.partition, self) ? fate::stays : fate::removed;
+}
+
+// Metadata that a quorum recovery lost may have assigned the partition to this broker.
+bool predates_recovery(log::disk& d, const std::string& path, const metadata::partition_state* state) {
+  const auto generation = state == nullptr ? 0 : recovery_generation(state->leader_epoch);
+  return generation > 0 && recovery_generation(log::extent_of(d, path).first) < generation;
 }
 
 // Only doubtful logs need a look into their directories: the others are checked when they are opened.
@@ -75,6 +82,10 @@ storage::reconciliation storage::reconcile(const metadata::image& image,
     const auto path = directory.partition_path(tp);
     const auto id = log::topic_id_of(disk_, path);
     const auto what = fate_of(image, ids, tp, id, self);
+    if (what == fate::removed && predates_recovery(disk_, path, image.find_partition(*id, tp.partition))) {
+      set_aside(out, found.directory, path, tp, log::orphan_reason::quorum_recovery, now);
+      return true;
+    }
     if (what == fate::removed && rename_log(out, found.directory, path, directory.deleted_path(tp, unique)))
       out.removed.push_back(tp);
     if (what == fate::orphan)
@@ -158,7 +169,8 @@ void storage::settle_namesakes(reconciliation& out, const metadata::image& image
 void storage::bring_back_orphans(reconciliation& out, const metadata::image& image, broker_id self) {
   for (const auto& orphan : orphans_) {
     const auto& why = orphan.name.reason;
-    if (why == log::name_of(log::orphan_reason::unfinished_copy) || why == log::name_of(log::orphan_reason::older_copy))
+    if (why == log::name_of(log::orphan_reason::unfinished_copy) ||
+        why == log::name_of(log::orphan_reason::older_copy) || why == log::name_of(log::orphan_reason::quorum_recovery))
       continue;
     const auto id = log::topic_id_of(disk_, orphan.path);
     const auto* topic = id ? image.find_topic(*id) : nullptr;

@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "follower_steps.hpp"
+#include "jackdaw/base/quorum_recovery.hpp"
+#include "jackdaw/log/orphans.hpp"
 
 namespace jackdaw::broker {
 
@@ -14,6 +16,16 @@ namespace {
 std::string sentence_of_kept(const std::string& name, const result<std::string>& kept) {
   return kept ? fmt::format("Truncated records saved (partition={} path={})", name, *kept)
               : fmt::format("Failed to save truncated records (partition={}): {}", name, to_string(kept.error()));
+}
+
+// Records from before a quorum recovery may have been acknowledged by a leader that the recovered metadata lacks.
+// Returns the directory for them, or an empty string for an ordinary truncation.
+std::string quarantine_directory(const hosted_partition& p, const replica::follower_step& step, timestamp_ms now) {
+  if (step.what != kind::cut || p.damaged_at) return {};
+  const auto written_in = p.log->epochs().epoch_at(step.at).value_or(leader_epoch{});
+  if (recovery_generation(written_in) >= recovery_generation(p.epoch)) return {};
+  return log::parent_directory(p.log->directory()) + '/' +
+         log::orphan_directory_name(p.name, log::orphan_reason::quorum_recovery, now);
 }
 
 }  // namespace
@@ -28,15 +40,19 @@ task<> follower_steps::cut(partition_key key, std::uint64_t role, replica::follo
     co_return resume_steps(p);
   }
   const log_lease lease(p, lease_kind::writing);
+  const auto quarantine = quarantine_directory(p, step, shard_.now.wall);
   auto job = prepare_cut(p, f->leader, step);
   const bool keeps_records = p.damaged_at && p.damaged_at == p.odd_from;
   result<std::string> kept = std::string();
   const auto outcome = co_await on_worker(shard_, work_class::sync, [&] {
     if (keeps_records) kept = job.keep_what_is_cut();
-    return job.run();
+    if (!quarantine.empty()) kept = job.quarantine(quarantine);
+    // Without a copy the records stay, and the truncation is retried.
+    return kept || quarantine.empty() ? job.run() : result<void>(kept.error());
   });
   if (!lease) co_return;
-  if (keeps_records) shard_.log(log_level::error, sentence_of_kept(log::directory_name(p.name), kept));
+  if (keeps_records || !quarantine.empty())
+    shard_.log(log_level::error, sentence_of_kept(log::directory_name(p.name), kept));
   on_cut(p, role, p.log->truncation_done(std::move(job), outcome));
 }
 
