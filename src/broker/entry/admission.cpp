@@ -35,6 +35,9 @@ std::string why_not_asked(const connection& c, const api_entry& entry, const pro
     return fmt::format("{} is not supported on listener {}, which is for {}", api.name, c.info.listener,
                        c.is_for_controller ? "controllers" : "clients");
   }
+  if (c.is_recovery_only && entry.callers != audience::recovery && entry.key != protocol::api_key::api_versions &&
+      !client_login::is_part_of(entry.key))
+    return fmt::format("{} request rejected: this connection is only for quorum recovery", api.name);
   const auto why = c.login ? c.login->why_not(entry.key, now) : std::string_view();
   return why.empty() ? std::string() : fmt::format("{} request rejected: {}", api.name, why);
 }
@@ -42,6 +45,7 @@ std::string why_not_asked(const connection& c, const api_entry& entry, const pro
 // Why this caller isn't taken for a node of the cluster; empty if it is. With ACLs a node needs CLUSTER_ACTION, the
 // right to speak for the whole cluster.
 std::string why_no_node(const shard_state& shard, const connection& c, time_point now) {
+  if (c.is_recovery_only) return "this connection is only for quorum recovery";
   if (!c.is_for_nodes)
     return fmt::format(
         "listener {} is for clients; nodes must connect to a listener in controller.listener.names or "

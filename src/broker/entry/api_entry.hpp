@@ -13,8 +13,9 @@ namespace jackdaw::broker {
 // The senders of an api's requests.
 enum class audience : std::uint8_t {
   clients,
-  nodes,  // other nodes of the cluster, which know its versions: ApiVersions doesn't tell clients of it
-  parts,  // other parts of this process, by shard::ask: a connection gets an answer to it only in an Envelope
+  nodes,     // other nodes of the cluster, which know its versions: ApiVersions doesn't tell clients of it
+  recovery,  // `jackdaw quorum recover`; broker listeners advertise it to no other client
+  parts,     // other parts of this process, by shard::ask: a connection gets an answer to it only in an Envelope
 };
 
 // The node that answers an api's requests. A broker forwards those that another node answers, and holds them while that

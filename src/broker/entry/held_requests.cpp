@@ -28,7 +28,8 @@ bool needs_known_users(std::int16_t version, bytes_view body) {
 
 bool waits_for_readiness(const api_entry& api, const protocol::request_header& header, bytes_view body) {
   using protocol::api_key;
-  if (api.callers == audience::nodes || api.key == api_key::api_versions) return false;
+  if (api.callers == audience::nodes || api.callers == audience::recovery || api.key == api_key::api_versions)
+    return false;
   if (api.key == api_key::sasl_handshake) return needs_known_users(header.api_version, body);
   if (api.key == api_key::sasl_authenticate) return false;  // its handshake has waited
   return api.key != protocol::api_key::fetch || !is_of_replica(header.api_version, body);

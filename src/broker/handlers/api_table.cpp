@@ -202,6 +202,7 @@ constexpr api_entry api_rows[] = {
     unless(may_be_answered_anywhere,
            by_controller(part_row(api_key::call_schema_registry, spawned<handle_schema_registry>))),
     node_row(api_key::get_replica_log_info, 0, 0, spawned<handle_get_replica_log_info>),
+    on_both({api_key::recover_quorum, 0, 0, spawned<handle_recover_quorum>, 0, {{alter, cluster}}, audience::recovery}),
 };
 
 }  // namespace rows

@@ -44,6 +44,7 @@ bool is_about_telemetry(const api_entry& e) {
 // Apis for nodes are named only on controllers' listeners, where nodes ask.
 bool is_advertised(const api_entry& e, const connection& to, const shard_state& shard) {
   if (to.is_for_controller) return is_answered_on(e, to);
+  if (e.callers == audience::recovery) return to.is_recovery_only;
   return e.callers == audience::clients && (shard.telemetry.wants_any() || !is_about_telemetry(e));
 }
 

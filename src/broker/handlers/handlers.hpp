@@ -130,6 +130,7 @@ void handle_allocate_producer_ids(request_ptr r);
 
 // voters of the metadata quorum
 task<> handle_add_raft_voter(request_ptr r);
+task<> handle_recover_quorum(request_ptr r);
 task<> handle_remove_raft_voter(request_ptr r);
 task<> handle_update_raft_voter(request_ptr r);
 task<> handle_get_replica_log_info(request_ptr r);

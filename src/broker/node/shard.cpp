@@ -20,6 +20,7 @@
 #include "handlers/transaction_markers.hpp"
 #include "housekeeping.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/quorum_recovery.hpp"
 #include "process_pause.hpp"
 #include "quorum/active_coordinator.hpp"
 #include "quorum/cluster_member.hpp"
@@ -103,6 +104,7 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
                                                     api->name, version, entry->version_min, entry->version_max)));
   }
   const auto body_at = in.position();
+  if (header->client_id == recovery_client_id) c->is_recovery_only = true;
   const bool is_refused = is_out_of_turn(*c, *entry);
   if (auto why = why_not_asked(*c, *entry, *api, now.steady); !is_refused && !why.empty())
     return sink(reply::close_connection(std::move(why)));

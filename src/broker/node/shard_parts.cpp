@@ -96,8 +96,9 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
 shard_state::~shard_state() = default;
 
 void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
-  JD_ASSERT(change->after->position().index >= image->position().index, change->after->position().index.value(),
-            image->position().index.value());
+  // A quorum recovery can replace a log in which no cluster was created.
+  JD_ASSERT(change->after->position().index >= image->position().index || image->cluster_id().empty(),
+            change->after->position().index.value(), image->position().index.value());
   image = change->after;
   note_leaving(forwarding->leaders(), *change);
   note_lost_brokers(*change);

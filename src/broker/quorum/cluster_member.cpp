@@ -4,6 +4,7 @@
 
 #include "first_users.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "quorum_recovery.hpp"
 
 namespace jackdaw::broker {
 
@@ -44,6 +45,9 @@ void cluster_member::start(unique_function<void(result<void>)> ready) {
   state_.restore(std::move(restored->image), std::move(restored->parts));
   report_broken_records();
   recorder_.start({quorum_.raft()->last_index(), quorum_.raft()->term()});
+  // Without a quorum no entry may follow the snapshot, but its users and ACLs are needed to recover one.
+  if (const auto index = committed()->position().index; index > raft_index{0} && index == raft()->commit_index())
+    state_.publish_restored();
   quorum_.begin();
   silence_.begin();
   if (is_broker) return;
@@ -98,6 +102,7 @@ void cluster_member::take_up_roles() {
   JD_ASSERT(!roles_ && quorum_.raft()->is_leader());
   compare_clocks();
   roles_ = std::make_unique<roles>(shard_, quorum_, state_, clock_, quorum_.raft()->term(), down_, stopping_, markers_);
+  quorum_recovery(*this).skip_lost_ids();
   // The last coordinator may have ended before it removed the offsets of deleted topics.
   roles_->coordinator->cluster_changed(state_.committed(), topics_effect::deleted);
   for (const broker_id id : silence_.just_silent()) roles_->watch.leave_out(id);
@@ -183,7 +188,9 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
   snapshots_.more_applied();
   // An entry of the leader's own term comes after all entries that were committed before.
   const auto& raft = *quorum_.raft();
-  if (!roles_ && raft.is_leader() && last.term == raft.term()) take_up_roles();
+  if (roles_ || !raft.is_leader() || last.term != raft.term()) return {};
+  // A recovery proposes several entries, and its source may be a broker that is about to hand over.
+  if (!raft.is_leaving() && (raft.voters().forks.empty() || last.index == raft.last_index())) take_up_roles();
   return {};
 }
 

@@ -20,6 +20,7 @@
 //   registry_requests    requests to the schema registry
 //   broker_requests      what brokers ask of the controller
 //   broker_watch         which brokers are alive, and what follows
+//   quorum_recovery      a new quorum after most voters are lost
 //   cluster_clock        what time it is for what expires
 #pragma once
 
@@ -158,6 +159,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   broker_watch* watch() const noexcept { return roles_ ? &roles_->watch : nullptr; }
 
  private:
+  friend class quorum_recovery;
+
   // The parts that exist only while this node leads and has applied all entries that were committed before.
   struct roles {
     roles(shard_context& control_shard, quorum& q, cluster_state& state, const cluster_clock& clock, raft_term in_term,

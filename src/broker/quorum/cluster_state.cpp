@@ -15,9 +15,18 @@ cluster_state::cluster_state(publish_function publish, published_function publis
 
 void cluster_state::restore(metadata::image_ptr image, state_parts parts) {
   JD_ASSERT(is_published());
+  last_to_publish_ = raft_index{-1};
+  last_change_for_leaders_ = {};
   committed_ = std::move(image);
   parts_ = std::move(parts);
   builder_ = std::make_unique<metadata::image_builder>(committed_);
+}
+
+void cluster_state::publish_restored() {
+  auto change = builder_->finish(committed_->position());
+  committed_ = change.after;
+  publish_later(std::move(change));
+  publish_all();
 }
 
 result<topics_effect> cluster_state::apply(const std::vector<committed_entry>& entries) {

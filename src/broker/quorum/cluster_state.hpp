@@ -34,6 +34,8 @@ class cluster_state {
 
   // At start: the state that the log's entries come on top of.
   void restore(metadata::image_ptr image, state_parts parts);
+  // Publishes the restored state without waiting for another committed entry.
+  void publish_restored();
 
   // The newest committed state, which may still be on its way to the shards.
   const metadata::image_ptr& committed() const noexcept { return committed_; }

@@ -4,13 +4,14 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 #include <vector>
 
 namespace jackdaw::broker {
 namespace {
 
-constexpr duration elections_take = std::chrono::seconds(5);
-constexpr duration answers_take = std::chrono::seconds(2);
+constexpr duration elections_take = std::chrono::seconds(8);
+constexpr duration answers_take = std::chrono::seconds(10);  // a response can wait for several slow fsyncs
 
 using voter_list = std::vector<const raft::voter*>;
 
@@ -57,24 +58,19 @@ std::string new_cluster_lacks(const voter_list& silent) {
 
 std::string own_disk_is_lost(const voter_list& with_log) {
   return fmt::format(
-      "No metadata quorum leader: this node's disk was replaced, so it cannot vote until it has replicated the "
-      "metadata log from a leader. Start all voters that still have their disks. If they are not a majority, see the "
-      "server log of {} for the directory.id that lets this node replace its old disk",
+      "No metadata quorum leader: this node lacks a voter's metadata log, so it cannot vote until it has replicated "
+      "the "
+      "metadata log from a leader. The log exists on {}. Start all voters that still have their disks. If they are not "
+      "a majority, run `jackdaw quorum recover` to compare the remaining logs",
       names_of(with_log));
 }
 
-std::string majority_is_lost(const raft::voter_set& voters, const voter_list& lost, std::size_t left) {
-  std::string lines;
-  for (std::size_t i = 0; i < std::min(voters.majority() - left, lost.size()); ++i) {
-    lines += fmt::format("{}directory.id={} on node {}", i == 0 ? "" : ", ", to_string(lost[i]->directory),
-                         lost[i]->id.value());
-  }
+std::string majority_is_lost(const raft::voter_set& voters, const voter_list& lost) {
   return fmt::format(
-      "Metadata quorum lost: {} restarted without the original disks, and {} of {} voters is not a majority. Restore "
-      "the original disks if possible. Recovering from this node's metadata log loses acknowledged records if that log "
-      "is behind, so follow Quorum loss in docs/operations/disaster-recovery.md. The line that it adds to "
-      "__cluster_metadata-0/quorum-state is {}. Back up every node first",
-      names_of(lost), left, voters.size(), lines);
+      "Metadata quorum lost: {} restarted without the original metadata log, and the remaining {} of {} voters are not "
+      "a majority. Restore the original disks if possible. Otherwise, run `jackdaw quorum recover` to compare the logs "
+      "of all controllers and brokers; see Quorum loss in docs/operations/disaster-recovery.md",
+      names_of(lost), voters.size() - lost.size(), voters.size());
 }
 
 std::string majority_is_silent(const raft::voter_set& voters, const voter_list& silent) {
@@ -105,13 +101,17 @@ std::string reason(broker_id self, const raft::raft_node& raft, time_point now) 
       static_cast<std::size_t>(std::count_if(voters.voters.begin(), voters.voters.end(),
                                              [&](const auto& v) { return !has(all.lost, v) && !has(all.silent, v); }));
   if (left >= voters.majority()) return all.silent.empty() ? "" : silent_one_is_needed(all.silent);
-  return all.lost.empty() ? majority_is_silent(voters, all.silent) : majority_is_lost(voters, all.lost, left);
+  // A voter that does not respond may still have its disk.
+  const bool is_lost = voters.size() - all.lost.size() < voters.majority();
+  return is_lost ? majority_is_lost(voters, all.lost) : majority_is_silent(voters, all.silent);
 }
 
 }  // namespace
 
 std::optional<std::string> missing_votes::look(broker_id self, const raft::raft_node& raft, time_point now) {
   if (!since_) since_ = now;
+  // In a new term, an election is making progress and only waits for disks.
+  if (std::exchange(term_, raft.term()) != raft.term()) since_ = now;
   if (now < *since_ + elections_take) return std::nullopt;
   auto why = reason(self, raft, now);
   if (why.empty() || !reasons_.should_say(why)) return std::nullopt;

@@ -24,6 +24,7 @@ class missing_votes {
 
  private:
   std::optional<time_point> since_;  // when there was no leader for the first time
+  raft_term term_;
   say_once reasons_;
 };
 

@@ -33,7 +33,6 @@ raft::raft_config quorum::settings() const {
   const auto at_least = [](std::int32_t ms, std::int32_t least_ms) { return duration_of_ms(std::max(ms, least_ms)); };
   if (config.controller_quorum_fetch_timeout_ms) {
     c.election_timeout = at_least(*config.controller_quorum_fetch_timeout_ms, election_timeout_ms_min);
-    c.candidate_timeout = c.election_timeout / 4;
     c.heartbeat_interval = std::min(c.heartbeat_interval, c.election_timeout / 5);
   }
   if (config.controller_quorum_election_timeout_ms) {
@@ -70,6 +69,9 @@ result<loaded_snapshot> quorum::open() {
   if (restored.lost) {
     if (auto goes_on = go_on_after_loss(restored); !goes_on) return goes_on.error();
   }
+  const auto committed = log_->committed().load(restored.state.log.last_index());
+  if (!committed) return committed.error();
+  restored.state.committed = *committed;
   restored.state.hard_state.is_replaced = !log_->own_directory_id().is_zero();
   if (!restored.state.is_synced) persist_taken_ = persist_wanted_ = 1;
   loaded_snapshot state{restored.state.snapshot, std::move(restored.image), std::move(restored.parts),
@@ -148,12 +150,11 @@ void quorum::tell_of_stranger(broker_id leader) {
   const auto at = address_of(leader).value_or(peer_address{});
   shard_.log(
       log_level::error,
-      fmt::format(
-          "Rejected a quorum leader that lacks committed metadata (node={} address={}:{}). It bootstrapped a separate "
-          "cluster with the same cluster ID, or lost its disk. Stop it, empty its metadata directory, and list this "
-          "cluster's controllers in its controller.quorum.bootstrap.servers. If every controller lost its disk, the "
-          "brokers still have the metadata log: see Quorum loss in docs/operations/disaster-recovery.md",
-          leader.value(), at.host, at.port));
+      fmt::format("Rejected a quorum leader that lacks committed metadata (node={} address={}:{} local_end_offset={}). "
+                  "Its log does not continue this node's log: it was bootstrapped separately, restored from a backup, "
+                  "or separated by a quorum recovery. Keep the data of both nodes. Run `jackdaw quorum recover` to "
+                  "compare the logs, and see Quorum loss in docs/operations/disaster-recovery.md",
+                  leader.value(), at.host, at.port, raft_->last_index().value()));
 }
 
 // ---- other voters, another leader
@@ -191,6 +192,7 @@ void quorum::pump() {
   out_.before_work();
   while (!has_failed_ && raft_->has_ready()) perform(raft_->take());
   if (!has_failed_) begin_sync();
+  if (!has_failed_) log_->committed().advance(std::min(raft_->commit_index(), raft_->durable_index()));
   is_pumping_ = false;
 }
 

@@ -135,6 +135,7 @@ class quorum {
   void close(unique_function<void(bool)> done);
 
  private:
+  friend class quorum_recovery;
   friend class snapshot_transfer;
 
   raft::raft_config settings() const;

@@ -21,11 +21,12 @@ result<void> quorum::go_on_after_loss(const raft_log::restored& found) {
   const auto what = fmt::format("Metadata log entries lost: entries {} to {} are missing from {}",
                                 found.lost->first.value(), found.lost->last.value(), directory());
   if (own != 0 && voters.size() == 1) {
-    return jackdaw::fail(
-        errc::corrupt,
-        fmt::format("{}, and no other node has them. Restore the directory from a backup, or remove {} to continue "
-                    "without the topics, configuration changes and committed offsets in those entries",
-                    what, log_->synced().path()));
+    return jackdaw::fail(errc::corrupt,
+                         fmt::format("{}, and there is no other voter. If other brokers exist, see Quorum loss in "
+                                     "docs/operations/disaster-recovery.md. Otherwise, restore the directory from a "
+                                     "backup, or remove {} to continue "
+                                     "without the topics, configuration changes and committed offsets in those entries",
+                                     what, log_->synced().path()));
   }
   if (own == 0) {
     shard_.log(log_level::warning, what + "; fetching them from the voters");
@@ -35,9 +36,9 @@ result<void> quorum::go_on_after_loss(const raft_log::restored& found) {
       log_level::error,
       fmt::format(
           "{}. This node cannot vote until the other voters add it back, which is automatic if they form a majority: "
-          "start all of them first. Only if every voter has lost entries, remove the directory.id line from "
-          "{}/quorum-state on each and restart them; the cluster then continues with the remaining entries",
-          what, directory()));
+          "start all of them first. If too many voters have lost entries, run `jackdaw quorum recover` to compare the "
+          "remaining logs",
+          what));
   return log_->begin_anew(random_uuid(shard_.random), found.state.hard_state);
 }
 

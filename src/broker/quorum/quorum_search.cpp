@@ -66,8 +66,7 @@ void quorum::request_log(const peer_address& at) {
   const auto& here = shard_.server().quorum_endpoint;
   if (!raft_ || (at.host == here.host && at.port == here.port)) return;
   const auto disk = directory_id();
-  const raft::message m{shard_.node_id(), at.id, raft_->term(), raft::observe_request{{raft_->last_index(), {}}, disk},
-                        disk};
+  const raft::message m{shard_.node_id(), at.id, raft_->term(), raft::observe_request{raft_->log().last(), disk}, disk};
   // Giving a node's connection another address would cancel its handshake.
   auto to = at.id == broker_id{} ? std::nullopt : address_of(at.id);
   if (!to || to->host != at.host || to->port != at.port) to = peer_address{broker_id{}, at.host, at.port};

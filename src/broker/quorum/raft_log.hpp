@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "commit_mark.hpp"
 #include "jackdaw/log/partition_log.hpp"
 #include "jackdaw/metadata/image.hpp"
 #include "jackdaw/raft/log_reader.hpp"
@@ -57,6 +58,7 @@ class raft_log final : public raft::log_reader {
   // What quorum-state says: the disk has replaced another one, or may have. Zero: nothing.
   const uuid& own_directory_id() const noexcept { return own_directory_id_; }
   const synced_mark& synced() const noexcept { return synced_; }
+  commit_mark& committed() noexcept { return committed_; }
 
   // Writes a ready's part for the disk. It is durable once a sync_job made afterwards has run. errc::no_space,
   // errc::io: some entries aren't written yet; they are kept, and write_rest() goes on where this stopped.
@@ -99,7 +101,11 @@ class raft_log final : public raft::log_reader {
 
  private:
   raft_log(log::disk& d, std::string directory, const uuid& id)
-      : disk_(d), directory_(std::move(directory)), synced_(d, directory_), directory_id_(id) {}
+      : disk_(d),
+        directory_(std::move(directory)),
+        synced_(d, directory_),
+        committed_(d, directory_),
+        directory_id_(id) {}
 
   result<std::vector<std::byte>> read(raft_index from, raft_index to, std::size_t max_bytes);
   result<void> open_log(const open_options& options, restored& found);
@@ -124,6 +130,7 @@ class raft_log final : public raft::log_reader {
   log::disk& disk_;
   std::string directory_;
   synced_mark synced_;
+  commit_mark committed_;
   uuid directory_id_{};
   uuid own_directory_id_{};
   std::unique_ptr<log::partition_log> log_;

@@ -32,6 +32,8 @@ void state_snapshots::more_applied() {
 task<> state_snapshots::take_snapshot() {
   // While a snapshot is being written: its end looks again.
   if (is_running_ || !quorum_.is_open()) co_return;
+  // A quorum recovery has replaced the log since the timer was set.
+  if (state_.committed()->position().index == raft_index{0}) co_return;
   is_running_ = true;
   quorum_.snapshot_begins();
   if (std::exchange(is_due_, false)) shard_.timers.cancel(timer_);

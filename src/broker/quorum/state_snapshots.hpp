@@ -23,6 +23,7 @@ class state_snapshots {
   void more_applied();
   // The newest snapshot, of so many bytes, is of an earlier process or of another node.
   void found(std::uint64_t size_bytes);
+  bool is_running() const noexcept { return is_running_; }
 
  private:
   task<> take_snapshot();

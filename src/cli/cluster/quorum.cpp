@@ -164,6 +164,7 @@ void add_quorum(command app, context& ctx) {
         verb.add_option("--directory-id", o.directory, directory_help);
       },
       remove_voter);
+  add_quorum_recover(noun, ctx);
 }
 
 }  // namespace jackdaw::cli

@@ -6,6 +6,7 @@
 
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/protocol/messages/describe_quorum.hpp"
+#include "kit/command_line.hpp"
 #include "kit/context.hpp"
 
 namespace jackdaw::cli {
@@ -21,5 +22,7 @@ uuid parse_directory_id(const std::string& text);
 void add_to_voters(net::client& client, broker_id id, const uuid& directory,
                    const std::vector<listener_config>& listeners);
 void remove_from_voters(net::client& client, broker_id id, const uuid& directory);
+
+void add_quorum_recover(command noun, context& ctx);
 
 }  // namespace jackdaw::cli

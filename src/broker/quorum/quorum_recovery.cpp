@@ -1,0 +1,162 @@
+#include "quorum_recovery.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "cluster_member.hpp"
+#include "jackdaw/base/quorum_recovery.hpp"
+#include "jackdaw/log/orphans.hpp"
+#include "jackdaw/metadata/partition_visits.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+constexpr std::int64_t producer_ids_per_recovery = 1'000'000'000'000;
+constexpr std::size_t epoch_changes_per_entry = 10'000;
+
+// Returns the records for one entry, or none when the work is complete.
+std::vector<metadata::record> records_to_skip_ids(const metadata::image& image, std::int64_t generation) {
+  std::vector<metadata::record> records;
+  const producer_id first_id{generation * producer_ids_per_recovery};
+  if (image.next_producer_id() >= first_id) return records;
+  const leader_epoch first_epoch{static_cast<std::int32_t>(generation * recovery_epoch_step)};
+  metadata::visit_partitions(image,
+                             [&](const metadata::topic& topic, partition_id p, const metadata::partition_state& state) {
+                               if (state.leader_epoch >= first_epoch || records.size() == epoch_changes_per_entry)
+                                 return;
+                               auto next = state;
+                               next.leader_epoch = first_epoch;
+                               ++next.partition_epoch;
+                               records.emplace_back(metadata::partition_changed{topic.id(), p, std::move(next)});
+                             });
+  // This record comes last because it also marks the work as complete.
+  if (records.empty()) records.emplace_back(metadata::producer_ids_allocated{broker_id{}, broker_epoch{}, first_id});
+  return records;
+}
+
+// A broker that lost its disk still appears to be in sync until it registers again, and could be elected meanwhile.
+// Fencing all former processes at once keeps the replicas that survived eligible.
+std::vector<metadata::record> records_to_fence_absent(const metadata::image& image, const std::vector<uuid>& running) {
+  std::vector<metadata::record> records;
+  for (const auto& [id, b] : image.brokers()) {
+    if (!b->fenced && std::find(running.begin(), running.end(), b->incarnation) == running.end())
+      records.emplace_back(metadata::broker_changed{id, b->epoch, true, false});
+  }
+  return records;
+}
+
+result<void> apply_to_image(const raft::entry& e, state_parts& parts, metadata::image_builder& builder) {
+  if (e.kind != raft::entry_kind::data) return {};
+  const auto records = metadata::decode(e.bytes());
+  if (!records) return records.error();
+  for (const auto& r : *records) {
+    if (parts.replay_committed(r)) continue;
+    if (auto applied = builder.apply(r); !applied) return applied;
+  }
+  return {};
+}
+
+}  // namespace
+
+const uuid& quorum_recovery::directory_id() const { return member_.quorum_.directory_id(); }
+
+result<metadata::image_ptr> quorum_recovery::latest_image() const {
+  const auto& raft_entries = member_.raft()->log();
+  const auto last = raft_entries.last();
+  auto next = member_.committed()->position().index + 1;
+  if (next > last.index) return member_.committed();
+  metadata::image_builder builder(member_.committed());
+  auto parts = member_.state_.parts().share();
+  while (next <= last.index) {
+    const auto entries = raft_entries.entries(next, last.index, 1 << 20);
+    if (!entries) return entries.error();
+    for (const auto& e : *entries) {
+      if (auto applied = apply_to_image(e, parts, builder); !applied) return applied.error();
+    }
+    next = entries->back().index + 1;
+  }
+  return builder.finish({last.index, last.term}).after;
+}
+
+result<void> quorum_recovery::quarantine_unused_log(const uuid& new_log) {
+  auto& q = member_.quorum_;
+  const auto image = latest_image();
+  if (!image) return image.error();
+  if (new_log.is_zero()) return fail(errc::invalid_argument, "expected a new log ID");
+  if (!(*image)->cluster_id().empty()) return fail(errc::invalid_argument, "this node's metadata log is in use");
+  if (q.disk_trouble_) return *q.disk_trouble_;
+  if (!q.is_open() || q.syncing_ || q.transfer_.is_busy() || member_.snapshots_.is_running() ||
+      !member_.state_.is_published())
+    return fail(errc::busy, "the metadata log is being written");
+  member_.give_up_roles(fail(errc::not_leader, "the metadata quorum is being recovered"));
+  if (auto replaced = replace_log(new_log); !replaced) {
+    q.fail(replaced.error());
+    return replaced;
+  }
+  member_.state_.restore(metadata::image::empty(), {});
+  member_.published_ = {};
+  member_.on_leadership({raft::node_role::observer, {}, {}});
+  return {};
+}
+
+// Blocks shard 0, which has no brokers or groups to serve.
+result<void> quorum_recovery::replace_log(const uuid& new_log) {
+  auto& q = member_.quorum_;
+  auto& shard = member_.shard_;
+  const auto target = shard.storage().metadata_directory() + '/' +
+                      log::orphan_directory_name({"__cluster_metadata", partition_id{0}},
+                                                 log::orphan_reason::quorum_recovery, shard.now.wall);
+  if (auto renamed = shard.disk().rename(q.directory(), target); !renamed) return renamed;
+  raft_log::restored empty;
+  auto opened = raft_log::open(shard.disk(), q.log_options({}), empty);
+  if (!opened) return opened.error();
+  if (empty.unsynced) return *empty.unsynced;
+  // The ID keeps this node from following the controllers that still have the unused log.
+  empty.state.hard_state.log = new_log;
+  empty.state.hard_state.is_replaced = true;
+  if (auto written = (*opened)->begin_anew(q.directory_id(), empty.state.hard_state); !written) return written;
+  q.raft_.reset();
+  q.log_ = std::move(*opened);
+  q.persist_taken_ = q.persist_wanted_ = q.persist_done_ = 0;
+  q.raft_ = std::make_unique<raft::raft_node>(q.settings(), std::move(empty.state), *q.log_,
+                                              random_source(shard.random.next()), shard.now.steady);
+  shard.log(log_level::warning, "Unused metadata log quarantined for a quorum recovery (path=" + target + ")");
+  return {};
+}
+
+result<void> quorum_recovery::recover(raft::voter_set voters, raft_term highest_term,
+                                      const std::vector<uuid>& running) {
+  auto& q = member_.quorum_;
+  if (!q.is_open()) return fail(errc::closed, "the node is shutting down");
+  if (q.disk_trouble_) return *q.disk_trouble_;
+  const auto image = latest_image();
+  if (!image) return image.error();
+  std::vector<std::int32_t> ids;
+  for (const auto& v : voters.voters) ids.push_back(v.id.value());
+  if (auto started = q.raft_->recover(std::move(voters), highest_term, member_.shard_.now.steady); !started)
+    return started;
+  member_.shard_.log(
+      log_level::warning,
+      fmt::format("Recovering the metadata quorum from this node's log (end_offset={} epoch={} voters={})",
+                  (*image)->position().index.value(), q.raft_->term().value(), fmt::join(ids, ",")));
+  const auto fenced = records_to_fence_absent(**image, running);
+  if (fenced.empty()) return {};
+  const auto proposed = q.propose(raft::make_payload(metadata::encode(fenced)));
+  return proposed ? result<void>() : result<void>(proposed.error());
+}
+
+void quorum_recovery::skip_lost_ids() {
+  const auto& node = *member_.raft();
+  if (node.voters().forks.empty()) return;
+  const auto generation = recovery_generation(node.term());
+  // Each decision that has records appends an entry.
+  for (raft_index before; before != node.last_index();) {
+    before = node.last_index();
+    member_.submit(
+        [generation](const metadata::image& image, random_source&) { return records_to_skip_ids(image, generation); },
+        [](const result<void>&) {});
+  }
+}
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,201 @@
+// jackdaw quorum recover
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <thread>
+
+#include "jackdaw/base/quorum_recovery.hpp"
+#include "kit/client_properties.hpp"
+#include "kit/seeded_random.hpp"
+#include "kit/verbs.hpp"
+#include "quorum.hpp"
+#include "recovery_survey.hpp"
+
+namespace jackdaw::cli {
+namespace {
+
+struct recover_options {
+  std::string controllers;
+  std::string controller_config;
+  bool execute = false;
+};
+
+recovery_survey survey_cluster(context& ctx, const recover_options& o) {
+  auto brokers = ctx.client().options();
+  auto controllers = brokers;
+  controllers.bootstrap.clear();
+  if (!o.controllers.empty()) {
+    controllers.bootstrap = need(net::parse_endpoints(o.controllers));
+    // The default address could belong to another cluster.
+    if (!ctx.is_bootstrap_given && !ctx.client_properties().contains("bootstrap.servers")) brokers.bootstrap.clear();
+  }
+  if (!o.controller_config.empty())
+    controllers.security = security_of(read_client_properties(o.controller_config), o.controller_config);
+  return {std::move(brokers), std::move(controllers)};
+}
+
+cell node_id_list(const std::vector<broker_id>& ids) {
+  std::vector<std::int64_t> values;
+  for (const broker_id id : ids) values.push_back(id.value());
+  return values;
+}
+
+std::string metadata_log_status(const node_log& node, const node_logs& logs, const recovery_plan& plan) {
+  if (!node.has_metadata) return "empty";
+  if (node.node_id == plan.source) return "source";
+  if (std::ranges::count(plan.diverged, node.node_id) != 0) return "diverged";
+  const node_log& source = logs.at(plan.source);
+  return node.last_index == source.last_index && node.last_term == source.last_term ? "current" : "behind";
+}
+
+table metadata_log_table(const recovery_survey& survey, const recovery_plan& plan) {
+  table rows({{"id"}, {"address"}, {"controller"}, {"epoch"}, {"end"}, {"committed"}, {"log"}});
+  for (const auto& [id, node] : survey.logs()) {
+    rows.add({std::int64_t{id.value()}, survey.address_of(id), node.is_controller, node.last_term, node.last_index,
+              node.commit_index, metadata_log_status(node, survey.logs(), plan)});
+  }
+  return rows;
+}
+
+std::vector<std::string> recovery_warnings(const recovery_survey& survey, const recovery_plan& plan) {
+  std::vector<std::string> lines;
+  for (const auto& c : survey.failures())
+    lines.push_back(fmt::format("Could not query {}: {}",
+                                c.id == broker_id{} ? "a node" : fmt::format("node {}", c.id.value()), c.error));
+  if (!plan.obstacle.empty()) return lines;
+  if (plan.may_lose_metadata) {
+    lines.push_back(
+        fmt::format("Any metadata committed from offset {} on reached none of these nodes and will be lost: topics, "
+                    "leader changes, committed offsets, transaction outcomes, configurations, users, ACLs and schemas.",
+                    survey.logs().at(plan.source).last_index));
+  }
+  if (!plan.unreachable.empty()) {
+    lines.push_back(
+        fmt::format("Unreachable nodes ({}) may have newer metadata and acknowledged records. Start them first if "
+                    "their disks exist. Unreachable voters must not be running: they could form a second quorum.",
+                    to_text(node_id_list(plan.unreachable))));
+  }
+  if (!plan.diverged.empty())
+    lines.push_back(fmt::format(
+        "Diverged nodes ({}) have metadata that an earlier recovery abandoned, and will reject the new quorum.",
+        to_text(node_id_list(plan.diverged))));
+  if (!plan.unused_logs.empty())
+    lines.push_back(
+        fmt::format("Controllers ({}) bootstrapped a metadata log that no broker has used. It will be quarantined.",
+                    to_text(node_id_list(plan.unused_logs))));
+  return lines;
+}
+
+void print_recovery_json(const recovery_survey& survey, const recovery_plan& plan) {
+  protocol::json_printer out;
+  const auto field = [&out](std::string_view key, const cell& value) {
+    out.key(key);
+    print(out, value);
+  };
+  out.begin_object();
+  out.key("nodes");
+  metadata_log_table(survey, plan).print(out);
+  field("source", plan.source == broker_id{} ? cell() : cell(std::int64_t{plan.source.value()}));
+  field("voters", node_id_list(plan.voters));
+  field("unreachable", node_id_list(plan.unreachable));
+  field("may_lose_metadata", plan.may_lose_metadata);
+  out.key("warnings");
+  out.begin_array();
+  for (const auto& line : recovery_warnings(survey, plan)) out.value(std::string_view(line));
+  out.end_array();
+  out.end_object();
+  context::print(out);
+}
+
+void print_recovery_plan(const context& ctx, const recovery_survey& survey, const recovery_plan& plan) {
+  if (ctx.is_json()) return print_recovery_json(survey, plan);
+  ctx.print(metadata_log_table(survey, plan));
+  if (plan.obstacle.empty()) {
+    context::print(fmt::format("\nRecover cluster {} from the metadata log of node {}, with voters {}.\n",
+                               survey.logs().at(plan.source).cluster_id, plan.source.value(),
+                               to_text(node_id_list(plan.voters))));
+    if (!plan.may_lose_metadata)
+      context::print("Half of the voters have their logs, so no committed metadata is lost.\n");
+  }
+  for (const auto& line : recovery_warnings(survey, plan)) context::print("Warning: " + line + '\n');
+}
+
+void start_recovery(recovery_survey& survey, const recovery_plan& plan, const uuid& new_log) {
+  const node_logs& logs = survey.logs();
+  protocol::recover_quorum_request request;
+  request.new_log_id = new_log;
+  request.action = static_cast<std::int8_t>(recovery_action::quarantine_unused_log);
+  for (const broker_id id : plan.unused_logs) {
+    request.directory_id = logs.at(id).directory_id;
+    survey.call(id, request);
+  }
+  const node_log& source = logs.at(plan.source);
+  request.action = static_cast<std::int8_t>(recovery_action::recover);
+  request.directory_id = source.directory_id;
+  request.last_index = source.last_index;
+  request.last_term = source.last_term;
+  for (const auto& [id, node] : logs) {
+    request.highest_term = std::max(request.highest_term, node.term);
+    if (std::ranges::count(plan.diverged, id) == 0) request.running_incarnations.push_back(node.incarnation);
+    if (std::ranges::count(plan.voters, id) != 0)
+      request.voters.push_back({id, node.directory_id, node.host, node.port, {}});
+  }
+  survey.call(plan.source, request);
+}
+
+broker_id await_active_controller(recovery_survey& survey, const recovery_plan& plan, const uuid& new_log,
+                                  std::chrono::milliseconds timeout) {
+  for (const auto deadline = net::client::clock::now() + timeout; net::client::clock::now() < deadline;) {
+    std::this_thread::sleep_for(retry_pause);
+    for (const broker_id id : plan.voters) {
+      const auto state = attempt([&] { return survey.call(id, {}); });
+      if (state && state->body.is_active_controller && state->body.log_id == new_log) return id;
+    }
+  }
+  throw failure{exit_status::failed,
+                fmt::format("the recovery has started, but there is no active controller yet; check that node {} can "
+                            "connect to the controllers, then run this command again",
+                            plan.source.value())};
+}
+
+void recover_metadata_quorum(context& ctx, const recover_options& o) {
+  auto survey = survey_cluster(ctx, o);
+  auto plan = plan_recovery(survey.logs());
+  if (std::ranges::any_of(survey.failures(), &recovery_survey::contact::is_rejected))
+    plan.obstacle =
+        "a running node rejected the query; check its version, --config and --controller-config, or stop that node to "
+        "recover without it";
+  print_recovery_plan(ctx, survey, plan);
+  std::fflush(stdout);
+  if (!plan.obstacle.empty()) throw failure{exit_status::failed, "cannot recover: " + plan.obstacle};
+  if (!o.execute) return ctx.note("Nothing was changed. Add --execute to recover the quorum.");
+  auto random = seeded_random();
+  const uuid new_log = random_uuid(random);
+  start_recovery(survey, plan, new_log);
+  const auto leader = await_active_controller(survey, plan, new_log, ctx.client().options().request_timeout);
+  ctx.note(fmt::format("Quorum recovered: node {} is the active controller. Next, run: jackdaw cluster explain",
+                       leader.value()));
+}
+
+}  // namespace
+
+void add_quorum_recover(command noun, context& ctx) {
+  add_verb<recover_options>(
+      noun, ctx, "recover", "Form a new quorum after a majority of the voters is permanently lost",
+      [](command verb, recover_options& o) {
+        verb.add_option("--bootstrap-controller", o.controllers,
+                        "Additional controller listeners to query, as HOST:PORT,...");
+        verb.add_option("--controller-config", o.controller_config,
+                        "Client properties for controller listeners (default: those of --config)")
+            .existing_file();
+        verb.add_flag("--execute", o.execute, "Recover the quorum (default: only print the plan)");
+        verb.footer(
+            "Compares the metadata logs of all reachable brokers and controllers, and continues from the most recent "
+            "one.\n"
+            "Requires ALTER on the cluster. Read Quorum loss in docs/operations/disaster-recovery.md first.");
+      },
+      recover_metadata_quorum);
+}
+
+}  // namespace jackdaw::cli
