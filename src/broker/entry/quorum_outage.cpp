@@ -91,7 +91,8 @@ outage_evidence quorum_outage::collect_evidence() const {
 task<> quorum_outage::poll(broker_id id, bool is_voter) {
   const auto address = is_voter ? shard_.metadata->address_of(id) : shard_.address_of_broker(id);
   if (id == shard_.node_id() || !address || !polls_in_flight_.insert(id).second) co_return;
-  const auto report = co_await request_report(*address, is_voter ? peer_lane::forward : peer_lane::relay);
+  const auto lane = is_voter ? peer_lane::forward : peer_lane::relay;
+  const auto report = co_await request_report(*address, lane);
   polls_in_flight_.erase(id);
   if (report) reports_.insert_or_assign(id, dated_report{*report, shard_.now.steady});
 }

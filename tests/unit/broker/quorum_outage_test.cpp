@@ -110,10 +110,10 @@ TEST_F(groups_without_quorum, full_heartbeat_is_repeated_after_the_outage) {
 TEST_F(groups_without_quorum, local_heartbeats_require_permission) {
   protocol::create_acls_request request;
   auto& acl = request.creations.emplace_back();
-  acl.resource_type = static_cast<std::int8_t>(resource_type::group);
+  acl.resource_type = static_cast<std::int8_t>(metadata::resource_type::group);
   acl.resource_name = acl.host = "*";
   acl.principal = "User:alice";
-  acl.operation = static_cast<std::int8_t>(acl_operation::read);
+  acl.operation = static_cast<std::int8_t>(metadata::acl_operation::read);
   acl.permission_type = 3;  // ALLOW
   ASSERT_EQ(call(3, request).results.at(0).error_code, error_code::none);
   stop_majority();
