@@ -70,7 +70,7 @@ bool is_to_wait(const shard_state& s, const connection& c, const api_entry& api,
                 bytes_view body) {
   const bool is_login = api.key == protocol::api_key::sasl_handshake || api.key == protocol::api_key::sasl_authenticate;
   const bool is_exempt = c.is_for_controller && (is_login || !s.held.is_first());
-  if (!s.held.is_holding() || is_exempt) return false;
+  if (!s.held.is_holding() || is_exempt || c.is_recovery_only) return false;
   const bool may_bypass =
       is_group_liveness_request(api) || (s.unreplicated->bypasses_hold() && is_unreplicated_write(api, header, body));
   if (may_bypass && !s.held.is_first() && !s.held.contains(c.info.id)) return false;

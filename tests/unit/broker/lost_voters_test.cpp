@@ -56,7 +56,7 @@ TEST_P(lost_voters, with_a_new_disk_take_their_old_place_without_being_asked) {
   decide([](auto&) {});
 }
 
-TEST_P(lost_voters, that_are_a_majority_wait_until_an_operator_gives_one_its_vote_back) {
+TEST_P(lost_voters, majority_waits_and_an_edited_quorum_state_still_opens) {
   ASSERT_NO_FATAL_FAILURE(begin());
   const auto old = voter(n1, n2)->directory;
   for (const auto id : {n1, n2, n3}) kill(id);
@@ -69,10 +69,10 @@ TEST_P(lost_voters, that_are_a_majority_wait_until_an_operator_gives_one_its_vot
   cluster.start(n1);
   cluster.run_for(std::chrono::seconds(10));
   const auto line = "directory.id=" + to_string(old);
-  EXPECT_TRUE(has_said(n1, line + " on node 2"));
+  EXPECT_TRUE(has_said(n1, "Metadata quorum lost"));
   for (const auto id : {n1, n2, n3}) {
     EXPECT_FALSE(cluster.is_ready(id));
-    EXPECT_TRUE(has_said(id, "directory.id")) << id.value();
+    EXPECT_TRUE(has_said(id, "jackdaw quorum recover")) << id.value();
   }
   kill(n2);
   const std::string path = "/data/__cluster_metadata-0/quorum-state";
@@ -82,6 +82,16 @@ TEST_P(lost_voters, that_are_a_majority_wait_until_an_operator_gives_one_its_vot
     ASSERT_TRUE(cluster.run_until([&] { return cluster.is_ready(id); })) << id.value();
     EXPECT_NE(cluster.state(id).metadata->committed()->find_topic("t"), nullptr);
   }
+}
+
+TEST_P(lost_voters, stopped_voter_is_not_reported_as_lost) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  for (const auto id : {n2, n3}) kill(id);
+  ASSERT_TRUE(cluster.disk(n3).remove_all("/data"));
+  cluster.start(n3);
+  cluster.run_for(std::chrono::seconds(20));
+  EXPECT_TRUE(has_said(n1, "no recent response from node 2"));
+  EXPECT_FALSE(has_said(n1, "Metadata quorum lost"));
 }
 
 TEST_P(lost_voters, whose_log_is_damaged_vote_no_more_for_what_they_had_acknowledged) {

@@ -54,6 +54,18 @@ TEST_F(cut_records_test, are_kept_when_the_log_begins_anew) {
   EXPECT_EQ(records_in(disk.content(cut(offset{0}, true))), all);
 }
 
+TEST_F(cut_records_test, quarantine_copies_all_segments_and_overwrites_nothing) {
+  small_segments();
+  for (int i = 0; i < 60; ++i) put(2, "r");
+  const auto all = read_all();
+  auto job = log->prepare_truncation(offset{0});
+  EXPECT_TRUE(job.quarantine(dir + "-orphan"));
+  EXPECT_FALSE(job.quarantine(dir + "-orphan"));
+  const auto outcome = job.run();
+  EXPECT_TRUE(log->truncation_done(std::move(job), outcome));
+  EXPECT_EQ(records_in(disk.content(dir + "-orphan/00000000000000000000.log")), all);
+}
+
 TEST_F(cut_records_test, are_the_last_few_and_not_endless) {
   for (int i = 0; i < 7; ++i) {
     put(1, "a");

@@ -16,14 +16,22 @@ class slow_cluster : public testing::cluster {
       disks_[id].takes = duration_of_ms(std::array{0, 300, 1000, 3000}[random.below(4)]);
   }
 
+  void step() {
+    now += duration_of_ms(10);
+    tick_all();
+    for (auto& [id, disk] : disks_) run_disk(id, disk);
+    for (auto& m : std::exchange(wire, {})) in_flight_.emplace_back(now + latency_, std::move(m));
+    for (; !in_flight_.empty() && in_flight_.front().first <= now; in_flight_.pop_front())
+      deliver(in_flight_.front().second);
+  }
+  void set_sync_time(duration time) {
+    for (auto& [id, disk] : disks_) disk.takes = time;
+  }
+
   // The leader once it has committed an entry of its term; 0 if there is none within 30 seconds.
   int run_until_elected() {
-    for (const auto end = now + std::chrono::seconds(30); now < end; now += duration_of_ms(10)) {
-      tick_all();
-      for (auto& [id, disk] : disks_) run_disk(id, disk);
-      for (auto& m : std::exchange(wire, {})) in_flight_.emplace_back(now + latency_, std::move(m));
-      for (; !in_flight_.empty() && in_flight_.front().first <= now; in_flight_.pop_front())
-        deliver(in_flight_.front().second);
+    for (const auto end = now + std::chrono::seconds(30); now < end;) {
+      step();
       if (leader() != 0 && raft(leader()).has_committed_in_term()) return leader();
     }
     return 0;
@@ -64,6 +72,55 @@ TEST(slow_election, survivors_elect_a_leader) {
     }
     EXPECT_NE(c.run_until_elected(), 0) << seed;
   }
+}
+
+TEST(slow_election, first_leader_keeps_its_term_under_load) {
+  for (std::uint64_t seed = 0; seed < 30; ++seed) {
+    slow_cluster c(3, seed);
+    const int leader = c.run_until_elected();
+    for (int i = 0; i < 1000; ++i, c.step()) ASSERT_TRUE(c.propose(leader, "x")) << seed;
+  }
+}
+
+TEST(slow_election, leadership_transfer_waits_for_the_successors_disk) {
+  slow_cluster c(3, 2);
+  c.set_sync_time(duration_of_ms(1000));
+  const int leader = c.run_until_elected();
+  const int successor = leader % 3 + 1;
+  for (int i = 0; i < 500; ++i, c.step()) ASSERT_TRUE(c.propose(leader, "x"));
+  ASSERT_TRUE(c.raft(leader).transfer_leadership(broker_id{successor}, c.now));
+  for (int i = 0; i < 1000; ++i) c.step();
+  EXPECT_EQ(c.leader(), successor);
+}
+
+TEST(slow_election, pending_vote_does_not_cancel_fast_failover) {
+  testing::cluster c(5);
+  ASSERT_EQ(c.elect(), 1);
+  c.advance(duration_of_ms(500));
+  c.full_disks.insert(broker_id{3});
+  ASSERT_TRUE(c.raft(1).transfer_leadership(broker_id{2}, c.now));
+  c.advance(duration_of_ms(200));
+  ASSERT_EQ(c.raft(3).leader(), broker_id{2});
+  c.crash(2);
+  c.raft(3).peer_changed(broker_id{2}, false, c.now);
+  c.advance(duration_of_ms(100));
+  c.full_disks.clear();
+  c.settle();
+  EXPECT_LT(c.raft(3).wake_at(), c.now + duration_of_ms(100));
+}
+
+TEST(slow_election, snapshot_retries_back_off) {
+  testing::cluster c(3);
+  c.config.entries_behind_snapshot = 0;
+  c.restart(1);
+  ASSERT_EQ(c.elect(), 1);
+  c.crash(3);
+  ASSERT_TRUE(c.propose(1, "x"));
+  c.advance(duration_of_ms(200));
+  c.take_snapshot(1);
+  c.raft(1).step({broker_id{9}, broker_id{1}, {}, observe_request{}}, c.now);
+  c.advance(duration_of_ms(3500));
+  EXPECT_GT(c.raft(1).followers().at(broker_id{9}).snapshot_retry, c.now + duration_of_ms(3000));
 }
 
 TEST(slow_election, duplicate_vote_does_not_reelect_a_leader_that_stepped_down) {
