@@ -25,7 +25,7 @@ bool raft_node::follow(const message& m) {
 
 void raft_node::on(const message& m, const append_request& request) {
   if (!follow(m)) return;
-  leader_commit_ = request.commit;
+  follow_.leader_commit = request.commit;
   // The leader knows the newest set of voters, which the log here may not have yet.
   const bool is_known = !request.voter_directory.is_zero() && !config_.directory.is_zero();
   if (is_known && request.voter_directory != config_.directory && !hard_state_.is_replaced) {
@@ -40,9 +40,9 @@ void raft_node::on(const message& m, const append_request& request) {
     return;
   }
   if (!accept_entries(request)) return;
-  set_commit(std::max(commit_, std::min(request.commit, matched_)));
+  set_commit(std::max(commit_, std::min(request.commit, follow_.matched)));
   // New entries are acknowledged when they are durable; a heartbeat is answered at once.
-  if (request.entries.empty() || durable_ >= matched_) acknowledge();
+  if (request.entries.empty() || durable_ >= follow_.matched) acknowledge();
 }
 
 // False if the entries are invalid: nothing has changed then.
@@ -65,7 +65,7 @@ bool raft_node::accept_entries(const append_request& request) {
     append(e, voters);
   }
   JD_ASSERT(set == sets.end() && last.index <= log_.last_index(), last.index.value(), log_.last_index().value());
-  matched_ = std::max(matched_, last.index);
+  follow_.matched = std::max(follow_.matched, last.index);
   return true;
 }
 
@@ -96,8 +96,8 @@ void raft_node::append(const entry& e, const voter_set* voters) {
 void raft_node::acknowledge() {
   append_response response;
   response.accepted = true;
-  response.match = std::min(matched_, durable_);
-  response.received = log_.cached_bytes() < config_.unwritten_bytes_max ? matched_ : response.match;
+  response.match = std::min(follow_.matched, durable_);
+  response.received = log_.cached_bytes() < config_.unwritten_bytes_max ? follow_.matched : response.match;
   send(leader_, response);
 }
 

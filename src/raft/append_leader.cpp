@@ -120,7 +120,8 @@ void raft_node::heartbeat() {
       case progress::mode::snapshot:
         // Only says that the leader lives: the snapshot's position is accepted once it is installed.
         send(id, append_request{p.snapshot.position, commit_, {}, {}, log_.last_index()});
-        retry_snapshot(id, p);
+        if (p.take_snapshot_retry(now_, config_.election_timeout))
+          out_.snapshot_sends.push_back({id, p.snapshot, p.snapshot_byte});
         break;
     }
   }

@@ -32,7 +32,7 @@ void raft_node::become_follower(raft_term term, broker_id leader) {
   role_ = is_voter() ? node_role::follower : node_role::observer;
   leader_ = leader;
   if (leader != broker_id{}) times_.leader_heard = now_;
-  matched_ = raft_index{0};
+  follow_.matched = raft_index{0};
   tally_ = {};
   lead_.followers.clear();
   lead_.transfer.reset();
@@ -85,7 +85,7 @@ void raft_node::on_election_timeout() {
   }
   if (is_voter()) {
     // Requests would wait for the disk, and then compete with the election that this node is still voting in.
-    if (voters().size() > 1 && !is_vote_durable()) {
+    if (voters().size() > 1 && !writes_.is_vote_durable()) {
       if (!doubtful_.dead.is_of(hard_state_.term, now_)) return restart_election_timer();
       // That election is over, and its winner has crashed.
       times_.election_due = now_ + wait_for_turn(voters(), doubtful_.dead.id, config_, random_);
@@ -116,7 +116,7 @@ void raft_node::start_election(bool pre_vote, bool transfer) {
     return;
   }
   leader_ = broker_id{};
-  matched_ = raft_index{0};
+  follow_.matched = raft_index{0};
   role_ = pre_vote ? node_role::pre_candidate : node_role::candidate;
   if (!pre_vote && tally_.votes) ++tally_.retries;
   if (!pre_vote) set_hard_state({hard_state_.term + 1, config_.self});
@@ -176,7 +176,7 @@ void raft_node::on(const message& m, const vote_request& request) {
   const raft_term refusal = may_vote ? hard_state_.term : raft_term{0};
   if (request.pre_vote) {
     // The grant would leave together with this node's vote, and depose the leader that the vote elects.
-    const bool is_voting = hard_state_.voted_for != broker_id{} && !is_vote_durable();
+    const bool is_voting = hard_state_.voted_for != broker_id{} && !writes_.is_vote_durable();
     const bool granted = may_vote && !is_voting && m.term > hard_state_.term && !hears_leader() &&
                          is_up_to_date(request.last, log_.last());
     send(m.from, granted ? m.term : refusal, vote_response{true, granted, is_new()});

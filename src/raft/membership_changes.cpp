@@ -180,7 +180,7 @@ result<void> raft_node::transfer_leadership(broker_id target, time_point now) {
   if (const auto p = lead_.followers.find(target); p == lead_.followers.end() || !p->second.voter) {
     return fail(errc::invalid_argument, "node " + std::to_string(target.value()) + " is not a voter");
   }
-  lead_.transfer = transfer_state{target, transfer_deadline(), false};
+  lead_.transfer = transfer_state{target, now_ + config_.election_timeout + writes_.catch_up_time(), false};
   try_transfer();
   return {};
 }
@@ -202,7 +202,7 @@ void raft_node::look_for_leader(broker_id ask) {
   }
   if (role_ == node_role::observer) times_.election_due = now_ + config_.heartbeat_interval;
   const auto& known = voters().voters;
-  if (ask == broker_id{} && !known.empty()) ask = known[ask_next_++ % known.size()].id;
+  if (ask == broker_id{} && !known.empty()) ask = known[follow_.ask_next++ % known.size()].id;
   if (ask != broker_id{} && ask != config_.self) send(ask, observe_request{log_.last(), config_.directory});
 }
 

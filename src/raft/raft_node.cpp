@@ -147,7 +147,7 @@ void raft_node::persisted(std::uint64_t persist_id, time_point now) {
   }
   JD_ASSERT(durable_ <= log_.last_index(), durable_.value(), log_.last_index().value());
   // A vote, or a request for votes, leaves only now. The election gets its full timeout from here.
-  const bool releases_vote = !is_vote_durable() && writes_.vote_id <= persist_id &&
+  const bool releases_vote = !writes_.is_vote_durable() && writes_.vote_id <= persist_id &&
                              hard_state_.voted_for != broker_id{} && !doubtful_.dead.is_of(hard_state_.term, now_);
   if (releases_vote && leader_ == broker_id{} && role_ != node_role::observer) restart_election_timer();
   writes_.durable_id = std::max(writes_.durable_id, persist_id);
@@ -158,7 +158,7 @@ void raft_node::persisted(std::uint64_t persist_id, time_point now) {
   if (durable_ == was) return;
   if (is_leader()) {
     advance_commit();
-  } else if (leader_ != broker_id{} && was < matched_) {
+  } else if (leader_ != broker_id{} && was < follow_.matched) {
     acknowledge();
   }
 }
@@ -269,7 +269,7 @@ void raft_node::send(broker_id to, raft_term term, message_body body) {
                             std::holds_alternative<observe_response>(body);
   message m{config_.self, to, term, std::move(body), config_.directory};
   if (is_leader()) m = with_forks(std::move(m), voters());
-  if (!is_about_log && !is_vote_durable()) {
+  if (!is_about_log && !writes_.is_vote_durable()) {
     JD_ASSERT(writes_.held.empty() || writes_.held.back().after <= writes_.vote_id, writes_.held.back().after,
               writes_.vote_id);
     writes_.held.push_back({writes_.vote_id, std::move(m)});
@@ -299,7 +299,8 @@ void raft_node::set_commit(raft_index index) {
   }
   if (!is_leader()) return;
   sends_due_ = true;
-  if (!was_leaving && is_leaving()) lead_.transfer = transfer_state{broker_id{}, transfer_deadline(), true};
+  if (!was_leaving && is_leaving())
+    lead_.transfer = transfer_state{broker_id{}, now_ + config_.election_timeout + writes_.catch_up_time(), true};
 }
 
 void raft_node::check() const {

@@ -39,15 +39,6 @@ void raft_node::start_snapshot(broker_id to, progress& p) {
   out_.snapshot_sends.push_back({to, p.snapshot, 0});
 }
 
-void raft_node::retry_snapshot(broker_id to, progress& p) {
-  if (now_ < p.snapshot_retry) return;
-  // On a slow link the piece is still in flight, and copies of it would delay the following pieces even more.
-  constexpr int backoff_max = 8;
-  p.snapshot_backoff = std::min(2 * p.snapshot_backoff, backoff_max);
-  p.snapshot_retry = now_ + p.snapshot_backoff * config_.election_timeout;
-  out_.snapshot_sends.push_back({to, p.snapshot, p.snapshot_byte});
-}
-
 message raft_node::snapshot_piece(const ready::snapshot_send& piece, std::vector<std::byte> bytes, bool last) const {
   return with_forks({config_.self, piece.to, hard_state_.term,
                      snapshot_request{piece.snapshot, piece.at_byte, std::move(bytes), last}, config_.directory},
@@ -139,7 +130,7 @@ void raft_node::snapshot_installed(const snapshot_info& snapshot, time_point now
   voters_changed();
   // The leader of this term sent it, so its log is the same up to here.
   if (leader_ == broker_id{}) return;
-  matched_ = std::max(matched_, index);
+  follow_.matched = std::max(follow_.matched, index);
   send(leader_, snapshot_response{snapshot.position, 0, true});
 }
 

@@ -44,6 +44,15 @@ struct progress {
     constexpr int timeouts = 10;
     return heard + timeouts * election_timeout < now;
   }
+  // Whether to send the outstanding piece again. Backs off, because on a slow link the piece is still in flight and
+  // copies of it would delay the following ones.
+  bool take_snapshot_retry(time_point now, duration election_timeout) noexcept {
+    constexpr int backoff_max = 8;
+    if (now < snapshot_retry) return false;
+    snapshot_backoff = std::min(2 * snapshot_backoff, backoff_max);
+    snapshot_retry = now + snapshot_backoff * election_timeout;
+    return true;
+  }
   void become_probe(raft_index from) {
     state = mode::probe;
     next = from;

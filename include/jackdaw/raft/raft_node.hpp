@@ -147,7 +147,7 @@ class raft_node {
   // On the leader: the progress of each other voter and each observer (DescribeQuorum). Empty elsewhere.
   const std::map<broker_id, progress>& followers() const noexcept { return lead_.followers; }
   // Followers and observers: what the leader had committed when it last sent something is committed here, too.
-  bool has_caught_up() const noexcept { return leader_ != broker_id{} && commit_ >= leader_commit_; }
+  bool has_caught_up() const noexcept { return leader_ != broker_id{} && commit_ >= follow_.leader_commit; }
   // What each other voter said last, while this node knew no leader.
   const std::map<broker_id, voter_word>& words() const noexcept { return words_; }
   bool is_transferring() const noexcept { return lead_.transfer.has_value(); }
@@ -201,7 +201,6 @@ class raft_node {
   void on(const message& m, const snapshot_request& request);
   void on(const message& m, const snapshot_response& response);
   void start_snapshot(broker_id to, progress& p);
-  void retry_snapshot(broker_id to, progress& p);
   // membership_changes.cpp
   void on(const message& m, const observe_request& request);
   void on(const message& m, const observe_response& response);
@@ -226,9 +225,6 @@ class raft_node {
     return self->directory.is_zero() ? !hard_state_.is_replaced && !is_blank()
                                      : voters().names(config_.self, config_.directory);
   }
-  bool is_vote_durable() const noexcept { return writes_.vote_id <= writes_.durable_id; }
-  // The successor may have to finish one sync before it can start the one with the last entries.
-  time_point transfer_deadline() const noexcept { return now_ + config_.election_timeout + 2 * writes_.latency; }
   bool may_hand_out() const noexcept;
   void take_committed();
   void take_writes();
@@ -254,11 +250,15 @@ class raft_node {
     time_point log_begins{};    // without entries: until then the other voters are asked whether there are any
   } times_;
   doubtful_leaders doubtful_;
-  // The log is known to equal that of this term's leader up to here.
-  raft_index matched_;
-  // What the leader said last that it had committed.
-  raft_index leader_commit_ = raft_index{std::numeric_limits<std::int64_t>::max()};
-  std::size_t ask_next_ = 0;  // observers: the next node to ask
+
+  // Followers and observers.
+  struct {
+    // The log is known to equal that of this term's leader up to here.
+    raft_index matched;
+    // What the leader said last that it had committed.
+    raft_index leader_commit = raft_index{std::numeric_limits<std::int64_t>::max()};
+    std::size_t ask_next = 0;  // observers: the next node to ask
+  } follow_;
 
   vote_tally tally_;
   std::map<broker_id, voter_word> words_;  // of other voters
@@ -309,6 +309,10 @@ class raft_node {
     std::uint64_t vote_id = 0;        // the same, ignoring changes of the log ID, on which no message depends
     duration latency{};               // of the last write
     std::deque<held_message> held;
+
+    bool is_vote_durable() const noexcept { return vote_id <= durable_id; }
+    // A follower may have to finish one sync before it can start the one with the last entries.
+    duration catch_up_time() const noexcept { return 2 * latency; }
   } writes_;
 };
 
