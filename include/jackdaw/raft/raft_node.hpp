@@ -79,6 +79,14 @@ struct voter_word {
   time_point heard{};
 };
 
+// An incoming snapshot.
+struct incoming_snapshot {
+  snapshot_info snapshot;
+  std::uint64_t handed_out = 0;  // bytes given to the shell
+  std::uint64_t written = 0;     // and those that it has written
+  bool complete = false;         // all handed out: only its installation may change state now
+};
+
 class raft_node {
  public:
   // `reader` outlives the node. `random` gives the jitter of elections.
@@ -276,13 +284,6 @@ class raft_node {
     raft_index term_start;  // the first entry of the own term
   } lead_;
 
-  // An incoming snapshot.
-  struct incoming_snapshot {
-    snapshot_info snapshot;
-    std::uint64_t handed_out = 0;  // bytes given to the shell
-    std::uint64_t written = 0;     // and those that it has written
-    bool complete = false;         // all handed out: only its installation may change state now
-  };
   std::optional<incoming_snapshot> incoming_;
 
   // Effects not yet taken.

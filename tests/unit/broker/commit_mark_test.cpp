@@ -2,13 +2,13 @@
 
 #include <gtest/gtest.h>
 
-#include "support/memory_disk.hpp"
+#include "support/sim_disk.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
 TEST(commit_mark, never_exceeds_what_was_committed) {
-  testing::memory_disk disk;
+  testing::sim_disk disk;
   ASSERT_TRUE(disk.create_directories("/log"));
   const auto load = [&](std::int64_t last) { return commit_mark(disk, "/log").load(raft_index{last})->value(); };
   EXPECT_EQ(load(100), 0);
