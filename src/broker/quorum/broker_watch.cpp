@@ -8,6 +8,7 @@
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/controller/brokers.hpp"
 #include "jackdaw/controller/silent_brokers.hpp"
+#include "unreachable_timeout.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -16,6 +17,10 @@ constexpr duration again_after_refusal = std::chrono::milliseconds(100);
 
 // Longer than a broker takes to find a new leader of the metadata log.
 constexpr duration brokers_follow_within = std::chrono::seconds(3);
+
+duration fencing_timeout(const broker_config& config, const metadata::broker_registered& broker) {
+  return broker.unreachable ? unreachable_timeout(config) : duration_of_ms(config.broker_session_timeout_ms);
+}
 
 bool listens_at(const controller::registration& registration, const std::string& host, std::uint16_t port) {
   return std::any_of(registration.endpoints.begin(), registration.endpoints.end(),
@@ -106,7 +111,7 @@ void broker_watch::look_later() {
   auto due = shard_.now.steady + session / 4;
   // Partitions that keep an unreachable leader are unavailable until it is fenced, so that must not be late.
   for (const auto& [id, b] : state_.committed()->brokers()) {
-    const auto expiry = heard(id) + session + std::chrono::milliseconds(1);
+    const auto expiry = heard(id) + fencing_timeout(shard_.config(), *b) + std::chrono::milliseconds(1);
     if (!b->fenced && expiry > shard_.now.steady) due = std::min(due, expiry);
   }
   next_look_ = shard_.timers.schedule(due, [this] { look(); });
@@ -121,7 +126,8 @@ void broker_watch::look() {
   }
   std::vector<broker_id> silent;
   for (const auto& [id, b] : state_.committed()->brokers()) {
-    if (id != shard_.node_id() && !b->fenced && shard_.now.steady - heard(id) > session) silent.push_back(id);
+    if (id != shard_.node_id() && !b->fenced && shard_.now.steady - heard(id) > fencing_timeout(shard_.config(), *b))
+      silent.push_back(id);
   }
   for (const broker_id id : silent) fence_if_served(id, "no heartbeat within broker.session.timeout.ms");
   look_later();

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "retry_backoff.hpp"
+#include "unreachable_timeout.hpp"
 
 namespace jackdaw::broker {
 
@@ -21,12 +22,12 @@ task<> fast_failover::exclude(uuid topic) {
   constexpr duration poll_interval = std::chrono::milliseconds(100);  // of can_commit_
   const auto version = exclusions_.add(topic);
   policy_changed();
-  const auto session = duration_of_ms(shard_.config().broker_session_timeout_ms);
+  const auto timeout = unreachable_timeout(shard_.config());
   // Each new controller restarts the timeout, and elections might never end.
-  const auto latest = shard_.now.steady + 2 * session;
+  const auto latest = shard_.now.steady + 2 * timeout;
   while (is_pending(version) && can_commit_()) {
     if (!stalled_since_) stalled_since_ = shard_.now.steady;
-    if (shard_.now.steady >= std::min(*stalled_since_ + session, latest)) break;
+    if (shard_.now.steady >= std::min(*stalled_since_ + timeout, latest)) break;
     co_await progress_.wait_until(shard_, shard_.now.steady + poll_interval);
   }
 }

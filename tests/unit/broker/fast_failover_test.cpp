@@ -78,7 +78,7 @@ class short_partition : public replication_test {
         EXPECT_EQ(row_of(response).error_code, error_code::none);
       }
     };
-    for (const int ms : {1500, 700, 6000}) {
+    for (const int ms : {1500, 700, 8950}) {
       write_for(seconds(2));
       cluster.cut_off(leader);
       write_for(milliseconds(ms));
@@ -130,7 +130,7 @@ TEST_P(short_partition, leader_is_replaced_when_its_session_expires) {
   ASSERT_NO_FATAL_FAILURE(start(false));
   write(leader, "a", 1);
   cluster.cut_off(leader);
-  EXPECT_FALSE(is_replaced_within(milliseconds(8500)));
+  EXPECT_FALSE(is_replaced_within(milliseconds(10500)));
   EXPECT_TRUE(is_replaced_within(seconds(1)));
 }
 
@@ -169,7 +169,7 @@ TEST_P(short_partition, mode_always_replaces_an_acks_1_leader) {
 TEST_P(short_partition, mode_never_keeps_every_leader) {
   ASSERT_NO_FATAL_FAILURE(start(false, "never"));
   cluster.cut_off(leader);
-  EXPECT_FALSE(is_replaced_within(seconds(8)));
+  EXPECT_FALSE(is_replaced_within(seconds(10)));
   EXPECT_TRUE(is_replaced_within(seconds(2)));
 }
 
