@@ -8,7 +8,7 @@ namespace jackdaw::broker {
 namespace {
 
 TEST(commit_mark, never_exceeds_what_was_committed) {
-  testing::sim_disk disk;
+  testing::sim_disk disk{1};
   ASSERT_TRUE(disk.create_directories("/log"));
   const auto load = [&](std::int64_t last) { return commit_mark(disk, "/log").load(raft_index{last})->value(); };
   EXPECT_EQ(load(100), 0);
