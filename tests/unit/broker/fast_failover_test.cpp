@@ -60,20 +60,20 @@ class short_partition : public replication_test {
   bool is_replaced_within(duration time) {
     return cluster.run_until([this] { return state_at(other)->leader != leader; }, time);
   }
-  void expect_everywhere(const std::vector<std::string>& values) {
-    ASSERT_TRUE(cluster.run_until([&] { return all_have(offset{std::ssize(values)}); }));
+  void expect_everywhere(const std::vector<std::string>& written) {
+    ASSERT_TRUE(cluster.run_until([&] { return all_have(offset{std::ssize(written)}); }));
     for (const auto id : cluster.ids()) {
       auto found = content_at(id);
       for (auto& record : found) record.erase(0, record.find(':') + 1);
-      EXPECT_EQ(found, values);
+      EXPECT_EQ(found, written);
     }
   }
   void write_through_repeated_cuts() {
-    std::vector<std::string> values;
+    std::vector<std::string> written;
     const auto write_for = [&](duration time) {
       for (const auto end = cluster.now() + time; cluster.now() < end; cluster.run_for(milliseconds(100))) {
-        values.push_back(std::to_string(values.size()));
-        const auto response = send(leader, values.back(), 1);
+        written.push_back(std::to_string(written.size()));
+        const auto response = send(leader, written.back(), 1);
         ASSERT_TRUE(cluster.run_until([&] { return response->arrived; }, seconds(2)));
         EXPECT_EQ(row_of(response).error_code, error_code::none);
       }
@@ -84,7 +84,7 @@ class short_partition : public replication_test {
       write_for(milliseconds(ms));
       cluster.cut_off(leader, false);
     }
-    expect_everywhere(values);
+    expect_everywhere(written);
   }
 
   broker_id leader;
