@@ -116,10 +116,7 @@ void client_connection::on_versions(result<raw_reply> reply) {
     return fail_with(unreachable("ApiVersions failed with " + std::string(name_of(answered->body.error_code))));
   }
   for (const auto& api : answered->body.api_keys) {
-    if (api.api_key < 0 || api.api_key > 1000) continue;
-    const auto index = static_cast<std::size_t>(api.api_key);
-    if (versions_.size() <= index) versions_.resize(index + 1);
-    versions_[index] = version_range{api.min_version, api.max_version};
+    versions_[api.api_key] = version_range{api.min_version, api.max_version};
   }
   options_.security.mechanism.empty() ? become_ready() : log_in();
 }
@@ -134,8 +131,8 @@ void client_connection::become_ready() {
 }
 
 std::optional<client_connection::version_range> client_connection::offered(protocol::api_key api) const noexcept {
-  const auto index = static_cast<std::size_t>(api);
-  return index < versions_.size() ? versions_[index] : std::nullopt;
+  const auto found = versions_.find(static_cast<std::int16_t>(api));
+  return found == versions_.end() ? std::nullopt : std::optional(found->second);
 }
 
 void client_connection::send(raw_request request, clock::time_point now) {

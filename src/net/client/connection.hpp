@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include <map>
 #include "asio_types.hpp"
 #include "byte_stream.hpp"
 #include "jackdaw/net/client.hpp"
@@ -103,8 +104,8 @@ class client_connection : public std::enable_shared_from_this<client_connection>
   std::size_t next_address_ = 0;
   clock::time_point connect_deadline_;
   clock::time_point negotiate_deadline_;
-  std::vector<std::optional<version_range>> versions_;  // by api key
-  std::deque<queued_request> queued_;                   // before ready
+  std::map<std::int16_t, version_range> versions_;  // by api key
+  std::deque<queued_request> queued_;               // before ready
   std::deque<outstanding> waiting_;
   std::int32_t next_id_ = 1;
 
