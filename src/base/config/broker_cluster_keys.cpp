@@ -32,7 +32,8 @@ constexpr key_row broker_cluster_table[] = {
     {"broker.session.timeout.ms", &broker_config::broker_session_timeout_ms, "9000", any, read_only, medium, honoured,
      "values below 100 are treated as 100. A broker is fenced immediately if its connections are reset and its port "
      "refuses new ones",
-     "The controller fences a broker that has not responded for this long."},
+     "The controller fences a broker that has not responded for this long. A broker that `jackdaw.fast.failover` "
+     "protects gets up to 2 more seconds to reconnect."},
     {"config.providers", list, "", items, cluster_wide, low, honoured,
      "Kafka's file, directory and environment variable providers are built in, and apply only to the static "
      "configuration",

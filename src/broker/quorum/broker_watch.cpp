@@ -18,8 +18,11 @@ constexpr duration again_after_refusal = std::chrono::milliseconds(100);
 // Longer than a broker takes to find a new leader of the metadata log.
 constexpr duration brokers_follow_within = std::chrono::seconds(3);
 
+// Independent of `unreachable`: a partial partition does not set it, and it is cleared before the next heartbeat.
 duration fencing_timeout(const broker_config& config, const metadata::broker_registered& broker) {
-  return broker.unreachable ? unreachable_timeout(config) : duration_of_ms(config.broker_session_timeout_ms);
+  const auto& policy = broker.fast_failover;
+  const bool may_lose_records = !policy || !policy->enabled || !policy->excluded_topics.empty();
+  return may_lose_records ? unreachable_timeout(config) : duration_of_ms(config.broker_session_timeout_ms);
 }
 
 bool listens_at(const controller::registration& registration, const std::string& host, std::uint16_t port) {

@@ -1,4 +1,4 @@
-// How long an unreachable broker stays unfenced. Pure.
+// How long an unreachable broker that may have unreplicated records stays unfenced. Pure.
 #pragma once
 
 #include <algorithm>

@@ -134,6 +134,19 @@ TEST_P(short_partition, leader_is_replaced_when_its_session_expires) {
   EXPECT_TRUE(is_replaced_within(seconds(1)));
 }
 
+TEST_P(short_partition, leader_has_time_to_reconnect_after_its_host_responds_again) {
+  ASSERT_NO_FATAL_FAILURE(start(false));
+  write(leader, "a", 1);
+  cluster.cut_off(leader);
+  write(leader, "b", 1);
+  cluster.run_for(seconds(6));
+  cluster.pause(leader);
+  cluster.cut_off(leader, false);
+  EXPECT_FALSE(is_replaced_within(seconds(4)));
+  cluster.go_on(leader);
+  expect_everywhere({"a", "b"});
+}
+
 TEST_P(short_partition, crashed_leader_is_replaced_immediately) {
   ASSERT_NO_FATAL_FAILURE(start(false));
   write(leader, "a", 1);
