@@ -59,6 +59,9 @@ void raft_node::on(const message& m, const snapshot_response& response) {
   }
   // A slow node answers a piece that was sent again, too, when the next one is on its way already.
   if (response.next_byte == p.snapshot_byte) return;
+  // A prompt response shows that earlier pieces were lost rather than slow.
+  const time_point sent = p.snapshot_retry - p.snapshot_backoff * config_.election_timeout;
+  if (now_ < sent + config_.election_timeout / 4) p.snapshot_backoff = 1;
   p.snapshot_byte = response.next_byte;
   p.snapshot_retry = now_ + p.snapshot_backoff * config_.election_timeout;
   out_.snapshot_sends.push_back({m.from, p.snapshot, p.snapshot_byte});
