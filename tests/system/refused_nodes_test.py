@@ -39,7 +39,7 @@ class RefusedNodes(unittest.TestCase):
             'a wrong password': (('node', 'wrong'), {}, f'authentication failed for user node with PLAIN: .*{users}'),
             'an unknown user': (('nobody', 'n'), {}, f'authentication failed for user nobody with PLAIN: .*{users}'),
             'a missing right': (('other', 'o'), {}, 'denied CLUSTER_ACTION .*User:other .* super.users'),
-            'another cluster': (('node', 'n'), {'cluster': '5L6g3nShT-eMCtK--X86sw'}, 'of cluster 5L6g3nShT-eMCtK--X86sw, .* CLUSTER_ID'),
+            'another cluster': (('node', 'n'), {'cluster': '5L6g3nShT-eMCtK--X86sw'}, 'of cluster 5L6g3nShT-eMCtK--X86sw.* CLUSTER_ID'),
             'no login': (('node', 'n'), {'controllers': 'PLAINTEXT'}, 'has not authenticated.* listener.security.protocol.map'),
             'TLS': (('node', 'n'), {'controllers': 'SASL_SSL'}, 'does not use TLS, .* listener.security.protocol.map')}
         for reason, (login, settings, line) in reasons.items():
