@@ -211,7 +211,7 @@ void raft_node::on(const message& m, const observe_request& request) {
     send(m.from, observe_response{leader_});
     return;
   }
-  // The node will reject this request and log why. It is not tracked, so its broker session expires.
+  // The node will reject this request and exit. It is not tracked, so it does not appear to be alive.
   if (is_beyond_a_fork(request.last, voters()))
     return send(m.from, append_request{log_.last(), commit_, {}, {}, log_.last_index(), voters().log});
   const auto [at, is_new] = lead_.followers.try_emplace(m.from);

@@ -35,6 +35,13 @@ bool continues_own_log(const raft_node& n, const message& m) {
   return fork != m.forks.end() && !is_beyond(n.log().last(), *fork) && n.commit_index() <= fork->last.index;
 }
 
+// Whether the sender has committed a recovery of this node's log.
+bool supersedes_own_log(const raft_node& n, const message& m) {
+  const auto* request = std::get_if<append_request>(&m.body);
+  return request != nullptr && request->commit > m.forks.back().last.index &&
+         std::any_of(m.forks.begin(), m.forks.end(), [&](const log_fork& f) { return f.log == latest_log_id(n); });
+}
+
 }  // namespace
 
 uuid latest_log_id(const raft_node& n) noexcept {
@@ -91,6 +98,14 @@ bool raft_node::admit_across_forks(const message& m) {
   if (recovery_generation(term()) < recovery_generation(m.term) && hears_leader()) return false;
   if (continues_own_log(*this, m)) return true;
   out_.stranger = m.from;
+  if (!supersedes_own_log(*this, m)) return false;
+  // If this node kept running, it could help to form a second quorum, or accept writes as a stale partition leader.
+  failed_ = true;
+  out_.failure = fail(errc::fenced, "the quorum was recovered without this node's latest metadata (leader=" +
+                                        std::to_string(m.from.value()) +
+                                        " local_end_offset=" + std::to_string(last_index().value()) +
+                                        "). This node's data is unchanged. See Rejoin a node with newer metadata in "
+                                        "docs/operations/disaster-recovery.md");
   return false;
 }
 

@@ -162,9 +162,9 @@ class Recovery(unittest.TestCase):
         self.assertGreater(self.cluster.ask(lambda client: client.init_producer_id(), [1])[0], old_producer)
         for node in 2, 3:
             broker = self.brokers[node]
-            broker.launch().said(REJECTED)
-            broker.stop()
+            self.assertIn("the quorum was recovered without this node's latest metadata", broker.refusal()[1])
             (broker.data / '__cluster_metadata-0').rename(broker.folder / 'saved')
+            (broker.data / '__cluster_metadata-0').mkdir()
             broker.launch()
         self.cluster.wait_for_all()
         self.expect_records('orders', [b'first'] + [b'new'] * 150)
@@ -189,6 +189,22 @@ class Recovery(unittest.TestCase):
             (controller.folder / 'backup').rename(controller.data)
             controller.launch()
         self.brokers[1].launch().said(REJECTED)
+        for controller in self.controllers.values():
+            wipe(controller)
+        for controller in self.controllers.values():
+            controller.data.mkdir()
+            (controller.data / 'initial-controllers').write_text('version=0\ncontrollers=\n')
+            controller.launch()
+        for node in 2, 3:
+            self.brokers[node].launch()
+        self.plan([])
+        self.cli('quorum', 'recover', '--execute')
+        self.expect_offset(19)
+
+    def test_rejects_bootstrap_addresses_of_two_clusters(self):
+        with Broker() as one, Broker() as other:
+            done = jackdaw('-b', f'127.0.0.1:{one.port},127.0.0.1:{other.port}', 'quorum', 'recover')
+        self.assertIn('not in the same cluster', done.stderr)
 
     def test_all_controllers_are_lost_twice(self):
         self.start(APART)
@@ -235,7 +251,10 @@ class Recovery(unittest.TestCase):
         self.options = ('--config', folder / 'admin.properties')
         wait_until_each([f'localhost:{port + 10 * node}' for node in range(3)],
                         lambda server: jackdaw(*self.options, '-b', server, '-o', 'json', 'cluster', 'brokers'), are_all_up)
-        (folder / 'alice').write_text(self.cli('user', 'add', 'alice', '--print-client', 'java'))
+        for user in 'alice', 'operator':
+            (folder / user).write_text(self.cli('user', 'add', user, '--print-client', 'java'))
+        subprocess.run([BIN / 'kafka-acls', '--bootstrap-server', f'localhost:{port}', '--command-config', folder / 'admin.properties',
+                        '--add', '--allow-principal', 'User:operator', '--operation', 'Alter', '--cluster'], capture_output=True, check=True)
         self.cli('topic', 'create', 'orders', '-r', 3)
         self.cli('produce', 'orders', text='kept\n')
         self.wait_for_replication(NODES)
@@ -246,11 +265,13 @@ class Recovery(unittest.TestCase):
             node.launch()
         (folder / 'controller').write_text(f'security.protocol=SSL\nssl.keystore.type=PEM\nssl.keystore.location={folder}/node-1.pem\n'
                                            f'ssl.truststore.type=PEM\nssl.truststore.location={folder}/ca.pem\n')
-        self.plan([], '--controller-config', folder / 'controller')
+        self.plan([])
         denied = jackdaw('--config', folder / 'alice', '-b', f'localhost:{port}', 'quorum', 'recover', '--execute')
         self.assertIn('CLUSTER_AUTHORIZATION_FAILED', denied.stderr)
-        self.assertIn('a running node rejected the query', jackdaw(*self.options, 'quorum', 'recover', '--execute').stderr)
-        self.cli('quorum', 'recover', '--execute', '--controller-config', folder / 'controller')
+        # Only the surviving node knows this SCRAM user and its ACL.
+        recover = ('--config', folder / 'operator', '-b', f'localhost:{port}', 'quorum', 'recover', '--execute')
+        self.assertIn('a running node rejected the query', jackdaw(*recover).stderr)
+        self.assertIn('Quorum recovered', jackdaw(*recover, '--controller-config', folder / 'controller').stderr)
         self.assertEqual(eventually(lambda: self.cli('consume', 'orders', '--from', 'beginning', '--count', 1, '--format', '%v')), 'kept')
 
 

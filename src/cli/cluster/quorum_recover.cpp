@@ -63,6 +63,10 @@ std::vector<std::string> recovery_warnings(const recovery_survey& survey, const 
   for (const auto& c : survey.failures())
     lines.push_back(fmt::format("Could not query {}: {}",
                                 c.id == broker_id{} ? "a node" : fmt::format("node {}", c.id.value()), c.error));
+  if (!plan.diverged.empty())
+    lines.push_back(
+        fmt::format("Diverged nodes ({}) have metadata that the log of node {} lacks, and cannot follow it.",
+                    to_text(node_id_list(plan.diverged)), plan.source.value()));
   if (!plan.obstacle.empty()) return lines;
   if (plan.may_lose_metadata) {
     lines.push_back(
@@ -76,10 +80,7 @@ std::vector<std::string> recovery_warnings(const recovery_survey& survey, const 
                     "their disks exist. Unreachable voters must not be running: they could form a second quorum.",
                     to_text(node_id_list(plan.unreachable))));
   }
-  if (!plan.diverged.empty())
-    lines.push_back(fmt::format(
-        "Diverged nodes ({}) have metadata that an earlier recovery abandoned, and will reject the new quorum.",
-        to_text(node_id_list(plan.diverged))));
+
   if (!plan.unused_logs.empty())
     lines.push_back(
         fmt::format("Controllers ({}) bootstrapped a metadata log that no broker has used. It will be quarantined.",
@@ -162,10 +163,10 @@ broker_id await_active_controller(recovery_survey& survey, const recovery_plan& 
 void recover_metadata_quorum(context& ctx, const recover_options& o) {
   auto survey = survey_cluster(ctx, o);
   auto plan = plan_recovery(survey.logs());
-  if (std::ranges::any_of(survey.failures(), &recovery_survey::contact::is_rejected))
+  if (plan.obstacle.empty() && std::ranges::any_of(survey.failures(), &recovery_survey::contact::is_rejected))
     plan.obstacle =
-        "a running node rejected the query; check its version, --config and --controller-config, or stop that node to "
-        "recover without it";
+        "a running node rejected the query and may have the most recent log; upgrade it, or correct --config or "
+        "--controller-config";
   print_recovery_plan(ctx, survey, plan);
   std::fflush(stdout);
   if (!plan.obstacle.empty()) throw failure{exit_status::failed, "cannot recover: " + plan.obstacle};

@@ -61,6 +61,9 @@ void recovery_survey::query(contact& target) {
   const node_log& node = response->body;
   if (!logs_.empty() && node.cluster_id != logs_.begin()->second.cluster_id) {
     target.error = fmt::format("{} belongs to another cluster ({})", net::to_string(target.address), node.cluster_id);
+    const auto& given = (target.is_controller_listener ? controller_options_ : broker_options_).bootstrap;
+    if (std::ranges::count(given, target.address) != 0)
+      throw usage("the bootstrap addresses are not in the same cluster: " + target.error);
     return;
   }
   const auto [known, is_new] = logs_.try_emplace(node.node_id, node);

@@ -180,7 +180,7 @@ class cluster {
 
  private:
   void perform(test_node& n, ready r) {
-    JD_ASSERT(!r.failure);
+    JD_ASSERT(!r.failure || r.failure->code == errc::fenced);  // a fenced node ignores all further events
     if (r.persist_id != 0) n.disk->queue({r.persist_id, r.hard_state, r.reset_log, r.truncate_from, r.append, {}});
     for (message& m : r.messages) wire.push_back(std::move(m));
     if (r.leadership) n.seen = *r.leadership;

@@ -86,11 +86,21 @@ TEST_F(lost_quorum, returning_majority_does_not_disturb_the_new_quorum) {
   recover_without_the_last_entry();
   const auto term = c.raft(3).term();
   c.committed.clear();
+  c.isolate(3);
   for (const int id : {1, 2}) c.start(id);
+  run();
+  c.heal();
   run();
   EXPECT_EQ(c.raft(3).term(), term);
   EXPECT_LT(c.raft(1).term(), term);
   EXPECT_TRUE(c.propose(3, "more"));
+}
+
+TEST_F(lost_quorum, returning_voters_that_reach_the_new_leader_elect_no_other) {
+  recover_without_the_last_entry();
+  for (const int id : {1, 2}) c.start(id);
+  run();
+  for (const int id : {1, 2}) EXPECT_FALSE(c.raft(id).is_leader());
 }
 
 TEST_F(lost_quorum, rejects_invalid_requests) {

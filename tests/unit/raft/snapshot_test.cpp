@@ -55,7 +55,8 @@ TEST_F(late_follower, gets_the_snapshot_in_pieces_and_then_the_log_5) {
 TEST_F(late_follower, survives_lost_pieces_5) {
   c.start(late);
   int lost = 0;
-  for (int i = 0; i < 3000 && c.node(late).applied != c.node(leader).applied; ++i) {
+  // Three of four exchanges fail, and retries back off.
+  for (int i = 0; i < 30000 && c.node(late).applied != c.node(leader).applied; ++i) {
     c.now += milliseconds(10);
     c.tick_all();
     for (auto& [id, n] : c.nodes) c.sync(id, n.disk->pending());
