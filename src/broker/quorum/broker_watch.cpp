@@ -139,12 +139,15 @@ void broker_watch::look() {
 void broker_watch::fence_if_served(broker_id id, const char* why) {
   const auto* broker = state_.committed()->find_broker(id);
   if (broker == nullptr || broker->fenced || id == shard_.node_id()) return;
+  bool is_new = false;  // a crash can be reported again before the fencing is committed
   decides_.submit(
-      [id, epoch = broker->epoch](const metadata::image& image, random_source&) {
-        return controller::fence_broker(image, id, epoch).records;
+      [id, epoch = broker->epoch, &is_new](const metadata::image& image, random_source&) {
+        auto records = controller::fence_broker(image, id, epoch).records;
+        is_new = !records.empty();
+        return records;
       },
       [](const result<void>&) {}, {.reason = why});
-  walk();
+  if (is_new) walk();
 }
 
 // ---- out of reach

@@ -85,6 +85,12 @@ void cluster_member::cut_off(bool is_cut_off) {
   const bool may_be_replaced = shard_.is_in_service && shard_.image->brokers().size() > 1;
   if (may_be_replaced) neighbours_.note_unreachable(is_cut_off && failover().protects_writes());
   if (!may_be_replaced || (!is_cut_off && !pause_.was_in_vain())) return;
+  if (!is_cut_off) {
+    // These connections are seconds into TCP's retransmission backoff, and clients would be held for that long.
+    for (const auto& v : quorum_.raft()->voters().voters) {
+      if (v.id != shard_.node_id()) shard_.env.renew_connection(v.id, peer_lane::forward);
+    }
+  }
   pause_.begin("Lost contact with a majority of the controllers");
   neighbours_.hold_requests();
 }
