@@ -43,7 +43,7 @@ std::vector<broker_id> cluster_layout::first_voters() const {
 cluster_layout draw_layout(const scenario& s, std::uint64_t seed) {
   constexpr std::uint64_t purpose = 0x5a9e;
   random_source random(seed ^ purpose);
-  const auto drawn = random.below(3);
+  const auto drawn = random.below(s.may_migrate ? 3 : 2);
   const bool has_static_voters = random.one_in(2);
   constexpr cluster_shape shapes[] = {cluster_shape::combined, cluster_shape::apart, cluster_shape::mixed};
   cluster_layout out;

@@ -63,7 +63,7 @@ class cancelled_handshakes final : public mistake {
   bool cancels_bootstrap_handshakes() const override { return true; }
 };
 
-// The granted pre-vote marks the start of an election. Startup is left alone, so that the bug shows in a failover.
+// The granted pre-vote marks the start of an election. Nodes that are still starting are not affected.
 class discarded_late_votes final : public mistake {
  public:
   frame_ptr request(sim_node& n, const link_ptr&, frame_ptr frame) override {

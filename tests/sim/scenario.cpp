@@ -121,6 +121,7 @@ result<std::int64_t> parse_single(const words& line, option_type type) {
 bool* question(scenario& s, std::string_view what) {
   if (what == "in_sync") return &s.must_be_in_sync;
   if (what == "keeps_acks_one") return &s.must_keep_acks_one;
+  if (what == "migrates") return &s.may_migrate;
   if (what == "remembers") return &s.must_remember;
   return what == "metadata_disk" ? &s.has_metadata_disk : nullptr;
 }

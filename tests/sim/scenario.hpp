@@ -103,6 +103,7 @@ struct scenario {
   std::string name;
   int nodes = 3;  // brokers
   cluster_shape shape = cluster_shape::any;
+  bool may_migrate = true;         // false: the seed never selects `mixed`
   int directories = 1;             // log.dirs of each node
   bool has_metadata_disk = false;  // metadata.log.dir is none of them
   duration time = std::chrono::seconds(20);
