@@ -2,11 +2,13 @@
 """Dedicated controllers need no connections to brokers, and no keys for the brokers' listeners."""
 import pathlib
 import re
+import socket
+import struct
 import tempfile
 import unittest
 
 from broker import free_port
-from node_protocols_test import Nodes, make_keys
+from node_protocols_test import CLUSTER_ID, Nodes, make_keys
 
 
 def edit_properties(node, pattern, replacement):
@@ -51,6 +53,28 @@ class ConnectionDirection(unittest.TestCase):
         edit_properties(self.cluster.nodes[1], '^min.insync.replicas=2', f'advertised.listeners={advertised}')
         self.commit_and_read()
         self.assertNotIn('Broker fenced', self.cluster.nodes[1].output())
+
+
+class UnauthenticatedPeer(unittest.TestCase):
+    def test_does_not_receive_the_generated_password(self):
+        def compact(text):
+            return bytes([len(text) + 1]) + text.encode()
+
+        cluster = self.enterContext(Nodes('unused', 'combined', 'PLAINTEXT', 'SASL_PLAINTEXT', 'PLAIN'))
+        cluster.start()
+        cluster.nodes[3].kill()
+        cluster.nodes[1].said('Broker fenced')
+        ports = [int(voter.rpartition(':')[2]) for voter in cluster.voters.split(',')]
+        # A peer_message from node 3 to node 1, with no payload and with accepts_replies.
+        keepalive = (struct.pack('>hh', 20000, 0) + compact(CLUSTER_ID) + struct.pack('>ii', 3, 1) + compact('127.0.0.1') +
+                     struct.pack('>H', ports[2]) + bytes([1, 1, 17, 1, 1]))
+        with socket.create_connection(('127.0.0.1', ports[0]), 30) as peer, peer.makefile('rb') as incoming:
+            peer.sendall(struct.pack('>i', len(keepalive)) + keepalive)
+            frame = incoming.read(int.from_bytes(incoming.read(4), 'big'))
+        # Tags ascend, so reply_password (2) would follow reply_listener (0) and reply_protocol (1).
+        _, found, rest = frame.rpartition(bytes([0, 1, 1, 1, 2, 0, 0]))
+        self.assertTrue(found)
+        self.assertGreater(rest[0], 2)
 
 
 if __name__ == '__main__':

@@ -83,7 +83,8 @@ void take_peer_message(shard_state& shard, const connection& c, std::shared_ptr<
     return sink(reply::refuse_node(std::move(why)));
   sink(reply::nothing());
   peer_origin origin{!c.from->proof.empty() && !m->is_stranger, m->accepts_replies};
-  if (m->accepts_replies && c.is_for_controller) origin.connection = inbound_connection{shard.id(), c.info.id};
+  if (m->accepts_replies && c.is_for_controller)
+    origin.connection = inbound_connection{shard.id(), c.info.id, origin.is_authenticated};
   // The message points into the frame.
   shard.env.post(control_shard_id, [frame = std::move(frame), message = std::move(*m), origin](broker::shard& s) {
     deliver_peer_message(s.state(), message, origin);
@@ -96,7 +97,10 @@ void take_controller_message(shard_state& control_shard, const peer_address& lin
     return;
   const auto m = protocol::decode_message<protocol::peer_message>(frame.view(), peer_message_version);
   if (!m || !identity_mismatch(control_shard, m->cluster_id, m->to_id).empty()) return;
-  if (!m->request.empty()) return respond_to_controller(control_shard, *m);
+  if (!m->request.empty()) {
+    if (link.is_proven || link.id == control_shard.controller.id) respond_to_controller(control_shard, *m);
+    return;
+  }
   if (m->leader_id == broker_id{})
     return deliver_peer_message(control_shard, *m, {link.is_proven && !m->is_stranger, m->accepts_replies});
   // This node presents its credentials at the new address.

@@ -9,6 +9,8 @@ constexpr duration local_probe_timeout = std::chrono::milliseconds(200);
 constexpr duration round_trip_max = std::chrono::seconds(2);
 // The first sample may include a DNS lookup.
 constexpr int round_trip_samples = 2;
+// The retries outlast the DNS caches, which may not have a new address yet.
+constexpr duration calibration_backoff_max = std::chrono::minutes(1);
 
 }  // namespace
 
@@ -17,9 +19,9 @@ host_probes::host host_probes::find(broker_id id) const {
   return found == hosts_.end() ? host{} : found->second;
 }
 
-duration host_probes::longest_round_trip() const {
+duration host_probes::longest_round_trip(const std::set<broker_id>& among) const {
   duration longest{};
-  for (const auto& [id, h] : hosts_) longest = std::max(longest, h.round_trip);
+  for (const broker_id id : among) longest = std::max(longest, round_trip(id));
   return longest;
 }
 
@@ -38,13 +40,20 @@ task<> host_probes::measure(peer_address at, bool is_connected) {
   const auto number = ++h.measurements;
   if (is_connected) h.when_running = host_state::accepts;
   auto shortest = round_trip_max;
-  for (int i = 0; i < round_trip_samples; ++i) {
+  duration backoff = std::chrono::seconds(1);
+  int samples = 0;
+  while (samples < round_trip_samples && backoff < calibration_backoff_max && h.measurements == number) {
     const auto started = shard_.now.steady;
     const auto state = co_await probe_within(at, round_trip_max);
     if (h.measurements != number) co_return;
-    if (i == 0 && !is_connected) h.when_running = state;
-    if (state != host_state::accepts) co_return;
-    h.round_trip = shortest = std::min(shortest, shard_.now.steady - started);
+    if (samples == 0 && !is_connected) h.when_running = state;
+    if (state == host_state::accepts) {
+      ++samples;
+      h.round_trip = shortest = std::min(shortest, shard_.now.steady - started);
+      continue;
+    }
+    co_await pause(shard_, backoff);
+    backoff *= 2;
   }
 }
 

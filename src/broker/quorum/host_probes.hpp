@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include <set>
 #include "context/waits.hpp"
 
 namespace jackdaw::broker {
@@ -21,7 +22,7 @@ class host_probes {
   bool accepts_probes(broker_id id) const { return find(id).when_running == host_state::accepts; }
   bool blocks_probes(broker_id id) const { return find(id).when_running && !accepts_probes(id); }
   duration round_trip(broker_id id) const { return find(id).round_trip; }
-  duration longest_round_trip() const;
+  duration longest_round_trip(const std::set<broker_id>& among) const;
 
  private:
   struct host {

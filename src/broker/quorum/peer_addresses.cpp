@@ -94,7 +94,10 @@ std::optional<peer_address> peer_addresses::find(broker_id id, const raft::voter
 void peer_addresses::learn(const peer_address& from, bool is_authenticated) {
   auto& known = learned_[from.id];
   const bool is_same = known.at.host == from.host && known.at.port == from.port;
+  // Messages on an unauthenticated connection omit the password (peer_routes.cpp).
+  auto password = from.password.empty() && is_same ? known.at.password : from.password;
   known = {from, is_authenticated, known.speaks_for_voter && is_same};
+  known.at.password = std::move(password);
   known.at.incarnation = {};  // the way to the node is the same for its next process
 }
 

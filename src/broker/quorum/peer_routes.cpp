@@ -1,12 +1,23 @@
 #include "peer_routes.hpp"
 
 #include <utility>
+#include "jackdaw/protocol/frames.hpp"
+#include "peer_addresses.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
 // A clone has the original's address and directory ID, so only the connection distinguishes them.
 constexpr duration route_reserved_for = std::chrono::seconds(2);
+
+// The password is meant for an address from the metadata log, but an inbound connection can come from anywhere.
+void remove_password(std::vector<std::byte>& frame) {
+  auto message = protocol::decode_message<protocol::peer_message>(bytes_view(frame).subspan(sizeof(std::int32_t)),
+                                                                  peer_message_version);
+  JD_ASSERT(message, frame.size());
+  if (!std::exchange(message->reply_password, {}).empty())
+    frame = protocol::encode_sized(*message, peer_message_version);
+}
 
 }  // namespace
 
@@ -47,6 +58,7 @@ void peer_routes::send(const peer_address& to, std::vector<std::byte> frame) {
 }
 
 void peer_routes::send_on(const inbound_connection& connection, std::vector<std::byte> frame) {
+  if (!connection.is_authenticated) remove_password(frame);
   if (connection.shard == shard_.id()) return shard_.env.send_on_connection(connection.id, std::move(frame));
   shard_.send_on_shard(connection.shard, connection.id, std::move(frame));
 }

@@ -15,7 +15,8 @@ namespace jackdaw::broker {
 struct inbound_connection {
   shard_id shard;
   connection_id id;
-  bool operator==(const inbound_connection&) const = default;
+  bool is_authenticated = false;
+  bool operator==(const inbound_connection& other) const { return shard == other.shard && id == other.id; }
 };
 
 // How a quorum message arrived.

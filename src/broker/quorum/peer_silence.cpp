@@ -166,7 +166,7 @@ bool peer_silence::ask_witnesses(broker_id about) {
 
 task<> peer_silence::wait_for_witness(broker_id about) {
   const auto suspected = shard_.now.steady;
-  const auto timeout = witnesses_answer_within + 3 * probes_.longest_round_trip();
+  const auto timeout = witnesses_answer_within + 3 * probes_.longest_round_trip(expected_);
   co_await pause(shard_, timeout);
   if (peers_[about].suspected != suspected) co_return;
   if (ask_witnesses(about)) co_await pause(shard_, timeout);

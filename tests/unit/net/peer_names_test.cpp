@@ -29,7 +29,7 @@ class peer_name_cache : public ::testing::Test {
   void complete_lookup(peer_names::found outcome) {
     dns_response = std::move(outcome);
     ASSERT_EQ(steps.size(), 2u) << "exactly one lookup is running";
-    for (auto& step : std::exchange(steps, {})) step();
+    for (auto& run : std::exchange(steps, {})) run();
   }
   void advance(std::int64_t ms) { timers.run_due(now += duration_of_ms(ms)); }
 
