@@ -36,6 +36,8 @@ struct connection {
   // goes. And the last one that was sent there.
   std::vector<std::uint64_t> forwarded{};
   std::uint64_t last_forwarded = 0;
+  // For the client of a forwarded request: the peak_latency that its broker reported.
+  duration forwarding_latency{};
   produce_turns produces{};
   // Produce requests that wait for the next leader of a partition, and those that came after them: both may write to
   // another partition, too, and its records keep their order.

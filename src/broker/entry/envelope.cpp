@@ -1,11 +1,14 @@
 #include "envelope.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstring>
 
 #include "api_entry.hpp"
+#include "forwarding.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/endian.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/default_principal.hpp"
@@ -24,6 +27,7 @@ constexpr std::int16_t envelope_version = 0;
 constexpr std::int16_t principal_version = 0;
 constexpr std::uint32_t answer_tag = 10000;
 constexpr std::uint32_t caller_tag = 10000;
+constexpr std::uint32_t latency_tag = 10001;
 
 // As Kafka's DefaultKafkaPrincipalBuilder writes it: a version, then the message.
 std::vector<std::byte> to_bytes(const principal& identity) {
@@ -64,6 +68,12 @@ std::vector<std::byte> to_envelope(const request& r, bytes_view instead) {
   caller.is_open_without_acls = policy_for(r).is_open_without_acls;
   const auto tag = protocol::encode_message(caller, 0);
   message.unknown_tags.add({caller_tag, tag});
+  std::array<std::byte, sizeof(std::int32_t)> latency_ms{};
+  if (r.api().key == protocol::api_key::consumer_group_heartbeat) {
+    const auto latency = r.home().forwarding->group_latency().get(r.home().now.steady);
+    store_be(latency_ms.data(), static_cast<std::int32_t>(latency / std::chrono::milliseconds(1)));
+    message.unknown_tags.add({latency_tag, latency_ms});
+  }
   protocol::request_header header;
   header.api_version = envelope_version;
   auto frame = protocol::encode_request_frame(std::move(header), message);
@@ -156,6 +166,9 @@ std::unique_ptr<connection> client_of(const shard_state& shard, const protocol::
   client->info.listener = from.info.listener;
   client->info.peer_address.assign(reinterpret_cast<const char*>(address.data()), address.size());
   client->from = shard.caller_on(client->info, std::move(identity), {});
+  if (const auto* tag = asked.unknown_tags.find(latency_tag);
+      tag != nullptr && tag->value.size() == sizeof(std::int32_t))
+    client->forwarding_latency = std::chrono::milliseconds(load_be<std::int32_t>(tag->value.data()));
   const bool is_open_here = !shard.access.is_enforced && shard.has_authorizer();
   if (by == answerer::coordinator || is_open_here) client->from = as_its_broker_says(client->from, asked, shard);
   return client;

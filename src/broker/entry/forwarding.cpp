@@ -180,6 +180,8 @@ void forwarding::on_response(number n, passed p, std::shared_ptr<buffer> frame) 
     return p.r->close_connection("the active controller rejected the forwarded request: " +
                                  std::string(protocol::name_of(answer->error)));
   }
+  if (p.entry->key == protocol::api_key::offset_commit || p.entry->key == protocol::api_key::consumer_group_heartbeat)
+    group_latency_.record(shard_.now.steady - p.sent, shard_.now.steady);
   p.frame = std::move(frame);
   p.answer = answer->bytes;
   p.r->throttle(answer->mute_ms);

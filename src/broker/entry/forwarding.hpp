@@ -22,6 +22,7 @@
 #include "api_entry.hpp"
 #include "context/waits.hpp"
 #include "lost_leaders.hpp"
+#include "peak_latency.hpp"
 #include "quorum_outage.hpp"
 #include "shard_state.hpp"
 
@@ -47,9 +48,13 @@ class forwarding {
   // Requests that wait for the next leader of a partition.
   lost_leaders& leaders() noexcept { return leaders_; }
   quorum_outage& outage() noexcept { return outage_; }
+  peak_latency& group_latency() noexcept { return group_latency_; }
   // The member may have missed a new assignment, and a local response would hide that. Its connection's first heartbeat
   // after the outage is rejected, so that the client sends all fields and receives its assignment.
   void require_full_heartbeat(const request& r);
+  // A request is being held. A broker cannot finish starting during a quorum outage, so it disconnects group members,
+  // which then find a running broker.
+  void limit_startup_wait(connection_id id, protocol::api_key key);
   // From here on no request waits for a controller, or for a controller's answer.
   void stop();
   bool has_stopped() const noexcept { return has_stopped_; }
@@ -104,6 +109,7 @@ class forwarding {
   shard_state& shard_;
   lost_leaders leaders_;
   quorum_outage outage_{shard_};
+  peak_latency group_latency_;
   std::unordered_set<connection_id> needs_full_heartbeat_;
   number last_ = 0;
   std::map<number, passed> waiting_;

@@ -1,4 +1,5 @@
 // ConsumerGroupHeartbeat, ConsumerGroupDescribe: groups of the consumer protocol (KIP-848).
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -65,6 +66,8 @@ consumer_heartbeat to_core(request& r, const protocol::consumer_group_heartbeat_
   h.client_id = r.client_id();
   h.client_host = client_host_of(r);
   h.visible_topics = visible_topics_of(r);
+  h.latency = r.home().forwarding->group_latency().get(r.home().now.steady);
+  if (const auto* c = r.client()) h.latency = std::max(h.latency, c->forwarding_latency);
   return h;
 }
 

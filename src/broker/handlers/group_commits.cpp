@@ -57,12 +57,17 @@ void handle_offset_commit(request_ptr r) {
   // After NOT_COORDINATOR, clients suspend their heartbeats to look for another coordinator. There is none to find.
   if (r->is_refused() && r->home().forwarding->outage().status().verdict == outage_verdict::confirmed)
     return answer_commit(*r, work, {error_code::coordinator_load_in_progress, {}});
+  const auto submitted = r->home().now.steady;
   ask_coordinator<rows_answer>(
       std::move(r),
       [core = std::move(core)](active_coordinator& groups, request& it, auto done) mutable {
         groups.commit(std::move(core), std::move(done), origin_of(it));
       },
-      [work = std::move(work)](request& it, const rows_answer& a) { answer_commit(it, work, a); });
+      [work = std::move(work), submitted](request& it, const rows_answer& a) {
+        const auto now = it.home().now.steady;
+        if (a.error == error_code::none) it.home().forwarding->group_latency().record(now - submitted, now);
+        answer_commit(it, work, a);
+      });
 }
 
 // ---- OffsetDelete

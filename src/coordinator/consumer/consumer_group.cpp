@@ -129,13 +129,16 @@ void consumer_group::on_time(const surroundings& s, now_t now, group_effects& ou
   find_deadline(assign_at_);
 }
 
-std::int32_t consumer_group::interval_ms(const member& m, const surroundings& s) const {
+std::int32_t consumer_group::interval_ms(const member& m, duration latency, const surroundings& s) const {
   if (const auto chosen = group_configs(s, id_).heartbeat_interval_ms()) return *chosen;
   std::int32_t ms = heartbeat_pace_ms(s.members, idle_per_second);
   if (behind_ != 0 || assign_at_ != time_point::max()) {
     const bool waits = m.state == consumer_member_state::unreleased_partitions;
     ms = std::min(ms, heartbeat_pace_ms(sessions_.size(), busy_per_second, waits ? waiting_ms : heartbeat_fastest_ms));
   }
+  // librdkafka uses the interval as the request timeout, and disconnects when it expires, which fails its commits.
+  const auto slow_ms = std::min<std::int64_t>(2 * latency / std::chrono::milliseconds(1), heartbeat_slowest_ms);
+  ms = std::max(ms, static_cast<std::int32_t>(slow_ms));
   return std::clamp(ms, 1, std::max(session_timeout_ms_ / 3, 1));
 }
 

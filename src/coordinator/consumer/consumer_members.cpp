@@ -73,7 +73,7 @@ void consumer_group::heartbeat(const consumer_heartbeat& r, waiter w, const surr
     renew_session(m, now);
     response.member_id = m.member_id;
     response.epoch = m.epoch;
-    response.heartbeat_interval_ms = interval_ms(m, s);
+    response.heartbeat_interval_ms = interval_ms(m, r.latency, s);
     const bool is_reminded = remind(m, now);
     if (has_news || is_reminded || is_complete(r)) response.assigned = m.assigned;
   }

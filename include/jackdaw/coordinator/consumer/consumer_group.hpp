@@ -140,7 +140,7 @@ class consumer_group : public assigned_group<consumer_member_session> {
   void resync();
   void write_changes(consumer_draft& draft, const surroundings& s, group_effects& out);
   void refresh_settings(const surroundings& s, now_t now);
-  std::int32_t interval_ms(const member& m, const surroundings& s) const;
+  std::int32_t interval_ms(const member& m, duration latency, const surroundings& s) const;
 
   const stored_consumer_group* stored_ = nullptr;
   bool is_own_change_ = false;  // replayed() is about to be called for this group's own decision

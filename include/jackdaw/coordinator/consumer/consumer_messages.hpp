@@ -44,6 +44,7 @@ struct consumer_heartbeat {
   std::string client_id{};
   std::string client_host{};
   std::shared_ptr<const topic_visibility> visible_topics{};  // topics that its pattern may match; null: all
+  duration latency{};  // that a response to this member may take, including the wait behind an offset commit
 };
 
 struct consumer_answer {
