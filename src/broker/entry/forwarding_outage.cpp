@@ -12,6 +12,7 @@ namespace {
 constexpr duration local_heartbeats_after = std::chrono::seconds(2);
 // Limits the rate of members that retry a rejected heartbeat without backoff.
 constexpr duration heartbeat_wait_min = std::chrono::milliseconds(100);
+constexpr duration startup_heartbeat_wait = std::chrono::milliseconds(500);
 
 // These clients send only changed fields, and receive only changed assignments, until a heartbeat fails.
 bool is_incremental_heartbeat(protocol::api_key key) {
@@ -64,6 +65,15 @@ void forwarding::require_full_heartbeat(const request& r) {
 
 bool forwarding::take_full_heartbeat_requirement(const passed& p) {
   return is_incremental_heartbeat(p.entry->key) && needs_full_heartbeat_.erase(p.r->connection()) != 0;
+}
+
+void forwarding::limit_startup_wait(connection_id id, protocol::api_key key) {
+  if (!shard_.held.is_first() || !is_group_heartbeat(key)) return;
+  shard_.timers.schedule(shard_.now.steady + startup_heartbeat_wait, [this, id] {
+    if (shard_.held.is_first() && !is_controller_known())
+      shard_.held.disconnect(id,
+                             "cannot answer group heartbeats: this broker is starting and has no active controller");
+  });
 }
 
 }  // namespace jackdaw::broker

@@ -1,5 +1,7 @@
 #include "held_requests.hpp"
 
+#include <algorithm>
+
 #include "api_entry.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
 #include "jackdaw/protocol/messages/produce.hpp"
@@ -48,6 +50,15 @@ bool is_unreplicated_write(const api_entry& api, const protocol::request_header&
   protocol::produce_request produce;
   produce.decode(in, header.api_version);
   return in.ok() && (produce.acks == 0 || produce.acks == 1);
+}
+
+void held_requests::disconnect(connection_id id, const std::string& reason) {
+  // Replies take effect in request order.
+  const auto first = std::ranges::find(requests_, id, &one::connection);
+  if (first == requests_.end()) return;
+  auto sink = std::move(first->sink);
+  forget(id);
+  sink(reply::close_connection(reason));
 }
 
 }  // namespace jackdaw::broker

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <memory>
+#include <string>
 #include <unordered_set>
 #include <utility>
 #include <vector>
@@ -50,6 +51,8 @@ class held_requests {
   void forget(connection_id id) {
     if (connections_.erase(id) != 0) std::erase_if(requests_, [id](const one& r) { return r.connection == id; });
   }
+  // Closes a connection without answering its held requests.
+  void disconnect(connection_id id, const std::string& reason);
   // Ends holding. Returns the requests that were held.
   std::vector<one> end() {
     is_holding_ = is_first_ = false;

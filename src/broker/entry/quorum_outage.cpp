@@ -15,7 +15,11 @@ namespace {
 constexpr duration outage_poll_interval = std::chrono::milliseconds(500);
 constexpr duration outage_report_lifetime = std::chrono::seconds(5);
 constexpr duration outage_probe_timeout = std::chrono::seconds(3);
-// Slow elections are not worth a warning.
+// A firewall can refuse connections on behalf of a running node, so this evidence must not last indefinitely.
+constexpr duration refusals_trusted_for = std::chrono::minutes(30);
+// Voters learn of a new leader first, and with slow disks several elections may be needed.
+constexpr duration new_controller_grace = std::chrono::seconds(5);
+// Slow elections and transient verdicts are not worth a warning.
 constexpr duration outage_logged_after = std::chrono::seconds(5);
 
 const char* outage_warning(outage_verdict verdict) {
@@ -61,14 +65,19 @@ std::optional<coordinator::local_groups> quorum_outage::local_groups() {
 
 task<> quorum_outage::monitor() {
   std::optional<outage_verdict> logged;
+  auto changed_at = shard_.now.steady;
   for (;;) {
     co_await pause(shard_, outage_poll_interval);
     if (shard_.metadata->raft() == nullptr || shard_.metadata->state().groups().occupied().empty()) co_return;
     const auto evidence = collect_evidence();
-    const auto status = assess_outage(evidence);
+    auto status = assess_outage(evidence);
     if (status.verdict == outage_verdict::confirmed) unconfirmed_since_ = shard_.now.steady;
+    if (status.verdict == outage_verdict::partitioned && status_.verdict == outage_verdict::confirmed &&
+        shard_.now.steady < unconfirmed_since_ + new_controller_grace)
+      status = status_;
+    if (status.verdict != status_.verdict) changed_at = shard_.now.steady;
     if (status != status_) publish(status);
-    if (logged != status.verdict && shard_.is_in_service && shard_.now.steady >= *since_ + outage_logged_after) {
+    if (logged != status.verdict && shard_.is_in_service && shard_.now.steady >= changed_at + outage_logged_after) {
       logged = status.verdict;
       shard_.log(log_level::warning, outage_warning(status.verdict));
     }
@@ -82,6 +91,7 @@ outage_evidence quorum_outage::collect_evidence() const {
   for (const auto& voter : shard_.metadata->raft()->voters().voters) evidence.voters.insert(voter.id);
   for (const auto& [id, registration] : shard_.image->brokers()) evidence.brokers.insert(id);
   for (const auto& [id, dated] : reports_) {
+    if (dated.report == node_report::down && shard_.now.steady >= *since_ + refusals_trusted_for) continue;
     if (shard_.now.steady < dated.received + outage_report_lifetime) evidence.reports.emplace(id, dated.report);
   }
   return evidence;

@@ -109,6 +109,7 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   if (auto why = why_not_asked(*c, *entry, *api, now.steady); !is_refused && !why.empty())
     return sink(reply::close_connection(std::move(why)));
   if (is_to_wait(*state_, *c, *entry, *header, frame->view().subspan(body_at))) {
+    state_->forwarding->limit_startup_wait(id, entry->key);
     return state_->held.hold({id, std::move(frame), std::move(sink)});
   }
   const bool is_timed = state_->quotas.are_set() && entry->callers == audience::clients;

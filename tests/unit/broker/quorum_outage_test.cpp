@@ -59,6 +59,37 @@ TEST_F(groups_without_quorum, broker_rejects_heartbeats_if_another_broker_has_a_
   expect_heartbeats(error_code::not_coordinator, seconds(20));
 }
 
+TEST_F(groups_without_quorum, refused_connections_alone_are_trusted_for_a_limited_time) {
+  for (const auto id : {voters[0], voters[1], voters[2], other}) cluster.kill(id, crash_kind::process);
+  cluster.run_for(std::chrono::minutes(30));
+  expect_heartbeats(error_code::none, seconds(1));
+  cluster.run_for(seconds(50));
+  expect_heartbeats(error_code::not_coordinator, seconds(1));
+}
+
+TEST_F(groups_without_quorum, restarted_broker_disconnects_members) {
+  stop_majority();
+  cluster.kill(other, crash_kind::process);
+  cluster.start(other);
+  cluster.run_for(seconds(1));
+  const auto first = client.send<protocol::offset_commit_response>(other, 1, 8, commit_request());
+  client.send<protocol::heartbeat_response>(other, 1, 4, classic);
+  EXPECT_TRUE(cluster.run_until([&] { return !first->closed.empty(); }, seconds(1)));
+}
+
+TEST_F(groups_without_quorum, heartbeat_interval_follows_commit_latency) {
+  const auto usual_ms = call(1, consumer).heartbeat_interval_ms;
+  const auto controller = cluster.state(home).controller.id;
+  cluster.pause(controller);
+  const auto slow = client.send<protocol::offset_commit_response>(home, 1, 8, commit_request());
+  cluster.run_for(std::chrono::milliseconds(300));
+  cluster.go_on(controller);
+  ASSERT_TRUE(cluster.run_until([&] { return slow->arrived; }));
+  EXPECT_GE(call(1, consumer).heartbeat_interval_ms, 600);
+  cluster.run_for(seconds(31));
+  EXPECT_EQ(call(1, consumer).heartbeat_interval_ms, usual_ms);
+}
+
 TEST_F(groups_without_quorum, waiting_requests_do_not_delay_a_heartbeat) {
   stop_majority();
   cluster.run_for(seconds(10));
