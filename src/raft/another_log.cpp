@@ -1,6 +1,7 @@
 #include "another_log.hpp"
 
 #include <algorithm>
+#include "jackdaw/base/crc32c.hpp"
 
 namespace jackdaw::raft {
 namespace {
@@ -8,6 +9,11 @@ namespace {
 // A committed entry keeps its term: an entry with another term at that index is of another log, which may be the
 // longer one by now.
 bool contradicts(const log_view& log, raft_index commit, const append_request& request) {
+  // Voters restored from a backup repeat terms, so only the contents distinguish their entries.
+  if (request.previous_checksum != 0 && log.has(request.previous)) {
+    const auto checksum = entry_checksum(log, request.previous.index);
+    if (checksum != 0 && checksum != request.previous_checksum) return true;
+  }
   const auto differs = [&](const log_position& theirs) {
     const auto own = theirs.index <= commit ? log.term_at(theirs.index) : std::nullopt;
     return own && *own != theirs.term;
@@ -33,6 +39,12 @@ bool has_another_disk(const message& m, const voter_set& voters) {
 }
 
 }  // namespace
+
+std::uint32_t entry_checksum(const log_view& log, raft_index index) {
+  if (index < log.first_index() || index > log.last_index()) return 0;
+  const auto found = log.entries(index, index, 1);
+  return found ? crc32c(found->front().bytes()) : 0;
+}
 
 bool votes_alone(const raft_node& n, const raft_config& self) {
   const auto& all = n.voters().voters;

@@ -33,4 +33,7 @@ inline message with_forks(message m, const voter_set& voters) {
   return m;
 }
 
+// The CRC-32C of an entry's payload; 0 if the entry is unavailable.
+std::uint32_t entry_checksum(const log_view& log, raft_index index);
+
 }  // namespace jackdaw::raft

@@ -61,6 +61,7 @@ void put(wire::Message* to, const append_request& m) {
   request->set_commit(m.commit.value());
   if (!m.voter_directory.is_zero()) put(request->mutable_voter_directory(), m.voter_directory);
   request->set_last(m.last.value());
+  request->set_previous_checksum(m.previous_checksum);
   if (!m.log.is_zero()) put(request->mutable_log(), m.log);
   for (const entry& e : m.entries) {
     wire::Entry* one = request->add_entries();
@@ -146,6 +147,7 @@ result<voter_set> get(const wire::VoterSet& from) {
 result<message_body> get(const wire::AppendRequest& from) {
   append_request m{get(from.previous()),        raft_index{from.commit()}, {},
                    get(from.voter_directory()), raft_index{from.last()},   get(from.log())};
+  m.previous_checksum = from.previous_checksum();
   m.entries.reserve(static_cast<std::size_t>(from.entries_size()));
   for (const wire::Entry& e : from.entries()) {
     if (e.kind() > static_cast<std::uint32_t>(entry_kind::voters)) {

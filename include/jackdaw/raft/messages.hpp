@@ -36,8 +36,9 @@ struct append_request {
   std::vector<entry> entries;
   // As in a vote_request; only while the leader doesn't know where the logs part.
   uuid voter_directory{};
-  raft_index last{};  // the leader's last entry; 0: it doesn't say
-  uuid log{};         // voter_set::log at the leader, with the same requests as voter_directory
+  raft_index last{};                    // the leader's last entry; 0: it doesn't say
+  uuid log{};                           // voter_set::log at the leader, with the same requests as voter_directory
+  std::uint32_t previous_checksum = 0;  // of the entry at `previous`, with the same requests; 0: unknown
 };
 
 struct append_response {
