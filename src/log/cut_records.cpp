@@ -98,7 +98,8 @@ result<std::string> truncation_job::quarantine(const std::string& directory) {
   disk& d = log_->disk_;
   if (d.exists(directory)) return fail(errc::io, directory + " already exists");
   auto done = d.create_directory(directory);
-  if (done) done = copy_to_segments(d, *log_, std::max(to_, log_->log_start_offset()), directory);
+  const offset from = restarts_ ? log_->log_start_offset() : std::max(to_, log_->log_start_offset());
+  if (done) done = copy_to_segments(d, *log_, from, directory);
   if (done) done = d.sync_directory(directory);
   if (done) done = d.sync_directory(parent_directory(directory));
   if (done) return directory;

@@ -38,6 +38,11 @@ def wipe(process):
     shutil.rmtree(process.data)
 
 
+def move_metadata_log_aside(process):
+    (process.data / '__cluster_metadata-0').rename(process.folder / 'saved')
+    (process.data / '__cluster_metadata-0').mkdir()
+
+
 class Recovery(unittest.TestCase):
     def start(self, shape):
         self.cluster = Jackdaws(shape=shape).__enter__()
@@ -52,6 +57,10 @@ class Recovery(unittest.TestCase):
         done = jackdaw(*self.options, *arguments, text=text)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         return done.stdout
+
+    def tool(self, *command):
+        done = subprocess.run(command, executable=BIN / 'jackdaw', capture_output=True, text=True, timeout=90, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def create(self, topic, replicas):
         with self.cluster.client(2) as client:
@@ -148,8 +157,10 @@ class Recovery(unittest.TestCase):
     def test_brokers_with_newer_metadata_return_after_the_recovery(self):
         self.start(APART)
         self.create('moved', (1,))
+        self.cluster.create_topic('trimmed', 1, [('min.insync.replicas', '1')])
         self.write('moved', [b'moved'])
         self.leave_first_rack_behind()
+        self.write('trimmed', PAID)
         old_producer, _ = self.cluster.ask(lambda client: client.init_producer_id(), [2])
         for node in 2, 3:
             self.cluster.kill(node)
@@ -159,17 +170,21 @@ class Recovery(unittest.TestCase):
         self.assertTrue(self.plan([2, 3, 102, 103])['may_lose_metadata'])
         self.cli('quorum', 'recover', '--execute')
         self.write('orders', [b'new'] * 150, acks=1)
+        self.write('trimmed', [b'new'] * 150)
+        offsets = self.brokers[1].folder / 'offsets.json'
+        offsets.write_text(json.dumps({'version': 1, 'partitions': [{'topic': 'trimmed', 'partition': 0, 'offset': 150}]}))
+        self.tool('kafka-delete-records', '--bootstrap-server', self.cluster.servers(), '--offset-json-file', offsets)
         self.assertGreater(self.cluster.ask(lambda client: client.init_producer_id(), [1])[0], old_producer)
         for node in 2, 3:
             broker = self.brokers[node]
             self.assertIn("the quorum was recovered without this node's latest metadata", broker.refusal()[1])
-            (broker.data / '__cluster_metadata-0').rename(broker.folder / 'saved')
-            (broker.data / '__cluster_metadata-0').mkdir()
+            move_metadata_log_aside(broker)
             broker.launch()
         self.cluster.wait_for_all()
         self.expect_records('orders', [b'first'] + [b'new'] * 150)
         for node in 2, 3:
             self.assertEqual(self.quarantined(node, 'orders-0.quorum-recovery'), PAID)
+            self.assertEqual(self.quarantined(node, 'trimmed-0.quorum-recovery'), PAID)
             self.assertEqual(self.quarantined(node, 'late-0.unknown-topic'), [b'late'])
         self.assertEqual(self.quarantined(2, 'moved-0.quorum-recovery'), [b'moved'])
 
@@ -190,9 +205,9 @@ class Recovery(unittest.TestCase):
             controller.launch()
         self.brokers[1].launch().said(REJECTED)
         for controller in self.controllers.values():
-            wipe(controller)
+            controller.kill()
         for controller in self.controllers.values():
-            controller.data.mkdir()
+            move_metadata_log_aside(controller)
             (controller.data / 'initial-controllers').write_text('version=0\ncontrollers=\n')
             controller.launch()
         for node in 2, 3:
@@ -200,6 +215,11 @@ class Recovery(unittest.TestCase):
         self.plan([])
         self.cli('quorum', 'recover', '--execute')
         self.expect_offset(19)
+
+    def test_absence_of_acls_grants_no_permission(self):
+        with Broker(('authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+                     'allow.everyone.if.no.acl.found=true')) as broker:
+            self.assertIn('CLUSTER_AUTHORIZATION_FAILED', jackdaw('-b', f'127.0.0.1:{broker.port}', 'quorum', 'recover').stderr)
 
     def test_rejects_bootstrap_addresses_of_two_clusters(self):
         with Broker() as one, Broker() as other:
@@ -253,8 +273,8 @@ class Recovery(unittest.TestCase):
                         lambda server: jackdaw(*self.options, '-b', server, '-o', 'json', 'cluster', 'brokers'), are_all_up)
         for user in 'alice', 'operator':
             (folder / user).write_text(self.cli('user', 'add', user, '--print-client', 'java'))
-        subprocess.run([BIN / 'kafka-acls', '--bootstrap-server', f'localhost:{port}', '--command-config', folder / 'admin.properties',
-                        '--add', '--allow-principal', 'User:operator', '--operation', 'Alter', '--cluster'], capture_output=True, check=True)
+        self.tool('kafka-acls', '--bootstrap-server', f'localhost:{port}', '--command-config', folder / 'admin.properties',
+                  '--add', '--allow-principal', 'User:operator', '--operation', 'Alter', '--cluster')
         self.cli('topic', 'create', 'orders', '-r', 3)
         self.cli('produce', 'orders', text='kept\n')
         self.wait_for_replication(NODES)

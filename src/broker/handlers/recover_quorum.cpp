@@ -90,6 +90,15 @@ result<void> serve_recovery_request(shard_state& shard, const protocol::recover_
   return {};
 }
 
+// Without a quorum this node may lack the ACLs, so allow.everyone.if.no.acl.found must not apply.
+bool is_explicitly_authorized(const shard_state& shard, const caller& from) {
+  static const security::access_policy acls_only{true, {}, false};
+  return from.may_do_everything ||
+         security::decide(*shard.image, acls_only, {from.name, from.host}, acl_operation::alter,
+                          {resource_type::cluster, metadata::cluster_resource})
+             .is_allowed;
+}
+
 protocol::error_code recovery_error_code(errc code) {
   switch (code) {
     case errc::busy: return protocol::error_code::operation_not_attempted;
@@ -105,8 +114,13 @@ protocol::error_code recovery_error_code(errc code) {
 task<> handle_recover_quorum(request_ptr r) {
   protocol::recover_quorum_request body;
   if (!r->decode(body)) co_return;
-  const std::string listener = r->client() != nullptr ? r->client()->info.listener : std::string();
   recovery_reply out;
+  if (r->client() == nullptr || !is_explicitly_authorized(r->home(), *r->client()->from)) {
+    out.response.error_code = protocol::error_code::cluster_authorization_failed;
+    out.response.error_message = "quorum recovery requires a super user, or an ACL that allows ALTER on the cluster";
+    co_return r->respond(out.response);
+  }
+  const std::string listener = r->client()->info.listener;
   const auto outcome = co_await on_shard(r->home(), control_shard_id, [&](shard_state& there) {
     return serve_recovery_request(there, body, listener, out);
   });

@@ -21,8 +21,11 @@ std::string sentence_of_kept(const std::string& name, const result<std::string>&
 // Records from before a quorum recovery may have been acknowledged by a leader that the recovered metadata lacks.
 // Returns the directory for them, or an empty string for an ordinary truncation.
 std::string quarantine_directory(const hosted_partition& p, const replica::follower_step& step, timestamp_ms now) {
-  if (step.what != kind::cut || p.damaged_at) return {};
-  const auto written_in = p.log->epochs().epoch_at(step.at).value_or(leader_epoch{});
+  const auto end = p.log->log_end_offset();
+  if (p.damaged_at || end == p.log->log_start_offset()) return {};
+  // A restart discards the whole log, and the leader can no longer tell which of the records it ever had.
+  const auto at = step.what == kind::restart ? end - 1 : std::max(step.at, p.log->log_start_offset());
+  const auto written_in = p.log->epochs().epoch_at(at).value_or(leader_epoch{});
   if (recovery_generation(written_in) >= recovery_generation(p.epoch)) return {};
   return log::parent_directory(p.log->directory()) + '/' +
          log::orphan_directory_name(p.name, log::orphan_reason::quorum_recovery, now);

@@ -147,17 +147,17 @@ void start_recovery(recovery_survey& survey, const recovery_plan& plan, const uu
 
 broker_id await_active_controller(recovery_survey& survey, const recovery_plan& plan, const uuid& new_log,
                                   std::chrono::milliseconds timeout) {
+  auto detail = fmt::format("see the server logs of node {} and the controllers", plan.source.value());
   for (const auto deadline = net::client::clock::now() + timeout; net::client::clock::now() < deadline;) {
     std::this_thread::sleep_for(retry_pause);
     for (const broker_id id : plan.voters) {
       const auto state = attempt([&] { return survey.call(id, {}); });
+      if (!state) detail = "last error: " + state.error().text;
       if (state && state->body.is_active_controller && state->body.log_id == new_log) return id;
     }
   }
-  throw failure{exit_status::failed,
-                fmt::format("the recovery has started, but there is no active controller yet; check that node {} can "
-                            "connect to the controllers, then run this command again",
-                            plan.source.value())};
+  throw failure{exit_status::failed, "the recovery has started, but no controller has reported that it is active (" +
+                                         detail + "); run this command again to check or resume it"};
 }
 
 void recover_metadata_quorum(context& ctx, const recover_options& o) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <thread>
 
+#include <cstdio>
 #include "jackdaw/base/quorum_recovery.hpp"
 
 namespace jackdaw::cli {
@@ -56,6 +57,8 @@ void recovery_survey::query(contact& target) {
   if (!response) {
     target.error = response.error().detail;
     target.is_rejected = response.error().code != errc::closed && response.error().code != errc::timed_out;
+    if (response.error().code == errc::timed_out)
+      std::fprintf(stderr, "%s; continuing (--timeout shortens the wait)\n", target.error.c_str());
     return;
   }
   const node_log& node = response->body;
