@@ -95,9 +95,8 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   const auto version = header->api_version;
   const auto* entry = find_answered_api(header->api_key);
   const auto* api = protocol::find_api(header->api_key);
-  if (entry == nullptr || api == nullptr) {
+  if (entry == nullptr || api == nullptr)
     return sink(reply::close_connection(fmt::format("unsupported API key {}", header->api_key)));
-  }
   const bool in_range = version >= entry->version_min && version <= entry->version_max;
   if (!in_range && entry->key != protocol::api_key::api_versions) {
     return sink(reply::close_connection(fmt::format("unsupported API version: {} v{} (supported: v{} to v{})",
