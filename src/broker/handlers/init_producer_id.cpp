@@ -67,6 +67,9 @@ void handle_init_producer_id(request_ptr r) {
       return answer_ids(*r, {error_code::coordinator_load_in_progress});
     }
     if (!asked.transactional_id) return answer_ids(*r, {error_code::none, *id, producer_epoch{0}});
+    // The client may have retried while this request waited for an id. Executing it now would fence that producer.
+    if (r->connection() != connection_id{} && r->home().find_connection(r->connection()) == nullptr)
+      return answer_ids(*r, {error_code::not_coordinator});
     ask_for(std::move(r), asked, *id);
   });
 }

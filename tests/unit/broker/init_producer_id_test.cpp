@@ -60,6 +60,19 @@ TEST_F(init_producer_id, requests_that_wait_for_a_block_are_all_answered) {
   EXPECT_EQ(ids.size(), 20U);
 }
 
+TEST_F(init_producer_id, an_abandoned_request_does_not_bump_the_epoch) {
+  test_broker b(2);
+  protocol::init_producer_id_request request;
+  request.transactional_id = "tx";
+  request.transaction_timeout_ms = 60'000;
+  const auto abandoned = b.connect(1);
+  b.hold();
+  b.send(abandoned, 5, request);
+  b.disconnect(abandoned);
+  b.release();
+  EXPECT_EQ(b.call<protocol::init_producer_id_response>(5, request).producer_epoch, producer_epoch{0});
+}
+
 TEST_F(init_producer_id, an_empty_transactional_id_is_refused) {
   test_broker b;
   auto asked = idempotent();
