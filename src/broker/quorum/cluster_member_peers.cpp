@@ -79,13 +79,13 @@ void cluster_member::stood_still(duration pause) {
   pause_.begin(fmt::format("Process paused for {} ms", ms));
 }
 
-// Both ends of the cut count: a node that has served again without a controller, because it waited in vain, must learn
-// at the end what was decided without it.
+// The node also catches up at the end of the cut. At the start, either no controller responded, or one that was cut off
+// too and has been replaced since.
 void cluster_member::cut_off(bool is_cut_off) {
   const bool may_be_replaced = shard_.is_in_service && shard_.image->brokers().size() > 1;
   if (may_be_replaced) neighbours_.note_unreachable(is_cut_off && failover().protects_writes());
-  if (!may_be_replaced || (!is_cut_off && !pause_.was_in_vain())) return;
-  if (!is_cut_off) {
+  if (!may_be_replaced) return;
+  if (!is_cut_off && pause_.was_in_vain()) {
     // These connections are seconds into TCP's retransmission backoff, and clients would be held for that long.
     for (const auto& v : quorum_.raft()->voters().voters) {
       if (v.id != shard_.node_id()) shard_.env.renew_connection(v.id, peer_lane::forward);
