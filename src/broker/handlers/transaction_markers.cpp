@@ -1,5 +1,6 @@
 #include "transaction_markers.hpp"
 
+#include <algorithm>
 #include <cstring>
 #include <memory>
 
@@ -22,6 +23,7 @@ using protocol::write_txn_markers_response;
 constexpr std::int16_t markers_version = 2;
 // A leader that is gone is followed by another one within milliseconds.
 constexpr duration try_again_after = std::chrono::milliseconds(20);
+constexpr duration marker_leader_check_interval = std::chrono::milliseconds(200);
 // Partitions of one transaction that are asked at a time: their leaders have other requests to serve, too.
 constexpr std::size_t sent_at_a_time = 1'000;
 
@@ -104,8 +106,35 @@ void transaction_markers::add_to_shares(const order_key& key, open_order& o, std
 
 void transaction_markers::send(broker_id leader, share s) {
   auto shared = std::make_shared<share>(std::move(s));
+  check_leader_later(leader, shared);
   call_broker(control_shard_, leader, markers_version, protocol::message_ref::of(shared->request),
-              [this, shared](bytes_view frame) { on_response(*shared, frame); });
+              [this, shared](bytes_view frame) {
+                control_shard_.timers.cancel(shared->leader_check);
+                if (!shared->is_abandoned) on_response(*shared, frame);
+              });
+}
+
+// A request to a lost broker fails only after a long timeout, but its partitions get new leaders much sooner.
+void transaction_markers::check_leader_later(broker_id leader, const std::shared_ptr<share>& s) {
+  s->leader_check =
+      control_shard_.timers.schedule(control_shard_.now.steady + marker_leader_check_interval, [this, leader, s] {
+        if (control_shard_.groups() == nullptr) return;
+        if (!is_replaced(leader, *s)) return check_leader_later(leader, s);
+        s->is_abandoned = true;
+        on_response(*s, {});
+      });
+}
+
+bool transaction_markers::is_replaced(broker_id leader, const share& s) const {
+  const auto& image = *control_shard_.metadata->committed();
+  const auto* broker = image.find_broker(leader);
+  if (broker != nullptr && !broker->fenced && !broker->unreachable) return false;
+  const auto has_moved = [&](const partition& p) {
+    const auto* state = image.find_partition(p.topic_id, p.partition);
+    return state == nullptr || (state->leader != leader && state->leader != broker_id{});
+  };
+  return std::any_of(s.parts.begin(), s.parts.end(),
+                     [&](const auto& part) { return std::any_of(part.second.begin(), part.second.end(), has_moved); });
 }
 
 // Rows are in the order asked. Without an answer all markers are sent again.

@@ -5,6 +5,7 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -48,11 +49,15 @@ class transaction_markers {
   struct share {
     protocol::write_txn_markers_request request;
     std::vector<std::pair<order_key, std::vector<partition>>> parts;
+    timer_queue::handle leader_check{};
+    bool is_abandoned = false;
   };
 
   std::int64_t term() const;
   void add_to_shares(const order_key& key, open_order& o, std::map<broker_id, share>& shares);
   void send(broker_id leader, share s);
+  void check_leader_later(broker_id leader, const std::shared_ptr<share>& s);
+  bool is_replaced(broker_id leader, const share& s) const;
   void on_response(const share& s, bytes_view frame);
   void complete_order(const order_key& key);
   void try_later();

@@ -44,11 +44,12 @@ class replicated_transactions : public replication_test {
     ASSERT_EQ(a.error_code, error_code::none);
     who = {a.producer_id, a.producer_epoch, 0};
   }
-  void write_to(std::int32_t partition) {
+  void write_to(std::int32_t partition) { expect_write(*leader_of(partition), partition, 0, error_code::none); }
+  void expect_write(broker_id to, std::int32_t partition, std::int32_t sequence, error_code expected) {
     protocol::batch_options how;
     how.producer_id = who.id;
     how.producer_epoch = who.epoch;
-    how.base_sequence = 0;
+    how.base_sequence = sequence;
     how.is_transactional = true;
     protocol::batch_builder builder(how);
     protocol::new_record record;
@@ -67,8 +68,8 @@ class replicated_transactions : public replication_test {
     auto& p = t.partition_data.emplace_back();
     p.index = partition_id{partition};
     p.records = protocol::records_view::of(records);
-    const auto a = ask<protocol::produce_response>(*leader_of(partition), 12, asked);
-    ASSERT_EQ(a.responses.at(0).partition_responses.at(0).error_code, error_code::none);
+    const auto a = ask<protocol::produce_response>(to, 12, asked);
+    ASSERT_EQ(a.responses.at(0).partition_responses.at(0).error_code, expected);
   }
   // By what is committed; nothing while nobody coordinates.
   std::optional<transaction_state> state_of_transaction() {
@@ -125,6 +126,24 @@ class replicated_transactions : public replication_test {
 TEST_P(replicated_transactions, are_ended_by_the_next_coordinator) { end_and_kill(coordinator, GetParam() % 2 == 0); }
 
 TEST_P(replicated_transactions, are_ended_at_the_next_leader) { end_and_kill(leaders[0], GetParam() % 2 == 0); }
+
+TEST_P(replicated_transactions, markers_do_not_wait_for_a_replaced_leader) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  ASSERT_NO_FATAL_FAILURE(write_to(0));
+  cluster.pause(leaders[0]);
+  client.send<protocol::end_txn_response>(leaders[1], 0, 5, ending(true));
+  EXPECT_TRUE(cluster.run_until([&] { return state_of_transaction() == transaction_state::complete_commit; },
+                                std::chrono::seconds(15)));
+}
+
+TEST_P(replicated_transactions, a_sequence_gap_is_retriable_at_an_isolated_leader) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  ASSERT_NO_FATAL_FAILURE(write_to(0));
+  expect_write(leaders[0], 0, 5, error_code::out_of_order_sequence_number);
+  cluster.cut_off(leaders[0]);
+  cluster.run_for(std::chrono::seconds(15));
+  expect_write(leaders[0], 0, 5, error_code::not_leader_or_follower);
+}
 
 TEST_P(replicated_transactions, stay_stable_at_a_follower_that_replays_its_log_after_a_crash) {
   ASSERT_NO_FATAL_FAILURE(commit_one());
