@@ -11,8 +11,6 @@ namespace jackdaw::broker {
 namespace {
 
 constexpr duration exclusion_idle_time = std::chrono::minutes(5);
-// Clients refresh their metadata every 5 or 10 minutes by default, and then write to the new leader.
-constexpr duration relay_period = std::chrono::minutes(11);
 
 }  // namespace
 
@@ -48,12 +46,9 @@ task<> unreplicated_writes::exclude_while_in_use(uuid topic) {
 }
 
 void unreplicated_writes::note_unreachable(bool bypass_hold) {
-  if (is_enabled_) relay_until_ = shard_.now.steady + relay_period;
   if (bypass_hold) bypass_until_ = shard_.now.steady + duration_of_ms(shard_.config().broker_session_timeout_ms);
 }
 
 bool unreplicated_writes::bypasses_hold() const noexcept { return shard_.now.steady < bypass_until_; }
-
-bool unreplicated_writes::relays_unacknowledged() const noexcept { return shard_.now.steady < relay_until_; }
 
 }  // namespace jackdaw::broker

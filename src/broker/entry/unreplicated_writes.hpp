@@ -23,12 +23,10 @@ class unreplicated_writes {
   // False: the request must wait in lost_leaders, which is woken when the topic is admitted.
   bool admit(const uuid& topic);
 
-  // This broker was unreachable, so it may have lost leaderships that a Kafka broker would still have.
+  // This broker has lost or regained contact with the voters.
   // `bypass_hold`: acks=0 and acks=1 writes continue while other requests are held (held_requests.hpp).
   void note_unreachable(bool bypass_hold);
   bool bypasses_hold() const noexcept;
-  // Whether acks=0 writes that reach a former leader are relayed. Their producers cannot retry.
-  bool relays_unacknowledged() const noexcept;
 
  private:
   struct topic_state {
@@ -41,7 +39,6 @@ class unreplicated_writes {
   shard_state& shard_;
   bool is_enabled_;
   std::unordered_map<uuid, topic_state> topics_;
-  time_point relay_until_ = time_point::min();
   time_point bypass_until_ = time_point::min();
   task_scope tasks_;
 };

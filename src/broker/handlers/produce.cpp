@@ -263,9 +263,7 @@ class produce_operation {
 
   static void conclude(const ptr& op) {
     auto& shard = op->r_->home();
-    const bool relays = op->request_.acks == 0 ? shard.unreplicated->relays_unacknowledged()
-                                               : is_leaving(*shard.image, shard.node_id());
-    if (!relays) return op->finish_produce();
+    if (op->request_.acks == 0 || !is_leaving(*shard.image, shard.node_id())) return op->finish_produce();
     auto* from = op->connection();
     if (from == nullptr || from->produces.is_first(op->turn_)) return pass_on(op);
     const auto turn = op->turn_;

@@ -53,7 +53,7 @@ std::map<broker_id, share> shares_of(const shard_state& shard, const produce_req
   // The client's request without its records.
   share empty;
   empty.request.transactional_id = asked.transactional_id;
-  empty.request.acks = asked.acks == 0 ? std::int16_t{1} : asked.acks;  // calls between nodes need a response
+  empty.request.acks = asked.acks;
   empty.request.timeout_ms = asked.timeout_ms;
   for (std::size_t i = 0; i < asked.topic_data.size(); ++i) {
     const auto& topic = asked.topic_data[i];

@@ -1,6 +1,6 @@
 // A broker that shuts down has handed its partitions to other brokers, but clients still write to it. A refusal would
 // make them pause (100 ms by default), so the broker passes these last writes on to the new leaders, and their answers
-// back. A broker that was replaced while it was unreachable relays acks=0 writes in the same way.
+// back.
 #pragma once
 
 #include <memory>

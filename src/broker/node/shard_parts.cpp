@@ -121,8 +121,6 @@ void shard_state::note_lost_brokers(const metadata::delta& change) {
   for (const broker_id id : change.brokers) {
     const auto* broker = change.after->find_broker(id);
     const auto* before = change.before->find_broker(id);
-    if (id == node_id() && is_in_service && broker != nullptr && broker->unreachable)
-      unreplicated->note_unreachable(false);
     if (broker == nullptr || !broker->fenced) {
       lost_since_.erase(id);
     } else if (before != nullptr && !before->fenced) {

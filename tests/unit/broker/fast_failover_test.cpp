@@ -114,12 +114,13 @@ TEST_P(short_partition, first_acks_1_write_is_not_acknowledged_by_a_replaced_lea
   expect_everywhere({"a"});
 }
 
-TEST_P(short_partition, first_acks_0_writes_are_relayed_to_the_new_leader) {
+TEST_P(short_partition, loses_no_records_of_a_running_acks_0_producer) {
   ASSERT_NO_FATAL_FAILURE(start(GetParam() % 2 == 0));
-  cluster.cut_off(leader);
   send(leader, "a", 0);
-  ASSERT_TRUE(is_replaced_within(seconds(2)));
+  expect_everywhere({"a"});
+  cluster.cut_off(leader);
   send(leader, "b", 0);
+  EXPECT_FALSE(is_replaced_within(seconds(3)));
   cluster.cut_off(leader, false);
   cluster.run_for(seconds(3));
   send(leader, "c", 0);
