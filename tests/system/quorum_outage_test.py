@@ -58,6 +58,11 @@ class QuorumOutage(unittest.TestCase):
         while time.monotonic() < end:
             time.sleep(0.2)
             self.produce_and_consume()
+        if self.cluster.is_apart:   # a broker that cannot finish starting must not block the diagnosis
+            restarted = self.cluster.brokers[next(node for node in NODES if node != self.survivor)]
+            restarted.kill()
+            restarted.launch()
+            restarted.said('Metadata quorum voters')
         self.assertIn('no_active_controller', self.problems())
         for process in majority:
             process.kill()

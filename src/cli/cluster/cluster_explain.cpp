@@ -48,8 +48,13 @@ void explain_cluster(context& ctx, const explain_cluster_options& o) {
   auto moves = no_controller ? std::vector<ongoing_move>() : list_moves(client);
   auto partitions = partition_states(client, selection, moves);
   const auto found = explain(partitions, brokers_up(client));
-  auto of_nodes = o.topics.empty() ? node_problems(client) : std::vector<node_problem>();
-  if (no_controller) of_nodes.insert(of_nodes.begin(), *no_controller);
+  std::vector<node_problem> of_nodes;
+  if (no_controller) {
+    // Stale metadata lists stopped and restarting brokers as running, and each check would time out on them.
+    of_nodes.push_back(*no_controller);
+  } else if (o.topics.empty()) {
+    of_nodes = node_problems(client);
+  }
   if (ctx.is_json()) {
     auto rows = rows_of(found);
     for (const auto& n : of_nodes) rows.add({std::string(n.name), {}, {}, n.found.what, n.found.way_out});
