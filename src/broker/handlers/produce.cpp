@@ -288,12 +288,10 @@ class produce_operation {
   }
 
   void fill_row(answer_row& row, append_item& item) {
-    row.error_code = item.error;
-    // Without a controller, another broker may have become the leader and accepted the missing batches. The sequence
-    // error would be fatal for the producer.
-    const auto& active = r_->home().controller;
-    if (item.error == error_code::out_of_order_sequence_number && !active.is_here && !active.elsewhere)
-      row.error_code = error_code::not_leader_or_follower;
+    // Without a controller, a newer leader may have the missing batches, and a sequence error is fatal for producers.
+    const bool may_be_stale = !r_->home().controller.is_here && !r_->home().controller.elsewhere;
+    const bool is_gap = item.error == error_code::out_of_order_sequence_number;
+    row.error_code = is_gap && may_be_stale ? error_code::not_leader_or_follower : item.error;
     row.base_offset = item.base_offset;
     row.log_append_time_ms = item.log_append_time_ms;
     row.log_start_offset = item.log_start_offset;
