@@ -219,7 +219,8 @@ void cluster_member::published(const metadata::image_ptr& image) {
   JD_ASSERT(image->position().index <= state_.committed()->position().index, image->position().index.value());
   if (roles_) roles_->controller.published(image->position().index);
   lifecycle_.image_published(*image);
-  published_ = image->position().index;
+  // Later entries that changed nothing for the shards get no publication of their own.
+  published_ = (state_.is_published() ? state_.committed() : image)->position().index;
   while (!wait_for_publication_.empty() && wait_for_publication_.begin()->first <= published_) {
     const auto first = wait_for_publication_.extract(wait_for_publication_.begin());
     first.mapped()();

@@ -84,7 +84,7 @@ void cluster_member::stood_still(duration pause) {
 void cluster_member::cut_off(bool is_cut_off) {
   const bool may_be_replaced = shard_.is_in_service && shard_.image->brokers().size() > 1;
   if (may_be_replaced) neighbours_.note_unreachable(is_cut_off && failover().protects_writes());
-  if (!may_be_replaced) return;
+  if (!may_be_replaced || quorum_.raft() == nullptr) return;
   if (!is_cut_off && pause_.was_in_vain()) {
     // These connections are seconds into TCP's retransmission backoff, and clients would be held for that long.
     for (const auto& v : quorum_.raft()->voters().voters) {
