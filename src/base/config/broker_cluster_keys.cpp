@@ -60,7 +60,8 @@ constexpr key_row broker_cluster_table[] = {
      "Maximum backoff before another quorum election."},
     {"controller.quorum.election.timeout.ms", &broker_config::controller_quorum_election_timeout_ms, "250", at_least(0),
      read_only, high, honoured,
-     "the timeout starts when the candidate's vote is durable, and doubles after each split vote. Values below 10 are "
+     "if unset, it is a quarter of `controller.quorum.fetch.timeout.ms`. The timeout starts when the candidate's vote "
+     "is durable, and doubles after each split vote. Values below 10 are "
      "treated as 10. Kafka's default is 1000",
      "How long a candidate waits for votes before it retries; jitter can double the wait."},
     {"controller.quorum.fetch.max.bytes", int32, "1048576", at_least(1), read_only, low, ignored, fixed_pieces,

@@ -147,6 +147,13 @@ void default_listeners(settings& s, bool outside_configuration, bool in_containe
   if (!out.empty()) s.fill_in("listeners", config_text::join(out, ","));
 }
 
+// Derived here so that DescribeConfigs reports the value in effect.
+void default_election_timeout(settings& s) {
+  constexpr std::string_view election = "controller.quorum.election.timeout.ms";
+  constexpr std::string_view fetch = "controller.quorum.fetch.timeout.ms";
+  if (s.has(fetch) && !s.has(election)) s.fill_in(election, std::to_string(s.integer(fetch) / 4));
+}
+
 void default_in_container(settings& s) {
   // Compose files for Kafka's image give no cluster id, since that image has the same default id for all clusters.
   // Health checks, metrics and the schema registry are for other containers, too.
@@ -173,6 +180,7 @@ result<loaded_config> load_broker_config(const config_input& input) {
   loaded_config out;
   if (given->is_in_container) default_in_container(s);
   read_identity(s, out.config);
+  default_election_timeout(s);
   default_listeners(s, given->has_file_or_variables, given->is_in_container);
   if (given->is_in_container) default_image_listeners(s, given->environment, input.read_file);
   read_listeners(s, out.config);

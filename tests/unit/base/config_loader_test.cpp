@@ -20,6 +20,15 @@ TEST(config_loader, of_nothing_is_a_single_node_on_localhost) {
             (config_map{{"broker.id", "1"}, {"listeners", "PLAINTEXT://localhost:9092"}, {"node.id", "1"}}));
 }
 
+TEST(config_loader, derives_the_election_timeout_from_the_fetch_timeout) {
+  config_input in;
+  in.overrides = {"controller.quorum.fetch.timeout.ms=8000"};
+  EXPECT_EQ(loaded(in).controller_quorum_election_timeout_ms, 2000);
+  EXPECT_EQ(loaded(in).settings.at("controller.quorum.election.timeout.ms"), "2000");
+  in.overrides.emplace_back("controller.quorum.election.timeout.ms=300");
+  EXPECT_EQ(loaded(in).controller_quorum_election_timeout_ms, 300);
+}
+
 // docker run -p 9092:9092 jackdaw
 TEST(config_loader, of_nothing_in_a_container_is_reached_from_where_it_was_run) {
   config_input in;
