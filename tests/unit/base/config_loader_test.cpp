@@ -114,13 +114,13 @@ TEST(config_loader, the_file_of_an_article_starts_with_one_warning_for_each_fore
           "server.properties:5: acks has no effect: it is a client setting",
           "server.properties:6: retries has no effect: it is a client setting",
           "server.properties:7: zookeeper.connect has no effect: Jackdaw uses a metadata quorum instead of ZooKeeper",
-          "server.properties:8: zookeeper.connection.timeout.ms has no effect: Jackdaw uses a metadata quorum instead "
-          "of ZooKeeper",
-          "server.properties:9: inter.broker.protocol.version has no effect: it applies only to older versions of "
-          "Kafka",
+          ("server.properties:8: zookeeper.connection.timeout.ms has no effect: Jackdaw uses a metadata quorum instead "
+           "of ZooKeeper"),
+          ("server.properties:9: inter.broker.protocol.version has no effect: it applies only to older versions of "
+           "Kafka"),
           "server.properties:10: confluent.support.metrics.enable has no effect: it is a Confluent Platform setting",
-          "server.properties:11: retention.ms has no effect: it is a topic setting; the broker equivalent is "
-          "log.retention.ms",
+          ("server.properties:11: retention.ms has no effect: it is a topic setting; the broker equivalent is "
+           "log.retention.ms"),
           "server.properties:12: bootstrap.servers has no effect: it is a client setting"}));
 }
 
