@@ -1,7 +1,6 @@
 #include "another_log.hpp"
 
 #include <algorithm>
-#include "jackdaw/base/crc32c.hpp"
 
 namespace jackdaw::raft {
 namespace {
@@ -9,11 +8,6 @@ namespace {
 // A committed entry keeps its term: an entry with another term at that index is of another log, which may be the
 // longer one by now.
 bool contradicts(const log_view& log, raft_index commit, const append_request& request) {
-  // Voters restored from a backup repeat terms, so only the contents distinguish their entries.
-  if (request.previous_checksum != 0 && log.has(request.previous)) {
-    const auto checksum = entry_checksum(log, request.previous.index);
-    if (checksum != 0 && checksum != request.previous_checksum) return true;
-  }
   const auto differs = [&](const log_position& theirs) {
     const auto own = theirs.index <= commit ? log.term_at(theirs.index) : std::nullopt;
     return own && *own != theirs.term;
@@ -40,12 +34,6 @@ bool has_another_disk(const message& m, const voter_set& voters) {
 
 }  // namespace
 
-std::uint32_t entry_checksum(const log_view& log, raft_index index) {
-  if (index < log.first_index() || index > log.last_index()) return 0;
-  const auto found = log.entries(index, index, 1);
-  return found ? crc32c(found->front().bytes()) : 0;
-}
-
 bool votes_alone(const raft_node& n, const raft_config& self) {
   const auto& all = n.voters().voters;
   return n.commit_index() > raft_index{0} && all.size() == 1 && all.front().id == self.self &&
@@ -53,6 +41,8 @@ bool votes_alone(const raft_node& n, const raft_config& self) {
 }
 
 bool leads_another_log(const raft_node& n, const log_view& log, const raft_config& self, const message& m) {
+  const auto committed_term = log.term_at(n.commit_index());
+  if (committed_term && n.terms().conflicts_with(m.terms, {n.commit_index(), *committed_term})) return true;
   const auto* request = std::get_if<append_request>(&m.body);
   // A recovery changes the ID and the voters. admit_across_forks() has checked those.
   if (!m.forks.empty() && m.log != n.voters().log)
@@ -88,6 +78,20 @@ error began_by_mistake(broker_id leader, raft_index own, raft_index theirs) {
                   "no other controllers. Before you change anything, find out which cluster has your topics (jackdaw "
                   "topic list) and keep it. On the nodes of the other cluster, move the data directories aside and "
                   "point controller.quorum.bootstrap.servers at the cluster that you keep");
+}
+
+message with_history(message m, const raft_node& leader) {
+  if (const voter_set& voters = leader.voters(); !voters.forks.empty()) {
+    m.log = voters.log;
+    m.forks = voters.forks;
+  }
+  const auto* append = std::get_if<append_request>(&m.body);
+  if (append == nullptr && !std::holds_alternative<snapshot_request>(m.body)) return m;
+  // A replicating follower has checked the earlier terms. It still gets the rest, in case it restarted with other data.
+  const auto p = leader.followers().find(m.to);
+  const bool is_replicating = p != leader.followers().end() && p->second.state == progress::mode::replicate;
+  m.terms = leader.terms().from(append != nullptr && is_replicating ? append->previous.index : raft_index{0});
+  return m;
 }
 
 }  // namespace jackdaw::raft

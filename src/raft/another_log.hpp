@@ -25,15 +25,7 @@ error began_by_mistake(broker_id leader, raft_index own, raft_index theirs);
 // Whether a log that ends at `last` has entries that a recovery abandoned.
 bool is_beyond_a_fork(const log_position& last, const voter_set& voters);
 
-// Adds to a leader's message what the receiver needs to decide whether it can follow a recovered log.
-inline message with_forks(message m, const voter_set& voters) {
-  if (voters.forks.empty()) return m;
-  m.log = voters.log;
-  m.forks = voters.forks;
-  return m;
-}
-
-// The CRC-32C of an entry's payload; 0 if the entry is unavailable.
-std::uint32_t entry_checksum(const log_view& log, raft_index index);
+// Adds to a leader's message what the receiver needs to decide whether it can follow the leader's log.
+message with_history(message m, const raft_node& leader);
 
 }  // namespace jackdaw::raft

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "another_log.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/raft/raft_node.hpp"
 #include "live_voters.hpp"
@@ -53,7 +52,6 @@ bool raft_node::send_entries(broker_id to, progress& p, std::size_t bytes_max) {
   append_request request{{p.next - 1, *previous_term}, commit_, {}, {}, log_.last_index()};
   if (p.state == progress::mode::probe) {
     request.log = voters().log;
-    request.previous_checksum = entry_checksum(log_, p.next - 1);
     if (const voter* known = voters().find(to)) request.voter_directory = known->directory;
   }
   if (p.next <= log_.last_index()) {
@@ -82,12 +80,8 @@ void raft_node::send_empty(broker_id to, progress& p) {
     return;
   }
   p.commit_sent = commit_;
-  append_request request{{p.next - 1, *previous_term}, commit_, {}, {}, log_.last_index()};
-  if (p.state == progress::mode::probe) {
-    request.log = voters().log;
-    request.previous_checksum = entry_checksum(log_, p.next - 1);
-  }
-  send(to, std::move(request));
+  const uuid log = p.state == progress::mode::probe ? voters().log : uuid{};
+  send(to, append_request{{p.next - 1, *previous_term}, commit_, {}, {}, log_.last_index(), log});
 }
 
 namespace {

@@ -65,9 +65,11 @@ void raft_node::become_leader() {
   // the log gets its id: an older program drops that, and another one in its place would make strangers of neighbours.
   const bool is_announced = membership_.since() != raft_index{0};
   voter_set first_set = voters();
-  if (!is_announced) first_set.log = uuid{random_.next(), random_.next()};
-  const auto first =
-      is_announced ? append_own(entry_kind::no_op, make_payload(bytes_view{})) : change_voters(std::move(first_set));
+  // Either entry contains random bytes, which identify this term in the term history.
+  const uuid unique{random_.next(), random_.next()};
+  if (!is_announced) first_set.log = unique;
+  const auto first = is_announced ? append_own(entry_kind::no_op, make_payload(as_bytes(to_string(unique))))
+                                  : change_voters(std::move(first_set));
   lead_.term_start = first.index;
 }
 

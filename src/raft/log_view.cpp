@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/raft/wire.hpp"
 
 namespace jackdaw::raft {
@@ -14,7 +15,7 @@ void restored_log::add(const entry& e) {
   JD_ASSERT(e.index == last_ + 1, e.index.value(), last_.value());
   JD_ASSERT(e.term >= last_term, e.term.value(), last_term.value());
   last_ = e.index;
-  if (terms_.empty() || terms_.back().term != e.term) terms_.push_back({e.term, e.index});
+  if (terms_.empty() || terms_.back().term != e.term) terms_.push_back({e.term, e.index, crc32c(e.bytes())});
   if (e.kind == entry_kind::voters) {
     if (auto voters = decode_voters(e.bytes())) voters_.emplace_back(e.index, std::move(*voters));
   }

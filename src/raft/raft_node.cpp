@@ -22,6 +22,7 @@ raft_node::raft_node(const raft_config& config, restored_state state, log_reader
       hard_state_(state.hard_state),
       log_(state.log, reader, config.cache_bytes_max),
       membership_(state.snapshot, state.log),
+      terms_(state.snapshot, state.log),
       snapshot_(std::move(state.snapshot)),
       commit_(snapshot_.position.index),
       handed_out_(commit_),
@@ -268,7 +269,7 @@ void raft_node::send(broker_id to, raft_term term, message_body body) {
                             std::holds_alternative<observe_request>(body) ||
                             std::holds_alternative<observe_response>(body);
   message m{config_.self, to, term, std::move(body), config_.directory};
-  if (is_leader()) m = with_forks(std::move(m), voters());
+  if (is_leader()) m = with_history(std::move(m), *this);
   if (!is_about_log && !writes_.is_vote_durable()) {
     JD_ASSERT(writes_.held.empty() || writes_.held.back().after <= writes_.vote_id, writes_.held.back().after,
               writes_.vote_id);

@@ -13,7 +13,7 @@ void raft_node::snapshot_taken(raft_index index, time_point now) {
   if (index <= snapshot_.position.index) return;
   const auto term = log_.term_at(index);
   JD_ASSERT(term && *term >= snapshot_.position.term, index.value(), log_.first_index().value());
-  snapshot_ = {{index, *term}, membership_.at(index)};
+  snapshot_ = {{index, *term}, membership_.at(index), terms_.up_to(index)};
   membership_.forget_before(index);
   raft_index keep = index - config_.entries_behind_snapshot + 1;
   for (auto& [id, p] : lead_.followers) {
@@ -40,9 +40,9 @@ void raft_node::start_snapshot(broker_id to, progress& p) {
 }
 
 message raft_node::snapshot_piece(const ready::snapshot_send& piece, std::vector<std::byte> bytes, bool last) const {
-  return with_forks({config_.self, piece.to, hard_state_.term,
-                     snapshot_request{piece.snapshot, piece.at_byte, std::move(bytes), last}, config_.directory},
-                    voters());
+  return with_history({config_.self, piece.to, hard_state_.term,
+                       snapshot_request{piece.snapshot, piece.at_byte, std::move(bytes), last}, config_.directory},
+                      *this);
 }
 
 void raft_node::on(const message& m, const snapshot_response& response) {
@@ -120,6 +120,7 @@ void raft_node::snapshot_installed(const snapshot_info& snapshot, time_point now
   } else {
     log_.reset(snapshot.position);
     membership_.reset(snapshot);
+    terms_.reset(snapshot);
     out_.append.clear();
     out_.truncate_from.reset();
     out_.reset_log = snapshot.position;

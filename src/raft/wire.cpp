@@ -42,6 +42,16 @@ void put(wire::VoterSet* to, const voter_set& set) {
   for (const log_fork& fork : set.forks) put(to->add_forks(), fork);
 }
 
+void put(wire::TermIdentity* to, const term_identity& term) {
+  put(to->mutable_first(), term.first);
+  to->set_checksum(term.checksum);
+}
+
+void put(wire::VoterSet* to, const snapshot_info& snapshot) {
+  put(to, snapshot.voters);
+  for (const term_identity& term : snapshot.terms) put(to->add_terms(), term);
+}
+
 void put(wire::Message* to, const vote_request& m) {
   put(to->mutable_vote_request()->mutable_last(), m.last);
   to->mutable_vote_request()->set_pre_vote(m.pre_vote);
@@ -61,7 +71,6 @@ void put(wire::Message* to, const append_request& m) {
   request->set_commit(m.commit.value());
   if (!m.voter_directory.is_zero()) put(request->mutable_voter_directory(), m.voter_directory);
   request->set_last(m.last.value());
-  request->set_previous_checksum(m.previous_checksum);
   if (!m.log.is_zero()) put(request->mutable_log(), m.log);
   for (const entry& e : m.entries) {
     wire::Entry* one = request->add_entries();
@@ -84,7 +93,7 @@ void put(wire::Message* to, const append_response& m) {
 void put(wire::Message* to, const snapshot_request& m) {
   wire::SnapshotRequest* request = to->mutable_snapshot_request();
   put(request->mutable_position(), m.snapshot.position);
-  put(request->mutable_voters(), m.snapshot.voters);
+  put(request->mutable_voters(), m.snapshot);
   request->set_at_byte(m.at_byte);
   request->set_bytes(m.bytes.data(), m.bytes.size());
   request->set_last(m.last);
@@ -127,6 +136,12 @@ std::vector<log_fork> get(const google::protobuf::RepeatedPtrField<wire::LogFork
   return forks;
 }
 
+std::vector<term_identity> get(const google::protobuf::RepeatedPtrField<wire::TermIdentity>& from) {
+  std::vector<term_identity> terms;
+  for (const auto& term : from) terms.push_back({get(term.first()), term.checksum()});
+  return terms;
+}
+
 result<voter_set> get(const wire::VoterSet& from) {
   voter_set set;
   for (const wire::Voter& v : from.voters()) {
@@ -147,7 +162,6 @@ result<voter_set> get(const wire::VoterSet& from) {
 result<message_body> get(const wire::AppendRequest& from) {
   append_request m{get(from.previous()),        raft_index{from.commit()}, {},
                    get(from.voter_directory()), raft_index{from.last()},   get(from.log())};
-  m.previous_checksum = from.previous_checksum();
   m.entries.reserve(static_cast<std::size_t>(from.entries_size()));
   for (const wire::Entry& e : from.entries()) {
     if (e.kind() > static_cast<std::uint32_t>(entry_kind::voters)) {
@@ -163,7 +177,7 @@ result<message_body> get(const wire::SnapshotRequest& from) {
   auto voters = get(from.voters());
   if (!voters) return voters.error();
   snapshot_request m;
-  m.snapshot = {get(from.position()), std::move(*voters)};
+  m.snapshot = {get(from.position()), std::move(*voters), get(from.voters().terms())};
   m.at_byte = from.at_byte();
   const bytes_view bytes = as_bytes(from.bytes());
   m.bytes.assign(bytes.begin(), bytes.end());
@@ -222,6 +236,7 @@ std::vector<std::byte> encode(const message& m) {
   if (!m.directory.is_zero()) put(to->mutable_directory(), m.directory);
   if (!m.log.is_zero()) put(to->mutable_log(), m.log);
   for (const log_fork& fork : m.forks) put(to->add_forks(), fork);
+  for (const term_identity& term : m.terms) put(to->add_terms(), term);
   std::visit([to](const auto& body) { put(to, body); }, m.body);
   return serialize(*to);
 }
@@ -233,7 +248,7 @@ result<message> decode_message(bytes_view bytes) {
   auto body = get_body(*from);
   if (!body) return body.error();
   return message{broker_id{from->from()}, broker_id{from->to()}, raft_term{from->term()}, std::move(*body),
-                 get(from->directory()),  get(from->log()),      get(from->forks())};
+                 get(from->directory()),  get(from->log()),      get(from->forks()),      get(from->terms())};
 }
 
 std::vector<std::byte> encode(const voter_set& voters) {
@@ -246,6 +261,20 @@ result<voter_set> decode_voters(bytes_view bytes) {
   wire::VoterSet from;
   if (!parse(&from, bytes)) return fail(errc::corrupt, "cannot parse the voter set");
   return get(from);
+}
+
+std::vector<std::byte> encode_snapshot_header(const snapshot_info& snapshot) {
+  wire::VoterSet to;
+  put(&to, snapshot);
+  return serialize(to);
+}
+
+result<snapshot_info> decode_snapshot_header(bytes_view bytes, const log_position& position) {
+  wire::VoterSet from;
+  if (!parse(&from, bytes)) return fail(errc::corrupt, "cannot parse the voter set");
+  auto voters = get(from);
+  if (!voters) return voters.error();
+  return snapshot_info{position, std::move(*voters), get(from.terms())};
 }
 
 }  // namespace jackdaw::raft

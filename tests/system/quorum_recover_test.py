@@ -44,8 +44,8 @@ def move_metadata_log_aside(process):
 
 
 class Recovery(unittest.TestCase):
-    def start(self, shape):
-        self.cluster = Jackdaws(shape=shape).__enter__()
+    def start(self, shape, settings=()):
+        self.cluster = Jackdaws(settings, shape=shape).__enter__()
         self.addCleanup(self.cluster.__exit__)
         self.options = ('-b', self.cluster.servers())
         self.brokers, self.controllers = self.cluster.brokers, self.cluster.controllers
@@ -215,6 +215,45 @@ class Recovery(unittest.TestCase):
         self.plan([])
         self.cli('quorum', 'recover', '--execute')
         self.expect_offset(19)
+
+    def test_broker_rejects_the_snapshot_of_a_restored_cluster(self):
+        self.start(APART, ['metadata.log.max.record.bytes.between.snapshots=1000'])
+        broker = self.brokers[1]
+        restored = [process for process in self.cluster.each_process() if process is not broker]
+
+        def restart(processes, while_stopped):
+            for process in self.cluster.each_process():
+                process.process.kill()
+            for process in self.cluster.each_process():
+                process.kill()
+            for process in processes:
+                while_stopped(process)
+            for process in processes:
+                process.launch()
+
+        def restore(process):
+            wipe(process)
+            (process.folder / 'backup').rename(process.data)
+
+        def snapshot_offset(process):
+            return max((int(path.name[:20]) for path in process.data.glob('__cluster_metadata-0/*.checkpoint')), default=0)
+
+        restart([broker, *restored], lambda process: shutil.copytree(process.data, process.folder / 'backup'))
+        self.cluster.wait_for_all()
+        for offset in range(60):
+            self.commit(offset)
+        self.wait_for_replication(NODES)
+        restart(restored, restore)
+        original = snapshot_offset(broker)
+        self.assertGreater(original, 0)
+        for offset in range(400):
+            self.commit(offset)
+        self.assertGreater(min(map(snapshot_offset, self.controllers.values())), original + 200)
+        # The controllers must now load the term history from their snapshots.
+        restart(restored, lambda process: None)
+        self.expect_offset(399)
+        broker.launch().said(REJECTED)
+        self.assertLess(snapshot_offset(broker), original + 200)
 
     def test_absence_of_acls_grants_no_permission(self):
         with Broker(('authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',

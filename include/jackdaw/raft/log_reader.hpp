@@ -31,6 +31,7 @@ class restored_log {
   struct term_start {
     raft_term term;
     raft_index first;
+    std::uint32_t checksum = 0;  // of the payload at `first`; set only by add()
   };
   // The entry before the first one.
   const log_position& base() const noexcept { return base_; }

@@ -36,9 +36,8 @@ struct append_request {
   std::vector<entry> entries;
   // As in a vote_request; only while the leader doesn't know where the logs part.
   uuid voter_directory{};
-  raft_index last{};                    // the leader's last entry; 0: it doesn't say
-  uuid log{};                           // voter_set::log at the leader, with the same requests as voter_directory
-  std::uint32_t previous_checksum = 0;  // of the entry at `previous`, with the same requests; 0: unknown
+  raft_index last{};  // the leader's last entry; 0: it doesn't say
+  uuid log{};         // voter_set::log at the leader, with the same requests as voter_directory
 };
 
 struct append_response {
@@ -101,6 +100,8 @@ struct message {
   // From the latest voter set of a leader whose log has been recovered; otherwise empty.
   uuid log{};
   std::vector<log_fork> forks{};
+  // In append and snapshot requests: the end of the leader's term history. Empty if unknown.
+  std::vector<term_identity> terms{};
 };
 
 // The id of the sender's disk; zero: it doesn't say.

@@ -25,7 +25,7 @@ using payload_ptr = std::shared_ptr<const std::vector<std::byte>>;
 
 enum class entry_kind : std::uint8_t {
   data = 0,    // a proposal's payload
-  no_op = 1,   // a new leader's first entry (3.6.2); empty payload
+  no_op = 1,   // a new leader's first entry (3.6.2); random payload (term_history.hpp)
   voters = 2,  // a new set of voters; the payload is encode(voter_set) of wire.hpp (4.1)
 };
 
@@ -94,10 +94,18 @@ struct voter_set {
   bool operator==(const voter_set&) const noexcept = default;
 };
 
+// The first entry of a term, and the CRC-32C of its payload.
+struct term_identity {
+  log_position first;
+  std::uint32_t checksum = 0;
+  bool operator==(const term_identity&) const noexcept = default;
+};
+
 // The state machine's state after the entry at `position`, and the voters at that point. The shell has the bytes.
 struct snapshot_info {
   log_position position;
   voter_set voters;
+  std::vector<term_identity> terms{};  // the term history up to `position`
   bool operator==(const snapshot_info&) const noexcept = default;
 };
 

@@ -17,4 +17,8 @@ result<message> decode_message(bytes_view bytes);
 std::vector<std::byte> encode(const voter_set& voters);
 result<voter_set> decode_voters(bytes_view bytes);
 
+// The first record of a snapshot: the voter set and the term history.
+std::vector<std::byte> encode_snapshot_header(const snapshot_info& snapshot);
+result<snapshot_info> decode_snapshot_header(bytes_view bytes, const log_position& position);
+
 }  // namespace jackdaw::raft

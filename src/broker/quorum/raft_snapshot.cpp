@@ -88,9 +88,9 @@ result<void> take_record(const protocol::record_view& record, loaded_snapshot& s
                          std::vector<metadata::record>& records) {
   if (!record.key || record.key->size() != 1 || !record.value) return fail(errc::corrupt, "invalid snapshot record");
   if (record.key->front() == voters_key) {
-    auto voters = raft::decode_voters(*record.value);
-    if (!voters) return voters.error();
-    s.info.voters = std::move(*voters);
+    auto info = raft::decode_snapshot_header(*record.value, s.info.position);
+    if (!info) return info.error();
+    s.info = std::move(*info);
     return {};
   }
   auto piece = metadata::decode(*record.value);
@@ -130,7 +130,7 @@ result<std::uint64_t> write_snapshot(log::disk& d, const std::string& directory,
   JD_ASSERT(image.position().index == info.position.index && image.position().term == info.position.term,
             image.position().index.value(), info.position.index.value());
   snapshot_writer out;
-  out.add(voters_key, raft::encode(info.voters));
+  out.add(voters_key, raft::encode_snapshot_header(info));
   std::vector<metadata::record> piece;
   std::size_t piece_bytes = 0;
   const auto flush = [&] {

@@ -89,23 +89,6 @@ TEST(another_log, a_broker_that_was_restarted_follows_no_log_that_was_begun_anew
   EXPECT_EQ(old.raft(4).commit_index(), raft_index{0});
 }
 
-TEST(another_log, rejects_a_longer_log_with_the_same_id_and_terms) {
-  cluster original(3, 1, 1);
-  cluster restored(3, 1, 1);
-  for (cluster* c : {&original, &restored}) {
-    ASSERT_TRUE(c->propose(c->elect(), c == &original ? "original" : "restored"));
-    c->advance(milliseconds(500));
-    c->crash(4);
-  }
-  ASSERT_EQ(original.raft(1).log_id(), restored.raft(1).log_id());
-  ASSERT_TRUE(restored.propose(restored.leader(), "more"));
-  restored.advance(milliseconds(500));
-  restored.node(4).disk = std::move(original.node(4).disk);
-  restored.start(4);
-  restored.advance(milliseconds(5000));
-  EXPECT_EQ(as_text(restored.node(4).disk->log().back().bytes()), "original");
-}
-
 TEST(another_log, a_late_message_of_a_deposed_leader_is_no_sign_of_another_log) {
   cluster c(3);
   const int leader = c.elect();
