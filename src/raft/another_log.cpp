@@ -42,7 +42,7 @@ bool votes_alone(const raft_node& n, const raft_config& self) {
 
 bool leads_another_log(const raft_node& n, const log_view& log, const raft_config& self, const message& m) {
   const auto committed_term = log.term_at(n.commit_index());
-  if (committed_term && n.terms().conflicts_with(m.terms, {n.commit_index(), *committed_term})) return true;
+  if (committed_term && log.history().conflicts_with(m.terms, {n.commit_index(), *committed_term})) return true;
   const auto* request = std::get_if<append_request>(&m.body);
   // A recovery changes the ID and the voters. admit_across_forks() has checked those.
   if (!m.forks.empty() && m.log != n.voters().log)
@@ -90,7 +90,7 @@ message with_history(message m, const raft_node& leader) {
   // A replicating follower has checked the earlier terms. It still gets the rest, in case it restarted with other data.
   const auto p = leader.followers().find(m.to);
   const bool is_replicating = p != leader.followers().end() && p->second.state == progress::mode::replicate;
-  m.terms = leader.terms().from(append != nullptr && is_replicating ? append->previous.index : raft_index{0});
+  m.terms = leader.log().history().from(append != nullptr && is_replicating ? append->previous.index : raft_index{0});
   return m;
 }
 

@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/raft/raft_node.hpp"
 #include "jackdaw/raft/wire.hpp"
 
@@ -74,7 +73,6 @@ void raft_node::truncate_from(raft_index index) {
   JD_ASSERT(index > commit_, index.value(), commit_.value());
   log_.truncate_from(index);
   membership_.truncate_from(index);
-  terms_.truncate_from(index);
   voters_changed();
   durable_ = std::min(durable_, index - 1);
   for (write_in_flight& w : writes_.in_flight) w.last = std::min(w.last, index - 1);
@@ -88,7 +86,6 @@ void raft_node::truncate_from(raft_index index) {
 void raft_node::append(const entry& e, const voter_set* voters) {
   JD_ASSERT(e.term <= hard_state_.term, e.index.value(), e.term.value(), hard_state_.term.value());
   JD_ASSERT(out_.append.empty() || out_.append.back().index + 1 == e.index, e.index.value());
-  if (e.term != log_.last_term()) terms_.append({e.position(), crc32c(e.bytes())});
   log_.append(e);
   out_.append.push_back(e);
   if (!voters) return;

@@ -21,12 +21,14 @@ void restored_log::add(const entry& e) {
   }
 }
 
-log_view::log_view(const restored_log& restored, log_reader& reader, std::size_t cache_bytes_max)
+log_view::log_view(const snapshot_info& snapshot, const restored_log& restored, log_reader& reader,
+                   std::size_t cache_bytes_max)
     : reader_(reader),
       cache_bytes_max_(cache_bytes_max),
       base_(restored.base()),
       last_(restored.last_index()),
-      terms_(restored.terms()) {
+      terms_(restored.terms()),
+      history_(snapshot, restored) {
   JD_ASSERT(terms_.empty() == (base_.index == last_), base_.index.value(), last_.value(), terms_.size());
 }
 
@@ -54,6 +56,7 @@ void log_view::append(entry e) {
   JD_ASSERT(e.index == last_ + 1, e.index.value(), last_.value());
   JD_ASSERT(e.term >= last_term(), e.term.value(), last_term().value());
   JD_ASSERT(e.payload != nullptr);
+  if (e.term != last_term()) history_.append({e.position(), crc32c(e.bytes())});
   if (terms_.empty() || terms_.back().term != e.term) terms_.push_back({e.term, e.index});
   last_ = e.index;
   cached_bytes_ += e.size_bytes();
@@ -68,6 +71,7 @@ void log_view::truncate_from(raft_index index) {
   }
   JD_ASSERT(cache_.empty() == (cached_bytes_ == 0), cache_.size(), cached_bytes_);
   last_ = index - 1;
+  history_.truncate_from(index);
   while (!terms_.empty() && terms_.back().first > last_) terms_.pop_back();
 }
 
@@ -89,9 +93,10 @@ void log_view::drop_before(raft_index index) {
   terms_.erase(terms_.begin(), keep);
 }
 
-void log_view::reset(const log_position& base) {
-  base_ = base;
-  last_ = base.index;
+void log_view::reset(const snapshot_info& snapshot) {
+  base_ = snapshot.position;
+  last_ = base_.index;
+  history_.reset(snapshot);
   terms_.clear();
   cache_.clear();
   cached_bytes_ = 0;

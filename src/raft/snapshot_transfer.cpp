@@ -13,7 +13,7 @@ void raft_node::snapshot_taken(raft_index index, time_point now) {
   if (index <= snapshot_.position.index) return;
   const auto term = log_.term_at(index);
   JD_ASSERT(term && *term >= snapshot_.position.term, index.value(), log_.first_index().value());
-  snapshot_ = {{index, *term}, membership_.at(index), terms_.up_to(index)};
+  snapshot_ = {{index, *term}, membership_.at(index), log_.history().up_to(index)};
   membership_.forget_before(index);
   raft_index keep = index - config_.entries_behind_snapshot + 1;
   for (auto& [id, p] : lead_.followers) {
@@ -118,9 +118,8 @@ void raft_node::snapshot_installed(const snapshot_info& snapshot, time_point now
     // The entries behind the snapshot stay: this node may have acknowledged them.
     membership_.forget_before(index);
   } else {
-    log_.reset(snapshot.position);
+    log_.reset(snapshot);
     membership_.reset(snapshot);
-    terms_.reset(snapshot);
     out_.append.clear();
     out_.truncate_from.reset();
     out_.reset_log = snapshot.position;

@@ -8,6 +8,7 @@
 
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/raft/log_reader.hpp"
+#include "jackdaw/raft/term_history.hpp"
 #include "jackdaw/raft/types.hpp"
 
 namespace jackdaw::raft {
@@ -15,12 +16,14 @@ namespace jackdaw::raft {
 class log_view {
  public:
   // `reader` outlives the view.
-  log_view(const restored_log& restored, log_reader& reader, std::size_t cache_bytes_max);
+  log_view(const snapshot_info& snapshot, const restored_log& restored, log_reader& reader,
+           std::size_t cache_bytes_max);
 
   raft_index first_index() const noexcept { return base_.index + 1; }
   raft_index last_index() const noexcept { return last_; }
   raft_term last_term() const noexcept { return terms_.empty() ? base_.term : terms_.back().term; }
   log_position last() const noexcept { return {last_, last_term()}; }
+  const term_history& history() const noexcept { return history_; }
   // Nothing before first_index() - 1 and after last_index().
   std::optional<raft_term> term_at(raft_index index) const noexcept;
   bool has(const log_position& p) const noexcept { return term_at(p.index) == p.term; }
@@ -31,8 +34,8 @@ class log_view {
   void append(entry e);
   void truncate_from(raft_index index);
   void drop_before(raft_index index);
-  // Makes the log empty, beginning after `base`.
-  void reset(const log_position& base);
+  // Makes the log empty, beginning after the snapshot.
+  void reset(const snapshot_info& snapshot);
 
   // From `from` to `to`, at least one entry, at most about `max_bytes`; they must exist.
   result<std::vector<entry>> entries(raft_index from, raft_index to, std::size_t max_bytes) const;
@@ -52,6 +55,7 @@ class log_view {
   std::vector<restored_log::term_start> terms_;  // of entries after base_, first of each term
   std::deque<entry> cache_;                      // the last ones
   std::size_t cached_bytes_ = 0;
+  term_history history_;
 };
 
 }  // namespace jackdaw::raft

@@ -35,7 +35,6 @@
 #include "jackdaw/raft/messages.hpp"
 #include "jackdaw/raft/progress.hpp"
 #include "jackdaw/raft/ready.hpp"
-#include "jackdaw/raft/term_history.hpp"
 #include "jackdaw/raft/types.hpp"
 #include "jackdaw/raft/vote_tally.hpp"
 
@@ -144,7 +143,6 @@ class raft_node {
   raft_index durable_index() const noexcept { return durable_; }
   raft_index first_index() const noexcept { return log_.first_index(); }
   const log_view& log() const noexcept { return log_; }
-  const term_history& terms() const noexcept { return terms_; }
   const snapshot_info& snapshot() const noexcept { return snapshot_; }
   // voter_set::log of the log that this node follows; zero: not known.
   const uuid& log_id() const noexcept { return hard_state_.log; }
@@ -247,7 +245,6 @@ class raft_node {
   broker_id leader_;
   log_view log_;
   membership membership_;
-  term_history terms_;
   snapshot_info snapshot_;
   raft_index commit_;
   raft_index handed_out_;  // the last entry given to the state machine

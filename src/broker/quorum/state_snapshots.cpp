@@ -44,7 +44,7 @@ task<> state_snapshots::take_snapshot() {
   raft::snapshot_info info;
   info.position = {last, image->position().term};
   info.voters = quorum_.raft()->voters_at(last);
-  info.terms = quorum_.raft()->terms().up_to(last);
+  info.terms = quorum_.raft()->log().history().up_to(last);
   const auto directory = quorum_.directory();
   auto& disk = shard_.disk();
   const auto outcome = co_await on_worker(shard_, work_class::bulk,
