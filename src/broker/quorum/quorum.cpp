@@ -90,7 +90,7 @@ result<loaded_snapshot> quorum::open() {
 }
 
 void quorum::close(unique_function<void(bool)> done) {
-  if (syncing_ || transfer_.is_busy() || (!disk_trouble_ && !has_failed_ && persist_wanted_ != persist_done_)) {
+  if (syncing_ || transfer_.is_busy() || (!disk_trouble_ && !has_failed_ && persist_taken_ != persist_done_)) {
     JD_ASSERT(!closing_, syncing_);
     closing_ = std::move(done);
     return pump();
@@ -265,6 +265,7 @@ void quorum::send(const protocol::peer_message& m) {
 void quorum::hand_out(const raft::ready& r) {
   if (r.leadership) out_.on_leadership(*r.leadership);
   if (r.committed.empty()) return;
+  applied_ = r.committed.back().index;
   if (auto applied = out_.on_committed(r.committed); !applied) fail(applied.error());
 }
 

@@ -162,6 +162,8 @@ class quorum {
   void on_disk_trouble(const error& why);
   void retry();
   task<> repair();
+  void begin_truncation();
+  void truncation_ended(const result<void>& outcome);
   void go_on_closing();
   // The node ends: it doesn't know what is durable, or can't apply committed entries.
   void fail(const error& why);
@@ -176,7 +178,8 @@ class quorum {
   std::uint64_t persist_taken_ = 0;   // the last persist_id that raft gave out,
   std::uint64_t persist_wanted_ = 0;  // that was written whole,
   std::uint64_t persist_done_ = 0;    // and that is on the disk
-  bool syncing_ = false;              // or repairing
+  bool syncing_ = false;              // or repairing, or truncating
+  raft_index applied_;                // the last entry that the listener has received
   bool is_pumping_ = false;
   bool has_failed_ = false;
   time_point sync_began_{};

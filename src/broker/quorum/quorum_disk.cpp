@@ -46,12 +46,44 @@ result<void> quorum::go_on_after_loss(const raft_log::restored& found) {
 void quorum::write(const raft::ready* r) {
   auto written = r != nullptr ? log_->write(*r, shard_.now.wall) : log_->write_rest(shard_.now.wall);
   if (!written) return on_disk_trouble(written.error());
+  if (log_->needs_truncation()) return;
   persist_wanted_ = persist_taken_;
   JD_ASSERT(persist_done_ <= persist_wanted_, persist_done_, persist_wanted_);
 }
 
+// Raft must be able to read the entries that are not applied yet. Only a leader needs older ones, and this node cannot
+// be elected meanwhile, because its vote is synced after the truncation.
+void quorum::begin_truncation() {
+  auto job = log_->prepare_truncation(applied_);
+  if (!job) return on_disk_trouble(job.error());
+  syncing_ = true;
+  struct attempt {
+    raft_log::truncation_job job;
+    result<void> outcome{};
+  };
+  auto a = std::make_shared<attempt>(attempt{std::move(*job)});
+  shard_.env.run_on_worker(
+      work_class::quorum, [a] { a->outcome = a->job.run(); },
+      [this, a] { truncation_ended(log_->truncation_done(std::move(a->job), a->outcome)); });
+}
+
+void quorum::truncation_ended(const result<void>& outcome) {
+  syncing_ = false;
+  if (!outcome) {
+    on_disk_trouble(outcome.error());
+  } else if (disk_trouble_) {
+    retry();
+  } else {
+    write(nullptr);
+    pump();
+  }
+  go_on_closing();
+}
+
 void quorum::begin_sync() {
-  if (syncing_ || disk_trouble_ || persist_wanted_ == persist_done_) return;
+  if (syncing_ || disk_trouble_) return;
+  if (log_->needs_truncation()) return begin_truncation();
+  if (persist_wanted_ == persist_done_) return;
   syncing_ = true;
   sync_began_ = shard_.now.steady;
   struct attempt {
@@ -103,6 +135,7 @@ void quorum::retry() {
   if (syncing_) return on_disk_trouble(error(*disk_trouble_));
   if (log_->needs_repair()) return tasks_.spawn(repair());
   write(nullptr);
+  if (log_->needs_truncation()) return begin_truncation();
   if (persist_wanted_ != persist_taken_) return;
   disk_trouble_.reset();
   shard_.log(log_level::info, "Metadata log is writable again");

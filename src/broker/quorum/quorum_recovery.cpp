@@ -119,6 +119,7 @@ result<void> quorum_recovery::replace_log(const uuid& new_log) {
   q.raft_.reset();
   q.log_ = std::move(*opened);
   q.persist_taken_ = q.persist_wanted_ = q.persist_done_ = 0;
+  q.applied_ = {};
   q.raft_ = std::make_unique<raft::raft_node>(q.settings(), std::move(empty.state), *q.log_,
                                               random_source(shard.random.next()), shard.now.steady);
   shard.log(log_level::warning, "Unused metadata log quarantined for a quorum recovery (path=" + target + ")");
@@ -130,6 +131,7 @@ result<void> quorum_recovery::recover(raft::voter_set voters, raft_term highest_
   auto& q = member_.quorum_;
   if (!q.is_open()) return fail(errc::closed, "the node is shutting down");
   if (q.disk_trouble_) return *q.disk_trouble_;
+  if (q.log_->needs_truncation()) return fail(errc::busy, "the metadata log is being truncated; try again");
   const auto image = latest_image();
   if (!image) return image.error();
   std::vector<std::int32_t> ids;

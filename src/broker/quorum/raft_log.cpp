@@ -203,6 +203,7 @@ result<std::vector<std::byte>> raft_log::read(raft_index from, raft_index to, st
 
 result<std::vector<raft::entry>> raft_log::entries(raft_index from, raft_index to, std::size_t max_bytes) {
   JD_ASSERT(from <= to, from.value(), to.value(), directory_);
+  if (is_truncating()) return retained_entries(from, to, max_bytes);
   const auto buffer = read(from, to, max_bytes);
   if (!buffer) return buffer.error();
   std::vector<raft::entry> entries;
@@ -221,7 +222,7 @@ result<std::vector<raft::entry>> raft_log::entries(raft_index from, raft_index t
 }
 
 std::optional<timestamp_ms> raft_log::newest_entry_time() {
-  if (offset_of(last_index()) < log_->log_start_offset()) return std::nullopt;
+  if (is_truncating() || offset_of(last_index()) < log_->log_start_offset()) return std::nullopt;
   const auto buffer = read(last_index(), last_index(), 1);
   if (!buffer) return std::nullopt;
   protocol::batch_iterator batches(*buffer);
@@ -237,27 +238,11 @@ result<void> raft_log::write(const raft::ready& r, timestamp_ms now) {
 }
 
 result<void> raft_log::write_rest(timestamp_ms now) {
-  while (!rest_.empty()) {
-    if (auto ok = perform(rest_.front(), now); !ok) return ok;
+  while (!rest_.empty() && !needs_truncation()) {
+    while (!rest_.front().append.empty()) {
+      if (auto ok = append(rest_.front().append, now); !ok) return ok;
+    }
     rest_.pop_front();
-  }
-  return {};
-}
-
-// Each step that succeeded is taken out of `work`.
-result<void> raft_log::perform(unwritten& work, timestamp_ms now) {
-  if (work.reset) {
-    if (auto ok = will_end_at(work.reset->index); !ok) return ok;
-    if (auto ok = log_->truncate_fully_and_start_at(offset_of(work.reset->index) + 1); !ok) return ok;
-    work.reset.reset();
-  }
-  if (work.truncate_from) {
-    if (auto ok = will_end_at(*work.truncate_from - 1); !ok) return ok;
-    if (auto ok = log_->truncate_to(offset_of(*work.truncate_from)); !ok) return ok;
-    work.truncate_from.reset();
-  }
-  while (!work.append.empty()) {
-    if (auto ok = append(work.append, now); !ok) return ok;
   }
   return {};
 }

@@ -65,6 +65,24 @@ class raft_log final : public raft::log_reader {
   result<void> write(const raft::ready& r, timestamp_ms now);
   result<void> write_rest(timestamp_ms now);
 
+  // A truncation takes up to six fsyncs, so writing stops before it. Run a truncation_job, then call write_rest().
+  bool needs_truncation() const noexcept {
+    return !rest_.empty() && (rest_.front().reset || rest_.front().truncate_from);
+  }
+  // Any thread.
+  struct truncation_job {
+    result<void> run();
+
+    log::truncation_job segments;
+    raft_index last;                    // the last entry that remains
+    std::optional<synced_mark> mark{};  // present if it must be lowered
+    bool is_mark_lowered = false;
+  };
+  // No other job may run until truncation_done(). Meanwhile, only entries from `readable_from` on can be read.
+  result<truncation_job> prepare_truncation(raft_index readable_from);
+  result<void> truncation_done(truncation_job job, const result<void>& outcome);
+  bool is_truncating() const noexcept { return retained_.has_value(); }
+
   // Any thread.
   class sync_job {
    public:
@@ -125,7 +143,7 @@ class raft_log final : public raft::log_reader {
     std::optional<raft_index> truncate_from;
     std::vector<raft::entry> append;
   };
-  result<void> perform(unwritten& work, timestamp_ms now);
+  result<std::vector<raft::entry>> retained_entries(raft_index from, raft_index to, std::size_t max_bytes) const;
 
   log::disk& disk_;
   std::string directory_;
@@ -136,6 +154,7 @@ class raft_log final : public raft::log_reader {
   std::unique_ptr<log::partition_log> log_;
   log::append_scratch scratch_;
   std::deque<unwritten> rest_;
+  std::optional<std::vector<raft::entry>> retained_;  // serves reads while a worker owns the segments
   std::optional<std::string> unsynced_state_;
 };
 

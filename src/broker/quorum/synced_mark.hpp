@@ -24,6 +24,11 @@ class synced_mark {
   void rise_to(raft_index index);
   // Durable when it returns. For entries that are about to be cut, so that they don't count as lost.
   result<void> set(raft_index index);
+  // A worker has called set() on another instance for the same file.
+  void on_replaced(raft_index index) noexcept {
+    file_.reset();
+    at_ = index;
+  }
 
  private:
   log::disk& disk_;

@@ -78,6 +78,7 @@ TEST_F(raft_log_test, what_was_never_synced_is_no_loss_and_neither_is_what_was_c
   raft::ready r;
   r.truncate_from = raft_index{2};
   ASSERT_TRUE(log_->write(r, now));
+  ASSERT_TRUE(run_truncation());
   crash(crash_kind::process);
   EXPECT_FALSE(found_.lost);
   EXPECT_EQ(last(), raft_index{1});

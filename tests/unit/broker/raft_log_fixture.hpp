@@ -64,6 +64,13 @@ class raft_log_test : public ::testing::Test {
     r.hard_state = state;
     return log_->write(r, now);
   }
+  result<void> finish_truncation(result<raft_log::truncation_job> job) {
+    if (!job) return job.error();
+    const auto outcome = job->run();
+    if (auto done = log_->truncation_done(std::move(*job), outcome); !done) return done;
+    return log_->write_rest(now);
+  }
+  result<void> run_truncation() { return finish_truncation(log_->prepare_truncation({})); }
   void sync() {
     const auto job = log_->prepare_sync();
     ASSERT_TRUE(job.run(disk_));

@@ -75,6 +75,7 @@ TEST_F(raft_log_test, truncation_makes_room_for_another_terms_entries) {
   r.truncate_from = raft_index{2};
   r.append = {make(2, 2, "B"), make(3, 3, "C")};
   ASSERT_TRUE(log_->write(r, now));
+  ASSERT_TRUE(run_truncation());
   sync();
   crash(crash_kind::worst);
   EXPECT_EQ(last(), raft_index{3});
