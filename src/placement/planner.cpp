@@ -1,3 +1,5 @@
+#include "jackdaw/placement/planner.hpp"
+
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -5,14 +7,15 @@
 #include <tuple>
 
 #include "jackdaw/base/counted.hpp"
-#include "reassignment.hpp"
 #include "spreading.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::placement {
 
 namespace {
 
 using state = plan_broker::state;
+
+bool contains(const std::vector<broker_id>& all, broker_id one) { return std::ranges::find(all, one) != all.end(); }
 
 std::vector<broker_id> without(const std::vector<broker_id>& all, const std::vector<broker_id>& excluded) {
   std::vector<broker_id> out;
@@ -73,7 +76,7 @@ class planner {
   spread_item begin(const plan_partition& p, std::vector<spread_broker>& load) {
     const std::size_t wanted = goal_.replicas ? static_cast<std::size_t>(*goal_.replicas) : p.replicas.size();
     spread_item item;
-    for (const state kept : {state::serves, state::resting, state::down}) {
+    for (const state kept : {state::serves, state::cordoned, state::resting, state::down}) {
       for (const broker_id id : p.replicas) {
         const std::size_t b = index_.at(id);
         if (brokers_[b].is != kept) continue;
@@ -205,4 +208,4 @@ result<std::vector<partition_move>> plan_moves(const std::vector<plan_broker>& b
   return all;
 }
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::placement

@@ -4,7 +4,7 @@
 #include <array>
 #include <optional>
 
-namespace jackdaw::cli {
+namespace jackdaw::placement {
 
 namespace {
 
@@ -229,4 +229,4 @@ void spread(std::vector<spread_item>& items, std::vector<spread_broker>& brokers
   spreader(items, brokers, aim).run();
 }
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::placement

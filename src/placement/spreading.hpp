@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace jackdaw::cli {
+namespace jackdaw::placement {
 
 // A partition's replicas, or its leadership. Brokers are named by their index.
 struct spread_item {
@@ -31,4 +31,4 @@ enum class spread_aim {
 // Changes `on` and the loads, which must count the items already. Exact for chains of up to seven brokers.
 void spread(std::vector<spread_item>& items, std::vector<spread_broker>& brokers, spread_aim aim);
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::placement
