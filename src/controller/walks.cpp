@@ -6,6 +6,7 @@
 #include "partition_change.hpp"
 #include "partition_steps.hpp"
 #include "partition_visits.hpp"
+#include "preferred_election.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -82,12 +83,8 @@ decision<walked<partition_cursor>> balance_leaders(const metadata::image& image,
   out.reply.next = visit_partitions(
       image, from, limits.partitions, [&] { return out.records.size() < limits.changes; },
       [&](const metadata::topic& topic, partition_id p, const partition_state& state) {
-        const broker_id preferred = state.replicas[0];
-        if (state.leader == preferred || !state.isr.contains(preferred) || !rules.can_serve(state, preferred)) return;
-        if (rules.must_keep_leader(topic.id(), state)) return;
-        auto next = next_state(rules, topic, state, state, leader_choice::preferred);
-        JD_ASSERT(next && next->leader == preferred, topic.name(), p.value(), preferred.value());
-        out.records.push_back(metadata::partition_changed{topic.id(), p, std::move(*next)});
+        if (auto next = with_preferred_leader(rules, topic, state))
+          out.records.push_back(metadata::partition_changed{topic.id(), p, std::move(*next)});
       });
   return out;
 }

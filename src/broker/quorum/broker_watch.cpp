@@ -55,11 +55,10 @@ broker_watch::broker_watch(shard_context& control_shard, const quorum& q, cluste
   walk();
   for (const broker_id id : down_) peer_down(id);
   look_later();
-  balance();
 }
 
 broker_watch::~broker_watch() {
-  for (const auto& timer : {next_look_, next_step_, next_balance_}) shard_.timers.cancel(timer);
+  for (const auto& timer : {next_look_, next_step_}) shard_.timers.cancel(timer);
   for (auto& done : std::exchange(when_in_line_, {})) done();
 }
 
@@ -69,6 +68,7 @@ void broker_watch::applied() {
   if (state_.last_change_for_leaders() <= noted_) return;
   noted_ = state_.last_change_for_leaders();
   note_brokers();
+  preferred_leaders_.brokers_changed();
   // A walk sees all changes that were proposed before it began.
   if (noted_ > walked_for_) walk();
 }
@@ -211,34 +211,12 @@ void broker_watch::step() {
   for (auto& done : std::exchange(when_in_line_, {})) done();
 }
 
-// ---- preferred leaders
-
 std::vector<controller::partition_number> broker_watch::partitions_to_measure(std::size_t most) {
   const auto& image = state_.committed();
   if (measured_ == image) return {};
   auto found = controller::partitions_to_measure(*image, shard_.config(), most);
   if (found.empty()) measured_ = image;
   return found;
-}
-
-void broker_watch::balance() {
-  constexpr std::int64_t longest_seconds = 1'000'000'000;
-  const auto seconds = std::min(shard_.config().leader_imbalance_check_interval_seconds, longest_seconds);
-  next_balance_ =
-      shard_.timers.schedule(shard_.now.steady + duration_of_ms(seconds * 1000), [this] { balance_step({}); });
-}
-
-void broker_watch::balance_step(controller::partition_cursor from) {
-  std::optional<controller::partition_cursor> next;
-  decides_.submit(
-      [&, this](const metadata::image& image, random_source&) {
-        auto decided = controller::balance_leaders(image, shard_.config(), from);
-        next = decided.reply.next;
-        return std::move(decided.records);
-      },
-      [](const result<void>&) {});
-  if (!next) return balance();
-  next_balance_ = shard_.timers.schedule(shard_.now.steady, [this, at = *next] { balance_step(at); });
 }
 
 }  // namespace jackdaw::broker

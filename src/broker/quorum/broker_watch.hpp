@@ -21,6 +21,7 @@
 #include "context/shard_context.hpp"
 #include "jackdaw/controller/longest_logs.hpp"
 #include "jackdaw/controller/walks.hpp"
+#include "preferred_leaders.hpp"
 #include "quorum.hpp"
 
 namespace jackdaw::broker {
@@ -62,8 +63,6 @@ class broker_watch {
   void walk();
   void step();
   void walk_later(duration wait);
-  void balance();
-  void balance_step(controller::partition_cursor from);
 
   shard_context& shard_;
   const quorum& quorum_;
@@ -75,7 +74,7 @@ class broker_watch {
   time_point listens_since_ = time_point::min();
   timer_queue::handle next_look_{};
   timer_queue::handle next_step_{};
-  timer_queue::handle next_balance_{};
+  preferred_leaders preferred_leaders_{shard_, state_, decides_};
   std::optional<controller::walk_cursor> walking_;
   raft_index walked_for_;  // the last entry that was proposed when the last walk began
   raft_index noted_;       // the last change of brokers or settings that was noted

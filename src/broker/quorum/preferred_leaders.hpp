@@ -1,0 +1,37 @@
+// Schedules automatic preferred leader elections: periodically, and soon after a restarted broker is in sync.
+// Exists only on the active controller.
+#pragma once
+
+#include "active_controller.hpp"
+#include "cluster_state.hpp"
+#include "context/shard_context.hpp"
+#include "jackdaw/controller/catch_up.hpp"
+
+namespace jackdaw::broker {
+
+// Shard 0's thread only.
+class preferred_leaders {
+ public:
+  // All arguments outlive this object.
+  preferred_leaders(shard_context& control_shard, const cluster_state& state, active_controller& controller);
+  preferred_leaders(const preferred_leaders&) = delete;
+  preferred_leaders& operator=(const preferred_leaders&) = delete;
+  ~preferred_leaders();
+
+  void brokers_changed() { schedule_return(); }
+
+ private:
+  void schedule_periodic();
+  void periodic_step(controller::partition_cursor from);
+  void schedule_return();
+  void return_step();
+
+  shard_context& shard_;
+  const cluster_state& state_;
+  active_controller& controller_;
+  controller::leadership_return return_;
+  timer_queue::handle periodic_timer_{};
+  std::optional<timer_queue::handle> return_timer_;
+};
+
+}  // namespace jackdaw::broker
