@@ -17,6 +17,17 @@ http::response status_response(int status, std::string_view state, std::string_v
   return r;
 }
 
+// The check needs no authentication, so the response names no topic.
+http::response sync_response(broker::sync_status status) {
+  if (status == broker::sync_status::in_sync)
+    return status_response(200, "ready", "The node has caught up and is serving clients.");
+  return status_response(
+      503, "catching_up",
+      status == broker::sync_status::waiting_for_quorum
+          ? "The node has not caught up with the metadata quorum. Run jackdaw quorum describe for details."
+          : "Some replicas on this node have not rejoined the ISR. Run jackdaw cluster explain for details.");
+}
+
 http::server_options with_routes(std::vector<http::listener_options> listeners, const http::routes& answers) {
   http::server_options o;
   o.listeners = std::move(listeners);
@@ -35,8 +46,11 @@ http_service::http_service(std::vector<http::listener_options> listeners, const 
         answers.add("GET", "/healthz", [](const http::request&, http::responder respond) {
           respond(status_response(200, "up", "The process is running."));
         });
-        answers.add("GET", "/readyz",
-                    [this](const http::request&, http::responder respond) { answer_readiness(std::move(respond)); });
+        answers.add("GET", "/readyz", [this](const http::request&, http::responder respond) {
+          answer_readiness(phase_, std::move(respond));
+        });
+        answers.add("GET", "/readyz/in-sync",
+                    [this](const http::request&, http::responder respond) { respond_in_sync(std::move(respond)); });
         answers.add("GET", "/metrics",
                     admission.for_callers_who_may(
                         metadata::acl_operation::describe, [this](const auto&, const auto& asked, auto respond) {
@@ -66,8 +80,8 @@ void http_service::stop() {
   metrics_.stop();
 }
 
-void http_service::answer_readiness(http::responder respond) const {
-  switch (phase_.load()) {
+void http_service::answer_readiness(phase now, http::responder respond) {
+  switch (now) {
     case phase::starting:
       return respond(status_response(
           503, "starting",
@@ -77,6 +91,18 @@ void http_service::answer_readiness(http::responder respond) const {
       return respond(
           status_response(503, "stopping", "The node is shutting down and transferring leadership to other nodes."));
   }
+}
+
+void http_service::respond_in_sync(http::responder respond) {
+  if (const auto now = phase_.load(); now != phase::serving) return answer_readiness(now, std::move(respond));
+  auto* node = node_.load();
+  if (node == nullptr) return answer_readiness(phase::stopping, std::move(respond));
+  // Once passed, the check stays passed: neither a busy shard nor a fault elsewhere may make every node unready.
+  if (*is_in_sync_) return respond(sync_response(broker::sync_status::in_sync));
+  node->check_sync([is_in_sync = is_in_sync_, respond = std::move(respond)](broker::sync_status status) mutable {
+    if (status == broker::sync_status::in_sync) *is_in_sync = true;
+    respond(sync_response(status));
+  });
 }
 
 }  // namespace jackdaw::app

@@ -37,11 +37,13 @@ class http_service {
  private:
   enum class phase { starting, serving, stopping };
 
-  void answer_readiness(http::responder respond) const;
+  static void answer_readiness(phase now, http::responder respond);
+  void respond_in_sync(http::responder respond);
 
   metrics_page metrics_;
   std::atomic<phase> phase_ = phase::starting;
   std::atomic<broker::node*> node_ = nullptr;
+  std::shared_ptr<std::atomic<bool>> is_in_sync_ = std::make_shared<std::atomic<bool>>(false);  // set by shard 0
   http::server server_;  // the last: its thread uses the others
 };
 

@@ -20,6 +20,9 @@
 namespace jackdaw::broker {
 
 class end_gaps;
+class sync_check;
+
+enum class sync_status : std::uint8_t { waiting_for_quorum, waiting_for_replicas, in_sync };
 
 // Where a node's shards run. Outlives the node.
 class node_host {
@@ -76,6 +79,8 @@ class node {
   // it, with what it remembers of the last time. Any thread, between ready and stop; a stop may leave `done` uncalled.
   using finish_metrics = unique_function<metrics::samples(metrics::consumer_rates&)>;
   void gather_metrics(metrics::name_choice chosen, unique_function<void(finish_metrics)> done);
+  // Whether the node has caught up with the quorum and its ISRs. Threads and lifetime as for gather_metrics.
+  void check_sync(unique_function<void(sync_status)> done);
   // When the threads have ended: writes the checkpoints and the mark of a clean shutdown, if everything was closed
   // well. False: the next start checks the logs.
   result<bool> close();
@@ -88,6 +93,7 @@ class node {
   node_host& host_;
   std::shared_ptr<const server_info> info_;
   std::vector<end_gaps> end_gaps_;  // for metrics; each belongs to one shard's thread
+  std::unique_ptr<sync_check> sync_check_;
   std::vector<std::unique_ptr<shard>> shards_;
   std::uint32_t stopped_ = 0;  // shards besides shard 0; for its thread
 };

@@ -7,6 +7,7 @@
 #include "jackdaw/base/random.hpp"
 #include "jackdaw/broker/storage.hpp"
 #include "metrics/node_metrics.hpp"
+#include "sync_check.hpp"
 
 namespace jackdaw::broker {
 
@@ -60,6 +61,13 @@ void node::start(unique_function<void(result<void>)> ready) {
 
 void node::hand_over(unique_function<void()> done) {
   host_.run_at(shard_id{0}, [this, done = std::move(done)]() mutable { shards_[0]->hand_over(std::move(done)); });
+}
+
+void node::check_sync(unique_function<void(sync_status)> done) {
+  host_.run_at(shard_id{0}, [this, done = std::move(done)]() mutable {
+    if (!sync_check_) sync_check_ = std::make_unique<sync_check>();
+    done(sync_check_->status(shards_[0]->state()));
+  });
 }
 
 void node::gather_metrics(metrics::name_choice chosen, unique_function<void(finish_metrics)> done) {

@@ -1,0 +1,24 @@
+#include "sync_check.hpp"
+
+#include "entry/shard_state.hpp"
+#include "jackdaw/controller/catch_up.hpp"
+#include "quorum/cluster_member.hpp"
+
+namespace jackdaw::broker {
+
+sync_status sync_check::status(const shard_state& control_shard) {
+  const broker_id self = control_shard.node_id();
+  const auto* raft = control_shard.metadata->raft();
+  if (raft == nullptr || !raft->has_caught_up()) return sync_status::waiting_for_quorum;
+  // A voter with a new disk is an observer until it has been added again.
+  const bool should_vote =
+      control_shard.config().is_controller && (raft->voters().find(self) != nullptr || raft->voters().is_vacant(self));
+  if (should_vote && raft->role() == raft::node_role::observer) return sync_status::waiting_for_quorum;
+  if (const auto lagging = controller::find_lagging_replica(*control_shard.image, self, lagging_)) {
+    lagging_ = *lagging;
+    return sync_status::waiting_for_replicas;
+  }
+  return sync_status::in_sync;
+}
+
+}  // namespace jackdaw::broker
