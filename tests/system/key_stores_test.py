@@ -90,6 +90,28 @@ class KeyStores(unittest.TestCase):
             with self.subTest(store), self.broker('ssl.key.password=grün77', 'ssl.truststore.password=changeit', keys=store, trust=store):
                 self.connect()
 
+    def test_a_mounted_kubernetes_secret_is_loaded_and_reloaded(self):
+        secret = self.folder / 'secret'
+
+        def publish(name):   # as the kubelet does
+            (secret / name).mkdir(parents=True)
+            for suffix in 'key', 'crt':
+                shutil.copy(self.folder / f'{name}.{suffix}', secret / name / f'tls.{suffix}')
+            (secret / 'next').symlink_to(name)
+            (secret / 'next').replace(secret / '..data')
+            return ssl.PEM_cert_to_DER_cert((secret / name / 'tls.crt').read_text())
+
+        first = publish('broker')
+        (secret / 'tls.key').symlink_to('..data/tls.key')
+        self.assertIn('tls.crt: no such file', self.broker(keys='secret').refusal()[1])
+        (secret / 'tls.crt').symlink_to('..data/tls.crt')
+        with self.broker(keys='secret') as broker:
+            self.assertEqual(self.connect().socket.getpeercert(True), first)
+            self.certify('renewed', '/CN=localhost', 'ca')
+            renewed = publish('renewed')
+            broker.said('TLS keys reloaded for listener TLS')
+            self.assertEqual(self.connect().socket.getpeercert(True), renewed)
+
     def test_what_does_not_open_names_the_way_out(self):
         self.openssl('pkcs12', '-export', *RC2, '-in', 'broker.pem', '-out', 'keys.p12', '-passout', 'pass:right')
         self.openssl('x509', '-in', 'ca.crt', '-outform', 'DER', '-out', 'ca.der')

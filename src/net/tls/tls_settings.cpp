@@ -3,6 +3,7 @@
 #include <boost/algorithm/string/classification.hpp>
 #include <boost/algorithm/string/split.hpp>
 #include <boost/algorithm/string/trim.hpp>
+#include <filesystem>
 
 #include "jackdaw/base/text_file.hpp"
 #include "jackdaw/disk/whole_file.hpp"
@@ -18,6 +19,17 @@ std::vector<std::string> items_of(const std::string& text) {
   return items;
 }
 
+// A mounted Kubernetes TLS Secret has the key and the certificate chain in separate files.
+result<std::string> read_keystore(const std::string& path) {
+  std::error_code ignored;
+  if (!std::filesystem::is_directory(path, ignored)) return disk::whole_file(path);
+  const auto key = disk::text_file(path + "/tls.key");
+  if (!key) return key.error();
+  const auto chain = disk::text_file(path + "/tls.crt");
+  if (!chain) return chain.error();
+  return *key + '\n' + *chain;
+}
+
 // A file, or PEM text in the settings themselves.
 result<tls_store> store_of(const ssl_settings& settings, const std::string& prefix, const std::string& pem) {
   tls_store store;
@@ -29,7 +41,7 @@ result<tls_store> store_of(const ssl_settings& settings, const std::string& pref
     return store;
   }
   if (has_text) return fail(errc::invalid_argument, prefix + "location and inline PEM data are both set: use only one");
-  auto bytes = disk::whole_file(path);
+  auto bytes = prefix == "ssl.keystore." ? read_keystore(path) : disk::whole_file(path);
   if (!bytes) return fail(bytes.error().code, prefix + "location: " + bytes.error().detail);
   auto text = decode_text(*bytes);
   const bool is_pem = text && text->find("-----BEGIN ") != std::string::npos;
