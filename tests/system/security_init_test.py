@@ -58,7 +58,12 @@ class SecurityInit(unittest.TestCase):
         by_file = self.jackdaw('topic', 'list', user='tested', JACKDAW_BOOTSTRAP=elsewhere)
         self.assertIn('orders', by_file.stdout, by_file.stderr)
         self.assertEqual(self.jackdaw('topic', 'list', JACKDAW_CONFIG='tested', JACKDAW_BOOTSTRAP=elsewhere).returncode, 3)
-        settings = self.admin('user', 'add', 'bob', '--password', 'right', '--print-client', 'java').stdout
+        for invalid in '\n', 'two\nlines\n':
+            self.assertEqual(self.admin('user', 'add', 'bob', '--password-file', '-', text=invalid).returncode, 2)
+        (self.folder / 'password').write_text('right\r\n', encoding='utf-16')
+        self.assertEqual(self.admin('user', 'add', 'bob', '--password-file', self.folder / 'password').stdout, '')
+        settings = self.admin('user', 'add', 'bob', '--password-file', self.folder / 'password', '--print-client', 'java').stdout
+        self.assertIn('password="right"', settings)
         self.assertIn(f'ssl.truststore.location={self.keys}/ca.pem', settings, 'the authority comes from --config')
         bob = self.folder / 'bob.properties'
         bob.write_text(settings)

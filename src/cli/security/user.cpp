@@ -1,6 +1,7 @@
 // jackdaw user list|add|remove: who logs in by SCRAM.
 #include "jackdaw/security/sasl.hpp"
 #include "kit/seeded_random.hpp"
+#include "kit/text_input.hpp"
 #include "kit/verbs.hpp"
 #include "login_place.hpp"
 #include "scram_requests.hpp"
@@ -34,20 +35,33 @@ void list_users(context& ctx, const list_users_options&) {
 struct user_options {
   std::string name;
   std::string password;
+  std::string password_file;
   std::string mechanism = "SCRAM-SHA-512";
   std::string client;
   std::string authority;
 };
+
+// Empty if neither option is set.
+std::string specified_password(const user_options& o) {
+  if (o.password_file.empty()) return o.password;
+  if (!o.password.empty()) throw usage("--password and --password-file cannot be combined");
+  auto password = read_text(o.password_file);
+  password.erase(password.find_last_not_of("\r\n") + 1);
+  if (password.empty() || password.find_first_of("\r\n") != std::string::npos)
+    throw usage("invalid password file " + o.password_file + ": expected the password on a single line");
+  return password;
+}
 
 void add_user(context& ctx, const user_options& o) {
   const auto mechanism = security::scram_mechanism_named(o.mechanism);
   if (!mechanism) throw usage("'" + o.mechanism + "' is not a supported mechanism: " + mechanisms_known);
   if (!o.client.empty() && !snippet_for(o.client, {}))
     throw usage("unknown client '" + o.client + "': expected java, librdkafka, python, kafkajs or go");
-  const auto password = o.password.empty() ? new_password() : o.password;
+  const auto specified = specified_password(o);
+  const auto password = specified.empty() ? new_password() : specified;
   change_credentials(ctx.client(), o.name, {{*mechanism, password}});
   ctx.note("user '" + o.name + "' can authenticate with " + o.mechanism);
-  if (o.password.empty() && o.client.empty()) ctx.print("password: " + password + '\n');
+  if (specified.empty() && o.client.empty()) ctx.print("password: " + password + '\n');
   if (o.client.empty()) return;
   auto login = find_login(ctx, o.authority);
   login.mechanism = o.mechanism;
@@ -79,6 +93,7 @@ void add_user_noun(command app, context& ctx) {
       [](command verb, user_options& o) {
         add_name(verb, o);
         verb.add_option("-p,--password", o.password, "Password (default: generate and print one)");
+        verb.add_option("--password-file", o.password_file, "File that contains the password, or - for standard input");
         verb.add_option("--print-client", o.client,
                         "Print client configuration: java, librdkafka, python (confluent-kafka), kafkajs, go");
         verb.add_option("--ca", o.authority, "CA certificate file for --print-client (default: from --config)");
