@@ -76,7 +76,7 @@ class planner {
   spread_item begin(const plan_partition& p, std::vector<spread_broker>& load) {
     const std::size_t wanted = goal_.replicas ? static_cast<std::size_t>(*goal_.replicas) : p.replicas.size();
     spread_item item;
-    for (const state kept : {state::serves, state::cordoned, state::resting, state::down}) {
+    for (const state kept : {state::serves, state::full, state::cordoned, state::resting, state::down}) {
       for (const broker_id id : p.replicas) {
         const std::size_t b = index_.at(id);
         if (brokers_[b].is != kept) continue;
@@ -152,6 +152,7 @@ class planner {
   // The preferred leader, which comes first, is one that can lead at once, or is new.
   void spread_leaderships(std::vector<std::vector<broker_id>>& after) const {
     auto load = spread_brokers(&plan_broker::other_leaderships);
+    for (std::size_t b = 0; b < load.size(); ++b) load[b].is_open = load[b].is_open || brokers_[b].is == state::full;
     std::vector<spread_item> leaders;
     for (std::size_t i = 0; i < after.size(); ++i) {
       const plan_partition& p = partitions_[order_[i]];

@@ -15,6 +15,7 @@ namespace jackdaw::placement {
 struct plan_broker {
   enum class state {
     serves,
+    full,      // gets no new replicas, but can become the preferred leader of those it has
     cordoned,  // live, but gets no new replicas or leaderships; an even plan can move some off it
     down,      // keeps what it has, gets nothing
     resting,   // the same, and leads nothing: it is about to be stopped

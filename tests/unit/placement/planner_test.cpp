@@ -97,6 +97,14 @@ TEST(reassignment, a_new_broker_gets_its_share_of_users_topics_beside_the_intern
   EXPECT_EQ(std::ranges::count_if(*moves, brings_orders), 4);
 }
 
+TEST(reassignment, full_broker_gets_leaderships_but_no_replicas) {
+  auto brokers = three;
+  brokers[1].is = brokers[2].is = state::full;
+  const auto moves = plan_moves(brokers, {planned(0, {1, 2}), planned(1, {1, 2})}, {std::nullopt, true});
+  ASSERT_EQ(moves->size(), 1U);
+  EXPECT_EQ(moves->front().to, ids({2, 1}));
+}
+
 TEST(reassignment, cordoned_broker_keeps_its_replicas_and_gets_no_new_ones) {
   auto brokers = three;
   brokers[2].is = state::cordoned;

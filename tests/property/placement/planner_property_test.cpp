@@ -1,5 +1,5 @@
 // Plans for small clusters against the best of all that there could be.
-#include "replicas/reassignment.hpp"
+#include "jackdaw/placement/planner.hpp"
 
 #include <gtest/gtest.h>
 
@@ -9,7 +9,7 @@
 
 #include "jackdaw/base/random.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::placement {
 namespace {
 
 using state = plan_broker::state;
@@ -175,4 +175,4 @@ TEST(reassignment_plans, give_new_brokers_their_share_and_no_more) {
 }
 
 }  // namespace
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::placement
