@@ -1,13 +1,14 @@
 #include "assignments.hpp"
 
 #include <algorithm>
+#include "jackdaw/controller/cordon.hpp"
 
 namespace jackdaw::controller {
 
 using protocol::error_code;
 
 verdict check_assignment(const metadata::image& image, std::span<const broker_id> brokers,
-                         std::size_t replication_factor) {
+                         std::size_t replication_factor, const metadata::broker_list& current) {
   const auto wrong = [](std::string message) {
     return refuse(error_code::invalid_replica_assignment, std::move(message));
   };
@@ -18,6 +19,9 @@ verdict check_assignment(const metadata::image& image, std::span<const broker_id
     const std::string id = std::to_string(sorted[i].value());
     if (image.find_broker(sorted[i]) == nullptr)
       return wrong("The manual partition assignment includes broker " + id + ", but no such broker is registered.");
+    if (!current.contains(sorted[i]) && is_cordoned(image, sorted[i]))
+      return wrong("The manual partition assignment includes broker " + id +
+                   ", but all its log directories are cordoned.");
     if (i > 0 && sorted[i] == sorted[i - 1])
       return wrong("The manual partition assignment includes the broker " + id + " more than once.");
   }

@@ -5,6 +5,7 @@
 
 #include "broker_epochs.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/controller/cordon.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "partition_change.hpp"
@@ -133,6 +134,7 @@ decision<registered> register_broker(const metadata::image& image, const registr
   record.endpoints = request.endpoints;
   record.rack = request.rack;
   record.fenced = true;
+  record.is_new = before != nullptr ? before->is_new : image.partition_count() > 0;
   record.directories = request.directories;
   update_registration(record, request);
   const bool names_directories =
@@ -178,6 +180,14 @@ decision<unregistered> unregister_broker(const metadata::image& image, const bro
     JD_ASSERT(next->leader != id, topic.name(), p.value(), id.value());
     out.records.push_back(metadata::partition_changed{topic.id(), p, std::move(*next)});
   });
+  // A broker that reuses the ID must not inherit the configs that decommissioned this one.
+  constexpr auto type = metadata::config_resource::broker;
+  constexpr std::string_view keys[] = {cordon_key, "leader.replication.throttled.rate",
+                                       "follower.replication.throttled.rate"};
+  for (const auto key : keys) {
+    if (image.configs(type, number).contains(key))
+      out.records.emplace_back(metadata::config_changed{type, number, std::string(key), std::nullopt});
+  }
   out.records.push_back(metadata::broker_removed{id});
   return out;
 }

@@ -7,6 +7,7 @@
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/client_match.hpp"
 #include "jackdaw/controller/configs.hpp"
+#include "jackdaw/controller/cordon.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/topics.hpp"
 
@@ -58,6 +59,9 @@ verdict check_broker_value(const std::string& name, const std::string& text) {
   if (name == "log.retention.ms" && value->integer() == 0)
     return refuse(error_code::invalid_request,
                   "requirement failed: log.retention.ms must be unlimited (-1) or, greater than or equal to 1");
+  if (name == cordon_key && value->list().size() > 1 && std::ranges::count(value->list(), "*") > 0)
+    return refuse(error_code::invalid_request,
+                  "requirement failed: When cordoned.log.dirs is set to *, it must not contain other values");
   if (name == "log.roll.ms" && value->integer() < 1)
     return refuse(error_code::invalid_request, "requirement failed: log.roll.ms must be greater than or equal to 1");
   if (name == "max.connections.per.ip.overrides") {

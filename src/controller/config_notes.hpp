@@ -7,6 +7,7 @@
 
 #include "jackdaw/base/config.hpp"
 #include "jackdaw/controller/configs.hpp"
+#include "jackdaw/controller/cordon.hpp"
 
 namespace jackdaw::controller {
 
@@ -33,6 +34,8 @@ inline std::vector<std::string> notes_on_effects(config_scope scope, const confi
       if (waits_for_start(name)) out.push_back(name + read_at_start);
       continue;
     }
+    if (name == cordon_key && !value.empty() && !has_cordon(configs))
+      out.push_back(name + " has no effect: individual log directories cannot be cordoned; use * to cordon the broker");
     const config_key* key = find_key(scope, name);
     if (key == nullptr && scope == config_scope::broker) out.push_back(note_on_unknown(name));
     if (key != nullptr && key->effect != config_effect::ignored && waits_for_start(name))

@@ -9,6 +9,8 @@
 #include "eligible_configs.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_topic.hpp"
+#include "jackdaw/controller/cordon.hpp"
+#include "partition_steps.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -78,6 +80,10 @@ class config_changer {
     if (auto v = check_broker_changes(changed, r.name == metadata::default_broker_resource); !v.ok()) return v;
     if (auto v = check_min_insync_replicas(image_, r.name, before(r), after.configs); !v.ok()) return v;
     keep(r, config_scope::broker, after.configs, row);
+    if (has_cordon(before(r)) && !has_cordon(after.configs)) {
+      // The broker has missed new partitions, and a cancelled decommission may have emptied it.
+      set_broker_new(image_, broker_id(std::stoi(row.name)), true, out_.records);
+    }
     if (r.name == metadata::default_broker_resource && changes_min_insync_replicas(r, after.configs)) {
       auto layers = layers_;
       layers.dynamic_default = &after.configs;

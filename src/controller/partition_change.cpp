@@ -70,6 +70,7 @@ class partition_step {
         next_.replicas = without(next_.replicas, next_.removing_replicas);
         next_.isr = isr;
         next_.adding_replicas = next_.removing_replicas = {};
+        next_.is_balancing = false;
       }
     }
     const auto has_replica = [&](broker_id id) { return next_.replicas.contains(id); };

@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include <algorithm>
 #include "jackdaw/base/assert.hpp"
 
 namespace jackdaw::controller {
@@ -49,6 +50,34 @@ void check_step(const metadata::partition_state& before, const metadata::partiti
   JD_ASSERT(after.leader_epoch >= before.leader_epoch, before.leader_epoch.value(), after.leader_epoch.value());
   JD_ASSERT(after.leader == before.leader || after.leader_epoch > before.leader_epoch, before.leader.value(),
             after.leader.value(), after.leader_epoch.value());
+}
+
+metadata::partition_state with_reassignment(const metadata::partition_state& state,
+                                            const metadata::broker_list& target) {
+  const auto current = without(state.replicas, state.adding_replicas);
+  auto next = state;
+  next.adding_replicas = without(target, current);
+  next.removing_replicas = without(current, target);
+  std::vector<broker_id> replicas(target.begin(), target.end());
+  replicas.insert(replicas.end(), next.removing_replicas.begin(), next.removing_replicas.end());
+  next.replicas = metadata::broker_list(std::span<const broker_id>(replicas));
+  // Replicas that an earlier reassignment was adding, and that this one doesn't want, leave the ISR.
+  next.isr = without(state.isr, without(state.replicas, next.replicas));
+  // Reordering the replicas, as a drain does, must not lift the throttle.
+  next.is_balancing = state.is_balancing && std::ranges::is_permutation(next.adding_replicas, state.adding_replicas);
+  return next;
+}
+
+metadata::partition_state without_reassignment(const metadata::partition_state& state) {
+  return with_reassignment(state, without(state.replicas, state.adding_replicas));
+}
+
+void set_broker_new(const metadata::image& image, broker_id id, bool is_new, std::vector<metadata::record>& records) {
+  const auto* broker = image.find_broker(id);
+  if (broker == nullptr || broker->is_new == is_new) return;
+  auto changed = *broker;
+  changed.is_new = is_new;
+  records.emplace_back(std::move(changed));
 }
 
 }  // namespace jackdaw::controller

@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/controller/cordon.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -94,8 +95,9 @@ class placer {
 
 std::vector<placement_broker> brokers_for_placement(const metadata::image& image) {
   std::vector<placement_broker> out;
-  for (const auto& [id, b] : image.brokers())
-    out.push_back({id, b->rack.value_or(std::string()), !b->fenced && !b->shutting_down});
+  for (const auto& [id, b] : image.brokers()) {
+    if (!is_cordoned(image, id)) out.push_back({id, b->rack.value_or(std::string()), !b->fenced && !b->shutting_down});
+  }
   return out;
 }
 
@@ -104,14 +106,16 @@ placement place_replicas(std::span<const placement_broker> brokers, std::int32_t
   const std::string unable = "Unable to replicate the partition " + std::to_string(replication_factor) + " time(s): ";
   if (replication_factor < 1)
     return {refuse(error_code::invalid_replication_factor, unable + "the replication factor must be positive."), {}};
-  if (static_cast<std::size_t>(replication_factor) > brokers.size())
-    return {
-        refuse(error_code::invalid_replication_factor,
-               unable + "The target replication factor of " + std::to_string(replication_factor) +
-                   " cannot be reached because only " + std::to_string(brokers.size()) + " broker(s) are registered."),
-        {}};
   if (std::none_of(brokers.begin(), brokers.end(), [](const placement_broker& b) { return b.active; }))
-    return {refuse(error_code::invalid_replication_factor, unable + "All brokers are currently fenced."), {}};
+    return {refuse(error_code::invalid_replication_factor,
+                   unable + "All brokers are currently fenced, or have all their log directories cordoned."),
+            {}};
+  if (static_cast<std::size_t>(replication_factor) > brokers.size())
+    return {refuse(error_code::invalid_replication_factor,
+                   unable + "The target replication factor of " + std::to_string(replication_factor) +
+                       " cannot be reached because only " + std::to_string(brokers.size()) +
+                       " broker(s) are registered or some brokers have all their log directories cordoned."),
+            {}};
 
   JD_ASSERT(partitions > 0, partitions);
   placement out;

@@ -19,6 +19,7 @@ struct placement_broker {
   bool active = true;  // neither fenced nor about to stop
 };
 
+// The registered brokers that are not cordoned.
 std::vector<placement_broker> brokers_for_placement(const metadata::image& image);
 
 struct placement {

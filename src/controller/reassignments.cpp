@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include <set>
 #include "assignments.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/partitions.hpp"
@@ -27,6 +28,8 @@ class reassigner {
     }
     for (auto& [key, state] : changed_)
       out_.records.push_back(metadata::partition_changed{key.first, key.second, std::move(state)});
+    // Automatic balancing must not move back what an operator has moved off a broker.
+    for (const broker_id id : relieved_) set_broker_new(image_, id, false, out_.records);
     return std::move(out_);
   }
 
@@ -60,17 +63,14 @@ class reassigner {
           error_code::invalid_replica_assignment,
           "Cannot cancel the reassignment: none of the original replicas is in the ISR, so records would be lost.");
     }
-    auto next = state;
-    next.replicas = replicas;
-    next.isr = without(state.isr, state.adding_replicas);
-    next.adding_replicas = next.removing_replicas = {};
-    decide_state(topic, p, state, std::move(next), loses_records ? leader_choice::unclean : leader_choice::keep);
+    decide_state(topic, p, state, without_reassignment(state),
+                 loses_records ? leader_choice::unclean : leader_choice::keep);
     return {};
   }
 
   verdict reassign(const metadata::topic& topic, partition_id p, const metadata::partition_state& state,
                    const std::vector<broker_id>& wanted) {
-    if (auto v = check_assignment(image_, wanted, 0); !v.ok()) return v;
+    if (auto v = check_assignment(image_, wanted, 0, state.replicas); !v.ok()) return v;
     // While a reassignment runs, the brokers before it count.
     const auto current = without(state.replicas, state.adding_replicas);
     JD_ASSERT(!current.empty(), p.value(), state.partition_epoch.value());
@@ -79,15 +79,7 @@ class reassigner {
                     "The request does not allow changing the replication factor from " +
                         std::to_string(current.size()) + " to " + std::to_string(wanted.size()) + ".");
     }
-    const metadata::broker_list target{std::span<const broker_id>(wanted)};
-    auto next = state;
-    next.adding_replicas = without(target, current);
-    next.removing_replicas = without(current, target);
-    std::vector<broker_id> replicas(target.begin(), target.end());
-    replicas.insert(replicas.end(), next.removing_replicas.begin(), next.removing_replicas.end());
-    next.replicas = metadata::broker_list(std::span<const broker_id>(replicas));
-    // Replicas that an earlier reassignment was adding, and that this one doesn't want, leave the ISR.
-    next.isr = without(state.isr, without(state.replicas, next.replicas));
+    auto next = with_reassignment(state, metadata::broker_list(std::span<const broker_id>(wanted)));
     if (leaves_records_behind(state, next.replicas)) {
       return refuse(error_code::invalid_replica_assignment, "None of the target replicas is in the partition's ISR.");
     }
@@ -97,6 +89,9 @@ class reassigner {
 
   void decide_state(const metadata::topic& topic, partition_id p, const metadata::partition_state& before,
                     metadata::partition_state wanted, leader_choice choice = leader_choice::keep) {
+    const auto target = without(wanted.replicas, wanted.removing_replicas);
+    for (const broker_id id : without(without(before.replicas, before.removing_replicas), target)) relieved_.insert(id);
+    if (target[0] != before.replicas[0]) relieved_.insert(before.replicas[0]);
     auto next = next_state(rules_, topic, before, std::move(wanted), choice);
     if (next) changed_.insert_or_assign(state_key(topic.id(), p), std::move(*next));
   }
@@ -105,6 +100,7 @@ class reassigner {
   cluster_rules rules_;
   bool may_change_factor_;
   std::map<state_key, metadata::partition_state> changed_;
+  std::set<broker_id> relieved_;  // these lose a replica or a preferred leadership
   decision<std::vector<decided_topic>> out_;
 };
 

@@ -64,6 +64,7 @@ struct dynamic_config {
   std::int64_t alter_log_dirs_max_bytes_per_second = INT64_MAX;  // replica.alter.log.dirs.io.max.bytes.per.second
   std::int64_t leader_replication_throttled_rate = INT64_MAX;    // bytes per second, of this broker to all followers
   std::int64_t follower_replication_throttled_rate = INT64_MAX;  // the same from all leaders
+  std::int64_t auto_balance_throttle = 52428800;                 // the same for automatic balancing
   cleaner_config cleaner;
   config_map tls;  // ssl.* keys set since the start, also for single listeners: over broker_config::settings
 

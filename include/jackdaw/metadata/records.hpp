@@ -57,6 +57,8 @@ struct partition_state {
   metadata::partition_epoch partition_epoch{0};
   // The leader was elected unclean and hasn't said yet that it recovered (KIP-704).
   bool leader_recovering = false;
+  // The reassignment in progress was started by automatic balancing.
+  bool is_balancing = false;
 
   bool operator==(const partition_state&) const noexcept = default;
 };
@@ -157,6 +159,7 @@ struct broker_registered {
   bool is_noted = false;
   std::optional<fast_failover_policy> fast_failover = {};  // absent: disabled
   bool unreachable = false;  // `shutting_down` is set because no node can reach the broker
+  bool is_new = false;       // automatic balancing has yet to give the broker its share of the replicas
   bool operator==(const broker_registered&) const = default;
 };
 

@@ -5,6 +5,16 @@ namespace jackdaw::config_rows {
 namespace {
 
 constexpr key_row broker_own_table[] = {
+    {"jackdaw.auto.balance.enable", boolean, "false", any, cluster_wide, medium, honoured, "",
+     "Whether the active controller moves replicas and leadership onto new brokers."},
+    {"jackdaw.auto.balance.max.concurrent.moves", int32, "5", between(1, 1000), cluster_wide, low, honoured, "",
+     "Maximum number of partitions that automatic balancing copies at a time in the cluster."},
+    {"jackdaw.auto.balance.throttle.bytes.per.second", &dynamic_config::auto_balance_throttle, "52428800", at_least(1),
+     cluster_wide, medium, honoured, "",
+     "Maximum rate at which this broker fetches the replicas that automatic balancing moves onto it."},
+    {"jackdaw.cluster.allow.single.node", boolean, "false", any, read_only, low, honoured, "",
+     "Whether a new node with `zookeeper.connect` and no quorum settings starts as a single-node cluster even though "
+     "its settings indicate several brokers."},
     {"jackdaw.cluster.id", &broker_config::cluster_id, null, any, read_only, low, honoured,
      "the environment variable CLUSTER_ID also sets it",
      "Cluster ID. It is written to empty log directories and must match formatted ones. If unset, a random ID is "

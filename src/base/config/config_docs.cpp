@@ -115,7 +115,7 @@ constexpr docs_section docs_sections[] = {
     {"Log compaction", "log.cleaner."},
     {"Tiered storage", "remote.,log.remote.,log.local.,follower.fetch.last."},
     {"Replication and leader election",
-     "replica.,num.replica.,min.insync.,unclean.,auto.leader.,leader.,jackdaw.fast.failover"},
+     "replica.,num.replica.,min.insync.,unclean.,auto.leader.,leader.,jackdaw.fast.failover,jackdaw.auto.balance."},
     {"Consumer groups and offsets", "group.,offset"},
     {"Share groups", "group.share.,share."},
     {"Streams groups", "group.streams."},

@@ -7,6 +7,7 @@
 
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/controller/cordon.hpp"
 #include "jackdaw/protocol/messages/alter_replica_log_dirs.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
@@ -122,6 +123,7 @@ void respond_with_sizes(request& r, const std::vector<size_question>& filled,
     directory.error_code = space[i].error;
     directory.total_bytes = space[i].total_bytes;
     directory.usable_bytes = space[i].usable_bytes;
+    directory.is_cordoned = controller::is_cordoned(*r.home().image, r.home().node_id());
     std::map<std::string_view, describe_log_dirs_response::describe_log_dirs_topic> topics;
     for (const auto& q : filled) {
       if (q.error != error_code::none) continue;
@@ -178,12 +180,14 @@ task<> begin_move(shard_state& owner, move_question* q) {
 // A partition that is named for several directories goes to the last.
 std::vector<move_question> move_questions(const shard_state& shard, const alter_replica_log_dirs_request& asked) {
   std::map<std::pair<std::string_view, partition_id>, move_question> items;
+  const bool is_cordoned = controller::is_cordoned(*shard.image, shard.node_id());
   for (const auto& d : asked.dirs) {
     const auto directory = shard.options.server->storage->find_directory(d.path);
     for (const auto& t : d.topics) {
       for (const auto p : t.partitions) {
         auto q = ask_partition<move_question>(*shard.image, t.name, p);
         q.directory = directory.value_or(0);
+        if (is_cordoned) q.error = error_code::invalid_replica_assignment;
         if (!directory) q.error = error_code::log_dir_not_found;
         if (directory && shard.storage().is_failed(*directory)) q.error = error_code::kafka_storage_error;
         items.insert_or_assign({t.name, p}, std::move(q));

@@ -89,11 +89,15 @@ void follower_steps::resume_steps(hosted_partition& p) {
 
 // How long the replication quota delays a fetch. Never that of a replica in sync: acknowledgements wait for it.
 duration follower_steps::throttled_for(const hosted_partition& p) {
-  if (!throttle_.concerns(replication_side::follower, p)) return {};
+  duration wait{};
+  for (const auto side : {replication_side::follower, replication_side::balancing}) {
+    if (throttle_.concerns(side, p)) wait = std::max(wait, throttle_.wait(side));
+  }
+  if (wait == duration::zero()) return {};
   const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
   if (state == nullptr || state->isr.contains(shard_.node_id())) return {};
   // The limit may be raised meanwhile.
-  return std::min<duration>(throttle_.wait(replication_side::follower), std::chrono::seconds(1));
+  return std::min<duration>(wait, std::chrono::seconds(1));
 }
 
 void follower_steps::step(hosted_partition& p, following& f) {
@@ -207,8 +211,9 @@ void follower_steps::on_fetched(const partition_key& key, const row& answer) {
 }
 
 void follower_steps::append(hosted_partition& p, following& f, mutable_bytes records) {
-  if (throttle_.concerns(replication_side::follower, p))
-    throttle_.used(replication_side::follower, static_cast<std::int64_t>(records.size()));
+  for (const auto side : {replication_side::follower, replication_side::balancing}) {
+    if (throttle_.concerns(side, p)) throttle_.used(side, static_cast<std::int64_t>(records.size()));
+  }
   files_.use(p);
   log::append_options how;
   how.epoch = p.epoch;

@@ -24,7 +24,8 @@ struct checkpoint_row {
 };
 
 // Whether a broker takes part in copying a partition as its leader or as a follower.
-enum class replication_side : std::uint8_t { leader, follower };
+// `balancing` is a follower that automatic balancing is adding. It has its own quota.
+enum class replication_side : std::uint8_t { leader, follower, balancing };
 
 // Called on the shard's thread.
 class partition_events {

@@ -33,6 +33,7 @@ void partition_roles::follow(hosted_partition& p, const metadata::topic& topic) 
   const auto& state = topic.partition(p.name.partition);
   JD_ASSERT(state.leader_epoch >= p.epoch, state.leader_epoch.value(), p.epoch.value(), p.name.topic);
   lost_.follow(p, state);
+  p.is_balancing = state.is_balancing && state.adding_replicas.contains(shard_.node_id());
   if (state.leader == shard_.node_id()) return lead_on(p, topic, state);
   const auto* f = p.as_following();
   if (f != nullptr && f->leader == state.leader && p.epoch == state.leader_epoch) return;

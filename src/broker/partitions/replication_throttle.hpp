@@ -42,8 +42,8 @@ class replication_throttle {
   shard_context& shard_;
   partition_events& events_;
   topic_configs& configs_;
-  std::array<security::replication_rate, 2> rates_;
-  std::array<std::int64_t, 2> unreported_{};
+  std::array<security::replication_rate, 3> rates_;
+  std::array<std::int64_t, 3> unreported_{};
 };
 
 }  // namespace jackdaw::broker

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/controller/cordon.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
 
@@ -39,6 +41,12 @@ void broker_lifecycle::start(unique_function<void(result<void>)> ready) {
   JD_ASSERT(state_ == state::idle, static_cast<int>(state_));
   state_ = state::joining;
   ready_ = std::move(ready);
+  if (!setting<config_list>(shard_.config(), controller::cordon_key).empty()) {
+    shard_.log(
+        log_level::warning,
+        "cordoned.log.dirs has no effect as a static config. To cordon this broker, run: jackdaw config set broker " +
+            std::to_string(shard_.node_id().value()) + " 'cordoned.log.dirs=*'");
+  }
 }
 
 void broker_lifecycle::controller_is(broker_id controller) {

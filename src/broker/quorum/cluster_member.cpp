@@ -183,6 +183,7 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
     if (roles_->coordinator) roles_->coordinator->cluster_changed(state_.committed(), *topics);
     roles_->controller.applied(last.index);
     roles_->watch.applied();
+    roles_->balancer.applied();
     roles_->appends.committed(last.index);
   }
   snapshots_.more_applied();

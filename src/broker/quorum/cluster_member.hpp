@@ -20,6 +20,7 @@
 //   registry_requests    requests to the schema registry
 //   broker_requests      what brokers ask of the controller
 //   broker_watch         which brokers are alive, and what follows
+//   auto_balancer        moves replicas onto new brokers
 //   quorum_recovery      a new quorum after most voters are lost
 //   cluster_clock        what time it is for what expires
 #pragma once
@@ -32,6 +33,7 @@
 
 #include "active_controller.hpp"
 #include "active_coordinator.hpp"
+#include "auto_balancer.hpp"
 #include "broker_lifecycle.hpp"
 #include "broker_requests.hpp"
 #include "broker_watch.hpp"
@@ -169,6 +171,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
           outbox(control_shard, q),
           controller(control_shard, q, state, outbox, stopping),
           watch(control_shard, q, state, controller, down),
+          balancer(control_shard, state, controller, outbox),
           appends(control_shard, q, outbox),
           schemas(control_shard, state, &appends),
           coordinator(std::make_unique<active_coordinator>(
@@ -180,6 +183,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
     event_outbox outbox;
     active_controller controller;
     broker_watch watch;
+    auto_balancer balancer;
     record_appends appends;
     registry_requests schemas;
     std::unique_ptr<active_coordinator> coordinator;  // null while stopping

@@ -134,7 +134,8 @@ INSTANTIATE_TEST_SUITE_P(
         refusal{{"t", 0, -2}, "38: Replication factor must be larger than 0, or -1 to use the default value."},
         refusal{{"t", 1, 3},
                 "38: Unable to replicate the partition 3 time(s): The target replication factor of 3 "
-                "cannot be reached because only 1 broker(s) are registered."},
+                "cannot be reached because only 1 broker(s) are registered or some brokers have all their log "
+                "directories cordoned."},
         refusal{{"t", 10001}, "44: Excessively large number of partitions per request."}));
 
 INSTANTIATE_TEST_SUITE_P(

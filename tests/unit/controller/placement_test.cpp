@@ -102,9 +102,10 @@ TEST(placement, fenced_brokers_serve_only_where_others_are_missing) {
 TEST(placement, refuses_what_cannot_be) {
   EXPECT_EQ(text(place(flat(2), 1, 3).outcome),
             "38: Unable to replicate the partition 3 time(s): The target replication factor of 3 cannot be reached "
-            "because only 2 broker(s) are registered.");
+            "because only 2 broker(s) are registered or some brokers have all their log directories cordoned.");
   EXPECT_EQ(text(place({{broker_id(1), "", false}}, 1, 1).outcome),
-            "38: Unable to replicate the partition 1 time(s): All brokers are currently fenced.");
+            "38: Unable to replicate the partition 1 time(s): All brokers are currently fenced, or have all their log "
+            "directories cordoned.");
 }
 
 TEST(placement, follows_from_the_seed) {

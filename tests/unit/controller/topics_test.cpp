@@ -179,7 +179,8 @@ TEST(create_partitions, fenced_brokers_are_replicas_and_not_in_sync) {
             "39: All brokers specified in the manual partition assignment for partition 1 are fenced or in controlled "
             "shutdown.");
   EXPECT_EQ(text(grow(c, {{"t", 2}}).reply[0].outcome),
-            "38: Unable to replicate the partition 3 time(s): All brokers are currently fenced.");
+            "38: Unable to replicate the partition 3 time(s): All brokers are currently fenced, or have all their log "
+            "directories cordoned.");
 }
 
 TEST(create_partitions, each_topic_for_itself_and_once) {

@@ -1,0 +1,26 @@
+// The facts about a cluster that automatic balancing depends on.
+#pragma once
+
+#include "jackdaw/controller/auto_balance.hpp"
+
+namespace jackdaw::controller {
+
+// Limits the changes per step that copy no data, so that clients do not lose thousands of leaders at once.
+inline constexpr std::size_t balance_elections_max = 100;
+
+struct balance_survey {
+  std::vector<broker_id> targets;
+  std::vector<jackdaw::placement::plan_broker> brokers;  // the active ones
+  std::size_t moves_in_flight = 0;
+  std::vector<balance_action> cancellations;  // of moves that must not or cannot complete
+  std::vector<balance_action> elections;      // where a target is the preferred leader but does not lead
+  bool has_manual_reassignment = false;
+  std::string pause_reason;  // empty: moves can start
+};
+
+// Whether replicas can move onto the broker now.
+bool is_balance_target(const metadata::image& image, broker_id id);
+std::string offline_reason(broker_id id);
+balance_survey survey_for_balance(const metadata::image& image);
+
+}  // namespace jackdaw::controller

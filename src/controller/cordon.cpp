@@ -1,0 +1,24 @@
+#include "jackdaw/controller/cordon.hpp"
+
+#include "jackdaw/base/config_lookup.hpp"
+
+namespace jackdaw::controller {
+
+bool has_cordon(const metadata::config_map& configs) {
+  return configs.contains(cordon_key) &&
+         setting<config_list>(config_scope::broker, cordon_key, {.dynamic_broker = &configs}) == config_list{"*"};
+}
+
+bool is_cordoned(const metadata::image& image, broker_id id) {
+  return has_cordon(image.configs(metadata::config_resource::broker, std::to_string(id.value())));
+}
+
+std::size_t count_uncordoned(const metadata::image& image) {
+  std::size_t count = 0;
+  for (const auto& [id, broker] : image.brokers()) {
+    if (!is_cordoned(image, id)) ++count;
+  }
+  return count;
+}
+
+}  // namespace jackdaw::controller
