@@ -93,6 +93,17 @@ TEST_F(auto_balance, converges_with_a_failover_after_every_step) {
   EXPECT_EQ(leads(4), 15);
 }
 
+TEST_F(auto_balance, steps_stay_small_with_100000_partitions) {
+  brokers(29);
+  for (std::int32_t i = 0; i < 1000; ++i)
+    topic("t" + std::to_string(i), 100,
+          {broker_id(1 + i % 29), broker_id(1 + (i + 1) % 29), broker_id(1 + (i + 2) % 29)});
+  join(30);
+  const auto first = step();
+  EXPECT_EQ(first.actions.size(), 5U);
+  EXPECT_EQ(first.remaining, image().partition_count() * 3 / 30);
+}
+
 TEST_F(auto_balance, keeps_one_replica_per_rack) {
   broker(1, "a").broker(2, "b").broker(3, "c");
   join(4);
