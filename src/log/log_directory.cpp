@@ -167,12 +167,24 @@ result<void> log_directory::check() const {
   return {};
 }
 
+namespace {
+
+bool is_own_temporary_file(std::string_view name) {
+  constexpr std::string_view own[] = {"meta.properties",  "-offset-checkpoint",  ".kafka_cleanshutdown",
+                                      "data-directories", "initial-controllers", "initial-users",
+                                      "write-check",      "replicas-in-",        "registered-broker"};
+  return name.ends_with(".tmp") &&
+         std::ranges::any_of(own, [name](std::string_view part) { return name.find(part) != std::string_view::npos; });
+}
+
+}  // namespace
+
 // Removes temporary files that a crash left while files were being replaced.
 result<void> log_directory::remove_leftovers() {
   auto entries = disk_.list(path_);
   if (!entries) return entries.error();
   for (const auto& entry : *entries) {
-    if (entry.is_directory || !entry.name.ends_with(".tmp")) continue;
+    if (entry.is_directory || !is_own_temporary_file(entry.name)) continue;
     if (auto removed = disk_.remove(path_ + '/' + entry.name); !removed) return removed;
   }
   return {};

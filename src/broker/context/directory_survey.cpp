@@ -4,17 +4,24 @@
 #include <utility>
 
 #include "directory_note.hpp"
-#include "jackdaw/base/initial_controllers.hpp"
-#include "kafka_directories.hpp"
+
+#include "jackdaw/log/kafka_directories.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
-// What `jackdaw storage format` leaves in a directory, and what file systems and a start do before it is formatted.
-bool is_of_formatting(std::string_view name) {
-  constexpr std::string_view names[] = {"meta.properties", ".lock", "initial-users", "bootstrap.checkpoint",
-                                        "lost+found"};
-  return std::ranges::count(names, name) != 0 || name.ends_with(".tmp") || name == initial_controllers_file.substr(1);
+// Whether a running node wrote this file. Formatting, file systems and users' scripts also leave files here.
+bool is_node_file(std::string_view name) {
+  if (name.ends_with(".tmp")) return false;
+  return name == ".kafka_cleanshutdown" || name == "data-directories" || name == "registered-broker" ||
+         name.starts_with("replicas-in-") || name.find("-offset-checkpoint") != std::string_view::npos;
+}
+
+// A nested data directory also indicates use: log.dirs or the mount point is then one level too high.
+bool is_node_directory(log::disk& d, const std::string& parent, const std::string& name) {
+  if (name == "lost+found") return false;
+  return log::parse_directory_name(name) || name.ends_with("-delete") || name.ends_with("-orphan") ||
+         name.ends_with("-future") || d.exists(parent + '/' + name + "/meta.properties");
 }
 
 // With the file's content, as far as `known` has it.
@@ -36,7 +43,7 @@ result<surveyed_directory> survey(log::disk& d, const std::string& path) {
   if (entries) {
     for (const auto& entry : *entries) {
       s.has_metadata_log = s.has_metadata_log || entry.name == "__cluster_metadata-0";
-      s.is_used = s.is_used || !is_of_formatting(entry.name);
+      s.is_used = s.is_used || (entry.is_directory ? is_node_directory(d, path, entry.name) : is_node_file(entry.name));
       if (entry.is_directory && log::parse_directory_name(entry.name)) s.partition = entry.name;
     }
   }
@@ -67,7 +74,7 @@ result<surveyed_directory> survey(log::disk& d, const std::string& path) {
 result<std::vector<surveyed_directory>> survey_directories(log::disk& d, const broker_config& config) {
   std::vector<std::string> paths = config.log_dirs;
   if (std::ranges::find(paths, config.metadata_log_dir) == paths.end()) paths.push_back(config.metadata_log_dir);
-  if (auto is_ours = refuse_kafka_directories(d, paths); !is_ours) return is_ours.error();
+  if (auto is_ours = log::refuse_kafka_directories(d, paths); !is_ours) return is_ours.error();
   std::vector<surveyed_directory> all;
   for (const auto& path : paths) {
     auto s = survey(d, path);

@@ -6,6 +6,7 @@
 
 #include "jackdaw/base/advertised_controller.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
+#include "jackdaw/log/kafka_directories.hpp"
 #include "jackdaw/net/client_options.hpp"
 #include "jackdaw/net/host_name.hpp"
 #include "jackdaw/security/first_users.hpp"
@@ -168,6 +169,7 @@ std::vector<listener_config> advertised_for_controllers(const broker_config& con
 std::vector<std::string> format_storage(log::disk& disk, const broker_config& config, const storage_wish& wish,
                                         random_source& random) {
   const auto all = directories_of_node(config);
+  if (const auto usable = log::refuse_kafka_directories(disk, all); !usable) throw refuse(usable.error().detail);
   const bool is_begun = std::any_of(all.begin(), all.end(), [&disk](const auto& directory) {
     return disk.exists(directory + "/__cluster_metadata-0");
   });

@@ -8,9 +8,9 @@
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/log/disk.hpp"
 
-namespace jackdaw::broker {
+namespace jackdaw::log {
 
 // errc::invalid_argument, with the way to move the records over, if one of a node's directories is Kafka's. Only reads.
-result<void> refuse_kafka_directories(log::disk& d, const std::vector<std::string>& paths);
+result<void> refuse_kafka_directories(disk& d, const std::vector<std::string>& paths);
 
-}  // namespace jackdaw::broker
+}  // namespace jackdaw::log
