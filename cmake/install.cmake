@@ -1,5 +1,5 @@
 # What `cmake --install` puts below its prefix. Image and packages are made of the same.
-#   programs   jackdawd, jackdaw, and the links by which jackdaw is one of Kafka's tools
+#   programs   jackdawd, jackdaw, and the links and scripts by which jackdaw is one of Kafka's tools
 #   samples    settings, the unit for systemd, rules and a dashboard for monitoring
 #   manuals    man pages and completion. Only by `--component manuals`: the programs write them, and a cross-compiled
 #              program can't run
@@ -12,16 +12,24 @@ list(JOIN JACKDAW_TOOLS " " tool_words)
 string(CONFIGURE [[
   cmake_path(ABSOLUTE_PATH CMAKE_INSTALL_PREFIX OUTPUT_VARIABLE bin)
   cmake_path(APPEND bin "@CMAKE_INSTALL_BINDIR@")
+  cmake_path(SET scripts NORMALIZE "${bin}/../libexec/jackdaw")
+  file(RELATIVE_PATH program "${scripts}" "${bin}/jackdaw")
   foreach(tool @tool_words@)
-    foreach(link "${bin}/${tool}" "${bin}/${tool}.sh")
+    # The script has its own link, because the name in bin can belong to another program.
+    file(INSTALL DESTINATION "${scripts}" TYPE PROGRAM MESSAGE_NEVER RENAME "${tool}.sh" FILES "@CMAKE_SOURCE_DIR@/packaging/kafka-tool.sh")
+    file(CREATE_LINK "${program}" "$ENV{DESTDIR}${scripts}/${tool}" SYMBOLIC)
+    list(APPEND CMAKE_INSTALL_MANIFEST_FILES "${scripts}/${tool}")
+    set(links "${bin}/${tool}" "${bin}/${tool}.sh")
+    set(targets jackdaw "../libexec/jackdaw/${tool}.sh")
+    foreach(link wanted IN ZIP_LISTS links targets)
       set(target "")
       if(IS_SYMLINK "$ENV{DESTDIR}${link}")
         file(READ_SYMLINK "$ENV{DESTDIR}${link}" target)
       endif()
-      if(EXISTS "$ENV{DESTDIR}${link}" AND NOT target STREQUAL "jackdaw")
+      if(EXISTS "$ENV{DESTDIR}${link}" AND NOT target STREQUAL "jackdaw" AND NOT target STREQUAL wanted)
         message(STATUS "Not replacing another program: $ENV{DESTDIR}${link}")
       else()
-        file(CREATE_LINK jackdaw "$ENV{DESTDIR}${link}" SYMBOLIC)
+        file(CREATE_LINK "${wanted}" "$ENV{DESTDIR}${link}" SYMBOLIC)
         list(APPEND CMAKE_INSTALL_MANIFEST_FILES "${link}")
       endif()
     endforeach()

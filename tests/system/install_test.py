@@ -30,7 +30,11 @@ class Install(unittest.TestCase):
             run('cmake', '--install', BUILD, '--prefix', '/opt/j', env={**os.environ, 'DESTDIR': str(self.folder)})
         self.assertEqual((programs / TOOLS[0]).read_text(), "Kafka's own")
         links = {path.name: os.readlink(path) for path in programs.iterdir() if path.is_symlink()}
-        self.assertEqual(links, {name: 'jackdaw' for tool in TOOLS for name in (tool, f'{tool}.sh') if name != TOOLS[0]})
+        self.assertEqual(links, {tool: 'jackdaw' for tool in TOOLS[1:]} | {f'{tool}.sh': f'../libexec/jackdaw/{tool}.sh' for tool in TOOLS})
+        script = f'{TOOLS[0]}.sh'
+        version = run(programs / script, '--version')
+        self.assertEqual(run('sh', script, '--version', cwd=programs), version)
+        self.assertEqual(run('bash', script, '--version', env={**os.environ, 'PATH': f'{programs}:{os.environ["PATH"]}'}), version)
         self.assertEqual(run(programs / 'jackdawd', '--version'), run(BIN / 'jackdawd', '--version'))
 
     @unittest.skipIf(BUILD.name in ('asan', 'tsan'), "a sanitizer's runtime is not packed")
