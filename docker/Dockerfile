@@ -42,7 +42,7 @@ LABEL org.opencontainers.image.title=Jackdaw \
       org.opencontainers.image.revision=$JACKDAW_COMMIT
 USER 1000
 ENV JACKDAW_CONTAINER=1
-WORKDIR /var/lib/kafka
+WORKDIR /
 VOLUME /var/lib/kafka/data
 EXPOSE 9092 9644 8081
 HEALTHCHECK --interval=5s --timeout=5s --start-period=30s CMD ["/usr/lib/jackdaw/health"]

@@ -7,16 +7,17 @@
 
 #include "http_listeners.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
+#include "jackdaw/base/java_options.hpp"
 #include "jackdaw/base/node_listeners.hpp"
 #include "jackdaw/disk/whole_file.hpp"
-#include "jackdaw/security/jaas_file.hpp"
+#include "jackdaw/net/log.hpp"
 #include "process.hpp"
 
 namespace jackdaw::app {
 namespace {
 
 result<security::jaas_entries> jaas_of(std::string_view java_options) {
-  const auto path = security::jaas_file_in(java_options);
+  const auto path = jaas_file_in(java_options);
   if (path.empty()) return security::jaas_entries{};
   const auto text = disk::text_file(path);
   if (!text)
@@ -24,6 +25,25 @@ result<security::jaas_entries> jaas_of(std::string_view java_options) {
   auto entries = security::parse_jaas_file(*text);
   if (!entries) return fail(entries.error().code, path + ": " + entries.error().detail);
   return entries;
+}
+
+// As in Kafka, the file is required only for a SASL mechanism without its own sasl.jaas.config.
+bool requires_jaas_file(const broker_config& config) {
+  for (const auto& l : all_listeners(config)) {
+    if (!has_sasl(l.security)) continue;
+    const auto mechanisms = value_of_listener(config, l.name, "sasl.enabled.mechanisms");
+    for (const auto& mechanism : mechanisms.list()) {
+      if (!config.settings.contains(security::key_of_modules(l, mechanism))) return true;
+    }
+  }
+  return false;
+}
+
+result<security::jaas_entries> load_jaas_file(const broker_config& config, std::string_view java_options) {
+  auto entries = jaas_of(java_options);
+  if (entries || requires_jaas_file(config)) return entries;
+  net::server_log().warn("JAAS file ignored: no listener requires it. {}", entries.error().detail);
+  return security::jaas_entries{};
 }
 
 // Reads the name and password with which this node logs in to others: they are options of the login modules that also
@@ -110,7 +130,7 @@ result<void> open_ways_to_others(const broker_config& config, const security::ja
 }  // namespace
 
 result<secure_listeners> open_secure_listeners(const broker_config& config, std::string_view java_options) {
-  const auto jaas = jaas_of(java_options);
+  const auto jaas = load_jaas_file(config, java_options);
   if (!jaas) return jaas.error();
   auto policies = security::login_policies(config, *jaas, random_secret());
   if (!policies) return policies.error();

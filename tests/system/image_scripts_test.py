@@ -109,6 +109,65 @@ class ImageScripts(unittest.TestCase):
         self.assertNotIn('secret', node.output())
         self.assertEqual([path for path in (self.root / 'data').rglob('*') if path.is_file() and b'first"secret' in path.read_bytes()], [])
 
+    def test_command_variables_set_the_node_id_and_the_voters(self) -> None:
+        for command, variable in [([], 'echo 2; false'), ([], 'true'), (['jackdawd'], 'echo 2')]:
+            node = self.container(*command, KAFKA_NODE_ID_COMMAND=variable)
+            self.assertEqual(node.process.wait(30), 1)
+            self.assertIn('KAFKA_NODE_ID_COMMAND', node.output())
+        node = self.container(POD='kafka-4', KAFKA_NODE_ID='9', KAFKA_NODE_ID_COMMAND='echo ${POD##*-}',
+                              KAFKA_CONTROLLER_QUORUM_VOTERS='9@127.0.0.1:1',
+                              KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND=f'echo 4@127.0.0.1:{self.controller_port}')
+        node.said(STARTED, 'Broker 4 ')
+
+    def test_a_jaas_file_is_required_only_if_a_listener_uses_it(self) -> None:
+        config, mounted = self.root / 'opt/bitnami/kafka/config', self.root / 'mounted'
+        self.variables |= {'EXTRA_ARGS': f'-Djava.security.auth.login.config={config}/users.conf', 'KAFKA_MOUNTED_CONF_DIR': str(mounted)}
+        node = self.container()
+        node.said(STARTED, 'JAAS file ignored')
+        self.stop(node)
+        self.variables |= {'KAFKA_LISTENER_SECURITY_PROTOCOL_MAP': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+                           'KAFKA_SASL_ENABLED_MECHANISMS': 'PLAIN', 'KAFKA_SASL_MECHANISM_INTER_BROKER_PROTOCOL': 'PLAIN'}
+        node = self.container()
+        self.assertEqual(node.process.wait(30), 1)
+        self.assertIn('users.conf', node.output())
+        config.mkdir(parents=True)
+        mounted.mkdir()
+        (mounted / 'users.conf').write_text('KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required user_a="b"; };')
+        self.container().said(STARTED)
+
+    def test_stray_files_in_the_log_directory_are_kept(self) -> None:
+        data = self.root / 'data'
+        for variables in {}, {'STORAGE_FORMAT_ARGS': '--standalone'}:
+            shutil.rmtree(data, ignore_errors=True)
+            (data / '.snapshot').mkdir(parents=True)
+            (data / 'clusterID').write_text(CLUSTER)
+            (data / 'notes.tmp').touch()
+            node = self.container(**variables)
+            node.said(STARTED)
+            self.stop(node)
+            self.assertEqual((data / 'clusterID').read_text(), CLUSTER)
+            self.assertTrue((data / 'notes.tmp').exists())
+        self.assertEqual(self.container(KAFKA_LOG_DIRS=str(self.root)).process.wait(30), 1, 'the data is one level below')
+
+    def test_format_changes_nothing_if_a_directory_belongs_to_kafka(self) -> None:
+        data, settings = self.root / 'data', self.root / 'server.properties'
+        (data / 'kafka/__cluster_metadata-0').mkdir(parents=True)
+        (data / 'kafka/__cluster_metadata-0/quorum-state').write_text('{"leaderId":1}')
+        (data / 'kafka/.kafka_cleanshutdown').write_text('{"version":0,"brokerEpoch":7}')
+        settings.write_text(f'log.dirs={data}/new,{data}/kafka\n')
+        before = set(data.rglob('*'))
+        output = self.call('jackdaw', 'storage', 'format', '--config', settings, '--ignore-formatted', '-t', CLUSTER, status=1)
+        self.assertIn('Apache Kafka data directory', output)
+        self.assertEqual(set(data.rglob('*')), before)
+
+    def test_lines_appended_by_an_initialization_script_supplement_the_variables(self) -> None:
+        for folder in 'docker-entrypoint-initdb.d', 'bitnami/kafka', 'opt/bitnami/kafka/config':
+            (self.root / folder).mkdir(parents=True)
+        (self.root / 'docker-entrypoint-initdb.d/a.sh').write_text('echo broker.rack=west >> "$KAFKA_CONF_FILE"\n')
+        node = self.container(KAFKA_CONF_FILE=f'{self.root}/opt/bitnami/kafka/config/server.properties', KAFKA_CFG_NODE_ID='7')
+        node.said(STARTED, 'Broker 7 ')
+        self.assertIn('west', self.jackdaw('cluster', 'brokers'))
+
     def test_cub_counts_brokers(self) -> None:
         self.container().said(STARTED)
         self.call('cub', 'kafka-ready', '-b', f'127.0.0.1:{self.port}', 1, 20)

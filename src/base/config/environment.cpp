@@ -10,10 +10,15 @@ namespace {
 
 // Variables for the start scripts and the JVM of the images, not for the server.
 constexpr std::string_view script_variables[] = {
+    "KAFKA_BROKER_PASSWORD",
+    "KAFKA_BROKER_USER",
     "KAFKA_CERTIFICATE_PASSWORD",
+    "KAFKA_CLIENT_LISTENER",
     "KAFKA_CLIENT_LISTENER_NAME",
     "KAFKA_CLIENT_PASSWORDS",
+    "KAFKA_CLIENT_SASL_MECHANISM",
     "KAFKA_CLIENT_USERS",
+    "KAFKA_CONF_FILE",
     "KAFKA_CONTROLLER_PASSWORD",
     "KAFKA_CONTROLLER_USER",
     "KAFKA_CREATE_TOPICS",
@@ -33,6 +38,7 @@ constexpr std::string_view script_variables[] = {
     "KAFKA_LOG4J_LOGGERS",
     "KAFKA_LOG4J_OPTS",
     "KAFKA_LOG4J_ROOT_LOGLEVEL",
+    "KAFKA_MOUNTED_CONF_DIR",
     "KAFKA_OPTS",
     "KAFKA_REST_BOOTSTRAP_SERVERS",
     "KAFKA_SSL_KEYSTORE_CREDENTIALS",
@@ -54,9 +60,7 @@ void replace_all(std::string& s, std::string_view from, std::string_view to) {
 
 // KAFKA_A_B is a.b, A__B is a_b, A___B is a-b.
 std::string key_of(std::string_view variable) {
-  std::string key(variable);
-  replace_all(key, "KAFKA_", "");
-  key = config_text::to_lower(key);
+  std::string key = config_text::to_lower(variable.substr(std::string_view("KAFKA_").size()));
   replace_all(key, "_", ".");
   replace_all(key, "...", "-");
   replace_all(key, "..", "_");

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "loader.hpp"
+#include "sources.hpp"
 
 namespace jackdaw::config_loader {
 
@@ -24,6 +25,22 @@ result<std::string> secret_in_file(const std::string& path, read_file_function r
 // The environment with NAME in place of each NAME_FILE, which has the path of NAME's value.
 result<variable_list> with_file_variables(const variable_list& environment, read_file_function read_file);
 
+// Applies .properties escapes to settings, because the Kafka images write the variables to such a file.
+result<variable_list> unescape_variables(variable_list environment, std::vector<std::string>& warnings);
+// The settings in the environment with aliases resolved, from lowest to highest precedence.
+std::vector<config_setting> image_settings(const variable_list& environment);
+bool creates_scram_users(const variable_list& environment, bool has_bitnami_file);
+
+inline constexpr const char* apache_config_file = "/mnt/shared/config/server.properties";
+// The startup script adds this first line to a file that was created by an initialization script, not mounted.
+inline constexpr std::string_view supplement_marker = "# Supplements the environment variables";
+// Both in search order.
+std::vector<std::string> bitnami_config_directories(const variable_list& environment);
+std::vector<std::string> bitnami_config_files(const variable_list& environment);
+void warn_of_unread_files(given_settings& given, read_file_function read_file);
+// After read_listeners: reports the variables that Bitnami's file replaces.
+void check_ignored_variables(settings& to, const broker_config& config, const given_settings& given);
+
 // Before read_listeners: what the images' own server.properties say of listeners.
 void default_image_listeners(settings& to, const variable_list& environment, read_file_function read_file);
 // After read_listeners: keys, certificates and logins that no setting names.
@@ -31,6 +48,9 @@ void add_image_security(settings& to, const broker_config& config, const variabl
                         read_file_function read_file);
 // Where no setting names a data directory: the one that has data, or that is in a volume of the user's.
 void default_image_directory(settings& to, const variable_list& environment, read_file_function read_file);
+// The image starts in /, which is not writable. Relative log directories are resolved against /var/lib/kafka instead,
+// which was the working directory in version 0.1.0.
+void resolve_relative_directories(settings& to, read_file_function read_file);
 void warn_of_data_outside_volumes(settings& to, const broker_config& config, read_file_function read_file);
 
 }  // namespace jackdaw::config_loader

@@ -23,12 +23,7 @@ void default_image_listeners(settings& to, const variable_list& environment, rea
   const bool is_alone = !to.has("controller.quorum.voters") && !to.has("controller.quorum.bootstrap.servers");
   if (is_alone && !to.has("listeners") && !to.has("advertised.listeners") && has_unknown_host_name(read_file))
     to.fill_in("advertised.listeners", "PLAINTEXT://localhost:9092");
-  const auto zookeeper = variable_value(environment, "KAFKA_ZOOKEEPER_CONNECT") +
-                         variable_value(environment, "KAFKA_CFG_ZOOKEEPER_CONNECT");
-  if (is_alone && !zookeeper.empty() && !zookeeper.starts_with("localhost:")) {
-    to.warn("Starting as a single-node cluster: ZooKeeper is not used (zookeeper=" + zookeeper +
-            "). To form a multi-node cluster, set controller.quorum.voters");
-  }
+
   if (is_alone && !variable_value(environment, "SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS").empty()) {
     to.warn(
         "SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS has no effect: this node stores schemas in its own data "

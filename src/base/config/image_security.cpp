@@ -3,7 +3,9 @@
 
 #include "image.hpp"
 #include "jackdaw/base/image_variables.hpp"
+#include "jackdaw/base/java_options.hpp"
 #include "jackdaw/base/node_listeners.hpp"
+#include "jackdaw/base/text_file.hpp"
 #include "text.hpp"
 
 namespace jackdaw::config_loader {
@@ -33,9 +35,8 @@ class image_security {
       return to_.has(prefix + "ssl.keystore.location") || to_.has(prefix + "ssl.keystore.key");
     };
     const auto lacks_keys = [&](const auto& l) { return has_tls(l.security) && !has_keys(listener_prefix(l.name)); };
-    const bool has_bitnami_keys =
-        has_keys("") ? to_.text("ssl.keystore.location").find("/bitnami/kafka/config/certs/") != std::string::npos
-                     : std::ranges::any_of(listeners, lacks_keys) && add_bitnami_keys();
+    const bool has_bitnami_keys = has_keys("") ? is_bitnami_certificate(to_.text("ssl.keystore.location"))
+                                               : std::ranges::any_of(listeners, lacks_keys) && add_bitnami_keys();
     if (has_bitnami_keys) add_bitnami_authorities();
     for (const std::string store : {"ssl.keystore", "ssl.truststore"}) {
       if (to_.has(store + ".location") && config_text::to_upper(to_.text(store + ".type")) != "PEM")
@@ -74,6 +75,12 @@ class image_security {
 
  private:
   std::string value(std::string_view variable) const { return variable_value(environment_, variable); }
+
+  bool is_bitnami_certificate(const std::string& path) const {
+    return std::ranges::any_of(bitnami_config_directories(environment_), [&path](const std::string& folder) {
+      return path.find(folder + "/certs/") != std::string::npos;
+    });
+  }
 
   bool is_pem() const { return config_text::to_upper(value("KAFKA_TLS_TYPE")) == "PEM"; }
 
@@ -114,8 +121,8 @@ class image_security {
 
   // Empty: it is in neither folder. A file that can't be read is named by the error of the listener.
   std::string bitnami_file(std::string_view name) const {
-    for (const char* folder : {"/opt/bitnami/kafka/config/certs/", "/bitnami/kafka/config/certs/"}) {
-      std::string path = folder + std::string(name);
+    for (const auto& folder : bitnami_config_directories(environment_)) {
+      std::string path = folder + "/certs/" + std::string(name);
       if (const auto text = read_file_(path); text || text.error().code != errc::not_found) return path;
     }
     return {};
@@ -150,6 +157,15 @@ class image_security {
   read_file_function read_file_;
 };
 
+// KAFKA_OPTS often specifies a file that only older images generated, or one with only ZooKeeper credentials.
+bool may_define_server_users(const std::string& jaas_file, read_file_function read_file) {
+  if (jaas_file.empty() || read_file == nullptr) return !jaas_file.empty();
+  const auto bytes = read_file(jaas_file);
+  if (!bytes) return bytes.error().code != errc::not_found;
+  const auto text = decode_text(*bytes, code_page::latin_1);
+  return !text || text->find("KafkaServer") != std::string::npos;
+}
+
 }  // namespace
 
 void add_image_security(settings& to, const broker_config& config, const variable_list& environment,
@@ -164,9 +180,12 @@ void add_image_security(settings& to, const broker_config& config, const variabl
   if (!variables) return to.problem(variables.error().detail);
   if (variables->users.clients.empty() && !variable_value(environment, "KAFKA_CLIENT_USERS").empty())
     to.warn("KAFKA_CLIENT_USERS has no effect without KAFKA_CLIENT_PASSWORDS: there is no default password");
-  const bool has_jaas_file =
-      variable_value(environment, "KAFKA_OPTS").find("java.security.auth.login.config") != std::string::npos;
-  if (!variables->users.controller || has_jaas_file) return;
+  if (!variables->users.controller) return;
+  if (const auto file = jaas_file_in(variable_value(environment, "KAFKA_OPTS"));
+      may_define_server_users(file, read_file))
+    return to.warn("Environment variables ignored: the JAAS file " + file +
+                   " defines the PLAIN users and the inter-node credentials. KAFKA_CLIENT_USERS and the related "
+                   "variables only create SCRAM users");
   broker_config so_far = config;
   so_far.settings = to.plain();
   security.add_bitnami_logins(so_far, variables->users);

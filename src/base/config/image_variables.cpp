@@ -22,8 +22,10 @@ bool may_come_from_file(const std::string& name) {
   }
 }
 
-std::vector<std::string> items_of_variable(const variable_list& environment, std::string_view name) {
-  std::string text = variable_value(environment, name);
+std::vector<std::string> items_of_variable(const variable_list& environment, std::string_view name,
+                                           std::string_view alias) {
+  std::string text = variable_value(environment, alias);
+  if (text.empty()) text = variable_value(environment, name);
   if (text.empty()) return {};
   std::ranges::replace(text, ';', ',');
   const auto items = config_text::split(text, ',');
@@ -31,8 +33,8 @@ std::vector<std::string> items_of_variable(const variable_list& environment, std
 }
 
 result<std::vector<image_user>> client_users(const variable_list& environment) {
-  auto names = items_of_variable(environment, "KAFKA_CLIENT_USERS");
-  const auto passwords = items_of_variable(environment, "KAFKA_CLIENT_PASSWORDS");
+  auto names = items_of_variable(environment, "KAFKA_CLIENT_USERS", "KAFKA_BROKER_USER");
+  const auto passwords = items_of_variable(environment, "KAFKA_CLIENT_PASSWORDS", "KAFKA_BROKER_PASSWORD");
   if (passwords.empty()) return std::vector<image_user>();
   if (names.empty() && passwords.size() == 1) names = {"user"};
   if (names.size() != passwords.size() || std::ranges::count(names, "") + std::ranges::count(passwords, "") > 0) {
@@ -108,6 +110,11 @@ std::string variable_value(const variable_list& environment, std::string_view na
   return at == environment.end() ? std::string() : at->second;
 }
 
+bool creates_scram_users(const variable_list& environment, bool has_bitnami_file) {
+  const auto value = config_text::to_lower(variable_value(environment, "KAFKA_KRAFT_BOOTSTRAP_SCRAM_USERS"));
+  return value.empty() ? !has_bitnami_file : value != "false" && value != "no";
+}
+
 result<std::string> secret_in_file(const std::string& path, read_file_function read_file) {
   if (read_file == nullptr) return fail(errc::unsupported, "cannot read " + path + ": file access is disabled");
   auto text = read_file(path);
@@ -148,8 +155,13 @@ result<image_variables> read_image_variables(const std::vector<std::pair<std::st
   if (!users) return users.error();
   auto topics = topics_of_variables(*variables);
   if (!topics) return topics.error();
-  const auto scram = config_text::to_lower(variable_value(*variables, "KAFKA_KRAFT_BOOTSTRAP_SCRAM_USERS"));
-  return image_variables{std::move(*users), scram != "false" && scram != "no", std::move(*topics)};
+  const auto is_complete_file = [read_file](const std::string& path) {
+    const auto text = read_file(path);
+    return text && !text->starts_with(supplement_marker);
+  };
+  const bool has_bitnami_file = read_file != nullptr && is_missing(apache_config_file, read_file) &&
+                                std::ranges::any_of(bitnami_config_files(*variables), is_complete_file);
+  return image_variables{std::move(*users), creates_scram_users(*variables, has_bitnami_file), std::move(*topics)};
 }
 
 }  // namespace jackdaw

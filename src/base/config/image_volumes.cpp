@@ -116,6 +116,25 @@ void default_image_directory(settings& to, const variable_list& environment, rea
           " volume=" + std::string(named) + "). Stop the node and move the data to the volume");
 }
 
+void resolve_relative_directories(settings& to, read_file_function read_file) {
+  // This relative path exists only from the image's root. PWD is not set unless a shell started the process.
+  if (read_file == nullptr || is_missing("usr/lib/jackdaw/start", read_file)) return;
+  const auto mounts = mount_points(read_file);
+  const std::string key = to.has("log.dirs") ? "log.dirs" : "log.dir";
+  const auto resolve = [&](const std::string& directory) {
+    if (directory.empty() || directory.starts_with('/')) return directory;
+    const std::string from_root = '/' + directory.substr(directory.starts_with("./") ? 2 : 0);
+    const std::string from_home = "/var/lib/kafka" + from_root;
+    const bool is_in_root = !is_missing(directory + "/meta.properties", read_file) ||
+                            (to.has(key) && mount_of(mounts, from_root) != nullptr);
+    return is_in_root && is_missing(from_home + "/meta.properties", read_file) ? directory : from_home;
+  };
+  auto directories = to.list(key);
+  std::ranges::transform(directories, directories.begin(), resolve);
+  if (to.has("metadata.log.dir")) to.fill_in("metadata.log.dir", resolve(to.text("metadata.log.dir")));
+  if (directories != to.list(key)) to.fill_in("log.dirs", config_text::join(directories, ","));
+}
+
 void warn_of_data_outside_volumes(settings& to, const broker_config& config, read_file_function read_file) {
   if (read_file == nullptr) return;
   const auto mounts = mount_points(read_file);

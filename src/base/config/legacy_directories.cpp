@@ -1,11 +1,12 @@
 // Early 0.1.0 builds resolved no ${...} references, read no mounted file or NAME_FILE variable, and encoded some
-// characters differently. The same input can therefore select other log directories now, and the node would start
-// empty.
+// characters differently. The last 0.1.0 image had other rules for precedence, aliases and escapes. The same input can
+// therefore select other log directories now, and the node would start empty.
 #include <algorithm>
 #include <boost/locale/encoding_utf.hpp>
 #include <iterator>
 #include <set>
 
+#include "image.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "loader.hpp"
 #include "sources.hpp"
@@ -14,9 +15,14 @@
 namespace jackdaw::config_loader {
 namespace {
 
-config_list legacy_directories(const config_input& input) {
-  settings literal;
-  for (const auto& each : literal_settings(input)) literal.add(each, false);
+settings settings_of(const std::vector<config_setting>& given) {
+  settings all;
+  for (const auto& each : given) all.add(each, false);
+  return all;
+}
+
+config_list legacy_directories(settings literal, const config_input& input) {
+  if (is_in_container(input.environment)) resolve_relative_directories(literal, input.read_file);
   config_list directories = literal.list(literal.has("log.dirs") ? "log.dirs" : "log.dir");
   if (auto metadata = literal.text("metadata.log.dir"); !metadata.empty()) directories.push_back(std::move(metadata));
   return directories;
@@ -41,26 +47,19 @@ std::string directory_identity(const std::string& directory, read_file_function 
   return text ? *text : std::string();
 }
 
-bool is_missing(const std::string& path, read_file_function read_file) {
-  const auto text = read_file(path);
-  return !text && text.error().code == errc::not_found;
-}
-
 // Whether `copy` was started from `original`, but has no metadata log yet.
 bool is_partial_copy(const std::string& copy, const std::string& original, read_file_function read_file) {
   const std::string state = "/__cluster_metadata-0/quorum-state";
   return is_missing(copy + state, read_file) && !is_missing(original + state, read_file);
 }
 
-}  // namespace
-
-void check_legacy_directories(settings& from, const config_input& input, const broker_config& config) {
-  if (input.read_file == nullptr) return;
+void check_previous_directories(settings& from, const config_input& input, const broker_config& config,
+                                const config_list& previous) {
   std::set<std::string> configured(config.log_dirs.begin(), config.log_dirs.end());
   configured.insert(config.metadata_log_dir);
   std::map<std::string, std::string> unused;  // path to identity
   auto replacements = configured;  // a directory in both lists may be empty because its disk is new or has failed
-  for (const auto& directory : legacy_directories(input)) {
+  for (const auto& directory : previous) {
     if (legacy_encodings(directory, false).size() == 1) replacements.erase(directory);
     // The server itself falls back to the Latin-1 name of a configured directory.
     for (const auto& path : legacy_encodings(directory, !configured.contains(directory))) {
@@ -92,6 +91,24 @@ void check_legacy_directories(settings& from, const config_input& input, const b
                 "Delete it if you no longer need that data");
     }
   }
+}
+
+}  // namespace
+
+void check_legacy_directories(settings& from, const config_input& input, const broker_config& config) {
+  if (input.read_file == nullptr) return;
+  std::set<config_list> candidates{legacy_directories(settings_of(literal_settings(input)), input)};
+  if (is_in_container(input.environment)) {
+    // Of two variables for one key, the later one applied, and the order of an environment is arbitrary.
+    config_input reversed = input;
+    std::ranges::reverse(reversed.environment);
+    for (const auto& each : {input, reversed}) {
+      auto previous = settings_of(previous_image_settings(each));
+      default_image_directory(previous, input.environment, input.read_file);
+      candidates.insert(legacy_directories(std::move(previous), input));
+    }
+  }
+  for (const auto& previous : candidates) check_previous_directories(from, input, config, previous);
 }
 
 }  // namespace jackdaw::config_loader

@@ -154,6 +154,17 @@ void default_election_timeout(settings& s) {
   if (s.has(fetch) && !s.has(election)) s.fill_in(election, std::to_string(s.integer(fetch) / 4));
 }
 
+void apply_image_conventions(settings& s, const broker_config& config, const given_settings& given,
+                             read_file_function read_file) {
+  if (given.file_replaces_variables) {
+    check_ignored_variables(s, config, given);
+  } else {
+    add_image_security(s, config, given.environment, read_file);
+  }
+  default_image_directory(s, given.environment, read_file);
+  resolve_relative_directories(s, read_file);
+}
+
 void default_in_container(settings& s) {
   // Compose files for Kafka's image give no cluster id, since that image has the same default id for all clusters.
   // Health checks, metrics and the schema registry are for other containers, too.
@@ -174,6 +185,7 @@ result<loaded_config> load_broker_config(const config_input& input) {
   auto given = read_sources(input);
   if (!given) return given.error();
   settings s;
+  s.warnings() = std::move(given->warnings);
   for (const config_setting& setting : given->settings) s.add(setting, setting.origin == override_origin);
   s.settle_unknown();
 
@@ -184,10 +196,7 @@ result<loaded_config> load_broker_config(const config_input& input) {
   default_listeners(s, given->has_file_or_variables, given->is_in_container);
   if (given->is_in_container) default_image_listeners(s, given->environment, input.read_file);
   read_listeners(s, out.config);
-  if (given->is_in_container) {
-    add_image_security(s, out.config, given->environment, input.read_file);
-    default_image_directory(s, given->environment, input.read_file);
-  }
+  if (given->is_in_container) apply_image_conventions(s, out.config, *given, input.read_file);
   // From here on no key is added.
   out.config.settings = s.plain();
   const config_layers layers{.static_broker = &out.config.settings};
@@ -199,6 +208,7 @@ result<loaded_config> load_broker_config(const config_input& input) {
   read_topics_and_logs(s, out.config);
   read_http(s, out.config);
   warn_of_unread_keys(s, out.config);
+  check_zookeeper_settings(s, given->settings, out.config, input.read_file);
   if (given->problems.empty()) check_legacy_directories(s, input, out.config);
   if (given->is_in_container) warn_of_data_outside_volumes(s, out.config, input.read_file);
 

@@ -54,12 +54,21 @@ class settings {
   std::vector<std::string> unknown_;  // a sentence for each key that settle_unknown() decides on
 };
 
+// False for a file that exists but cannot be read.
+inline bool is_missing(const std::string& path, read_file_function read_file) {
+  const auto text = read_file(path);
+  return !text && text.error().code == errc::not_found;
+}
+
 // listeners, advertised.listeners, the protocol map, and which listeners are for controllers and between brokers.
 void read_listeners(settings& from, broker_config& to);
 // After read_listeners: keys that are written for a listener, and not read there.
 void warn_of_unread_keys(settings& from, const broker_config& config);
 // Reports data in a directory that version 0.1.0 derived from the same input and that `config` no longer includes.
 void check_legacy_directories(settings& from, const config_input& input, const broker_config& config);
+// Rejects a new node that is configured as one of several brokers of a ZooKeeper cluster.
+void check_zookeeper_settings(settings& from, const std::vector<config_setting>& given, const broker_config& config,
+                              read_file_function read_file);
 // http://HOST:PORT and https://HOST:PORT, all under one `name`.
 std::vector<listener_config> read_http_listeners(settings& from, std::string_view key, const std::string& name);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <boost/algorithm/string/erase.hpp>
 #include "image.hpp"
 #include "jackdaw/base/config_providers.hpp"
 #include "text.hpp"
@@ -15,28 +16,69 @@ bool is_in_container(const std::vector<std::pair<std::string, std::string>>& env
 namespace config_loader {
 namespace {
 
-// Where Apache's and Bitnami's images take their settings from. A file may ask for logins, so none is passed over.
-constexpr const char* mounted_files[] = {"/mnt/shared/config/server.properties",
-                                         "/bitnami/kafka/config/server.properties",
-                                         "/opt/bitnami/kafka/config/server.properties"};
-
 result<void> add_file(std::string_view text, std::string_view name, given_settings& to) {
   auto lines = parse_properties(text, name);
   if (!lines) return lines.error();
   to.settings = std::move(*lines);
   to.has_file_or_variables = true;
+  to.file_name = name;
+  to.file_text = text;
   return {};
 }
 
-result<void> add_mounted_file(const config_input& input, given_settings& to) {
-  if (!to.is_in_container || input.read_file == nullptr) return {};
-  for (const char* path : mounted_files) {
+// The explicit file, or else the first of `mounted`. An unreadable file is an error: it may enable authentication.
+result<void> add_first_file(const config_input& input, const std::vector<std::string>& mounted, given_settings& to) {
+  if (!input.file_name.empty()) return add_file(input.file_text, input.file_name, to);
+  if (input.read_file == nullptr) return {};
+  for (const auto& path : mounted) {
     const auto text = input.read_file(path);
     if (!text && text.error().code == errc::not_found) continue;
     if (!text) return text.error();
     return add_file(*text, path, to);
   }
   return {};
+}
+
+void add_image_variable(config_setting variable, given_settings& to) {
+  // Bitnami's image also takes the cluster ID from the environment, and has no rule for Jackdaw's other keys.
+  if (to.file_replaces_variables && !variable.key.starts_with("jackdaw."))
+    return to.ignored_variables.push_back(std::move(variable));
+  std::erase_if(to.settings, [&](const config_setting& earlier) {
+    if (earlier.key != variable.key || earlier.value == variable.value) return false;
+    to.warnings.push_back(earlier.origin + ": Setting overridden: " + variable.origin + " also sets " + variable.key);
+    return true;
+  });
+  to.settings.push_back(std::move(variable));
+}
+
+result<void> add_image_sources(const config_input& input, given_settings& to) {
+  auto environment = unescape_variables(input.environment, to.warnings);
+  if (environment) environment = with_file_variables(*environment, input.read_file);
+  if (!environment) return environment.error();
+  to.environment = std::move(*environment);
+  auto files = bitnami_config_files(to.environment);
+  files.insert(files.begin(), apache_config_file);
+  if (auto added = add_first_file(input, files, to); !added) return added;
+  to.file_replaces_variables = std::find(files.begin() + 1, files.end(), to.file_name) != files.end() &&
+                               !to.file_text.starts_with(supplement_marker);
+  warn_of_unread_files(to, input.read_file);
+  for (auto& variable : image_settings(to.environment)) add_image_variable(std::move(variable), to);
+  return {};
+}
+
+result<void> add_host_sources(const config_input& input, given_settings& to) {
+  if (auto added = add_first_file(input, {}, to); !added) return added;
+  to.environment = input.environment;
+  for (auto& variable : settings_from_environment(to.environment)) to.settings.push_back(std::move(variable));
+  return {};
+}
+
+// Version 0.1.0 removed every KAFKA_ from a name, not only the prefix.
+void add_legacy_variables(const variable_list& environment, given_settings& to) {
+  for (auto& variable : settings_from_environment(environment)) {
+    boost::erase_all(variable.key, "kafka.");
+    to.settings.push_back(std::move(variable));
+  }
 }
 
 void add_overrides(const config_input& input, given_settings& to) {
@@ -87,24 +129,29 @@ void resolve_references(const config_input& input, given_settings& given) {
 std::vector<config_setting> literal_settings(const config_input& input) {
   given_settings given;
   if (!input.file_name.empty() && !add_file(input.file_text, input.file_name, given)) return {};
-  for (auto& variable : settings_from_environment(input.environment)) given.settings.push_back(std::move(variable));
+  add_legacy_variables(input.environment, given);
   add_overrides(input, given);
+  return std::move(given.settings);
+}
+
+std::vector<config_setting> previous_image_settings(const config_input& input) {
+  const std::vector<std::string> files{apache_config_file, "/bitnami/kafka/config/server.properties",
+                                       "/opt/bitnami/kafka/config/server.properties"};
+  given_settings given;
+  const auto environment = with_file_variables(input.environment, input.read_file);
+  if (!environment || !add_first_file(input, files, given)) return {};
+  add_legacy_variables(*environment, given);
+  add_overrides(input, given);
+  resolve_references(input, given);
   return std::move(given.settings);
 }
 
 result<given_settings> read_sources(const config_input& input) {
   given_settings given;
   given.is_in_container = is_in_container(input.environment);
-  const auto file =
-      input.file_name.empty() ? add_mounted_file(input, given) : add_file(input.file_text, input.file_name, given);
-  if (!file) return file.error();
-  auto environment = given.is_in_container ? with_file_variables(input.environment, input.read_file)
-                                           : result<variable_list>(input.environment);
-  if (!environment) return environment.error();
-  given.environment = std::move(*environment);
-  const auto variables = settings_from_environment(given.environment);
-  given.has_file_or_variables = given.has_file_or_variables || !variables.empty();
-  given.settings.insert(given.settings.end(), variables.begin(), variables.end());
+  const auto added = given.is_in_container ? add_image_sources(input, given) : add_host_sources(input, given);
+  if (!added) return added.error();
+  given.has_file_or_variables = given.has_file_or_variables || !given.settings.empty();
   add_overrides(input, given);
   resolve_references(input, given);
   return given;

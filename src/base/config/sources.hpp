@@ -14,6 +14,11 @@ inline constexpr std::string_view override_origin = "--override";
 struct given_settings {
   std::vector<config_setting> settings;  // of one key the last counts
   std::vector<std::string> problems;     // a sentence for each setting that is left out
+  std::vector<std::string> warnings;
+  std::string file_name;
+  std::string file_text;
+  bool file_replaces_variables = false;  // the file is in one of Bitnami's locations
+  std::vector<config_setting> ignored_variables;
   bool has_file_or_variables = false;
   bool is_in_container = false;
   std::vector<std::pair<std::string, std::string>> environment;  // in a container with the values of NAME_FILE
@@ -21,6 +26,8 @@ struct given_settings {
 
 // An error: the file can't be read, or isn't one of properties.
 result<given_settings> read_sources(const config_input& input);
+// The settings that the last 0.1.0 image derived from the same input.
+std::vector<config_setting> previous_image_settings(const config_input& input);
 // The explicitly named file, the environment and the overrides as written: no references or _FILE variables resolved.
 std::vector<config_setting> literal_settings(const config_input& input);
 

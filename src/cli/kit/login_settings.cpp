@@ -4,10 +4,10 @@
 #include <chrono>
 #include <cstdlib>
 
+#include "jackdaw/base/java_options.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/security/client_token.hpp"
 #include "jackdaw/security/jaas.hpp"
-#include "jackdaw/security/jaas_file.hpp"
 #include "jackdaw/security/web_tokens.hpp"
 
 namespace jackdaw::cli {
@@ -24,7 +24,7 @@ result<security::jaas_modules> modules_of(const client_settings& all) {
     return modules;
   }
   const char* const java_options = std::getenv("KAFKA_OPTS");
-  const auto path = security::jaas_file_in(java_options == nullptr ? "" : java_options);
+  const auto path = jaas_file_in(java_options == nullptr ? "" : java_options);
   if (path.empty())
     return fail(errc::invalid_argument,
                 std::string(modules_key) + " is not set: SASL authentication requires credentials");

@@ -1,5 +1,4 @@
 #include "jackdaw/security/jaas.hpp"
-#include "jackdaw/security/jaas_file.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -172,14 +171,6 @@ result<jaas_entries> parse_jaas_file(std::string_view text) {
   }
   if (in.next().what != jaas_token::kind::end) return bad_jaas(in, "expected an entry name");
   return all;
-}
-
-std::string jaas_file_in(std::string_view java_options) {
-  constexpr std::string_view option = "-Djava.security.auth.login.config=";
-  const auto at = java_options.find(option);
-  if (at == std::string_view::npos) return {};
-  const auto rest = java_options.substr(at + option.size());
-  return std::string(rest.substr(0, rest.find_first_of(" \t\n")));
 }
 
 password_map users_of(const jaas_modules& modules) {

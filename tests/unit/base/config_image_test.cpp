@@ -1,9 +1,7 @@
 // Settings in Jackdaw's image, by the variables, files and volumes of compose files for Kafka's images.
 #include <gmock/gmock.h>
 
-#include <map>
-
-#include "config_support.hpp"
+#include "config_image_fixture.hpp"
 #include "jackdaw/base/image_variables.hpp"
 
 namespace jackdaw {
@@ -14,38 +12,6 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::Not;
-
-class config_image : public ::testing::Test {
- protected:
-  config_image() {
-    files.clear();
-    in.environment = {{"JACKDAW_CONTAINER", "1"}, {"PWD", "/var/lib/kafka"}};
-    in.read_file = [](const std::string& path) -> result<std::string> {
-      if (!files.contains(path)) return fail(errc::not_found, path + " isn't there");
-      return files.at(path);
-    };
-    mount("/", "/");
-    mount("/var/lib/kafka/data", "/var/lib/docker/volumes/" + std::string(64, 'a') + "/_data");
-  }
-
-  void set(const std::vector<std::pair<std::string, std::string>>& variables) {
-    for (const auto& variable : variables) {
-      std::erase_if(in.environment, [&variable](const auto& other) { return other.first == variable.first; });
-      in.environment.push_back(variable);
-    }
-  }
-  static void mount(const std::string& at, const std::string& folder = "/var/lib/docker/volumes/named/_data") {
-    files["/proc/self/mountinfo"] += "7 6 8:1 " + folder + ' ' + at + " rw - ext4 /dev/sda1 rw\n";
-  }
-  std::string setting(const std::string& key) const {
-    const auto all = loaded(in).settings;
-    return all.contains(key) ? all.at(key) : "not set";
-  }
-  std::string directory() const { return loaded(in).log_dirs.at(0); }
-
-  static inline std::map<std::string, std::string> files;
-  config_input in;
-};
 
 TEST_F(config_image, key_stores_and_their_passwords_are_in_the_secrets_folder) {
   set({{"KAFKA_SSL_KEYSTORE_FILENAME", "k.jks"},
@@ -114,6 +80,10 @@ TEST_F(config_image, bitnamis_users_log_in_on_their_own_listeners) {
   EXPECT_EQ(setting("listener.name.c.sasl.enabled.mechanisms"), "PLAIN");
   EXPECT_THAT(warnings(in), IsEmpty());
   set({{"KAFKA_OPTS", "-Djava.security.auth.login.config=/own.conf"}});
+  EXPECT_THAT(setting("listener.name.a.plain.sasl.jaas.config"), HasSubstr("alice")) << "the file is missing";
+  files["/own.conf"] = "Client {};";
+  EXPECT_THAT(setting("listener.name.a.plain.sasl.jaas.config"), HasSubstr("alice"));
+  files["/own.conf"] = "KafkaServer {};";
   EXPECT_EQ(setting("listener.name.a.plain.sasl.jaas.config"), "not set");
   set({{"KAFKA_CLIENT_PASSWORDS", "only-one"}});
   EXPECT_THAT(problems(in), AllOf(HasSubstr("KAFKA_CLIENT_PASSWORDS"), Not(HasSubstr("only-one"))));
