@@ -127,6 +127,14 @@ result<void> open_ways_to_others(const broker_config& config, const security::ja
   return {};
 }
 
+void warn_of_re2_rules(std::string_view listener, const security::principal_mapping& mapping) {
+  for (const auto& warning : mapping.syntax_warnings())
+    net::server_log().warn(
+        "Reading a principal mapping pattern as RE2 syntax (listener={}): {}. Kafka may map principals differently; "
+        "rewrite it in ssl.principal.mapping.rules",
+        listener, warning);
+}
+
 }  // namespace
 
 result<secure_listeners> open_secure_listeners(const broker_config& config, std::string_view java_options) {
@@ -152,6 +160,8 @@ result<secure_listeners> open_secure_listeners(const broker_config& config, std:
   if (auto opened = open_ways_to_others(config, *jaas, out); !opened) return opened.error();
   auto rules = http_rules_of(config);
   if (!rules) return rules.error();
+  for (const auto& policy : out.policies) warn_of_re2_rules(policy.listener, policy.certificates);
+  for (const auto& [url, mapping] : rules->certificates) warn_of_re2_rules(url, mapping);
   out.who_over_http = std::move(*rules);
   for (const auto& [listeners, to] :
        {std::pair(&config.http_listeners, &out.http), std::pair(&config.registry_listeners, &out.registry)}) {

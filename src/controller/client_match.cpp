@@ -11,7 +11,9 @@
 #include <optional>
 #include <stdexcept>
 
+#include <boost/locale/encoding_utf.hpp>
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/java_regex.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -53,17 +55,26 @@ std::optional<named_text> split(std::string_view item) {
 // RE2 takes linear time, but has no look-ahead, no references to groups and no possessive repetitions; Java's patterns
 // have them, and so does Boost.Regex.
 struct client_match::pattern {
-  pattern(client_fact which, std::string_view text)
-      : fact(which), program(re2::StringPiece(text.data(), text.size()), options()) {
+  pattern(client_fact which, std::string_view text, pattern_source source) : fact(which) {
     JD_ASSERT(static_cast<std::size_t>(which) < client_fact_count, static_cast<std::size_t>(which));
-    if (!program.ok()) backtracking.assign(text.begin(), text.end(), boost::regex::perl | boost::regex::no_except);
+    compile(translate_java_regex(text), translate_java_regex(text, regex_engine::backtracking));
+    if (!is_pattern() && source == pattern_source::stored) compile(std::string(text), std::string(text));
   }
 
-  bool is_pattern() const { return program.ok() || backtracking.status() == 0; }
+  void compile(const result<std::string>& for_re2, const result<std::string>& for_backtracking) {
+    if (for_re2 && program.emplace(*for_re2, options()).ok()) return;
+    program.reset();
+    if (for_backtracking)
+      backtracking.assign(code_points(*for_backtracking), boost::wregex::perl | boost::wregex::no_except);
+  }
+
+  static std::wstring code_points(const std::string& text) { return boost::locale::conv::utf_to_utf<wchar_t>(text); }
+
+  bool is_pattern() const { return program || !backtracking.empty(); }
   bool fits(const std::string& text) const {
-    if (program.ok()) return RE2::FullMatch(text, program);
+    if (program) return RE2::FullMatch(text, *program);
     try {
-      return boost::regex_match(text, backtracking);
+      return boost::regex_match(code_points(text), backtracking);
     } catch (const std::runtime_error&) {
       return false;  // it takes too long to tell
     }
@@ -76,17 +87,15 @@ struct client_match::pattern {
   }
 
   client_fact fact;
-  RE2 program;
-  boost::regex backtracking;
+  std::optional<RE2> program;
+  boost::wregex backtracking;
 };
 
-result<client_match> client_match::parse(const std::vector<std::string>& items) {
+result<client_match> client_match::parse(const std::vector<std::string>& items, pattern_source source) {
   client_match out;
   for (const auto& item : items) {
     const auto parts = split(item);
-    // Java's classes can intersect, which others would read as something else.
-    const bool is_readable = parts && parts->text.find("&&") == std::string_view::npos;
-    auto made = is_readable ? std::make_shared<const pattern>(parts->fact, parts->text) : nullptr;
+    auto made = parts ? std::make_shared<const pattern>(parts->fact, parts->text, source) : nullptr;
     if (!made || !made->is_pattern()) return fail(errc::invalid_argument, "Illegal client matching pattern: " + item);
     std::erase_if(out.patterns_, [&](const auto& other) { return other->fact == parts->fact; });
     out.patterns_.push_back(std::move(made));

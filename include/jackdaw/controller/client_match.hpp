@@ -23,13 +23,17 @@ enum class client_fact : std::size_t {
 inline constexpr std::size_t client_fact_count = 6;
 using client_facts = std::array<std::string, client_fact_count>;
 
+// Release 0.1.0 accepted patterns that cannot be translated from Java's syntax. Stored ones keep their meaning.
+enum class pattern_source : bool { request, stored };
+
 // A list of patterns, all of which a client must match; an empty list matches every client. Patterns are Java's, as in
-// Kafka, but for classes that intersect (&&), and must match the whole text. Matching takes some milliseconds at most,
+// Kafka, and must match the whole text. Matching takes some milliseconds at most,
 // whatever the pattern; if that isn't enough, the client doesn't match. Immutable; copies share.
 class client_match {
  public:
   // Items NAME=PATTERN; of several for one name the last counts. The error is Kafka's sentence.
-  static result<client_match> parse(const std::vector<std::string>& items);
+  static result<client_match> parse(const std::vector<std::string>& items,
+                                    pattern_source source = pattern_source::request);
 
   bool fits(const client_facts& client) const;
 

@@ -22,6 +22,8 @@ class principal_mapping {
 
   // By the first rule that fits `subject` ("CN=alice,OU=Clients", RFC 2253). Nothing: none does, and nobody gets in.
   std::optional<std::string> user_of(const std::string& subject) const;
+  // The patterns that are read as RE2 syntax because they cannot be translated from Java's, each with the reason.
+  std::vector<std::string> syntax_warnings() const;
 
  private:
   struct rule;

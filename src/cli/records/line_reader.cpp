@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <re2/re2.h>
 
+#include "kit/java_pattern.hpp"
 #include "record_properties.hpp"
 
 namespace jackdaw::cli {
@@ -30,9 +31,9 @@ line_reader::line_reader(const client_settings& properties)
       headers_end_(setting_of(properties, "headers.delimiter", "\t")),
       header_separator_(setting_of(properties, "headers.separator", ",")),
       header_key_separator_(setting_of(properties, "headers.key.separator", ":")),
-      header_pattern_(std::make_shared<const RE2>(header_separator_, RE2::Quiet)) {
+      header_pattern_(compile_java_pattern(header_separator_, "check headers.separator")) {
   if (properties.contains("null.marker")) null_marker_ = setting_of(properties, "null.marker");
-  if (!header_pattern_->ok() || RE2::FullMatch("", *header_pattern_))
+  if (RE2::FullMatch("", *header_pattern_))
     throw usage("headers.separator=" + header_separator_ +
                 " must be a regular expression that matches a non-empty string; use \\| for |");
   if (headers_end_ == header_separator_ || headers_end_ == header_key_separator_ ||

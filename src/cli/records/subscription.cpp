@@ -4,15 +4,13 @@
 
 #include <algorithm>
 
+#include "kit/java_pattern.hpp"
 #include "kit/offsets.hpp"
 
 namespace jackdaw::cli {
 
 subscription::subscription(context& ctx, const reading_options& options) : ctx_(ctx), options_(options) {
-  if (!options.pattern) return;
-  pattern_ = std::make_shared<const RE2>(*options.pattern, RE2::Quiet);
-  if (!pattern_->ok())
-    throw usage("'" + *options.pattern + "' is not a valid regular expression: " + pattern_->error());
+  if (options.pattern) pattern_ = compile_java_pattern(*options.pattern);
 }
 
 bool subscription::is_wanted(const net::topic_metadata& topic) const {

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <random>
 
+#include "kit/java_pattern.hpp"
 #include "kit/terminal.hpp"
 #include "kit/text_input.hpp"
 #include "record_tools.hpp"
@@ -60,12 +61,12 @@ class record_source {
   static constexpr std::size_t letter_offsets = 1024 * 1024;
 
   void read_payloads(const std::string& path, const std::string& delimiter) {
-    const RE2 pattern(delimiter, RE2::Quiet);
-    if (!pattern.ok() || RE2::FullMatch("", pattern))
+    const auto pattern = compile_java_pattern(delimiter, "check --payload-delimiter");
+    if (RE2::FullMatch("", *pattern))
       throw misuse("--payload-delimiter must be a regular expression that matches a non-empty string");
     write_out("Reading payloads from: " + std::filesystem::absolute(path).string() + '\n');
     text_ = read_bytes(path);
-    payloads_ = split_by_pattern(text_, pattern);
+    payloads_ = split_by_pattern(text_, *pattern);
     if (text_.empty() || payloads_.empty()) throw usage(path + " has no payloads");
     write_out(fmt::format("Number of messages read: {}\n", payloads_.size()));
   }

@@ -7,6 +7,7 @@
 #include <charconv>
 
 #include "given_flags.hpp"
+#include "kit/java_pattern.hpp"
 
 namespace jackdaw::cli {
 
@@ -15,10 +16,8 @@ std::vector<std::string> names_matching_list(std::string_view pattern, std::vect
   std::erase(plain, ' ');
   std::ranges::replace(plain, ',', '|');
   boost::trim_if(plain, [](char c) { return c == '"' || c == '\''; });
-  const RE2 expression(plain, RE2::Quiet);
-  if (!expression.ok())
-    throw usage(fmt::format("{} is an invalid regex ({}); use '.*' to match all topics", plain, expression.error()));
-  std::erase_if(names, [&](const std::string& name) { return !RE2::FullMatch(name, expression); });
+  const auto expression = compile_java_pattern(plain, "use '.*' to match all topics");
+  std::erase_if(names, [&](const std::string& name) { return !RE2::FullMatch(name, *expression); });
   return names;
 }
 

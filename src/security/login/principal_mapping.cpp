@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include "jackdaw/base/java_regex.hpp"
 
 namespace jackdaw::security {
 
@@ -12,6 +13,7 @@ struct principal_mapping::rule {
   std::shared_ptr<const RE2> pattern;  // null: DEFAULT
   std::string replacement;             // in RE2's notation
   letters as = letters::kept;
+  std::string syntax_warning;
 };
 
 namespace {
@@ -42,6 +44,7 @@ std::string as_rewrite(std::string_view java) {
   for (std::size_t i = 0; i < java.size(); ++i) {
     if (java[i] == '\\' && i + 1 < java.size()) {
       out += java[++i];
+      if (java[i] == '\\') out += '\\';
     } else if (java[i] == '$') {
       out += '\\';
     } else {
@@ -49,6 +52,18 @@ std::string as_rewrite(std::string_view java) {
     }
   }
   return out;
+}
+
+// Release 0.1.0 read patterns as RE2 syntax. A node that started with such a rule must still start.
+result<std::shared_ptr<const RE2>> compile_rule_pattern(const std::string& pattern, std::string& warning) {
+  const auto translated = translate_java_regex(pattern);
+  auto compiled = translated ? std::make_shared<const RE2>(*translated, RE2::Quiet) : nullptr;
+  if (compiled && compiled->ok()) return compiled;
+  const auto reason = compiled ? compiled->error() : translated.error().detail;
+  compiled = std::make_shared<const RE2>(pattern, RE2::Quiet);
+  if (!compiled->ok()) return fail(errc::invalid_argument, reason);
+  warning = pattern + ": " + reason;
+  return compiled;
 }
 
 error bad_rule(std::string_view at, const std::string& why) {
@@ -79,9 +94,9 @@ result<principal_mapping> principal_mapping::parse(std::string_view rules) {
     const auto replacement = pattern ? take_part(rules) : std::nullopt;
     if (!replacement) return bad_rule(whole, "is missing a slash");
     rule next;
-    auto compiled = std::make_shared<const RE2>(*pattern, RE2::Quiet);
-    if (!compiled->ok()) return bad_rule(whole, "has an invalid pattern: " + compiled->error());
-    next.pattern = std::move(compiled);
+    auto compiled = compile_rule_pattern(*pattern, next.syntax_warning);
+    if (!compiled) return bad_rule(whole, "has an invalid pattern: " + compiled.error().detail);
+    next.pattern = std::move(*compiled);
     next.replacement = as_rewrite(*replacement);
     std::string why;
     if (!next.pattern->CheckRewriteString(next.replacement, &why))
@@ -111,6 +126,13 @@ std::optional<std::string> principal_mapping::user_of(const std::string& subject
     return user;
   }
   return std::nullopt;
+}
+
+std::vector<std::string> principal_mapping::syntax_warnings() const {
+  std::vector<std::string> all;
+  for (const rule& r : *rules_)
+    if (!r.syntax_warning.empty()) all.push_back(r.syntax_warning);
+  return all;
 }
 
 }  // namespace jackdaw::security

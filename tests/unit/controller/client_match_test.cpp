@@ -49,7 +49,17 @@ TEST(client_match, patterns_are_those_of_java) {
   EXPECT_TRUE(fits_id("(a|b)-\\1", "a-a"));
   EXPECT_FALSE(fits_id("(a|b)-\\1", "a-b"));
   EXPECT_FALSE(fits_id("a++ab", "aaab"));
-  EXPECT_FALSE(client_match::parse({"client_id=[a-z&&[^b]]"})) << "classes don't intersect here";
+  EXPECT_TRUE(fits_id("[a-z&&[^b]]", "a"));
+  EXPECT_FALSE(fits_id("[a-z&&[^b]]", "b"));
+  EXPECT_TRUE(fits_id("(?!x)\\<.", "<\xc3\xa9"));
+}
+
+TEST(client_match, untranslatable_pattern_is_rejected_unless_already_stored) {
+  const std::vector<std::string> items{"client_id=[[:alpha:]]+-7"};
+  EXPECT_FALSE(client_match::parse(items));
+  const auto stored = client_match::parse(items, pattern_source::stored);
+  ASSERT_TRUE(stored);
+  EXPECT_TRUE(stored->fits(somebody()));
 }
 
 TEST(client_match, one_that_takes_for_ever_fits_nobody) {

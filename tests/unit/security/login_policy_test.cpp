@@ -58,6 +58,20 @@ TEST(principal_mapping, the_first_rule_that_fits_names_the_user) {
   EXPECT_EQ(user_of("RULE:^CN=(.*)$/$1/", "O=x"), "nobody");
 }
 
+TEST(principal_mapping, rules_have_their_java_meaning) {
+  EXPECT_EQ(user_of("RULE:CN=([a-z&&[^b]]+)/$1/", "CN=ann"), "ann");
+  EXPECT_EQ(user_of("RULE:CN=([a-z&&a-n]+)/$1/", "CN=root"), "nobody");
+  EXPECT_EQ(user_of("RULE:(?i)CN=kafka/admin/", "CN=\u212aafka"), "nobody") << "the Kelvin sign is not a K";
+  EXPECT_EQ(user_of(R"(RULE:CN=(.*)/CORP\\$1/)", "CN=ann"), R"(CORP\ann)");
+}
+
+TEST(principal_mapping, re2_only_pattern_still_works_with_a_warning) {
+  const auto mapping = principal_mapping::parse("RULE:CN=([[:alpha:]]+)/$1/,RULE:O=(.*)/$1/");
+  ASSERT_TRUE(mapping);
+  EXPECT_EQ(mapping->user_of("CN=bob"), "bob");
+  EXPECT_EQ(mapping->syntax_warnings().size(), 1U);
+}
+
 TEST(principal_mapping, rules_that_make_no_sense_are_refused) {
   for (const std::string rules : {"RULE:a", "RULE:a/b", "RULE:(/b/", "RULE:a/$1/", "FALLBACK", "RULE:(?=a)a/b/"})
     EXPECT_FALSE(principal_mapping::parse(rules)) << rules;

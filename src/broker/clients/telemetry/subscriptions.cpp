@@ -28,7 +28,8 @@ telemetry_subscriptions::telemetry_subscriptions(const metadata::image& image) {
     if (key.type != metadata::config_resource::client_metrics) continue;
     config_layers layers;
     layers.resource = &*values;
-    auto match = controller::client_match::parse(setting<config_list>(scope, "match", layers));
+    auto match = controller::client_match::parse(setting<config_list>(scope, "match", layers),
+                                                 controller::pattern_source::stored);
     if (!match) continue;  // it was checked when it was set
     subscription s{std::move(*match), setting<config_list>(scope, "metrics", layers),
                    setting<std::int32_t>(scope, "interval.ms", layers)};
