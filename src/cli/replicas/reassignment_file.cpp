@@ -1,8 +1,8 @@
 #include <algorithm>
-#include <boost/json/parse.hpp>
 #include <set>
 
 #include "jackdaw/protocol/json_printer.hpp"
+#include "kit/json_input.hpp"
 #include "reassignment.hpp"
 
 namespace jackdaw::cli {
@@ -48,9 +48,7 @@ result<partition_move> with_its_directories(partition_move move, const json::obj
 }
 
 // The objects of the array `key`, each of which has a "topic". Nothing: the text is of another shape.
-std::optional<json::array> entries_with_topics(std::string_view text, std::string_view key) {
-  boost::system::error_code bad;
-  const json::value whole = json::parse({text.data(), text.size()}, bad);
+std::optional<json::array> entries_with_topics(const json::value& whole, std::string_view key) {
   const auto* object = whole.if_object();
   const auto* all = object == nullptr ? nullptr : object->if_contains(key);
   if (all == nullptr || !all->is_array()) return std::nullopt;
@@ -95,10 +93,11 @@ result<partition_move> parse_move(const json::value& value, bool with_directorie
 }  // namespace
 
 result<std::vector<partition_move>> parse_moves(std::string_view text, bool with_directories) {
-  boost::system::error_code bad;
-  const json::value whole = json::parse({text.data(), text.size()}, bad);
-  if (bad) return no_plan("malformed JSON");
-  const auto* object = whole.if_object();
+  // Only kafka-reassign-partitions reads directories, and only it must accept an ambiguous file as Kafka does.
+  const auto whole =
+      parse_first_json_value(text, with_directories ? second_json_object::ignore : second_json_object::reject);
+  if (!whole) return no_plan(whole.error().detail);
+  const auto* object = whole->if_object();
   const auto* partitions = object == nullptr ? nullptr : object->if_contains("partitions");
   if (partitions == nullptr || !partitions->is_array()) return no_plan("the \"partitions\" array is missing");
   const auto* version = object->if_contains("version");
@@ -147,7 +146,9 @@ std::string format_moves(const std::vector<partition_move>& moves) {
 }
 
 result<std::vector<std::string>> parse_topic_list(std::string_view text) {
-  const auto entries = entries_with_topics(text, "topics");
+  const auto whole = parse_first_json_value(text);
+  if (!whole) return whole.error();
+  const auto entries = entries_with_topics(*whole, "topics");
   if (!entries)
     return fail(errc::invalid_argument, R"(invalid topic list; example: {"version":1,"topics":[{"topic":"t"}]})");
   std::set<std::string> out;
@@ -161,7 +162,9 @@ result<std::vector<std::string>> parse_topic_list(std::string_view text) {
 result<std::vector<std::pair<std::string, partition_id>>> parse_partition_list(std::string_view text) {
   const auto no_list =
       fail(errc::invalid_argument, R"(invalid partition list; example: {"partitions":[{"topic":"t","partition":0}]})");
-  const auto entries = entries_with_topics(text, "partitions");
+  const auto whole = parse_first_json_value(text);
+  if (!whole) return whole.error();
+  const auto entries = entries_with_topics(*whole, "partitions");
   if (!entries) return no_list;
   std::set<std::pair<std::string, partition_id>> out;
   for (const auto& entry : *entries) {

@@ -1,9 +1,8 @@
 // kafka-delete-records
 #include <fmt/format.h>
 
-#include <boost/json/parse.hpp>
-
 #include "group_tools.hpp"
+#include "kit/json_input.hpp"
 #include "kit/offsets.hpp"
 #include "kit/text_input.hpp"
 
@@ -23,9 +22,9 @@ const boost::json::value& field_of(const boost::json::value& object, std::string
 
 // The whole file is checked before a record is deleted.
 committed_offsets read_offsets(const std::string& path) {
-  boost::system::error_code bad;
-  const auto document = boost::json::parse(read_text(path), bad);
-  if (bad) throw bad_file(path, "malformed JSON: " + bad.message());
+  const auto parsed = parse_first_json_value(read_text(path));
+  if (!parsed) throw bad_file(path, parsed.error().detail);
+  const auto& document = *parsed;
   const auto& version = field_of(document, "version");
   if (!version.is_null() && version != 1) throw bad_file(path, "the version must be 1");
   const auto* rows = field_of(document, "partitions").if_array();
