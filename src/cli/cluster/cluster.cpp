@@ -133,7 +133,7 @@ void add_cluster(command app, context& ctx) {
   add_verb<no_options>(
       noun, ctx, "brokers", "List brokers and their states", [](command, no_options&) {}, list_brokers);
   add_verb<unregister_options>(
-      noun, ctx, "unregister", "Unregister a decommissioned broker",
+      noun, ctx, "unregister", "Unregister a stopped broker without moving its replicas",
       [](command verb, unregister_options& o) {
         verb.add_option("broker", o.broker, "Broker ID").required().non_negative();
       },
@@ -143,6 +143,7 @@ void add_cluster(command app, context& ctx) {
   add_cluster_events(noun, ctx);
   add_cluster_features(noun, ctx);
   add_cluster_drain(noun, ctx);
+  add_cluster_decommission(noun, ctx);
 }
 
 }  // namespace jackdaw::cli

@@ -10,5 +10,6 @@ void add_cluster_explain(command noun, context& ctx);
 void add_cluster_events(command noun, context& ctx);
 void add_cluster_features(command noun, context& ctx);
 void add_cluster_drain(command noun, context& ctx);
+void add_cluster_decommission(command noun, context& ctx);
 
 }  // namespace jackdaw::cli

@@ -20,18 +20,12 @@ struct drain_options {
 std::string named(broker_id id) { return "broker " + std::to_string(id.value()); }
 
 // Other replicas come first in the partitions that it is the preferred leader of: this copies nothing.
-std::vector<partition_move> plan_leaders(const net::cluster_metadata& metadata, broker_id resting) {
+std::vector<partition_move> plan_leaders(net::client& client, broker_id resting) {
+  const auto partitions = partitions_to_plan(client);
   std::map<broker_id, plan_broker> brokers;
-  for (const auto& b : metadata.brokers()) brokers[b.id] = {b.id, b.rack};
-  std::vector<plan_partition> partitions;
-  for (const auto& [name, topic] : metadata.topics()) {
-    for (const auto& p : topic.partitions) {
-      if (p.replicas.empty()) continue;
-      partitions.push_back({name, p.id, p.replicas, p.in_sync});
-      for (const broker_id id : p.replicas) {
-        brokers.try_emplace(id, plan_broker{id, {}, plan_broker::state::down});
-      }
-    }
+  for (const auto& b : client.metadata().brokers()) brokers[b.id] = {b.id, b.rack};
+  for (const auto& p : partitions) {
+    for (const broker_id id : p.replicas) brokers.try_emplace(id, plan_broker{id, {}, plan_broker::state::down});
   }
   brokers[resting].id = resting;
   brokers[resting].is = plan_broker::state::resting;
@@ -43,8 +37,7 @@ std::vector<partition_move> plan_leaders(const net::cluster_metadata& metadata, 
 }
 
 void move_leaders(context& ctx, net::client& client, broker_id from) {
-  need(client.refresh_metadata(std::nullopt));
-  auto moves = plan_leaders(client.metadata(), from);
+  auto moves = plan_leaders(client, from);
   if (!moves.empty()) start_moves(ctx, moves);
   std::vector<topic_partition> led;
   for (const auto& [name, topic] : client.metadata().topics()) {
@@ -79,12 +72,11 @@ void give_replicas_away(context& ctx, broker_id from) {
   plan_options o;
   o.remove = {from.value()};
   auto moves = make_plan(ctx, o);
-  if (moves.empty()) return;
-  ctx.note(summary_of(ctx, moves));
-  start_moves(ctx, moves);
-  std::set<topic_partition> these;
-  for (const auto& m : moves) these.insert({m.topic, m.id});
-  return wait_for_moves(ctx, these);
+  if (!moves.empty()) {
+    ctx.note(summary_of(ctx, moves));
+    start_moves(ctx, moves);
+  }
+  wait_for_removal(ctx, o.remove);
 }
 
 void report(context& ctx, broker_id at, const drained& now) {

@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
+#include "jackdaw/base/counted.hpp"
 #include "jackdaw/net/certificate_end.hpp"
 
 namespace jackdaw::cli {
@@ -26,11 +29,33 @@ node_problem no_active_controller(const std::set<broker_id>& brokers, bool is_pa
 }
 
 node_problem broker_down(broker_id broker) {
-  return {
-      "broker_down",
-      {fmt::format("Broker {} is down", broker.value()), "",
-       fmt::format("check its server log and restart it. If it was decommissioned, run: jackdaw cluster unregister {}",
-                   broker.value())}};
+  return {"broker_down",
+          {fmt::format("Broker {} is down", broker.value()), "",
+           fmt::format(
+               "check its server log and restart it. If it is gone permanently, run: jackdaw cluster decommission {}",
+               broker.value())}};
+}
+
+std::vector<node_problem> placement_problems(const std::map<broker_id, std::size_t>& replicas,
+                                             const std::set<broker_id>& cordoned) {
+  // Otherwise balancing would have nothing to give to an empty broker.
+  const bool has_surplus = std::ranges::any_of(replicas, [](const auto& entry) { return entry.second > 1; });
+  std::vector<node_problem> out;
+  for (const auto& [id, count] : replicas) {
+    if (cordoned.contains(id)) {
+      out.push_back({"broker_cordoned",
+                     {fmt::format("Broker {} is cordoned: it holds {} and gets no new ones", id.value(),
+                                  counted(count, "replica")),
+                      "",
+                      fmt::format("to remove it, run: jackdaw cluster decommission {}; to uncordon it, add --cancel",
+                                  id.value())}});
+    } else if (count == 0 && has_surplus) {
+      out.push_back({"broker_empty",
+                     {fmt::format("Broker {} holds no replicas", id.value()), "",
+                      "run jackdaw reassign run --balance, or set jackdaw.auto.balance.enable=true"}});
+    }
+  }
+  return out;
 }
 
 node_problem directory_failed(broker_id broker, const std::string& directory) {

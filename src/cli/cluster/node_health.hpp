@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/time.hpp"
@@ -26,6 +27,9 @@ inline constexpr double disk_share_warning = 0.8;
 node_problem no_active_controller(const std::set<broker_id>& brokers, bool is_partial);
 node_problem broker_down(broker_id broker);
 node_problem directory_failed(broker_id broker, const std::string& directory);
+// Cordoned and empty brokers. `replicas` has the replica count of every live broker.
+std::vector<node_problem> placement_problems(const std::map<broker_id, std::size_t>& replicas,
+                                             const std::set<broker_id>& cordoned);
 // Nothing if there is room, or if the sizes, in bytes, aren't known (-1).
 std::optional<node_problem> disk_nearly_full(broker_id broker, const std::string& directory, std::int64_t total_bytes,
                                              std::int64_t usable_bytes);

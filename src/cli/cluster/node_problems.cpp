@@ -11,6 +11,7 @@
 #include "jackdaw/protocol/messages/describe_configs.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 #include "kit/brokers_up.hpp"
+#include "replicas/cordon.hpp"
 #include "top_activity.hpp"
 
 namespace jackdaw::cli {
@@ -78,6 +79,19 @@ void look_at_settings(net::client& client, broker_id broker,
   }
 }
 
+void check_placement(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out) {
+  std::map<broker_id, std::size_t> replicas;
+  for (const broker_id id : brokers) replicas[id] = 0;
+  for (const auto& [name, topic] : client.metadata().topics()) {
+    for (const auto& p : topic.partitions) {
+      for (const broker_id id : p.replicas) {
+        if (replicas.contains(id)) ++replicas[id];
+      }
+    }
+  }
+  for (auto& problem : placement_problems(replicas, cordoned_brokers(client))) out.push_back(std::move(problem));
+}
+
 void compare_settings(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out) {
   std::map<std::string, std::map<broker_id, std::string>> all;
   for (const broker_id b : brokers) look_at_settings(client, b, all);
@@ -113,6 +127,7 @@ std::vector<node_problem> node_problems(net::client& client) {
   for (const broker_id b : up) look_at_directories(client, b, out);
   look_at_certificates(client, up, out);
   compare_settings(client, up, out);
+  check_placement(client, up, out);
   return out;
 }
 

@@ -11,6 +11,7 @@ namespace jackdaw::cli {
 std::optional<node_problem> controller_problem(net::client& client);
 
 // Asks every broker that serves. What one doesn't answer, or its user may not ask, is left out.
+// The client's metadata must cover all topics.
 std::vector<node_problem> node_problems(net::client& client);
 
 }  // namespace jackdaw::cli

@@ -105,7 +105,7 @@ cause why_missing(const partition_state& p, const std::set<broker_id>& up, const
                                : up.size() + 1 == wanted ? "add a broker and reassign"
                                                          : "add brokers and reassign";
     return {named(down) + verb_for(down) + "down", "start " + std::string(down.size() == 1 ? "it" : "them") + "; or " +
-                                                       others + " the replicas: jackdaw reassign run --remove " + ids};
+                                                       others + " the replicas: jackdaw cluster decommission " + ids};
   }
   const broker_ids failed = select(missing, [&](broker_id b) { return contains(p.offline, b); });
   if (!failed.empty()) {

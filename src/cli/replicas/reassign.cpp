@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "cordon.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/arguments.hpp"
 #include "kit/offsets.hpp"
@@ -69,12 +70,7 @@ void plan(context& ctx, const plan_options& o) {
     ctx.note("no reassignment needed");
     return;
   }
-  table rows({{"topic"}, {"partition"}, {"replicas"}, {"new_replicas"}, {"copy_to"}, {"delete_from"}});
-  for (const auto& m : moves) {
-    rows.add({m.topic, std::int64_t{m.id.value()}, numbers(m.from), numbers(m.to), numbers(m.added()),
-              numbers(m.removed())});
-  }
-  ctx.print(rows);
+  ctx.print(plan_table(moves));
   ctx.note(summary_of(ctx, moves) + "; to apply it, pass the same arguments to: jackdaw reassign run");
 }
 
@@ -87,7 +83,7 @@ void declare_plan(command verb, plan_options& o) {
   verb.add_option("-r,--replicas", o.replicas, "New replication factor").positive();
   verb.add_option("-f,--file", o.file,
                   "Plan in Kafka's JSON format, as printed by plan -o json (- for standard input)");
-  verb.footer("Plans are rack-aware and copy as little data as possible.");
+  verb.footer("Plans are rack-aware, skip cordoned brokers and copy as little data as possible.");
 }
 
 std::vector<partition_move> make_plan(context& ctx, const plan_options& o) {
@@ -100,9 +96,9 @@ std::vector<partition_move> make_plan(context& ctx, const plan_options& o) {
   auto& client = ctx.client();
   if (!o.file.empty()) return read_plan(client, o.file);
   check_topics(client, selection);
-  need(client.refresh_metadata(std::nullopt));
-  const auto& metadata = client.metadata();
-  auto brokers = all_brokers(metadata);
+  const auto all = partitions_to_plan(client);
+  auto brokers = all_brokers(client.metadata());
+  for (const broker_id id : cordoned_brokers(client)) brokers.at(id).is = state::cordoned;
   for (const std::int32_t id : o.remove) {
     const auto at = brokers.find(broker_id{id});
     if (at == brokers.end()) {
@@ -113,15 +109,13 @@ std::vector<partition_move> make_plan(context& ctx, const plan_options& o) {
     at->second.is = state::leaving;
   }
   std::vector<plan_partition> partitions;
-  for (const auto& [name, topic] : metadata.topics()) {
-    for (const auto& p : topic.partitions) {
-      if (p.replicas.empty()) continue;
-      if (is_selected(selection, {name, p.id})) {
-        partitions.push_back({name, p.id, p.replicas, p.in_sync});
-      } else if (!o.is_even) {  // topics that are named get spread among themselves
-        for (const broker_id id : p.replicas) ++brokers[id].other_replicas;
-        ++brokers[p.replicas.front()].other_leaderships;
-      }
+  for (const auto& p : all) {
+    for (const broker_id id : p.replicas) brokers.try_emplace(id, plan_broker{id, {}, state::down});
+    if (is_selected(selection, {p.topic, p.id})) {
+      partitions.push_back(p);
+    } else if (!o.is_even) {  // topics that are named get spread among themselves
+      for (const broker_id id : p.replicas) ++brokers[id].other_replicas;
+      ++brokers[p.replicas.front()].other_leaderships;
     }
   }
   std::vector<plan_broker> list;
@@ -154,6 +148,15 @@ std::vector<partition_move> spread_topics(const net::cluster_metadata& metadata,
   std::vector<partition_move> out;
   for (auto& [partition, m] : all) out.push_back(std::move(m));
   return out;
+}
+
+table plan_table(const std::vector<partition_move>& moves) {
+  table rows({{"topic"}, {"partition"}, {"replicas"}, {"new_replicas"}, {"copy_to"}, {"delete_from"}});
+  for (const auto& m : moves) {
+    rows.add({m.topic, std::int64_t{m.id.value()}, numbers(m.from), numbers(m.to), numbers(m.added()),
+              numbers(m.removed())});
+  }
+  return rows;
 }
 
 std::string summary_of(context& ctx, const std::vector<partition_move>& moves) {

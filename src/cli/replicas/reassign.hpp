@@ -25,6 +25,7 @@ std::vector<partition_move> make_plan(context& ctx, const plan_options& o);
 std::vector<partition_move> spread_topics(const net::cluster_metadata& metadata, const std::vector<std::string>& topics,
                                           const broker_ids& over, bool by_racks);
 
+table plan_table(const std::vector<partition_move>& moves);
 // How much has to be copied, and who leads elsewhere: "2 partitions change: 3 replicas to copy, 1.2 GiB".
 std::string summary_of(context& ctx, const std::vector<partition_move>& moves);
 
@@ -39,6 +40,8 @@ struct copied_bytes {
 // Waits until nothing is under way of `these`, or of all where that is nothing, and tells how far it is meanwhile.
 // Then, if nobody else's moves are under way, takes throttles away.
 void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these);
+// The same for reassignments that remove replicas from these brokers. A plan omits those that were already in progress.
+void wait_for_removal(context& ctx, const std::vector<std::int32_t>& brokers);
 copied_bytes progress_of(const std::vector<ongoing_move>& moves, const replica_sizes& sizes, const net::client& client);
 
 }  // namespace jackdaw::cli

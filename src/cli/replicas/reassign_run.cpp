@@ -43,15 +43,11 @@ void remove_idle_throttle(context& ctx) {
 }
 
 void run(context& ctx, const run_options& o) {
-  std::uint64_t rate = 0;
-  if (!o.throttle.empty()) {
-    auto parsed = need(parse_bytes(o.throttle));
-    rate = parsed;
-    if (rate == 0) throw usage("--throttle must be greater than 0; omit it for no limit");
-  }
+  const auto rate = parse_throttle(o.throttle);
   auto moves = make_plan(ctx, o.plan);
   if (moves.empty()) {
     ctx.note("no reassignment needed");
+    if (!o.no_wait) wait_for_removal(ctx, o.plan.remove);
     return;
   }
   ctx.note(summary_of(ctx, moves));
@@ -71,6 +67,7 @@ void run(context& ctx, const run_options& o) {
   wait_for_moves(ctx, these);
   lead_as_planned(ctx, moves);
   check_arrival(ctx, moves);
+  wait_for_removal(ctx, o.plan.remove);
   ctx.note("done");
 }
 

@@ -117,6 +117,17 @@ void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>
   }
 }
 
+void wait_for_removal(context& ctx, const std::vector<std::int32_t>& brokers) {
+  if (brokers.empty()) return;
+  auto moves = list_moves(ctx.client());
+  std::erase_if(moves, [&](const auto& m) {
+    return std::ranges::none_of(brokers, [&](std::int32_t id) { return contains(m.removing, broker_id{id}); });
+  });
+  if (moves.empty()) return;
+  ctx.note("waiting for " + counted(moves.size(), "reassignment") + " in progress");
+  wait_for_moves(ctx, partitions_of(moves));
+}
+
 void add_reassign_status(command noun, context& ctx) {
   add_verb<status_options>(
       noun, ctx, "status", "Show reassignments in progress",

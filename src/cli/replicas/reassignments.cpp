@@ -59,6 +59,31 @@ std::vector<ongoing_move> list_moves(net::client& client) {
   return out;
 }
 
+std::map<topic_partition, ongoing_move> refresh_with_moves(net::client& client) {
+  // Listing twice covers reassignments that start or complete in between.
+  std::map<topic_partition, ongoing_move> moves;
+  for (const auto& m : list_moves(client)) moves[m.partition] = m;
+  need(client.refresh_metadata(std::nullopt));
+  for (const auto& m : list_moves(client)) moves[m.partition] = m;
+  return moves;
+}
+
+std::vector<plan_partition> partitions_to_plan(net::client& client) {
+  const auto moves = refresh_with_moves(client);
+  std::vector<plan_partition> out;
+  for (const auto& [name, topic] : client.metadata().topics()) {
+    for (const auto& p : topic.partitions) {
+      auto replicas = p.replicas;
+      if (const auto m = moves.find({name, p.id}); m != moves.end()) {
+        replicas = m->second.replicas;
+        std::erase_if(replicas, [&](broker_id id) { return contains(m->second.removing, id); });
+      }
+      if (!replicas.empty()) out.push_back({name, p.id, std::move(replicas), p.in_sync});
+    }
+  }
+  return out;
+}
+
 std::vector<refused_move> ask_for_moves(net::client& client, const std::vector<partition_move>& moves,
                                         bool may_change_factor) {
   protocol::alter_partition_reassignments_request asked;

@@ -22,6 +22,12 @@ struct ongoing_move {
 };
 
 std::vector<ongoing_move> list_moves(net::client& client);
+// Refreshes the metadata of all topics and returns the reassignments that it can reflect. Metadata alone does not
+// distinguish added from removed replicas.
+std::map<topic_partition, ongoing_move> refresh_with_moves(net::client& client);
+// Refreshes the metadata and returns every partition with the replicas that it will have after its reassignment, if
+// any.
+std::vector<plan_partition> partitions_to_plan(net::client& client);
 // Starts these moves. Where `to` is empty the move that is under way is taken back. One refusal: the failure names it,
 // the others go on.
 void start_moves(context& ctx, const std::vector<partition_move>& moves);

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
+#include "kit/arguments.hpp"
 #include "kit/brokers_up.hpp"
 #include "kit/configs.hpp"
 
@@ -59,7 +60,35 @@ topic_settings throttled_replicas(const std::vector<partition_move>& moves) {
   return topics;
 }
 
+// The "PARTITION:" prefixes of the entries that name one of these brokers.
+std::set<std::string> throttled_partitions_on(const std::string& list, const broker_ids& brokers) {
+  std::set<std::string> out;
+  for (const auto& entry : split_list(list)) {
+    for (const broker_id id : brokers) {
+      if (entry.ends_with(':' + std::to_string(id.value()))) out.emplace(entry.substr(0, entry.find(':') + 1));
+    }
+  }
+  return out;
+}
+
+std::string without_throttled_partitions(const std::string& list, const std::set<std::string>& prefixes) {
+  std::string out;
+  for (const auto& entry : split_list(list)) {
+    if (prefixes.contains(std::string(entry.substr(0, entry.find(':') + 1)))) continue;
+    if (!out.empty()) out += ',';
+    out += entry;
+  }
+  return out;
+}
+
 }  // namespace
+
+std::uint64_t parse_throttle(const std::string& text) {
+  if (text.empty()) return 0;
+  const std::uint64_t bytes = need(parse_bytes(text));
+  if (bytes == 0) throw usage("--throttle must be greater than 0; omit it for no limit");
+  return bytes;
+}
 
 void limit_copying(context& ctx, broker_id id, copying what, std::optional<std::uint64_t> bytes_per_second) {
   std::vector<config_change> changes;
@@ -93,8 +122,15 @@ void throttle_beside_ongoing(context& ctx, const std::vector<partition_move>& mo
 
 void throttle_moves(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second) {
   auto& client = ctx.client();
-  const auto topics = throttled_replicas(moves);
+  auto topics = throttled_replicas(moves);
   if (topics.empty()) return;
+  std::vector<std::string> names;
+  for (const auto& [name, lists] : topics) names.push_back(name);
+  for (const auto& [name, lists] : settings_of(client, names, {leaders, followers}, false)) {
+    for (const auto& [key, list] : lists) {
+      if (list == "*") topics[name].erase(key);  // already covers every replica, and cannot be appended to
+    }
+  }
   for (const broker_id id : brokers_up(client)) limit_copying(ctx, id, copying::between_brokers, bytes_per_second);
   change_topics(client, topics, config_operation::append);
 }
@@ -127,6 +163,25 @@ void remove_throttle(context& ctx, const throttle& found) {
   for (const auto& topic : found.topics) topics[topic] = {{leaders, ""}, {followers, ""}};
   change_topics(client, topics, config_operation::remove);
   for (const broker_id id : found.brokers) limit_copying(ctx, id, copying::between_brokers, std::nullopt);
+}
+
+void remove_throttle_of(context& ctx, const broker_ids& sources) {
+  if (sources.empty()) return;
+  const auto found = find_throttle(ctx);
+  topic_settings changed;
+  bool has_other_replicas = false;
+  for (auto& [topic, lists] : settings_of(ctx.client(), found.topics, {leaders, followers}, false)) {
+    const auto partitions = throttled_partitions_on(lists[leaders], sources);
+    for (auto& [key, list] : lists) {
+      list = without_throttled_partitions(list, partitions);
+      has_other_replicas = has_other_replicas || !list.empty();
+    }
+    if (!partitions.empty()) changed[topic] = lists;
+  }
+  for (const broker_id id : found.brokers) {
+    if (!has_other_replicas || contains(sources, id)) limit_copying(ctx, id, copying::between_brokers, std::nullopt);
+  }
+  change_topics(ctx.client(), changed, config_operation::set);
 }
 
 }  // namespace jackdaw::cli

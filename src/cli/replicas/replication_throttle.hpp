@@ -5,6 +5,9 @@
 
 namespace jackdaw::cli {
 
+// The value of --throttle in bytes per second; 0 if it is empty.
+std::uint64_t parse_throttle(const std::string& text);
+
 // Replicas that leave and replicas that come, each broker at most so many bytes per second each way.
 void throttle_moves(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second);
 
@@ -24,5 +27,8 @@ struct throttle {
 };
 throttle find_throttle(context& ctx);
 void remove_throttle(context& ctx, const throttle& found);
+// Unthrottles the partitions that were throttled with one of these brokers as a source. The other brokers keep their
+// rates only if other throttled replicas remain.
+void remove_throttle_of(context& ctx, const broker_ids& sources);
 
 }  // namespace jackdaw::cli

@@ -42,6 +42,13 @@ TEST(node_health, brokers_that_differ_in_a_setting_of_groups_are_named) {
             "Configuration mismatch between brokers for offsets.retention.minutes: 10080 on 2; 525600 on 1, 3");
 }
 
+TEST(node_health, reports_an_empty_broker_only_if_balancing_would_fill_it) {
+  const broker_id one{1}, two{2};
+  EXPECT_TRUE(placement_problems({{one, 1}, {two, 0}}, {}).empty());
+  EXPECT_STREQ(placement_problems({{one, 2}, {two, 0}}, {}).at(0).name, "broker_empty");
+  EXPECT_STREQ(placement_problems({{one, 2}, {two, 0}}, {two}).at(0).name, "broker_cordoned");
+}
+
 // What an alert's summary may look like once Prometheus has filled it in.
 std::regex pattern_of(std::string summary) {
   summary = std::regex_replace(summary, std::regex(R"(\{\{ if [^}]*\}\}[^{]*\{\{ else \}\})"), "");

@@ -51,7 +51,7 @@ TEST(partition_health, partitions_with_the_same_reason_come_together) {
   EXPECT_EQ(found[0].is, problem::under_replicated);
   EXPECT_EQ(format_partitions(found[0].partitions), "orders:0-2");
   EXPECT_EQ(found[0].why, "broker 3 is down");
-  EXPECT_TRUE(mentions(found[0].way_out, "reassign run --remove 3"));
+  EXPECT_TRUE(mentions(found[0].way_out, "cluster decommission 3"));
 }
 
 TEST(partition_health, replicas_of_a_broker_that_is_down_need_a_broker_that_has_none) {

@@ -1,0 +1,154 @@
+// jackdaw cluster decommission
+#include <algorithm>
+
+#include "cluster.hpp"
+#include "decommission_run.hpp"
+#include "decommission_survey.hpp"
+#include "jackdaw/base/counted.hpp"
+#include "kit/arguments.hpp"
+#include "replicas/cordon.hpp"
+#include "replicas/reassign.hpp"
+#include "replicas/replication_throttle.hpp"
+
+namespace jackdaw::cli {
+namespace {
+
+struct decommission_options {
+  std::vector<std::int32_t> nodes;
+  std::int32_t from_id = -1;
+  std::string throttle;
+  bool drain_only = false;
+  bool dry_run = false;
+  bool cancel = false;
+};
+
+std::int64_t replica_count(const observed_cluster& cluster, broker_id id) {
+  return std::ranges::count_if(cluster.partitions, [id](const auto& p) { return contains(p.replicas, id); });
+}
+
+std::string decommission_state(const observed_cluster& cluster, broker_id id) {
+  const auto& node = cluster.nodes.at(id);
+  if (node.is_cordoned) return "cordoned";
+  if (node.is_registered) return node.is_live ? "up" : "down";
+  if (node.is_running()) return "up";
+  return node.is_voter || replica_count(cluster, id) != 0 ? "down" : "removed";
+}
+
+void require_known_nodes(const observed_cluster& cluster, const std::vector<std::int32_t>& ids) {
+  for (const auto id : ids) {
+    if (decommission_state(cluster, broker_id{id}) != "removed") continue;
+    throw failure{exit_status::not_found,
+                  "node " + std::to_string(id) + " is unknown or already decommissioned; see: jackdaw cluster brokers"};
+  }
+}
+
+void print_decommission(const context& ctx, const observed_cluster& cluster, const broker_ids& ids,
+                        const std::vector<partition_move>& moves = {}) {
+  table nodes({{"id"}, {"state"}, {"voter"}, {"replicas"}});
+  for (const broker_id id : ids)
+    nodes.add({std::int64_t{id.value()}, decommission_state(cluster, id), cluster.nodes.at(id).is_voter,
+               replica_count(cluster, id)});
+  if (!ctx.is_json()) {
+    if (!ids.empty()) ctx.print(nodes);
+    if (moves.empty()) return;
+    context::print("\n");
+    return ctx.print(plan_table(moves));
+  }
+  protocol::json_printer json;
+  json.begin_object();
+  json.key("nodes");
+  nodes.print(json);
+  json.key("plan");
+  plan_table(moves).print(json);
+  json.end_object();
+  context::print(json);
+}
+
+void warn_of_small_quorum(const context& ctx, const observed_cluster& cluster, const decommission_goal& goal) {
+  broker_ids voters;
+  for (const auto& [id, node] : cluster.nodes) {
+    if (node.is_voter) voters.push_back(id);
+  }
+  if (std::erase_if(voters, [&](broker_id id) { return contains(goal.nodes, id); }) != 0 && voters.size() < 3)
+    ctx.note("warning: only " + counted(voters.size(), "voter") +
+             " will remain, so the quorum will tolerate no failure");
+}
+
+void cancel_decommission(context& ctx, decommission_goal goal, const decommission_options& o) {
+  auto& client = ctx.client();
+  const auto cluster = await_observation(client, goal.nodes);
+  // Other brokers are not being decommissioned, so their reassignments must continue. A broker that is down cannot
+  // report its cordon, and counts only if it was specified by ID.
+  std::erase_if(goal.nodes, [&](broker_id id) {
+    const auto& node = cluster.nodes.at(id);
+    return node.is_live ? !node.is_cordoned : !node.is_registered || o.nodes.empty();
+  });
+  for (const broker_id id : goal.nodes) {
+    if (cluster.nodes.at(id).is_live) {
+      set_cordon(ctx, id, false);
+    } else {
+      ctx.note("warning: " + format_nodes("broker", {id}) +
+               " is down and keeps any cordon; repeat this command when it is up");
+    }
+  }
+  std::vector<partition_move> reverted;
+  for (const auto& m : list_moves(client)) {
+    if (goal.includes_any(m.removing)) reverted.push_back({m.partition.first, m.partition.second, {}, {}});
+  }
+  const auto rejected = reverted.empty() ? std::vector<refused_move>() : ask_for_moves(client, reverted, true);
+  remove_throttle_of(ctx, goal.nodes);
+  for (const auto& r : rejected) {
+    if (r.why.code != protocol::error_code::no_reassignment_in_progress) throw failure(r.why);
+  }
+  ctx.note(goal.nodes.empty() ? "no cordoned brokers"
+                              : counted(reverted.size() - rejected.size(), "reassignment") +
+                                    " cancelled; to move replicas back, run: jackdaw reassign run --balance");
+  print_decommission(ctx, await_observation(client, goal.nodes), goal.nodes);
+}
+
+void decommission(context& ctx, const decommission_options& o) {
+  if (o.nodes.empty() == (o.from_id < 0)) throw usage("specify either node IDs or --from-id N");
+  if (o.cancel && (o.drain_only || o.dry_run || !o.throttle.empty()))
+    throw usage("--cancel cannot be used with --drain-only, --dry-run or --throttle");
+  const auto rate = parse_throttle(o.throttle);
+  decommission_goal goal{{}, o.drain_only};
+  for (const auto id : std::set(o.nodes.begin(), o.nodes.end())) goal.nodes.emplace_back(id);
+  if (o.nodes.empty()) goal.nodes = brokers_from(ctx.client(), broker_id{o.from_id});
+  if (goal.nodes.empty()) {
+    ctx.note("no broker has an ID of " + std::to_string(o.from_id) + " or higher");
+    return print_decommission(ctx, {}, {});
+  }
+  if (o.cancel) return cancel_decommission(ctx, goal, o);
+  const auto cluster = check_decommission(ctx, goal);
+  require_known_nodes(cluster, o.nodes);
+  warn_of_small_quorum(ctx, cluster, goal);
+  if (o.dry_run) {
+    const auto moves = next_decommission_step(cluster, goal).moves;
+    print_decommission(ctx, cluster, goal.nodes, moves);
+    return ctx.note("dry run: all checks passed; " + summary_of(ctx, moves));
+  }
+  print_decommission(ctx, run_decommission(ctx, goal, rate), goal.nodes);
+  if (o.drain_only)
+    ctx.note("no replicas remain; stop " + format_nodes("node", goal.nodes) +
+             " and repeat this command without --drain-only");
+}
+
+}  // namespace
+
+void add_cluster_decommission(command noun, context& ctx) {
+  add_verb<decommission_options>(
+      noun, ctx, "decommission", "Move all replicas off nodes and remove the nodes from the cluster",
+      [](command verb, decommission_options& o) {
+        verb.add_option("nodes", o.nodes, "IDs of the brokers or controllers to remove").delimiter(',').non_negative();
+        verb.add_option("--from-id", o.from_id, "Select every broker with this ID or a higher one").non_negative();
+        verb.add_option("--throttle", o.throttle,
+                        "Replication throttle in bytes per second per broker, removed on completion: 50M");
+        verb.add_flag("--dry-run", o.dry_run, "Run the checks and show the plan without changing anything");
+        verb.add_flag("--drain-only", o.drain_only, "Exit when the brokers are cordoned and empty");
+        verb.add_flag("--cancel", o.cancel, "Uncordon the brokers and cancel reassignments away from them");
+        verb.footer("The command reports when to stop the nodes, and waits for that. Run it again to resume.");
+      },
+      decommission);
+}
+
+}  // namespace jackdaw::cli

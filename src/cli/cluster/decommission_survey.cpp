@@ -1,0 +1,97 @@
+#include "decommission_survey.hpp"
+
+#include <charconv>
+
+#include "nodes.hpp"
+#include "quorum.hpp"
+#include "replicas/cordon.hpp"
+#include "replicas/data_directories.hpp"
+#include "replicas/reassignments.hpp"
+
+namespace jackdaw::cli {
+namespace {
+
+// Several quorum heartbeats, even with slow disks and long round trips.
+constexpr std::int64_t quorum_contact_timeout_ms = 3000;
+
+void observe_partitions(net::client& client, observed_cluster& out) {
+  const auto moves = refresh_with_moves(client);
+  for (const auto& [name, topic] : client.metadata().topics()) {
+    for (const auto& p : topic.partitions) {
+      observed_partition observed{name, p.id, p.leader, p.replicas, p.in_sync};
+      if (const auto m = moves.find({name, p.id}); m != moves.end()) {
+        observed.replicas = m->second.replicas;
+        observed.adding = m->second.adding;
+        observed.removing = m->second.removing;
+      }
+      for (const broker_id id : observed.replicas) out.nodes.try_emplace(id);
+      out.partitions.push_back(std::move(observed));
+    }
+  }
+}
+
+void observe_quorum(net::client& client, observed_cluster& out) {
+  const auto response = ask_for_quorum(client);
+  const auto& quorum = response.body.topics.front().partitions.front();
+  std::int64_t leader_time = 0;
+  for (const auto& v : quorum.current_voters) leader_time = std::max(leader_time, v.last_fetch_timestamp);
+  const auto add = [&](const auto& member) -> observed_node& {
+    auto& node = out.nodes[member.replica_id];
+    node.follows_quorum = member.last_fetch_timestamp > leader_time - quorum_contact_timeout_ms;
+    return node;
+  };
+  for (const auto& o : quorum.observers) add(o);
+  for (const auto& v : quorum.current_voters) {
+    auto& node = add(v);
+    node.is_voter = true;
+    node.directory = v.replica_directory_id;
+  }
+}
+
+void observe_settings(net::client& client, broker_id id, observed_node& node) {
+  constexpr const char* factor = "default.replication.factor";
+  constexpr const char* min_insync = "min.insync.replicas";
+  constexpr const char* auto_join = "controller.quorum.auto.join.enable";
+  const auto settings = read_cordon_settings(client, id, {factor, min_insync, auto_join});
+  const auto read = [&](const char* key, std::size_t& value) {
+    const auto& text = settings.at(key);
+    std::from_chars(text.data(), text.data() + text.size(), value);
+  };
+  read(factor, node.default_replication_factor);
+  read(min_insync, node.min_insync_replicas);
+  node.may_auto_join = settings.at(auto_join) != "false";
+  node.is_cordoned = is_cordoned(settings);
+}
+
+}  // namespace
+
+observed_cluster observe_cluster(net::client& client, const broker_ids& leaving) {
+  observed_cluster out;
+  for (const broker_id id : leaving) out.nodes.try_emplace(id);
+  observe_partitions(client, out);
+  observe_quorum(client, out);
+  for (const auto& b : list_nodes(client, node_kind::broker, true).nodes) {
+    auto& node = out.nodes[b.id];
+    node.is_registered = true;
+    node.is_live = !b.is_fenced;
+    node.rack = b.rack.value_or("");
+    if (!node.is_live) continue;
+    observe_settings(client, b.id, node);
+    if (!contains(leaving, b.id)) continue;
+    // After the settings: a broker that reports its cordon also knows every topic that was created before it.
+    for (const auto& d : directories_of_broker(client, b.id, std::nullopt)) node.stored_replicas += d.replicas.size();
+  }
+  return out;
+}
+
+broker_ids brokers_from(net::client& client, broker_id first) {
+  std::set<broker_id> all;
+  for (const auto& b : list_nodes(client, node_kind::broker, true).nodes) all.insert(b.id);
+  need(client.refresh_metadata(std::nullopt));
+  for (const auto& [name, topic] : client.metadata().topics()) {
+    for (const auto& p : topic.partitions) all.insert(p.replicas.begin(), p.replicas.end());
+  }
+  return {all.lower_bound(first), all.end()};
+}
+
+}  // namespace jackdaw::cli
