@@ -8,6 +8,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/text_lines.hpp"
 #include "recovery.hpp"
+#include "temporary_files.hpp"
 
 namespace jackdaw::log {
 
@@ -166,18 +167,6 @@ result<void> log_directory::check() const {
   if (const auto meta = disk_.identify(path_ + meta_name); !meta) return gone(meta.error().detail);
   return {};
 }
-
-namespace {
-
-bool is_own_temporary_file(std::string_view name) {
-  constexpr std::string_view own[] = {"meta.properties",  "-offset-checkpoint",  ".kafka_cleanshutdown",
-                                      "data-directories", "initial-controllers", "initial-users",
-                                      "write-check",      "replicas-in-",        "registered-broker"};
-  return name.ends_with(".tmp") &&
-         std::ranges::any_of(own, [name](std::string_view part) { return name.find(part) != std::string_view::npos; });
-}
-
-}  // namespace
 
 // Removes temporary files that a crash left while files were being replaced.
 result<void> log_directory::remove_leftovers() {
