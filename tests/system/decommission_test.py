@@ -46,7 +46,8 @@ class Decommission(unittest.TestCase):
 
     def begin(self, words, until):
         """Starts a decommission and returns its process after it has printed `until`."""
-        process = subprocess.Popen(self.command(f'cluster decommission {words}'), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        process = subprocess.Popen(self.command(f'cluster decommission {words}'), stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                   text=True)
         self.addCleanup(process.__exit__, None, None, None)
         self.addCleanup(process.kill)
         output = ''

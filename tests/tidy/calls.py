@@ -4,7 +4,8 @@ import re
 import cpp
 from tree import module_of
 
-CORES = {'base', 'metrics', 'protocol', 'log', 'raft', 'replica', 'placement', 'metadata', 'controller', 'coordinator', 'security', 'broker'}
+CORES = {'base', 'metrics', 'protocol', 'log', 'raft', 'replica', 'placement', 'metadata', 'controller', 'coordinator', 'security',
+         'broker'}
 
 IN_CORES = [
     (r'\b(system|steady|high_resolution|file|utc|tai)_clock\b', 'reads a clock: time is handed in'),

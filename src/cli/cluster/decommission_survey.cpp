@@ -52,15 +52,15 @@ void observe_settings(net::client& client, broker_id id, observed_node& node) {
   constexpr const char* factor = "default.replication.factor";
   constexpr const char* min_insync = "min.insync.replicas";
   constexpr const char* auto_join = "controller.quorum.auto.join.enable";
-  const auto settings = read_cordon_settings(client, id, {factor, min_insync, auto_join});
+  auto status = read_cordon(client, id, {factor, min_insync, auto_join});
   const auto read = [&](const char* key, std::size_t& value) {
-    const auto& text = settings.at(key);
+    const auto& text = status.settings[key];
     std::from_chars(text.data(), text.data() + text.size(), value);
   };
   read(factor, node.default_replication_factor);
   read(min_insync, node.min_insync_replicas);
-  node.may_auto_join = settings.at(auto_join) != "false";
-  node.is_cordoned = is_cordoned(settings);
+  node.may_auto_join = status.settings[auto_join] != "false";
+  node.is_cordoned = status.is_cordoned;
 }
 
 }  // namespace

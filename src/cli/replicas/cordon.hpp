@@ -9,12 +9,13 @@
 
 namespace jackdaw::cli {
 
-using broker_settings = std::map<std::string, std::string>;
+struct cordon_status {
+  bool is_cordoned = false;
+  std::map<std::string, std::string> settings;
+};
 
-// The effective values of `keys` and of the settings that is_cordoned() reads. Unset values are empty.
-broker_settings read_cordon_settings(net::client& client, broker_id id, std::vector<std::string_view> keys = {});
-// True if cordoned.log.dirs covers every log directory.
-bool is_cordoned(const broker_settings& settings);
+// Also returns the effective values of `keys`, which saves the caller a request.
+cordon_status read_cordon(net::client& client, broker_id id, std::vector<std::string_view> keys = {});
 // Omits brokers whose configuration the client cannot read.
 std::set<broker_id> cordoned_brokers(net::client& client);
 void set_cordon(context& ctx, broker_id id, bool cordoned);

@@ -2,8 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "replicas/cordon.hpp"
-
 namespace jackdaw::cli {
 namespace {
 
@@ -132,16 +130,6 @@ TEST_F(decommission_plan, removes_running_voters_if_their_shutdown_would_lose_th
     node(id).is_voter = false;
   }
   EXPECT_EQ(next({2, 3}).is, kind::await_shutdown);
-}
-
-TEST(cordon, broker_is_cordoned_only_if_all_its_directories_are) {
-  const auto with = [](const char* value) {
-    return is_cordoned({{"cordoned.log.dirs", value}, {"log.dirs", "/a,/b"}, {"log.dir", "/a"}});
-  };
-  EXPECT_TRUE(with("*"));
-  EXPECT_TRUE(with("/b, /a"));
-  EXPECT_FALSE(with("/a"));
-  EXPECT_FALSE(with(""));
 }
 
 }  // namespace
