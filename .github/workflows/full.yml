@@ -19,4 +19,7 @@ jobs:
           fetch-depth: 0  # the linter compares with the previous release
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: ./.github/actions/cache
+      - uses: azure/setup-helm@v4
+        with:
+          version: v4.2.0
       - run: .ci/full

@@ -18,6 +18,9 @@ jobs:
           fetch-depth: 0  # the linter compares with the previous release
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: ./.github/actions/cache
+      - uses: azure/setup-helm@v4
+        with:
+          version: v4.2.0
       - name: Check that the tag matches the version
         run: test "$GITHUB_REF_NAME" = "v$(cmake/version number)"
       - run: .ci/full

@@ -1,0 +1,7 @@
+apiVersion: v2
+name: jackdaw
+description: A Kafka-compatible broker with a built-in schema registry
+type: application
+version: 0.2.0
+appVersion: 0.2.0
+keywords: [kafka, streaming, schema-registry]

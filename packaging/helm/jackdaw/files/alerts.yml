@@ -1,0 +1,235 @@
+# Prometheus alert rules for Jackdaw. The `command` annotation suggests a diagnostic command, and
+# docs/operations/monitoring.md is the runbook. Every node reports the same value for cluster-wide metrics, so those are
+# aggregated with max, and per-node metrics with sum.
+groups:
+  - name: jackdaw-cluster
+    rules:
+      - alert: JackdawNoController
+        # The count is briefly 0 during an election.
+        expr: sum by (job) (kafka_controller_kafkacontroller_activecontrollercount) != 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} active controllers, expected 1"
+          description: Topic changes, leader elections and offset commits require a majority of the voters.
+          command: jackdaw quorum describe
+
+      - alert: JackdawPartitionsWithoutLeader
+        expr: max by (job) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partition{{ if ne $value 1.0 }}s{{ end }} offline (no leader)"
+          description: Clients cannot produce to or consume from these partitions.
+          command: jackdaw cluster explain
+
+      - alert: JackdawPartitionsBelowMinInSync
+        expr: sum by (job) (kafka_server_replicamanager_underminisrpartitioncount) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} partition{{ if ne $value 1.0 }}s{{ end }} below min.insync.replicas"
+          description: Writes with acks=all are rejected.
+          command: jackdaw cluster explain
+
+      - alert: JackdawPartitionsUnderReplicated
+        expr: sum by (job) (kafka_server_replicamanager_underreplicatedpartitions) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partition{{ if ne $value 1.0 }}s{{ end }} under-replicated"
+          description: A replica is offline or lagging. The remaining in-sync replicas have all committed records.
+          command: jackdaw cluster explain
+
+      - alert: JackdawPartitionsNotLedByPreferred
+        expr: max by (job) (kafka_controller_kafkacontroller_preferredreplicaimbalancecount) > 0
+        for: 1h
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $value }} partition{{ if ne $value 1.0 }}s{{ end }} not led by the preferred replica"
+          description: Leadership is unevenly distributed across brokers.
+          command: jackdaw cluster explain
+
+      - alert: JackdawReplicasFallBehind
+        # Broker failures are not counted here; the alerts above cover them.
+        expr: sum by (job) (increase(kafka_server_replicamanager_isrshrinks_total[15m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The ISR shrinks repeatedly
+          description: A disk, network or broker cannot keep up with the produce rate.
+          command: jackdaw top
+
+      - alert: JackdawUncleanElection
+        expr: sum by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[15m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Unclean leader election
+          description: An out-of-sync replica became leader. Acknowledged records may be lost.
+          command: jackdaw topic describe
+
+  - name: jackdaw-node
+    rules:
+      - alert: JackdawNodeDown
+        expr: up{job=~".*jackdaw.*"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Broker {{ $labels.instance }} is down"
+          description: The process exited or is still starting, or Prometheus cannot scrape its HTTP port.
+          command: jackdaw cluster explain
+
+      - alert: JackdawDirectoryFailed
+        expr: kafka_log_logmanager_offlinelogdirectorycount > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Log directory failed on {{ $labels.instance }}"
+          description: Its replicas are offline. Leadership moves to other in-sync replicas, if any.
+          command: jackdaw cluster explain
+
+      - alert: JackdawSyncFails
+        expr: increase(jackdaw_log_flush_failures_total[15m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A disk on {{ $labels.instance }} failed an fsync"
+          description: The affected logs reject writes until the broker has verified them.
+          command: jackdaw cluster explain
+
+      - alert: JackdawDiskNearlyFull
+        expr: 1 - jackdaw_log_directory_free_bytes / jackdaw_log_directory_size_bytes > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Disk nearly full: {{ $labels.directory }} on {{ $labels.instance }}
+            is {{ $value | humanizePercentage }} full
+          description: The broker rejects writes when the disk is full.
+          command: jackdaw cluster log-dirs
+
+      - alert: JackdawDiskFull
+        expr: 1 - jackdaw_log_directory_free_bytes / jackdaw_log_directory_size_bytes > 0.95
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            Disk nearly full: {{ $labels.directory }} on {{ $labels.instance }}
+            is {{ $value | humanizePercentage }} full
+          description: The broker rejects writes when the disk is full.
+          command: jackdaw cluster log-dirs
+
+      - alert: JackdawLogsNotCompacted
+        expr: jackdaw_uncompactable_logs > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} log{{ if ne $value 1.0 }}s{{ end }} on {{ $labels.instance }} cannot be compacted"
+          description: These logs keep growing until the cause is fixed.
+          command: jackdaw log explain
+
+      - alert: JackdawCertificateEnds
+        expr: jackdaw_certificate_expiry_seconds - time() < 30 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            TLS certificate of listener {{ $labels.listener }} on {{ $labels.instance }}
+            {{ if lt $value 0.0 }}has expired{{ else }}expires in {{ $value | humanizeDuration }}{{ end }}
+          description: Clients reject an expired certificate. Replace the file; it is reloaded within seconds.
+          command: jackdaw cluster explain
+
+      - alert: JackdawProduceSlow
+        # Fetch is excluded because its latency includes waiting for new records.
+        expr: kafka_network_requestmetrics_totaltimems{request="Produce", quantile="0.99"} > 500
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: p99 produce latency is {{ $value | humanize }} ms"
+          description: Check disk latency, follower lag and CPU usage.
+          command: jackdaw top
+
+      - alert: JackdawProduceFailures
+        expr: rate(kafka_server_brokertopicmetrics_failedproducerequests_total{topic=""}[5m]) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} rejects {{ $value | humanize }} batches per second"
+          description: Possible causes are invalid records, too few in-sync replicas and disk errors.
+          command: jackdaw cluster explain
+
+      - alert: JackdawBusy
+        expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent < 0.1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is idle only {{ $value | humanizePercentage }} of the time"
+          description: Add CPU cores or move partition leaders to other brokers.
+          command: jackdaw top
+
+      - alert: JackdawMemoryShort
+        expr: sum by (job, instance, kind) (rate(jackdaw_memory_refusals_total[5m])) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has exhausted its memory budget for {{ $labels.kind }}"
+          description: Requests are delayed or rejected. See docs/operations/resource-limits.md.
+          command: jackdaw top
+
+      - alert: JackdawFilesShort
+        expr: process_open_fds{job=~".*jackdaw.*"} / process_max_fds{job=~".*jackdaw.*"} > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its file descriptors in use"
+          description: New connections block at the limit. Raise the hard limit (ulimit -Hn, LimitNOFILE).
+          command: jackdaw top
+
+      - alert: JackdawLoginsRefused
+        expr: rate(jackdaw_login_failures_total[5m]) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $value | humanize }} authentication failures per second
+            on {{ $labels.listener }} on {{ $labels.instance }}
+          description: Outdated credentials or password guessing. The server log lists the client addresses.
+          command: jackdaw user list
+
+  - name: jackdaw-consumers
+    rules:
+      - alert: JackdawConsumerLag
+        expr: max by (job, consumergroup, topic) (jackdaw_consumergroup_lag_seconds) > 300
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.consumergroup }} is {{ $value | humanizeDuration }} behind on {{ $labels.topic }}"
+          command: "jackdaw group offsets {{ $labels.consumergroup }}"
+
+      - alert: JackdawConsumerStandsStill
+        # Lag in records also counts transaction markers and expired records; lag in seconds doesn't.
+        expr: |
+          max by (job, consumergroup, topic) (kafka_consumergroup_lag_sum) > 0
+            unless max by (job, consumergroup, topic) (jackdaw_consumergroup_lag_seconds) == 0
+            unless max by (job, consumergroup, topic) (kafka_consumergroup_current_offset_sum)
+              > max by (job, consumergroup, topic) (kafka_consumergroup_current_offset_sum offset 15m)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.consumergroup }} has {{ $value | humanize }} records of lag on {{ $labels.topic }}
+            and is not committing offsets
+          command: "jackdaw group explain {{ $labels.consumergroup }}"
+
+      - alert: JackdawDeadLetters
+        # Matches the conventions of Jackdaw (dlq.orders), Kafka Connect (orders-dlq) and Spring (orders.DLT).
+        # A topic has no series before its first record, so the second clause detects new series.
+        expr: |
+          sum by (job, topic) (
+            increase(kafka_server_brokertopicmetrics_messagesin_total{topic=~"(?i)dl[qt][._-].+|.+[._-]dl[qt]"}[15m])
+          ) > 0
+          or sum by (job, topic) (
+            kafka_server_brokertopicmetrics_messagesin_total{topic=~"(?i)dl[qt][._-].+|.+[._-]dl[qt]"}
+              unless kafka_server_brokertopicmetrics_messagesin_total offset 15m
+          ) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanize }} dead-letter records were written to {{ $labels.topic }}"
+          command: "jackdaw consume {{ $labels.topic }} --from-beginning"

@@ -1,0 +1,45 @@
+{{- define "jackdaw.shellQuote" -}}
+'{{ replace "'" "'\\''" . }}'
+{{- end }}
+
+{{/* The commands that run after every install, upgrade and rollback. Each is idempotent. */}}
+{{- define "jackdaw.provision" -}}
+{{- $count := int .Values.brokers.count -}}
+cub kafka-ready {{ $count }} 240
+# A failed scale-in leaves brokers cordoned.
+jackdaw cluster decommission --cancel {{ until $count | join " " }}
+jackdaw cluster decommission --from-id {{ $count }} --throttle {{ include "jackdaw.text" .Values.jobs.drainThrottle }}
+# The cluster stores this setting, and the stored value overrides the properties files.
+jackdaw config set broker default min.insync.replicas={{ get (include "jackdaw.config" . | fromYaml) "min.insync.replicas" | int }}
+{{- range .Values.topics }}
+{{- $settings := list }}
+{{- range $key, $value := include "jackdaw.flatten" (list "" .config) | fromYaml }}
+{{- $settings = append $settings (include "jackdaw.shellQuote" (print $key "=" $value)) }}
+{{- end }}
+jackdaw topic create {{ .name }} --if-not-exists
+  {{- with .partitions }} --partitions {{ int . }}{{ end }}
+  {{- with .replicationFactor }} --replicas {{ int . }}{{ end }}
+  {{- range $settings }} --config {{ . }}{{ end }}
+{{- if $settings }}
+jackdaw topic alter {{ .name }}{{ range $settings }} --set {{ . }}{{ end }}
+{{- end }}
+{{- end }}
+{{- range $user := .Values.users }}
+jackdaw user add {{ .name }} --password-file /etc/jackdaw/auth/{{ .name }}
+{{- range .acls }}
+jackdaw acl add {{ $user.name }} {{ join " " .operations }}
+  {{- range $field, $value := omit . "operations" }}
+    {{- if $value }} --{{ kebabcase $field }}{{ end }}
+    {{- if kindIs "string" $value }}={{ include "jackdaw.shellQuote" $value }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- if and $.Values.auth.authorization (eq .name $.Values.metrics.serviceMonitor.user) }}
+jackdaw acl add {{ .name }} describe --cluster
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The checksum prevents a kubelet with a stale ConfigMap from running the previous release's commands. */}}
+{{- define "jackdaw.provisionFile" -}}
+provision-{{ include "jackdaw.provision" . | sha256sum | trunc 8 }}.sh
+{{- end }}

@@ -1,0 +1,134 @@
+{{/* The properties files. Nothing here may depend on brokers.count, or scaling would restart every pod. */}}
+
+{{/* Helm reads numbers as floats and would print 8.64e+07. */}}
+{{- define "jackdaw.text" -}}
+{{ if kindIs "string" . }}{{ . }}{{ else if kindIs "slice" . }}{{ join "," . }}{{ else }}{{ toJson . }}{{ end }}
+{{- end }}
+
+{{/* A YAML map of strings. `--set config.num.partitions=3` yields nested maps, whose keys are joined again. */}}
+{{- define "jackdaw.flatten" -}}
+{{- $prefix := first . }}
+{{- range $key, $value := last . }}
+{{- if kindIs "map" $value }}
+{{- include "jackdaw.flatten" (list (print $prefix $key ".") $value) }}
+{{- else if not (kindIs "invalid" $value) }}
+{{ print $prefix $key | quote }}: {{ include "jackdaw.text" $value | quote }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* `config`, over the chart's defaults. */}}
+{{- define "jackdaw.config" -}}
+default.replication.factor: "{{ min 3 .Values.controllers.count }}"
+min.insync.replicas: "{{ min 2 .Values.controllers.count }}"
+jackdaw.auto.balance.enable: "true"
+jackdaw.config.strict: "true"
+jackdaw.schema.registry.listeners: {{ include "jackdaw.scheme" . }}://:8081
+{{- if .Values.auth.existingSecret }}
+sasl.enabled.mechanisms: SCRAM-SHA-512,SCRAM-SHA-256,PLAIN
+{{- end }}
+{{- include "jackdaw.flatten" (list "" .Values.config) }}
+{{- end }}
+
+{{- define "jackdaw.providers" -}}
+config.providers=directory,env
+config.providers.directory.class=org.apache.kafka.common.config.provider.DirectoryConfigProvider
+config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider
+{{- end }}
+
+{{- define "jackdaw.adminPassword" -}}
+"${directory:/etc/jackdaw/auth:admin}"
+{{- end }}
+
+{{- define "jackdaw.adminLogin" -}}
+org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password={{ include "jackdaw.adminPassword" . }}
+{{- end }}
+
+{{- define "jackdaw.voters" -}}
+{{- $pool := include "jackdaw.pools" . | fromYamlArray | last }}
+{{- range until (int .Values.controllers.count) }}
+{{- if . }},{{ end }}
+{{- add $pool.firstId . }}@{{ include "jackdaw.name" $ }}{{ $pool.suffix }}-{{ . }}.{{ include "jackdaw.domain" $ }}:9093
+{{- end }}
+{{- end }}
+
+{{- define "jackdaw.serverProperties" -}}
+{{- $ := .root }}
+{{- $v := $.Values }}
+{{- $ordinal := .ordinal }}
+{{- $isBroker := eq .pool.component "broker" }}
+{{- $host := printf "%s%s-%d.%s" (include "jackdaw.name" $) .pool.suffix $ordinal (include "jackdaw.domain" $) }}
+{{- $protocol := include "jackdaw.protocol" $ }}
+{{- $config := include "jackdaw.config" $ | fromYaml }}
+{{- $roles := list }}
+{{- $listeners := list }}
+{{- if $isBroker }}
+  {{- $roles = list "broker" }}
+  {{- $listeners = list "CLIENT://:9092" "INTERNAL://:9091" }}
+  {{- if $v.external.type }}{{ $listeners = append $listeners "EXTERNAL://:9094" }}{{ end }}
+{{- else }}
+  {{- $_ := set $config "jackdaw.schema.registry.listeners" "" }}
+{{- end }}
+{{- if or (not $isBroker) (and (not $v.controllers.dedicated) (lt $ordinal (int $v.controllers.count))) }}
+  {{- $roles = append $roles "controller" }}
+  {{- $listeners = append $listeners "CONTROLLER://:9093" }}
+{{- end -}}
+node.id={{ add .pool.firstId $ordinal }}
+process.roles={{ join "," $roles }}
+jackdaw.cluster.id={{ include "jackdaw.clusterId" $ }}
+log.dirs=/var/lib/kafka/data
+controller.quorum.voters={{ include "jackdaw.voters" $ }}
+controller.listener.names=CONTROLLER
+listeners={{ join "," $listeners }}
+listener.security.protocol.map={{ replace "*" $protocol "CLIENT:*,INTERNAL:*,EXTERNAL:*,CONTROLLER:*" }}
+jackdaw.http.listeners={{ include "jackdaw.scheme" $ }}://:9644
+{{ include "jackdaw.providers" $ }}
+{{- if $isBroker }}
+inter.broker.listener.name=INTERNAL
+advertised.listeners=CLIENT://{{ $host }}:9092,INTERNAL://{{ $host }}:9091
+  {{- if $v.external.type }},EXTERNAL://{{ include "jackdaw.externalAddress" (list $ $ordinal) }}{{ end }}
+{{- if $v.rack.podLabel }}
+broker.rack=${directory:/etc/jackdaw/pod:rack-label}
+{{- else if $v.rack.names }}
+broker.rack={{ index $v.rack.names (mod $ordinal (len $v.rack.names)) }}
+{{- end }}
+{{- end }}
+{{- if $v.tls.existingSecret }}
+ssl.keystore.location=/etc/jackdaw/tls
+ssl.truststore.location=/etc/jackdaw/tls/ca.crt
+listener.name.http.ssl.client.auth=none
+{{- end }}
+{{- if $v.auth.existingSecret }}
+{{- /* The inter-node listeners accept only admin, so that other users cannot act as a node. */}}
+sasl.mechanism.inter.broker.protocol=PLAIN
+sasl.mechanism.controller.protocol=PLAIN
+listener.name.internal.sasl.enabled.mechanisms=PLAIN
+listener.name.controller.sasl.enabled.mechanisms=PLAIN
+{{- range append $listeners "CONTROLLER://:9093" | uniq }}
+listener.name.{{ splitList ":" . | first | lower }}.plain.sasl.jaas.config=
+  {{- include "jackdaw.adminLogin" $ }} user_admin={{ include "jackdaw.adminPassword" $ }};
+{{- end }}
+{{- if $v.auth.authorization }}
+authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+{{- $_ := set $config "super.users" (list "User:admin" (get $config "super.users") | compact | join ";") }}
+{{- end }}
+{{- end }}
+{{- range $key, $value := $config }}
+{{ $key }}={{ $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}
+{{- end }}
+{{- end }}
+
+{{- define "jackdaw.clientProperties" -}}
+bootstrap.servers={{ include "jackdaw.host" . }}:9092
+security.protocol={{ include "jackdaw.protocol" . }}
+{{- if .Values.tls.existingSecret }}
+ssl.truststore.type=PEM
+ssl.truststore.location=/etc/jackdaw/tls/ca.crt
+ssl.keystore.location=/etc/jackdaw/tls
+{{- end }}
+{{- if .Values.auth.existingSecret }}
+{{ include "jackdaw.providers" . }}
+sasl.mechanism=PLAIN
+sasl.jaas.config={{ include "jackdaw.adminLogin" . }};
+{{- end }}
+{{- end }}

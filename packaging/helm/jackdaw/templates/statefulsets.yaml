@@ -1,0 +1,103 @@
+{{- $v := .Values }}
+{{- $scheme := include "jackdaw.scheme" . | upper }}
+{{- range include "jackdaw.pools" . | fromYamlArray }}
+{{- $isBroker := eq .component "broker" }}
+{{- $selector := set (include "jackdaw.selector" $ | fromYaml) "app.kubernetes.io/component" .component }}
+{{- /* The other pods' files follow from the first one, the rack names and the external host. */}}
+{{- $settings := include "jackdaw.serverProperties" (dict "root" $ "pool" . "ordinal" 0) }}
+{{- $checksum := list $settings (and $isBroker (list $v.rack.names $v.external.host)) | toJson | sha256sum }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  {{- include "jackdaw.metadata" (list $ .suffix) | nindent 2 }}
+spec:
+  replicas: {{ .values.count }}
+  serviceName: {{ include "jackdaw.name" $ }}{{ .suffix }}-headless
+  # No pod is ready without a quorum. Updates still replace one pod at a time.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{ toJson $selector }}
+  template:
+    metadata:
+      labels: {{ merge (dict) $selector $v.podLabels | toJson }}
+      annotations: {{ merge (dict "checksum/config" $checksum) $v.podAnnotations | toJson }}
+    spec:
+      {{- include "jackdaw.podSpec" (dict "root" $ "values" .values) | nindent 6 }}
+        {{- if and $isBroker $v.rack.podLabel }}
+        - name: pod
+          downwardAPI:
+            items: [{path: rack-label, fieldRef: {fieldPath: "metadata.labels['{{ $v.rack.podLabel }}']"}}]
+        {{- end }}
+        {{- range $v.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
+      {{- range $field, $value := pick $v "terminationGracePeriodSeconds" "priorityClassName" "serviceAccountName" }}
+      {{- with $value }}
+      {{ $field }}: {{ toJson . }}
+      {{- end }}
+      {{- end }}
+      {{- with .values.affinity }}
+      affinity: {{ toJson . }}
+      {{- end }}
+      topologySpreadConstraints:
+        {{- range $key, $action := $v.topologySpread }}
+        - topologyKey: {{ $key }}
+          maxSkew: 1
+          whenUnsatisfiable: {{ $action }}
+          labelSelector:
+            matchLabels: {{ toJson $selector }}
+        {{- end }}
+      containers:
+        - {{ include "jackdaw.container" $ | indent 10 | trim }}
+            - {name: data, mountPath: /var/lib/kafka/data}
+            {{- if and $isBroker $v.rack.podLabel }}
+            - {name: pod, mountPath: /etc/jackdaw/pod, readOnly: true}
+            {{- end }}
+            {{- range $v.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
+          command: [jackdawd, /etc/jackdaw/config/$(POD_NAME).properties]
+          resources: {{ toJson .values.resources }}
+          env:
+            - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: NODE_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
+            - {name: JACKDAW_CONFIG, value: /etc/jackdaw/config/client.properties}
+            {{- range $v.extraEnv }}
+            - {{ toJson . }}
+            {{- end }}
+          ports:
+            - {name: metrics, containerPort: 9644}
+            {{- if $isBroker }}
+            - {name: client, containerPort: 9092}
+            - {name: registry, containerPort: 8081}
+            {{- end }}
+          readinessProbe:
+            httpGet: {path: /readyz/in-sync, port: metrics, scheme: {{ $scheme }}}
+            periodSeconds: 1
+            timeoutSeconds: 5
+          livenessProbe:
+            httpGet: {path: /healthz, port: metrics, scheme: {{ $scheme }}}
+            initialDelaySeconds: 60
+            timeoutSeconds: 10
+            failureThreshold: 6
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: {requests: {storage: {{ .values.storage.size }}}}
+        {{- with .values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  {{- include "jackdaw.metadata" (list $ .suffix) | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{ toJson $selector }}
+{{- end }}

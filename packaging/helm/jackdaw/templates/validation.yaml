@@ -1,0 +1,92 @@
+{{- /* Rejects invalid combinations of values. values.schema.json checks individual values. Renders nothing. */}}
+{{- $v := .Values }}
+{{- $brokers := int $v.brokers.count }}
+{{- $controllers := int $v.controllers.count }}
+{{- $config := include "jackdaw.config" . | fromYaml }}
+{{- $factor := get $config "default.replication.factor" | int }}
+{{- $minIsr := get $config "min.insync.replicas" | int }}
+
+{{- if not (regexMatch "^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$" (include "jackdaw.name" .)) }}
+  {{- fail "The name must be a DNS label of at most 40 characters that starts with a letter: set fullnameOverride" }}
+{{- end }}
+{{- if and (not $v.controllers.dedicated) (lt $brokers $controllers) }}
+  {{- fail "brokers.count must be at least controllers.count. For a single node, set both to 1" }}
+{{- end }}
+{{- if and (eq $controllers 1) (or $v.controllers.dedicated (gt $brokers 1)) }}
+  {{- fail "controllers.count=1 is only for a single node: losing that controller's volume would start a new cluster" }}
+{{- end }}
+{{- if or (lt $factor 1) (gt $factor $brokers) }}
+  {{- fail (printf "config: default.replication.factor must be between 1 and brokers.count (%d)" $brokers) }}
+{{- end }}
+{{- if or (lt $minIsr 1) (gt $minIsr $factor) }}
+  {{- fail (printf "config: min.insync.replicas must be between 1 and default.replication.factor (%d)" $factor) }}
+{{- end }}
+
+{{- $managed := dict
+  `(node|broker)\.id|process\.roles` "brokers and controllers"
+  `controller\.(listener\.names|quorum\.(voters|bootstrap\.servers))` "controllers"
+  `(advertised\.|jackdaw\.http\.)?listeners|listener\.security\.protocol\.map` "external, tls and auth"
+  `inter\.broker\.listener\.name|security\.inter\.broker\.protocol` "tls and auth"
+  `ssl\.(key|trust)store\.location` "tls.existingSecret"
+  `sasl\.mechanism\..*\.protocol|listener\.name\.(internal|controller)\..*sasl\..*` "auth"
+  `.*plain\.sasl\.jaas\.config` "users"
+  `authorizer\.class\.name` "auth.authorization"
+  `(metadata\.)?log\.dirs?` "brokers.storage"
+  `config\.providers` "the predefined providers, directory and env"
+  `jackdaw\.cluster\.id` "clusterId"
+  `broker\.rack` "rack" }}
+{{- range $key, $value := $config }}
+  {{- range $pattern, $alternative := $managed }}
+    {{- if regexMatch (printf "^(%s)$" $pattern) $key }}
+      {{- fail (printf "config: %s is managed by the chart. Use %s" $key $alternative) }}
+    {{- end }}
+  {{- end }}
+  {{- if and (regexMatch `\.(password|secret|secret\.key|keystore\.key)$` $key) (not (hasPrefix "${" $value)) }}
+    {{- fail (printf "config: %s would be stored in a ConfigMap. Use ${env:NAME} and define NAME in extraEnv" $key) }}
+  {{- end }}
+{{- end }}
+{{- if and $v.auth.existingSecret (not (contains "PLAIN" (get $config "sasl.enabled.mechanisms"))) }}
+  {{- fail "config: sasl.enabled.mechanisms must include PLAIN, which the admin user needs" }}
+{{- end }}
+
+{{- range $v.topics }}
+  {{- if gt (int .replicationFactor) $brokers }}
+    {{- fail (printf "topics: the replicationFactor of %s exceeds brokers.count (%d)" .name $brokers) }}
+  {{- end }}
+{{- end }}
+{{- if and $v.users (not $v.auth.existingSecret) }}
+  {{- fail "users requires auth.existingSecret, which holds their passwords" }}
+{{- end }}
+{{- $users := list }}
+{{- range $v.users }}
+  {{- $users = append $users .name }}
+  {{- if eq .name "admin" }}
+    {{- fail "users: admin is the built-in super user and must not be listed" }}
+  {{- end }}
+  {{- if and .acls (not $v.auth.authorization) }}
+    {{- fail (printf "users: the ACLs of %s require auth.authorization=true" .name) }}
+  {{- end }}
+{{- end }}
+{{- if and $v.metrics.serviceMonitor.enabled $v.auth.existingSecret (not (has $v.metrics.serviceMonitor.user $users)) }}
+  {{- fail "metrics.serviceMonitor.user must be one of users, because metrics require authentication" }}
+{{- end }}
+
+{{- with $v.external }}
+  {{- if and .host (not .type) }}
+    {{- fail "external.host requires external.type" }}
+  {{- end }}
+  {{- if and (eq .type "LoadBalancer") (not (contains "{id}" .host)) (or (gt $brokers 1) (not .host)) }}
+    {{- fail "external.type=LoadBalancer requires an external.host for each broker, such as kafka-{id}.example.com" }}
+  {{- end }}
+  {{- if and .loadBalancerSourceRanges (ne .type "LoadBalancer") }}
+    {{- fail "external.loadBalancerSourceRanges requires external.type=LoadBalancer" }}
+  {{- end }}
+{{- end }}
+{{- if and $v.rack.podLabel $v.rack.names }}
+  {{- fail "rack.podLabel and rack.names cannot be combined" }}
+{{- end }}
+{{- with $v.networkPolicy }}
+  {{- if and (or .clients .external .metrics) (not .enabled) }}
+    {{- fail "networkPolicy lists peers, which have no effect without networkPolicy.enabled=true" }}
+  {{- end }}
+{{- end }}

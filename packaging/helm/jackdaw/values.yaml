@@ -1,0 +1,135 @@
+# See docs/install/kubernetes.md. Values marked "fixed" cannot be changed by an upgrade.
+
+image:
+  repository: jackdaw
+  tag: latest
+  pullPolicy: IfNotPresent
+  pullSecrets: []  # Secret names
+
+# Name of the bootstrap Service and prefix of all other names. Default: the release name. Fixed.
+fullnameOverride: ""
+clusterDomain: cluster.local
+# Default: derived from the namespace, the name and the controller layout. Fixed.
+clusterId: ""
+
+brokers:
+  count: 3
+  # A node derives its shard count and memory budgets from the limits.
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 2Gi}
+  storage:  # fixed
+    size: 10Gi
+    className: ""  # default: the default StorageClass
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+
+controllers:
+  # 3, 5 or 7; or 1 for a single-node cluster. Fixed.
+  count: 3
+  # If false, the first brokers are also the controllers. Fixed.
+  dedicated: false
+  # The remaining values apply only to dedicated controllers.
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 2Gi}
+  storage:  # fixed
+    size: 5Gi
+    className: ""
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+
+# Server settings for all nodes, such as `log.retention.hours: 72`.
+config: {}
+
+tls:
+  # A Secret with tls.key, tls.crt and ca.crt. Enables TLS on every port. Whether it is set is fixed.
+  existingSecret: ""
+
+auth:
+  # A Secret with one key per user, including `admin`, whose value is the password. Enables authentication on every
+  # port. Whether it is set is fixed.
+  existingSecret: ""
+  # Whether users other than admin need ACLs.
+  authorization: true
+
+# SCRAM-SHA-512 users. An ACL has the fields of `jackdaw acl add`: operations, topic, group, transactionalId, cluster
+# and prefix.
+#   - name: alice
+#     acls:
+#       - {operations: [produce, consume], topic: orders, group: billing}
+users: []
+
+#   - {name: orders, partitions: 6, replicationFactor: 3, config: {retention.ms: 86400000}}
+topics: []
+
+# A Service per broker for clients outside Kubernetes. In `host` and `annotations`, {id} stands for the broker ID.
+external:
+  # NodePort, LoadBalancer or PortForward
+  type: ""
+  # The advertised host. Default: the Kubernetes node's IP address for NodePort, and localhost for PortForward.
+  host: ""
+  # Broker N advertises firstPort + N. A load balancer always uses port 9094.
+  firstPort: 30092
+  annotations: {}
+  loadBalancerSourceRanges: []
+
+# The source of broker.rack. Set at most one.
+rack:
+  # A label of the broker's pod, such as topology.kubernetes.io/zone.
+  podLabel: ""
+  # Assigned to brokers in round-robin order. This does not affect scheduling.
+  names: []
+
+# For each node label, what the scheduler does if it cannot spread pods evenly: ScheduleAnyway or DoNotSchedule.
+# Add topology.kubernetes.io/zone only if your nodes have it: the scheduler ignores nodes that lack a listed label.
+topologySpread:
+  kubernetes.io/hostname: ScheduleAnyway
+
+# These objects require the Prometheus Operator.
+metrics:
+  labels: {}  # for the selectors of your Prometheus
+  serviceMonitor:
+    enabled: false
+    interval: 30s
+    user: ""  # with authentication: one of `users`, which is granted Describe on the cluster
+  prometheusRule:
+    enabled: false
+
+# Restricts the inter-broker and controller ports to the nodes. The lists contain NetworkPolicy peers; an empty list
+# allows all sources.
+networkPolicy:
+  enabled: false
+  clients: []  # ports 9092 and 8081
+  external: []  # port 9094
+  metrics: []  # port 9644
+
+# Broker and controller pods
+podLabels: {}
+podAnnotations: {}
+priorityClassName: ""
+serviceAccountName: ""
+terminationGracePeriodSeconds: 60
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# Hook and test pods
+jobs:
+  # Replication throttle for draining brokers before a scale-in, in bytes per second.
+  drainThrottle: 50M
+  podAnnotations: {}
+  resources:
+    requests: {cpu: 10m, memory: 32Mi}
+    limits: {memory: 512Mi}
+
+# All pods. Set the three IDs to null if the platform assigns them, as OpenShift does.
+podSecurityContext:
+  runAsUser: 1000
+  runAsGroup: 1000
+  fsGroup: 1000
+  fsGroupChangePolicy: OnRootMismatch
+  runAsNonRoot: true
+  seccompProfile: {type: RuntimeDefault}

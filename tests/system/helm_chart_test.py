@@ -1,0 +1,216 @@
+#!/usr/bin/env python3
+"""Renders the Helm chart, and runs its properties files and scripts with local processes. Needs no Kubernetes."""
+import base64
+import http.client
+import json
+import os
+import pathlib
+import re
+import shutil
+import ssl
+import tempfile
+import unittest
+
+from broker import BIN, ROOT, Broker, free_port
+from helm_release import CHART, CommandFailed, run
+
+HELM = shutil.which('helm', path=f'{ROOT}/build/tools/helm/bin:{os.environ["PATH"]}')
+TOPICS = [{'name': 'orders', 'partitions': 2, 'config': {'retention.ms': 86_400_000, 'cleanup.policy': ['compact', 'delete']}}]
+EVERYTHING = {
+    'controllers': {'dedicated': True}, 'tls': {'existingSecret': 'tls'}, 'auth': {'existingSecret': 'passwords'},
+    'external': {'type': 'NodePort'}, 'rack': {'names': ['a', 'b']}, 'topics': TOPICS, 'networkPolicy': {'enabled': True},
+    'users': [{'name': 'alice', 'acls': [{'operations': ['consume'], 'topic': 'ord', 'group': "it's $1", 'prefix': True},
+                                         {'operations': ['write'], 'transactionalId': '*', 'prefix': False}]}],
+    'metrics': {'labels': {'a': 'b'}, 'serviceMonitor': {'enabled': True, 'user': 'alice'}, 'prometheusRule': {'enabled': True}}}
+INVALID = {
+    'replicaCount=3': 'replicaCount',
+    'controllers.count=2': 'count',
+    'fullnameOverride=a.b': 'DNS label',
+    'brokers.count=2': 'at least controllers.count',
+    'controllers.count=1': 'only for a single node',
+    'controllers.dedicated=true,brokers.count=2': 'default.replication.factor must',
+    'config.min.insync.replicas=4': 'min.insync.replicas must',
+    r'config.advertised\.listeners=x': 'managed by the chart',
+    'config.ssl.key.password=x': 'stored in a ConfigMap',
+    'topics[0].name=t,topics[0].replicationFactor=4': 'exceeds brokers.count',
+    'users[0].name=alice': 'requires auth.existingSecret',
+    'auth.existingSecret=s,users[0].name=admin': 'built-in super user',
+    'auth.existingSecret=s,config.sasl.enabled.mechanisms=SCRAM-SHA-512': 'must include PLAIN',
+    'auth.existingSecret=s,metrics.serviceMonitor.enabled=true': 'must be one of users',
+    'external.type=LoadBalancer,external.host=kafka.example.com': 'for each broker',
+    'external.host=kafka.example.com': 'requires external.type',
+    'rack.podLabel=zone,rack.names={a}': 'cannot be combined',
+    'networkPolicy.clients[0].podSelector.matchLabels.a=b': 'networkPolicy.enabled=true'}
+
+
+def template(values, *options):
+    return run(HELM, 'template', 'jackdaw', CHART, '--namespace=default', '--values=-', *options, text=json.dumps(values))
+
+
+def render(values):
+    """The objects by KIND/NAME. Python has no YAML parser, so a one-line chart converts them to JSON."""
+    with tempfile.TemporaryDirectory() as directory:
+        chart = pathlib.Path(directory)
+        (chart / 'templates').mkdir()
+        (chart / 'Chart.yaml').write_text('{apiVersion: v2, name: json, version: 1.0.0}')
+        (chart / 'templates/json').write_text('{{ range .Values.documents }}\n---\n{{ fromYaml . | toJson }}{{ end }}')
+        output = run(HELM, 'template', chart, '--values=-', text=json.dumps({'documents': template(values).split('\n---\n')}))
+    objects = [json.loads(line) for line in output.splitlines() if line.startswith('{"')]
+    return {f'{o["kind"]}/{o["metadata"]["name"]}': o for o in objects}
+
+
+class Sources(unittest.TestCase):
+    def test_alert_rules_are_up_to_date(self):
+        # Helm reads only files inside the chart, and a symbolic link would break a copied chart.
+        source, generated = ROOT / 'config/monitoring/alerts.yml', CHART / 'files/alerts.yml'
+        if os.environ.get('JACKDAW_WRITE_DOCS'):
+            shutil.copy(source, generated)
+        self.assertEqual(generated.read_text(), source.read_text(), 'run this test with JACKDAW_WRITE_DOCS=1')
+
+    def test_chart_has_the_release_version(self):
+        version = run(ROOT / 'cmake/version', 'number').strip()
+        self.assertIn(f'\nversion: {version}\nappVersion: {version}\n', (CHART / 'Chart.yaml').read_text())
+
+
+@unittest.skipUnless(HELM, 'helm is not installed (docs/development/testing.md)')
+class Rendering(unittest.TestCase):
+    def test_is_deterministic(self):
+        run(HELM, 'lint', '--strict', CHART)
+        self.assertEqual(template(EVERYTHING), template(EVERYTHING))
+        for path in (CHART / 'templates').iterdir():
+            self.assertNotRegex(path.read_text(), r'\b(lookup|rand[A-Z]\w+|uuidv4|Release\.(Revision|Is\w+))\b')
+
+    def test_default_cluster_id_never_changes(self):
+        self.assertIn('jackdaw.cluster.id=23efd1cd4edec1ffd7d9dA\n', template(EVERYTHING))
+
+    def test_rejects_invalid_values(self):
+        for values, message in INVALID.items():
+            with self.subTest(values):
+                self.assertRaisesRegex(CommandFailed, '(?s)Error: .*' + message, template, {}, '--set', values)
+
+    def test_scaling_changes_no_existing_pod(self):
+        for values in {}, EVERYTHING:
+            three, five = render(values), render(values | {'brokers': {'count': 5}})
+            three['StatefulSet/jackdaw']['spec']['replicas'] = 5
+            for name in filter(lambda name: name.startswith(('StatefulSet', 'Service')), three):
+                self.assertEqual(three[name], five[name])
+            for name, text in three['ConfigMap/jackdaw']['data'].items():
+                if name.endswith('.properties'):
+                    self.assertEqual(text, five['ConfigMap/jackdaw']['data'][name])
+
+    def test_only_server_settings_restart_pods(self):
+        before = render(EVERYTHING)['StatefulSet/jackdaw']
+        self.assertEqual(before, render(EVERYTHING | {'topics': [], 'users': [{'name': 'alice'}]})['StatefulSet/jackdaw'])
+        for change in {'config': {'num.partitions': 2}}, {'rack': {'names': ['a', 'c']}}, {'external': {}}:
+            self.assertNotEqual(before, render(EVERYTHING | change)['StatefulSet/jackdaw'])
+
+    def test_settings_use_properties_syntax(self):
+        text = template({'config': {'log.retention.bytes': 10**12, 'jackdaw.auto.balance.enable': False, 'a': 'x\\y\nz'}})
+        for line in 'log.retention.bytes=1000000000000', 'jackdaw.auto.balance.enable=false', r'a=x\\y\nz':
+            self.assertIn(f' {line}\n', text)
+
+    def test_each_load_balancer_has_its_own_host(self):
+        objects = render({'external': {'type': 'LoadBalancer', 'host': 'k{id}.example.com', 'annotations': {'a': 'k{id}'}}})
+        self.assertEqual(objects['Service/jackdaw-2-external']['metadata']['annotations'], {'a': 'k2'})
+        self.assertIn('EXTERNAL://k2.example.com:9094\n', objects['ConfigMap/jackdaw']['data']['jackdaw-2.properties'])
+
+
+@unittest.skipUnless(HELM, 'helm is not installed (docs/development/testing.md)')
+class LocalProcesses(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-test-')))
+        for name in 'config', 'auth', 'tls':
+            (self.folder / name).mkdir()
+        self.ports = {}
+        self.client = self.folder / 'config/client.properties'
+        self.environment = ['env', f'PATH={BIN}:{ROOT}/docker/root/usr/bin:{os.environ["PATH"]}', f'JACKDAW_CONFIG={self.client}']
+
+    def localize(self, text, pod='jackdaw-0'):
+        """Replaces the paths and addresses in a pod's file with local ones."""
+        def address(match):
+            key = pod if match[1] in (None, 'jackdaw') else match[1], int(match[2])
+            if key not in self.ports:
+                self.ports[key] = free_port()
+            return f'127.0.0.1:{self.ports[key]}'
+
+        text = re.sub(r'(?:([\w-]+)\.default\.svc\.cluster\.local|(?<=//)|\$\{env:NODE_IP\}):(\d+)', address, text)
+        return text.replace('/etc/jackdaw', str(self.folder)).replace('/var/lib/kafka', str(self.folder / pod))
+
+    def mount(self, objects):
+        for name, text in objects['ConfigMap/jackdaw']['data'].items():
+            pod = name.removesuffix('.properties') if name.startswith('jackdaw-') else 'jackdaw-0'
+            (self.folder / 'config' / name).write_text(self.localize(text, pod))
+
+    def run_hook(self, hook):
+        command = hook['spec'].get('template', hook)['spec']['containers'][0]['command']
+        return run(*self.environment, *map(self.localize, command))
+
+    def jackdaw(self, *arguments):
+        return run(*self.environment, 'jackdaw', *arguments)
+
+    def install(self, values):
+        objects = render(values)
+        self.mount(objects)
+        nodes = [Broker(properties=path.read_text()) for path in self.folder.glob('config/jackdaw-*')]
+        for node in nodes:
+            self.addCleanup(node.__exit__)
+            node.launch()
+        for node in nodes:
+            node.said('Kafka Server started')
+        for hook in 'Job/jackdaw-provision', 'Job/jackdaw-provision', 'Pod/jackdaw-test':
+            self.run_hook(objects[hook])
+        self.assertRegex(self.jackdaw('topic', 'describe', 'orders'), 'compact,delete')
+
+    def test_single_node(self):
+        self.install({'brokers': {'count': 1}, 'controllers': {'count': 1}, 'topics': TOPICS})
+
+    def test_scale_in_drains_the_broker(self):
+        self.install({'brokers': {'count': 4}, 'topics': TOPICS})
+        self.run_hook(render({})['Job/jackdaw-prepare'])
+        self.assertRaises(CommandFailed, self.jackdaw, 'topic', 'create', 'wide', '--replicas', '4')
+        self.run_hook(render({'brokers': {'count': 4}, 'topics': TOPICS})['Job/jackdaw-provision'])
+        self.jackdaw('topic', 'create', 'wide', '--replicas', '4')
+
+    def test_other_upgrades_need_no_running_cluster(self):
+        objects = render({})
+        self.run_hook(objects['Job/jackdaw-prepare'])
+        self.mount(objects)
+        self.run_hook(render({'brokers': {'count': 5}})['Job/jackdaw-prepare'])
+        for key in 'controllers', 'tls', 'auth':
+            hook = render({key: EVERYTHING[key]})['Job/jackdaw-prepare']
+            self.assertRaisesRegex(CommandFailed, 'exited with 1:\nUpgrade rejected', self.run_hook, hook)
+
+    def http_status(self, port, path, credentials=b''):
+        context = ssl.create_default_context(cafile=self.folder / 'tls/ca.crt')
+        connection = http.client.HTTPSConnection('127.0.0.1', port, context=context, timeout=30)
+        self.addCleanup(connection.close)
+        connection.request('GET', path, headers={'Authorization': b'Basic ' + base64.b64encode(credentials)} if credentials else {})
+        return connection.getresponse().status
+
+    def test_every_port_requires_authentication(self):
+        tls = self.folder / 'tls'
+        run('openssl', 'req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-subj', '/CN=jackdaw', '-keyout', tls / 'tls.key',
+            '-out', tls / 'tls.crt', '-addext', 'subjectAltName=IP:127.0.0.1')
+        shutil.copy(tls / 'tls.crt', tls / 'ca.crt')
+        for user in 'admin', 'alice':
+            (self.folder / 'auth' / user).write_text(f'{user}-secret')
+        self.install(EVERYTHING)
+        self.assertIn("it's $1", self.jackdaw('acl', 'list'))
+        alice, anonymous = self.folder / 'alice', self.folder / 'anonymous'
+        alice.write_text(self.client.read_text().replace('admin', 'alice'))
+        anonymous.write_text(self.client.read_text().replace('SASL_SSL', 'SSL'))
+        self.assertIn('orders', self.jackdaw('--config', alice, 'topic', 'list'))
+        self.assertRaises(CommandFailed, self.jackdaw, '--config', alice, 'topic', 'delete', 'orders')
+        for (pod, port), local in self.ports.items():
+            with self.subTest(pod=pod, port=port):
+                if path := {9644: '/metrics', 8081: '/subjects'}.get(port):
+                    self.assertEqual(self.http_status(local, path), 401)
+                    self.assertEqual(self.http_status(local, path, b'alice:alice-secret'), 200)
+                elif pod.endswith('-0') and port in range(9091, 9095):
+                    client, message = (alice, '(?i)authentication') if port in (9091, 9093) else (anonymous, 'SASL')
+                    self.assertRaisesRegex(CommandFailed, message, self.jackdaw, '-b', f'127.0.0.1:{local}', '--config', client,
+                                           '--timeout', '3s', 'topic', 'list')
+
+
+if __name__ == '__main__':
+    unittest.main()
