@@ -220,8 +220,8 @@ class RecordTools(unittest.TestCase):
         self.assertEqual((sent[-1]['sent'], sent[-1]['acked']), (20, 20))
         read = events('verifiable-consumer', f'--group-id {self.name} --max-messages 20 --verbose')
         self.assertEqual(places(read, 'record_data'), places(sent, 'producer_send_success'))
-        self.assertEqual([e['name'] for e in read[:2] + read[-2:]],
-                         ['startup_complete', 'partitions_assigned', 'partitions_revoked', 'shutdown_complete'])
+        self.assertEqual([e['name'] for e in read[:2] + read[-3:]],
+                         ['startup_complete', 'partitions_assigned', 'partitions_revoked', 'shutdown_complete', 'shutdown_requested'])
         committed = {o['partition']: o['offset'] for e in read if e['name'] == 'offsets_committed' for o in e['offsets']}
         self.assertEqual(sum(committed.values()), 20)
 

@@ -22,6 +22,8 @@ class client_group {
   // Takes in what came and starts what is due, but doesn't wait for it: poll the client between two calls, for at most
   // wait(). `positions` is asked when it is time to commit. Fails when the group refuses this member for good.
   result<void> step(unique_function<group_positions()>& positions);
+  // Replaces step() while the application is busy: keeps the session alive, and defers commits, rebalances and errors.
+  void heartbeat();
   // At most `most`, less when something is due earlier.
   std::chrono::milliseconds wait(std::chrono::milliseconds most) const;
   // Commits and leaves with the next steps, also after one that failed; is_over() tells when.

@@ -50,6 +50,8 @@ class group_member {
 
   // What to do now. One thing at a time: until its on_ function, on_unreachable() or stop() it is none.
   step next(time_point now);
+  // Like next(), but only find_coordinator or heartbeat. The member keeps its partitions, so a rebalance waits for it.
+  step next_while_busy(time_point now);
   // When to ask next() again if nothing happens before; max() while an answer is awaited.
   time_point due() const;
 

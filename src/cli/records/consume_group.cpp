@@ -30,14 +30,14 @@ net::group_member_options member_options(const std::vector<std::string>& topics,
   out.session_timeout = session;
   out.heartbeat_interval = std::min(out.heartbeat_interval, session / 3);
   out.commit_interval = commit;
+  out.rebalance_timeout = std::chrono::minutes(5);  // Kafka's default max.poll.interval.ms
   return out;
 }
 
 class printing_sink : public record_sink {
  public:
   explicit printing_sink(record_printer& out) : out_(out) {}
-  void add(const read_record& r) override { out_.add(r.topic, r.partition, r.record); }
-  void flush() override { out_.flush(); }
+  void add(const read_record& r) override { out_.append(text, r.topic, r.partition, r.record); }
 
  private:
   record_printer& out_;

@@ -38,19 +38,24 @@ offsets_by_partition resolve(net::client& client, const std::string& topic, cons
   return timed;
 }
 
-void record_printer::add(std::string_view topic, partition_id partition, const protocol::record_view& record) {
+void record_printer::append(std::string& text, std::string_view topic, partition_id partition,
+                            const protocol::record_view& record) {
   const auto registered = registered_ ? registered_->read(topic, partition, record) : registered_parts();
   if (is_json_) {
-    append_json(text_, topic, partition, record, registered);
-    text_ += '\n';
+    append_json(text, topic, partition, record, registered);
+    text += '\n';
   } else if (registered.key || registered.value) {
     protocol::record_view shown = record;
     if (registered.key) shown.key = as_bytes(registered.key->json);
     if (registered.value) shown.value = as_bytes(registered.value->json);
-    format_.append(text_, topic, partition, shown);
+    format_.append(text, topic, partition, shown);
   } else {
-    format_.append(text_, topic, partition, record);
+    format_.append(text, topic, partition, record);
   }
+}
+
+void record_printer::add(std::string_view topic, partition_id partition, const protocol::record_view& record) {
+  append(text_, topic, partition, record);
   if (text_.size() >= flush_bytes) attempt([this] { flush(); });  // the last flush fails, too, then
 }
 

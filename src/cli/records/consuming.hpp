@@ -40,6 +40,8 @@ class record_printer {
       : format_(std::move(format)), is_json_(is_json), registered_(registered) {}
 
   void add(std::string_view topic, partition_id partition, const protocol::record_view& record);
+  // Formats the record without writing it.
+  void append(std::string& text, std::string_view topic, partition_id partition, const protocol::record_view& record);
   // Fails when the output takes no more, on a full disk for one.
   void flush();
 

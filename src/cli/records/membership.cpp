@@ -21,6 +21,7 @@ class classic_membership : public membership {
 
   result<void> step(unique_function<net::group_positions()>& positions) override { return group_.step(positions); }
   milliseconds wait(milliseconds most) const override { return group_.wait(most); }
+  void heartbeat() override { group_.heartbeat(); }
   void stop() override { group_.stop(); }
   bool is_over() const override { return group_.is_over(); }
   bool may_read() const override { return group_.member().may_read(); }
@@ -46,7 +47,8 @@ class heartbeat_membership : public membership {
   result<void> step(unique_function<net::group_positions()>& positions) override {
     const auto done = attempt([&] {
       if (is_stopping_) return leave(positions);
-      if (clock::now() >= next_heartbeat_) keep_alive(positions);
+      if (clock::now() >= next_heartbeat_) keep_alive();
+      if (std::exchange(is_reconcile_due_, false) && target_) reconcile(positions);
       if (clock::now() >= next_commit_) commit(positions());
     });
     if (done) return {};
@@ -55,6 +57,12 @@ class heartbeat_membership : public membership {
     next_heartbeat_ = next_commit_ = clock::now() + retry_pause;
     if (clock::now() >= session_end_) lose();
     return {};
+  }
+
+  // A permanent error recurs in step(), which reports it.
+  void heartbeat() override {
+    if (epoch_ == 0 || clock::now() < next_heartbeat_) return;
+    if (!attempt([this] { keep_alive(); })) next_heartbeat_ = clock::now() + retry_pause;
   }
 
   milliseconds wait(milliseconds most) const override {
@@ -93,7 +101,7 @@ class heartbeat_membership : public membership {
         [](const auto& body) { return body.error_code; });
   }
 
-  void keep_alive(unique_function<net::group_positions()>& positions) {
+  void keep_alive() {
     const auto answered = send_heartbeat(epoch_);
     const auto& body = answered.body;
     if (body.error_code == error_code::unknown_member_id || body.error_code == error_code::fenced_member_epoch)
@@ -105,7 +113,7 @@ class heartbeat_membership : public membership {
     session_end_ = clock::now() + options_.session_timeout;
     if (body.assignment) target_ = body.assignment->topic_partitions;
     next_heartbeat_ = clock::now() + (assigned_.empty() ? retry_pause : milliseconds(body.heartbeat_interval_ms));
-    if (target_) reconcile(positions);
+    is_reconcile_due_ = true;
   }
 
   // The next heartbeat tells what is owned, and so hands the other partitions on: their offsets are committed before.
@@ -194,6 +202,7 @@ class heartbeat_membership : public membership {
   std::string member_id_ = new_member_id();
   std::int32_t epoch_ = 0;
   bool is_stopping_ = false;
+  bool is_reconcile_due_ = false;
   std::optional<std::vector<heartbeat_response::topic_partitions_entry>> target_;  // told, and not yet owned
   std::vector<protocol::consumer_group_heartbeat_request::topic_partitions_entry> owned_;
   net::assigned_partitions assigned_;

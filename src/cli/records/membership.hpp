@@ -14,6 +14,7 @@ class membership {
 
   virtual result<void> step(unique_function<net::group_positions()>& positions) = 0;
   virtual std::chrono::milliseconds wait(std::chrono::milliseconds most) const = 0;
+  virtual void heartbeat() = 0;
   virtual void stop() = 0;
   virtual bool is_over() const = 0;
   virtual bool may_read() const = 0;

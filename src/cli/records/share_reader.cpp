@@ -1,11 +1,13 @@
 // A member of a share group (KIP-932): heartbeats, a share session with each leader, acknowledgements.
 #include <algorithm>
+#include <boost/range/adaptor/reversed.hpp>
 
 #include "groups/groups.hpp"
 #include "jackdaw/protocol/messages/share_acknowledge.hpp"
 #include "jackdaw/protocol/messages/share_fetch.hpp"
 #include "jackdaw/protocol/messages/share_group_heartbeat.hpp"
 #include "membership.hpp"
+#include "record_output.hpp"
 #include "subscription.hpp"
 
 namespace jackdaw::cli {
@@ -23,7 +25,7 @@ class share_reader {
         client_(ctx.client()),
         options_(options),
         share_(share),
-        sink_(sink),
+        output_(ctx, options, sink, [this] { keep_alive(); }),
         directory_(client_),
         wanted_(ctx, options) {}
 
@@ -46,10 +48,18 @@ class share_reader {
     std::int32_t epoch = 0;
     partition_set partitions;
   };
+  struct acquisition_locks {
+    broker_id leader;
+    std::vector<acknowledged> renewals;
+    milliseconds renewal_interval{};
+    clock::time_point next_renewal = clock::time_point::max();
+  };
   static constexpr std::int32_t last_epoch = -1;             // of a member, and of a session
   static constexpr std::uint64_t fetched_records_max = 500;  // the default of max.poll.records
 
-  bool is_enough() const { return records_ >= options_.count || unwritten_ || options_.is_stopped(); }
+  bool is_enough() const {
+    return records_ >= options_.count || unwritten_ || !output_.is_open() || options_.is_stopped();
+  }
   std::string group_name() const { return "share " + group_named(options_.member.group); }
 
   reading_end read_until_enough() {
@@ -104,6 +114,28 @@ class share_reader {
     }
     // The first partitions come with a later heartbeat, once the coordinator has made their state.
     if (!assigned_.empty()) next_heartbeat_ = clock::now() + milliseconds(body.heartbeat_interval_ms);
+  }
+
+  void keep_alive() {
+    if (clock::now() >= next_heartbeat_) keep_membership();
+    if (clock::now() < locks_.next_renewal) return;
+    locks_.next_renewal = clock::now() + locks_.renewal_interval;
+    if (!acknowledge(locks_.leader, sessions_[locks_.leader].epoch++, locks_.renewals, true)) locks_ = {};
+  }
+
+  // Without renewal (KIP-1222), the broker would redeliver the records that wait for a slow pipe.
+  void track_locks(broker_id leader, const net::answer<protocol::share_fetch_response>& response) {
+    constexpr std::int16_t first_version_with_renewal = 2;
+    locks_ = {};
+    if (response.version < first_version_with_renewal) return;
+    locks_.leader = leader;
+    locks_.renewal_interval = milliseconds(response.body.acquisition_lock_timeout_ms / 3);
+    locks_.next_renewal = clock::now() + locks_.renewal_interval;
+    for (const auto& topic : response.body.responses) {
+      for (const auto& data : topic.partitions)
+        add_verdicts(locks_.renewals, topic.topic_id, data.partition_index,
+                     uniform_verdicts(data, acknowledgement::renew));
+    }
   }
 
   std::map<broker_id, partition_set> partitions_by_leader() {
@@ -163,28 +195,24 @@ class share_reader {
       return back_off(error_code::network_exception, {});
     }
     session = {session.epoch + 1, partitions};
+    track_locks(leader, *answered);
     std::vector<acknowledged> handled;
     const partition_data* failed = nullptr;
     for (const auto& topic : answered->body.responses) {
       const auto* known = client_.metadata().topic(topic.topic_id);
+      const std::string name = known != nullptr ? known->name : "";  // a heartbeat can refresh the metadata
       for (const auto& data : topic.partitions) {
         if (data.error_code != error_code::none) failed = &data;
-        auto batches = known != nullptr ? hand_out(known->name, data) : verdicts();
-        if (batches.empty()) continue;
-        if (handled.empty() || handled.back().topic_id != topic.topic_id)
-          handled.emplace_back().topic_id = topic.topic_id;
-        auto& partition = handled.back().partitions.emplace_back();
-        partition.partition_index = data.partition_index;
-        partition.acknowledgement_batches = std::move(batches);
+        if (!name.empty()) add_verdicts(handled, topic.topic_id, data.partition_index, hand_out(name, data));
       }
     }
-    sink_.flush();
+    output_.flush();
+    release_last(handled, output_.unwritten_records());
     if (!handled.empty() && !acknowledge(leader, session.epoch++, std::move(handled))) sessions_.erase(leader);
     if (failed != nullptr) back_off(failed->error_code, failed->error_message);
   }
 
-  // A verdict for each acquired offset. An answer has whole batches, also with records that other members hold.
-  verdicts hand_out(std::string_view topic, const partition_data& data) {
+  static verdicts uniform_verdicts(const partition_data& data, acknowledgement type) {
     verdicts all;
     for (const auto& range : data.acquired_records) {
       auto& batch = all.emplace_back();
@@ -192,8 +220,40 @@ class share_reader {
       batch.last_offset = range.last_offset;
       batch.acknowledge_types.assign(
           static_cast<std::size_t>(range.last_offset.value() - range.first_offset.value() + 1),
-          static_cast<std::int8_t>(acknowledgement::gap));
+          static_cast<std::int8_t>(type));
     }
+    return all;
+  }
+
+  static void add_verdicts(std::vector<acknowledged>& topics, uuid topic, partition_id index, verdicts batches) {
+    if (batches.empty()) return;
+    if (topics.empty() || topics.back().topic_id != topic) topics.emplace_back().topic_id = topic;
+    auto& partition = topics.back().partitions.emplace_back();
+    partition.partition_index = index;
+    partition.acknowledgement_batches = std::move(batches);
+  }
+
+  // Releases the last `count` records that were accepted or rejected.
+  static void release_last(std::vector<acknowledged>& topics, std::size_t count) {
+    for (auto& topic : boost::adaptors::reverse(topics)) {
+      for (auto& partition : boost::adaptors::reverse(topic.partitions))
+        release_last(partition.acknowledgement_batches, count);
+    }
+  }
+
+  static void release_last(verdicts& batches, std::size_t& count) {
+    constexpr auto release = static_cast<std::int8_t>(acknowledgement::release);
+    for (auto& batch : boost::adaptors::reverse(batches)) {
+      for (auto& type : boost::adaptors::reverse(batch.acknowledge_types)) {
+        if (count == 0) return;
+        if (type != static_cast<std::int8_t>(acknowledgement::gap) && std::exchange(type, release) != release) --count;
+      }
+    }
+  }
+
+  // A verdict for each acquired offset. An answer has whole batches, also with records that other members hold.
+  verdicts hand_out(std::string_view topic, const partition_data& data) {
+    auto all = uniform_verdicts(data, acknowledgement::gap);
     std::size_t at = 0;
     protocol::batch_iterator batches(data.records.bytes());
     while (const auto batch = need(batches.next())) {
@@ -214,7 +274,7 @@ class share_reader {
 
   acknowledgement deliver(const read_record& record) {
     if (is_enough()) return acknowledgement::release;
-    const auto added = attempt([&] { sink_.add(record); });
+    const auto added = attempt([&] { output_.add(record); });
     ++records_;
     if (added) return share_.verdict;
     if (share_.rejects_failed) {
@@ -226,12 +286,13 @@ class share_reader {
   }
 
   // False when the session is lost.
-  bool acknowledge(broker_id leader, std::int32_t epoch, std::vector<acknowledged> topics) {
+  bool acknowledge(broker_id leader, std::int32_t epoch, std::vector<acknowledged> topics, bool is_renewal = false) {
     protocol::share_acknowledge_request request;
     request.group_id = options_.member.group;
     request.member_id = member_id_;
     request.share_session_epoch = epoch;
     request.topics = std::move(topics);
+    request.is_renew_ack = is_renewal;
     const auto answered = client_.call<protocol::share_acknowledge_response>(request, leader);
     auto code = answered ? answered->body.error_code : error_code::network_exception;
     const bool has_session = code == error_code::none;
@@ -249,7 +310,7 @@ class share_reader {
   net::client& client_;
   const reading_options& options_;
   share_options share_;
-  record_sink& sink_;
+  record_output output_;
   coordinators directory_;
   subscription wanted_;
   std::string member_id_ = new_member_id();
@@ -257,6 +318,7 @@ class share_reader {
   clock::time_point next_heartbeat_{};
   partition_set assigned_;
   std::map<broker_id, session_state> sessions_;
+  acquisition_locks locks_;  // of the records being written
   protocol::record_reader records_of_batch_;
   std::uint64_t records_ = 0;
   std::optional<failure> unwritten_;  // what the sink has failed with

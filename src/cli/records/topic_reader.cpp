@@ -6,6 +6,7 @@
 #include "groups/groups.hpp"
 #include "kit/offsets.hpp"
 #include "membership.hpp"
+#include "record_output.hpp"
 #include "subscription.hpp"
 
 namespace jackdaw::cli {
@@ -18,12 +19,20 @@ namespace {
 class topic_reader {
  public:
   topic_reader(context& ctx, const reading_options& options, record_sink& sink)
-      : ctx_(ctx), client_(ctx.client()), options_(options), sink_(sink), directory_(client_), wanted_(ctx, options) {
-    positions_ = [this] { return options_.commits == commit_policy::never ? net::group_positions() : written_; };
+      : ctx_(ctx),
+        client_(ctx.client()),
+        options_(options),
+        sink_(sink),
+        directory_(client_),
+        wanted_(ctx, options),
+        output_(ctx, options, sink, [this] { keep_alive(); }) {
+    positions_ = [this] {
+      // Positions from an earlier assignment could overwrite another member's commits.
+      const bool may_commit = options_.commits != commit_policy::never && group_->assignment_count() == seen_;
+      return may_commit ? written_ : net::group_positions();
+    };
     handler_ = [this](std::string_view topic, partition_id p, const protocol::record_view& r) {
-      const auto added = attempt([&] { sink_.add({topic, p, r, fetcher_->current_batch().timestamp_type()}); });
-      if (!added) unwritten_ = {{std::string(topic), p}, r.offset, added.error()};
-      return added && ++records_ != options_.count && !options_.is_stopped();
+      return deliver({topic, p, r, fetcher_->current_batch().timestamp_type()});
     };
   }
 
@@ -42,6 +51,28 @@ class topic_reader {
     offset at;
     failure why;
   };
+
+  struct buffered_record {
+    std::string_view topic;  // owned by the fetcher
+    partition_id partition;
+    offset at;
+  };
+
+  // False ends the round. Slow output ends it early, because commits and rebalances happen between rounds.
+  bool deliver(const read_record& r) {
+    const auto added = attempt([&] { output_.add(r); });
+    if (!added) unwritten_ = {{std::string(r.topic), r.partition}, r.record.offset, added.error()};
+    if (output_.unwritten_records() == 1) buffered_.clear();
+    if (buffered_.empty() || buffered_.back().partition != r.partition || buffered_.back().topic != r.topic)
+      buffered_.push_back({r.topic, r.partition, r.record.offset});
+    return added && ++records_ != options_.count && output_.is_open() && !is_output_slow_ && !options_.is_stopped();
+  }
+
+  void keep_alive() {
+    is_output_slow_ = true;
+    if (group_) group_->heartbeat();
+    client_.poll(milliseconds(0));
+  }
 
   bool has_group() const { return !options_.member.group.empty(); }
   bool is_reading() const { return fetcher_ && (!group_ || group_->may_read()); }
@@ -114,18 +145,25 @@ class topic_reader {
     has_read_ = false;
     if (fetcher_ && !group_ && has_replaced_topic()) return fetcher_.reset();
     if (!is_reading()) {
+      output_.flush();
       client_.poll(wait);
       return;
     }
+    is_output_slow_ = false;
+    buffered_.clear();
     const auto got = fetcher_->step(wait, handler_);
     // Only what was written out may be committed. When the output fails, earlier records may be unread in a pipe, too.
     if (group_) written_.clear();
-    sink_.flush();
+    output_.flush();
     for (const auto& p : fetcher_->positions()) written_[{p.topic, p.partition}] = p.next;
-    if (unwritten_) {
-      written_[unwritten_->place] = unwritten_->at;
-      throw unwritten_->why;
+    if (unwritten_) written_[unwritten_->place] = unwritten_->at;
+    if (output_.unwritten_records() != 0) {
+      for (const auto& r : buffered_) {
+        auto& position = written_[{std::string(r.topic), r.partition}];
+        position = std::min(position, r.at);
+      }
     }
+    if (unwritten_) throw unwritten_->why;
     if (!got) return recover_from(got.error());
     if (*got == 0) return;
     has_read_ = true;
@@ -218,6 +256,9 @@ class topic_reader {
   record_sink& sink_;
   coordinators directory_;
   subscription wanted_;
+  record_output output_;
+  std::vector<buffered_record> buffered_;  // the first unwritten record of each run from one partition
+  bool is_output_slow_ = false;            // in this round
   std::unique_ptr<membership> group_;
   net::assigned_partitions subscribed_;  // the wanted partitions when the group was last told
   net::assigned_partitions assigned_;

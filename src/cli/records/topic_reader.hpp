@@ -20,16 +20,19 @@ struct read_record {
   std::optional<std::int16_t> delivery_count = {};  // in a share group
 };
 
-// Where records go. A record is committed or acknowledged only after add() and a later flush() have both returned.
+// Where records go. A record is committed or acknowledged only after its text has been written.
 class record_sink {
  public:
   virtual ~record_sink() = default;
   virtual void add(const read_record& r) = 0;
   // After each round of fetching, also one without records.
-  virtual void flush() = 0;
+  virtual void flush() {}
   // The partitions that are read from now on; none when the group has taken them back.
   virtual void on_assigned(const net::assigned_partitions&) {}
   virtual void on_committed(const net::group_positions&) {}
+
+  std::string text;                   // the sink appends to it, and the reader writes it to standard output
+  std::size_t discarded_records = 0;  // added, but not written when the reader stopped
 };
 
 enum class commit_policy { never, by_interval, each_round };
@@ -62,7 +65,7 @@ enum class reading_end { counted, idle, stopped };
 reading_end read_topics(context& ctx, const reading_options& options, record_sink& sink);
 
 // Kafka's numbers.
-enum class acknowledgement : std::int8_t { gap = 0, accept = 1, release = 2, reject = 3 };
+enum class acknowledgement : std::int8_t { gap = 0, accept = 1, release = 2, reject = 3, renew = 4 };
 
 struct share_options {
   acknowledgement verdict = acknowledgement::accept;

@@ -1,6 +1,7 @@
 // kafka-verifiable-consumer: a member of a group that prints a line of JSON for each thing that happens to it.
 #include "record_tools.hpp"
 #include "records/record_properties.hpp"
+#include "records/stop_signals.hpp"
 
 namespace jackdaw::cli::kafka_verifiable_consumer {
 namespace {
@@ -29,16 +30,16 @@ class event_sink : public record_sink {
     if (range.count++ == 0) range.first = r.record.offset;
     range.last = r.record.offset;
     if (!is_verbose_) return;
-    const auto text = [](std::optional<bytes_view> bytes) {
+    const auto text_of = [](std::optional<bytes_view> bytes) {
       return bytes ? std::optional(as_text(*bytes)) : std::nullopt;
     };
     json_event("record_data")
-        .add_text("key", text(r.record.key))
-        .add_text("value", text(r.record.value))
+        .add_text("key", text_of(r.record.key))
+        .add_text("value", text_of(r.record.value))
         .add("topic", r.topic)
         .add("partition", r.partition)
         .add("offset", r.record.offset)
-        .print();
+        .append_to(text);
   }
 
   void flush() override {
@@ -48,10 +49,9 @@ class event_sink : public record_sink {
       json_event event("records_consumed");
       add_partitions(event.add("count", count), "partitions", round_, [&](const offset_range& range) {
         event.add("count", range.count).add("minOffset", range.first).add("maxOffset", range.last);
-      }).print();
+      }).append_to(text);
     }
     round_.clear();
-    write_out("");
   }
 
   void on_assigned(const net::assigned_partitions& assigned) override {
@@ -74,8 +74,7 @@ class event_sink : public record_sink {
     json_event event("offsets_committed");
     add_partitions(event, "offsets", positions, [&](offset at) { event.add("offset", at); })
         .add("success", true)
-        .print();
-    std::fflush(stdout);
+        .append_to(text);
   }
 
  private:
@@ -85,10 +84,9 @@ class event_sink : public record_sink {
     offset last;
   };
 
-  void print_owned(std::string_view name) const {
+  void print_owned(std::string_view name) {
     json_event event(name);
-    add_partitions(event, "partitions", owned_, [](offset) {}).print();
-    std::fflush(stdout);
+    add_partitions(event, "partitions", owned_, [](offset) {}).append_to(text);
   }
 
   bool is_verbose_;
@@ -116,8 +114,13 @@ void consume(context& ctx, const given_flags& given) {
   json_event("startup_complete").print();
   write_out("");
   const auto end = attempt([&] { return read_topics(ctx, options, sink); });
+  // Kafka's tool reports this when the process begins to exit, which without a signal is after the consumer has closed.
+  const bool is_signalled = is_stop_signalled();
+  if (is_signalled) json_event("shutdown_requested").append_to(sink.text);
   sink.revoke();
+  context::print(sink.text);
   json_event("shutdown_complete").print();
+  if (!is_signalled) json_event("shutdown_requested").print();
   if (!end) throw failure(end.error());
   exit_if_signalled();
 }

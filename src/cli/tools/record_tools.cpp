@@ -17,27 +17,17 @@ class console_sink : public record_sink {
 
   void add(const read_record& r) override {
     ++records;
-    const auto added = attempt([&] { formatter_.append(text_, r); });
+    const auto added = attempt([&] { formatter_.append(text, r); });
     if (!added && skips_errors_) return fmt::print(stderr, "skipped: {}\n", added.error().text);
     if (!added) throw *(unreadable = added.error());
-    if (text_.size() < buffer_bytes) return;
-    context::print(text_);  // flush() sees an error of this write, too
-    text_.clear();
-  }
-
-  void flush() override {
-    write_out(text_);
-    text_.clear();
   }
 
   std::uint64_t records = 0;
   std::optional<failure> unreadable;
 
  private:
-  static constexpr std::size_t buffer_bytes = 64 * 1024;
   message_formatter formatter_;
   bool skips_errors_;
-  std::string text_;
 };
 
 message_formatter formatter_of(const given_flags& given) {
@@ -126,12 +116,12 @@ void consume_to_console(const given_flags& given, reading_options& options,
   if (!end) fmt::print(stderr, "consumer failed: {}\n", end.error().text);
   if (end && *end == reading_end::idle)
     fmt::print(stderr, "timed out: no records received for {} ms\n", options.idle_limit->count());
-  fmt::print(stderr, "Processed a total of {} messages\n", sink.records);
+  fmt::print(stderr, "Processed a total of {} messages\n", sink.records - sink.discarded_records);
   if (given.has("--enable-systest-events")) context::print("shutdown_complete\n");
   exit_if_signalled();
   // As with Kafka's tool, the cluster's refusals and a closed pipe end with 0. A full disk doesn't.
   if (is_output_abandoned()) throw tool_exit(0);
-  if (!end && (std::ferror(stdout) != 0 || (sink.unreadable && !given.has("--reject-message-on-error"))))
+  if (!end && (end.error().text == output_lost().text || (sink.unreadable && !given.has("--reject-message-on-error"))))
     throw tool_exit(1);
 }
 
@@ -144,6 +134,12 @@ json_event& json_event::add_text(std::string_view key, std::optional<std::string
   json.key(key);
   text ? json.value(*text) : json.null();
   return *this;
+}
+
+void json_event::append_to(std::string& text) {
+  json.end_object();
+  text += json.text();
+  text += '\n';
 }
 
 void json_event::print() {

@@ -39,6 +39,7 @@ class json_event {
   json_event& add_text(std::string_view key, std::optional<std::string_view> text);
   // Into the buffer of standard output.
   void print();
+  void append_to(std::string& text);
 
   protocol::json_printer json;
 };

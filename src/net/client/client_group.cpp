@@ -58,6 +58,14 @@ result<void> client_group::step(unique_function<group_positions()>& positions) {
   return {};
 }
 
+void client_group::heartbeat() {
+  if (reply_) handle_reply(*std::exchange(reply_, std::nullopt));
+  unique_function<group_positions()> no_positions;
+  if (failure_) return;
+  if (const auto next = member_.next_while_busy(client_clock::now()); next != step_kind::none)
+    perform(next, no_positions);
+}
+
 template <class Make>
 void client_group::send(api_key key, broker_id to, Make make, std::int16_t version_max, client_lane lane,
                         milliseconds extra_time) {

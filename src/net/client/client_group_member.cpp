@@ -38,6 +38,12 @@ group_member::step group_member::next(time_point now) {
   return step::none;
 }
 
+group_member::step group_member::next_while_busy(time_point now) {
+  if (state_ != state::reading && state_ != state::revoking) return step::none;
+  if (under_way_ != step::none || now < std::max(not_before_, next_heartbeat_)) return step::none;
+  return start(has_coordinator_ ? step::heartbeat : step::find_coordinator);
+}
+
 group_member::step group_member::next_while_reading(time_point now) {
   if (now >= session_end_) {
     // Nobody confirmed for so long that we are alive: others read our partitions by now.
@@ -147,7 +153,7 @@ void group_member::on_unreachable(time_point now) {
 
 void group_member::on_heartbeat(error_code code, time_point now) {
   answered();
-  if (state_ != state::reading) return;
+  if (is_stopping_ || (state_ != state::reading && state_ != state::revoking)) return;
   next_heartbeat_ = now + options_.heartbeat_interval;
   if (code == error_code::none) {
     session_end_ = now + options_.session_timeout;
