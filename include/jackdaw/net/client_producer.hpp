@@ -34,6 +34,9 @@ struct producer_options {
   std::int32_t retries_max = std::numeric_limits<std::int32_t>::max();  // of one batch
   std::chrono::milliseconds metadata_age_max{300000};                   // then it looks for new partitions
   bool splits_batches = false;  // a batch that is too large for its topic is sent again in halves
+  // Keyless records stay on one partition for this many bytes (KIP-794); 0: for one batch.
+  std::size_t sticky_bytes = 0;
+  bool ignores_keys = false;  // partition all records as if they had no key
   // Not empty: batches are transactional. The caller adds partitions to transactions and ends them, and calls
   // take_new_id() in the place of start().
   std::string transactional_id;
@@ -47,6 +50,7 @@ struct delivery {
   std::int32_t records = 0;
   std::size_t size_bytes = 0;
   std::chrono::steady_clock::time_point created;  // when its first record was added
+  protocol::error_code code = protocol::error_code::none;
 };
 
 class client_producer {
@@ -72,9 +76,9 @@ class client_producer {
   // Looks the topic up; its handle is for send().
   result<int> add_topic(std::string_view name, std::chrono::milliseconds patience);
   std::int32_t partition_count(int topic) const;
-  // Copies the record into a batch. Without a partition: by the key's hash, or a random one that stays for a batch.
+  // Copies the record into a batch. Without a partition: by the key's hash, or the sticky partition.
   // Waits while the buffer is full. errc::invalid_argument for a partition that isn't there, errc::too_large for a
-  // record beyond the request limit.
+  // record larger than the buffer.
   result<void> send(int topic, std::optional<partition_id> partition, const protocol::new_record& record);
   // Starts what is due and handles what came back; waits for at most `wait`. True when `also_fd` has input.
   bool step(std::chrono::milliseconds wait, int also_fd = -1);
@@ -101,6 +105,7 @@ class client_producer {
   using produced = std::vector<batch_ptr>;  // the batches of one request
 
   partition_queue& choose(topic_state& topic, std::optional<partition_id> wanted, const protocol::new_record& record);
+  void switch_sticky_partition(topic_state& topic);
   void seal(partition_queue& queue);
   void seal_due(client::clock::time_point now);
   void send_ready(client::clock::time_point now);
@@ -111,7 +116,7 @@ class client_producer {
   void on_reply(broker_id from, const produced& batches, result<raw_reply> reply);
   void on_silence(const produced& batches, const error& why);
   void complete_batch(const batch_ptr& done, const outcome& what);
-  void retry(const batch_ptr& failed, const error& why);
+  void retry(const batch_ptr& failed, protocol::error_code code, const error& why);
   void expire(client::clock::time_point now);
   void request_new_id();
   void split(const batch_ptr& large);

@@ -13,13 +13,17 @@ template <class Note>
 class record_outcomes {
  public:
   // `why` is null for a record that is written. Called from within the producer, so it mustn't throw.
-  using on_outcome = std::function<void(const Note&, offset, partition_id, const error* why)>;
+  using on_outcome = std::function<void(const Note&, offset, partition_id, const failure* why)>;
 
   // `writer` isn't used after this object's end.
   record_outcomes(topic_writer& writer, on_outcome tell) : writer_(writer), tell_(std::move(tell)) {
     writer.producer().when_queued([this](partition_id p) { waiting_[p].push_back(std::move(next_)); });
     writer.producer().when_delivered([this](const net::delivery& d) { on_batch_done(d, nullptr); });
-    writer.producer().when_failed([this](const net::delivery& d, const error& why) { on_batch_done(d, &why); });
+    writer.producer().when_failed([this](const net::delivery& d, const error& cause) {
+      failure why{exit_status::failed, cause.detail};
+      why.code = d.code;
+      on_batch_done(d, &why);
+    });
   }
   record_outcomes(const record_outcomes&) = delete;
   record_outcomes& operator=(const record_outcomes&) = delete;
@@ -31,7 +35,7 @@ class record_outcomes {
 
  private:
   // The batches of a partition end in the order of their records.
-  void on_batch_done(const net::delivery& batch, const error* why) {
+  void on_batch_done(const net::delivery& batch, const failure* why) {
     auto& notes = waiting_[batch.partition];
     for (std::int32_t n = 0; n < batch.records; ++n, notes.pop_front())
       tell_(notes.front(), batch.base_offset == no_offset ? no_offset : batch.base_offset + n, batch.partition, why);

@@ -143,6 +143,8 @@ writing_options writing_options_of(const client_settings& all) {
   if (p.is_idempotent ? !may_be_idempotent : !p.transactional_id.empty())
     throw usage("idempotence and transactions require acks=all, retries > 0 and at most 5 in-flight requests");
   out.partitioner = partitioner_of(in);
+  p.ignores_keys = out.partitioner == partitioning::ignoring_keys;
+  p.sticky_bytes = std::max<std::size_t>(p.batch_bytes, 1);
   return out;
 }
 

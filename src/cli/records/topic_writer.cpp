@@ -15,6 +15,18 @@ using protocol::error_code;
 using std::chrono::milliseconds;
 using clock = std::chrono::steady_clock;
 
+namespace {
+
+void check_record_size(std::size_t bytes, std::string_view setting, std::size_t limit) {
+  if (bytes <= limit) return;
+  failure why{exit_status::failed,
+              fmt::format("record too large: {} bytes; increase {} (currently {})", bytes, setting, limit)};
+  why.code = error_code::message_too_large;
+  throw failure(why);
+}
+
+}  // namespace
+
 topic_writer::topic_writer(context& ctx, std::string topic, const writing_options& options)
     : client_(ctx.client()),
       topic_(std::move(topic)),
@@ -33,9 +45,11 @@ void topic_writer::wait_for_topic() {
     if (known != nullptr && known->error != error_code::none && !is_retriable(known->error))
       throw refused("topic '" + topic_ + "'", known->error);
     if (clock::now() >= until || is_stop_signalled()) {
-      throw failure{exit_status::failed,
-                    fmt::format("topic '{}' not found within {} ms: {}", topic_, options_.block_max.count(),
-                                fresh ? "create it with kafka-topics --create" : fresh.error().detail)};
+      failure why{exit_status::failed,
+                  fmt::format("topic '{}' not found within {} ms: {}", topic_, options_.block_max.count(),
+                              fresh ? "create it with kafka-topics --create" : fresh.error().detail)};
+      why.code = error_code::request_timed_out;
+      throw failure(why);
     }
     for (const auto next = clock::now() + pause; clock::now() < next;) client_.poll(pause);
   }
@@ -51,21 +65,13 @@ void topic_writer::open() {
 void topic_writer::send(const protocol::new_record& record) {
   open();
   const auto size = protocol::batch_builder::size_bound(record) + protocol::batch_header_bytes;
-  if (size > options_.producer.request_bytes_max) {
-    throw failure{exit_status::failed,
-                  fmt::format("record too large: {} bytes; increase max.request.size (currently {})", size,
-                              options_.producer.request_bytes_max)};
-  }
+  check_record_size(size, "max.request.size", options_.producer.request_bytes_max);
+  check_record_size(size, "buffer.memory", options_.producer.buffer_bytes);
   if (!options_.producer.transactional_id.empty() && !is_in_transaction_) begin_transaction();
   std::optional<partition_id> partition;
-  if (options_.partitioner != partitioning::by_key) {
+  if (options_.partitioner == partitioning::round_robin) {
     partition = partition_id{
-        static_cast<std::int32_t>(turn_ % static_cast<std::uint64_t>(producer_.partition_count(*handle_)))};
-    sticky_bytes_ += size;
-    if (options_.partitioner == partitioning::round_robin || sticky_bytes_ >= options_.producer.batch_bytes) {
-      ++turn_;
-      sticky_bytes_ = 0;
-    }
+        static_cast<std::int32_t>(turn_++ % static_cast<std::uint64_t>(producer_.partition_count(*handle_)))};
   }
   const auto buffered = producer_.buffered_bytes();
   need(producer_.send(*handle_, partition, record));

@@ -38,8 +38,7 @@ class topic_writer {
   net::client_producer producer_;
   coordinators directory_;
   std::optional<int> handle_;
-  std::uint64_t turn_ = 0;  // of partitioners that don't look at keys
-  std::size_t sticky_bytes_ = 0;
+  std::uint64_t turn_ = 0;  // of the round-robin partitioner
   producer_id id_;
   producer_epoch epoch_;
   bool is_in_transaction_ = false;

@@ -56,6 +56,7 @@ class line_feed {
   }
 
   void add_line(std::string_view line) {
+    if (is_sync_ && is_stop_signalled()) return;
     auto record = lines_.read(line);
     record.timestamp = {wall_clock_ms()};
     const auto sent = attempt([&] { to_.send(record); });
@@ -76,6 +77,7 @@ void produce(context& ctx, const given_flags& given) {
     throw usage(fmt::format("cannot load Java class {}; only {} is built in", *name, usual_reader));
   line_reader lines(properties_of_flags(given, "--reader-config", "--reader-property"));
   if (const auto ms = given.number("--request-timeout-ms", 1, java_int_max)) ctx.timeout = fmt::format("{}ms", *ms);
+  limit_producer_shutdown();
   auto all = prepare_client(ctx, given, "console-producer",
                             {{"--batch-size", "batch.size"},
                              {"--max-partition-memory-bytes", "batch.size"},
@@ -90,12 +92,18 @@ void produce(context& ctx, const given_flags& given) {
   all["compression.type"] =
       given.has("--compression-codec") ? given.find("--compression-codec").value_or("gzip") : "none";
   if (all.contains("transactional.id")) throw usage("this tool does not support transactions; remove transactional.id");
-  topic_writer writer(ctx, given.value("--topic"), writing_options_of(all));
+  auto options = writing_options_of(all);
+  // Without idempotence, a later batch would overtake one that is retried.
+  if (!options.producer.is_idempotent && options.producer.acks != 0 &&
+      !all.contains("max.in.flight.requests.per.connection"))
+    options.producer.in_flight_max = 1;
+  topic_writer writer(ctx, given.value("--topic"), options);
   const auto fed = attempt([&] { line_feed(writer, std::move(lines), given.has("--sync")).read_input(); });
   // What was read before a bad line is still delivered.
   writer.producer().flush();
-  if (!fed) throw failure(fed.error());
+  if (!fed && is_stop_signalled()) fmt::print(stderr, "ERROR failed to produce: {}\n", fed.error().text);
   exit_if_signalled();
+  if (!fed) throw failure(fed.error());
 }
 
 }  // namespace

@@ -122,8 +122,8 @@ struct stopwatch {
   tally window = {};
   std::optional<tally> steady = {};  // after the warm-up
 
-  void on_outcome(const sent_record& sent, const error* why) {
-    if (why != nullptr) return fmt::print(stderr, "ERROR failed to produce a record: {}\n", why->detail);
+  void on_outcome(const sent_record& sent, const failure* why) {
+    if (why != nullptr) return fmt::print(stderr, "ERROR failed to produce a record: {}\n", why->text);
     const auto now = steady_clock::now();
     for (tally* to : {&total, &window, sent.is_steady ? &*steady : nullptr}) {
       if (to == nullptr) continue;
@@ -160,11 +160,12 @@ void measure(context& ctx, const given_flags& given) {
   const milliseconds interval(given.number("--reporting-interval", 1, java_int_max).value_or(5000));
   const double rate = throughput_of(given);
   record_source source(given);
+  limit_producer_shutdown();
   topic_writer writer(ctx, given.value("--topic"), options_of(ctx, given));
   writer.open();
   stopwatch watch{interval};
   record_outcomes<sent_record> outcomes(
-      writer, [&](const sent_record& sent, offset, partition_id, const error* why) { watch.on_outcome(sent, why); });
+      writer, [&](const sent_record& sent, offset, partition_id, const failure* why) { watch.on_outcome(sent, why); });
   if (warmup != 0)
     write_out(fmt::format("Warmup first {} records. Steady-state results will print after the complete test summary.\n",
                           warmup));

@@ -14,14 +14,45 @@ struct numbered_record {
   std::string value;
 };
 
+// Relative to the package org.apache.kafka.common.
+std::string exception_class(protocol::error_code code) {
+  using enum protocol::error_code;
+  switch (code) {
+    case cluster_authorization_failed: return "errors.ClusterAuthorizationException";
+    case corrupt_message: return "errors.CorruptRecordException";
+    case invalid_timestamp: return "errors.InvalidTimestampException";
+    case invalid_topic_exception: return "errors.InvalidTopicException";
+    case kafka_storage_error: return "errors.KafkaStorageException";
+    case leader_not_available: return "errors.LeaderNotAvailableException";
+    case message_too_large: return "errors.RecordTooLargeException";
+    case network_exception: return "errors.NetworkException";
+    case not_enough_replicas: return "errors.NotEnoughReplicasException";
+    case not_enough_replicas_after_append: return "errors.NotEnoughReplicasAfterAppendException";
+    case not_leader_or_follower: return "errors.NotLeaderOrFollowerException";
+    case out_of_order_sequence_number: return "errors.OutOfOrderSequenceException";
+    case record_list_too_large: return "errors.RecordBatchTooLargeException";
+    case request_timed_out: return "errors.TimeoutException";
+    case sasl_authentication_failed: return "errors.SaslAuthenticationException";
+    case topic_authorization_failed: return "errors.TopicAuthorizationException";
+    case unknown_server_error: return "errors.UnknownServerException";
+    case unknown_topic_id: return "errors.UnknownTopicIdException";
+    case unknown_topic_or_partition: return "errors.UnknownTopicOrPartitionException";
+    case unsupported_version: return "errors.UnsupportedVersionException";
+    case invalid_record: return "InvalidRecordException";
+    default: return "KafkaException";
+  }
+}
+
 void print_outcome(std::string_view topic, const numbered_record& sent, offset at, partition_id partition,
-                   const error* why) {
+                   const failure* why) {
   json_event event(why == nullptr ? "producer_send_success" : "producer_send_error");
-  event.add_text("key", sent.key).add_text("value", sent.value).add("topic", topic);
   if (why == nullptr) {
-    event.add("partition", partition).add("offset", at);
+    event.add_text("key", sent.key).add_text("value", sent.value);
+    event.add("offset", at).add("topic", topic).add("partition", partition);
   } else {
-    event.add_text("exception", "class org.apache.kafka.common.KafkaException").add_text("message", why->detail);
+    event.add("topic", topic).add_text("key", sent.key).add_text("value", sent.value);
+    event.add_text("exception", "class org.apache.kafka.common." + exception_class(why->code))
+        .add_text("message", why->text);
   }
   event.print();
   std::fflush(stdout);
@@ -61,7 +92,7 @@ void produce(context& ctx, const given_flags& given) {
                                       as_bytes(next.value),
                                       {}};
     if (const auto taken = attempt([&] { outcomes.send(record, next); }); !taken) {
-      const error why = fail(errc::invalid_argument, taken.error().text);
+      const failure why = taken.error();
       print_outcome(topic, next, no_offset, {}, &why);
     }
     if (sent + 1 != count) writer.pace(start, static_cast<std::uint64_t>(sent + 1), static_cast<double>(rate));

@@ -46,7 +46,7 @@ result<int> client_producer::add_topic(std::string_view name, milliseconds patie
   auto topic = std::make_unique<topic_state>();
   topic->name = name;
   add_partitions(*topic);
-  topic->sticky = random_.below(topic->partitions.size());
+  switch_sticky_partition(*topic);
   topics_.push_back(std::move(topic));
   return static_cast<int>(topics_.size() - 1);
 }
@@ -69,10 +69,21 @@ std::int32_t client_producer::partition_count(int topic) const {
   return static_cast<std::int32_t>(topics_.at(static_cast<std::size_t>(topic))->count);
 }
 
+// Prefers partitions that have a leader.
+void client_producer::switch_sticky_partition(topic_state& topic) {
+  topic.sticky_bytes = 0;
+  topic.sticky = random_.below(topic.count);
+  for (std::size_t tried = 0; tried < topic.count; ++tried) {
+    const partition_metadata* known = via_.metadata().partition(topic.name, topic.partitions[topic.sticky]->id);
+    if (known != nullptr && known->leader.value() >= 0) return;
+    topic.sticky = (topic.sticky + 1) % topic.count;
+  }
+}
+
 client_producer::partition_queue& client_producer::choose(topic_state& topic, std::optional<partition_id> wanted,
                                                           const protocol::new_record& record) {
   if (wanted) return *topic.partitions[static_cast<std::size_t>(wanted->value())];
-  if (record.key) {
+  if (record.key && !options_.ignores_keys) {
     const auto count = static_cast<std::int32_t>(topic.count);
     return *topic.partitions[static_cast<std::size_t>(protocol::partition_of_key(*record.key, count).value())];
   }
@@ -88,7 +99,7 @@ result<void> client_producer::send(int topic, std::optional<partition_id> partit
                                             std::to_string(to.partitions.size()));
   }
   const std::size_t bound = protocol::batch_builder::size_bound(record);
-  if (bound > options_.buffer_bytes / 2) {
+  if (bound > options_.buffer_bytes) {
     return fail(errc::too_large,
                 "a record of " + std::to_string(bound) + " bytes is larger than the producer's buffer allows");
   }
@@ -103,7 +114,12 @@ result<void> client_producer::send(int topic, std::optional<partition_id> partit
   }
   const std::size_t before = queue.filling.uncompressed_size_bytes();
   queue.filling.add(record);
-  buffered_bytes_ += queue.filling.uncompressed_size_bytes() - before;
+  const std::size_t added = queue.filling.uncompressed_size_bytes() - before;
+  buffered_bytes_ += added;
+  if (options_.sticky_bytes != 0 && !partition && (!record.key || options_.ignores_keys)) {
+    to.sticky_bytes += added;
+    if (to.sticky_bytes >= options_.sticky_bytes) switch_sticky_partition(to);
+  }
   // A full batch leaves without waiting for somebody to call step().
   if (queue.filling.uncompressed_size_bytes() >= options_.batch_bytes) {
     seal(queue);
@@ -157,6 +173,7 @@ void client_producer::split(const batch_ptr& large) {
   }
   ++batches_;
   queue.is_retrying = true;
+  queue.topic->largest_accepted_bytes = 0;  // the limit may have been lowered
   options_.batch_bytes = std::min(options_.batch_bytes, large->buffered_bytes / 2 + protocol::batch_header_bytes);
 }
 
@@ -167,7 +184,7 @@ void client_producer::seal(partition_queue& queue) {
   if (options_.is_idempotent) stamp(*sealed);
   queue.sealed.push_back(std::move(sealed));
   topic_state& topic = *queue.topic;
-  if (&queue == topic.partitions[topic.sticky].get()) topic.sticky = random_.below(topic.count);
+  if (options_.sticky_bytes == 0 && &queue == topic.partitions[topic.sticky].get()) switch_sticky_partition(topic);
 }
 
 void client_producer::stamp(batch& sealed) {

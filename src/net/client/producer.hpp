@@ -39,8 +39,10 @@ struct client_producer::partition_queue {
 struct client_producer::topic_state {
   std::string name;
   std::vector<std::unique_ptr<partition_queue>> partitions;
-  std::size_t count = 0;   // of `partitions`, those that exist: a topic may be made again with fewer
-  std::size_t sticky = 0;  // where records without key go until a batch is full
+  std::size_t count = 0;                   // of `partitions`, those that exist: a topic may be made again with fewer
+  std::size_t sticky = 0;                  // where records without key go
+  std::size_t sticky_bytes = 0;            // added to that partition since it was chosen
+  std::size_t largest_accepted_bytes = 0;  // a larger batch may exceed max.message.bytes
 };
 
 struct client_producer::outcome {

@@ -48,9 +48,14 @@ bool client_producer::may_pass(const batch_ptr& failed, error_code code) const {
 
 bool client_producer::is_sendable(const partition_queue& queue, client::clock::time_point now) const {
   if (queue.sealed.size() == queue.in_flight || now < queue.not_before) return false;
-  // A broker takes any sequence from a producer that is new to it: a second batch would overtake the first's halves.
-  const bool may_be_split = options_.splits_batches && !queue.has_delivered;
-  return (!queue.is_retrying && !may_be_split) || queue.in_flight == 0;
+  if (queue.in_flight == 0) return true;
+  if (queue.is_retrying) return false;
+  if (!options_.splits_batches) return true;
+  // The next batch must not overtake the halves of a split one. Sequences prevent that once the broker knows the
+  // producer.
+  if (options_.is_idempotent) return queue.has_delivered;
+  const batch& previous = *queue.sealed[queue.in_flight - 1];
+  return previous.records == 1 || previous.bytes.size() <= queue.topic->largest_accepted_bytes;
 }
 
 void client_producer::request_new_id() {
@@ -193,7 +198,7 @@ void client_producer::on_reply(broker_id from, const produced& batches, result<r
       split(b);
     } else if (may_pass(b, what.code)) {
       if (wants_metadata_refresh(what.code)) via_.refresh_metadata_later();
-      retry(b, fail(errc::busy, std::string(name_of(what.code)) + hint_for(what.code)));
+      retry(b, what.code, fail(errc::busy, std::string(name_of(what.code)) + hint_for(what.code)));
     } else {
       complete_batch(b, what);
     }
@@ -204,16 +209,20 @@ void client_producer::on_silence(const produced& batches, const error& why) {
   via_.refresh_metadata_later();
   if (is_lasting(why)) is_refused_ = true;
   for (const auto& b : batches)
-    is_lasting(why) ? complete_batch(b, {code_of(why), why.detail, no_offset}) : retry(b, why);
+    is_lasting(why)
+        ? complete_batch(b, {code_of(why), why.detail, no_offset})
+        : retry(b, why.code == errc::timed_out ? error_code::request_timed_out : error_code::network_exception, why);
 }
 
 void client_producer::complete_batch(const batch_ptr& done, const outcome& what) {
   const delivery report{done->queue->topic->name, done->queue->id, what.base_offset, done->records,
-                        done->bytes.size(),       done->created};
+                        done->bytes.size(),       done->created,   what.code};
   remove(done);
   // A duplicate was written by an earlier try whose answer got lost.
   if (what.code == error_code::none || what.code == error_code::duplicate_sequence_number) {
     done->queue->has_delivered = true;
+    auto& largest = done->queue->topic->largest_accepted_bytes;
+    largest = std::max(largest, done->bytes.size());
     records_delivered_ += static_cast<std::uint64_t>(done->records);
     if (delivered_) delivered_(report);
     return;
@@ -229,7 +238,7 @@ void client_producer::complete_batch(const batch_ptr& done, const outcome& what)
   if (!first_failure_) first_failure_ = std::move(why);
 }
 
-void client_producer::retry(const batch_ptr& failed, const error& why) {
+void client_producer::retry(const batch_ptr& failed, error_code code, const error& why) {
   partition_queue& queue = *failed->queue;
   const auto now = client::clock::now();
   queue.is_retrying = true;
@@ -237,7 +246,9 @@ void client_producer::retry(const batch_ptr& failed, const error& why) {
   // What follows a refused batch is out of order because of it: that says nothing.
   if (!last_retry_ || queue.sealed.front() == failed) last_retry_ = why;
   if (queue.sealed.front() == failed && failed->retries++ >= options_.retries_max)
-    complete_batch(failed, {error_code::request_timed_out, "retries exhausted, last error: " + why.detail, no_offset});
+    complete_batch(failed,
+                   {code, why.code == errc::busy ? "retries exhausted" : "retries exhausted, last error: " + why.detail,
+                    no_offset});
 }
 
 // What can't be delivered in time fails, oldest first; not while it is in flight, when its outcome is open.
