@@ -40,6 +40,7 @@ if(NOT JACKDAW_SANITIZE)
   find_library(RE2_ARCHIVE libre2.a HINTS ${RE2_LIBRARY_DIRS} REQUIRED)
   set_target_properties(PkgConfig::RE2 PROPERTIES INTERFACE_LINK_LIBRARIES ${RE2_ARCHIVE})
 endif()
+find_library(ICU_ARCHIVE libicuuc.a REQUIRED)  # static and without its data library: see case_mapping.cpp
 find_package(Snappy REQUIRED)
 find_package(OpenSSL REQUIRED)
 
@@ -60,7 +61,7 @@ jackdaw_embed_protos(jackdaw_schema third_party/protobuf)
 jackdaw_module(registry    LINKS jackdaw_schema jackdaw_metadata fmt::fmt Boost::json)
 jackdaw_module(controller  LINKS jackdaw_placement jackdaw_metadata jackdaw_protocol PkgConfig::RE2)
 jackdaw_module(coordinator LINKS jackdaw_metadata jackdaw_protocol fmt::fmt PkgConfig::RE2)
-jackdaw_module(security    LINKS jackdaw_metadata jackdaw_protocol PkgConfig::RE2 OpenSSL::Crypto Boost::json)
+jackdaw_module(security    LINKS jackdaw_metadata jackdaw_protocol PkgConfig::RE2 OpenSSL::Crypto Boost::json ${ICU_ARCHIVE})
 jackdaw_folder(broker context    LINKS jackdaw_events jackdaw_metrics jackdaw_log jackdaw_metadata jackdaw_protocol)
 jackdaw_folder(broker partitions LINKS jackdaw_broker_context jackdaw_registry jackdaw_controller jackdaw_log jackdaw_replica jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt)
 jackdaw_folder(broker clients    LINKS jackdaw_broker_context jackdaw_controller jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt protobuf::libprotobuf

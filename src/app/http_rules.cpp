@@ -75,6 +75,8 @@ http_greeting greet(const http_rules& rules, const http::request& asked) {
       return login_refusal("Authentication failed: no rule in ssl.principal.mapping.rules matches " +
                            asked.certificate_subject);
     requester.name = *user;
+    if (names != rules.certificates.end())
+      requester.legacy_name = names->second.legacy_user_of(asked.certificate_subject);
     requester.proof = "a certificate";
     return requester;
   }

@@ -31,9 +31,10 @@ struct connection_info {
 struct outside_caller {
   std::string type = "User";
   std::string name = "ANONYMOUS";
-  std::string proof;      // how the caller proved its name: "a password"; empty: not at all
-  std::string address;    // as in connection_info
-  std::string client_id;  // for the log of what is slow or refused
+  std::string proof;          // how the caller proved its name: "a password"; empty: not at all
+  std::string address;        // as in connection_info
+  std::string client_id;      // for the log of what is slow or refused
+  std::string legacy_name{};  // of a certificate: principal_mapping::legacy_user_of
 };
 
 class shard_state;

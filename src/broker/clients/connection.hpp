@@ -17,6 +17,11 @@ namespace jackdaw::broker {
 
 class request;
 
+struct mapped_names {
+  std::string name;
+  std::string legacy_name;  // principal_mapping::legacy_user_of
+};
+
 struct connection {
   connection_info info;
   std::string software_name = "unknown";  // until ApiVersions says it (KIP-511)
@@ -38,6 +43,7 @@ struct connection {
   std::uint64_t last_forwarded = 0;
   // For the client of a forwarded request: the peak_latency that its broker reported.
   duration forwarding_latency{};
+  std::unique_ptr<const mapped_names> certificate_names{};  // null unless the two differ
   produce_turns produces{};
   // Produce requests that wait for the next leader of a partition, and those that came after them: both may write to
   // another partition, too, and its records keep their order.

@@ -22,6 +22,7 @@
 #include "jackdaw/broker/shard.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/security/access.hpp"
+#include "legacy_principals.hpp"
 #include "partitions/partition_events.hpp"
 #include "partitions/partition_store.hpp"
 #include "partitions/recovery_progress.hpp"
@@ -87,6 +88,7 @@ class shard_state final : public shard_context, private partition_events {
   std::unordered_map<connection_id, connection> connections;
   security::access_policy access;  // which callers need ACLs
   broker::denials denials;
+  broker::legacy_principals legacy_principals;
   broker::refused_logins refused_logins;
   derived_secrets secrets;
   partition_store partitions;

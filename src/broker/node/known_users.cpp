@@ -34,7 +34,8 @@ bool may(broker::shard& shard, const outside_caller& requester, metadata::acl_op
   auto& state = shard.state();
   connection_info from;
   from.peer_address = requester.address;
-  const auto caller = state.caller_on(from, {requester.type, requester.name}, requester.proof);
+  const auto& user = state.legacy_principals.select(state, requester.name, requester.legacy_name);
+  const auto caller = state.caller_on(from, {requester.type, user}, requester.proof);
   if (caller->may_do_everything) return true;
   const security::asker asks{caller->name, caller->host};
   if (security::decide(*state.image, state.access, asks, what, {type, name}).is_allowed) return true;

@@ -84,6 +84,7 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   auto* c = state_->find_connection(id);
   if (c == nullptr) return sink(reply::close_connection("the connection is already closed"));
   if (!c->refusal.empty()) return sink(reply::close_connection(c->refusal));
+  if (c->certificate_names) state_->legacy_principals.update(*state_, *c);
   if (c->login && c->login->takes_tokens()) return take_sasl_token(*state_, *c, std::move(frame), std::move(sink));
   if (is_peer_message(frame->view())) {
     if (auto why = why_no_node(*state_, *c, now.steady); !why.empty()) return sink(reply::refuse_node(std::move(why)));
@@ -136,8 +137,9 @@ void shard::ask(const outside_caller& requester, std::int16_t version, const pro
   if (state_->held.is_first()) return done(reply::close_connection("this node is not ready yet"));
   connection_info from;
   from.peer_address = requester.address;
-  const asker in_name_of{state_->caller_on(from, {requester.type, requester.name}, requester.proof),
-                         requester.client_id, requester.address};
+  const auto& user = state_->legacy_principals.select(*state_, requester.name, requester.legacy_name);
+  const asker in_name_of{state_->caller_on(from, {requester.type, user}, requester.proof), requester.client_id,
+                         requester.address};
   ask_for_all(*state_, in_name_of, version, message, std::move(done));
 }
 

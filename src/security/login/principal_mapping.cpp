@@ -3,6 +3,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include "case_mapping.hpp"
 #include "jackdaw/base/java_regex.hpp"
 
 namespace jackdaw::security {
@@ -113,12 +114,22 @@ result<principal_mapping> principal_mapping::parse(std::string_view rules) {
 }
 
 std::optional<std::string> principal_mapping::user_of(const std::string& subject) const {
+  return apply(subject, false);
+}
+
+std::string principal_mapping::legacy_user_of(const std::string& subject) const {
+  auto legacy = apply(subject, true);
+  return legacy && legacy != user_of(subject) ? std::move(*legacy) : std::string();
+}
+
+std::optional<std::string> principal_mapping::apply(const std::string& subject, bool is_ascii_only) const {
   for (const rule& r : *rules_) {
     if (!r.pattern) return subject;
     if (!RE2::FullMatch(subject, *r.pattern)) continue;
     std::string user = subject;
     RE2::GlobalReplace(&user, *r.pattern, r.replacement);
     if (r.as == rule::letters::kept) return user;
+    if (!is_ascii_only) return r.as == rule::letters::lower ? unicode_lowercase(user) : unicode_uppercase(user);
     const char from = r.as == rule::letters::lower ? 'A' : 'a';
     std::transform(user.begin(), user.end(), user.begin(), [from](char c) {
       return c >= from && c <= from + ('Z' - 'A') ? static_cast<char>(c ^ ('a' ^ 'A')) : c;
