@@ -121,6 +121,54 @@ class RecordTools(unittest.TestCase):
         self.assertIn('failed to produce 1 record', done.stderr)
         self.tool('console-producer', '--sync', 'x' * 4000, status=1)
 
+    def test_split_batches_keep_their_order_without_idempotence(self) -> None:
+        self.create(configs=(('max.message.bytes', '3000'),))
+        lines = [str(n) for n in range(10_000)]
+        for more in ('', '--command-property max.in.flight.requests.per.connection=5'):
+            self.tool('console-producer', f'--request-required-acks 1 {more}', '\n'.join(lines))
+        self.assertTrue(self.stored() == lines * 2)
+
+    def test_keyless_lines_stay_on_one_partition_for_batch_size(self) -> None:
+        self.create(6)
+        self.tool('console-producer', '--sync', 'line\n' * 30)
+        self.assertEqual(len(set(self.stored('%p'))), 1)
+        self.tool('console-producer', '--batch-size 100', 'line\n' * 3000)
+        self.assertEqual(len(set(self.stored('%p'))), 6)
+
+    def test_a_record_may_fill_the_buffer(self) -> None:
+        self.create()
+        done = self.tool('console-producer', '--max-memory-bytes 1000', '\n'.join('x' * size for size in (1, 914, 915, 2)))
+        self.assertEqual([len(value) for value in self.stored()], [1, 914, 2])
+        self.assertIn('increase buffer.memory', done.stderr)
+
+    def test_sigterm_flushes_lingering_records(self) -> None:
+        self.create()
+        producer = self.start('console-producer', '--timeout 600000 --max-memory-bytes 1000')
+        print('a\n' + 'x' * 1000, file=producer.stdin, flush=True)
+        self.assertIn('too large', producer.stderr.readline())
+        producer.terminate()
+        self.assertEqual(producer.wait(30), 143)
+        self.assertEqual(self.stored(), ['a'])
+
+    def test_sigterm_does_not_wait_for_an_unresponsive_broker(self) -> None:
+        producer = self.start('console-producer', '--max-memory-bytes 1000')
+        print('a', file=producer.stdin, flush=True)
+        self.assertEqual(self.read(1), ['a'])
+        self.broker.process.send_signal(signal.SIGSTOP)
+        self.addCleanup(self.broker.process.send_signal, signal.SIGCONT)
+        print('b\n' + 'x' * 1000, file=producer.stdin, flush=True)
+        self.assertIn('too large', producer.stderr.readline())
+        producer.terminate()
+        self.assertEqual(producer.wait(30), 143)
+        self.assertIn('shutdown timed out', producer.stderr.read())
+
+    def test_verifiable_errors_name_the_exception_class(self) -> None:
+        self.create(configs=(('max.message.bytes', '10'),))
+        for config in ('', 'max.request.size=10'):
+            event = json.loads(self.tool('verifiable-producer', '--max-messages 1 --command-config /dev/stdin', config).stdout.splitlines()[1])
+            self.assertEqual(list(event), ['timestamp', 'name', 'topic', 'key', 'value', 'exception', 'message'])
+            self.assertEqual(event['exception'], 'class org.apache.kafka.common.errors.RecordTooLargeException')
+
     def test_headers_and_nulls_come_back(self) -> None:
         self.tool('console-producer', '--property parse.key=true --property parse.headers=true --property null.marker=N',
                   'a:1,b:N\tk\tN\nN\tN\tv\nbad\nN\tk\tlate\n', status=1)
