@@ -136,8 +136,58 @@ class GroupTools(unittest.TestCase):
         self.assertIn(['live', 'Consumer', 'consumer'], self.rows('groups --list --consumer'))
         self.assertNotIn('live', self.tool('groups --list --protocol connect') + self.tool('share-groups --list'))
         leave()
-        self.assertIn('Not Provided', self.tool('consumer-groups --delete-offsets --group live --topic busy --topic missing'))
+        self.assertIn('does not host', self.tool('consumer-groups --delete-offsets --group live --topic busy --topic missing'))
         self.assertEqual(self.tool('consumer-groups --reset-offsets --group live --all-topics --to-current --export'), '\n')
+
+    def test_offsets_without_a_group_column_apply_to_only_one_group(self) -> None:
+        self.make_topic('shared', 1)
+        self.commit('one', 'shared', 5)
+        self.commit('two', 'shared', 6)
+        (self.folder / 'one.csv').write_text('shared,0,1\n')
+        (self.folder / 'mixed.csv').write_text('one,shared,0,1\nshared,0,2\n')
+        reset = 'consumer-groups --reset-offsets --execute --from-file'
+        for groups in '--all-groups', '--group one --group two':
+            self.assertIn('line 1 has no group column', self.tool(f'{reset} one.csv {groups}'))
+        self.assertIn('line 2 has different columns', self.tool(f'{reset} mixed.csv --group two'))
+        self.tool(f'{reset} one.csv --group one')
+        self.assertEqual(self.positions('one') + self.positions('two'), [1, 6])
+
+    def test_changes_reject_filters_that_they_would_ignore(self) -> None:
+        self.make_topic('filtered', 1)
+        self.commit('kept', 'filtered', 5)
+        for kind, topic in ('consumer', '--topic'), ('share', '--topic'), ('streams', '--input-topic'):
+            for action in '--delete', f'--reset-offsets {topic} filtered --to-earliest --execute':
+                self.tool(f'{kind}-groups {action} --all-groups --state Dead', status=1)
+        for option in '--type consumer', '--members', '--offsets':
+            self.tool(f'consumer-groups --delete --all-groups {option}', status=1)
+        self.tool('share-groups --reset-offsets --group new --topic filtered --all-topics --to-earliest --execute', status=1)
+        self.assertEqual(self.positions('kept'), [5])
+
+    def test_share_reset_includes_partitions_without_a_start_offset(self) -> None:
+        self.make_topic('unread', 2)
+        leave = self.join('share', 'readers', subscribed_topic_names=['unread'])
+        self.wait_for(lambda: self.rows('share-groups --describe --group readers'))
+        leave()
+        self.tool('share-groups --reset-offsets --group readers --all-topics --to-offset 3 --execute')
+        self.assertEqual(self.positions('readers'), [3, 3])
+
+    def test_empty_streams_group_is_described_and_reset_as_in_kafka(self) -> None:
+        self.make_topic('clicks', 2)
+        self.join('streams', 'counts', topology={'subtopologies': [{'subtopology_id': '0', 'source_topics': ['clicks']}]},
+                  rebalance_timeout_ms=60_000, process_id='p', active_tasks=[], standby_tasks=[], warmup_tasks=[], client_tags=[])()
+        self.commit('counts', 'clicks', 5)
+        self.assertEqual(self.tool('streams-groups --describe --group counts --members'), '')
+        self.assertIn('has no active members', self.tool('streams-groups --describe --group counts --state'))
+        self.tool('streams-groups --describe --group missing', status=1)
+        reset = '--reset-offsets --group counts --to-offset 2 --execute'
+        self.assertIn('not part of the group', self.tool(f'streams-groups {reset} --input-topic clicks'))
+        self.assertEqual(self.positions('counts'), [5])
+        self.tool(f'consumer-groups {reset} --topic clicks')
+        self.assertEqual(self.positions('counts'), [2, 2])
+        self.make_topic('former-input', 1)
+        self.commit('counts', 'former-input', 7)
+        self.tool('streams-groups --delete-offsets --group counts --all-input-topics')
+        self.assertEqual(self.positions('counts'), [7])
 
     def test_a_share_group_is_reset(self) -> None:
         self.make_topic('jobs', 2)
@@ -168,7 +218,8 @@ class GroupTools(unittest.TestCase):
         self.tool(f'{reset} --execute --delete-internal-topic app-a-changelog')
         self.wait_for(lambda: self.topics() & changelogs == {'app-b-changelog', 'precious'})
         self.assertEqual(self.positions('app'), [0])
-        self.tool('streams-groups --delete --group app --delete-all-internal-topics')
+        self.assertRegex(self.tool('streams-groups --delete --group app --delete-all-internal-topics'),
+                         "(?s)'precious' is not inferred as internal.*Deletion of associated internal topics")
         self.wait_for(lambda: self.topics() & changelogs == {'precious'})
 
     def test_records_are_deleted_at_each_leader_and_never_by_half_a_file(self) -> None:

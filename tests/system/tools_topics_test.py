@@ -83,6 +83,7 @@ class OneNode(Tools):
         self.tool('client-metrics --alter --name m --interval 5000 --metrics a --metrics b')
         self.tool('client-metrics --alter --name m --interval=')
         self.assertEqual(self.rows('config describe client-metrics m', 'name', 'value'), [('metrics', 'a,b')])
+        self.assertIn('client metrics command : Invalid value', self.tool('client-metrics --alter --name m --interval 1', 1))
         self.tool('client-metrics --delete --name m')
         self.assertEqual(self.tool('client-metrics --list'), '\n')
 
@@ -101,6 +102,31 @@ class OneNode(Tools):
             self.assertEqual(len(self.rows('acl list', 'name')), left)
         self.tool('acls --remove --group g --force')
         self.assertEqual(self.rows('acl list', 'name', 'operation'), [('t', 'DESCRIBE')])
+
+    def test_idempotent_write_applies_with_any_pattern_type(self) -> None:
+        role = '--allow-principal User:a --producer --idempotent --topic t --resource-pattern-type'
+        self.tool(f'acls --add {role} prefixed')
+        self.assertIn(('kafka-cluster', 'IDEMPOTENT_WRITE'), self.rows('acl list', 'name', 'operation'))
+        self.tool(f'acls --remove --force {role} any')
+        self.assertEqual(self.rows('acl list', 'name'), [])
+
+    def test_topic_patterns_have_their_java_meaning(self) -> None:
+        for name in 'abc':
+            self.tool(f'topics --create --topic {name}')
+        self.assertIn('POSIX bracket class', self.tool('topics --delete --topic [[:alpha:]]', 1))
+        self.tool('topics --delete --topic [a-c&&b]')
+        self.assertEqual(self.rows('topic list', 'topic'), [('a',), ('c',)])
+
+    def test_json_files_can_have_trailing_text_and_errors_give_a_position(self) -> None:
+        self.tool('topics --create --topic t')
+        entry = {'topic': 't', 'partition': 0, 'offset': 0, 'replicas': [1]}
+        (self.folder / 'saved').write_text(json.dumps({'partitions': [entry], 'topics': [entry]}) + '\n\nSave this\n')
+        (self.folder / 'broken').write_text('{"partitions":\n[,]}')
+        for command in ('reassign-partitions --execute --reassignment-json-file', 'delete-records --offset-json-file',
+                        'reassign-partitions --generate --broker-list 1 --topics-to-move-json-file',
+                        'leader-election --election-type preferred --path-to-json-file'):
+            self.assertRegex(self.tool(f'{command} saved'), 't-0|"t"')
+            self.assertIn('line 2, column 2', self.tool(f'{command} broken', 1))
 
     def test_a_password_and_a_token_log_in(self) -> None:
         for wrong in '[iterations=1,password=hush]', 'password=hush', '[password=hush],hush', '[hush]':

@@ -38,10 +38,13 @@ struct reset_plan {
 std::optional<reset_plan> plan_reset(const reset_target& target, const reset_input& in);
 
 using file_offsets = std::map<std::pair<std::string, partition_id>, offset>;
+// A line without a group applies to any group, so commands for several groups require the column.
+enum class group_column : bool { optional, required };
 // Lines of "topic,partition,offset" or "group,topic,partition,offset", of which only those of `group` count; as Kafka's
 // tools and --export write them. Semicolons, tabs or bars may stand for the commas, and a header row may name the
 // columns. Empty lines and quotes around fields are fine. errc::invalid_argument names the line.
-result<file_offsets> parse_offsets_file(std::string_view text, std::string_view group);
+result<file_offsets> parse_offsets_file(std::string_view text, std::string_view group,
+                                        group_column column = group_column::optional);
 std::string format_offsets_file(const file_offsets& offsets);
 
 }  // namespace jackdaw::cli

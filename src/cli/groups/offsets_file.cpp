@@ -91,10 +91,11 @@ std::optional<offset_line> read_offset_line(std::string_view line, const std::op
 
 }  // namespace
 
-result<file_offsets> parse_offsets_file(std::string_view text, std::string_view group) {
+result<file_offsets> parse_offsets_file(std::string_view text, std::string_view group, group_column column) {
   file_offsets out;
   std::optional<offset_columns> header;
   bool is_first = true;
+  std::optional<bool> has_groups;
   for (int number = 1; !text.empty(); ++number) {
     const auto line = without_blanks(text.substr(0, text.find('\n')));
     text.remove_prefix(std::min(text.find('\n'), text.size() - 1) + 1);
@@ -108,6 +109,17 @@ result<file_offsets> parse_offsets_file(std::string_view text, std::string_view 
     if (!read) {
       return fail(errc::invalid_argument, "line " + std::to_string(number) + " is '" + std::string(line) +
                                               "'; expected topic,partition,offset, with numbers in digits only");
+    }
+    if (!read->group && column == group_column::required) {
+      return fail(
+          errc::invalid_argument,
+          "line " + std::to_string(number) +
+              " has no group column; specify exactly one --group, or use lines of group,topic,partition,offset");
+    }
+    if (std::exchange(has_groups, read->group.has_value()) == !read->group) {
+      return fail(errc::invalid_argument,
+                  "line " + std::to_string(number) +
+                      " has different columns than the previous line; specify the group on every line or on none");
     }
     if (read->group.value_or(group) == group) out[{std::string(read->topic), read->partition}] = read->at;
   }

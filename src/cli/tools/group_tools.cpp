@@ -81,10 +81,14 @@ std::vector<std::string> named_groups(context& ctx, const given_flags& given, co
   return names;
 }
 
+void require_kind(const group_description& group, const group_kind& kind) {
+  if (group.state != "Dead" && !kind.has_type(group.type))
+    throw failure{exit_status::not_found, fmt::format("Group {} is not a {} group.", group.name, kind.name)};
+}
+
 group_description described_or_dead(coordinators& directory, const std::string& name, const group_kind& kind) {
   auto group = describe_group_or_none(directory, name);
-  if (group.state != "Dead" && !kind.has_type(group.type))
-    throw failure{exit_status::not_found, fmt::format("Group {} is not a {} group.", name, kind.name)};
+  require_kind(group, kind);
   return group;
 }
 

@@ -37,6 +37,8 @@ net::client& connect(context& ctx, const given_flags& given);
 std::vector<group_listing> listed(context& ctx, const given_flags& given, const group_kind& kind);
 // Those of --group or --all-groups, sorted, each once.
 std::vector<std::string> named_groups(context& ctx, const given_flags& given, const group_kind& kind);
+// Throws if the group exists and is of another kind.
+void require_kind(const group_description& group, const group_kind& kind);
 // A group that doesn't exist is in state Dead; one of another kind is a failure.
 group_description described_or_dead(coordinators& directory, const std::string& name, const group_kind& kind);
 // All of the named groups, or a failure.
@@ -64,7 +66,7 @@ committed_offsets input_offsets(committed_offsets positions, const group_descrip
 std::string sentence_of(const failure& why);
 // On standard output, where scripts look for it.
 void print_error(std::string_view text);
-// Kafka's tools for groups exit with 0 after the cluster has refused, or couldn't be reached.
+// Of Kafka's group tools, only kafka-streams-groups exits with 1 after a failed request.
 int report(const failure& why, const group_kind& kind);
 
 std::string capitalized(std::string text);

@@ -10,7 +10,14 @@ namespace {
 
 // DeleteGroups takes groups of any kind, and Kafka's tool for consumer groups passes them all on.
 void delete_if_of_kind(coordinators& directory, const std::string& name, const group_kind& kind) {
-  if (kind.name != "consumer") described_or_dead(directory, name, kind);
+  if (kind.name == "consumer") return delete_group(directory, name);
+  const auto group = describe_group_or_none(directory, name);
+  if (group.state == "Dead" || !kind.has_type(group.type)) {
+    throw failure{exit_status::not_found, fmt::format("Group '{}' {}is not a {} group.", name,
+                                                      kind.name == "streams" ? "does not exist or " : "", kind.name)};
+  }
+  if (!group.is_inactive())
+    throw failure{exit_status::failed, fmt::format("{} group '{}' is not EMPTY.", kind.title, name)};
   delete_group(directory, name);
 }
 
@@ -53,7 +60,8 @@ std::vector<std::string> delete_groups(context& ctx, const given_flags& given, c
   print_error(fmt::format("Deletion of some {} groups failed:", kind.name));
   context::print(refusals);
   if (!deleted.empty())
-    context::print(fmt::format("\nThese {} groups were deleted successfully: {}\n", kind.name, names));
+    context::print(fmt::format("\nThese {} groups were deleted successfully: {}{}\n", kind.name, names,
+                               kind.name == "streams" ? "." : ""));
   return deleted;
 }
 
@@ -72,7 +80,7 @@ void delete_committed(context& ctx, const given_flags& given, const group_kind& 
   auto refusals = attempt([&] { return delete_commits(directory, name, partitions); });
   if (!refusals) {
     print_error(sentence_of(refusals.error()));
-  } else if (!refusals->empty() || !unknown.empty()) {
+  } else if (!refusals->empty()) {
     print_error("Encountered some partition-level error, see the follow-up details.");
   } else {
     context::print(fmt::format("Request succeeded for deleting offsets from group {}.\n", name));
@@ -83,7 +91,7 @@ void delete_committed(context& ctx, const given_flags& given, const group_kind& 
     if (refusals && refusals->contains(tp)) status = "Error: " + sentence_of(refusals->at(tp));
     rows.add({tp.first, std::to_string(tp.second.value()), status});
   }
-  for (const auto& [topic, why] : unknown) rows.add({topic, "Not Provided", "Error: " + sentence_of(why)});
+  for (const auto& [topic, why] : unknown) rows.add({topic, "-", "Error: " + sentence_of(why)});
   context::print('\n' + rows.with_spaces());
 }
 

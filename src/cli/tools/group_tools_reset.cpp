@@ -7,6 +7,7 @@
 
 #include "group_tools.hpp"
 #include "groups/group_changes.hpp"
+#include "groups/share_groups.hpp"
 #include "kit/arguments.hpp"
 #include "kit/offsets.hpp"
 #include "kit/terminal.hpp"
@@ -20,6 +21,7 @@ struct reset_order {
   partition_selection selection;  // empty: all that the group has offsets of
   std::string file_name;
   std::string file_text;
+  group_column file_groups = group_column::required;
 };
 
 // jackdaw's own verbs take more forms, in which a slip like "20260501" would be a time in 1970.
@@ -61,6 +63,7 @@ reset_order given_order(const given_flags& given, const group_kind& kind) {
   if (given.has("--dry-run") && given.has("--execute")) throw misuse("--dry-run and --execute are mutually exclusive");
   if (order.target.to == reset_target::kind::file) {
     order.file_text = read_text(order.file_name);
+    if (given.values("--group").size() == 1) order.file_groups = group_column::optional;
   } else if (!is_all && order.selection.empty()) {
     throw misuse(fmt::format("specify the topics to reset: {} or {}", kind.topic_flag, kind.all_topics_flag));
   }
@@ -73,18 +76,19 @@ moved_offsets meant_partitions(net::client& client, const reset_order& order, co
                                const committed_offsets& positions) {
   moved_offsets all;
   if (order.target.to == reset_target::kind::file) {
-    const auto file = parse_offsets_file(order.file_text, group.name);
+    const auto file = parse_offsets_file(order.file_text, group.name, order.file_groups);
     if (!file) throw failure{exit_status::failed, order.file_name + ": " + file.error().detail};
-    if (file->empty()) print_error(fmt::format("No reset plan for group {} found", group.name));
+    if (file->empty()) print_error(fmt::format("No reset plan for group {} found.", group.name));
     for (const auto& [tp, at] : *file) all[tp].in.in_file = at;
   } else if (order.selection.empty()) {
-    for (const auto& [tp, at] : input_offsets(positions, group)) all[tp];
+    for (const auto& [tp, at] : input_offsets(positions, group))
+      if (at.value() >= 0 || order.target.to != reset_target::kind::current) all[tp];
   }
   for (const auto& [topic, partitions] : order.selection) {
     for (const partition_id p : partitions ? *partitions : all_partitions(*find_topic(client, topic))) all[{topic, p}];
   }
   for (auto& [tp, m] : all) {
-    if (const auto at = positions.find(tp); at != positions.end()) m.in.current = at->second;
+    if (const auto at = positions.find(tp); at != positions.end() && at->second.value() >= 0) m.in.current = at->second;
   }
   return all;
 }
@@ -108,17 +112,26 @@ void finish_plan(const reset_target& target, const topic_partition& tp, offset_m
   }
 }
 
-bool has_offsets_of(const committed_offsets& positions, const partition_selection& selection) {
-  return std::ranges::all_of(selection, [&positions](const auto& topic) {
-    const auto first = positions.lower_bound({topic.first, partition_id{0}});
-    return first != positions.end() && first->first.first == topic.first;
-  });
+// Includes the partitions of a share group that have no start offset yet, with a negative offset.
+committed_offsets current_offsets(coordinators& directory, const std::string& name, const group_kind& kind) {
+  if (kind.name != "share") return fetch_committed(directory, name);
+  committed_offsets all;
+  for (const auto& [tp, progress] : fetch_share_progress(directory, name)) all[tp] = progress.start;
+  return all;
+}
+
+group_description group_to_reset(coordinators& directory, const std::string& name, const group_kind& kind) {
+  auto group = describe_group_or_none(directory, name);
+  // As in Kafka, kafka-consumer-groups resets a streams group too, regardless of its topology.
+  if (kind.name == "consumer" && group.type == "streams") group.type = "consumer";
+  require_kind(group, kind);
+  return group;
 }
 
 // Empty where the group can't be reset; the reason is printed.
 moved_offsets plan_of_group(coordinators& directory, const given_flags& given, const reset_order& order,
                             const std::string& name, const group_kind& kind) {
-  const auto group = described_or_dead(directory, name, kind);
+  const auto group = group_to_reset(directory, name, kind);
   if (!group.is_inactive()) {
     print_error(kind.name == "share" ? fmt::format("Share group '{}' is not empty.", name)
                                      : fmt::format("Assignments can only be reset if the group '{}' is inactive, but "
@@ -126,13 +139,15 @@ moved_offsets plan_of_group(coordinators& directory, const given_flags& given, c
                                                    name, group.state));
     return {};
   }
-  const auto positions = fetch_positions(directory, name, kind.name == "share");
-  if (kind.name == "streams" && !has_offsets_of(positions, order.selection)) {
+  auto all = meant_partitions(directory.client(), order, group, current_offsets(directory, name, kind));
+  plan_moves(directory.client(), order.target, order.selection, all);
+  const bool are_committed =
+      std::ranges::all_of(all, [](const auto& row) { return row.second.in.current.has_value(); });
+  if (kind.name == "streams" && !order.selection.empty() && !are_committed) {
     print_error(fmt::format("One or more topics are not part of the group '{}'.", name));
     return {};
   }
-  auto all = meant_partitions(directory.client(), order, group, positions);
-  plan_moves(directory.client(), order.target, order.selection, all);
+
   for (auto& [tp, m] : all) finish_plan(order.target, tp, m, given.has("--export"));
   std::erase_if(all, [](const auto& row) { return !row.second.plan; });
   return all;
@@ -170,7 +185,8 @@ partition_selection selected_topics(const given_flags& given, const group_kind& 
 }
 
 committed_offsets input_offsets(committed_offsets positions, const group_description& group) {
-  std::erase_if(positions, [&group](const auto& row) { return group.internal_topics.contains(row.first.first); });
+  if (group.type == "streams")
+    std::erase_if(positions, [&group](const auto& row) { return !group.input_topics.contains(row.first.first); });
   return positions;
 }
 

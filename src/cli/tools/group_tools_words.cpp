@@ -15,6 +15,7 @@ std::string sentence_of(const failure& why) {
     case code::non_empty_group: return "The group is not empty.";
     case code::group_id_not_found: return "The group id does not exist.";
     case code::group_authorization_failed: return "Group authorization failed.";
+    case code::cluster_authorization_failed: return "Cluster authorization failed.";
     case code::topic_authorization_failed: return "Topic authorization failed.";
     case code::unknown_topic_or_partition: return "This server does not host this topic-partition.";
     case code::offset_out_of_range:
@@ -34,7 +35,7 @@ int report(const failure& why, const group_kind& kind) {
     return 1;
   }
   print_error(fmt::format("Executing {} group command failed due to {}", kind.name, sentence_of(why)));
-  return 0;
+  return kind.name == "streams" ? 1 : 0;
 }
 
 void warn_of_state(const group_description& group, const group_kind& kind) {

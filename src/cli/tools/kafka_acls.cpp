@@ -9,6 +9,7 @@
 
 #include "cluster/nodes.hpp"
 #include "given_flags.hpp"
+#include "group_tools.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "jackdaw/security/needed_rights.hpp"
 #include "security/acl_requests.hpp"
@@ -84,7 +85,9 @@ std::set<pattern> patterns_of(const given_flags& given) {
     for (const auto& name : trimmed_values(given, flag_name)) all.insert({type, name, kind});
   }
   if (!given.has("--cluster") && !given.has("--idempotent")) return all;
-  if (kind == pattern_type::literal || given.has("--list")) {
+  if (given.has("--idempotent")) {
+    all.insert({resource_type::cluster, std::string(metadata::cluster_resource), pattern_type::literal});
+  } else if (kind == pattern_type::literal || given.has("--list")) {
     all.insert({resource_type::cluster, std::string(metadata::cluster_resource), kind});
   } else {
     std::fputs("skipping the cluster resource: its ACLs require --resource-pattern-type literal\n", stderr);
@@ -224,7 +227,7 @@ void list(context& ctx, const given_flags& given) {
 }
 
 int report(const failure& why) {
-  context::print(fmt::format("Error while executing ACL command: {}\n", why.text));
+  context::print(fmt::format("Error while executing ACL command: {}\n", group_tools::sentence_of(why)));
   return 1;
 }
 

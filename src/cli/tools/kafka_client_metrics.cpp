@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "given_flags.hpp"
+#include "group_tools.hpp"
 #include "kit/configs.hpp"
 #include "kit/seeded_random.hpp"
 
@@ -59,6 +60,11 @@ void remove(context& ctx, const given_flags& given) {
   context::print(fmt::format("Deleted client metrics config for {}.\n", of.name));
 }
 
+int report(const failure& why) {
+  context::print(fmt::format("Error while executing client metrics command : {}\n", group_tools::sentence_of(why)));
+  return 1;
+}
+
 }  // namespace
 
 tool declare() {
@@ -72,13 +78,14 @@ tool declare() {
                 {"--interval", "MS", "Push interval (empty: the default)"},
                 {"--match", "KEY=REGEX,...", "Client selectors (empty: all clients)"},
                 {"--metrics", "PREFIX,...", "Metric name prefixes (empty: no metrics)"}},
-      .actions = {
-          {"--list", "Print the names of subscriptions", "", list, "--bootstrap-server",
-           "--name --generate-name --interval --match --metrics"},
-          {"--describe", "Print one subscription, or all", "config describe", describe, "--bootstrap-server", of_alter},
-          {"--alter", "Create or change a subscription", "config set", alter,
-           "--bootstrap-server --name|--generate-name"},
-          {"--delete", "Delete a subscription", "config unset", remove, "--bootstrap-server --name", of_alter}}};
+      .actions = {{"--list", "Print the names of subscriptions", "", list, "--bootstrap-server",
+                   "--name --generate-name --interval --match --metrics"},
+                  {"--describe", "Print one subscription, or all", "config describe", describe, "--bootstrap-server",
+                   of_alter},
+                  {"--alter", "Create or change a subscription", "config set", alter,
+                   "--bootstrap-server --name|--generate-name"},
+                  {"--delete", "Delete a subscription", "config unset", remove, "--bootstrap-server --name", of_alter}},
+      .report = report};
 }
 
 }  // namespace jackdaw::cli::kafka_client_metrics

@@ -165,7 +165,7 @@ void execute(context& ctx, const given_flags& given) {
   const auto between_directories = given.number("--replica-alter-log-dirs-throttle").value_or(-1);
   const auto patience = patience_given(given);
   auto moves = plan_given(given);
-  if (moves.empty()) throw usage("the plan contains no partitions");
+  if (moves.empty()) throw usage("Partition reassignment list cannot be empty");
   auto& client = ctx.client();
   if (!given.has("--additional") && !list_moves(client).empty()) {
     say("Cannot execute because there is an existing partition assignment. Use --additional to run this plan "
@@ -175,6 +175,8 @@ void execute(context& ctx, const given_flags& given) {
   need(client.refresh_metadata(std::nullopt));
   for (auto& m : moves) {
     check_brokers(client, m.to);
+    if (client.metadata().topic(m.topic) == nullptr)
+      throw failure{exit_status::not_found, "Topic " + m.topic + " not found."};
     const auto* now = client.metadata().partition(m.topic, m.id);
     if (now == nullptr)
       throw failure{exit_status::not_found, "Unable to find partition: " + named(topic_partition{m.topic, m.id})};

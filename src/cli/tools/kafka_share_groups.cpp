@@ -67,7 +67,11 @@ void describe(context& ctx, const given_flags& given) {
 
 void remove(context& ctx, const given_flags& given) { delete_groups(ctx, given, share_kind); }
 
-void reset(context& ctx, const given_flags& given) { reset_offsets(ctx, given, share_kind); }
+void reset(context& ctx, const given_flags& given) {
+  if (given.has("--topic") && (given.has("--all-topics") || given.has("--from-file")))
+    throw misuse("--topic cannot be used with --all-topics or --from-file");
+  reset_offsets(ctx, given, share_kind);
+}
 
 void remove_offsets(context& ctx, const given_flags& given) {
   const auto name = given.value("--group");
@@ -78,10 +82,13 @@ void remove_offsets(context& ctx, const given_flags& given) {
   }
   coordinators directory(connect(ctx, given));
   const auto refusals = attempt([&] { return delete_share_offsets(directory, name, topics); });
-  if (!refusals) return print_error(sentence_of(refusals.error()));
+  if (!refusals) print_error(sentence_of(refusals.error()));
   padded_rows rows({{"TOPIC"}, {"STATUS"}});
-  for (const auto& topic : topics)
-    rows.add({topic, refusals->contains(topic) ? "Error: " + sentence_of(refusals->at(topic)) : "Successful"});
+  for (const auto& topic : topics) {
+    std::string status = refusals ? "Successful" : "Error: " + sentence_of(refusals.error());
+    if (refusals && refusals->contains(topic)) status = "Error: " + sentence_of(refusals->at(topic));
+    rows.add({topic, status});
+  }
   context::print('\n' + rows.with_spaces());
 }
 
@@ -96,11 +103,13 @@ tool declare() {
                       {"--describe", "Show offsets and lag, members, or state", "group offsets", describe,
                        "--bootstrap-server --group|--all-groups"},
                       {"--delete", "Delete groups that have no members", "group delete", remove,
-                       "--bootstrap-server --group|--all-groups", "--topic --all-topics --dry-run"},
+                       "--bootstrap-server --group|--all-groups",
+                       "--topic --all-topics --dry-run --state --members --offsets"},
                       {"--reset-offsets", "Reset the offsets of empty groups", "group reset", reset,
-                       "--bootstrap-server --group|--all-groups --execute|--dry-run"},
+                       "--bootstrap-server --group|--all-groups --execute|--dry-run", "--state --members --offsets"},
                       {"--delete-offsets", "Delete a group's offsets for selected topics", "group delete --topic",
-                       remove_offsets, "--bootstrap-server --group --topic", "--all-groups --all-topics --dry-run"}},
+                       remove_offsets, "--bootstrap-server --group --topic",
+                       "--all-groups --all-topics --dry-run --state --members --offsets"}},
           .report = [](const failure& why) { return report(why, share_kind); }};
 }
 

@@ -18,7 +18,6 @@ void list(context& ctx, const given_flags& given) { list_with_states(ctx, given,
 void print_offsets(coordinators& directory, const group_description& group, bool is_verbose) {
   const auto commits = fetch_commits_with_epochs(directory, group.name);
   std::set<topic_partition> partitions;
-  for (const auto& [tp, commit] : commits) partitions.insert(tp);
   for (const auto& m : group.members) {
     for (const auto& [topic, ids] : m.assigned) {
       for (const partition_id p : ids) partitions.emplace(topic, p);
@@ -130,7 +129,12 @@ void describe(context& ctx, const given_flags& given) {
   const bool is_verbose = given.has("--verbose");
   coordinators directory(connect(ctx, given));
   for (const auto& group : described_groups(ctx, given, directory, streams_kind)) {
-    warn_of_state(group, streams_kind);
+    if (view == "--state" && group.state == "Empty") {
+      print_error(fmt::format("Streams group '{}' has no active members.", group.name));
+    } else {
+      warn_of_state(group, streams_kind);
+    }
+    if (group.members.empty() && (view == "--offsets" || view == "--members")) continue;
     if (view == "--offsets") print_offsets(directory, group, is_verbose);
     if (view == "--members") print_members(group, is_verbose);
     if (view == "--state") print_state(directory.client(), group, is_verbose);
@@ -158,17 +162,27 @@ std::map<std::string, std::vector<std::string>> doomed_topics(context& ctx, cons
   std::set<std::string> unknown(named.begin(), named.end());
   for (const auto& name : named_groups(ctx, given, streams_kind)) {
     for (const auto& topic : describe_group_or_none(directory, name).internal_topics) {
-      if (has_made_up_name(topic, name) && (unknown.erase(topic) != 0 || is_all)) out[name].push_back(topic);
+      if (has_made_up_name(topic, name)) {
+        if (unknown.erase(topic) != 0 || is_all) out[name].push_back(topic);
+      } else if (is_all) {
+        print_error(fmt::format(
+            "The internal topic '{}' is not inferred as internal and thus will not be deleted with the group '{}'.",
+            topic, name));
+      }
     }
   }
   if (!unknown.empty()) throw misuse("'" + *unknown.begin() + "' is not an internal topic of the group");
   return out;
 }
 
-void delete_internal_topics(context& ctx, const std::map<std::string, std::vector<std::string>>& doomed,
-                            const std::vector<std::string>& groups) {
+// Returns the groups whose internal topics were all deleted.
+std::set<std::string> delete_internal_topics(context& ctx,
+                                             const std::map<std::string, std::vector<std::string>>& doomed,
+                                             const std::vector<std::string>& groups) {
+  std::set<std::string> succeeded;
   for (const auto& name : groups) {
     if (!doomed.contains(name)) continue;
+    succeeded.insert(name);
     const auto answered = delete_topics(ctx.client(), doomed.at(name));
     for (const auto& t : answered.body.responses) {
       if (t.error_code == protocol::error_code::none ||
@@ -177,13 +191,18 @@ void delete_internal_topics(context& ctx, const std::map<std::string, std::vecto
       print_error(
           refused(fmt::format("cannot delete internal topic '{}'", t.name.value_or("")), t.error_code, t.error_message)
               .text);
+      succeeded.erase(name);
     }
   }
+  return succeeded;
 }
 
 void remove(context& ctx, const given_flags& given) {
   const auto doomed = doomed_topics(ctx, given);
-  delete_internal_topics(ctx, doomed, delete_groups(ctx, given, streams_kind));
+  const auto groups = delete_internal_topics(ctx, doomed, delete_groups(ctx, given, streams_kind));
+  if (groups.empty()) return;
+  context::print(fmt::format("Deletion of associated internal topics of the streams groups ('{}') was successful.\n",
+                             fmt::join(groups, "', '")));
 }
 
 void reset(context& ctx, const given_flags& given) {
@@ -200,7 +219,7 @@ tool declare() {
       .summary = "Manage streams groups and their offsets",
       .flags = common_flags(
           {{"--input-topic", "TOPIC", "Topic whose offsets to reset or delete: orders or orders:0,1 (repeatable)"},
-           {"--all-input-topics", "", "All topics with committed offsets, except internal topics"},
+           {"--all-input-topics", "", "The topology's source topics that have committed offsets"},
            {"--topology", "", "With --describe: show sources, processors and sinks"},
            {"--shift-by", "COUNT", "Shift offsets by this amount; negative values rewind"},
            {"--by-duration", "DURATION", "Reset to this long ago: PT5M, P1DT2H"},
@@ -211,12 +230,15 @@ tool declare() {
                    "--bootstrap-server --group|--all-groups"},
                   {"--delete", "Delete groups that have no members", "group delete", remove,
                    "--bootstrap-server --group|--all-groups",
-                   "--input-topic --all-input-topics --delete-internal-topic --dry-run"},
+                   "--input-topic --all-input-topics --delete-internal-topic --dry-run --state --members --offsets "
+                   "--topology"},
                   {"--reset-offsets", "Reset the offsets of empty groups", "group reset", reset,
-                   "--bootstrap-server --group|--all-groups --execute|--dry-run"},
+                   "--bootstrap-server --group|--all-groups --execute|--dry-run",
+                   "--state --members --offsets --topology"},
                   {"--delete-offsets", "Delete a group's offsets for selected topics", "group delete --topic",
                    remove_offsets, "--bootstrap-server --group --input-topic|--all-input-topics",
-                   "--all-groups --delete-internal-topic --delete-all-internal-topics --dry-run"}},
+                   "--all-groups --delete-internal-topic --delete-all-internal-topics --dry-run --state --members "
+                   "--offsets --topology"}},
       .report = [](const failure& why) { return report(why, streams_kind); }};
 }
 
