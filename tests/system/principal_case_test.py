@@ -16,7 +16,8 @@ class PrincipalCase(unittest.TestCase):
     def start(self, super_users=''):
         folder = self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         subprocess.run(['openssl', 'req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-utf8', '-subj', '/CN=ÉMILE', '-addext',
-                        'subjectAltName=IP:127.0.0.1', '-keyout', folder / 'key', '-out', folder / 'ca.pem'], check=True, capture_output=True)
+                        'subjectAltName=IP:127.0.0.1', '-keyout', folder / 'key', '-out', folder / 'ca.pem'],
+                       check=True, capture_output=True)
         (folder / 'both.pem').write_text((folder / 'key').read_text() + (folder / 'ca.pem').read_text())
         stores = [f'ssl.keystore.location={folder}/both.pem', f'ssl.truststore.location={folder}/ca.pem']
         (folder / 'client').write_text('\n'.join(['security.protocol=SSL', *stores]))

@@ -45,7 +45,8 @@ class SlowOutput(unittest.TestCase):
             words = f'--bootstrap-server {self.address} --topic t'
             if kind != 'share':
                 words += f' --from-beginning --command-property group.protocol={kind} --command-property session.timeout.ms={SESSION_MS}'
-        process = self.enterContext(subprocess.Popen([program, *f'{words} --group {kind} {more}'.split()], stdout=stdout, stderr=subprocess.PIPE))
+        process = self.enterContext(subprocess.Popen([program, *f'{words} --group {kind} {more}'.split()],
+                                                     stdout=stdout, stderr=subprocess.PIPE))
         self.addCleanup(process.kill)
         return process
 
@@ -103,7 +104,8 @@ class SlowOutput(unittest.TestCase):
 
     def test_loses_its_partitions_after_max_poll_interval(self):
         lines = self.produce(1000, 300)
-        blocked = self.start_blocked(('classic', 'consumer'), '--command-property max.poll.interval.ms=500 --command-property enable.auto.commit=false')
+        blocked = self.start_blocked(('classic', 'consumer'),
+                                     '--command-property max.poll.interval.ms=500 --command-property enable.auto.commit=false')
         for kind, process in blocked.items():
             self.assertIn(b'poll timeout expired', process.stderr.readline())
             self.assert_once(lines, self.start(kind).stdout)

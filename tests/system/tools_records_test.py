@@ -165,7 +165,8 @@ class RecordTools(unittest.TestCase):
     def test_verifiable_errors_name_the_exception_class(self) -> None:
         self.create(configs=(('max.message.bytes', '10'),))
         for config in ('', 'max.request.size=10'):
-            event = json.loads(self.tool('verifiable-producer', '--max-messages 1 --command-config /dev/stdin', config).stdout.splitlines()[1])
+            done = self.tool('verifiable-producer', '--max-messages 1 --command-config /dev/stdin', config)
+            event = json.loads(done.stdout.splitlines()[1])
             self.assertEqual(list(event), ['timestamp', 'name', 'topic', 'key', 'value', 'exception', 'message'])
             self.assertEqual(event['exception'], 'class org.apache.kafka.common.errors.RecordTooLargeException')
 

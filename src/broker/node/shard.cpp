@@ -99,10 +99,9 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   if (entry == nullptr || api == nullptr)
     return sink(reply::close_connection(fmt::format("unsupported API key {}", header->api_key)));
   const bool in_range = version >= entry->version_min && version <= entry->version_max;
-  if (!in_range && entry->key != protocol::api_key::api_versions) {
+  if (!in_range && entry->key != protocol::api_key::api_versions)
     return sink(reply::close_connection(fmt::format("unsupported API version: {} v{} (supported: v{} to v{})",
                                                     api->name, version, entry->version_min, entry->version_max)));
-  }
   const auto body_at = in.position();
   if (header->client_id == recovery_client_id) c->is_recovery_only = true;
   const bool is_refused = is_out_of_turn(*c, *entry);
