@@ -61,9 +61,10 @@ class SlowOutput(unittest.TestCase):
         while sum(data.count(b'\n') for data in received.values()) < count:
             ready = select.select(outputs, [], [], 30)[0]
             self.assertTrue(ready, 'records are missing')
-            data = os.read(ready[0].fileno(), 1 << 20)
-            self.assertTrue(data, 'the consumer exited')
-            received[ready[0]] += data
+            for output in ready:
+                data = os.read(output.fileno(), 1 << 20)
+                self.assertTrue(data, 'the consumer exited')
+                received[output] += data
         return sorted(b''.join(received.values()).decode().split())
 
     def assert_once(self, lines, *outputs):

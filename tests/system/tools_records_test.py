@@ -180,7 +180,7 @@ class RecordTools(unittest.TestCase):
     def test_what_cannot_be_followed_is_refused(self) -> None:
         self.assertIn('partitioner.class', self.tool('console-producer', '--command-property partitioner.class=My', 'a', 1).stderr)
         self.assertIn('different groups', self.tool('console-consumer', '--group a --command-property group.id=b', status=1).stderr)
-        self.assertIn('regular expression', self.tool('console-consumer', '--include (', status=1).stderr)
+        self.assertIn('invalid regex', self.tool('console-consumer', '--include (', status=1).stderr)
 
     def test_only_printed_records_are_committed(self) -> None:
         self.tool('console-producer', text='a\nb\n12345678\nd\ne\n')

@@ -26,13 +26,15 @@ record_output::record_output(context& ctx, const reading_options& options, recor
                              std::function<void()> keep_alive)
     : ctx_(ctx), options_(options), sink_(sink), keep_alive_(std::move(keep_alive)) {
   struct stat status {};
-  if (::isatty(STDOUT_FILENO) != 0) {
+  if (options.member.group.empty()) {
+    polls_output_ = false;  // nothing to keep alive or commit, and large writes take half the CPU time
+  } else if (::isatty(STDOUT_FILENO) != 0) {
     // Setting O_NONBLOCK on standard output itself would also affect the shell that shares it.
     std::array<char, PATH_MAX> path{};
     if (::ttyname_r(STDOUT_FILENO, path.data(), path.size()) == 0)
       terminal_ = net::unique_fd(::open(path.data(), O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC));
   } else if (::fstat(STDOUT_FILENO, &status) == 0) {
-    may_block_ = S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode);
+    polls_output_ = S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode);
   }
 }
 
@@ -41,7 +43,7 @@ void record_output::add(const read_record& record) {
   const auto added = attempt([&] { sink_.add(record); });
   if (!added) sink_.text.resize(before);
   // Writes end at record boundaries, so that a consumer that stops knows exactly what it has written.
-  if (sink_.text.size() > (may_block_ ? pipe_write_bytes : file_write_bytes)) write_prefix(before);
+  if (sink_.text.size() > (polls_output_ ? pipe_write_bytes : file_write_bytes)) write_prefix(before);
   ++unwritten_records_;
   if (!added) throw failure(added.error());
 }
@@ -99,7 +101,7 @@ bool record_output::write_text(std::string_view text) {
 
 std::size_t record_output::write_some(std::string_view text) const {
   pollfd output{terminal_ ? terminal_.get() : STDOUT_FILENO, POLLOUT, 0};
-  if (may_block_) {
+  if (polls_output_) {
     if (::poll(&output, 1, static_cast<int>(keep_alive_interval.count())) <= 0) return 0;
     text = text.substr(0, pipe_write_bytes);
   }

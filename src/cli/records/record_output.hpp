@@ -34,7 +34,7 @@ class record_output {
   record_sink& sink_;
   std::function<void()> keep_alive_;
   net::unique_fd terminal_;  // a non-blocking descriptor, if the output is a terminal
-  bool may_block_ = true;
+  bool polls_output_ = true;
   bool is_open_ = true;
   std::size_t unwritten_records_ = 0;
   net::client::clock::time_point next_keep_alive_ = net::client::clock::time_point::max();
