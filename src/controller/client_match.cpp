@@ -12,6 +12,7 @@
 #include <stdexcept>
 
 #include <boost/locale/encoding_utf.hpp>
+#include <list>
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/java_regex.hpp"
 
@@ -73,8 +74,11 @@ struct client_match::pattern {
   bool is_pattern() const { return program || !backtracking.empty(); }
   bool fits(const std::string& text) const {
     if (program) return RE2::FullMatch(text, *program);
+    // With random-access iterators, Boost raises its step limit with the square of the pattern's length.
+    const auto wide = code_points(text);
+    const std::list<wchar_t> input(wide.begin(), wide.end());
     try {
-      return boost::regex_match(code_points(text), backtracking);
+      return boost::regex_match(input.begin(), input.end(), backtracking);
     } catch (const std::runtime_error&) {
       return false;  // it takes too long to tell
     }

@@ -70,6 +70,16 @@ TEST(client_match, one_that_takes_for_ever_fits_nobody) {
   EXPECT_FALSE(match->fits(client));
 }
 
+TEST(client_match, step_limit_does_not_grow_with_the_pattern) {
+  const auto match = client_match::parse({"client_id=(?!x)(a|aa)+b|a+|" + std::string(1000, 'z')});
+  ASSERT_TRUE(match);
+  auto client = somebody();
+  client[0] = std::string(10, 'a');
+  EXPECT_TRUE(match->fits(client));
+  client[0] = std::string(30, 'a');
+  EXPECT_FALSE(match->fits(client));
+}
+
 TEST(client_match, patterns_that_blow_up_elsewhere_take_linear_time) {
   const auto match = client_match::parse({"client_id=(a*)*b"});
   ASSERT_TRUE(match);
