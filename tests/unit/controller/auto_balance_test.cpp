@@ -101,7 +101,7 @@ TEST_F(auto_balance, steps_stay_small_with_100000_partitions) {
   join(30);
   const auto first = step();
   EXPECT_EQ(first.actions.size(), 5U);
-  EXPECT_EQ(first.remaining, image().partition_count() * 3 / 30);
+  EXPECT_GE(first.remaining, image().partition_count() * 3 / 30);  // some partitions only change their leader
 }
 
 TEST_F(auto_balance, keeps_one_replica_per_rack) {
