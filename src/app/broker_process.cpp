@@ -190,6 +190,7 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
   auto opened = broker::node::open(options_of(std::move(config), build, std::move(loggers)), disk, *this);
   if (!opened) return opened.error();
   node = std::move(*opened);
+  record_image_rules(node->info().storage->metadata_directory());
   std::vector<net::request_handler*> all;
   for (std::uint32_t i = 0; i < server.shard_count(); ++i) {
     handlers.push_back(std::make_unique<shard_handler>(node->at(shard_id{i}), node->info().cluster_id));
@@ -312,10 +313,6 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
   const char* const java_options = std::getenv("KAFKA_OPTS");
   auto secured = open_secure_listeners(config, java_options == nullptr ? "" : java_options);
   if (!secured) return secured.error();
-  for (const auto& p : secured->policies) {
-    for (const auto& name : p.left_out)
-      net::server_log().warn("Ignoring unsupported SASL mechanism (mechanism={} listener={})", name, p.listener);
-  }
   const auto of_image = read_image_variables(environment_variables(environ), disk::whole_file);
   if (!of_image) return of_image.error();
   if (auto written = write_first_users(config, *of_image); !written) return written.error();

@@ -4,7 +4,10 @@
 #include <future>
 #include <thread>
 
+#include <unistd.h>
+#include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/disk/posix_disk.hpp"
+#include "jackdaw/log/kafka_directories.hpp"
 #include "jackdaw/net/log.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "jackdaw/protocol/frames.hpp"
@@ -113,6 +116,7 @@ result<void> write_first_users(const broker_config& config, const image_variable
         "remove them");
     return {};
   }
+  if (auto usable = log::refuse_kafka_directories(disk, config.log_dirs); !usable) return usable;
   std::vector<security::first_user> credentials;
   if (const auto formatted = log::read_whole(disk, path, 1 << 20)) {
     auto of_format = security::decode_first_users(*formatted);
@@ -169,6 +173,14 @@ void await_first_topics(broker::node_host& host, broker::node& node, std::vector
     std::this_thread::sleep_for(std::chrono::milliseconds(200));
     topics = create_first_topics(host, node, topics, net::system_now().steady > deadline);
   }
+}
+
+void record_image_rules(const std::string& metadata_directory) {
+  disk::posix_disk disk;
+  const std::string path = metadata_directory + image_rules_file;
+  if (!is_in_container(environment_variables(environ)) || disk.exists(path)) return;
+  if (const auto created = disk.open(path, log::open_mode::create); !created)
+    net::server_log().warn("Failed to create {}: {}", path, created.error().detail);
 }
 
 }  // namespace jackdaw::app

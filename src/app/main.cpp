@@ -8,6 +8,7 @@
 #include "broker_process.hpp"
 #include "command_line.hpp"
 #include "jackdaw/base/environment_variables.hpp"
+#include "jackdaw/base/image_variables.hpp"
 #include "jackdaw/disk/threads.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/net/log.hpp"
@@ -24,23 +25,10 @@ int complain(const std::string& sentence) {
   return 1;
 }
 
-// The image's startup script replaces these variables. If it was bypassed, every replica would start alone as node 1.
-result<void> check_command_variables(const config_input& input) {
-  if (!is_in_container(input.environment)) return {};
-  for (const auto& [name, value] : input.environment) {
-    const bool is_command = name == "KAFKA_NODE_ID_COMMAND" || name == "KAFKA_BROKER_ID_COMMAND" ||
-                            name == "BROKER_ID_COMMAND" || name == "KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND";
-    if (is_command && !value.empty())
-      return fail(errc::invalid_argument,
-                  name + " requires the startup script: run kafka-server-start instead of jackdawd");
-  }
-  return {};
-}
-
 result<loaded_config> load(const command_line& called) {
   config_input input;
   input.environment = environment_variables(environ);
-  if (const auto ok = check_command_variables(input); !ok) return ok.error();
+  if (const auto ok = check_command_variables(input.environment); !ok) return ok.error();
   input.overrides = called.overrides;
   input.read_file = disk::whole_file;
   if (!called.properties_file.empty()) {

@@ -144,6 +144,10 @@ result<secure_listeners> open_secure_listeners(const broker_config& config, std:
   if (!policies) return policies.error();
   secure_listeners out;
   out.policies = std::move(*policies);
+  for (const auto& p : out.policies) {
+    for (const auto& name : p.left_out)
+      net::server_log().warn("Ignoring unsupported SASL mechanism (mechanism={} listener={})", name, p.listener);
+  }
   for (const auto* group : {&config.listeners, &config.controller_listeners}) {
     for (const auto& l : *group) {
       net::listener_options o{l.name, l.host, l.port, use_of(config, l.name), nullptr, has_sasl(l.security)};

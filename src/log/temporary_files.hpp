@@ -7,11 +7,20 @@
 namespace jackdaw::log {
 
 inline bool is_own_temporary_file(std::string_view name) {
-  constexpr std::string_view own[] = {"meta.properties",  "-offset-checkpoint",  ".kafka_cleanshutdown",
-                                      "data-directories", "initial-controllers", "initial-users",
-                                      "write-check",      "replicas-in-",        "registered-broker"};
-  return name.ends_with(".tmp") &&
-         std::ranges::any_of(own, [name](std::string_view part) { return name.find(part) != std::string_view::npos; });
+  constexpr std::string_view own[] = {"meta.properties",
+                                      "recovery-point-offset-checkpoint",
+                                      "log-start-offset-checkpoint",
+                                      "replication-offset-checkpoint",
+                                      "cleaner-offset-checkpoint",
+                                      ".kafka_cleanshutdown",
+                                      "data-directories",
+                                      "initial-controllers",
+                                      "initial-users",
+                                      "write-check",
+                                      "registered-broker"};
+  if (!name.ends_with(".tmp")) return false;
+  name = name.substr(0, name.rfind(name.ends_with("-checkpoint-topics.tmp") ? '-' : '.'));
+  return name.starts_with("replicas-in-") || std::ranges::count(own, name) > 0;
 }
 
 }  // namespace jackdaw::log

@@ -110,7 +110,8 @@ class ImageScripts(unittest.TestCase):
         self.assertEqual([path for path in (self.root / 'data').rglob('*') if path.is_file() and b'first"secret' in path.read_bytes()], [])
 
     def test_command_variables_set_the_node_id_and_the_voters(self) -> None:
-        for command, variable in [([], 'echo 2; false'), ([], 'true'), (['jackdawd'], 'echo 2')]:
+        for command, variable in [([], 'echo 2; false'), ([], 'true'), (['jackdawd'], 'echo 2'),
+                                  (['jackdaw', 'storage', 'format', '--standalone'], 'echo 2')]:
             node = self.container(*command, KAFKA_NODE_ID_COMMAND=variable)
             self.assertEqual(node.process.wait(30), 1)
             self.assertIn('KAFKA_NODE_ID_COMMAND', node.output())
@@ -141,12 +142,12 @@ class ImageScripts(unittest.TestCase):
             shutil.rmtree(data, ignore_errors=True)
             (data / '.snapshot').mkdir(parents=True)
             (data / 'clusterID').write_text(CLUSTER)
-            (data / 'notes.tmp').touch()
+            (data / 'meta.properties.bak.tmp').touch()
             node = self.container(**variables)
             node.said(STARTED)
             self.stop(node)
             self.assertEqual((data / 'clusterID').read_text(), CLUSTER)
-            self.assertTrue((data / 'notes.tmp').exists())
+            self.assertTrue((data / 'meta.properties.bak.tmp').exists())
         self.assertEqual(self.container(KAFKA_LOG_DIRS=str(self.root)).process.wait(30), 1, 'the data is one level below')
 
     def test_format_changes_nothing_if_a_directory_belongs_to_kafka(self) -> None:
@@ -159,6 +160,11 @@ class ImageScripts(unittest.TestCase):
         output = self.call('jackdaw', 'storage', 'format', '--config', settings, '--ignore-formatted', '-t', CLUSTER, status=1)
         self.assertIn('Apache Kafka data directory', output)
         self.assertEqual(set(data.rglob('*')), before)
+        (data / 'kafka/__cluster_metadata-0').rename(data / 'kafka/orders-0')
+        before = set(data.rglob('*'))
+        output = self.call('jackdaw', 'storage', 'format', '--config', settings, '--ignore-formatted', '--standalone', status=1)
+        self.assertIn('orders-0', output)
+        self.assertEqual(set(data.rglob('*')), before)
 
     def test_lines_appended_by_an_initialization_script_supplement_the_variables(self) -> None:
         for folder in 'docker-entrypoint-initdb.d', 'bitnami/kafka', 'opt/bitnami/kafka/config':
@@ -167,6 +173,21 @@ class ImageScripts(unittest.TestCase):
         node = self.container(KAFKA_CONF_FILE=f'{self.root}/opt/bitnami/kafka/config/server.properties', KAFKA_CFG_NODE_ID='7')
         node.said(STARTED, 'Broker 7 ')
         self.assertIn('west', self.jackdaw('cluster', 'brokers'))
+
+    def test_changed_settings_are_confirmed_only_at_the_first_start_after_an_upgrade(self) -> None:
+        def start_twice(**first: str) -> None:
+            for variables in first, {}:
+                node = self.container(**variables)
+                node.said(STARTED)
+                self.stop(node)
+
+        self.variables['KAFKA_SUPER_USERS'] = r'User:CORP\\tom'
+        start_twice()
+        (self.root / 'data/.image-rules-0.2').unlink()
+        node = self.container()
+        self.assertEqual(node.process.wait(30), 1)
+        self.assertIn('super.users', node.output())
+        start_twice(KAFKA_JACKDAW_CONFIG_ACCEPT_CHANGES='true')
 
     def test_cub_counts_brokers(self) -> None:
         self.container().said(STARTED)

@@ -42,4 +42,10 @@ struct image_variables {
 result<image_variables> read_image_variables(const std::vector<std::pair<std::string, std::string>>& environment,
                                              read_file_function read_file);
 
+// The startup script evaluates and removes the _COMMAND variables. Fails if it was bypassed: the node would be node 1.
+result<void> check_command_variables(const std::vector<std::pair<std::string, std::string>>& environment);
+
+// An empty file in the metadata directory: the node has started under the image's current configuration rules.
+inline constexpr const char* image_rules_file = "/.image-rules-0.2";
+
 }  // namespace jackdaw

@@ -23,6 +23,9 @@ constexpr key_row broker_own_table[] = {
      "the container image defaults to 5L6g3nShT-eMCtK--X86sw, as Apache Kafka's image does",
      "Cluster ID for a new multi-node cluster when `jackdaw.cluster.id` is not set. Formatted log directories keep "
      "their ID."},
+    {"jackdaw.config.accept.changes", boolean, "false", any, read_only, low, honoured, "",
+     "Whether a container with data from version 0.1.0 starts even though the upgrade changes its security or "
+     "retention settings. Required only for the first startup."},
     {"jackdaw.config.strict", boolean, "false", any, read_only, low, honoured, "",
      "Whether an unknown key in the configuration file or the environment fails startup instead of logging a warning."},
     {"jackdaw.connection.requests.max", &broker_config::connection_requests_max, "1024", at_least(1), read_only, low,

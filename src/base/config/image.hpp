@@ -32,14 +32,16 @@ std::vector<config_setting> image_settings(const variable_list& environment);
 bool creates_scram_users(const variable_list& environment, bool has_bitnami_file);
 
 inline constexpr const char* apache_config_file = "/mnt/shared/config/server.properties";
-// The startup script adds this first line to a file that was created by an initialization script, not mounted.
-inline constexpr std::string_view supplement_marker = "# Supplements the environment variables";
+
 // Both in search order.
 std::vector<std::string> bitnami_config_directories(const variable_list& environment);
 std::vector<std::string> bitnami_config_files(const variable_list& environment);
 void warn_of_unread_files(given_settings& given, read_file_function read_file);
 // After read_listeners: reports the variables that Bitnami's file replaces.
 void check_ignored_variables(settings& to, const broker_config& config, const given_settings& given);
+
+// Fails the first startup after an upgrade from 0.1.0 if a security or retention setting loses its value.
+void check_upgraded_settings(settings& to, const config_input& input, const broker_config& config);
 
 // Before read_listeners: what the images' own server.properties say of listeners.
 void default_image_listeners(settings& to, const variable_list& environment, read_file_function read_file);

@@ -13,6 +13,15 @@ bool requires_security(std::string_view key, std::string_view value) {
   return key.ends_with("ssl.client.auth") && config_text::to_lower(value) == "required";
 }
 
+bool loses_quorum(const settings& applied, const given_settings& given) {
+  constexpr std::string_view voters = "controller.quorum.voters";
+  constexpr std::string_view servers = "controller.quorum.bootstrap.servers";
+  return applied.list(voters).empty() && applied.list(servers).empty() &&
+         std::ranges::any_of(given.ignored_variables, [&](const config_setting& s) {
+           return (s.key == voters || s.key == servers) && !s.value.empty();
+         });
+}
+
 // Describes a protection that only the ignored variables enable. Empty if there is none.
 std::string lost_protection(const settings& applied, const broker_config& config, const given_settings& given) {
   auto values = applied.plain();
@@ -65,14 +74,21 @@ std::vector<std::string> bitnami_config_files(const variable_list& environment) 
 
 void warn_of_unread_files(given_settings& given, read_file_function read_file) {
   if (read_file == nullptr) return;
+  for (const std::string name : {"KAFKA_CONF_FILE", "KAFKA_MOUNTED_CONF_DIR"}) {
+    const auto value = variable_value(given.environment, name);
+    const auto path = name == "KAFKA_CONF_FILE" ? value : value + "/server.properties";
+    if (!value.empty() && is_missing(path, read_file))
+      given.warnings.push_back("Configuration file not found: " + path + ". Check " + name + " and the mounts");
+  }
   auto files = bitnami_config_files(given.environment);
   files.insert(files.end(), {apache_config_file, "/opt/kafka/config/server.properties", "/etc/kafka/server.properties",
                              "/etc/kafka/kafka.properties"});
   for (const auto& file : files) {
     const auto text = read_file(file);
-    if (!text || *text == given.file_text) continue;
+    if (!text || std::ranges::count(given.file_texts, *text) > 0) continue;
     if (const auto lines = parse_properties(*text, file); lines && lines->empty()) continue;
     given.warnings.push_back("Configuration file ignored: " + file +
+                             (given.file_name.empty() ? "" : " (using " + given.file_name + ")") +
                              ". To use it, pass its path as the container's command");
   }
 }
@@ -86,12 +102,15 @@ void check_ignored_variables(settings& to, const broker_config& config, const gi
     const bool is_tls =
         name.starts_with("KAFKA_TLS_") || name.starts_with("KAFKA_SSL_") || name == "KAFKA_CERTIFICATE_PASSWORD";
     const bool is_password = name.find("_PASSWORD") != std::string::npos;
-    if (is_script_variable(name) && (is_tls || (is_password && !creates_users))) names.push_back(name);
+    if (given.file_replaces_variables && is_script_variable(name) && (is_tls || (is_password && !creates_users)))
+      names.push_back(name);
   }
   if (names.empty()) return;
   std::ranges::sort(names);
   const std::string cause = given.file_name + " is mounted and, as in Bitnami's image, replaces these variables: " +
                             config_text::join(names, ", ") + ". Move the settings to the file, or remove the variables";
+  if (loses_quorum(to, given))
+    return to.problem("Quorum setting would be ignored: the node would form a separate cluster, because " + cause);
   // Version 0.1.0 applied the variables, so a warning alone would let an upgrade open a secured node.
   const auto lost = lost_protection(to, config, given);
   if (lost.empty()) return to.warn("Environment variables ignored: " + cause);

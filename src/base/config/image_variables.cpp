@@ -155,13 +155,24 @@ result<image_variables> read_image_variables(const std::vector<std::pair<std::st
   if (!users) return users.error();
   auto topics = topics_of_variables(*variables);
   if (!topics) return topics.error();
-  const auto is_complete_file = [read_file](const std::string& path) {
-    const auto text = read_file(path);
-    return text && !text->starts_with(supplement_marker);
-  };
-  const bool has_bitnami_file = read_file != nullptr && is_missing(apache_config_file, read_file) &&
-                                std::ranges::any_of(bitnami_config_files(*variables), is_complete_file);
+  config_input input;
+  input.environment = environment;
+  input.read_file = read_file;
+  const auto sources = read_sources(input);
+  const bool has_bitnami_file = sources && sources->file_replaces_variables;
   return image_variables{std::move(*users), creates_scram_users(*variables, has_bitnami_file), std::move(*topics)};
+}
+
+result<void> check_command_variables(const std::vector<std::pair<std::string, std::string>>& environment) {
+  if (!is_in_container(environment)) return {};
+  for (const std::string name : {"KAFKA_NODE_ID_COMMAND", "KAFKA_BROKER_ID_COMMAND", "BROKER_ID_COMMAND",
+                                 "KAFKA_CONTROLLER_QUORUM_VOTERS_COMMAND"}) {
+    if (config_loader::variable_value(environment, name).empty()) continue;
+    return fail(errc::invalid_argument, name +
+                                            " requires the startup script: run kafka-server-start, which also formats "
+                                            "storage with the options in STORAGE_FORMAT_ARGS");
+  }
+  return {};
 }
 
 }  // namespace jackdaw

@@ -156,11 +156,8 @@ void default_election_timeout(settings& s) {
 
 void apply_image_conventions(settings& s, const broker_config& config, const given_settings& given,
                              read_file_function read_file) {
-  if (given.file_replaces_variables) {
-    check_ignored_variables(s, config, given);
-  } else {
-    add_image_security(s, config, given.environment, read_file);
-  }
+  if (!given.file_replaces_variables) add_image_security(s, config, given.environment, read_file);
+  if (given.file_overrides_variables) check_ignored_variables(s, config, given);
   default_image_directory(s, given.environment, read_file);
   resolve_relative_directories(s, read_file);
 }
@@ -210,6 +207,7 @@ result<loaded_config> load_broker_config(const config_input& input) {
   warn_of_unread_keys(s, out.config);
   check_zookeeper_settings(s, given->settings, out.config, input.read_file);
   if (given->problems.empty()) check_legacy_directories(s, input, out.config);
+  if (given->is_in_container && given->problems.empty()) check_upgraded_settings(s, input, out.config);
   if (given->is_in_container) warn_of_data_outside_volumes(s, out.config, input.read_file);
 
   std::vector<std::string> problems = s.problems();

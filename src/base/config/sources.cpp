@@ -19,10 +19,10 @@ namespace {
 result<void> add_file(std::string_view text, std::string_view name, given_settings& to) {
   auto lines = parse_properties(text, name);
   if (!lines) return lines.error();
-  to.settings = std::move(*lines);
+  to.settings.insert(to.settings.begin(), lines->begin(), lines->end());  // a file that was read earlier overrides it
   to.has_file_or_variables = true;
   to.file_name = name;
-  to.file_text = text;
+  to.file_texts.emplace_back(text);
   return {};
 }
 
@@ -39,11 +39,47 @@ result<void> add_first_file(const config_input& input, const std::vector<std::st
   return {};
 }
 
+bool has_setting(const given_settings& given, std::string_view key) {
+  return std::ranges::count(given.settings, key, &config_setting::key) > 0;
+}
+
+// Kafka cannot start without one of these two keys. A file without them is partial: typically an initialization
+// script appended to a file that Bitnami's image would have generated. The remaining files and the variables complete
+// it.
+result<void> add_remaining_bitnami_files(const config_input& input, given_settings& to) {
+  const auto files = bitnami_config_files(to.environment);
+  auto file = std::ranges::find(files, to.file_name);
+  to.file_overrides_variables = file != files.end();
+  if (!to.file_overrides_variables) return {};
+  config_input mounted_only;
+  mounted_only.read_file = input.read_file;
+  while (!has_setting(to, "process.roles") && !has_setting(to, "zookeeper.connect")) {
+    if (++file == files.end()) return {};
+    if (*file == to.file_name) continue;
+    if (auto added = add_first_file(mounted_only, {*file}, to); !added) return added;
+  }
+  to.file_replaces_variables = true;
+  return {};
+}
+
+// The quick start file (docker/add-jackdaw) describes a single local node. Variables can describe a cluster instead.
+bool is_replaced_quick_start_setting(const config_setting& setting, const config_setting& variable) {
+  if (setting.origin.find("/kraft/server.properties:") == std::string::npos || variable.value.empty()) return false;
+  if (setting.key == "advertised.listeners")
+    return variable.key == "listeners" && setting.value == "PLAINTEXT://localhost:9092";
+  return variable.key == "controller.quorum.bootstrap.servers" && setting.value == "1@localhost:9093";
+}
+
 void add_image_variable(config_setting variable, given_settings& to) {
   // Bitnami's image also takes the cluster ID from the environment, and has no rule for Jackdaw's other keys.
-  if (to.file_replaces_variables && !variable.key.starts_with("jackdaw."))
+  const bool is_in_file = std::ranges::any_of(to.settings, [&variable](const config_setting& s) {
+    return s.key == variable.key && !s.origin.starts_with("environment variable ");
+  });
+  if ((to.file_replaces_variables || (to.file_overrides_variables && is_in_file)) &&
+      !variable.key.starts_with("jackdaw."))
     return to.ignored_variables.push_back(std::move(variable));
   std::erase_if(to.settings, [&](const config_setting& earlier) {
+    if (is_replaced_quick_start_setting(earlier, variable)) return true;
     if (earlier.key != variable.key || earlier.value == variable.value) return false;
     to.warnings.push_back(earlier.origin + ": Setting overridden: " + variable.origin + " also sets " + variable.key);
     return true;
@@ -59,8 +95,7 @@ result<void> add_image_sources(const config_input& input, given_settings& to) {
   auto files = bitnami_config_files(to.environment);
   files.insert(files.begin(), apache_config_file);
   if (auto added = add_first_file(input, files, to); !added) return added;
-  to.file_replaces_variables = std::find(files.begin() + 1, files.end(), to.file_name) != files.end() &&
-                               !to.file_text.starts_with(supplement_marker);
+  if (auto added = add_remaining_bitnami_files(input, to); !added) return added;
   warn_of_unread_files(to, input.read_file);
   for (auto& variable : image_settings(to.environment)) add_image_variable(std::move(variable), to);
   return {};
@@ -73,10 +108,11 @@ result<void> add_host_sources(const config_input& input, given_settings& to) {
   return {};
 }
 
-// Version 0.1.0 removed every KAFKA_ from a name, not only the prefix.
+// Version 0.1.0 removed every KAFKA_ from a name, not only the prefix. Listener settings that it lost this way had no
+// effect.
 void add_legacy_variables(const variable_list& environment, given_settings& to) {
   for (auto& variable : settings_from_environment(environment)) {
-    boost::erase_all(variable.key, "kafka.");
+    if (!variable.key.starts_with("listener.")) boost::erase_all(variable.key, "kafka.");
     to.settings.push_back(std::move(variable));
   }
 }

@@ -16,8 +16,9 @@ struct given_settings {
   std::vector<std::string> problems;     // a sentence for each setting that is left out
   std::vector<std::string> warnings;
   std::string file_name;
-  std::string file_text;
-  bool file_replaces_variables = false;  // the file is in one of Bitnami's locations
+  std::vector<std::string> file_texts;
+  bool file_overrides_variables = false;  // the file is in one of Bitnami's locations
+  bool file_replaces_variables = false;   // and it is a complete configuration
   std::vector<config_setting> ignored_variables;
   bool has_file_or_variables = false;
   bool is_in_container = false;

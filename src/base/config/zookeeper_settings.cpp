@@ -17,15 +17,21 @@ bool is_additional_broker_host(std::string_view host) {
 }
 
 // The setting that indicates other brokers. Empty if there is none.
-std::string multi_broker_evidence(const settings& from, const broker_config& config) {
+std::string multi_broker_evidence(const settings& from, const std::vector<config_setting>& given,
+                                  const broker_config& config) {
   config_list keys{"offsets.topic.replication.factor", "default.replication.factor", "min.insync.replicas"};
   // Single-broker files that use no transactions often keep a factor of 3 for them.
   if (!from.has(keys.front())) keys.emplace_back("transaction.state.log.replication.factor");
   for (const auto& key : keys) {
     if (from.has(key) && from.integer(key) > 1) return key + '=' + std::to_string(from.integer(key));
   }
-  // Numbering starts at 0, 1, 100, 101, 1001 and so on.
-  if (config.node_id.value() % 100 > 1) return "broker.id=" + std::to_string(config.node_id.value());
+  // Numbering starts at 0, 1, 100, 101, 1001 and so on. An ID such as 42 with a replication factor of 1 is arbitrary.
+  const auto ordinal = config.node_id.value() % 100;
+  if (ordinal > 1 && (ordinal < 10 || !from.has(keys.front())))
+    return "broker.id=" + std::to_string(config.node_id.value());
+  for (const auto& s : given) {
+    if (s.key == "advertised.host.name" && is_additional_broker_host(s.value)) return s.key + '=' + s.value;
+  }
   const auto numbered =
       std::ranges::find_if(config.advertised_listeners, is_additional_broker_host, &listener_config::host);
   return numbered == config.advertised_listeners.end() ? "" : "the advertised host " + numbered->host;
@@ -73,7 +79,7 @@ void check_zookeeper_settings(settings& from, const std::vector<config_setting>&
       std::find_if(given.rbegin(), given.rend(), [](const auto& s) { return s.key == "zookeeper.connect"; });
   if (zookeeper == given.rend() || zookeeper->value.empty() || from.get(allow).boolean()) return;
   if (!config.controller_quorum_voters.empty() || !config.controller_quorum_bootstrap_servers.empty()) return;
-  const auto evidence = multi_broker_evidence(from, config);
+  const auto evidence = multi_broker_evidence(from, given, config);
   if (!evidence.empty() && is_new_node(config, read_file)) {
     from.problem(
         "ZooKeeper is not supported: " + evidence +

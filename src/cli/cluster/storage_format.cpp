@@ -4,7 +4,10 @@
 #include <boost/algorithm/string/case_conv.hpp>
 #include <boost/algorithm/string/trim.hpp>
 
+#include <unistd.h>
 #include "jackdaw/base/advertised_controller.hpp"
+#include "jackdaw/base/environment_variables.hpp"
+#include "jackdaw/base/image_variables.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
 #include "jackdaw/log/kafka_directories.hpp"
 #include "jackdaw/net/client_options.hpp"
@@ -63,6 +66,17 @@ std::vector<std::string> unformatted(log::disk& disk, const broker_config& confi
                       " is already formatted. Use --ignore-formatted to ignore this directory and format the others."};
   }
   return out;
+}
+
+// Users delete Kafka's meta.properties after a cluster ID mismatch. Only the partitions then identify the directory.
+void reject_unknown_partitions(log::disk& disk, const std::string& directory) {
+  const auto entries = disk.list(directory);
+  if (!entries) return;
+  for (const auto& entry : *entries) {
+    if (!entry.is_directory || !log::parse_directory_name(entry.name)) continue;
+    throw refuse("Missing meta.properties: " + directory + " contains partition " + entry.name +
+                 ". No files were changed. Restore the file, or set log.dirs to an empty directory");
+  }
 }
 
 // Where other controllers reach this one.
@@ -170,6 +184,7 @@ std::vector<std::string> format_storage(log::disk& disk, const broker_config& co
                                         random_source& random) {
   const auto all = directories_of_node(config);
   if (const auto usable = log::refuse_kafka_directories(disk, all); !usable) throw refuse(usable.error().detail);
+  if (const auto ok = check_command_variables(environment_variables(environ)); !ok) throw refuse(ok.error().detail);
   const bool is_begun = std::any_of(all.begin(), all.end(), [&disk](const auto& directory) {
     return disk.exists(directory + "/__cluster_metadata-0");
   });
@@ -177,6 +192,9 @@ std::vector<std::string> format_storage(log::disk& disk, const broker_config& co
   const auto begins = beginning_of(config, wish, random);
   const auto users = users_of(wish, random);
   auto left = unformatted(disk, config, wish);
+  for (const auto& directory : left) {
+    if (!is_begun || !wish.ignore_formatted) reject_unknown_partitions(disk, directory);
+  }
   std::vector<std::string> lines;
   for (const auto& directory : left) {
     const bool has_metadata = !is_begun && directory == config.metadata_log_dir;

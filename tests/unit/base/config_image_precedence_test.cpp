@@ -24,7 +24,7 @@ TEST_F(config_image, bitnami_file_replaces_variables) {
        {"KAFKA_CONF_FILE", "/own"}});
   for (const char* path :
        {bitnami_properties, "/mounted/server.properties", "/opt/bitnami/kafka/config/server.properties", "/own"}) {
-    files[path] = std::string("listeners=SSL://:1\nbroker.rack=") + path;
+    files[path] = std::string("process.roles=broker,controller\nlisteners=SSL://:1\nbroker.rack=") + path;
     EXPECT_EQ(setting("broker.rack"), path);
     EXPECT_EQ(setting("listeners"), "SSL://:1");
     EXPECT_EQ(setting("super.users"), "not set");
@@ -36,7 +36,7 @@ TEST_F(config_image, bitnami_file_replaces_variables) {
 }
 
 TEST_F(config_image, rejects_security_that_only_ignored_variables_enable) {
-  files[bitnami_properties] = "listeners=PLAINTEXT://:1,SSL://:2";
+  files[bitnami_properties] = "process.roles=broker,controller\nlisteners=PLAINTEXT://:1,SSL://:2";
   for (const auto& [name, value] : {std::pair("KAFKA_CFG_LISTENERS", "SASL_PLAINTEXT://:1"),
                                     {"KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP", "PLAINTEXT:SSL,SSL:SSL"},
                                     {"KAFKA_CFG_AUTHORIZER_CLASS_NAME", "any"},
@@ -129,6 +129,7 @@ TEST_F(config_image, rejects_new_broker_of_a_zookeeper_cluster) {
   set({{"KAFKA_ZOOKEEPER_CONNECT", "zookeeper:2181"}});
   for (const auto& [name, value] : {std::pair("KAFKA_BROKER_ID", "2"),
                                     {"KAFKA_BROKER_ID", "1002"},
+                                    {"KAFKA_ADVERTISED_HOST_NAME", "kafka2"},
                                     {"KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR", "3"},
                                     {"KAFKA_ADVERTISED_LISTENERS", "PLAINTEXT://kafka-02:9092"}}) {
     in.environment.emplace_back(name, value);
@@ -153,10 +154,49 @@ TEST_F(config_image, accepts_single_broker_with_zookeeper_settings) {
        {"KAFKA_ADVERTISED_LISTENERS", "PLAINTEXT://ip-10-0-0-2:9092"},
        {"KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR", "1"},
        {"KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR", "3"}});
-  for (const char* id : {"-1", "0", "1", "1001"}) {
+  for (const char* id : {"-1", "0", "1", "42", "1001"}) {
     set({{"KAFKA_BROKER_ID", id}});
     EXPECT_EQ(problems(in), "");
   }
+}
+
+TEST_F(config_image, partial_bitnami_file_is_completed_by_other_sources) {
+  set({{"KAFKA_CFG_BROKER_RACK", "variable"}, {"KAFKA_CFG_NUM_PARTITIONS", "2"}, {"KAFKA_CONF_FILE", "/none"}});
+  files["/opt/bitnami/kafka/config/server.properties"] = "broker.rack=appended";
+  EXPECT_EQ(setting("broker.rack"), "appended");
+  EXPECT_EQ(setting("num.partitions"), "2");
+  EXPECT_THAT(warnings(in), Contains(HasSubstr("Configuration file not found: /none")));
+  files[bitnami_properties] = "process.roles=broker,controller\nbroker.rack=mounted\nnum.partitions=3";
+  EXPECT_EQ(setting("broker.rack"), "appended");
+  EXPECT_EQ(setting("num.partitions"), "3");
+  set({{"KAFKA_CFG_CONTROLLER_QUORUM_VOTERS", "1@a:1,2@b:1"}});
+  EXPECT_THAT(problems(in), HasSubstr("Quorum setting would be ignored"));
+}
+
+TEST_F(config_image, upgrade_does_not_silently_change_security_or_retention) {
+  files[bitnami_properties] =
+      "process.roles=broker,controller\nlisteners=SSL://"
+      ":1\nallow.everyone.if.no.acl.found=true\nssl.keystore.location=/bitnami/kafka/config/certs/a.jks";
+  set({{"KAFKA_CFG_LOG_RETENTION_HOURS", "-1"},
+       {"KAFKA_CFG_ALLOW_EVERYONE_IF_NO_ACL_FOUND", "false"},
+       {"KAFKA_CFG_LOG_CLEANUP_POLICY", "delete"}});
+  EXPECT_EQ(problems(in), "") << "a new node";
+  files["./data/data-directories"] = "x";
+  EXPECT_THAT(problems(in), AllOf(HasSubstr("log.retention.hours"), HasSubstr("allow.everyone"),
+                                  HasSubstr("ssl.client.auth"), Not(HasSubstr("cleanup.policy"))));
+  files.erase(bitnami_properties);
+  EXPECT_EQ(problems(in), "");
+  set({{"KAFKA_SUPER_USERS", R"(User:CORP\tom)"}});
+  EXPECT_THAT(problems(in), HasSubstr("super.users"));
+}
+
+TEST_F(config_image, variables_replace_the_quick_start_quorum_and_address) {
+  in.file_name = "config/kraft/server.properties";
+  in.file_text = "controller.quorum.voters=1@localhost:9093\nadvertised.listeners=PLAINTEXT://localhost:9092";
+  set({{"KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS", "a:2,b:2"},
+       {"KAFKA_LISTENERS", "PLAINTEXT://a:1,CONTROLLER://a:2"}});
+  EXPECT_EQ(setting("controller.quorum.voters"), "not set");
+  EXPECT_EQ(loaded(in).advertised_listeners.at(0).host, "a");
 }
 
 TEST(java_options, last_jaas_file_applies) {
