@@ -79,6 +79,8 @@ class config_changer {
     }
     if (auto v = check_broker_changes(changed, r.name == metadata::default_broker_resource); !v.ok()) return v;
     if (auto v = check_min_insync_replicas(image_, r.name, before(r), after.configs); !v.ok()) return v;
+    if (has_cordon(changed) && row.name != std::to_string(std::stoi(row.name)))
+      return refuse(error_code::invalid_request, "Invalid broker ID " + row.name + ": remove the leading zeros");
     keep(r, config_scope::broker, after.configs, row);
     if (has_cordon(before(r)) && !has_cordon(after.configs)) {
       // The broker has missed new partitions, and a cancelled decommission may have emptied it.

@@ -13,12 +13,4 @@ bool is_cordoned(const metadata::image& image, broker_id id) {
   return has_cordon(image.configs(metadata::config_resource::broker, std::to_string(id.value())));
 }
 
-std::size_t count_uncordoned(const metadata::image& image) {
-  std::size_t count = 0;
-  for (const auto& [id, broker] : image.brokers()) {
-    if (!is_cordoned(image, id)) ++count;
-  }
-  return count;
-}
-
 }  // namespace jackdaw::controller

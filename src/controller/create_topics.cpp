@@ -153,8 +153,11 @@ class topic_creator {
                     "Replication factor must be larger than 0, or -1 to use the default value.");
     if (t.num_partitions < -1 || t.num_partitions == 0)
       return refuse(error_code::invalid_partitions, "Number of partitions was set to an invalid non-positive value.");
+    // Internal topics are created on first use. A cordon must neither prevent that nor lower their replication factor.
+    const bool is_internal = is_internal_topic(t.name) || t.name == "_schemas";
     auto placed =
-        place_replicas(brokers_, t.num_partitions == -1 ? config_.num_partitions : t.num_partitions,
+        place_replicas(is_internal ? brokers_for_placement(image_, t.replication_factor) : brokers_,
+                       t.num_partitions == -1 ? config_.num_partitions : t.num_partitions,
                        t.replication_factor == -1 ? config_.default_replication_factor : t.replication_factor, random_);
     if (!placed.outcome.ok()) return std::move(placed.outcome);
     for (const auto& replicas : placed.replicas) partitions.push_back(first_state(image_, replicas, partitions.size()));

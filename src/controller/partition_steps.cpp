@@ -69,7 +69,12 @@ metadata::partition_state with_reassignment(const metadata::partition_state& sta
 }
 
 metadata::partition_state without_reassignment(const metadata::partition_state& state) {
-  return with_reassignment(state, without(state.replicas, state.adding_replicas));
+  const auto kept = without(state.replicas, state.adding_replicas);
+  std::vector<broker_id> replicas(kept.begin(), kept.end());
+  // The original order is not stored. Preferring the current leader keeps a cancelled automatic move from moving it.
+  const auto leader = std::ranges::find(replicas, state.leader);
+  if (state.is_balancing && leader != replicas.end()) std::rotate(replicas.begin(), leader, leader + 1);
+  return with_reassignment(state, metadata::broker_list(std::span<const broker_id>(replicas)));
 }
 
 void set_broker_new(const metadata::image& image, broker_id id, bool is_new, std::vector<metadata::record>& records) {

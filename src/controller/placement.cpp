@@ -93,10 +93,16 @@ class placer {
 
 }  // namespace
 
-std::vector<placement_broker> brokers_for_placement(const metadata::image& image) {
+std::vector<placement_broker> brokers_for_placement(const metadata::image& image, std::int32_t at_least) {
   std::vector<placement_broker> out;
+  std::vector<placement_broker> cordoned;
   for (const auto& [id, b] : image.brokers()) {
-    if (!is_cordoned(image, id)) out.push_back({id, b->rack.value_or(std::string()), !b->fenced && !b->shutting_down});
+    auto& list = is_cordoned(image, id) ? cordoned : out;
+    list.push_back({id, b->rack.value_or(std::string()), !b->fenced && !b->shutting_down});
+  }
+  std::ranges::stable_partition(cordoned, &placement_broker::active);
+  for (const auto& b : cordoned) {
+    if (std::ssize(out) < at_least) out.push_back(b);
   }
   return out;
 }

@@ -19,8 +19,8 @@ struct placement_broker {
   bool active = true;  // neither fenced nor about to stop
 };
 
-// The registered brokers that are not cordoned.
-std::vector<placement_broker> brokers_for_placement(const metadata::image& image);
+// The registered brokers that are not cordoned, and as many cordoned ones as it takes to have `at_least`.
+std::vector<placement_broker> brokers_for_placement(const metadata::image& image, std::int32_t at_least = 0);
 
 struct placement {
   verdict outcome;

@@ -74,7 +74,7 @@ target_compile_definitions(jackdaw_sim PRIVATE JACKDAW_SCENARIOS="${CMAKE_CURREN
 
 # A fixed batch: each of these scenarios once in two shapes, as long as 60 seeds of one took. Thousands more: jackdaw-sim --seed 1000 --seeds 10000 --jobs 2
 foreach(shape combined apart)
-  add_test(NAME sim_${shape} COMMAND jackdaw-sim --shape ${shape} --seed 1 --seeds 40 --as-found
+  add_test(NAME sim_${shape} COMMAND jackdaw-sim --shape ${shape} --seed 1 --seeds 41 --as-found
     --scenario calm --scenario crashes --scenario disks --scenario networks --scenario votes
     --scenario replicas --scenario transactions --scenario transactions-alone --scenario assigned --scenario shares --scenario compacted
     --scenario recreated --scenario recreated-alone --scenario recreated-compacted --scenario directories
@@ -83,7 +83,7 @@ foreach(shape combined apart)
     --scenario lost-disks --scenario metadata-disks --scenario unmounted --scenario identities --scenario last-copies --scenario lost-votes
     --scenario moves --scenario moves-taken-back --scenario unregistered --scenario timestamps
     --scenario short-cuts --scenario failovers --scenario firewall --scenario dns-outage --scenario addresses --scenario wide-area
-    --scenario quorum-loss)
+    --scenario quorum-loss --scenario balancing)
   set_tests_properties(sim_${shape} PROPERTIES TIMEOUT 300)
 endforeach()
 

@@ -12,7 +12,5 @@ inline constexpr std::string_view cordon_key = "cordoned.log.dirs";
 // Whether a broker's dynamic configs cordon it.
 bool has_cordon(const metadata::config_map& configs);
 bool is_cordoned(const metadata::image& image, broker_id id);
-// The registered brokers that are not cordoned: the highest replication factor of a new topic.
-std::size_t count_uncordoned(const metadata::image& image);
 
 }  // namespace jackdaw::controller

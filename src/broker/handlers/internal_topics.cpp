@@ -9,7 +9,6 @@
 
 #include "handler_waits.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/controller/cordon.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
 #include "jackdaw/registry/topic_view.hpp"
 #include "partitions/topic_settings.hpp"
@@ -89,7 +88,7 @@ task<> create_state_topic(shard_state& shard, std::string name) {
     return is_of_schemas ? of_schemas : number_of_broker(shard, settings.prefix + key);
   };
   t.num_partitions = static_cast<std::int32_t>(number("num.partitions", 1));
-  const auto brokers = std::max<std::int64_t>(1, static_cast<std::int64_t>(controller::count_uncordoned(*shard.image)));
+  const auto brokers = std::max<std::int64_t>(1, static_cast<std::int64_t>(shard.image->brokers().size()));
   const auto replicas = std::min(brokers, number("replication.factor", 3));
   t.replication_factor = static_cast<std::int16_t>(replicas);
   for (const auto& [key, value] : settings.configs) t.configs.push_back({key, value, {}});

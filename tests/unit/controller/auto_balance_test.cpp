@@ -171,6 +171,22 @@ TEST_F(auto_balance, cancels_moves_onto_a_cordoned_broker) {
   EXPECT_EQ(status_.reason, "broker 4 is cordoned");
 }
 
+TEST_F(auto_balance, cancelled_move_keeps_the_preferred_leader) {
+  change("t", first_state(image(), {broker_id(1), broker_id(2), broker_id(3)}, 0));
+  join(4);
+  balance_step move;
+  move.actions.push_back({balance_action::kind::reassign,
+                          id_of("t"),
+                          partition_id(0),
+                          state("t").partition_epoch,
+                          {broker_id(4), broker_id(2), broker_id(3)}});
+  apply(apply_balance_step(image(), config_, move));
+  ASSERT_EQ(moving(), 1);
+  fence(4);
+  step();
+  EXPECT_EQ(ids(state("t").replicas), (std::vector{1, 2, 3}));
+}
+
 TEST_F(auto_balance, stops_when_an_operator_cancels_its_moves) {
   join(4);
   for (const auto& action : step().actions) reassign("t", action.partition.value(), std::nullopt);

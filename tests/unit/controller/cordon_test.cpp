@@ -1,5 +1,6 @@
 #include "assignments.hpp"
 #include "balance_support.hpp"
+#include "jackdaw/controller/topics.hpp"
 #include "placement.hpp"
 
 namespace jackdaw::controller {
@@ -26,11 +27,28 @@ TEST_F(cordoning, reassignment_can_keep_a_replica_but_not_add_one) {
   EXPECT_FALSE(reassign("t", 0, broker_ids({2, 3})).ok());
 }
 
+TEST_F(cordoning, internal_topics_use_a_cordoned_broker_only_if_necessary) {
+  cordon("3");
+  protocol::create_topics_request request;
+  for (const auto& [name, factor] : {std::pair{"__consumer_offsets", 3}, {"__transaction_state", 2}, {"u", 3}}) {
+    auto& t = request.topics.emplace_back();
+    t.name = name;
+    t.num_partitions = 3;
+    t.replication_factor = static_cast<std::int16_t>(factor);
+  }
+  random_source random(1);
+  apply(create_topics(image(), request, config_, random).records);
+  ASSERT_EQ(image().topic_count(), 3U);
+  EXPECT_EQ(state("__consumer_offsets").replicas.size(), 3U);
+  for (std::int32_t p = 0; p < 3; ++p) EXPECT_FALSE(state("__transaction_state", p).replicas.contains(broker_id(3)));
+}
+
 TEST_F(cordoning, reports_unsupported_values) {
   EXPECT_FALSE(cordon("").outcome.ok());
+  EXPECT_FALSE(cordon("01").outcome.ok());
   EXPECT_FALSE(cordon("1", "*,/data").outcome.ok());
   EXPECT_EQ(cordon("1", "/data").notes.size(), 1U);
-  EXPECT_EQ(count_uncordoned(image()), 3U);
+  EXPECT_EQ(brokers_for_placement(image()).size(), 3U);
 }
 
 TEST_F(cordoning, survives_a_restart_but_not_unregistration) {
