@@ -1,14 +1,17 @@
 #!/usr/bin/env python3
 """Cordoning, and automatic balancing onto a fourth broker."""
+import struct
 import subprocess
 import tempfile
 import unittest
 
 from broker import BIN, Broker, free_port
+from kafka import array, string
 from three_nodes import Jackdaws
 
 THROTTLE = 'jackdaw.auto.balance.throttle.bytes.per.second'
 PARTITIONS = 12
+INCREMENTAL_ALTER_CONFIGS, BROKER_RESOURCE, SET = 44, 4, 0
 
 
 def values(partition):
@@ -74,6 +77,16 @@ class AutoBalance(unittest.TestCase):
         self.jackdaw('bench produce -t t --records 2000 --keys 100 --batch 1k')
         self.new.start()
         self.wait_for_replicas(9, in_sync=9)
+
+    def test_cordons_a_broker_that_is_down(self):
+        self.new.stop()
+        entry = string('cordoned.log.dirs') + struct.pack('>b', SET) + string('*')
+        resource = struct.pack('>b', BROKER_RESOURCE) + string('4') + array([entry])
+        for node in self.cluster.brokers:
+            with self.cluster.client(node) as client:
+                response = client.call(INCREMENTAL_ALTER_CONFIGS, 0, array([resource]) + struct.pack('>?', False))
+                self.assertEqual(response.unpack('>iih')[2], 0)
+                self.assertRaisesRegex(ValueError, 'error 39.*cordoned', client.create_topic, 'u', 1, nodes=[1, 4])
 
     def test_cordon_cancels_moves_and_excludes_new_topics(self):
         self.jackdaw('config set broker 4 cordoned.log.dirs=*')

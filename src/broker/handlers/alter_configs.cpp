@@ -11,6 +11,7 @@
 #include "entry/own_requests.hpp"
 #include "handler_waits.hpp"
 #include "jackdaw/controller/configs.hpp"
+#include "jackdaw/controller/cordon.hpp"
 #include "partitions/topic_settings.hpp"
 
 namespace jackdaw::broker {
@@ -94,6 +95,8 @@ bool is_of_another_broker(std::int8_t type, std::string_view name, broker_id sel
 }
 
 bool is_answered_here(const requested_resource& resource, broker_id self) {
+  // Any broker forwards a cordon, because the broker to decommission can be down.
+  if (resource.configs.size() == 1 && resource.configs[0].name == controller::cordon_key) return is_logger(resource);
   return is_logger(resource) || is_of_another_broker(resource.resource_type, resource.resource_name, self);
 }
 // AlterConfigs knows no loggers.
