@@ -12,7 +12,7 @@ import tempfile
 import unittest
 
 from broker import BIN, ROOT, Broker, free_port
-from helm_release import CHART, CommandFailed, run
+from helm_release import CHART, CommandFailed, run, wait_for
 
 HELM = shutil.which('helm', path=f'{ROOT}/build/tools/helm/bin:{os.environ["PATH"]}')
 TOPICS = [{'name': 'orders', 'partitions': 2, 'config': {'retention.ms': 86_400_000, 'cleanup.policy': ['compact', 'delete']}}]
@@ -29,12 +29,15 @@ INVALID = {
     'brokers.count=2': 'at least controllers.count',
     'controllers.count=1': 'only for a single node',
     'controllers.dedicated=true,brokers.count=2': 'default.replication.factor must',
-    'config.min.insync.replicas=4': 'min.insync.replicas must',
+    'config.min.insync.replicas=3': 'min.insync.replicas must',
     r'config.advertised\.listeners=x': 'managed by the chart',
-    'config.ssl.key.password=x': 'stored in a ConfigMap',
+    'config.ssl.key.password=x': 'visible in the pod spec',
+    'config.sasl.jaas.config=M required password=x;': 'visible in the pod spec',
+    'topics[0].name=t,topics[0].replicationFactor=2': 'restarts block writes',
+    'external.type=LoadBalancer,external.host=k{id}.example.com': 'can be public',
     'topics[0].name=t,topics[0].replicationFactor=4': 'exceeds brokers.count',
     'users[0].name=alice': 'requires auth.existingSecret',
-    'auth.existingSecret=s,users[0].name=admin': 'built-in super user',
+    'auth.existingSecret=s,users[0].name=admin': 'already in auth.admins',
     'auth.existingSecret=s,config.sasl.enabled.mechanisms=SCRAM-SHA-512': 'must include PLAIN',
     'auth.existingSecret=s,metrics.serviceMonitor.enabled=true': 'must be one of users',
     'external.type=LoadBalancer,external.host=kafka.example.com': 'for each broker',
@@ -57,6 +60,10 @@ def render(values):
         output = run(HELM, 'template', chart, '--values=-', text=json.dumps({'documents': template(values).split('\n---\n')}))
     objects = [json.loads(line) for line in output.splitlines() if line.startswith('{"')]
     return {f'{o["kind"]}/{o["metadata"]["name"]}': o for o in objects}
+
+
+def container(workload):
+    return workload['spec'].get('template', workload)['spec']['containers'][0]
 
 
 class Sources(unittest.TestCase):
@@ -104,13 +111,15 @@ class Rendering(unittest.TestCase):
         for change in {'config': {'num.partitions': 2}}, {'rack': {'names': ['a', 'c']}}, {'external': {}}:
             self.assertNotEqual(before, render(EVERYTHING | change)['StatefulSet/jackdaw'])
 
-    def test_settings_use_properties_syntax(self):
-        text = template({'config': {'log.retention.bytes': 10**12, 'jackdaw.auto.balance.enable': False, 'a': 'x\\y\nz'}})
-        for line in 'log.retention.bytes=1000000000000', 'jackdaw.auto.balance.enable=false', r'a=x\\y\nz':
-            self.assertIn(f' {line}\n', text)
+    def test_settings_reach_only_updated_pods(self):
+        objects = render({'config': {'log.retention.bytes': 10**12, 'jackdaw.auto.balance.enable': False, 'a': 'x\\y\n$(Z)'}})
+        for setting in 'log.retention.bytes=1000000000000', 'jackdaw.auto.balance.enable=false', 'a=x\\y\n$$(Z)':
+            self.assertIn(f'--override={setting}', container(objects['StatefulSet/jackdaw'])['args'])
+        self.assertEqual(objects['ConfigMap/jackdaw'], render({})['ConfigMap/jackdaw'])
 
     def test_each_load_balancer_has_its_own_host(self):
-        objects = render({'external': {'type': 'LoadBalancer', 'host': 'k{id}.example.com', 'annotations': {'a': 'k{id}'}}})
+        objects = render({'external': {'type': 'LoadBalancer', 'host': 'k{id}.example.com', 'annotations': {'a': 'k{id}'}},
+                          'auth': EVERYTHING['auth']})
         self.assertEqual(objects['Service/jackdaw-2-external']['metadata']['annotations'], {'a': 'k2'})
         self.assertIn('EXTERNAL://k2.example.com:9094\n', objects['ConfigMap/jackdaw']['data']['jackdaw-2.properties'])
 
@@ -142,8 +151,7 @@ class LocalProcesses(unittest.TestCase):
             (self.folder / 'config' / name).write_text(self.localize(text, pod))
 
     def run_hook(self, hook):
-        command = hook['spec'].get('template', hook)['spec']['containers'][0]['command']
-        return run(*self.environment, *map(self.localize, command))
+        return run(*self.environment, *map(self.localize, container(hook)['command']))
 
     def jackdaw(self, *arguments):
         return run(*self.environment, 'jackdaw', *arguments)
@@ -151,12 +159,16 @@ class LocalProcesses(unittest.TestCase):
     def install(self, values):
         objects = render(values)
         self.mount(objects)
-        nodes = [Broker(properties=path.read_text()) for path in self.folder.glob('config/jackdaw-*')]
-        for node in nodes:
+        nodes = {path.stem: Broker(properties=path.read_text()) for path in self.folder.glob('config/jackdaw-*')}
+        for pod, node in nodes.items():
+            arguments = container(objects['StatefulSet/' + pod.rpartition('-')[0]])['args']
+            node.arguments += [self.localize(argument, pod) for argument in arguments]
             self.addCleanup(node.__exit__)
             node.launch()
-        for node in nodes:
+        for node in nodes.values():
             node.said('Kafka Server started')
+        probe = container(objects['StatefulSet/jackdaw'])['readinessProbe']['httpGet']['path']
+        wait_for('readiness', lambda: all(self.http_status(self.ports[pod, 9644], probe) == 200 for pod in nodes))
         for hook in 'Job/jackdaw-provision', 'Job/jackdaw-provision', 'Pod/jackdaw-test':
             self.run_hook(objects[hook])
         self.assertRegex(self.jackdaw('topic', 'describe', 'orders'), 'compact,delete')
@@ -181,8 +193,10 @@ class LocalProcesses(unittest.TestCase):
             self.assertRaisesRegex(CommandFailed, 'exited with 1:\nUpgrade rejected', self.run_hook, hook)
 
     def http_status(self, port, path, credentials=b''):
-        context = ssl.create_default_context(cafile=self.folder / 'tls/ca.crt')
-        connection = http.client.HTTPSConnection('127.0.0.1', port, context=context, timeout=30)
+        if (ca := self.folder / 'tls/ca.crt').exists():
+            connection = http.client.HTTPSConnection('127.0.0.1', port, context=ssl.create_default_context(cafile=ca), timeout=30)
+        else:
+            connection = http.client.HTTPConnection('127.0.0.1', port, timeout=30)
         self.addCleanup(connection.close)
         connection.request('GET', path, headers={'Authorization': b'Basic ' + base64.b64encode(credentials)} if credentials else {})
         return connection.getresponse().status

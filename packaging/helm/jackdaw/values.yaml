@@ -52,7 +52,9 @@ auth:
   # A Secret with one key per user, including `admin`, whose value is the password. Enables authentication on every
   # port. Whether it is set is fixed.
   existingSecret: ""
-  # Whether users other than admin need ACLs.
+  # Super users. Nodes accept all of them and authenticate as the first. A second one is needed only for a rotation.
+  admins: [admin]
+  # Whether the other users need ACLs.
   authorization: true
 
 # SCRAM-SHA-512 users. An ACL has the fields of `jackdaw acl add`: operations, topic, group, transactionalId, cluster

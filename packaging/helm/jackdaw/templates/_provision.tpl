@@ -9,7 +9,7 @@ cub kafka-ready {{ $count }} 240
 # A failed scale-in leaves brokers cordoned.
 jackdaw cluster decommission --cancel {{ until $count | join " " }}
 jackdaw cluster decommission --from-id {{ $count }} --throttle {{ include "jackdaw.text" .Values.jobs.drainThrottle }}
-# The cluster stores this setting, and the stored value overrides the properties files.
+# The cluster stores this setting, and the stored value overrides the static configuration.
 jackdaw config set broker default min.insync.replicas={{ get (include "jackdaw.config" . | fromYaml) "min.insync.replicas" | int }}
 {{- range .Values.topics }}
 {{- $settings := list }}

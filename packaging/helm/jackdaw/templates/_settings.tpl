@@ -1,4 +1,4 @@
-{{/* The properties files. Nothing here may depend on brokers.count, or scaling would restart every pod. */}}
+{{/* Server and client settings. None may depend on brokers.count, or scaling would restart every pod. */}}
 
 {{/* Helm reads numbers as floats and would print 8.64e+07. */}}
 {{- define "jackdaw.text" -}}
@@ -22,7 +22,6 @@
 default.replication.factor: "{{ min 3 .Values.controllers.count }}"
 min.insync.replicas: "{{ min 2 .Values.controllers.count }}"
 jackdaw.auto.balance.enable: "true"
-jackdaw.config.strict: "true"
 jackdaw.schema.registry.listeners: {{ include "jackdaw.scheme" . }}://:8081
 {{- if .Values.auth.existingSecret }}
 sasl.enabled.mechanisms: SCRAM-SHA-512,SCRAM-SHA-256,PLAIN
@@ -36,12 +35,13 @@ config.providers.directory.class=org.apache.kafka.common.config.provider.Directo
 config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider
 {{- end }}
 
-{{- define "jackdaw.adminPassword" -}}
-"${directory:/etc/jackdaw/auth:admin}"
+{{- define "jackdaw.passwordReference" -}}
+"${directory:/etc/jackdaw/auth:{{ . }}}"
 {{- end }}
 
 {{- define "jackdaw.adminLogin" -}}
-org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password={{ include "jackdaw.adminPassword" . }}
+org.apache.kafka.common.security.plain.PlainLoginModule required
+{{- with first .Values.auth.admins }} username="{{ . }}" password={{ include "jackdaw.passwordReference" . }}{{ end }}
 {{- end }}
 
 {{- define "jackdaw.voters" -}}
@@ -59,15 +59,12 @@ org.apache.kafka.common.security.plain.PlainLoginModule required username="admin
 {{- $isBroker := eq .pool.component "broker" }}
 {{- $host := printf "%s%s-%d.%s" (include "jackdaw.name" $) .pool.suffix $ordinal (include "jackdaw.domain" $) }}
 {{- $protocol := include "jackdaw.protocol" $ }}
-{{- $config := include "jackdaw.config" $ | fromYaml }}
 {{- $roles := list }}
 {{- $listeners := list }}
 {{- if $isBroker }}
   {{- $roles = list "broker" }}
   {{- $listeners = list "CLIENT://:9092" "INTERNAL://:9091" }}
   {{- if $v.external.type }}{{ $listeners = append $listeners "EXTERNAL://:9094" }}{{ end }}
-{{- else }}
-  {{- $_ := set $config "jackdaw.schema.registry.listeners" "" }}
 {{- end }}
 {{- if or (not $isBroker) (and (not $v.controllers.dedicated) (lt $ordinal (int $v.controllers.count))) }}
   {{- $roles = append $roles "controller" }}
@@ -87,9 +84,7 @@ jackdaw.http.listeners={{ include "jackdaw.scheme" $ }}://:9644
 inter.broker.listener.name=INTERNAL
 advertised.listeners=CLIENT://{{ $host }}:9092,INTERNAL://{{ $host }}:9091
   {{- if $v.external.type }},EXTERNAL://{{ include "jackdaw.externalAddress" (list $ $ordinal) }}{{ end }}
-{{- if $v.rack.podLabel }}
-broker.rack=${directory:/etc/jackdaw/pod:rack-label}
-{{- else if $v.rack.names }}
+{{- if $v.rack.names }}
 broker.rack={{ index $v.rack.names (mod $ordinal (len $v.rack.names)) }}
 {{- end }}
 {{- end }}
@@ -99,22 +94,39 @@ ssl.truststore.location=/etc/jackdaw/tls/ca.crt
 listener.name.http.ssl.client.auth=none
 {{- end }}
 {{- if $v.auth.existingSecret }}
-{{- /* The inter-node listeners accept only admin, so that other users cannot act as a node. */}}
+{{- /* The inter-node listeners accept only admins, so that other users cannot act as a node. */}}
 sasl.mechanism.inter.broker.protocol=PLAIN
 sasl.mechanism.controller.protocol=PLAIN
 listener.name.internal.sasl.enabled.mechanisms=PLAIN
 listener.name.controller.sasl.enabled.mechanisms=PLAIN
 {{- range append $listeners "CONTROLLER://:9093" | uniq }}
 listener.name.{{ splitList ":" . | first | lower }}.plain.sasl.jaas.config=
-  {{- include "jackdaw.adminLogin" $ }} user_admin={{ include "jackdaw.adminPassword" $ }};
+  {{- include "jackdaw.adminLogin" $ }}
+  {{- range $v.auth.admins }} user_{{ . }}={{ include "jackdaw.passwordReference" . }}{{ end }};
 {{- end }}
-{{- if $v.auth.authorization }}
-authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
-{{- $_ := set $config "super.users" (list "User:admin" (get $config "super.users") | compact | join ";") }}
 {{- end }}
+{{- end }}
+
+{{/*
+These settings are arguments rather than part of the ConfigMap, which changes for all pods at once. An invalid value
+therefore affects only the first updated pod, even if the containers of the others restart.
+*/}}
+{{- define "jackdaw.overrides" -}}
+{{- $v := .root.Values }}
+{{- $config := include "jackdaw.config" .root | fromYaml }}
+{{- if eq .pool.component "controller" }}
+  {{- $_ := set $config "jackdaw.schema.registry.listeners" "" }}
+{{- else if $v.rack.podLabel }}
+  {{- $_ := set $config "broker.rack" "${directory:/etc/jackdaw/pod:rack-label}" }}
+{{- end }}
+{{- if and $v.auth.existingSecret $v.auth.authorization }}
+  {{- $admins := print "User:" (join ";User:" $v.auth.admins) }}
+  {{- $_ := set $config "super.users" (list $admins (get $config "super.users") | compact | join ";") }}
+  {{- $_ := set $config "authorizer.class.name" "org.apache.kafka.metadata.authorizer.StandardAuthorizer" }}
 {{- end }}
 {{- range $key, $value := $config }}
-{{ $key }}={{ $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" }}
+{{- /* Kubernetes would expand $(NAME) and reduce $$ to $. */}}
+- {{ printf "--override=%s=%s" $key (replace "$" "$$" $value | replace "$${" "${") | quote }}
 {{- end }}
 {{- end }}
 

@@ -58,6 +58,7 @@ spec:
             - {{ toJson . }}
             {{- end }}
           command: [jackdawd, /etc/jackdaw/config/$(POD_NAME).properties]
+          args: {{- include "jackdaw.overrides" (dict "root" $ "pool" .) | trim | nindent 12 }}
           resources: {{ toJson .values.resources }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

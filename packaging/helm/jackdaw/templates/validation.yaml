@@ -18,8 +18,8 @@
 {{- if or (lt $factor 1) (gt $factor $brokers) }}
   {{- fail (printf "config: default.replication.factor must be between 1 and brokers.count (%d)" $brokers) }}
 {{- end }}
-{{- if or (lt $minIsr 1) (gt $minIsr $factor) }}
-  {{- fail (printf "config: min.insync.replicas must be between 1 and default.replication.factor (%d)" $factor) }}
+{{- if or (lt $minIsr 1) (gt $minIsr (max 1 (sub $factor 1))) }}
+  {{- fail "config: min.insync.replicas must be 1 or less than default.replication.factor, or restarts block writes" }}
 {{- end }}
 
 {{- $managed := dict
@@ -41,8 +41,9 @@
       {{- fail (printf "config: %s is managed by the chart. Use %s" $key $alternative) }}
     {{- end }}
   {{- end }}
-  {{- if and (regexMatch `\.(password|secret|secret\.key|keystore\.key)$` $key) (not (hasPrefix "${" $value)) }}
-    {{- fail (printf "config: %s would be stored in a ConfigMap. Use ${env:NAME} and define NAME in extraEnv" $key) }}
+  {{- $isSecret := regexMatch `\.(password|secret|secret\.key|keystore\.key)$` $key }}
+  {{- if and (or $isSecret (regexMatch `(?i)(password|secret)\s*=` $value)) (not (contains "${" $value)) }}
+    {{- fail (printf "config: %s would be visible in the pod spec. Use ${env:NAME} with extraEnv" $key) }}
   {{- end }}
 {{- end }}
 {{- if and $v.auth.existingSecret (not (contains "PLAIN" (get $config "sasl.enabled.mechanisms"))) }}
@@ -50,6 +51,11 @@
 {{- end }}
 
 {{- range $v.topics }}
+  {{- $replicas := .replicationFactor | default $factor | int }}
+  {{- $settings := include "jackdaw.flatten" (list "" .config) | fromYaml }}
+  {{- if and (gt $replicas 1) (ge (get $settings "min.insync.replicas" | default $minIsr | int) $replicas) }}
+    {{- fail (printf "topics: %s needs a min.insync.replicas below %d, or restarts block writes" .name $replicas) }}
+  {{- end }}
   {{- if gt (int .replicationFactor) $brokers }}
     {{- fail (printf "topics: the replicationFactor of %s exceeds brokers.count (%d)" .name $brokers) }}
   {{- end }}
@@ -60,8 +66,8 @@
 {{- $users := list }}
 {{- range $v.users }}
   {{- $users = append $users .name }}
-  {{- if eq .name "admin" }}
-    {{- fail "users: admin is the built-in super user and must not be listed" }}
+  {{- if has .name $v.auth.admins }}
+    {{- fail (printf "users: %s is already in auth.admins" .name) }}
   {{- end }}
   {{- if and .acls (not $v.auth.authorization) }}
     {{- fail (printf "users: the ACLs of %s require auth.authorization=true" .name) }}
@@ -77,6 +83,9 @@
   {{- end }}
   {{- if and (eq .type "LoadBalancer") (not (contains "{id}" .host)) (or (gt $brokers 1) (not .host)) }}
     {{- fail "external.type=LoadBalancer requires an external.host for each broker, such as kafka-{id}.example.com" }}
+  {{- end }}
+  {{- if and (eq .type "LoadBalancer") (not $v.auth.existingSecret) (not .loadBalancerSourceRanges) }}
+    {{- fail "A load balancer can be public: set auth.existingSecret or external.loadBalancerSourceRanges" }}
   {{- end }}
   {{- if and .loadBalancerSourceRanges (ne .type "LoadBalancer") }}
     {{- fail "external.loadBalancerSourceRanges requires external.type=LoadBalancer" }}
