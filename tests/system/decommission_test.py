@@ -143,6 +143,8 @@ class Decommission(unittest.TestCase):
         process = self.begin('3 --throttle 1K', 'reassignment started')
         process.send_signal(signal.SIGTERM)
         self.finish(process, FAILED)
+        self.jackdaw('config set broker default min.insync.replicas=1')
+        self.jackdaw('cluster drain 3 --wait')
         # Plans for a partition that is being reassigned keep its replication factor.
         self.assertEqual({len(p['replicas']) for p in self.rows('reassign plan --remove 4')['partitions']}, {2})
         self.jackdaw('cluster decommission 3 4 --drain-only --throttle 100M')   # redirects the moves to broker 4
@@ -150,6 +152,43 @@ class Decommission(unittest.TestCase):
         self.nodes.stop(4)
         self.jackdaw('cluster decommission 3 4')
         self.check_cluster([1, 2])
+
+    def test_during_automatic_balancing(self):
+        self.start_cluster('jackdaw.auto.balance.enable=true')
+        self.jackdaw('config set broker default jackdaw.auto.balance.throttle.bytes.per.second=1024')
+        self.fill('orders', 6, 2, count=3000)
+        self.jackdaw('config set topic orders follower.replication.throttled.replicas=*')
+        self.add_broker(4)
+        self.wait_for(lambda: self.rows('reassign status'))
+        self.assertIn('jackdaw.auto.balance.throttle.bytes.per.second=1024', self.jackdaw('reassign status'))
+        self.jackdaw('config set broker 1 follower.replication.throttled.rate=777000000')
+        self.jackdaw('cluster drain 1', FAILED)   # moves leadership, but min.insync.replicas needs the broker
+        process = self.begin('3 4 --throttle 100M', 'stop nodes')
+        self.nodes.stop(3)
+        self.nodes.stop(4)
+        self.finish(process)
+        self.assertEqual(self.rows('topic describe orders')[0]['configs'], {'follower.replication.throttled.replicas': '*'})
+        rates = [(node, c['value']) for node in (1, 2) for c in self.rows(f'config describe broker {node}') if c['source'] == 'broker']
+        self.assertEqual(rates, [(1, '777000000')])
+        self.jackdaw('reassign status --wait')
+        self.check_cluster([1, 2])
+
+    def test_stopped_broker_requires_topic_permissions_and_is_cordoned(self):
+        self.start_cluster('authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+                           'allow.everyone.if.no.acl.found=true')
+        self.fill('orders', 3, 2)
+        self.nodes.stop(3)
+        self.jackdaw('cluster decommission 3 --drain-only')
+        self.nodes.launch(3)
+        self.wait_for(lambda: 'broker_cordoned' in self.problems())
+        self.jackdaw('cluster decommission 3 --cancel')
+        self.check_cluster([1, 2, 3])
+        self.nodes.stop(3)
+        self.jackdaw('acl add admin all --topic *')   # hides the topics from everyone else
+        self.assertIn('DESCRIBE permission', self.jackdaw('cluster decommission 3', FAILED))
+        self.jackdaw('acl add ANONYMOUS describe --topic orders')
+        self.jackdaw('acl add ANONYMOUS cluster-action --cluster')   # and nothing else on the cluster
+        self.assertEqual(len(self.rows('reassign plan orders --replicas 1')['partitions']), 3)
 
     def test_dead_broker_and_active_dedicated_controller(self):
         self.start_cluster(shape='apart')

@@ -84,19 +84,17 @@ void cancel_decommission(context& ctx, decommission_goal goal, const decommissio
     return node.is_live ? !node.is_cordoned : !node.is_registered || o.nodes.empty();
   });
   for (const broker_id id : goal.nodes) {
-    if (cluster.nodes.at(id).is_live) {
-      set_cordon(ctx, id, false);
-    } else {
-      ctx.note("warning: " + format_nodes("broker", {id}) +
-               " is down and keeps any cordon; repeat this command when it is up");
-    }
+    const auto changed = attempt([&] { set_cordon(ctx, id, false); });
+    if (!changed && cluster.nodes.at(id).is_live) throw failure(changed.error());
+    ctx.note(format_nodes("broker", {id}) +
+             (changed ? " uncordoned" : " is down and could not be uncordoned; repeat this command when it is up"));
   }
   std::vector<partition_move> reverted;
   for (const auto& m : list_moves(client)) {
     if (goal.includes_any(m.removing)) reverted.push_back({m.partition.first, m.partition.second, {}, {}});
   }
   const auto rejected = reverted.empty() ? std::vector<refused_move>() : ask_for_moves(client, reverted, true);
-  remove_throttle_of(ctx, goal.nodes);
+  drain_throttle{goal.nodes}.remove(ctx);
   for (const auto& r : rejected) {
     if (r.why.code != protocol::error_code::no_reassignment_in_progress) throw failure(r.why);
   }

@@ -33,6 +33,15 @@ std::vector<partition_move> plan_leaders(net::client& client, broker_id resting)
   for (auto& [id, b] : brokers) list.push_back(std::move(b));
   auto moves = plan_moves(list, partitions, {});
   if (!moves) throw failure{exit_status::failed, moves.error().detail};
+  // The planner does not see a leader that is being removed. Its successor must already be in sync.
+  for (const auto& p : partitions) {
+    if (contains(p.replicas, resting) || client.metadata().partition(p.topic, p.id)->leader != resting) continue;
+    auto to = p.replicas;
+    const auto successor = std::ranges::find_first_of(to, p.in_sync);
+    if (successor == to.begin() || successor == to.end()) continue;
+    std::rotate(to.begin(), successor, successor + 1);
+    moves->push_back({p.topic, p.id, p.replicas, std::move(to)});
+  }
   return std::move(*moves);
 }
 

@@ -25,8 +25,16 @@ class decommission_planner {
     if (!moves) return {kind::reject, {}, {}, moves.error().detail + unavailable_brokers()};
     const auto uncordoned = leaving([](const node& n) { return n.is_live && !n.is_cordoned; });
     if (!uncordoned.empty()) return {kind::cordon, uncordoned, std::move(*moves)};
-    if (!moves->empty()) return {kind::reassign, {}, std::move(*moves)};
-    if (auto wait = replicas_to_await()) return std::move(*wait);
+    const auto in_flight = static_cast<std::size_t>(
+        std::ranges::count_if(cluster_.partitions, [this](const auto& p) { return goal_.is_being_vacated(p); }));
+    if (!moves->empty() && in_flight <= concurrent_decommission_moves / 2) {
+      const auto count = std::min(moves->size(), concurrent_decommission_moves - in_flight);
+      return {kind::reassign, {}, std::move(*moves), {}, count};
+    }
+    if (auto wait = replicas_to_await()) {
+      wait->moves = std::move(*moves);
+      return std::move(*wait);
+    }
     return goal_.drain_only ? decommission_step{} : removal_step();
   }
 
@@ -73,6 +81,8 @@ class decommission_planner {
   }
 
   std::optional<std::string> offline_problem() const {
+    if (cluster_.may_omit_topics && !leaving(&node::is_registered).empty())
+      return "DESCRIBE permission on all topics (--topic '*') is required to find every replica";
     std::map<std::string, std::vector<partition_id>> offline;
     for (const auto& p : cluster_.partitions) {
       if (p.leader.value() < 0 && goal_.includes_any(p.replicas)) offline[p.topic].push_back(p.id);

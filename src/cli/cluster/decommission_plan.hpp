@@ -16,9 +16,10 @@
 namespace jackdaw::cli {
 
 struct observed_node {
-  bool is_registered = false;  // as a broker
-  bool is_live = false;        // registered and not fenced
-  bool is_cordoned = false;    // known for live brokers only
+  bool is_registered = false;   // as a broker
+  bool is_live = false;         // registered and not fenced
+  bool is_cordoned = false;     // known for live brokers only
+  bool ignores_cordon = false;  // accepted the setting, but is too old to implement it
   bool is_voter = false;
   bool follows_quorum = false;  // the active controller heard from it recently
   bool may_auto_join = true;    // false only if its configuration is known
@@ -48,6 +49,7 @@ struct observed_partition {
 struct observed_cluster {
   std::map<broker_id, observed_node> nodes;  // has every replica's broker and every leaving node
   std::vector<observed_partition> partitions;
+  bool may_omit_topics = false;  // for lack of permission
 };
 
 struct decommission_goal {
@@ -55,15 +57,24 @@ struct decommission_goal {
   bool drain_only = false;
 
   bool includes_any(const broker_ids& ids) const;
+  bool is_being_vacated(const observed_partition& p) const {
+    return includes_any(p.removing) && !includes_any(p.target());
+  }
 };
+
+// Bounds the load on the brokers, and keeps a topic's throttled replicas within the size limit of a configuration
+// value.
+inline constexpr std::size_t concurrent_decommission_moves = 400;
 
 struct decommission_step {
   enum class kind { reject, cordon, reassign, await_replicas, await_shutdown, remove_voter, unregister, done };
 
   kind is = kind::done;
   broker_ids nodes{};
-  std::vector<partition_move> moves{};  // still to be started; also set for `cordon`, for previews
+  std::vector<partition_move> moves{};  // all that have yet to start
   std::string reason{};                 // of a rejection, or of a wait that needs the operator's attention
+
+  std::size_t start_count = 0;  // of `moves`, for `reassign`
 
   bool is_drained() const noexcept { return is >= kind::await_shutdown; }
 };

@@ -41,8 +41,8 @@ auto retry_step(net::client& client, const Work& work) {
 
 class decommission_runner {
  public:
-  decommission_runner(context& ctx, const decommission_goal& goal, std::uint64_t rate)
-      : ctx_(ctx), client_(ctx.client()), goal_(goal), rate_(rate) {}
+  decommission_runner(context& ctx, const decommission_goal& goal, std::uint64_t bytes_per_second)
+      : ctx_(ctx), client_(ctx.client()), goal_(goal), throttle_{goal.nodes, bytes_per_second} {}
 
   observed_cluster run() {
     catch_interrupts();
@@ -68,7 +68,7 @@ class decommission_runner {
 
   kind advance() {
     cluster_ = observe_cluster(client_, goal_.nodes);
-    check_not_cancelled();
+    track_cordons();
     const auto step = next_decommission_step(cluster_, goal_);
     if (std::exchange(last_step_, step.is) != step.is) step_since_ = last_report_ = clock::now();
     update_throttle(step);
@@ -79,7 +79,9 @@ class decommission_runner {
         for (const broker_id id : step.nodes) set_cordon(ctx_, id, true);
         report(format_nodes("broker", step.nodes) + " cordoned");
         break;
-      case kind::reassign: reassign(step.moves); break;
+      case kind::reassign:
+        reassign({step.moves.begin(), step.moves.begin() + static_cast<std::ptrdiff_t>(step.start_count)});
+        break;
       case kind::await_shutdown:
         report("no replicas remain; stop " + format_nodes("node", step.nodes) + " now. Waiting for the shutdown");
         break;
@@ -96,39 +98,53 @@ class decommission_runner {
     return step.is;
   }
 
-  // Otherwise this run would undo a --cancel from another terminal.
-  void check_not_cancelled() {
+  // The planner cannot see the cordon of a broker that is down, but the broker may return.
+  void cordon_offline_broker(broker_id id) {
+    const auto changed = attempt([&] { set_cordon(ctx_, id, true); });
+    // Older brokers reject the request. A broker that returns during this run is cordoned then.
+    if (!changed && changed.error().code != protocol::error_code::invalid_request) throw failure(changed.error());
+    cordoned_offline_.insert(id);
+    report(format_nodes("broker", {id}) + (changed ? " cordoned" : " is down and could not be cordoned"));
+  }
+
+  void track_cordons() {
     for (const broker_id id : goal_.nodes) {
       const auto& node = cluster_.nodes.at(id);
       if (node.is_cordoned) {
-        seen_cordoned_.insert(id);
+        if (seen_cordoned_.insert(id).second && node.ignores_cordon)
+          report("warning: " + format_nodes("broker", {id}) +
+                 " is too old to support cordoning; create no topics until it has stopped");
       } else if (!node.is_registered) {
         seen_cordoned_.erase(id);
       } else if (node.is_live && seen_cordoned_.contains(id)) {
+        // Continuing would undo a --cancel from another terminal.
         throw failure{exit_status::failed,
                       "decommission cancelled: " + format_nodes("broker", {id}) + " was uncordoned"};
+      } else if (!node.is_live && !seen_cordoned_.contains(id) && !cordoned_offline_.contains(id)) {
+        cordon_offline_broker(id);
       }
     }
   }
 
-  void update_throttle(const decommission_step& step) {
-    if (rate_ != 0 && !has_applied_rate_) {
-      // A resumed run applies its rate to the reassignments of the earlier one.
-      std::vector<partition_move> ongoing;
-      for (const auto& p : cluster_.partitions) {
-        if (goal_.includes_any(p.removing)) ongoing.push_back({p.topic, p.id, p.original(), p.target()});
-      }
-      throttle_moves(ctx_, ongoing, rate_);
-      has_applied_rate_ = true;
+  void apply_throttle(std::vector<partition_move> moves) {
+    for (const auto& p : cluster_.partitions) {
+      if (goal_.is_being_vacated(p)) moves.push_back({p.topic, p.id, p.original(), p.target()});
     }
+    throttle_.apply(ctx_, moves);
+    has_applied_rate_ = true;
+  }
+
+  void update_throttle(const decommission_step& step) {
+    // A resumed run applies its rate to the reassignments of the earlier one.
+    if (!has_applied_rate_) apply_throttle({});
     // Before the shutdown, because only a live broker accepts changes to its configuration.
-    if (step.is_drained() && !was_drained_) remove_throttle_of(ctx_, goal_.nodes);
+    if (step.is_drained() && !was_drained_) throttle_.remove(ctx_);
     was_drained_ = step.is_drained();
   }
 
   void reassign(const std::vector<partition_move>& moves) {
     const auto summary = summary_of(ctx_, moves);
-    if (rate_ != 0) throttle_moves(ctx_, moves, rate_);
+    apply_throttle(moves);
     // Stale metadata can list both old and new replicas. The controller rejects a plan based on it unless the request
     // allows another replication factor.
     std::set<topic_partition> resizing;
@@ -156,8 +172,12 @@ class decommission_runner {
       moves.push_back({{p.topic, p.id}, p.replicas, p.adding, p.removing});
       partitions.emplace(p.topic, p.id);
     }
-    report(counted(moves.size(), "partition") + " remaining, " +
-           progress_of(moves, sizes_in_bytes(client_, partitions), client_).describe());
+    auto line = counted(moves.size(), "partition") + " remaining, " +
+                progress_of(moves, sizes_in_bytes(client_, partitions), client_).describe();
+    if (!step.moves.empty()) line += ", excluding " + std::to_string(step.moves.size()) + " not yet started";
+    if (const auto balancing = describe_balancing_throttle(client_, moves); !balancing.empty())
+      line += "; " + balancing;
+    report(line);
   }
 
   void report(const std::string& line) {
@@ -167,9 +187,10 @@ class decommission_runner {
   context& ctx_;
   net::client& client_;
   const decommission_goal& goal_;
-  std::uint64_t rate_;
+  drain_throttle throttle_;
   observed_cluster cluster_;
   std::set<broker_id> seen_cordoned_;
+  std::set<broker_id> cordoned_offline_;
   bool has_applied_rate_ = false;
   bool was_drained_ = false;
   kind last_step_ = kind::done;

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "jackdaw/protocol/messages/metadata.hpp"
 #include "nodes.hpp"
 #include "quorum.hpp"
 #include "replicas/cordon.hpp"
@@ -28,6 +29,17 @@ void observe_partitions(net::client& client, observed_cluster& out) {
       out.partitions.push_back(std::move(observed));
     }
   }
+}
+
+// Metadata silently omits unauthorized topics. Only a wildcard ACL is likely to cover this name.
+bool lacks_topic_permission(net::client& client) {
+  protocol::metadata_request request;
+  request.allow_auto_topic_creation = false;
+  request.topics.emplace().emplace_back().name = "-decommission-permission-check";
+  const auto response = need(client.call<protocol::metadata_response>(request));
+  return std::ranges::any_of(response.body.topics, [](const auto& t) {
+    return t.error_code == protocol::error_code::topic_authorization_failed;
+  });
 }
 
 void observe_quorum(net::client& client, observed_cluster& out) {
@@ -69,6 +81,7 @@ observed_cluster observe_cluster(net::client& client, const broker_ids& leaving)
   observed_cluster out;
   for (const broker_id id : leaving) out.nodes.try_emplace(id);
   observe_partitions(client, out);
+  out.may_omit_topics = lacks_topic_permission(client);
   observe_quorum(client, out);
   for (const auto& b : list_nodes(client, node_kind::broker, true).nodes) {
     auto& node = out.nodes[b.id];
@@ -79,7 +92,10 @@ observed_cluster observe_cluster(net::client& client, const broker_ids& leaving)
     observe_settings(client, b.id, node);
     if (!contains(leaving, b.id)) continue;
     // After the settings: a broker that reports its cordon also knows every topic that was created before it.
-    for (const auto& d : directories_of_broker(client, b.id, std::nullopt)) node.stored_replicas += d.replicas.size();
+    for (const auto& d : directories_of_broker(client, b.id, std::nullopt)) {
+      node.stored_replicas += d.replicas.size();
+      if (d.error == protocol::error_code::none) node.ignores_cordon = node.is_cordoned && !d.is_cordoned;
+    }
   }
   return out;
 }

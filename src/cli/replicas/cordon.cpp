@@ -38,8 +38,10 @@ std::set<broker_id> cordoned_brokers(net::client& client) {
 }
 
 void set_cordon(context& ctx, broker_id id, bool cordoned) {
-  change_configs(ctx, {resource_type::broker, std::to_string(id.value())},
-                 {{cordon_key, cordoned ? config_operation::set : config_operation::remove, "*"}}, false);
+  resource broker{resource_type::broker, std::to_string(id.value())};
+  // Any broker forwards this change for one that is down.
+  broker.is_at_controller = !brokers_up(ctx.client()).contains(id);
+  change_configs(ctx, broker, {{cordon_key, cordoned ? config_operation::set : config_operation::remove, "*"}}, false);
 }
 
 }  // namespace jackdaw::cli

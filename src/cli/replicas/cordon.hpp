@@ -1,4 +1,4 @@
-// Cordoned brokers (KIP-1066) get no new replicas. Only a live broker can report or change its cordon.
+// Cordoned brokers (KIP-1066) get no new replicas. Only a live broker can report its cordon.
 #pragma once
 
 #include <map>

@@ -44,7 +44,8 @@ std::vector<data_directory> directories_of_broker(net::client& client, broker_id
     throw refused("broker " + std::to_string(broker.value()), answered.body.error_code);
   std::vector<data_directory> out;
   for (const auto& d : answered.body.results) {
-    out.push_back({broker.value(), std::string(d.log_dir), d.error_code, d.total_bytes, d.usable_bytes, {}});
+    out.push_back(
+        {broker.value(), std::string(d.log_dir), d.error_code, d.total_bytes, d.usable_bytes, {}, d.is_cordoned});
     for (const auto& t : d.topics) {
       for (const auto& p : t.partitions) {
         out.back().replicas.push_back(

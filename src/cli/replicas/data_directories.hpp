@@ -25,6 +25,7 @@ struct data_directory {
   std::int64_t total_bytes = -1;  // of its volume; -1: the broker is too old to say
   std::int64_t usable_bytes = -1;
   std::vector<stored_replica> replicas;
+  bool is_cordoned = false;
 
   std::int64_t size_bytes() const;
 };

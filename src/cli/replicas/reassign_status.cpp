@@ -46,6 +46,7 @@ void print_moves(context& ctx, net::client& client, const std::vector<ongoing_mo
     if (!limit.brokers.empty()) {
       text += ", throttled to " + format_bytes(static_cast<double>(limit.bytes_per_second)) + " per second per broker";
     }
+    if (const auto balancing = describe_balancing_throttle(client, moves); !balancing.empty()) text += "; " + balancing;
     context::print(text + "\n\n");
   }
   table rows({{"topic"}, {"partition"}, {"replicas"}, {"copy_to"}, {"delete_from"}, {"copied", true}, {"of", true}});

@@ -69,7 +69,13 @@ std::map<topic_partition, ongoing_move> refresh_with_moves(net::client& client) 
 }
 
 std::vector<plan_partition> partitions_to_plan(net::client& client) {
-  const auto moves = refresh_with_moves(client);
+  const auto listed = attempt([&] { return refresh_with_moves(client); });
+  if (!listed) {
+    // A user without cluster permissions can preview a plan, but cannot apply it.
+    if (listed.error().code != error_code::cluster_authorization_failed) throw failure(listed.error());
+    need(client.refresh_metadata(std::nullopt));
+  }
+  const auto moves = listed ? *listed : std::map<topic_partition, ongoing_move>();
   std::vector<plan_partition> out;
   for (const auto& [name, topic] : client.metadata().topics()) {
     for (const auto& p : topic.partitions) {

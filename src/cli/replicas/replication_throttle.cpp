@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <charconv>
+#include <utility>
 
+#include "cordon.hpp"
 #include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
 #include "kit/arguments.hpp"
 #include "kit/brokers_up.hpp"
@@ -81,6 +83,32 @@ std::string without_throttled_partitions(const std::string& list, const std::set
   return out;
 }
 
+// The topics' lists without the partitions of a drain_throttle.
+struct other_throttled_replicas {
+  topic_settings lists;
+  topic_settings changed;  // the topics that had such partitions
+  bool exist = false;
+};
+
+other_throttled_replicas find_other_replicas(net::client& client, const throttle& found, const broker_ids& sources) {
+  other_throttled_replicas out;
+  out.lists = settings_of(client, found.topics, {leaders, followers}, false);
+  for (auto& [topic, lists] : out.lists) {
+    const auto partitions = throttled_partitions_on(lists[leaders], sources);
+    for (auto& [key, list] : lists) {
+      list = without_throttled_partitions(list, partitions);
+      out.exist = out.exist || !list.empty();
+    }
+    if (!partitions.empty()) out.changed[topic] = lists;
+  }
+  return out;
+}
+
+void note_kept_rate(const context& ctx, broker_id id, std::int64_t bytes_per_second) {
+  ctx.note("broker " + std::to_string(id.value()) + " keeps its replication throttle of " +
+           format_bytes(static_cast<double>(bytes_per_second)) + " per second, which applies to other replicas too");
+}
+
 }  // namespace
 
 std::uint64_t parse_throttle(const std::string& text) {
@@ -122,15 +150,8 @@ void throttle_beside_ongoing(context& ctx, const std::vector<partition_move>& mo
 
 void throttle_moves(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second) {
   auto& client = ctx.client();
-  auto topics = throttled_replicas(moves);
+  const auto topics = throttled_replicas(moves);
   if (topics.empty()) return;
-  std::vector<std::string> names;
-  for (const auto& [name, lists] : topics) names.push_back(name);
-  for (const auto& [name, lists] : settings_of(client, names, {leaders, followers}, false)) {
-    for (const auto& [key, list] : lists) {
-      if (list == "*") topics[name].erase(key);  // already covers every replica, and cannot be appended to
-    }
-  }
   for (const broker_id id : brokers_up(client)) limit_copying(ctx, id, copying::between_brokers, bytes_per_second);
   change_topics(client, topics, config_operation::append);
 }
@@ -147,6 +168,7 @@ throttle find_throttle(context& ctx) {
       std::int64_t bytes_per_second = 0;
       std::from_chars(c.value->data(), c.value->data() + c.value->size(), bytes_per_second);
       out.bytes_per_second = out.brokers.empty() ? bytes_per_second : std::min(out.bytes_per_second, bytes_per_second);
+      out.by_broker[id] = bytes_per_second;
       if (out.brokers.empty() || out.brokers.back() != id) out.brokers.push_back(id);
     }
   }
@@ -165,23 +187,52 @@ void remove_throttle(context& ctx, const throttle& found) {
   for (const broker_id id : found.brokers) limit_copying(ctx, id, copying::between_brokers, std::nullopt);
 }
 
-void remove_throttle_of(context& ctx, const broker_ids& sources) {
+void drain_throttle::apply(context& ctx, const std::vector<partition_move>& moves) const {
+  if (bytes_per_second == 0 || moves.empty()) return;
+  auto& client = ctx.client();
+  const auto found = find_throttle(ctx);
+  auto others = find_other_replicas(client, found, sources);
+  for (const auto& m : moves) {
+    auto& lists = others.changed.try_emplace(m.topic, others.lists[m.topic]).first->second;
+    if (lists[leaders] == "*") continue;
+    append(lists[leaders], m.id, m.from);
+    if (lists[followers] != "*") append(lists[followers], m.id, m.added());
+  }
+  // The lists are set first and removed last, because they identify the throttle of an interrupted command.
+  change_topics(client, others.changed, config_operation::set);
+  for (const broker_id id : brokers_up(client)) {
+    const auto current = found.by_broker.find(id);
+    if (current == found.by_broker.end() || !others.exist) {
+      limit_copying(ctx, id, copying::between_brokers, bytes_per_second);
+    } else if (std::cmp_not_equal(current->second, bytes_per_second)) {
+      note_kept_rate(ctx, id, current->second);
+    }
+  }
+}
+
+void drain_throttle::remove(context& ctx) const {
   if (sources.empty()) return;
   const auto found = find_throttle(ctx);
-  topic_settings changed;
-  bool has_other_replicas = false;
-  for (auto& [topic, lists] : settings_of(ctx.client(), found.topics, {leaders, followers}, false)) {
-    const auto partitions = throttled_partitions_on(lists[leaders], sources);
-    for (auto& [key, list] : lists) {
-      list = without_throttled_partitions(list, partitions);
-      has_other_replicas = has_other_replicas || !list.empty();
+  const auto others = find_other_replicas(ctx.client(), found, sources);
+  const bool was_set = !others.changed.empty();
+  for (const auto& [id, current] : found.by_broker) {
+    if ((was_set && !others.exist) || std::cmp_equal(current, bytes_per_second)) {
+      limit_copying(ctx, id, copying::between_brokers, std::nullopt);
+    } else if (was_set) {
+      note_kept_rate(ctx, id, current);
     }
-    if (!partitions.empty()) changed[topic] = lists;
   }
-  for (const broker_id id : found.brokers) {
-    if (!has_other_replicas || contains(sources, id)) limit_copying(ctx, id, copying::between_brokers, std::nullopt);
-  }
-  change_topics(ctx.client(), changed, config_operation::set);
+  change_topics(ctx.client(), others.changed, config_operation::set);
+}
+
+std::string describe_balancing_throttle(net::client& client, const std::vector<ongoing_move>& moves) {
+  const std::string enable = "jackdaw.auto.balance.enable";
+  const std::string key = "jackdaw.auto.balance.throttle.bytes.per.second";
+  const auto copy = std::ranges::find_if(moves, [](const auto& m) { return !m.adding.empty(); });
+  if (copy == moves.end()) return {};
+  auto settings = attempt([&] { return read_cordon(client, copy->adding.front(), {enable, key}).settings; });
+  if (!settings || (*settings)[enable] != "true") return {};
+  return "moves started by automatic balancing are also limited by " + key + "=" + (*settings)[key];
 }
 
 }  // namespace jackdaw::cli

@@ -23,12 +23,24 @@ struct throttle {
   std::vector<broker_id> brokers;
   std::vector<std::string> topics;
   std::int64_t bytes_per_second = 0;  // the lowest of the brokers'
+  std::map<broker_id, std::int64_t> by_broker;
   bool is_set() const noexcept { return !brokers.empty() || !topics.empty(); }
 };
 throttle find_throttle(context& ctx);
 void remove_throttle(context& ctx, const throttle& found);
-// Unthrottles the partitions that were throttled with one of these brokers as a source. The other brokers keep their
-// rates only if other throttled replicas remain.
-void remove_throttle_of(context& ctx, const broker_ids& sources);
+
+// The throttle for emptying the brokers `sources`. Its partitions are recognized by a source in their leader list, so
+// any process can take it over. A broker has only one rate, which is kept if other throttled replicas depend on it.
+struct drain_throttle {
+  broker_ids sources;
+  std::uint64_t bytes_per_second = 0;  // 0: sets no throttle
+
+  // Replaces its partitions with those of `moves`.
+  void apply(context& ctx, const std::vector<partition_move>& moves) const;
+  void remove(context& ctx) const;
+};
+
+// A sentence about automatic balancing's own throttle if it can apply to these moves, or an empty string.
+std::string describe_balancing_throttle(net::client& client, const std::vector<ongoing_move>& moves);
 
 }  // namespace jackdaw::cli

@@ -91,6 +91,16 @@ TEST_F(decommission_plan, reports_a_destination_that_is_down) {
   EXPECT_NE(next({5}).reason.find("start broker 4"), std::string::npos);
 }
 
+TEST_F(decommission_plan, limits_concurrent_reassignments) {
+  node(5).is_cordoned = true;
+  for (std::size_t i = 0; i <= concurrent_decommission_moves; ++i) add({5});
+  EXPECT_EQ(next({5}).start_count, concurrent_decommission_moves);
+  for (std::size_t i = 0; i < concurrent_decommission_moves / 2; ++i) add({1, 5}, {1}, {5});
+  EXPECT_EQ(next({5}).start_count, concurrent_decommission_moves / 2);
+  add({1, 5}, {1}, {5});
+  EXPECT_EQ(next({5}).is, kind::await_replicas);
+}
+
 TEST_F(decommission_plan, rejects_too_few_brokers) {
   add({1, 2, 3, 5});
   expect_rejection({4, 5}, "requires 4 replicas");
