@@ -154,7 +154,8 @@ class Decommission(unittest.TestCase):
         self.check_cluster([1, 2])
 
     def test_during_automatic_balancing(self):
-        self.start_cluster('jackdaw.auto.balance.enable=true')
+        self.start_cluster()
+        self.jackdaw('config set broker default jackdaw.auto.balance.enable=true')
         self.jackdaw('config set broker default jackdaw.auto.balance.throttle.bytes.per.second=1024')
         self.fill('orders', 6, 2, count=3000)
         self.jackdaw('config set topic orders follower.replication.throttled.replicas=*')

@@ -79,9 +79,7 @@ class decommission_runner {
         for (const broker_id id : step.nodes) set_cordon(ctx_, id, true);
         report(format_nodes("broker", step.nodes) + " cordoned");
         break;
-      case kind::reassign:
-        reassign({step.moves.begin(), step.moves.begin() + static_cast<std::ptrdiff_t>(step.start_count)});
-        break;
+      case kind::reassign: reassign(step); break;
       case kind::await_shutdown:
         report("no replicas remain; stop " + format_nodes("node", step.nodes) + " now. Waiting for the shutdown");
         break;
@@ -142,8 +140,12 @@ class decommission_runner {
     was_drained_ = step.is_drained();
   }
 
-  void reassign(const std::vector<partition_move>& moves) {
-    const auto summary = summary_of(ctx_, moves);
+  void reassign(const decommission_step& step) {
+    auto moves = step.moves;
+    moves.resize(step.start_count);
+    auto summary = summary_of(ctx_, moves);
+    if (moves.size() < step.moves.size())
+      summary += "; " + std::to_string(step.moves.size() - moves.size()) + " not yet started";
     apply_throttle(moves);
     // Stale metadata can list both old and new replicas. The controller rejects a plan based on it unless the request
     // allows another replication factor.
