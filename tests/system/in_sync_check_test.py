@@ -20,7 +20,12 @@ class InSyncCheck(unittest.TestCase):
         for process, port in self.http_ports.items():
             process.arguments += ['--override', f'jackdaw.http.listeners=http://localhost:{port}']
         self.enterContext(self.nodes)
-        self.nodes.create_topic('orders', 3, [('leader.replication.throttled.replicas', '*')])
+        for node in NODES:
+            self.wait_until_ready(node)
+        self.nodes.create_topic('orders', 3)
+        with self.nodes.client(1) as client:
+            client.create_topic('backlog', 1, [('leader.replication.throttled.replicas', '*')], nodes=NODES)
+        self.nodes.leaders('backlog', [1])
 
     def status(self, process, path=IN_SYNC):
         try:
@@ -43,15 +48,16 @@ class InSyncCheck(unittest.TestCase):
             subprocess.run([BIN / 'jackdaw', '-b', self.nodes.servers(), 'config', 'set', 'broker', str(node), f'{THROTTLE}={rate}'],
                            check=True, capture_output=True, timeout=60)
 
-    def write(self, value, nodes):
-        self.nodes.ask(lambda client: [client.produce('orders', 0, [value])], nodes)
+    def write(self, value):
+        with self.nodes.client(1) as client:
+            client.produce('backlog', 0, [value])
 
     def test_waits_for_the_isr_and_then_stays_ready(self):
         preferred = self.nodes.leaders('orders')
         self.throttle(1000)
         self.nodes.stop(3)
         for _ in range(20):
-            self.write(b'x' * 200_000, (1, 2))
+            self.write(b'x' * 200_000)
         self.nodes.launch(3)
         self.wait_until_ready(3, '/readyz')
         self.assertEqual(self.status(self.nodes.brokers[3]), (503, 'catching_up'))
@@ -59,7 +65,7 @@ class InSyncCheck(unittest.TestCase):
         self.throttle(10**9)
         self.wait_until_ready(3)
         with self.nodes.client(3) as client:
-            client.metadata(['orders'])
+            client.metadata(['orders', 'backlog'])
             self.assertTrue(all(3 in isr for isr in client.in_sync.values()), client.in_sync)
         self.wait_until('leadership returns', lambda: self.nodes.leaders('orders') == preferred)
 
@@ -69,7 +75,7 @@ class InSyncCheck(unittest.TestCase):
 
     def test_passes_after_a_cold_start_without_the_last_leader(self):
         self.nodes.ask(lambda client: client.create_topic('pair', 1, [('min.insync.replicas', '1')], nodes=(3, 1)) or True)
-        self.write(b'before', NODES)
+        self.write(b'before')
         self.nodes.stop(1)
         self.nodes.kill(2)
         self.nodes.kill(3)
@@ -79,7 +85,7 @@ class InSyncCheck(unittest.TestCase):
             self.wait_until_ready(node)
         self.nodes.launch(3)
         self.wait_until_ready(3)
-        self.assertEqual(self.nodes.ask(lambda client: client.list_offset('orders', 0) or None), 1)
+        self.assertEqual(self.nodes.leaders('pair'), {0: 3})
 
 
 if __name__ == '__main__':

@@ -9,7 +9,9 @@ namespace jackdaw::broker {
 sync_status sync_check::status(const shard_state& control_shard) {
   const broker_id self = control_shard.node_id();
   const auto* raft = control_shard.metadata->raft();
-  if (raft == nullptr || !raft->has_caught_up()) return sync_status::waiting_for_quorum;
+  const bool has_quorum =
+      raft != nullptr && (raft->is_leader() ? raft->has_committed_in_term() : raft->has_caught_up());
+  if (!has_quorum) return sync_status::waiting_for_quorum;
   // A voter with a new disk is an observer until it has been added again.
   const bool should_vote =
       control_shard.config().is_controller && (raft->voters().find(self) != nullptr || raft->voters().is_vacant(self));
