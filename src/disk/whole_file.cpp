@@ -1,6 +1,7 @@
 #include "jackdaw/disk/whole_file.hpp"
 
 #include <cerrno>
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 
@@ -23,6 +24,11 @@ result<std::string> text_file(const std::string& path) {
   auto text = decode_text(*bytes);
   if (!text) return fail(text.error().code, path + ": " + text.error().detail);
   return text;
+}
+
+bool is_directory(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::is_directory(path, ignored);
 }
 
 }  // namespace jackdaw::disk

@@ -13,4 +13,7 @@ result<std::string> whole_file(const std::string& path);
 // Its text, as decode_text gives it; errc::invalid_argument: it has no text.
 result<std::string> text_file(const std::string& path);
 
+// Follows symbolic links. False if the path cannot be examined.
+bool is_directory(const std::string& path);
+
 }  // namespace jackdaw::disk

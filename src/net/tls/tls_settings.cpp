@@ -3,7 +3,6 @@
 #include <boost/algorithm/string/classification.hpp>
 #include <boost/algorithm/string/split.hpp>
 #include <boost/algorithm/string/trim.hpp>
-#include <filesystem>
 
 #include "jackdaw/base/text_file.hpp"
 #include "jackdaw/disk/whole_file.hpp"
@@ -21,8 +20,7 @@ std::vector<std::string> items_of(const std::string& text) {
 
 // A mounted Kubernetes TLS Secret has the key and the certificate chain in separate files.
 result<std::string> read_keystore(const std::string& path) {
-  std::error_code ignored;
-  if (!std::filesystem::is_directory(path, ignored)) return disk::whole_file(path);
+  if (!disk::is_directory(path)) return disk::whole_file(path);
   const auto key = disk::text_file(path + "/tls.key");
   if (!key) return key.error();
   const auto chain = disk::text_file(path + "/tls.crt");
