@@ -12,6 +12,7 @@
 #include <filesystem>
 
 #include "errors.hpp"
+#include "jackdaw/disk/whole_file.hpp"
 #include "mount_id.hpp"
 #include "posix_file.hpp"
 #include "together.hpp"
@@ -39,11 +40,6 @@ int flags_of(log::open_mode mode) noexcept {
     case log::open_mode::truncate: return O_RDWR | O_CREAT | O_TRUNC;
   }
   return O_RDONLY;
-}
-
-bool is_directory(const std::string& path) {
-  struct stat found;
-  return ::stat(path.c_str(), &found) == 0 && S_ISDIR(found.st_mode);
 }
 
 constexpr mode_t file_mode = 0644;
