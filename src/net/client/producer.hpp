@@ -31,6 +31,7 @@ struct client_producer::partition_queue {
   std::int32_t next_sequence = 0;
   std::deque<batch_ptr> sealed;  // in flight ones first
   std::size_t in_flight = 0;
+  broker_id in_flight_to;
   bool is_retrying = false;
   bool has_delivered = false;              // with the present producer id
   client::clock::time_point not_before{};  // back-off

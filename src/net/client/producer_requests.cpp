@@ -99,6 +99,8 @@ void client_producer::send_ready(client::clock::time_point now) {
           leader_missing = true;
           continue;
         }
+        // Responses are ordered only within a connection.
+        if (queue->in_flight != 0 && queue->in_flight_to != leader) continue;
         if (in_flight_[leader.value()] >= options_.in_flight_max) continue;
         const batch_ptr& next = queue->sealed[queue->in_flight];
         bundle& to = bundles[leader.value()];
@@ -119,6 +121,7 @@ void client_producer::send_request(broker_id to, produced batches) {
   for (const auto& b : batches) {
     b->in_flight = true;
     b->queue->is_retrying = false;
+    b->queue->in_flight_to = to;
     ++b->queue->in_flight;
   }
   ++in_flight_[to.value()];
