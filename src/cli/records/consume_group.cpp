@@ -30,7 +30,6 @@ net::group_member_options member_options(const std::vector<std::string>& topics,
   out.session_timeout = session;
   out.heartbeat_interval = std::min(out.heartbeat_interval, session / 3);
   out.commit_interval = commit;
-  out.rebalance_timeout = std::chrono::minutes(5);  // Kafka's default max.poll.interval.ms
   return out;
 }
 
@@ -59,6 +58,7 @@ void consume_as_member(context& ctx, const std::vector<std::string>& topics, con
   reading_options options;
   options.member = member_options(topics, o);
   options.start = start;
+  options.max_poll_interval = std::chrono::minutes(5);  // Kafka's default
   options.fetching.is_read_committed = limits.is_read_committed;
   if (limits.count != 0) options.count = limits.count;
   if (limits.idle_ms >= 0) options.idle_limit = milliseconds(limits.idle_ms);

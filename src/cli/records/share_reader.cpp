@@ -6,6 +6,7 @@
 #include "jackdaw/protocol/messages/share_acknowledge.hpp"
 #include "jackdaw/protocol/messages/share_fetch.hpp"
 #include "jackdaw/protocol/messages/share_group_heartbeat.hpp"
+#include "kit/terminal.hpp"
 #include "membership.hpp"
 #include "record_output.hpp"
 #include "subscription.hpp"
@@ -207,9 +208,20 @@ class share_reader {
       }
     }
     output_.flush();
-    release_last(handled, output_.unwritten_records());
+    release_last(handled, await_delivery());
     if (!handled.empty() && !acknowledge(leader, session.epoch++, std::move(handled))) sessions_.erase(leader);
     if (failed != nullptr) back_off(failed->error_code, failed->error_message);
+  }
+
+  // Returns how many of the latest records to release. An acknowledgment is final, so it waits for the pipe's reader,
+  // unless that reader may itself be waiting for this process to reach a limit and exit.
+  std::size_t await_delivery() {
+    const bool has_limit = options_.idle_limit || options_.count != std::numeric_limits<std::uint64_t>::max();
+    if (has_limit && !options_.is_stopped() && !is_output_abandoned()) return output_.unwritten_records();
+    output_.drain_pipe();
+    // A reader that exited early has probably discarded its own input buffer too.
+    if (output_.unread_records() != 0 && is_output_abandoned()) return std::numeric_limits<std::size_t>::max();
+    return std::max(output_.unwritten_records(), output_.unread_records());
   }
 
   static verdicts uniform_verdicts(const partition_data& data, acknowledgement type) {

@@ -5,6 +5,7 @@
 #include "consuming.hpp"
 #include "groups/groups.hpp"
 #include "kit/offsets.hpp"
+#include "kit/terminal.hpp"
 #include "membership.hpp"
 #include "record_output.hpp"
 #include "subscription.hpp"
@@ -29,7 +30,8 @@ class topic_reader {
     positions_ = [this] {
       // Positions from an earlier assignment could overwrite another member's commits.
       const bool may_commit = options_.commits != commit_policy::never && group_->assignment_count() == seen_;
-      return may_commit ? written_ : net::group_positions();
+      last_commit_ = may_commit ? written_ : net::group_positions();
+      return last_commit_;
     };
     handler_ = [this](std::string_view topic, partition_id p, const protocol::record_view& r) {
       return deliver({topic, p, r, fetcher_->current_batch().timestamp_type()});
@@ -38,6 +40,7 @@ class topic_reader {
 
   reading_end run() {
     const auto done = attempt([this] { return read_until_enough(); });
+    if (group_ && options_.commits != commit_policy::never) exclude_unread_records();
     const auto left = group_ ? leave() : result<void>();
     if (!done) throw failure(done.error());
     need(left);
@@ -74,6 +77,17 @@ class topic_reader {
     client_.poll(milliseconds(0));
   }
 
+  // Ctrl-C also stops the pipe's reader, so the final commit must not cover the records in the pipe, even if a periodic
+  // commit did. After a record limit or a timeout, the reader may be waiting for this process to exit first.
+  void exclude_unread_records() {
+    if (!options_.is_stopped() && !is_output_abandoned()) return;
+    std::ignore = attempt([this] { output_.drain_pipe(); });
+    if (output_.unread_records() == 0) return;
+    // A reader that exited early has probably discarded its own input buffer too.
+    if (is_output_abandoned()) written_ = last_commit_;
+    output_.rewind_to_unread(written_);
+  }
+
   bool has_group() const { return !options_.member.group.empty(); }
   bool is_reading() const { return fetcher_ && (!group_ || group_->may_read()); }
 
@@ -108,6 +122,8 @@ class topic_reader {
     need(step_group());
     if (member.assignment_count() == std::exchange(seen_, member.assignment_count())) return;
     written_.clear();
+    last_commit_.clear();
+    output_.forget_unread();
     if (options_.is_verbose) tell(member);
     assign(member.assigned());
   }
@@ -266,6 +282,7 @@ class topic_reader {
   net::client_fetcher::on_record handler_;
   std::unique_ptr<net::client_fetcher> fetcher_;
   net::group_positions written_;
+  net::group_positions last_commit_;
   std::map<std::string, uuid> topic_ids_;
   std::optional<unwritten_record> unwritten_;
   std::uint64_t seen_ = 0;

@@ -33,6 +33,7 @@ class record_sink {
 
   std::string text;                   // the sink appends to it, and the reader writes it to standard output
   std::size_t discarded_records = 0;  // added, but not written when the reader stopped
+  bool has_write_failed = false;
 };
 
 enum class commit_policy { never, by_interval, each_round };
@@ -56,6 +57,8 @@ struct reading_options {
   bool is_patient = false;
   std::chrono::milliseconds metadata_age_max{5000};  // of a patient reader: then it looks for topics and partitions
   std::chrono::milliseconds farewell_time{5000};     // for the last commit and the leaving
+  // How long heartbeats continue while the output is blocked. Default: the rebalance timeout.
+  std::optional<std::chrono::milliseconds> max_poll_interval;
   bool is_verbose = false;
   bool (*is_stopped)() = nullptr;
 };

@@ -121,7 +121,7 @@ void consume_to_console(const given_flags& given, reading_options& options,
   exit_if_signalled();
   // As with Kafka's tool, the cluster's refusals and a closed pipe end with 0. A full disk doesn't.
   if (is_output_abandoned()) throw tool_exit(0);
-  if (!end && (end.error().text == output_lost().text || (sink.unreadable && !given.has("--reject-message-on-error"))))
+  if (!end && (sink.has_write_failed || (sink.unreadable && !given.has("--reject-message-on-error"))))
     throw tool_exit(1);
 }
 
