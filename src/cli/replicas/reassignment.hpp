@@ -11,6 +11,7 @@
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/placement/planner.hpp"
 #include "kit/broker_ids.hpp"
+#include "kit/json_input.hpp"
 
 namespace jackdaw::cli {
 
@@ -22,7 +23,8 @@ using placement::plan_partition;
 
 // Kafka's format: {"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2]}]}. `from` stays empty.
 // Without `with_directories` a plan that names any in "log_dirs" is refused.
-result<std::vector<partition_move>> parse_moves(std::string_view text, bool with_directories = false);
+result<std::vector<partition_move>> parse_moves(std::string_view text, bool with_directories = false,
+                                                second_json_object second = second_json_object::reject);
 std::string format_moves(const std::vector<partition_move>& moves);
 // Kafka's list of topics to plan for: {"version":1,"topics":[{"topic":"t"}]}.
 result<std::vector<std::string>> parse_topic_list(std::string_view text);

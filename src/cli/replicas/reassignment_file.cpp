@@ -92,10 +92,9 @@ result<partition_move> parse_move(const json::value& value, bool with_directorie
 
 }  // namespace
 
-result<std::vector<partition_move>> parse_moves(std::string_view text, bool with_directories) {
-  // Only kafka-reassign-partitions reads directories, and only it must accept an ambiguous file as Kafka does.
-  const auto whole =
-      parse_first_json_value(text, with_directories ? second_json_object::ignore : second_json_object::reject);
+result<std::vector<partition_move>> parse_moves(std::string_view text, bool with_directories,
+                                                second_json_object second) {
+  const auto whole = parse_first_json_value(text, second);
   if (!whole) return no_plan(whole.error().detail);
   const auto* object = whole->if_object();
   const auto* partitions = object == nullptr ? nullptr : object->if_contains("partitions");

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "group_tools.hpp"
+#include "json_file.hpp"
 #include "kit/json_input.hpp"
 #include "kit/offsets.hpp"
 #include "kit/text_input.hpp"
@@ -22,7 +23,7 @@ const boost::json::value& field_of(const boost::json::value& object, std::string
 
 // The whole file is checked before a record is deleted.
 committed_offsets read_offsets(const std::string& path) {
-  const auto parsed = parse_first_json_value(read_text(path));
+  const auto parsed = parse_first_json_value(read_json_file(path));
   if (!parsed) throw bad_file(path, parsed.error().detail);
   const auto& document = *parsed;
   const auto& version = field_of(document, "version");

@@ -4,6 +4,7 @@
 #include <boost/algorithm/string/case_conv.hpp>
 
 #include "given_flags.hpp"
+#include "json_file.hpp"
 #include "kit/text_input.hpp"
 #include "replicas/reassignments.hpp"
 
@@ -17,7 +18,7 @@ std::optional<std::vector<topic_partition>> partitions_asked(const given_flags& 
   if (id) return std::vector<topic_partition>{{given.value("--topic"), partition_id{static_cast<std::int32_t>(*id)}}};
   const auto file = given.find("--path-to-json-file");
   if (!file) return std::nullopt;
-  auto listed = parse_partition_list(read_text(*file));
+  auto listed = parse_partition_list(read_json_file(*file));
   if (!listed) throw usage(*file + ": " + listed.error().detail);
   return std::move(*listed);
 }

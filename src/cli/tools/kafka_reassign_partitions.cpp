@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "json_file.hpp"
 #include "kit/brokers_up.hpp"
 #include "kit/offsets.hpp"
 #include "kit/text_input.hpp"
@@ -42,7 +43,7 @@ directory_targets directories_in(const plan& moves) {
 
 plan plan_given(const given_flags& given) {
   const auto file = given.value("--reassignment-json-file");
-  auto moves = parse_moves(read_text(file), true);
+  auto moves = parse_moves(read_json_file(file), true, second_json_object::ignore);
   if (!moves) throw usage(file + ": " + moves.error().detail);
   std::ranges::sort(*moves, {}, [](const auto& m) { return std::tie(m.topic, m.id); });
   return std::move(*moves);
@@ -76,7 +77,7 @@ void check_brokers(const net::client& client, const broker_ids& ids) {
 
 void generate(context& ctx, const given_flags& given) {
   const auto file = given.value("--topics-to-move-json-file");
-  const auto topics = parse_topic_list(read_text(file));
+  const auto topics = parse_topic_list(read_json_file(file));
   if (!topics) throw usage(file + ": " + topics.error().detail);
   broker_ids brokers;
   for (const auto id : broker_list_of(given)) {
