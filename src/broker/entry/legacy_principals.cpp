@@ -24,8 +24,9 @@ const std::string& legacy_principals::select(const shard_state& shard, const std
   if (!acl_principals_.contains(legacy) && !shard.access.is_super(legacy)) return name;
   if (logged_.insert(legacy).second) {
     shard.log(log_level::warning, fmt::format("Legacy principal in use: ssl.principal.mapping.rules maps a certificate "
-                                              "to User:{0}, but ACLs or super.users refer to {1}. After upgrading all "
-                                              "nodes, copy those entries to User:{0} and remove the old ones",
+                                              "to User:{0}, but ACLs or super.users refer to {1}. ACLs and quotas "
+                                              "for User:{0} do not apply. When you no longer need a rollback, "
+                                              "copy the old entries to User:{0} and remove them",
                                               name, legacy));
   }
   return legacy_name;

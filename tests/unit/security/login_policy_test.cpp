@@ -72,6 +72,13 @@ TEST(principal_mapping, re2_only_pattern_still_works_with_a_warning) {
   EXPECT_EQ(mapping->syntax_warnings().size(), 1U);
 }
 
+TEST(principal_mapping, warns_if_java_would_apply_the_replacement_twice) {
+  for (const std::string pattern : {"(.*)", "(.*)$", "^CN=a|(.*)"})
+    EXPECT_EQ(principal_mapping::parse("RULE:" + pattern + "/u-$1/")->syntax_warnings().size(), 1U) << pattern;
+  for (const std::string pattern : {"^(.*)$", "(.+)", "CN=(.*)"})
+    EXPECT_TRUE(principal_mapping::parse("RULE:" + pattern + "/u-$1/")->syntax_warnings().empty()) << pattern;
+}
+
 TEST(principal_mapping, rules_that_make_no_sense_are_refused) {
   for (const std::string rules : {"RULE:a", "RULE:a/b", "RULE:(/b/", "RULE:a/$1/", "FALLBACK", "RULE:(?=a)a/b/"})
     EXPECT_FALSE(principal_mapping::parse(rules)) << rules;
