@@ -53,7 +53,13 @@ void explain_cluster(context& ctx, const explain_cluster_options& o) {
     // Stale metadata lists stopped and restarting brokers as running, and each check would time out on them.
     of_nodes.push_back(*no_controller);
   } else if (o.topics.empty()) {
-    of_nodes = node_problems(client);
+    for (auto& problem : node_problems(client)) {
+      if (problem.is_hint) {
+        ctx.note(problem.found.what + ": " + problem.found.way_out);
+      } else {
+        of_nodes.push_back(std::move(problem));
+      }
+    }
   }
   if (ctx.is_json()) {
     auto rows = rows_of(found);

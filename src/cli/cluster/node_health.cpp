@@ -52,7 +52,8 @@ std::vector<node_problem> placement_problems(const std::map<broker_id, std::size
     } else if (count == 0 && has_surplus) {
       out.push_back({"broker_empty",
                      {fmt::format("Broker {} holds no replicas", id.value()), "",
-                      "run jackdaw reassign run --balance, or set jackdaw.auto.balance.enable=true"}});
+                      "run jackdaw reassign run --balance, or set jackdaw.auto.balance.enable=true"},
+                     true});
     }
   }
   return out;

@@ -18,6 +18,7 @@ namespace jackdaw::cli {
 struct node_problem {
   const char* name;  // "broker_down": for scripts
   finding found;
+  bool is_hint = false;  // goes to standard error only: scripts expect no findings from a healthy cluster
 };
 
 // From this share of its size on a disk is nearly full.
