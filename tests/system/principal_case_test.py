@@ -57,6 +57,7 @@ class PrincipalCase(unittest.TestCase):
                 self.acl(change)
                 self.assert_access(is_allowed)
         self.assertIn('User:Émile', self.broker.said('Legacy principal in use'))
+        self.assertIn('for User:émile do not apply', self.broker.said('Legacy principal in use'))
 
     def test_legacy_super_user_keeps_its_permissions(self):
         self.start('User:Émile')

@@ -3,6 +3,7 @@
 import os
 import pty
 import select
+import signal
 import subprocess
 import time
 import tty
@@ -96,12 +97,45 @@ class SlowOutput(unittest.TestCase):
         for kind, process in self.start_blocked().items():
             with self.subTest(kind):
                 process.terminate()
-                self.assertEqual(process.wait(30), 0 if kind == 'jackdaw' else 143)
                 written = process.stdout.read().decode().split()
+                self.assertEqual(process.wait(30), 0 if kind == 'jackdaw' else 143)
                 self.assertLess(set(written), set(lines))
                 if kind != 'jackdaw':
                     self.assertIn(f'total of {len(written)} messages', process.stderr.read().decode())
                 self.assert_once(sorted(set(lines) - set(written)), self.start(kind).stdout)
+
+    def test_interrupt_redelivers_the_records_in_a_closed_pipe(self):
+        lines = self.produce(2000, 50)
+        processes = self.start_blocked()
+        for process in processes.values():
+            os.read(process.stdout.fileno(), 1000)
+            process.send_signal(signal.SIGINT)
+        time.sleep(0.5)  # the reader exits after the consumer has handled the signal
+        for kind, process in processes.items():
+            with self.subTest(kind):
+                process.stdout.close()
+                process.wait(30)
+                self.assert_once(lines, self.start(kind).stdout)
+
+    def test_interrupt_rewinds_periodic_commits_to_the_first_unread_record(self):
+        lines = self.produce(100, 9)
+        options = {'jackdaw': '--commit-interval 100ms', 'share': ''}
+        processes = {kind: self.start(kind, options.get(kind, '--command-property auto.commit.interval.ms=100')) for kind in KINDS}
+        # Three records and part of the fourth.
+        received = {kind: os.read(process.stdout.fileno(), 35).decode().split()[:3] for kind, process in processes.items()}
+        time.sleep(1)
+        for process in processes.values():
+            process.send_signal(signal.SIGINT)
+        for kind, process in processes.items():
+            with self.subTest(kind):
+                process.wait(30)
+                self.assert_once(sorted(set(lines) - set(received[kind])), self.start(kind).stdout)
+
+    def test_record_limit_commits_without_waiting_for_the_reader(self):
+        lines = self.produce(100, 9)
+        for kind, process in self.start_blocked(('classic', 'share'), '--max-messages 10').items():
+            self.assertEqual(process.wait(30), 0)
+            self.assert_once(sorted(set(lines) - set(self.read(10, process.stdout))), self.start(kind).stdout)
 
     def test_loses_its_partitions_after_max_poll_interval(self):
         lines = self.produce(1000, 300)

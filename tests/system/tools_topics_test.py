@@ -30,6 +30,7 @@ class Tools(unittest.TestCase):
         done = subprocess.run([str(link), '--bootstrap-server', f'127.0.0.1:{port or self.port}', *words], cwd=self.folder, stdin=stdin,
                               capture_output=True, text=True, timeout=60, check=False)
         self.assertEqual(done.returncode, status, f'{line}: {done.stdout}{done.stderr}')
+        self.stderr = done.stderr
         return done.stdout + (done.stderr if status else '')
 
     def rows(self, line: str, *keys: str) -> list[tuple[Any, ...]]:
@@ -121,11 +122,15 @@ class OneNode(Tools):
         self.tool('topics --create --topic t')
         entry = {'topic': 't', 'partition': 0, 'offset': 0, 'replicas': [1]}
         (self.folder / 'saved').write_text(json.dumps({'partitions': [entry], 'topics': [entry]}) + '\n\nSave this\n')
+        (self.folder / 'two').write_text((self.folder / 'saved').read_text() + json.dumps(entry))
         (self.folder / 'broken').write_text('{"partitions":\n[,]}')
         for command in ('reassign-partitions --execute --reassignment-json-file', 'delete-records --offset-json-file',
                         'reassign-partitions --generate --broker-list 1 --topics-to-move-json-file',
                         'leader-election --election-type preferred --path-to-json-file'):
             self.assertRegex(self.tool(f'{command} saved'), 't-0|"t"')
+            self.assertNotIn('ignoring', self.stderr)
+            self.tool(f'{command} two')
+            self.assertRegex(self.stderr, 'Warning: ignoring .* line 4, column 1')
             self.assertIn('line 2, column 2', self.tool(f'{command} broken', 1))
 
     def test_a_password_and_a_token_log_in(self) -> None:
