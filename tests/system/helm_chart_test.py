@@ -57,7 +57,7 @@ def render(values):
         (chart / 'templates').mkdir()
         (chart / 'Chart.yaml').write_text('{apiVersion: v2, name: json, version: 1.0.0}')
         (chart / 'templates/json').write_text('{{ range .Values.documents }}\n---\n{{ fromYaml . | toJson }}{{ end }}')
-        output = run(HELM, 'template', chart, '--values=-', text=json.dumps({'documents': template(values).split('\n---\n')}))
+        output = run(HELM, 'template', chart, '--values=-', text=json.dumps({'documents': re.split('(?m)^---$', template(values))}))
     objects = [json.loads(line) for line in output.splitlines() if line.startswith('{"')]
     return {f'{o["kind"]}/{o["metadata"]["name"]}': o for o in objects}
 

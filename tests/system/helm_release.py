@@ -171,8 +171,8 @@ class Load:
             errors = collections.Counter(re.sub(r'\d+', 'N', event['message']) for event in self.events(topic, 'producer_send_error'))
             stored = run(*self.shell(f'jackdaw -b {self.servers} --config {topic}.properties consume {topic} --until end '
                                      r'--format "%p/%o/%v\n"')).split()
-            lost = len(acknowledged - set(stored))
+            lost = sorted(acknowledged - set(stored))
             duplicated = len(stored) - len({record.split('/')[2] for record in stored})
-            print(f'{topic}: {len(acknowledged)} acknowledged, {lost} lost, {duplicated} duplicated, errors: {dict(errors)}')
-            assert not lost and not duplicated
+            print(f'{topic}: {len(acknowledged)} acknowledged, {len(lost)} lost, {duplicated} duplicated, errors: {dict(errors)}')
+            assert not lost and not duplicated, f'missing PARTITION/OFFSET/VALUE: {lost[:20]}'
             assert not any(topic == 'load' or 'NOT_ENOUGH_REPLICAS' in error for error in errors)

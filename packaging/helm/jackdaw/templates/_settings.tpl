@@ -97,7 +97,9 @@ listener.name.http.ssl.client.auth=none
 {{- /* The inter-node listeners accept only admins, so that other users cannot act as a node. */}}
 sasl.mechanism.inter.broker.protocol=PLAIN
 sasl.mechanism.controller.protocol=PLAIN
+{{- if $isBroker }}
 listener.name.internal.sasl.enabled.mechanisms=PLAIN
+{{- end }}
 listener.name.controller.sasl.enabled.mechanisms=PLAIN
 {{- range append $listeners "CONTROLLER://:9093" | uniq }}
 listener.name.{{ splitList ":" . | first | lower }}.plain.sasl.jaas.config=
