@@ -51,6 +51,7 @@ struct delivery {
   std::size_t size_bytes = 0;
   std::chrono::steady_clock::time_point created;  // when its first record was added
   protocol::error_code code = protocol::error_code::none;
+  std::int64_t pending_before = 0;  // earlier records of the partition that have no outcome yet
 };
 
 class client_producer {

@@ -34,11 +34,13 @@ class record_outcomes {
   }
 
  private:
-  // The batches of a partition end in the order of their records.
+  // A batch can complete while an earlier one is being retried.
   void on_batch_done(const net::delivery& batch, const failure* why) {
     auto& notes = waiting_[batch.partition];
-    for (std::int32_t n = 0; n < batch.records; ++n, notes.pop_front())
-      tell_(notes.front(), batch.base_offset == no_offset ? no_offset : batch.base_offset + n, batch.partition, why);
+    const auto first = notes.begin() + batch.pending_before;
+    for (std::int32_t n = 0; n < batch.records; ++n)
+      tell_(first[n], batch.base_offset == no_offset ? no_offset : batch.base_offset + n, batch.partition, why);
+    notes.erase(first, first + batch.records);
   }
 
   topic_writer& writer_;

@@ -218,8 +218,12 @@ void client_producer::on_silence(const produced& batches, const error& why) {
 }
 
 void client_producer::complete_batch(const batch_ptr& done, const outcome& what) {
-  const delivery report{done->queue->topic->name, done->queue->id, what.base_offset, done->records,
-                        done->bytes.size(),       done->created,   what.code};
+  delivery report{done->queue->topic->name, done->queue->id, what.base_offset, done->records,
+                  done->bytes.size(),       done->created,   what.code};
+  for (const auto& earlier : done->queue->sealed) {
+    if (earlier == done) break;
+    report.pending_before += earlier->records;
+  }
   remove(done);
   // A duplicate was written by an earlier try whose answer got lost.
   if (what.code == error_code::none || what.code == error_code::duplicate_sequence_number) {
