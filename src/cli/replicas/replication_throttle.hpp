@@ -23,7 +23,7 @@ struct throttle {
   std::vector<broker_id> brokers;
   std::vector<std::string> topics;
   std::int64_t bytes_per_second = 0;  // the lowest of the brokers'
-  std::map<broker_id, std::int64_t> by_broker;
+  std::map<broker_id, std::int64_t> by_broker = {};
   bool is_set() const noexcept { return !brokers.empty() || !topics.empty(); }
 };
 throttle find_throttle(context& ctx);
