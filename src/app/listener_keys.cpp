@@ -36,6 +36,7 @@ std::string files_of(const net::ssl_settings& settings) {
 }
 
 std::string name_of(const keys_in_use& keys) {
+  if (keys.listener.name.empty()) return "outgoing connections to brokers";  // a dedicated controller's
   return (keys.is_for_peers ? "outgoing connections on listener " : "listener ") + keys.listener.name;
 }
 

@@ -7,8 +7,11 @@ import struct
 import tempfile
 import unittest
 
+import kafka
 from broker import free_port
 from node_protocols_test import CLUSTER_ID, Nodes, make_keys
+
+SASL_HANDSHAKE, SASL_AUTHENTICATE, SASL_AUTHENTICATION_FAILED = 17, 36, 58
 
 
 def edit_properties(node, pattern, replacement):
@@ -56,6 +59,16 @@ class ConnectionDirection(unittest.TestCase):
 
 
 class UnauthenticatedPeer(unittest.TestCase):
+    def test_outdated_generated_password_is_not_reported_as_an_unknown_user(self):
+        cluster = self.enterContext(Nodes('unused', 'combined', 'SASL_PLAINTEXT', 'SASL_PLAINTEXT', 'PLAIN'))
+        cluster.start()
+        token = b'\0node\0outdated'
+        with kafka.Client(int(cluster.voters.split(',')[0].rpartition(':')[2])) as peer:
+            self.assertEqual(peer.call(SASL_HANDSHAKE, 1, kafka.string('JACKDAW-NODE')).unpack('>h'), 0)
+            response = peer.call(SASL_AUTHENTICATE, 0, struct.pack('>i', len(token)) + token)
+            self.assertEqual(response.unpack('>h'), SASL_AUTHENTICATION_FAILED)
+        cluster.nodes[1].said('Authentication failed: not the password that this node generated')
+
     def test_does_not_receive_the_generated_password(self):
         def compact(text):
             return bytes([len(text) + 1]) + text.encode()

@@ -71,7 +71,12 @@ duration delay_of_refusal(const shard_state& shard) {
 
 void log_refusal(shard_state& shard, const connection& c, const sasl_outcome& login) {
   ++shard.activity.connections[c.info.listener].refused_logins;
-  shard.refused_logins.tell({c.info.listener, c.login->mechanism(), c.info.peer_address, login.user, login.reason});
+  // That password is generated at each start, so there is no user for an operator to correct.
+  const std::string reason = c.login->mechanism() == security::node_mechanism
+                                 ? "not the password that this node generated at startup; other nodes briefly use the "
+                                   "previous one after a restart"
+                                 : std::string(login.reason);
+  shard.refused_logins.tell({c.info.listener, c.login->mechanism(), c.info.peer_address, login.user, reason});
 }
 
 // The user that a client logged in as, and what ends the login.
