@@ -58,7 +58,7 @@ jackdaw_module(metadata    LINKS jackdaw_base protobuf::libprotobuf PROTO metada
 jackdaw_metadata_conversion()
 jackdaw_module(schema      LINKS jackdaw_base fmt::fmt Boost::json protobuf::libprotobuf PkgConfig::RE2)
 jackdaw_embed_protos(jackdaw_schema third_party/protobuf)
-jackdaw_module(registry    LINKS jackdaw_schema jackdaw_metadata fmt::fmt Boost::json)
+jackdaw_module(registry    LINKS jackdaw_schema jackdaw_metadata fmt::fmt Boost::json OpenSSL::Crypto)
 jackdaw_module(controller  LINKS jackdaw_placement jackdaw_metadata jackdaw_protocol PkgConfig::RE2)
 jackdaw_module(coordinator LINKS jackdaw_metadata jackdaw_protocol fmt::fmt PkgConfig::RE2)
 jackdaw_module(security    LINKS jackdaw_metadata jackdaw_protocol PkgConfig::RE2 OpenSSL::Crypto Boost::json ${ICU_ARCHIVE})

@@ -2,27 +2,25 @@
 // one digest can make them.
 #pragma once
 
-#include <array>
-#include <cstddef>
-#include <cstdint>
+#include <memory>
 #include <string_view>
 
 #include "jackdaw/base/ids.hpp"
+
+struct evp_md_ctx_st;
 
 namespace jackdaw::registry {
 
 class md5 {
  public:
+  md5();
+
   void update(std::string_view text) noexcept;
   // The sixteen bytes as they are printed. Nothing may be added afterwards.
   uuid finish() noexcept;
 
  private:
-  void transform(const char* block) noexcept;
-
-  std::array<std::uint32_t, 4> state_{0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476};
-  std::array<char, 64> rest_{};  // of the last block
-  std::uint64_t bytes_ = 0;
+  std::unique_ptr<evp_md_ctx_st, void (*)(evp_md_ctx_st*)> context_;
 };
 
 }  // namespace jackdaw::registry
