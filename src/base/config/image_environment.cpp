@@ -43,7 +43,7 @@ constexpr std::pair<std::string_view, std::string_view> renamed_keys[] = {
 
 enum class variable_rank : std::uint8_t { unprefixed, prefixed, former_name, alias };
 
-// Also replaces a former name with the key. The other images do not support those names.
+// Also replaces a former Bitnami setting name with Kafka's key. Apache's and Confluent's images have no such names.
 variable_rank resolve_alias(config_setting& setting, bool is_bitnami) {
   if (setting.origin.starts_with("environment variable KAFKA_CFG_")) return variable_rank::prefixed;
   for (const auto& [former, key] : renamed_keys) {

@@ -38,8 +38,9 @@ bool still_applies(const std::string& key, const std::string& value, const confi
 
 void check_upgraded_settings(settings& to, const config_input& input, const broker_config& config) {
   if (input.read_file == nullptr || to.get("jackdaw.config.accept.changes").boolean()) return;
+  if (!is_first_start_after_upgrade(config, input.read_file)) return;
   const auto environment = with_file_variables(input.environment, input.read_file);
-  if (!environment || !is_first_start_after_upgrade(config, input.read_file)) return;
+  if (!environment) return;
   settings previous;
   for (const auto& each : previous_image_settings(input)) previous.add(each, false);
   add_image_security(previous, config, *environment, input.read_file);

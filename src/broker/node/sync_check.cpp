@@ -14,7 +14,7 @@ sync_status sync_check::status(const shard_state& control_shard) {
   if (!has_quorum) return sync_status::waiting_for_quorum;
   // A voter with a new disk is an observer until it has been added again.
   const bool should_vote =
-      control_shard.config().is_controller && (raft->voters().find(self) != nullptr || raft->voters().is_vacant(self));
+      control_shard.config().is_controller && (raft->voters().contains(self) || raft->voters().is_vacant(self));
   if (should_vote && raft->role() == raft::node_role::observer) return sync_status::waiting_for_quorum;
   if (const auto lagging = controller::find_lagging_replica(*control_shard.image, self, lagging_)) {
     lagging_ = *lagging;

@@ -74,7 +74,7 @@ void partition_store::end_of_batch() {
 
 void partition_store::housekeeping() {
   // Retention applies to unused logs, too. At start, opening them would only delay others.
-  // Until the broker has joined the cluster, its metadata may lack their topics.
+  // Until the broker has joined the cluster, its metadata may lack the topics of those logs.
   if (shard_.is_let_in(*shard_.image) && !std::exchange(all_opened_, true)) opener_.open_all_found();
   housekeeping_.begin_round(mover_);
 }
