@@ -31,8 +31,8 @@ EVERYWHERE = [
     (r'(?<![\w.>])(?:std::)?(strcpy|strcat|sprintf|gets|strtok|atoi|atol|atoll)\s*\(', 'has no bound or no error'),
 ]
 
-# On which thread an invariant broke is all that it knows.
-NO_CORES = {'src/base/containment.cpp'}
+# The first knows only on which thread an invariant broke. The second is the lock of the node-wide pools.
+NO_CORES = {'src/base/containment.cpp', 'include/jackdaw/base/guarded.hpp'}
 
 
 def check(tree):

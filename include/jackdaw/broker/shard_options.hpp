@@ -21,6 +21,8 @@
 
 namespace jackdaw::broker {
 
+struct node_pools;
+
 // A certificate that a listener shows to clients. A newer one may take its place while the node runs.
 struct shown_certificate {
   std::string listener;
@@ -36,6 +38,7 @@ struct server_info {
   uuid incarnation;  // drawn at each start
   std::uint32_t shard_count = 1;
   std::shared_ptr<broker::storage> storage;
+  std::shared_ptr<node_pools> pools;
   std::size_t open_files_max = 1 << 20;     // beside accepted connections; logs use at most three quarters of them
   std::shared_ptr<logger_control> loggers;  // null: nothing to control
   // Where clients reach this broker, ports as bound: same names as config.listeners.

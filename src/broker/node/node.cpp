@@ -5,6 +5,7 @@
 #include "entry/shard_state.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/random.hpp"
+#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/broker/storage.hpp"
 #include "metrics/node_metrics.hpp"
 #include "sync_check.hpp"
@@ -32,6 +33,8 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
   info->certificates = std::move(options.certificates);
   info->check_tls = std::move(options.check_tls);
   info->config = std::move(options.config);
+  info->pools = std::make_shared<node_pools>(
+      *info, [&host](shard_id id, unique_function<void()> task) { host.run_at(id, std::move(task)); });
   std::unique_ptr<node> made(new node(host, std::move(info)));
   for (std::uint32_t i = 0; i < made->info_->shard_count; ++i) {
     shard_options o{shard_id{i}, made->info_, random.next(), {}, {}};
