@@ -73,9 +73,8 @@ class CpuTime(unittest.TestCase):
             while time.thread_time() < 0.01:
                 pass
 
-        pid, things, scrape, node = os.getpid(), load('many-things'), load('scrape'), load('many-replicas').Node(1, None, 0)
-        node.process = types.SimpleNamespace(pid=pid)
-        for script, cpu_s in (('many-things', lambda: things.cpu_s(pid)), ('many-replicas', node.cpu_s),
+        pid, things, scrape, replicas = os.getpid(), load('many-things'), load('scrape'), load('many-replicas')
+        for script, cpu_s in (('many-things', lambda: things.cpu_s(pid)), ('many-replicas', lambda: replicas.cpu_of(pid)),
                               ('scrape', lambda: scrape.cpu_ms(pid) / 1000)):
             with self.subTest(script):
                 before = cpu_s() - time.thread_time()

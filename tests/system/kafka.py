@@ -238,10 +238,10 @@ class Client:
         if error:
             raise ValueError(f'CreateTopics {name}: error {error}, {message}')
 
-    def coordinator(self, group):
-        """The node that a group's members and commits go to."""
-        answer = self.call(FIND_COORDINATOR, 0, string(group))
-        error, node = answer.unpack('>hi')
+    def coordinator(self, group, is_transactional=False):
+        """The coordinator of a group or a transactional ID."""
+        answer = self.call(FIND_COORDINATOR, 1, string(group) + struct.pack('>b', is_transactional))
+        (_, error), _, node = answer.unpack('>ih'), answer.string(), answer.unpack('>i')
         if error:
             raise Refused(f'FindCoordinator {group}', error)
         return node
