@@ -94,10 +94,10 @@ void sim_node::start() {
   is_ready_ = is_leaving_ = is_stopping_ = is_silent_ = has_failed_ = false;
   say("starts, its life " + std::to_string(life_));
   if (world_.planted != nullptr) world_.planted->before_start(disk_);
-  for (std::uint32_t i = 0; i < shards; ++i)
-    environments_.push_back(std::make_unique<sim_environment>(*this, shard_id{i}));
   auto made = options();
   if (!made) return world_.violated("configuration", to_string(made.error()));
+  for (std::uint32_t i = 0; i < made->shard_count; ++i)
+    environments_.push_back(std::make_unique<sim_environment>(*this, shard_id{i}));
   auto opened = broker::node::open(std::move(*made), seen_disk_ ? *seen_disk_ : disk_, *this);
   if (!opened) {
     fail("cannot open: " + to_string(opened.error()));
@@ -222,7 +222,7 @@ void sim_node::send_on_connection(broker::connection_id id, frame_ptr frame) {
 
 void sim_node::accept(link& l) {
   l.life = life_;
-  l.shard = static_cast<std::uint32_t>(l.number % shards);
+  l.shard = static_cast<std::uint32_t>(l.number % shard_count());
   l.connection = broker::connection_id{++last_connection_ * 64 + l.shard};
   const char* listener = l.port == port::quorum ? "CONTROLLER" : "PLAINTEXT";
   const auto address = l.from < first_client ? world_.network.names.address_of(l.from) : l.from;

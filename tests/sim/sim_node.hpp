@@ -70,7 +70,7 @@ class sim_node final : broker::node_host, link_server {
   std::uint64_t life() const noexcept { return life_; }
   broker::shard& at(std::uint32_t shard) { return node_->at(shard_id{shard}); }
   broker::shard_state& state(std::uint32_t shard) { return at(shard).state(); }
-  std::uint32_t shard_count() const noexcept { return shards; }
+  std::uint32_t shard_count() const noexcept { return static_cast<std::uint32_t>(environments_.size()); }
   // Null: it isn't open here.
   const broker::hosted_partition* find_log(const uuid& topic, partition_id partition);
   // Where the log lies on the disk, in whichever of log.dirs; empty: in none.
@@ -120,8 +120,6 @@ class sim_node final : broker::node_host, link_server {
   void check_address(const broker::peer_address& to, broker::peer_lane lane);
 
  private:
-  static constexpr std::uint32_t shards = 2;
-
   broker::environment& environment_of(shard_id i) override { return *environments_.at(i.value()); }
   void run_at(shard_id i, unique_function<void()> task) override;
   bool listens(port p) const override;

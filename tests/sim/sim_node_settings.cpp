@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_broker.hpp"
@@ -97,7 +98,10 @@ result<broker::node_options> sim_node::options() {
   o.config = loaded->config;
   o.config.cluster_id = cluster_id;
   o.version = "simulated";
-  o.shard_count = shards;
+  // Chosen at every start, because a node can restart on another machine.
+  constexpr std::array<std::uint32_t, 6> shard_counts{1, 2, 2, 3, 5, 9};
+  o.shard_count = o.config.shards > 0 ? static_cast<std::uint32_t>(o.config.shards)
+                                      : shard_counts.at(random_.below(shard_counts.size()));
   o.random_seed = random_.next();
   o.open_files_max = 1000;
   if (roles_.is_broker)

@@ -30,3 +30,13 @@ set(dedicated cluster_cli_test controller_login_test random_operations_3 tools_c
 list(TRANSFORM dedicated PREPEND system_)
 set_property(TEST ${dedicated} APPEND PROPERTY ENVIRONMENT JACKDAW_DEFAULT_SHAPE=apart)
 set_property(TEST ${dedicated} APPEND PROPERTY LABELS dedicated)
+
+# A test's name selects its shard count, so that a failure is reproducible on any machine. JACKDAW_SHARDS overrides it.
+set(shard_counts 1 2 5 16)
+foreach(test ${system_tests})
+  string(MD5 hash ${test})
+  string(SUBSTRING ${hash} 0 1 digit)
+  math(EXPR index "0x${digit} % 4")
+  list(GET shard_counts ${index} shards)
+  set_property(TEST ${test} APPEND PROPERTY ENVIRONMENT JACKDAW_DEFAULT_SHARDS=${shards})
+endforeach()

@@ -15,6 +15,7 @@ import kafka
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BIN = pathlib.Path(os.environ.get('JACKDAW_BIN', ROOT / 'build/release/bin'))
 PROGRAM = BIN / 'jackdawd'
+SHARDS = os.environ.get('JACKDAW_SHARDS') or os.environ.get('JACKDAW_DEFAULT_SHARDS')
 
 
 HELD = []   # sockets whose ports are this process's until it ends
@@ -59,6 +60,8 @@ class Broker:
             for key in ('jackdaw.http.listeners=', 'jackdaw.schema.registry.listeners='):   # many brokers run side by side
                 if self.program == PROGRAM and not any(o.startswith(key) for o in overrides):
                     overrides = (key, *overrides)
+            if SHARDS and not any(o.startswith('jackdaw.shards=') for o in overrides):
+                overrides = (f'jackdaw.shards={SHARDS}', *overrides)
         for override in overrides:
             self.arguments += ['--override', override]
         self.command = ()   # what runs the program, before its name
