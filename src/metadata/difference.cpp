@@ -38,8 +38,9 @@ void name_changed(const Map& before, const Map& after, std::set<Key>& changed) {
 void name_partitions(const topic& after, const topic* before, delta& out) {
   for (std::int32_t i = 0; i < after.partition_count(); ++i) {
     const partition_id p{i};
-    if (before == nullptr || !before->has(p) || !(before->partition(p) == after.partition(p)))
-      out.partitions.insert({after.id(), p});
+    if (before != nullptr && before->has(p) && before->partition(p) == after.partition(p)) continue;
+    out.partitions.insert({after.id(), p});
+    if (!after.partition(p).is_unallocated) out.allocated_partitions.insert({after.id(), p});
   }
 }
 

@@ -1,6 +1,7 @@
 #include "jackdaw/metadata/image.hpp"
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 #include "same_object.hpp"
 
 namespace jackdaw::metadata {
@@ -61,6 +62,7 @@ const scram_credential* image::find_credential(const scram_user& of) const noexc
 
 bool image::operator==(const image& other) const {
   return position_ == other.position_ && cluster_id_ == other.cluster_id_ &&
+         automatic_format_level_ == other.automatic_format_level_ && leaderless_count_ == other.leaderless_count_ &&
          next_producer_id_ == other.next_producer_id_ && features_ == other.features_ &&
          partition_count_ == other.partition_count_ &&
          same_entries(names_, other.names_, [](const uuid& a, const uuid& b) { return a == b; }) &&
@@ -72,17 +74,26 @@ bool image::operator==(const image& other) const {
 }
 
 void image::for_each_record(const std::function<void(record)>& yield) const {
-  if (!cluster_id_.empty()) yield(cluster_created{cluster_id_});
+  if (!cluster_id_.empty()) yield(cluster_created{cluster_id_, automatic_format_level_});
   for (const auto& [name, level] : features_) yield(feature_level_set{name, level});
   for (const auto& [id, broker] : brokers_) yield(*broker);
   std::size_t partitions = 0;
+  const bool is_compact = has_compact_partitions(*this);
+  partitions_writer writer;
   for (const auto& [id, topic] : topics_) {
     partitions += static_cast<std::size_t>(topic->partition_count());
     yield(topic_created{topic->name(), id});
     for (std::int32_t p = 0; p < topic->partition_count(); ++p) {
-      yield(partition_created{id, partition_id{p}, topic->partition(partition_id{p})});
+      const auto& state = topic->partition(partition_id{p});
+      if (is_compact) {
+        writer.add(id, partition_id{p}, state);
+        if (writer.is_full()) yield(writer.take());
+      } else {
+        yield(partition_created{id, partition_id{p}, state});
+      }
     }
   }
+  if (!writer.empty()) yield(writer.take());
   JD_ASSERT(partitions == partition_count_, partitions, partition_count_);  // a snapshot leaves nothing out
   for (const auto& [resource, values] : configs_) {
     for (const auto& [key, value] : *values) yield(config_changed{resource.type, resource.name, key, value});

@@ -15,6 +15,28 @@ error unknown_broker(broker_id id) {
   return fail(errc::corrupt, "record refers to unknown broker " + std::to_string(id.value()));
 }
 
+bool is_leaderless(const partition_state& state) { return state.leader == broker_id{} && !state.is_unallocated; }
+
+result<void> check_slots(const image& cluster, const partitions_stored& r) {
+  std::map<uuid, std::int64_t> grown;  // a topic can be listed more than once
+  for (const auto& [id, slots] : r.topics) {
+    const topic* target = cluster.find_topic(id);
+    if (!target) return unknown_topic(id);
+    const auto earlier = grown.find(id);
+    std::int64_t count = earlier != grown.end() ? earlier->second : target->partition_count();
+    std::int64_t next = 0;
+    for (const std::int64_t slot : slots) {
+      next += slot < 0 ? -slot : 1;
+      if (slot >= 0) count = std::max(count, next);
+      if (next > count || slot >= std::ssize(r.states))
+        return fail(errc::corrupt,
+                    "record refers to an unknown partition or partition state of topic " + target->name());
+    }
+    if (count > target->partition_count()) grown[id] = count;
+  }
+  return {};
+}
+
 }  // namespace
 
 bool delta::empty() const noexcept {
@@ -55,6 +77,7 @@ result<void> image_builder::on(const cluster_created& r) {
     return fail(errc::corrupt, "conflicting cluster IDs: " + r.cluster_id + " after " + next_.cluster_id_);
   }
   next_.cluster_id_ = r.cluster_id;
+  next_.automatic_format_level_ = r.automatic_format_level;
   return {};
 }
 
@@ -86,15 +109,16 @@ result<void> image_builder::on(const topic_deleted& r) {
   const auto partitions = static_cast<std::size_t>(old->partition_count());
   JD_ASSERT(partitions <= next_.partition_count_, name.name, partitions, next_.partition_count_);
   next_.partition_count_ -= partitions;
+  for (std::int32_t p = 0; p < old->partition_count(); ++p) {
+    if (is_leaderless(old->partition(partition_id{p}))) --next_.leaderless_count_;
+  }
   const bool was_named = next_.names_.erase(edit_, name.name);
   const bool was_there = next_.topics_.erase(edit_, r.id);
   JD_ASSERT(was_named && was_there, name.name, was_named, was_there);
   if (next_.configs_.erase(edit_, config)) changes_.configs.insert(config);
   if (changes_.created_topics.erase(name) == 0) changes_.deleted_topics.insert(name);
-  const auto first = changes_.partitions.lower_bound({r.id, partition_id{0}});
-  auto last = first;
-  while (last != changes_.partitions.end() && last->first == r.id) ++last;
-  changes_.partitions.erase(first, last);
+  changes_.partitions.erase_topic(r.id);
+  changes_.allocated_partitions.erase_topic(r.id);
   return {};
 }
 
@@ -106,11 +130,7 @@ result<void> image_builder::on(const partition_created& r) {
                                    " was created out of order: the partition count is " +
                                    std::to_string(old->partition_count()));
   }
-  topic* grown = mutable_topic(r.topic);
-  grown->append(r.state);
-  ++next_.partition_count_;
-  JD_ASSERT(grown->partition_count() == r.partition.value() + 1, grown->name(), grown->partition_count());
-  changes_.partitions.insert({r.topic, r.partition});
+  store_one(r.topic, r.partition, r.state);
   return {};
 }
 
@@ -122,9 +142,46 @@ result<void> image_builder::on(const partition_changed& r) {
                                    " of topic " + old->name() + ": the partition count is " +
                                    std::to_string(old->partition_count()));
   }
-  mutable_topic(r.topic)->replace(r.partition, r.state);
-  changes_.partitions.insert({r.topic, r.partition});
+  store_one(r.topic, r.partition, r.state);
   return {};
+}
+
+result<void> image_builder::on(const partitions_stored& r) {
+  if (auto valid = check_slots(next_, r); !valid) return valid;
+  std::vector<pooled_state_ptr> pooled;
+  pooled.reserve(r.states.size());
+  for (const auto& state : r.states) pooled.push_back(states_.intern(state));
+  std::vector<partition_id> stored;
+  for (const auto& [id, slots] : r.topics) {
+    topic& target = *mutable_topic(id);
+    stored.clear();
+    std::int32_t next = 0;
+    for (const std::int32_t slot : slots) {
+      if (slot >= 0) store(target, stored.emplace_back(next), pooled[static_cast<std::size_t>(slot)]);
+      next += slot < 0 ? -slot : 1;
+    }
+    changes_.partitions.insert(id, stored);
+    if (target.allocated_count() == 0) continue;
+    std::erase_if(stored, [&target](partition_id p) { return target.partition(p).is_unallocated; });
+    changes_.allocated_partitions.insert(id, stored);
+  }
+  return {};
+}
+
+void image_builder::store_one(const uuid& id, partition_id p, const partition_state& state) {
+  store(*mutable_topic(id), p, states_.intern(state));
+  changes_.partitions.insert({id, p});
+  if (!state.is_unallocated) changes_.allocated_partitions.insert({id, p});
+}
+
+void image_builder::store(topic& target, partition_id p, pooled_state_ptr pooled) {
+  if (is_leaderless(pooled->state)) ++next_.leaderless_count_;
+  if (p.value() == target.partition_count()) {
+    ++next_.partition_count_;
+    return target.append(std::move(pooled));
+  }
+  if (is_leaderless(target.partition(p))) --next_.leaderless_count_;
+  target.replace(p, std::move(pooled));
 }
 
 result<void> image_builder::on(const config_changed& r) {

@@ -62,6 +62,10 @@ std::size_t roughly_bytes(const record& r) noexcept {
     for (const auto& p : t->partitions) bytes += sizeof(std::int32_t) + p.topic.size();
     for (const auto& g : t->groups) bytes += g.size();
   }
+  if (const auto* stored = std::get_if<partitions_stored>(&r)) {
+    bytes += small * stored->states.size();
+    for (const auto& t : stored->topics) bytes += sizeof(uuid) + 2 * t.slots.size();
+  }
   if (const auto* c = std::get_if<group_changed>(&r)) bytes += roughly_bytes(*c->change);
   if (const auto* c = std::get_if<registry_changed>(&r)) bytes += text_bytes(*c->change);
   return bytes;

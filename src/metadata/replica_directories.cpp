@@ -52,12 +52,14 @@ bool has(const std::vector<uuid>& directories, const uuid& one) {
 }  // namespace
 
 bool has_its_directory(const partition_state& state, const broker_registered& broker) noexcept {
+  if (state.is_unallocated) return true;
   const uuid named = state.directories.of(broker.id);
   if (named.is_zero() || named == moving_directory) return broker.missing_directories.empty();
   return broker.directories.empty() || has(broker.directories, named);
 }
 
 bool has_to_name(const partition_state& state, const broker_registered& broker, const uuid& directory) noexcept {
+  if (state.is_unallocated) return false;
   const uuid named = state.directories.of(broker.id);
   if (!named.is_zero()) return named != directory;
   return broker.directories.size() > 1 || !broker.missing_directories.empty();

@@ -171,6 +171,7 @@ struct broker_config {
   std::vector<listener_config> http_listeners;      // health checks and metrics
   std::vector<listener_config> registry_listeners;  // the schema registry
   bool http_allows_anonymous = false;
+  std::int32_t lazy_partitions_threshold = 1000;      // -1: every partition is allocated when it is created
   std::int32_t metrics_group_partitions_max = 50000;  // committed offsets that have series of their own
   std::vector<std::string> metrics_excludes;          // beginnings of names
 };

@@ -54,6 +54,7 @@ class image {
 
   const log_position& position() const noexcept { return position_; }
   const std::string& cluster_id() const noexcept { return cluster_id_; }  // empty until cluster_created
+  std::int16_t automatic_format_level() const noexcept { return automatic_format_level_; }  // see cluster_created
   // The first producer id that no broker has got yet.
   producer_id next_producer_id() const noexcept { return next_producer_id_; }
   const std::map<std::string, std::int16_t, std::less<>>& features() const noexcept { return features_; }
@@ -64,6 +65,8 @@ class image {
   const partition_state* find_partition(const uuid& topic, partition_id p) const noexcept;
   std::size_t topic_count() const noexcept { return topics_.size(); }
   std::size_t partition_count() const noexcept { return partition_count_; }
+  // The number of allocated partitions without a leader.
+  std::size_t leaderless_count() const noexcept { return leaderless_count_; }
   // In the order of names (bytes); lower_bound(name) starts in the middle. Values go to find_topic.
   const topic_names& names() const noexcept { return names_; }
   const topic_map& topics() const noexcept { return topics_; }
@@ -104,11 +107,13 @@ class image {
 
   log_position position_;
   std::string cluster_id_;
+  std::int16_t automatic_format_level_ = 0;
   producer_id next_producer_id_{0};
   std::map<std::string, std::int16_t, std::less<>> features_;
   topic_names names_;
   topic_map topics_;
   std::size_t partition_count_ = 0;
+  std::size_t leaderless_count_ = 0;
   config_resources configs_;
   broker_map brokers_;
   quota_map quotas_;

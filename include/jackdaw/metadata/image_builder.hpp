@@ -8,6 +8,7 @@
 
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/metadata/image.hpp"
+#include "jackdaw/metadata/partition_set.hpp"
 
 namespace jackdaw::metadata {
 
@@ -23,8 +24,10 @@ struct delta {
   image_ptr before;
   image_ptr after;
   std::set<topic_name_and_id> created_topics;
-  std::set<topic_name_and_id> deleted_topics;          // look their partitions up in `before`
-  std::set<std::pair<uuid, partition_id>> partitions;  // created or changed; look both states up in the images
+  std::set<topic_name_and_id> deleted_topics;  // look their partitions up in `before`
+  partition_set partitions;                    // created or changed; look both states up in the images
+  // The subset that is allocated in `after`. Only these have logs, so shards can ignore the rest.
+  partition_set allocated_partitions;
   std::set<config_key> configs;
   std::set<broker_id> brokers;  // registered, changed or removed
   std::set<quota_entity> quotas;
@@ -59,6 +62,7 @@ class image_builder {
   result<void> on(const topic_deleted& r);
   result<void> on(const partition_created& r);
   result<void> on(const partition_changed& r);
+  result<void> on(const partitions_stored& r);
   result<void> on(const config_changed& r);
   result<void> on(const broker_registered& r);
   result<void> on(const broker_changed& r);
@@ -80,10 +84,14 @@ class image_builder {
   result<void> on(const group_changed&) { return {}; }
   result<void> on(const registry_changed&) { return {}; }  // the schema registry's own part of the state
   topic* mutable_topic(const uuid& id);
+  // Replaces a partition's state, or appends the partition.
+  void store(topic& target, partition_id p, pooled_state_ptr pooled);
+  void store_one(const uuid& id, partition_id p, const partition_state& state);
 
   edit_id edit_;
   image next_;
   delta changes_;
+  state_pool states_;
 };
 
 // `position` and the records of a whole snapshot, from the empty image.

@@ -59,12 +59,17 @@ struct partition_state {
   bool leader_recovering = false;
   // The reassignment in progress was started by automatic balancing.
   bool is_balancing = false;
+  // No replica has ever accepted a record, so none has a log. The controller alone maintains the ISR. The leader clears
+  // the flag with AlterPartition before the first append, and it is never set again.
+  bool is_unallocated = false;
 
   bool operator==(const partition_state&) const noexcept = default;
 };
 
 struct cluster_created {
   std::string cluster_id;
+  // The level of jackdaw.metadata.version that the controller may finalize on its own; 0 if 0.1.0 created the cluster.
+  std::int16_t automatic_format_level = 0;
   bool operator==(const cluster_created&) const = default;
 };
 
@@ -100,6 +105,20 @@ struct partition_changed {
   partition_id partition;
   partition_state state;
   bool operator==(const partition_changed&) const = default;
+};
+
+// The effect of many `partition_created` and `partition_changed` records, with each distinct state stored once.
+// Decisions yield the single records, and compact_records.hpp merges them.
+struct partitions_stored {
+  struct topic_slots {
+    uuid id;
+    // Starting at partition 0: an index into `states` for the next partition, or -n to skip n partitions.
+    std::vector<std::int32_t> slots;
+    bool operator==(const topic_slots&) const = default;
+  };
+  std::vector<partition_state> states;
+  std::vector<topic_slots> topics;
+  bool operator==(const partitions_stored&) const = default;
 };
 
 // No value: the key is back at its default.
@@ -244,7 +263,7 @@ using record =
                  config_changed, broker_registered, broker_changed, broker_removed, producer_ids_allocated,
                  client_quota_changed, group_stored, group_removed, offsets_committed, offsets_removed,
                  transaction_stored, transaction_removed, offsets_pending, offsets_settled, group_changed,
-                 scram_credential_changed, acl_changed, delegation_token_changed, registry_changed>;
+                 scram_credential_changed, acl_changed, delegation_token_changed, registry_changed, partitions_stored>;
 
 // Records that were decided together, shared by later decisions, the log and the replay. Never null or empty.
 using record_batch = std::shared_ptr<const std::vector<record>>;

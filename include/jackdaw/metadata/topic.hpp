@@ -12,6 +12,7 @@
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/metadata/persistent_map.hpp"
 #include "jackdaw/metadata/records.hpp"
+#include "jackdaw/metadata/state_pool.hpp"
 
 namespace jackdaw::metadata {
 
@@ -27,27 +28,30 @@ class topic : public boost::intrusive_ref_counter<topic> {
         id_(other.id_),
         chunks_(other.chunks_),
         partition_count_(other.partition_count_),
+        allocated_count_(other.allocated_count_),
         edit_(edit) {}
 
   const std::string& name() const noexcept { return name_; }
   const uuid& id() const noexcept { return id_; }
   // Partitions are 0 to partition_count() - 1.
   std::int32_t partition_count() const noexcept { return partition_count_; }
+  // The number of partitions without `is_unallocated`.
+  std::int32_t allocated_count() const noexcept { return allocated_count_; }
   bool has(partition_id p) const noexcept { return p.value() >= 0 && p.value() < partition_count_; }
-  // Lives as long as this topic. Asserts has(p).
+  // Lives as long as this topic. Asserts has(p). Partitions with equal states usually return the same object.
   const partition_state& partition(partition_id p) const;
 
   // Only image_builder changes topics, and only those of its own edit.
   edit_id edit() const noexcept { return edit_; }
-  void append(partition_state state);
-  void replace(partition_id p, partition_state state);
+  void append(pooled_state_ptr pooled);
+  void replace(partition_id p, pooled_state_ptr pooled);
 
   bool operator==(const topic& other) const;
 
  private:
   struct chunk : boost::intrusive_ref_counter<chunk> {
     edit_id edit;
-    std::vector<partition_state> partitions;
+    std::vector<pooled_state_ptr> partitions;
   };
   chunk& owned(std::size_t index);
 
@@ -55,6 +59,7 @@ class topic : public boost::intrusive_ref_counter<topic> {
   uuid id_;
   std::vector<boost::intrusive_ptr<chunk>> chunks_;
   std::int32_t partition_count_ = 0;
+  std::int32_t allocated_count_ = 0;
   edit_id edit_;
 };
 

@@ -54,6 +54,11 @@ constexpr key_row broker_own_table[] = {
     {"jackdaw.http.listeners", list, "http://localhost:9644", items, read_only, medium, honoured,
      "`https://` uses the `ssl.*` settings, which the prefix `listener.name.http.` overrides",
      "Listeners for health checks and metrics (`/healthz`, `/readyz`, `/metrics`). An empty value disables them."},
+    {"jackdaw.lazy.partitions.threshold", &broker_config::lazy_partitions_threshold, "1000", at_least(-1), read_only,
+     low, honoured, "",
+     "Number of partitions in the cluster above which new partitions get their logs only at the first write. That "
+     "write "
+     "needs the active controller, whose value applies. 0 means always, and -1 never."},
     {"jackdaw.log.format", &broker_config::log_format, "text", one_of("text,json"), read_only, low, honoured, "",
      "Format of the server log: plain text, or one JSON object per line."},
     {"jackdaw.log.level", &broker_config::log_level, "info", one_of("trace,debug,info,warn,error"), read_only, low,
