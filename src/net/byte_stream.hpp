@@ -11,7 +11,7 @@
 
 #include "jackdaw/base/bytes.hpp"
 #include "jackdaw/net/unique_fd.hpp"
-#include "poller.hpp"
+#include "socket_set.hpp"
 
 namespace jackdaw::net {
 
@@ -74,13 +74,13 @@ class tls_context;
 
 // Take over a connected socket that doesn't block. Closing it is the end of the stream. `error` is set to 0, or to the
 // errno for which the stream is of no use.
-std::unique_ptr<byte_stream> make_plain_stream(poller& sockets, unique_fd socket, int& error);
+std::unique_ptr<byte_stream> make_plain_stream(socket_set& sockets, unique_fd socket, int& error);
 // The server's side of a TLS connection, by what `tls` shows. With `takes_plain_text` one that doesn't begin as TLS
 // does is a plain one.
-std::unique_ptr<byte_stream> make_tls_stream(poller& sockets, unique_fd socket, std::shared_ptr<const tls_context> tls,
-                                             bool takes_plain_text, int& error);
+std::unique_ptr<byte_stream> make_tls_stream(socket_set& sockets, unique_fd socket,
+                                             std::shared_ptr<const tls_context> tls, bool takes_plain_text, int& error);
 // The client's, to a server that is to be `host`.
-std::unique_ptr<byte_stream> make_tls_stream_to(poller& sockets, unique_fd socket,
+std::unique_ptr<byte_stream> make_tls_stream_to(socket_set& sockets, unique_fd socket,
                                                 std::shared_ptr<const tls_context> tls, const std::string& host,
                                                 int& error);
 

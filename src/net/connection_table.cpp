@@ -19,7 +19,7 @@ duration idle_grain(const connection_options& options) {
 
 }  // namespace
 
-connection_table::connection_table(identity self, const connection_options& options, poller& sockets,
+connection_table::connection_table(identity self, const connection_options& options, socket_set& sockets,
                                    timer_queue& timers, request_handler& handler, closed_sink on_closed,
                                    handshake_queue::run_function run_on_worker)
     : self_(std::move(self)),

@@ -15,7 +15,7 @@
 #include "jackdaw/net/request_handler.hpp"
 #include "log_limiter.hpp"
 #include "memory_budgets.hpp"
-#include "poller.hpp"
+#include "socket_set.hpp"
 
 namespace jackdaw::net {
 
@@ -30,7 +30,7 @@ class connection_table {
   // Hears of each connection that closed.
   using closed_sink = unique_function<void(const accepted_socket&)>;
 
-  connection_table(identity self, const connection_options& options, poller& sockets, timer_queue& timers,
+  connection_table(identity self, const connection_options& options, socket_set& sockets, timer_queue& timers,
                    request_handler& handler, closed_sink on_closed, handshake_queue::run_function run_on_worker);
   ~connection_table();
 
@@ -100,7 +100,7 @@ class connection_table {
 
   identity self_;
   connection_options options_;
-  poller& sockets_;
+  socket_set& sockets_;
   timer_queue& timers_;
   request_handler& handler_;
   closed_sink on_closed_;

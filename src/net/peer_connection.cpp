@@ -24,14 +24,14 @@ constexpr bool is_tls_alert(std::int32_t size) noexcept { return size >> 16 == 0
 
 }  // namespace
 
-std::unique_ptr<peer_connection> peer_connection::open(poller& sockets, const peer_reading& reading, user& of,
+std::unique_ptr<peer_connection> peer_connection::open(socket_set& sockets, const peer_reading& reading, user& of,
                                                        const peer_place& place, int& error) {
   std::unique_ptr<peer_connection> made(new peer_connection(reading, of));
   if (!made->connect(sockets, place, error)) return nullptr;
   return made;
 }
 
-bool peer_connection::connect(poller& sockets, const peer_place& place, int& error) {
+bool peer_connection::connect(socket_set& sockets, const peer_place& place, int& error) {
   security_ = place.security;
   expected_ = place.expected;
   stream_ = open_peer_socket(sockets, place, socket_, error);

@@ -57,7 +57,7 @@ class peer_connection final : public stream_watcher {
   };
 
   // Begins to connect. Null: it failed at once, and `error` is why.
-  static std::unique_ptr<peer_connection> open(poller& sockets, const peer_reading& reading, user& of,
+  static std::unique_ptr<peer_connection> open(socket_set& sockets, const peer_reading& reading, user& of,
                                                const peer_place& place, int& error);
 
   void on_ready(readiness what) override;
@@ -79,7 +79,7 @@ class peer_connection final : public stream_watcher {
       : reading_(reading), user_(&of), reader_(reading.answer_bytes_max) {}
 
   enum class stage : std::uint8_t { connecting, greeting, verifying, logging_in, up };
-  bool connect(poller& sockets, const peer_place& place, int& error);
+  bool connect(socket_set& sockets, const peer_place& place, int& error);
   void finish_connecting();
   void greet();
   void verify();

@@ -12,7 +12,7 @@ constexpr std::size_t peer_scratch_bytes = 64 * 1024;
 constexpr std::int32_t unnamed_links_max = 32;
 }  // namespace
 
-peer_links::peer_links(const peer_options& options, poller& sockets, timer_queue& timers, request_handler& handler,
+peer_links::peer_links(const peer_options& options, socket_set& sockets, timer_queue& timers, request_handler& handler,
                        peer_names::run_function run_on_worker)
     : options_(options),
       sockets_(sockets),

@@ -15,7 +15,7 @@
 #include "peer_knock.hpp"
 #include "peer_link.hpp"
 #include "peer_names.hpp"
-#include "poller.hpp"
+#include "socket_set.hpp"
 
 namespace jackdaw::net {
 
@@ -24,7 +24,7 @@ class peer_links {
  public:
   using answer_function = broker::environment::answer_function;
 
-  peer_links(const peer_options& options, poller& sockets, timer_queue& timers, request_handler& handler,
+  peer_links(const peer_options& options, socket_set& sockets, timer_queue& timers, request_handler& handler,
              peer_names::run_function run_on_worker);
   ~peer_links();
 
@@ -62,7 +62,7 @@ class peer_links {
   const peer_options& options() const noexcept { return options_; }
   std::string_view cluster_id() const { return handler_.cluster_id(); }
   time_point now() const noexcept { return now_.steady; }
-  poller& sockets() noexcept { return sockets_; }
+  socket_set& sockets() noexcept { return sockets_; }
   timer_queue& timers() noexcept { return timers_; }
   peer_names& names() noexcept { return names_; }
   logged_refusals& refusals() const noexcept { return *options_.refusals; }
@@ -93,7 +93,7 @@ class peer_links {
   peer_link& link_to(const broker::peer_address& to, broker::peer_lane lane);
 
   peer_options options_;
-  poller& sockets_;
+  socket_set& sockets_;
   timer_queue& timers_;
   request_handler& handler_;
   peer_names names_;

@@ -35,7 +35,7 @@ unique_fd peer_socket(int family) {
 
 }  // namespace
 
-std::unique_ptr<byte_stream> open_peer_socket(poller& sockets, const peer_place& place, int& socket, int& error) {
+std::unique_ptr<byte_stream> open_peer_socket(socket_set& sockets, const peer_place& place, int& socket, int& error) {
   sockaddr_storage to{};
   const socklen_t size = socket_address_of(place.ip, place.port, to);
   unique_fd fd = peer_socket(to.ss_family);

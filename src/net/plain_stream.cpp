@@ -5,7 +5,7 @@
 #include <cstring>
 
 #include "plain_io.hpp"
-#include "poller.hpp"
+#include "socket_set.hpp"
 
 namespace jackdaw::net {
 
@@ -67,7 +67,7 @@ namespace {
 
 class plain_stream final : public byte_stream {
  public:
-  explicit plain_stream(poller& sockets) : socket_(sockets) {}
+  explicit plain_stream(socket_set& sockets) : socket_(sockets) {}
 
   int adopt(unique_fd socket) { return socket_.adopt(std::move(socket)); }
 
@@ -95,7 +95,7 @@ class plain_stream final : public byte_stream {
 
 std::string byte_stream::trouble(const io_result& outcome) const { return std::strerror(outcome.error); }
 
-std::unique_ptr<byte_stream> make_plain_stream(poller& sockets, unique_fd socket, int& error) {
+std::unique_ptr<byte_stream> make_plain_stream(socket_set& sockets, unique_fd socket, int& error) {
   auto stream = std::make_unique<plain_stream>(sockets);
   error = stream->adopt(std::move(socket));
   return stream;

@@ -4,6 +4,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/net/log.hpp"
 #include "listening_socket.hpp"
+#include "loop_pool.hpp"
 #include "peer_names.hpp"
 #include "peer_status_log.hpp"
 #include "shard_thread.hpp"
@@ -45,12 +46,12 @@ admission::limits limits_of(const admission_options& o) {
 }  // namespace
 
 server::server(server_options options, disk::worker_pools& workers, clock_function clock)
-    : options_(std::move(options)) {
+    : options_(std::move(options)), loops_(std::make_unique<loop_pool>()) {
   JD_ASSERT(options_.shards > 0);
   options_.peers.refusals = std::make_shared<logged_refusals>();
   options_.peers.addresses = std::make_shared<last_addresses>();
   for (std::uint32_t i = 0; i < options_.shards; ++i) {
-    shards_.push_back(std::make_unique<shard_thread>(shard_id{i}, workers, options_.out, clock));
+    shards_.push_back(std::make_unique<shard_thread>(shard_id{i}, *loops_, workers, options_.out, clock));
   }
   std::vector<shard_thread*> everybody;
   for (const auto& s : shards_) everybody.push_back(s.get());
@@ -89,7 +90,7 @@ void server::start(const std::vector<request_handler*>& handlers, stop_function 
                 });
   }
   shards_.front()->set_connection_acceptor(*acceptor_);
-  for (const auto& shard : shards_) shard->start();
+  loops_->start();
 }
 
 result<void> server::open() {
@@ -153,8 +154,6 @@ void server::stop_shards() {
   }
 }
 
-void server::join() {
-  for (const auto& shard : shards_) shard->join();
-}
+void server::join() { loops_->join(); }
 
 }  // namespace jackdaw::net

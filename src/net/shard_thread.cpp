@@ -1,28 +1,19 @@
 #include "shard_thread.hpp"
 
-#include <pthread.h>
-#include <sys/prctl.h>
 #include <time.h>
 
 #include <algorithm>
+#include <thread>
 
 #include "connection_acceptor.hpp"
 #include "connection_table.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/disk/threads.hpp"
 #include "peer_links.hpp"
 
 namespace jackdaw::net {
 
 namespace {
 constexpr duration calm_after = std::chrono::seconds(1);
-constexpr unsigned long timer_slack_ns = 1000;
-// A shard that is busier than this, or has more for another shard than this, wakes that one: two cores beat one.
-constexpr double busy_share = 0.25;
-constexpr duration busy_window = std::chrono::milliseconds(50);
-constexpr std::size_t few_messages = 16;
-// Messages to and fro between shards in one batch, before sockets get their turn.
-constexpr int exchange_rounds = 8;
 }  // namespace
 
 now_t system_now() {
@@ -34,11 +25,11 @@ now_t system_now() {
           timestamp_ms{wall.tv_sec * 1000 + wall.tv_nsec / 1'000'000}};
 }
 
-shard_thread::shard_thread(shard_id id, disk::worker_pools& workers, outlets out, clock_function clock)
-    : id_(id), workers_(workers), out_(out), clock_(clock), loop_(*this), now_(clock()), load_(busy_window) {}
+shard_thread::shard_thread(shard_id id, loop_pool& loops, disk::worker_pools& workers, outlets out,
+                           clock_function clock)
+    : id_(id), workers_(workers), out_(out), clock_(clock), loop_(loops, *this), now_(clock()) {}
 
 shard_thread::~shard_thread() {
-  JD_ASSERT(!thread_.joinable());
   // A worker's last message may have ended the thread before that worker is back from sending it.
   while (deliveries_.load(std::memory_order_acquire) != 0) std::this_thread::yield();
 }
@@ -46,7 +37,6 @@ shard_thread::~shard_thread() {
 void shard_thread::introduce(std::vector<shard_thread*> everybody) {
   everybody_ = std::move(everybody);
   outboxes_.resize(everybody_.size());
-  if (this != everybody_.front()) loop_.set_host(everybody_.front()->loop_);
 }
 
 void shard_thread::serve(request_handler& handler, const connection_options& options, const peer_options& peers,
@@ -62,30 +52,9 @@ void shard_thread::serve(request_handler& handler, const connection_options& opt
   });
 }
 
-void shard_thread::start() {
-  JD_ASSERT(handler_ != nullptr && !everybody_.empty());
-  thread_ = disk::start_essential_thread("a shard", [this] { run(); });
-  ::pthread_setname_np(thread_.native_handle(), ("shard-" + std::to_string(id_.value())).c_str());
-}
-
-void shard_thread::join() {
-  if (thread_.joinable()) thread_.join();
-}
-
-void shard_thread::run() {
-  // Some waits are for tens of microseconds (broker::group_commit_delay); by default Linux may add 50 to each.
-  ::prctl(PR_SET_TIMERSLACK, timer_slack_ns);
-  loop_.run();
-}
-
 void shard_thread::begin_batch() {
   inbox_.wake_up();
   now_ = clock_();
-  if (std::exchange(is_asleep_, false)) {
-    load_.slept(now_.steady);
-  } else {
-    load_.worked(now_.steady);
-  }
   connections_->set_now(now_);
   peers_->set_now(now_);
   handler_->set_now(now_);
@@ -106,13 +75,11 @@ time_point shard_thread::end_batch() {
     return time_point::max();
   }
   if (connections_->has_turns() || peers_->has_turns() || !inbox_.fall_asleep()) return time_point::min();
-  is_asleep_ = true;
-  load_.worked(read_clock());
   return std::min(wake_at_, timers_.next());
 }
 
-std::size_t shard_thread::read_messages() {
-  return inbox_.receive([this](message& l) {
+void shard_thread::read_messages() {
+  inbox_.receive([this](message& l) {
     if (auto* m = std::get_if<broker_message>(&l)) {
       handler_->run(*m);
     } else if (auto* t = std::get_if<task>(&l)) {
@@ -124,18 +91,11 @@ std::size_t shard_thread::read_messages() {
   });
 }
 
-// Before the answers: the other shards start while this one is busy with its sockets. If their work was done here, what
-// came of it leaves with the same answers.
-void shard_thread::exchange_messages() {
-  for (int round = 1;; ++round) {
-    handler_->end_of_batch(now_);
-    if (!send_messages() || round == exchange_rounds || read_messages() == 0) return;
-  }
-}
-
 void shard_thread::finish_batch() {
   do {
-    exchange_messages();
+    handler_->end_of_batch(now_);
+    // Before the responses: the other shards start while this one is busy with its sockets.
+    send_messages();
     peers_->flush();
   } while (connections_->flush());
   if (is_finishing_ && (!connections_->has_unsent() || give_up_at_ <= now_.steady)) {
@@ -164,26 +124,12 @@ void shard_thread::watch_memory() {
   });
 }
 
-bool shard_thread::send_messages() {
-  bool did_work = false;
+void shard_thread::send_messages() {
   for (std::size_t to = 0; to < outboxes_.size(); ++to) {
-    const std::size_t messages = outboxes_[to].size();
-    if (messages == 0) continue;
+    if (outboxes_[to].empty()) continue;
     shard_thread& receiver = *everybody_[to];
-    const bool is_asleep = receiver.inbox_.send(std::move(outboxes_[to]));
-    outboxes_[to].clear();
-    if (!is_asleep) continue;
-    if (takes_turn_of(receiver, messages)) {
-      did_work = true;
-    } else {
-      receiver.loop_.wake();
-    }
+    if (receiver.inbox_.send(std::exchange(outboxes_[to], {}))) receiver.loop_.wake();
   }
-  return did_work;
-}
-
-bool shard_thread::takes_turn_of(shard_thread& receiver, std::size_t messages) {
-  return messages <= few_messages && load_.share() < busy_share && receiver.loop_.run_batch_elsewhere();
 }
 
 bool shard_thread::is_finished() { return is_finishing_ && on_workers_ == 0 && connections_->size() == 0; }

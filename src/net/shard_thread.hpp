@@ -4,7 +4,6 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
-#include <thread>
 #include <variant>
 #include <vector>
 
@@ -17,7 +16,6 @@
 #include "jackdaw/net/options.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "jackdaw/net/request_handler.hpp"
-#include "load_meter.hpp"
 
 namespace jackdaw::net {
 
@@ -28,14 +26,12 @@ class peer_links;
 // Works in batches: whatever has happened by the time it looks, then handler.end_of_batch, then messages to other
 // shards, then answers to clients. An idle thread sleeps without a timer.
 //
-// A little work for a shard that sleeps is done by the shard that has it for it, a whole batch of the other's, unless
-// the one that has it is busy itself: a few microseconds of work aren't worth waking a thread. Under little load shard
-// 0's thread does all batches. So "on this thread" means on the thread that has this shard's turn (batch_loop).
+// loop_pool chooses the thread for each batch, so "on this thread" means in a batch of this shard.
 class shard_thread final : public broker::environment, private batch_loop::user {
  public:
-  // `workers` outlives it.
-  shard_thread(shard_id id, disk::worker_pools& workers, outlets out, clock_function clock);
-  // Not started, or joined.
+  // `loops` and `workers` outlive it.
+  shard_thread(shard_id id, loop_pool& loops, disk::worker_pools& workers, outlets out, clock_function clock);
+  // The pool was not started, or is joined.
   ~shard_thread() override;
   shard_thread(const shard_thread&) = delete;
   shard_thread& operator=(const shard_thread&) = delete;
@@ -44,14 +40,11 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   void introduce(std::vector<shard_thread*> everybody);
   void serve(request_handler& handler, const connection_options& options, const peer_options& peers,
              std::vector<listener_options> listeners, unique_function<void(const accepted_socket&)> on_closed);
-  void start();
   // Before start, of the shard that accepts connections; for network().
   void set_connection_acceptor(const connection_acceptor& acceptor) noexcept { acceptor_ = &acceptor; }
 
   // Any thread: runs `task` on this one.
   void run_here(unique_function<void()> task);
-  // Any thread; waits for the end that drain_and_stop() began.
-  void join();
 
   // On this thread only.
   now_t now() const noexcept { return now_; }
@@ -69,7 +62,7 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   // Connections go on answering, but begin no more requests.
   void stop_reading();
   // Once the handler has stopped: sends what is ready, for at most `grace`, closes all connections, waits for what
-  // is still on workers, and ends the thread.
+  // is still on workers, and stops the loop.
   void drain_and_stop(duration grace);
 
   // broker::environment; read_clock is batch_loop::user's, too
@@ -100,19 +93,14 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   };
   using message = std::variant<broker_message, task, completion>;
 
-  void run();
   // batch_loop::user
   void begin_batch() override;
   time_point end_batch() override;
-  // How many there were.
-  std::size_t read_messages();
-  void exchange_messages();
+  void read_messages();
   void end_parting();
   void finish_batch();
   void watch_memory();
-  // True if other shards' work was done here.
-  bool send_messages();
-  bool takes_turn_of(shard_thread& receiver, std::size_t messages);
+  void send_messages();
   void deliver(message l);
   bool is_finished();
 
@@ -125,8 +113,6 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   inbox<message> inbox_;
   std::atomic<std::uint32_t> deliveries_{0};  // by other threads, under way
   now_t now_;
-  load_meter load_;
-  bool is_asleep_ = true;
   time_point wake_at_ = time_point::max();
   std::vector<shard_thread*> everybody_;
   std::vector<std::vector<message>> outboxes_;  // by shard
@@ -139,7 +125,6 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   std::unique_ptr<connection_table> connections_;
   std::unique_ptr<peer_links> peers_;
   const connection_acceptor* acceptor_ = nullptr;
-  std::thread thread_;
 };
 
 }  // namespace jackdaw::net

@@ -18,6 +18,7 @@
 namespace jackdaw::net {
 
 class connection_acceptor;
+class loop_pool;
 class shard_thread;
 struct bound_listener;
 
@@ -74,6 +75,7 @@ class server {
   void stop_shards();
 
   server_options options_;
+  std::unique_ptr<loop_pool> loops_;
   std::vector<std::unique_ptr<shard_thread>> shards_;
   std::vector<bound_listener> bound_;
   std::vector<std::uint16_t> ports_;

@@ -5,7 +5,7 @@
 #include <cerrno>
 
 #include "plain_io.hpp"
-#include "poller.hpp"
+#include "socket_set.hpp"
 #include "tls_session.hpp"
 
 namespace jackdaw::net {
@@ -32,7 +32,7 @@ std::string way_out_of(long fault_of_certificate) {
 
 class tls_stream final : public byte_stream {
  public:
-  tls_stream(poller& sockets, bool takes_plain_text) : socket_(sockets), takes_plain_text_(takes_plain_text) {}
+  tls_stream(socket_set& sockets, bool takes_plain_text) : socket_(sockets), takes_plain_text_(takes_plain_text) {}
 
   // Null `host`: this is the server's side. Returns 0, or an errno.
   int adopt(unique_fd socket, std::shared_ptr<const tls_context> tls, const std::string* host) {
@@ -104,14 +104,15 @@ class tls_stream final : public byte_stream {
 
 }  // namespace
 
-std::unique_ptr<byte_stream> make_tls_stream(poller& sockets, unique_fd socket, std::shared_ptr<const tls_context> tls,
-                                             bool takes_plain_text, int& error) {
+std::unique_ptr<byte_stream> make_tls_stream(socket_set& sockets, unique_fd socket,
+                                             std::shared_ptr<const tls_context> tls, bool takes_plain_text,
+                                             int& error) {
   auto stream = std::make_unique<tls_stream>(sockets, takes_plain_text);
   error = stream->adopt(std::move(socket), std::move(tls), nullptr);
   return stream;
 }
 
-std::unique_ptr<byte_stream> make_tls_stream_to(poller& sockets, unique_fd socket,
+std::unique_ptr<byte_stream> make_tls_stream_to(socket_set& sockets, unique_fd socket,
                                                 std::shared_ptr<const tls_context> tls, const std::string& host,
                                                 int& error) {
   auto stream = std::make_unique<tls_stream>(sockets, false);

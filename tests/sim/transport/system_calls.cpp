@@ -12,11 +12,9 @@
 
 namespace jackdaw::net {
 
-poller::poller() = default;
-
 std::string byte_stream::trouble(const io_result& outcome) const { return std::strerror(outcome.error); }
 
-std::unique_ptr<byte_stream> open_peer_socket(poller&, const peer_place& place, int& socket, int& error) {
+std::unique_ptr<byte_stream> open_peer_socket(socket_set&, const peer_place& place, int& socket, int& error) {
   const auto port = place.port == sim::quorum_port ? sim::port::quorum : sim::port::brokers;
   auto stream = std::make_unique<sim::sim_socket>(sim::transport::current(), place.ip.bytes.back(), port,
                                                   place.host != nullptr ? *place.host : std::string());

@@ -26,7 +26,7 @@ transport::transport(sim_node& node, sim_environment& environment, shard_id shar
     : node_(node),
       environment_(environment),
       shard_(shard),
-      links_(node.peer_options(), poller_, timers_, *this,
+      links_(node.peer_options(), socket_set_, timers_, *this,
              [this](auto work, auto done) { look_up(std::move(work), std::move(done)); }) {}
 
 transport& transport::current() {

@@ -68,7 +68,7 @@ class transport final : net::request_handler {
   int last_descriptor_ = 0;
   std::string last_bootstrap_host_;
   timer_queue timers_;
-  net::poller poller_;  // only passed through
+  net::socket_set socket_set_{nullptr};  // only passed through
   net::peer_links links_;
 };
 
