@@ -111,6 +111,8 @@ class storage {
   bool may_be_away(const uuid& topic, partition_id partition) const {
     return unaccounted_.contains({topic, partition});
   }
+  // The unallocated partitions of which reconcile() found records. Empty unless metadata was lost.
+  const std::set<std::pair<uuid, partition_id>>& unexpected_logs() const noexcept { return unexpected_; }
   // Null when the partition had no directory at start.
   const found_log* find(const log::topic_partition& tp) const noexcept;
   const std::map<log::topic_partition, found_log>& found() const noexcept { return found_; }
@@ -203,6 +205,7 @@ class storage {
                         broker_id self, timestamp_ms now, uuid unique);
   void settle_copies(reconciliation& out, const metadata::image& image, broker_id self, timestamp_ms now);
   void bring_back_orphans(reconciliation& out, const metadata::image& image, broker_id self);
+  void find_unexpected(reconciliation& out, const metadata::image& image, timestamp_ms now);
   void find_unaccounted(const metadata::image& image, broker_id self);
 
   log::disk& disk_;
@@ -217,6 +220,7 @@ class storage {
   std::vector<found_future> futures_;
   log::offset_checkpoint::table vanished_;
   std::set<std::pair<uuid, partition_id>> unaccounted_;
+  std::set<std::pair<uuid, partition_id>> unexpected_;
   struct found_orphan {
     log::orphan_name name;
     std::string path;

@@ -63,6 +63,8 @@ class partition_log {
   // errc::io, errc::no_space; errc::invalid_argument if the directory belongs to another topic id. Touches nothing but
   // its directory: many may be opened at once on worker threads, then handed to their shards.
   static result<std::unique_ptr<partition_log>> open(disk& d, open_options options, recovery_report* report = nullptr);
+  // An empty log that must not be appended to. Does no I/O.
+  static std::unique_ptr<partition_log> without_directory(disk& d, std::shared_ptr<const log_config> config);
   // Closing is close(); without it the files are as after a kill.
   ~partition_log();
   partition_log(const partition_log&) = delete;

@@ -33,6 +33,7 @@ fate fate_of(const metadata::image& image, const std::set<uuid>& deleted, const 
 
 // Metadata that a quorum recovery lost may have assigned the partition to this broker.
 bool predates_recovery(log::disk& d, const std::string& path, const metadata::partition_state* state) {
+  if (state != nullptr && state->is_unallocated) return true;
   const auto generation = state == nullptr ? 0 : recovery_generation(state->leader_epoch);
   return generation > 0 && recovery_generation(log::extent_of(d, path).first) < generation;
 }
@@ -40,7 +41,9 @@ bool predates_recovery(log::disk& d, const std::string& path, const metadata::pa
 // Only doubtful logs need a look into their directories: the others are checked when they are opened.
 bool is_doubtful(const metadata::image& image, const std::set<std::string>& deleted_names,
                  const log::topic_partition& tp, broker_id self) {
-  return deleted_names.contains(tp.topic) || !has_replica(image.find_topic(tp.topic), tp.partition, self);
+  const auto* topic = image.find_topic(tp.topic);
+  return deleted_names.contains(tp.topic) || !has_replica(topic, tp.partition, self) ||
+         topic->partition(tp.partition).is_unallocated;
 }
 
 }  // namespace
@@ -100,6 +103,7 @@ storage::reconciliation storage::reconcile(const metadata::image& image,
     return true;
   });
   bring_back_orphans(out, image, self);
+  find_unexpected(out, image, now);
   find_unaccounted(image, self);
   count_partitions();
   for (const auto i : out.changed) {
@@ -108,11 +112,30 @@ storage::reconciliation storage::reconcile(const metadata::image& image,
   return out;
 }
 
+// An empty log must not claim the partition, because another replica may have records.
+void storage::find_unexpected(reconciliation& out, const metadata::image& image, timestamp_ms now) {
+  std::erase_if(found_, [&](const auto& entry) {
+    const auto& [tp, found] = entry;
+    const auto* topic = image.find_topic(tp.topic);
+    if (topic == nullptr || !topic->has(tp.partition) || !topic->partition(tp.partition).is_unallocated) return false;
+    const auto path = directories_[found.directory]->partition_path(tp);
+    const auto checkpointed = std::max(found.recovery_point.of(topic->id()), found.log_start_offset.of(topic->id()));
+    if (checkpointed <= offset{0} && log::extent_of(disk_, path).second == offset{0}) {
+      set_aside(out, found.directory, path, tp, log::orphan_reason::quorum_recovery, now);
+      return true;
+    }
+    unexpected_.emplace(topic->id(), tp.partition);
+    return false;
+  });
+}
+
 void storage::find_unaccounted(const metadata::image& image, broker_id self) {
   if (!notes_->lacks_directory()) return;
-  visit_partitions(image, [&](const metadata::topic& topic, partition_id p, const metadata::partition_state& state) {
-    if (state.replicas.contains(self) && !found_.contains({topic.name(), p})) unaccounted_.emplace(topic.id(), p);
-  });
+  visit_allocated_partitions(image,
+                             [&](const metadata::topic& topic, partition_id p, const metadata::partition_state& state) {
+                               if (state.replicas.contains(self) && !found_.contains({topic.name(), p}))
+                                 unaccounted_.emplace(topic.id(), p);
+                             });
 }
 
 // Of two logs of one partition that one counts whose directory the state names. What a move has left behind goes.

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include <algorithm>
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/partitions.hpp"
 #include "metadata_submit.hpp"
@@ -134,7 +135,9 @@ request_rounds::next_round isr_changes::on_response(const protocol::alter_partit
     });
   }
   if (open_.empty()) return std::nullopt;
-  return ask_again_after;
+  // Only retries back off: producers wait for allocations.
+  const bool has_retries = std::ranges::any_of(open_, [](const auto& entry) { return entry.second.is_asked; });
+  return has_retries ? ask_again_after : duration::zero();
 }
 
 }  // namespace jackdaw::broker

@@ -42,6 +42,8 @@ void replica_reports::report(const partition_key& key, const uuid& where) {
 
 bool replica_reports::is_in_image(const metadata::partition_state& state, const uuid& where) const {
   const auto self = shard_.node_id();
+  // Only a log with records is of interest in an unallocated partition (lost_replicas::claim).
+  if (state.is_unallocated) return !metadata::is_a_directory(where);
   if (metadata::is_no_directory(where)) {
     return metadata::all_know_directories(*shard_.image) ? metadata::has_heard(state, self, where)
                                                          : state.lost_replicas.contains(self);

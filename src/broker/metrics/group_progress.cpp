@@ -33,6 +33,7 @@ class progress_writer {
     const auto labels = is_reported ? out_.keep({group_, topic.name(), label_value(partition.value())}) : label_set{};
     if (is_reported) out_.add(metric::committed_offset, at.next.value(), labels);
     offsets_ += at.next.value();
+    if (is_reported && topic.partition(partition).is_unallocated) out_.add(metric::lag, 0, labels);
     const auto end = ends_.find({topic.id(), partition});
     if (end == ends_.end()) return;
     // A commit may be newer than the high watermark that is known here.

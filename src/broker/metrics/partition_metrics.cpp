@@ -33,22 +33,29 @@ void partition_metrics::add(const metadata::topic& topic, partition_id id) {
   const bool is_led = is_held && state.leader == shard_.node_id();
   const bool is_mine_to_tell = is_led || (!has_leader && shard_.controller.is_here);
   if (!is_held && !is_mine_to_tell) return;
-  const auto place = wants_each_ ? out_.keep({topic.name(), label_value(id.value())}) : label_set{};
   sums_.held += is_held;
   sums_.led += is_led;
+  if (is_led && state.isr.size() < state.replicas.size()) {
+    ++sums_.under_replicated;
+    sums_.under_min_isr += state.isr.size() < min_isr(topic, state);
+  }
+  if (state.is_unallocated) return;  // it has no series of its own
+  const auto place = wants_each_ ? out_.keep({topic.name(), label_value(id.value())}) : label_set{};
   if (is_mine_to_tell) add_state(topic, state, place);
   auto* open = is_held ? shard_.partitions.find_open({topic.id(), id}) : nullptr;
   if (open != nullptr) add_log(*open, place);
+}
+
+std::size_t partition_metrics::min_isr(const metadata::topic& topic, const metadata::partition_state& state) {
+  return std::min(static_cast<std::size_t>(std::max(shard_.partitions.min_insync_replicas(topic), 1)),
+                  state.replicas.size());
 }
 
 void partition_metrics::add_state(const metadata::topic& topic, const metadata::partition_state& state,
                                   label_set place) {
   const bool has_leader = state.leader.value() >= 0;
   const auto in_sync = state.isr.size();
-  const auto wanted = std::min(static_cast<std::size_t>(std::max(shard_.partitions.min_insync_replicas(topic), 1)),
-                               state.replicas.size());
-  sums_.under_replicated += has_leader && in_sync < state.replicas.size();
-  sums_.under_min_isr += has_leader && in_sync < wanted;
+  const auto wanted = min_isr(topic, state);
   out_.add(metric::replicas, state.replicas.size(), place);
   out_.add(metric::in_sync_replicas, in_sync, place);
   out_.add(metric::under_replicated, in_sync < state.replicas.size(), place);

@@ -35,6 +35,7 @@ class partition_metrics {
     std::int64_t replica_lag = 0;
     std::size_t waiting_appends = 0;
   };
+  std::size_t min_isr(const metadata::topic& topic, const metadata::partition_state& state);
   void add_state(const metadata::topic& topic, const metadata::partition_state& state, label_set place);
   void add_log(hosted_partition& p, label_set place);
 

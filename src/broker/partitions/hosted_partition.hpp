@@ -104,9 +104,10 @@ struct hosted_partition {
 
   log::topic_partition name;
   uuid topic_id;
-  std::size_t directory = 0;  // index into the storage's data directories
-  bool is_moving = false;     // the cluster's state is to say that the log may be in any directory
-  bool is_balancing = false;  // automatic balancing is adding this replica
+  std::size_t directory = 0;    // index into the storage's data directories
+  bool is_moving = false;       // the cluster's state is to say that the log may be in any directory
+  bool is_balancing = false;    // automatic balancing is adding this replica
+  bool is_placeholder = false;  // see partition_opener::placeholder()
   std::unique_ptr<log::partition_log> log;
   log_leases leases;
   topic_counters_ptr traffic;           // of the topic; set when the partition is added to the table

@@ -42,6 +42,10 @@ class lost_replicas {
   // The log is in this data directory: the cluster's state has to say so if this broker has, or had, others.
   void is_in(const partition_key& key, const metadata::partition_state& state, std::size_t directory);
 
+  // The log has records, but the metadata has lost the partition's allocation. The controller responds by making this
+  // replica the leader and the only member of the ISR. Until then the replica has no role.
+  void claim(const hosted_partition& p) { events_.replica_in(p.key(), shard_.storage().directory_id(p.directory)); }
+
   // ---- damaged logs
   // The log lost its last records. True: this replica must not lead, since others may have more.
   bool lost_records(hosted_partition& p);

@@ -26,7 +26,9 @@ partition_opener::partition_opener(
       flushes_(flushes),
       lost_(lost),
       discard_directory_(std::move(discard_directory)),
-      openings_(openings_at_a_time()) {
+      openings_(openings_at_a_time()),
+      allocations_(shard, roles,
+                   [this](const partition_key& key, opened_function then) { with_led(key, std::move(then)); }) {
   const auto& found = shard_.storage().found();
   all_trusted_ = std::all_of(found.begin(), found.end(), [](const auto& f) { return f.second.clean; });
 }
@@ -61,14 +63,17 @@ partition_opener::topic_or_problem partition_opener::held_here(const partition_k
 
 bool partition_opener::is_lost(const partition_key& key, const metadata::topic& topic) const {
   if (lost_.contains(key)) return true;
-  return !found_in({topic.name(), key.partition}) && lost_.is_away(key, topic.partition(key.partition));
+  const auto& state = topic.partition(key.partition);
+  return !state.is_unallocated && !found_in({topic.name(), key.partition}) && lost_.is_away(key, state);
 }
 
 void partition_opener::with_led(const partition_key& key, opened_function then) {
   const partition_problem elsewhere{error_code::not_leader_or_follower, "another broker leads this partition"};
   if (table_.find(key) == nullptr) {
+    if (allocations_.contains(key)) return allocations_.wait(key, std::move(then));
     const auto topic = held_here(key);
     if (topic && (*topic)->partition(key.partition).leader != shard_.node_id()) return then(elsewhere);
+    if (is_unallocated(key)) return allocations_.wait(key, std::move(then));
   }
   with_held(key, [then = std::move(then), elsewhere](open_outcome found) mutable {
     if (found && (*found)->as_leading() == nullptr) found = elsewhere;
@@ -78,6 +83,7 @@ void partition_opener::with_led(const partition_key& key, opened_function then) 
 
 void partition_opener::with_held(const partition_key& key, opened_function then) {
   if (auto* p = table_.find(key)) return then(p);
+  if (auto* p = placeholder(key)) return then(p);
   const auto topic = held_here(key);
   if (!topic) return then(topic.error());
   make(key, **topic);
@@ -90,7 +96,8 @@ void partition_opener::with_held(const partition_key& key, opened_function then)
 void partition_opener::make(const partition_key& key, const metadata::topic& topic) {
   JD_ASSERT(topic.has(key.partition), topic.name(), key.partition.value());
   // After the close no log is in the table, though all of them are there.
-  if (is_closed_ || is_lost(key, topic)) return;
+  if (is_closed_ || topic.partition(key.partition).is_unallocated) return;
+  if (is_lost(key, topic)) return wake_unopened(key);
   if (table_.find(key) != nullptr || openings_.contains(key) || found_in({topic.name(), key.partition})) return;
   openings_.begin_making(key);
   to_make_.push_back({key, prepare(key, topic)});
@@ -178,7 +185,8 @@ void partition_opener::prefer_directory(const log::topic_partition& name, std::s
 // The directory for a log that isn't there yet. It stays the same until the log is made, however many attempts that
 // takes.
 std::size_t partition_opener::place(const log::topic_partition& name, const metadata::partition_state& state) {
-  const auto wish = preferred_.extract(name);
+  auto wish = preferred_.extract(name);
+  if (wish && shard_.storage().is_failed(wish.mapped())) wish = {};
   const auto [at, is_new] = placed_.try_emplace(name);
   if (!is_new) return at->second;
   const auto& storage = shard_.storage();
@@ -249,6 +257,7 @@ void partition_opener::on_opened(const partition_key& key, log_opening& o) {
   } else {
     outcome = host(key, o);
   }
+  if (!outcome) wake_unopened(key);
   if (ended.was_in_background) background_ended(outcome.has_value() || ended.is_dropped, o.report.bytes_checked);
   for (auto& then : ended.waiting) then(outcome);
 }
@@ -275,6 +284,12 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   }
   placed_.erase(o.name);
   const auto& topic = *shard_.image->find_topic(key.topic_id);
+  if (topic.partition(key.partition).is_unallocated) {
+    shard_.log(log_level::warning,
+               fmt::format("Found records in an unallocated partition (partition={}): the cluster metadata is older "
+                           "than this log. Requesting leadership to preserve them",
+                           log::directory_name(o.name)));
+  }
   auto& p = table_.add(std::make_unique<hosted_partition>(o.name, key.topic_id, o.directory, std::move(*o.log)));
   p.log->set_config(configs_.of_logs(topic));  // the settings may have changed while a worker opened the log
   p.unflushed.last_flush = shard_.now.wall;
@@ -287,6 +302,9 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   if (o.has_vanished || o.report.damaged_below_recovery_point || o.high_watermark > p.log->log_end_offset())
     lost_.lost_while_closed(p);
   roles_.follow(p, topic);
+  // Fetches that found the partition unallocated continue to wait for its first record.
+  p.watchers = table_.take_unopened_watchers(key);
+  if (std::holds_alternative<offline>(p.role) || p.log->log_end_offset() > offset{0}) progress_.wake_watchers(p);
   if (p.log->needs_repair()) flushes_.repair(key);
   return &p;
 }
@@ -299,6 +317,7 @@ bool partition_opener::abandon(const partition_key& key, const partition_problem
 
 void partition_opener::close() {
   is_closed_ = true;
+  allocations_.close();
   for (auto& m : std::exchange(to_make_, {})) on_opened(m.key, m.opening);
   for (auto& then : openings_.give_up()) {
     then(partition_problem{error_code::not_leader_or_follower, "the broker is shutting down"});

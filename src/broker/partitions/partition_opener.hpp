@@ -16,6 +16,7 @@
 #include "log_opening.hpp"
 #include "log_search.hpp"
 #include "lost_replicas.hpp"
+#include "partition_allocations.hpp"
 #include "partition_events.hpp"
 #include "partition_roles.hpp"
 #include "partition_table.hpp"
@@ -34,8 +35,9 @@ class partition_opener {
 
   // Gives `then` the open log of a partition that this broker leads and this shard owns, or what is wrong: at once,
   // unless the log must be opened by a worker. Callbacks that wait for one partition are called in the order they came.
+  // An unallocated partition is allocated first, so readers must try placeholder() before this.
   void with_led(const partition_key& key, opened_function then);
-  // The same, whether this broker leads the partition or not.
+  // The same, whether this broker leads the partition or not. An unallocated partition yields its placeholder.
   void with_held(const partition_key& key, opened_function then);
   // If the partition is new to this broker, its log is made at the next begin_making(), together with others. Requests
   // for it wait meanwhile. Logs that aren't begun when this closes are made by the next start.
@@ -50,6 +52,21 @@ class partition_opener {
   // After a start: opens, or makes, the logs of all partitions that this broker follows.
   void open_followed();
 
+  // ---- unallocated partitions
+  // Whether this broker serves a replica of the partition, and no replica has a log.
+  bool is_unallocated(const partition_key& key) const;
+  // If so, an empty partition without files to read from; else null. Valid until the next call.
+  hosted_partition* placeholder(const partition_key& key);
+  // Whether this broker leads a partition in this epoch. Its log may not exist yet.
+  bool leads(const partition_key& key, leader_epoch epoch) const;
+  partition_allocations& allocations() noexcept { return allocations_; }
+  // Fetches that wait for a partition without an open log read it again.
+  void wake_unopened(const partition_key& key);
+  // The placeholder's log is to be created in this data directory.
+  void prefer_directory(const hosted_partition& p, std::size_t directory) { preferred_[p.name] = directory; }
+  void forget_preferences(const std::string& topic);
+
+  // ---- directories
   // Partitions whose logs were in this data directory at start, and haven't been opened.
   std::vector<partition_key> unopened_in(std::size_t directory) const;
   // Whether the partition's directory was there at start, and where; nothing if it wasn't, or has gone since.
@@ -87,6 +104,7 @@ class partition_opener {
   };
   task<> make_logs(std::vector<made_log> logs);
   std::size_t place(const log::topic_partition& name, const metadata::partition_state& state);
+  std::size_t nominal_directory(const partition_key& key, const log::topic_partition& name) const;
   log_opening prepare(const partition_key& key, const metadata::topic& topic);
   void start();
   task<> open_log(partition_key key);
@@ -107,6 +125,8 @@ class partition_opener {
   lost_replicas& lost_;
   unique_function<void(std::size_t, const log::topic_partition&, const uuid&)> discard_directory_;
   opening_queue openings_;
+  partition_allocations allocations_;
+  std::optional<hosted_partition> placeholder_;
   std::deque<made_log> to_make_;
   std::size_t making_jobs_ = 0;
   std::set<log::topic_partition> gone_;                    // found at start, and put away since

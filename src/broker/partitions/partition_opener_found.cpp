@@ -11,15 +11,21 @@ namespace jackdaw::broker {
 void partition_opener::open_if_followed(const partition_key& key, const metadata::topic& topic) {
   const auto& state = topic.partition(key.partition);
   const bool has_other_leader = state.leader != shard_.node_id() && state.leader.value() >= 0;
-  if (is_closed_ || (!has_other_leader && !state.lost_replicas.contains(shard_.node_id()))) return;
+  const bool must_report = state.is_unallocated || state.lost_replicas.contains(shard_.node_id());
+  if (is_closed_ || (!has_other_leader && !must_report)) return;
   if (table_.find(key) != nullptr || lost_.contains(key) || !found_in({topic.name(), key.partition})) return;
   openings_.ask_quietly(key);
   start();
 }
 
 void partition_opener::open_followed() {
-  visit_partitions(*shard_.image, [this](const metadata::topic& topic, partition_id i, const auto& state) {
+  for (const auto& [id, i] : shard_.storage().unexpected_logs()) {
+    const auto topic = held_here({id, i});
+    if (topic && shard_.owner_of(id, i) == shard_.id()) open_if_followed({id, i}, **topic);
+  }
+  visit_allocated_partitions(*shard_.image, [this](const metadata::topic& topic, partition_id i, const auto& state) {
     const partition_key key{topic.id(), i};
+
     if (shard_.owner_of(topic.id(), i) != shard_.id()) return;
     const auto found = found_in({topic.name(), i});
     if (!found && state.replicas.contains(shard_.node_id()) && lost_.is_away(key, state)) lost_.report_away(key, state);

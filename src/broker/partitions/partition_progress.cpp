@@ -182,8 +182,8 @@ partition_watcher watcher_of(const read_job& job) {
           .is_session = job.session.has_value()};
 }
 
-auto find_watcher(hosted_partition& p, fetch_key fetch) {
-  return std::find_if(p.watchers.begin(), p.watchers.end(), [fetch](const auto& w) { return w.fetch == fetch; });
+auto find_watcher(partition_table::watcher_list& all, fetch_key fetch) {
+  return std::find_if(all.begin(), all.end(), [fetch](const auto& w) { return w.fetch == fetch; });
 }
 
 }  // namespace
@@ -192,8 +192,7 @@ void partition_progress::watch(read_job& job) {
   if (job.session) {
     // These items have too few bytes. Items that were read to the end are watched already.
     for (const auto& item : job.items) {
-      auto* p = item.is_watched ? nullptr : table_.find({item.target.topic_id, item.target.partition});
-      if (p != nullptr) watch(*p, item, job);
+      if (!item.is_watched && item.error == error_code::none) watch(item, job);
     }
     return;
   }
@@ -202,28 +201,28 @@ void partition_progress::watch(read_job& job) {
   const bool has_read_before = !watched.empty();  // a share fetch reads on past records that aren't for members
   for (const auto& item : job.items) {
     const partition_key key{item.target.topic_id, item.target.partition};
-    auto* p = table_.find(key);
-    if (p == nullptr || (has_read_before && find_watcher(*p, job.watcher) != p->watchers.end())) continue;
-    p->watchers.push_back(watcher_of(job));
+    auto& watchers = table_.watchers_of(key);
+    if (has_read_before && find_watcher(watchers, job.watcher) != watchers.end()) continue;
+    watchers.push_back(watcher_of(job));
     watched.push_back(key);
   }
 }
 
-void partition_progress::watch(hosted_partition& p, const read_item& item, const read_job& job) {
-  JD_ASSERT(job.session, p.name.topic, p.name.partition.value());
+void partition_progress::watch(const read_item& item, const read_job& job) {
+  const partition_key key{item.target.topic_id, item.target.partition};
+  JD_ASSERT(job.session, key.partition.value());
+  auto& watchers = table_.watchers_of(key);
   auto w = watcher_of(job);
   w.slot = item.slot;
   w.wanted_bytes = std::max<std::int64_t>(job.session_min_bytes, 1);
-  if (watched_by_sessions_[w.fetch].insert(p.key()).second) return p.watchers.push_back(w);
-  const auto known = find_watcher(p, w.fetch);
-  if (known == p.watchers.end()) return p.watchers.push_back(w);
+  if (watched_by_sessions_[w.fetch].insert(key).second) return watchers.push_back(w);
+  const auto known = find_watcher(watchers, w.fetch);
+  if (known == watchers.end()) return watchers.push_back(w);
   *known = w;
 }
 
 void partition_progress::unwatch(fetch_key key) {
-  const auto end = [this, key](const partition_key& partition) {
-    if (auto* p = table_.find(partition)) std::erase_if(p->watchers, [key](const auto& w) { return w.fetch == key; });
-  };
+  const auto end = [this, key](const partition_key& partition) { table_.remove_watcher(partition, key); };
   if (const auto fetch = watched_.extract(key)) std::for_each(fetch.mapped().begin(), fetch.mapped().end(), end);
   if (const auto session = watched_by_sessions_.extract(key))
     std::for_each(session.mapped().begin(), session.mapped().end(), end);
@@ -233,7 +232,7 @@ void partition_progress::unwatch(fetch_key session, const partition_key& key) {
   const auto found = watched_by_sessions_.find(session);
   if (found == watched_by_sessions_.end() || found->second.erase(key) == 0) return;
   if (found->second.empty()) watched_by_sessions_.erase(found);
-  if (auto* p = table_.find(key)) std::erase_if(p->watchers, [&](const auto& w) { return w.fetch == session; });
+  table_.remove_watcher(key, session);
 }
 
 void partition_progress::forget_watcher(const partition_watcher& w, const partition_key& key) {
@@ -245,8 +244,8 @@ void partition_progress::forget_watcher(const partition_watcher& w, const partit
 
 // The watchers are told at the end of the batch: that ends fetches and starts others, which must not happen while this
 // partition changes.
-void partition_progress::wake_watchers(hosted_partition& p) {
-  std::erase_if(p.watchers, [this, key = p.key()](const partition_watcher& w) {
+void partition_progress::wake_watchers(const partition_key& key, partition_table::watcher_list& watchers) {
+  std::erase_if(watchers, [this, &key](const partition_watcher& w) {
     auto& t = to_wake_[w.fetch];
     t.bytes = INT32_MAX;
     if (!w.is_session) return false;

@@ -32,6 +32,7 @@ void partition_roles::follow(hosted_partition& p, const metadata::topic& topic) 
   JD_ASSERT(topic.id() == p.topic_id && topic.has(p.name.partition), p.name.topic, p.name.partition.value());
   const auto& state = topic.partition(p.name.partition);
   JD_ASSERT(state.leader_epoch >= p.epoch, state.leader_epoch.value(), p.epoch.value(), p.name.topic);
+  if (state.is_unallocated) return lost_.claim(p);
   lost_.follow(p, state);
   p.is_balancing = state.is_balancing && state.adding_replicas.contains(shard_.node_id());
   if (state.leader == shard_.node_id()) return lead_on(p, topic, state);

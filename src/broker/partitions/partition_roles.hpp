@@ -38,6 +38,10 @@ class partition_roles {
   // Leaders propose ISRs once this is set. Before that an ISR changes only when the controller changes it by itself.
   void set_isr_proposer(isr_proposer proposer) { proposer_ = std::move(proposer); }
   void isr_refused(hosted_partition& p, leader_epoch epoch, std::uint64_t number);
+  // Any AlterPartition request allocates a partition; this one changes nothing else.
+  void propose_allocation(const partition_key& key, const metadata::partition_state& state);
+  // Gives a placeholder its role, without side effects.
+  void assign_placeholder(hosted_partition& p, const metadata::topic& topic);
 
   // The partition's state in the newest image, when its log was opened and when it changed.
   void follow(hosted_partition& p, const metadata::topic& topic);

@@ -51,6 +51,11 @@ follower_needs partition_store::needs_of_followers() {
           [this] { return housekeeping_.between_rounds(); }};
 }
 
+void partition_store::with_open(const partition_key& key, opened_function then) {
+  if (auto* p = opener_.placeholder(key); p != nullptr && p->as_leading() != nullptr) return then(p);
+  opener_.with_led(key, std::move(then));
+}
+
 // Another shard may own the partition that was read. Nothing is kept of a topic that was deleted meanwhile.
 void partition_store::count_sent(const uuid& topic, std::uint64_t bytes) {
   if (bytes == 0 || shard_.image->find_topic(topic) == nullptr) return;
@@ -59,6 +64,7 @@ void partition_store::count_sent(const uuid& topic, std::uint64_t bytes) {
 
 void partition_store::isr_refused(const partition_key& key, leader_epoch epoch, std::uint64_t number) {
   if (auto* p = table_.find(key)) roles_.isr_refused(*p, epoch, number);
+  opener_.allocations().rejected(key);
 }
 
 // ---- time
@@ -84,6 +90,10 @@ void partition_store::expire_producers() {
 }
 
 protocol::error_code partition_store::move(hosted_partition& p, std::size_t directory, std::string resumed) {
+  if (p.is_placeholder) {
+    opener_.prefer_directory(p, directory);
+    return error_code::none;
+  }
   const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
   if (state != nullptr && lost_.is_older_copy(*state)) return protocol::error_code::kafka_storage_error;
   mover_.move(p, directory, std::move(resumed));
@@ -97,7 +107,7 @@ void partition_store::resume_moves() {
     // A copy of an unknown partition stays where it is: nothing says that it may be removed.
     if (!is_known || shard_.owner_of(topic->id(), found.tp->partition) != shard_.id()) continue;
     opener_.with_held({topic->id(), found.tp->partition}, [this, &found](open_outcome opened) {
-      if (!opened) return;
+      if (!opened || (*opened)->is_placeholder) return;
       if ((*opened)->directory == found.directory) return remove_unused(shard_, {found.path});
       static_cast<void>(move(**opened, found.directory, found.path));
     });

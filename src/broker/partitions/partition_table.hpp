@@ -11,6 +11,8 @@
 #include "jackdaw/metadata/topic.hpp"
 #include "partition_activity.hpp"
 
+#include <vector>
+
 namespace jackdaw::broker {
 
 class partition_table {
@@ -53,7 +55,25 @@ class partition_table {
     }
   }
 
+  // The fetches that wait for a partition. An unallocated partition has no other state on its shard.
+  using watcher_list = std::vector<partition_watcher>;
+  watcher_list& watchers_of(const partition_key& key) {
+    auto* p = find(key);
+    return p != nullptr ? p->watchers : unopened_watchers_[key];
+  }
+  void remove_watcher(const partition_key& key, fetch_key fetch) {
+    auto& all = watchers_of(key);
+    std::erase_if(all, [fetch](const auto& w) { return w.fetch == fetch; });
+    if (all.empty()) unopened_watchers_.erase(key);
+  }
+  bool has_unopened_watchers() const noexcept { return !unopened_watchers_.empty(); }
+  watcher_list take_unopened_watchers(const partition_key& key) {
+    auto node = unopened_watchers_.extract(key);
+    return node ? std::move(node.mapped()) : watcher_list{};
+  }
+
  private:
+  std::unordered_map<partition_key, watcher_list, partition_key_hash> unopened_watchers_;
   std::unordered_map<partition_key, std::unique_ptr<hosted_partition>, partition_key_hash> open_;
   partition_activity activity_;
   std::shared_ptr<writer_count> writers_ = std::make_shared<writer_count>();

@@ -53,7 +53,9 @@ task<error_code> share_partitions::open(share_key key) {
 
 task<error_code> share_partitions::find_start(share_key key, leader_epoch epoch, offset* start) {
   const auto* p = store_.find_open(key.partition);
-  if (p == nullptr || p->as_leading() == nullptr || p->epoch != epoch) co_return error_code::not_leader_or_follower;
+  if (!store_.leads(key.partition, epoch)) co_return error_code::not_leader_or_follower;
+  *start = offset{0};
+  if (p == nullptr) co_return error_code::none;  // the partition has no log yet
   const auto config = config_of(key.group);
   const offset end = config.read_committed ? p->last_stable_offset() : p->high_watermark();
   *start = config.start.where == share_start::kind::earliest ? p->log->log_start_offset() : end;

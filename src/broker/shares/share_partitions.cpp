@@ -46,8 +46,7 @@ share_limits share_partitions::limits_of(const share_config& c) const {
 // ---- the open share-partitions
 
 bool share_partitions::is_led(const share_key& key, const led_share& s) const {
-  const auto* p = store_.find_open(key.partition);
-  return p != nullptr && p->as_leading() != nullptr && p->epoch == s.epoch;
+  return store_.leads(key.partition, s.epoch);
 }
 
 share_partitions::led_share* share_partitions::find(const share_key& key) {
@@ -86,7 +85,7 @@ void share_partitions::acknowledge(const share_key& key, std::string_view member
                                    const std::vector<acknowledgement>& all, done_function done) {
   auto* s = find(key);
   if (s == nullptr) {
-    const auto* p = store_.find_open(key.partition);
+    const auto* p = store_.find_readable(key.partition);
     if (p == nullptr || p->as_leading() == nullptr)
       return done({error_code::not_leader_or_follower, "this broker is not the partition leader"});
     return done({error_code::invalid_record_state, "The records are not acquired."});
