@@ -25,7 +25,6 @@ http::response not_allowed(const broker::outside_caller& requester, metadata::ac
 }  // namespace
 
 void http_admission::serves(broker::node& node) {
-  shard_id_ = shard_id{node.info().shard_count - 1};  // shard 0 has the quorum's work
   logins_ = std::make_unique<http_logins>(node.info(), node.at(shard_id_), host_.environment_of(shard_id_));
   node_ = &node;
 }

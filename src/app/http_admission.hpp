@@ -39,7 +39,7 @@ class http_admission {
 
   const http_rules rules_;
   broker::node_host& host_;
-  shard_id shard_id_{0};                 // where logins are checked
+  const shard_id shard_id_{0};           // authenticates requests; other shards can stall on a data disk
   std::unique_ptr<http_logins> logins_;  // used on the thread of shard_id_ only
   std::atomic<broker::node*> node_ = nullptr;
 };

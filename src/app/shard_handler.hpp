@@ -27,7 +27,11 @@ class shard_handler final : public net::request_handler {
     shard_.handle(id, std::move(frame), std::move(sink), now);
   }
   void left_late(const broker::late_answer& answer) override { shard_.left_late(answer); }
-  void run(unique_function<void(broker::shard&)>& message) override { message(shard_); }
+  void run(unique_function<void(broker::shard&)>& message) override {
+    shard_.begin_event();
+    message(shard_);
+  }
+  bool is_stalled(shard_id other) const override { return shard_.is_stalled(other); }
   void set_now(now_t now) override { shard_.set_now(now); }
   void on_wake(now_t now) override { shard_.on_wake(now); }
   void end_of_batch(now_t now) override { shard_.end_of_batch(now); }

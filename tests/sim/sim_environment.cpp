@@ -31,8 +31,9 @@ void sim_environment::batch() {
   const auto now = owner_.now();
   auto& s = owner_.at(id_.value());
   owner_.note("batch", id_.value(), inbox_.size());
-  s.set_now(now);
   transport_->begin_batch(now);
+  s.set_now(now);
+  transport_->take_turns();
   if (wake_ <= now.steady) {
     wake_ = time_point::max();
     s.on_wake(now);
@@ -40,6 +41,7 @@ void sim_environment::batch() {
   for (auto left = 1 + owner_.random().below(8); left > 0 && !inbox_.empty(); --left) {
     auto message = std::move(inbox_.front());
     inbox_.pop_front();
+    s.begin_event();
     message(s);
   }
   transport_->run_timers(now.steady);

@@ -73,6 +73,11 @@ class shard {
 
   // Before each event that isn't one of the above (a posted message, a worker's completion): sets the shard's time.
   void set_now(now_t now);
+  // Before each posted message: applies the metadata that was committed since, which the sender may already have seen.
+  // set_now includes it, and end_of_batch must follow.
+  void begin_event();
+  // Whether another shard has been blocked for a second, for example by a write to a failing disk.
+  bool is_stalled(shard_id other) const noexcept;
   // The wake-up that environment::wake_at asked for.
   void on_wake(now_t now);
   // After a bunch of events, before the thread waits: what the bunch left to do at once (grouped flushes, raft
@@ -101,6 +106,7 @@ class shard {
   shard_state& state() noexcept { return *state_; }
 
  private:
+  void advance_time(now_t now);
   void report_long_batch();
 
   std::unique_ptr<shard_state> state_;

@@ -21,6 +21,9 @@
 
 namespace jackdaw::broker {
 
+class environment;
+class metadata_feed;
+class shard_monitor;
 struct node_pools;
 
 // A certificate that a listener shows to clients. A newer one may take its place while the node runs.
@@ -39,6 +42,8 @@ struct server_info {
   std::uint32_t shard_count = 1;
   std::shared_ptr<broker::storage> storage;
   std::shared_ptr<node_pools> pools;
+  std::shared_ptr<metadata_feed> feed;
+  std::shared_ptr<shard_monitor> monitor;
   std::size_t open_files_max = 1 << 20;     // beside accepted connections; logs use at most three quarters of them
   std::shared_ptr<logger_control> loggers;  // null: nothing to control
   // Where clients reach this broker, ports as bound: same names as config.listeners.
@@ -73,6 +78,7 @@ struct shard_options {
   unique_function<void(const dynamic_config&)> settings_changed = {};
   // The same of the quotas on new connections, at first when some are set.
   unique_function<void(const connection_rates&)> connection_rates_changed = {};
+  environment* control_environment = nullptr;  // shard 0's
 };
 
 }  // namespace jackdaw::broker

@@ -59,6 +59,10 @@ class samples {
   void add(metric m, time_distribution value, label_set labels = {});
   // Those of another shard: what both have becomes one by the metric's merge_rule.
   void merge(samples&& other);
+  void erase(metric m) noexcept {
+    values_[static_cast<std::size_t>(m)].clear();
+    times_[static_cast<std::size_t>(m)].clear();
+  }
 
   // In the order in which they came.
   const std::vector<sample>& of(metric m) const noexcept { return values_[static_cast<std::size_t>(m)]; }

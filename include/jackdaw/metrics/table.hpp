@@ -147,6 +147,7 @@ enum class metric : std::uint16_t {
   memory_used,
   memory_limit,
   memory_refusals,
+  stalled_shards,
   certificate_expiry,
   build,
 };

@@ -40,6 +40,9 @@ class request_handler {
   virtual void on_peer_silent(broker_id id, now_t now) = 0;
   virtual void on_peer_frame(const broker::peer_address& /*link*/, std::shared_ptr<buffer> /*frame*/, now_t) {}
 
+  // Whether another shard is blocked and should get no new connections.
+  virtual bool is_stalled(shard_id) const { return false; }
+
   // The cluster that peers must belong to. Valid as long as the handler; empty if peers are not verified.
   virtual std::string_view cluster_id() const { return {}; }
 };

@@ -14,12 +14,13 @@
 #include "jackdaw/broker/environment.hpp"
 #include "jackdaw/broker/shard_options.hpp"
 #include "jackdaw/metadata/image.hpp"
+#include "peer_router.hpp"
+#include "shard_monitor.hpp"
+#include "shard_ownership.hpp"
 #include "task.hpp"
 #include "work_watch.hpp"
 
 namespace jackdaw::broker {
-
-inline constexpr shard_id control_shard_id{0};
 
 // Where the active controller is, as far as this node knows.
 struct controller_location {
@@ -37,7 +38,8 @@ class shard_context {
       : options(std::move(given)),
         env(environment),
         random(options.random_seed),
-        dynamic(options.server->config.dynamic) {}
+        dynamic(options.server->config.dynamic),
+        peers(options.id, options.server->shard_count, environment, *options.control_environment) {}
   shard_context(const shard_context&) = delete;
   shard_context& operator=(const shard_context&) = delete;
 
@@ -49,12 +51,11 @@ class shard_context {
   log::disk& disk() const noexcept { return options.server->storage->disk(); }
   broker_id node_id() const noexcept { return config().node_id; }
   std::uint32_t shard_count() const noexcept { return options.server->shard_count; }
-  // The shard that hosts a partition: the same answer everywhere, without a table. Neighbours land on different
-  // shards, and topics start at different ones.
   shard_id owner_of(const uuid& topic, partition_id partition) const noexcept {
-    const auto start = static_cast<std::uint32_t>(std::hash<uuid>{}(topic) >> 32);
-    return shard_id{(start + static_cast<std::uint32_t>(partition.value())) % shard_count()};
+    return partition_owner(topic, partition, shard_count());
   }
+  shard_monitor& monitor() const noexcept { return *options.server->monitor; }
+  bool is_stalled(shard_id other) const noexcept { return other != id() && monitor().is_stalled(other, now.steady); }
   // The line belongs to the component of the source file that says it.
   void log(log_level level, const std::string& sentence,
            const std::source_location& from = std::source_location::current()) const {
@@ -105,6 +106,7 @@ class shard_context {
   // Tasks that live as long as the shard, and the parent of every other scope on it.
   task_scope tasks;
   work_watch work;
+  peer_router peers;
   // Records an event that the controller doesn't know of, such as a truncation. Adds this broker's id.
   unique_function<void(events::event)> report_event;
   // environment::send_on_connection, for a connection of another shard.

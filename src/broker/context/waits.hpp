@@ -96,6 +96,7 @@ class wait_list {
   task<bool> wait_until(shard_context& shard, time_point deadline);
   // The tasks go on inside this call, in the order in which they began to wait.
   void wake_all();
+  bool empty() const noexcept { return waiting_.empty(); }
 
  private:
   void add(first_of<bool> waiter);

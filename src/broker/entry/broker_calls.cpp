@@ -14,10 +14,10 @@ using frame_function = unique_function<void(bytes_view frame)>;
 void send_to_broker(shard_state& shard, const std::optional<peer_address>& to, std::vector<std::byte> frame,
                     frame_function done) {
   if (!to) return done({});
-  shard.env.call_peer(*to, peer_lane::relay, std::move(frame),
-                      [done = std::move(done)](const result<std::shared_ptr<buffer>>& came) mutable {
-                        done(came ? (*came)->view() : bytes_view{});
-                      });
+  shard.peers.call(*to, peer_lane::relay, std::move(frame),
+                   [done = std::move(done)](const result<std::shared_ptr<buffer>>& came) mutable {
+                     done(came ? (*came)->view() : bytes_view{});
+                   });
 }
 
 void send_from_controller(shard_state& control_shard, broker_id to, std::vector<std::byte> frame, frame_function done) {

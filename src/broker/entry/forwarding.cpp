@@ -73,9 +73,9 @@ void withdraw_join(shard_state& shard, const request& r) {
   header.client_id = r.client_id();
   const auto frame = protocol::encode_request_frame(std::move(header), message);
   JD_ASSERT(frame, to_string(frame.error()));
-  shard.env.call_peer(*shard.controller.elsewhere, peer_lane::forward,
-                      to_envelope(r, bytes_view(*frame).subspan(sizeof(std::int32_t))),
-                      [](const result<std::shared_ptr<buffer>>&) {});
+  shard.peers.call(*shard.controller.elsewhere, peer_lane::forward,
+                   to_envelope(r, bytes_view(*frame).subspan(sizeof(std::int32_t))),
+                   [](const result<std::shared_ptr<buffer>>&) {});
 }
 
 // Requests after which a client has to look for another coordinator when this broker stops. Clients do so if they are
@@ -152,10 +152,10 @@ void forwarding::send(number n, passed p) {
   auto frame = to_envelope(*p.r);
   const bool is_new = away_.emplace(n, std::move(p)).second;
   JD_ASSERT(is_new, n);
-  shard_.env.call_peer(*shard_.controller.elsewhere, peer_lane::forward, std::move(frame),
-                       [this, n, alive = std::weak_ptr(alive_)](const result<std::shared_ptr<buffer>>& came) {
-                         if (!alive.expired()) on_call_ended(n, came);
-                       });
+  shard_.peers.call(*shard_.controller.elsewhere, peer_lane::forward, std::move(frame),
+                    [this, n, alive = std::weak_ptr(alive_)](const result<std::shared_ptr<buffer>>& came) {
+                      if (!alive.expired()) on_call_ended(n, came);
+                    });
 }
 
 // ---- back

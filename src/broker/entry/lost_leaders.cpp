@@ -59,12 +59,12 @@ task<> lost_leaders::probe(request_ptr r, std::vector<peer_address> leaders, han
   co_await wait_at_most<bool>(shard_, since + check_at_most, [&](const first_of<bool>& done) {
     place = probes_.insert(probes_.end(), done);
     for (const auto& at : leaders) {
-      shard_.env.call_peer(at, peer_lane::relay, own_request_frame(0, protocol::api_versions_request{}),
-                           [this, done, unanswered, id = at.id](const peer_response& came) {
-                             if (done.has_ended()) return;  // also when this object is gone
-                             if (!came && !is_lost(id)) lose(id, patience_with_suspects);
-                             if (!came || --*unanswered == 0) done(true);
-                           });
+      shard_.peers.call(at, peer_lane::relay, own_request_frame(0, protocol::api_versions_request{}),
+                        [this, done, unanswered, id = at.id](const peer_response& came) {
+                          if (done.has_ended()) return;  // also when this object is gone
+                          if (!came && !is_lost(id)) lose(id, patience_with_suspects);
+                          if (!came || --*unanswered == 0) done(true);
+                        });
     }
   });
   probes_.erase(place);

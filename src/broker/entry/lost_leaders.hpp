@@ -32,6 +32,7 @@ class lost_leaders {
   using handler = void (*)(request_ptr);
   // `again` gets the request when leaders may have changed, and may let it wait once more.
   void wait(request_ptr r, handler again);
+  bool has_waiting() const noexcept { return !waiting_.empty(); }
   // Clients ask for the next leader as soon as their connection to the last one has ended, which this node may hear of
   // some milliseconds later. So the leaders that are about to be named are asked first whether they are alive. `then`
   // gets the request when all have answered, or one is lost, or after a moment: a paused broker doesn't answer.

@@ -1,6 +1,8 @@
 // What a task (context/task.hpp) has other shards do. The task itself stays where it is.
 #pragma once
 
+#include <memory>
+#include <optional>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -74,18 +76,41 @@ task<value_of_call_t<Call>> task_on_shard(shard_context& shard, shard_id to, Cal
   co_return co_await on_shard(shard, to, call);
 }
 
-// on_shard() for all shards at the same time: the calls only read what they share. Gives their values, by shard.
-template <captures_by_reference Call, class T = value_of_call_t<Call>>
-task<std::vector<T>> gather_from_shards(shard_context& shard, Call call) {
-  std::vector<T> values(shard.shard_count());
+template <class Call, class T>
+task<> run_owned_call(shard_context& shard, shard_id to, Call call, unique_function<void(T)> done) {
+  auto value = co_await on_shard(shard, to, [&call](shard_state& there) { return call(there); });
+  done(std::move(value));
+}
+
+// As on_shard(), but gives nothing if the shard is stalled, or stalls before it responds. The call may then still run,
+// so it must own what it uses.
+template <class Call, class T = value_of_call_t<Call>>
+task<std::optional<T>> unless_stalled(shard_context& shard, shard_id to, Call call) {
+  if (shard.is_stalled(to)) co_return std::nullopt;
+  const auto value = std::make_shared<std::optional<T>>();
+  const auto arrived = std::make_shared<wait_list>();
+  shard.tasks.spawn(run_owned_call<Call, T>(shard, to, std::move(call), [value, arrived](T received) {
+    value->emplace(std::move(received));
+    arrived->wake_all();
+  }));
+  while (!value->has_value() && !shard.is_stalled(to)) {
+    co_await arrived->wait_until(shard, shard.now.steady + shard_monitor::stalled_after);
+  }
+  co_return std::move(*value);
+}
+
+// unless_stalled() for all shards at the same time. Gives their values, by shard.
+template <class Call, class T = value_of_call_t<Call>>
+task<std::vector<std::optional<T>>> gather_from_shards(shard_context& shard, Call call) {
+  std::vector<std::optional<T>> values(shard.shard_count());
   std::vector<task<>> parts;
   for (std::uint32_t i = 0; i < shard.shard_count(); ++i)
-    parts.push_back(store_into(&values[i], task_on_shard(shard, shard_id{i}, call)));
+    parts.push_back(store_into(&values[i], unless_stalled(shard, shard_id{i}, call)));
   co_await when_all(std::move(parts));
   co_return values;
 }
 
-// The same for a call without a value.
+// on_shard() for all shards at the same time. It waits for stalled shards too.
 template <captures_by_reference Call>
 task<> on_each_shard(shard_context& shard, Call call) {
   std::vector<task<>> parts;

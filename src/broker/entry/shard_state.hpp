@@ -37,6 +37,7 @@ class directory_watch;
 class fetch_operation;
 class forwarding;
 class internal_topics;
+class metadata_publisher;
 class request;
 class share_groups;
 class transaction_markers;
@@ -81,8 +82,8 @@ class shard_state final : public shard_context, private partition_events {
   // names a dead broker until its session is over; and librdkafka waits for ever for a coordinator that was once left
   // out.
   bool is_named(const metadata::broker_registered& b) const;
-  // Takes over a newer image and hosts, drops or changes the partitions that the delta names.
-  void apply(const std::shared_ptr<const metadata::delta>& change);
+  // Applies the changes that this shard has not yet read from the metadata feed.
+  void catch_up();
 
   const find_api_function find_api;
   std::unordered_map<connection_id, connection> connections;
@@ -111,11 +112,12 @@ class shard_state final : public shard_context, private partition_events {
   std::map<std::string, std::string> refused_topics;  // of streams applications; why the controller didn't create them
   // Requests that other nodes answer, and those that wait for an active controller.
   std::unique_ptr<broker::forwarding> forwarding;
-  bool closed_cleanly = true;                    // while stopping: every log so far could be closed
-  recovery_progress recovery;                    // on shard 0
-  std::unique_ptr<directory_watch> directories;  // on shard 0
-  std::set<std::int32_t> cleaner_turns;          // on shard 0: those of log.cleaner.threads that are under way
-  std::unique_ptr<transaction_markers> markers;  // on shard 0
+  bool closed_cleanly = true;                     // while stopping: every log so far could be closed
+  recovery_progress recovery;                     // on shard 0
+  std::unique_ptr<directory_watch> directories;   // on shard 0
+  std::set<std::int32_t> cleaner_turns;           // on shard 0: those of log.cleaner.threads that are under way
+  std::unique_ptr<transaction_markers> markers;   // on shard 0
+  std::unique_ptr<metadata_publisher> publisher;  // on shard 0
   // On shard 0: the raft node and the controller's decisions. Null elsewhere.
   std::unique_ptr<cluster_member> metadata;
 
@@ -132,6 +134,8 @@ class shard_state final : public shard_context, private partition_events {
   void disk_erred(std::size_t directory) override;
   void closed_uncleanly() override { closed_cleanly = false; }
 
+  // Takes over a newer image and hosts, drops or changes the partitions that the delta names.
+  void apply(const std::shared_ptr<const metadata::delta>& change);
   void note_lost_brokers(const metadata::delta& change);
   void note_settings(const metadata::delta& change);
   void note_subscriptions(const metadata::delta& change);
@@ -141,6 +145,7 @@ class shard_state final : public shard_context, private partition_events {
   mutable metadata::image::broker_map checked_brokers_;
   mutable bool has_authorizer_ = false;
   std::map<broker_id, time_point> lost_since_;  // fenced brokers, as far as this shard saw it happen
+  bool is_catching_up_ = false;
   bool has_subscriptions_ = false;
   bool has_settings_ = false;  // `dynamic` is of the image, not of the file
 };

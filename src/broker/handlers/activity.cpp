@@ -29,7 +29,9 @@ task<activity_report> gather_activity(shard_state& shard) {
   activity_report sum;
   if (const auto& certificates = shard.server().certificates) sum.certificates = certificates();
   auto parts = co_await gather_from_shards(shard, [](shard_state& there) { return report_of(there); });
-  for (auto& part : parts) sum.add(std::move(part));
+  for (auto& part : parts) {
+    if (part) sum.add(std::move(*part));
+  }
   co_return sum;
 }
 

@@ -164,7 +164,7 @@ task<> relay_questions(shard_state& shard, broker_id leader, std::int16_t versio
     co_return;
   }
   const auto reply = co_await wait_for<result<std::shared_ptr<buffer>>>(
-      [&](auto done) { shard.env.call_peer(*to, peer_lane::relay, std::move(*frame), std::move(done)); });
+      [&](auto done) { shard.peers.call(*to, peer_lane::relay, std::move(*frame), std::move(done)); });
   if (!reply) co_return;
   if (const auto response = protocol::decode_response<list_offsets_response>((*reply)->view(), version))
     copy_offsets(response->body, relayed.questions);

@@ -207,14 +207,19 @@ task<> handle_alter_replica_log_dirs(request_ptr r) {
   auto& shard = r->home();
   auto questions = move_questions(shard, asked);
   // A partition that doesn't exist yet has no owner, so all shards are told which directory it gets.
-  std::vector<move_question> future;
+  std::vector<std::pair<log::topic_partition, std::size_t>> future;
   for (const auto& q : questions) {
-    if (q.error == error_code::unknown_topic_or_partition && q.partition.value() >= 0) future.push_back(q);
+    if (q.error == error_code::unknown_topic_or_partition && q.partition.value() >= 0)
+      future.push_back({{std::string(q.topic), q.partition}, q.directory});
   }
-  const auto prefer = [&future](shard_state& each) {
-    for (const auto& q : future) each.partitions.prefer_directory({std::string(q.topic), q.partition}, q.directory);
+  const auto prefer = [all = std::make_shared<const decltype(future)>(future)](shard_state& each) {
+    for (const auto& [name, directory] : *all) each.partitions.prefer_directory(name, directory);
+    return true;
   };
-  if (!future.empty()) co_await on_each_shard(shard, prefer);
+  if (!future.empty()) {
+    auto noted = gather_from_shards(shard, prefer);
+    co_await std::move(noted);
+  }
   co_await on_owners(shard, &questions, begin_move);
   protocol::alter_replica_log_dirs_response response;
   for (const auto& q : questions) {

@@ -78,7 +78,7 @@ task<> relay_to(shard_state& shard, broker_id leader, std::int16_t version, shar
   const auto to = shard.address_of_broker(leader);
   if (!frame || !to) co_return co_await next_turn(shard);
   const auto came = co_await wait_for<result<std::shared_ptr<buffer>>>(
-      [&](auto done) { shard.env.call_peer(*to, peer_lane::relay, std::move(*frame), std::move(done)); });
+      [&](auto done) { shard.peers.call(*to, peer_lane::relay, std::move(*frame), std::move(done)); });
   if (!came) co_return;
   const auto response = protocol::decode_response<produce_response>((*came)->view(), version);
   if (!response) co_return;

@@ -56,6 +56,16 @@ task<error_code> accept_push(shard_state& owner, const protocol::push_telemetry_
   co_return error_code::none;
 }
 
+// Waiting would block the connection's later requests. Clients retry after this error.
+template <class Response>
+bool reject_if_stalled(request& r, const uuid& instance) {
+  if (!r.home().is_stalled(r.home().telemetry_owner_of(instance))) return false;
+  Response response;
+  response.error_code = error_code::throttling_quota_exceeded;
+  r.respond(response);
+  return true;
+}
+
 }  // namespace
 
 task<> handle_get_telemetry_subscriptions(request_ptr r) {
@@ -64,6 +74,7 @@ task<> handle_get_telemetry_subscriptions(request_ptr r) {
   auto& shard = r->home();
   auto instance = asked.client_instance_id;
   if (is_reserved_instance(instance)) instance = random_uuid(shard.random);
+  if (reject_if_stalled<protocol::get_telemetry_subscriptions_response>(*r, instance)) co_return;
   const auto client = facts_of(*r, instance);
   const auto found = co_await on_shard(shard, shard.telemetry_owner_of(instance), [&](shard_state& owner) {
     return owner.telemetry.get(instance, client, owner.now);
@@ -86,6 +97,7 @@ task<> handle_push_telemetry(request_ptr r) {
   protocol::push_telemetry_request push;
   if (!r->decode(push)) co_return;
   auto& shard = r->home();
+  if (reject_if_stalled<protocol::push_telemetry_response>(*r, push.client_instance_id)) co_return;
   const auto client = facts_of(*r, push.client_instance_id);
   protocol::push_telemetry_response message;
   message.error_code = co_await on_shard(shard, shard.telemetry_owner_of(push.client_instance_id),

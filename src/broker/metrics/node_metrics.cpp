@@ -13,11 +13,20 @@
 namespace jackdaw::broker {
 namespace {
 
+// A total without a stalled shard's part would look like a counter reset, and cause a spike in every rate.
+void erase_partial_totals(metrics::samples& all) {
+  for (std::size_t i = 0; i < metrics::metric_count; ++i) {
+    const auto& row = metrics::row_of(static_cast<metric>(i));
+    if (row.kind != metrics::metric_kind::gauge && row.merge == metrics::merge_rule::sum) all.erase(row.id);
+  }
+}
+
 // The samples of all shards, on their way to the thread that puts them together.
 struct gathered_node {
   chosen_metrics chosen;
   std::vector<shard_metrics> shards;
   group_progress groups;
+  std::size_t stalled_shards = 0;
 
   metrics::samples put_together(metrics::consumer_rates& paces) {
     chosen_samples of_groups(chosen);
@@ -29,8 +38,10 @@ struct gathered_node {
     }
     groups.add_to(of_groups, ends, paces);
     of_groups.add(metric::replica_min_fetch_rate, least.value_or(0), of_groups.keep({"Replica"}));
+    of_groups.add(metric::stalled_shards, stalled_shards);
     auto all = of_groups.take();
     for (auto& s : shards) all.merge(std::move(s.samples));
+    if (stalled_shards != 0) erase_partial_totals(all);
     return all;
   }
 };
@@ -49,8 +60,14 @@ group_progress progress_of_groups(shard_state& control_shard) {
 
 task<finish_metrics> walk_all_shards(shard_state& control_shard, end_gaps* gaps, chosen_metrics chosen) {
   gathered_node all{chosen, {}, progress_of_groups(control_shard)};
-  all.shards = co_await gather_from_shards(
-      control_shard, [&](shard_state& there) { return walk_metrics(there, &gaps[there.id().value()], chosen); });
+  auto walks = gather_from_shards(control_shard, [gaps, chosen](shard_state& there) {
+    return walk_metrics(there, &gaps[there.id().value()], chosen);
+  });
+  auto parts = co_await std::move(walks);
+  for (auto& part : parts) {
+    if (part) all.shards.push_back(std::move(*part));
+  }
+  all.stalled_shards = parts.size() - all.shards.size();
   finish_metrics finish = [all = std::move(all)](auto& paces) mutable { return all.put_together(paces); };
   co_return finish;
 }

@@ -17,9 +17,12 @@ task<> clean_in_turn(shard_state& control_shard, std::int32_t number) {
   while (number < cleaner_threads(settings)) {
     for (std::uint32_t i = 0; i < control_shard.shard_count(); ++i) {
       const shard_id next{i};
-      const bool is_cleaned =
-          co_await on_shard(control_shard, next, [](shard_state& s) { return s.partitions.clean_one(); });
-      idle_shards = is_cleaned ? 0 : idle_shards + 1;
+      std::optional<bool> is_cleaned;
+      if (control_shard.monitor().needs(next).open_logs) {
+        is_cleaned =
+            co_await unless_stalled(control_shard, next, [](shard_state& s) { return s.partitions.clean_one(); });
+      }
+      idle_shards = is_cleaned.value_or(false) ? 0 : idle_shards + 1;
       if (idle_shards < control_shard.shard_count()) continue;
       idle_shards = 0;
       co_await pause(control_shard, duration_of_ms(std::max(settings.backoff_ms, backoff_ms_min)));

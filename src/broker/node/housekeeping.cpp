@@ -1,5 +1,6 @@
 #include "housekeeping.hpp"
 
+#include <atomic>
 #include <chrono>
 
 #include "cleaner_turns.hpp"
@@ -13,8 +14,10 @@
 #include "handlers/replica_logs.hpp"
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/time.hpp"
+#include "metadata_publisher.hpp"
 #include "quorum/active_coordinator.hpp"
 #include "quorum/cluster_member.hpp"
+#include "stall_watch.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -72,11 +75,70 @@ constexpr duration orphans_looked_for_every = std::chrono::hours(1);
 constexpr duration greeted_every = std::chrono::seconds(5);
 constexpr duration compared_every = std::chrono::seconds(5);
 
-void repeat(shard_state& s, duration first, duration period, void (*chore)(shard_state&)) {
-  s.timers.schedule(s.now.steady + first, [&s, period, chore] {
-    chore(s);
-    repeat(s, period, period, chore);
+constexpr std::uint32_t compared_at_once = 2;
+constexpr duration lagging_shards_woken_every = std::chrono::seconds(30);
+
+using chore_function = unique_function<void(shard_state&)>;
+
+void repeat(shard_state& s, duration first, duration period, chore_function chore) {
+  s.timers.schedule(s.now.steady + first, [&s, period, run = std::move(chore)]() mutable {
+    run(s);
+    repeat(s, period, period, std::move(run));
   });
+}
+
+// A chore for shard 0 that runs `chore` on up to `limit` of the shards that need it, in rotation. At most one run is
+// queued for a stalled shard.
+chore_function on_shards_with(const shard_state& control_shard, bool periodic_needs::*need, void (*chore)(shard_state&),
+                              std::uint32_t limit = UINT32_MAX) {
+  const auto shards = control_shard.shard_count();
+  const auto is_queued = std::make_shared<std::vector<std::atomic<bool>>>(shards);
+  return [=, next = std::uint32_t{0}](shard_state& s) mutable {
+    for (std::uint32_t visited = 0, posted = 0; visited < shards && posted < limit; ++visited) {
+      const shard_id to{std::exchange(next, (next + 1) % shards)};
+      if (!(s.monitor().needs(to).*need) || (*is_queued)[to.value()].exchange(true)) continue;
+      ++posted;
+      s.env.post(to, [is_queued, chore](broker::shard& there) {
+        (*is_queued)[there.id().value()] = false;
+        chore(there.state());
+      });
+    }
+  };
+}
+
+// As in Kafka the initial delay is for tasks that work on logs; tasks that look for what has expired begin after one
+// interval.
+void repeat_log_task(shard_state& s, std::int64_t ms, chore_function chore) {
+  if (ms > 0) repeat(s, duration_of_ms(s.config().log_initial_task_delay_ms), duration_of_ms(ms), std::move(chore));
+}
+
+void repeat_after_each(shard_state& s, std::int64_t ms, chore_function chore) {
+  if (ms > 0) repeat(s, duration_of_ms(ms), duration_of_ms(ms), std::move(chore));
+}
+
+void start_shard_chores(shard_state& s) {
+  const auto& c = s.config();
+  repeat_log_task(
+      s, c.log_retention_check_interval_ms,
+      on_shards_with(s, &periodic_needs::retention, [](shard_state& here) { here.partitions.housekeeping(); }));
+  repeat_after_each(
+      s, c.producer_id_expiration_check_interval_ms,
+      on_shards_with(s, &periodic_needs::open_logs, [](shard_state& here) { here.partitions.expire_producers(); }));
+  repeat_log_task(
+      s, c.log_flush_offset_checkpoint_interval_ms,
+      on_shards_with(s, &periodic_needs::recovery_points, [](shard_state& here) { here.partitions.checkpoint(); }));
+  repeat_after_each(s, c.replica_high_watermark_checkpoint_interval_ms,
+                    on_shards_with(s, &periodic_needs::high_watermarks,
+                                   [](shard_state& here) { here.partitions.checkpoint_high_watermarks(); }));
+  const auto compare = [](shard_state& here) { here.partitions.compare_one(); };
+  repeat(s, compared_every, compared_every, on_shards_with(s, &periodic_needs::open_logs, compare, compared_at_once));
+  repeat(
+      s, std::chrono::minutes(1), std::chrono::minutes(1),
+      on_shards_with(s, &periodic_needs::telemetry, [](shard_state& here) { here.telemetry.forget_silent(here.now); }));
+  if (s.shard_count() == 1) return;
+  repeat(s, lagging_shards_woken_every, lagging_shards_woken_every,
+         [](shard_state& control_shard) { control_shard.publisher->wake_lagging(); });
+  s.tasks.spawn(watch_for_stalls(s, directories_watched_every));
 }
 
 }  // namespace
@@ -85,25 +147,15 @@ void write_log_starts(shard_state& control_shard) {
   write_checkpoints(control_shard, &log::log_directory::log_starts, write_log_starts);
 }
 
+periodic_needs periodic_needs_of(const shard_state& s) {
+  auto needs = s.partitions.needs();
+  needs.telemetry = s.telemetry.size() != 0;
+  return needs;
+}
+
 void start_housekeeping(shard_state& s) {
-  const auto every = [&s](std::int64_t ms, auto chore) {
-    if (ms > 0) repeat(s, duration_of_ms(s.config().log_initial_task_delay_ms), duration_of_ms(ms), chore);
-  };
-  // As in Kafka the initial delay is for tasks that work on logs; tasks that look for what has expired begin after one
-  // interval.
-  const auto after_each = [&s](std::int64_t ms, auto chore) {
-    if (ms > 0) repeat(s, duration_of_ms(ms), duration_of_ms(ms), chore);
-  };
+  start_shard_chores(s);
   const auto& c = s.config();
-  every(c.log_retention_check_interval_ms, [](shard_state& here) { here.partitions.housekeeping(); });
-  after_each(c.producer_id_expiration_check_interval_ms, [](shard_state& here) { here.partitions.expire_producers(); });
-  every(c.log_flush_offset_checkpoint_interval_ms, [](shard_state& here) { here.partitions.checkpoint(); });
-  after_each(c.replica_high_watermark_checkpoint_interval_ms,
-             [](shard_state& here) { here.partitions.checkpoint_high_watermarks(); });
-  repeat(s, compared_every, compared_every, [](shard_state& here) { here.partitions.compare_one(); });
-  repeat(s, std::chrono::minutes(1), std::chrono::minutes(1),
-         [](shard_state& here) { here.telemetry.forget_silent(here.now); });
-  if (s.id() != shard_id{0}) return;
   // A data directory that was removed or replaced under the broker is a failed disk: records that are acknowledged from
   // then on would be gone after a restart. This look notices it even if no file is opened there.
   repeat(s, directories_watched_every, directories_watched_every,
@@ -113,13 +165,13 @@ void start_housekeeping(shard_state& s) {
   repeat(s, orphans_looked_for_every, orphans_looked_for_every,
          [](shard_state& control_shard) { control_shard.tasks.spawn(remove_old_orphans(control_shard)); });
   s.tasks.spawn(elect_longest_logs(s));
-  every(c.log_flush_offset_checkpoint_interval_ms, write_recovery_points);
-  every(c.log_flush_offset_checkpoint_interval_ms, write_cleaned);
+  repeat_log_task(s, c.log_flush_offset_checkpoint_interval_ms, write_recovery_points);
+  repeat_log_task(s, c.log_flush_offset_checkpoint_interval_ms, write_cleaned);
   if (c.log_cleaner_enable) repeat(s, cleaners_counted_every, cleaners_counted_every, begin_cleaner_turns);
   if (const auto period = duration_of_ms(c.replica_high_watermark_checkpoint_interval_ms); period > duration{})
     repeat(s, period + reported_within, period, write_high_watermarks);
-  after_each(setting<std::int64_t>(c, "delegation.token.expiry.check.interval.ms"), remove_expired_tokens);
-  every(c.log_flush_start_offset_checkpoint_interval_ms, write_log_starts);
+  repeat_after_each(s, setting<std::int64_t>(c, "delegation.token.expiry.check.interval.ms"), remove_expired_tokens);
+  repeat_log_task(s, c.log_flush_start_offset_checkpoint_interval_ms, write_log_starts);
 }
 
 }  // namespace jackdaw::broker

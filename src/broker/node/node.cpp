@@ -7,6 +7,7 @@
 #include "jackdaw/base/random.hpp"
 #include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/broker/storage.hpp"
+#include "metadata_feed.hpp"
 #include "metrics/node_metrics.hpp"
 #include "sync_check.hpp"
 
@@ -24,6 +25,8 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
   info->commit = std::move(options.commit);
   info->incarnation = random_uuid(random);
   info->shard_count = options.shard_count;
+  info->feed = std::make_shared<metadata_feed>(options.shard_count);
+  info->monitor = std::make_shared<shard_monitor>(options.shard_count);
   info->open_files_max = options.open_files_max;
   info->loggers = std::move(options.loggers);
   info->advertised_listeners = std::move(options.advertised_listeners);
@@ -37,7 +40,7 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
       *info, [&host](shard_id id, unique_function<void()> task) { host.run_at(id, std::move(task)); });
   std::unique_ptr<node> made(new node(host, std::move(info)));
   for (std::uint32_t i = 0; i < made->info_->shard_count; ++i) {
-    shard_options o{shard_id{i}, made->info_, random.next(), {}, {}};
+    shard_options o{shard_id{i}, made->info_, random.next(), {}, {}, &host.environment_of(control_shard_id)};
     if (i == 0) {
       o.settings_changed = std::move(options.settings_changed);
       o.connection_rates_changed = std::move(options.connection_rates_changed);
@@ -53,6 +56,7 @@ node::node(node_host& host, std::shared_ptr<const server_info> info)
 // No task goes on while the shards are taken apart, whichever callback a destructor drops or calls.
 node::~node() {
   for (const auto& s : shards_) s->state().tasks.cancel();
+  for (const auto& s : shards_) s->state().peers.abandon();
 }
 
 void node::start(unique_function<void(result<void>)> ready) {

@@ -5,6 +5,7 @@
 #include "handlers/fetch_operation.hpp"
 #include "handlers/share_groups.hpp"
 #include "housekeeping.hpp"
+#include "metadata_publisher.hpp"
 #include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
@@ -70,9 +71,8 @@ void shard_state::checkpoints_forgotten(std::size_t directory, const log::topic_
 }
 
 void shard_state::topics_left(std::vector<uuid> topics) {
-  const auto all = std::make_shared<const std::vector<uuid>>(std::move(topics));
-  for (std::uint32_t i = 0; i < shard_count(); ++i)
-    env.post(shard_id{i}, [all](broker::shard& s) { s.state().partitions.topics_left(*all); });
+  env.post(control_shard_id,
+           [from = id(), ids = std::move(topics)](broker::shard& s) { s.state().publisher->logs_removed(from, ids); });
 }
 
 void shard_state::disk_erred(std::size_t directory) {

@@ -36,6 +36,7 @@ void hold_requests_after_pause(shard_state& s, now_t before) {
   if (s.metadata) s.metadata->did_not_listen(s.now.steady - before.steady);
   if (!s.is_in_service || s.image->brokers().size() < 2) return;
   // Shard 0 knows whether the process stood still; another shard may have had nothing to do.
+  if (!s.metadata && time_between(s.monitor().last_serving(), s.now) < harmless_pause) return;
   if (s.metadata) s.metadata->stood_still(pause);
   hold_until_up_to_date(s);
 }

@@ -21,6 +21,7 @@
 #include "housekeeping.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
+#include "metadata_publisher.hpp"
 #include "process_pause.hpp"
 #include "quorum/active_coordinator.hpp"
 #include "quorum/cluster_member.hpp"
@@ -45,7 +46,7 @@ void shard::open_connection(connection_info info, now_t now) {
 }
 
 void shard::close_connection(connection_id id, now_t now) {
-  set_now(now);
+  advance_time(now);
   const auto found = state_->connections.find(id);
   if (found == state_->connections.end()) return;
   state_->held.forget(id);
@@ -121,6 +122,9 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
     r->refuse_with(protocol::error_code::illegal_sasl_state);
     return entry->handle(std::move(r));
   }
+  // Envelope's handler does this itself.
+  const bool is_relayed = r->client_id() == relay_client_id && entry->key != protocol::api_key::envelope;
+  if (is_relayed && why_no_node(*state_, *c, now.steady).empty()) r->let_others_pass();
   state_->work.begins(api->name, r->begun());
   dispatch(std::move(r), *entry);
   if (is_timed) state_->quotas.end_request();
@@ -145,6 +149,18 @@ void shard::ask(const outside_caller& requester, std::int16_t version, const pro
 void shard::left_late(const late_answer& answer) { state_->activity.times.left_late(answer); }
 
 void shard::set_now(now_t now) {
+  advance_time(now);
+  begin_event();
+}
+
+void shard::begin_event() {
+  state_->monitor().set_busy(id(), state_->now.steady);
+  state_->catch_up();
+}
+
+bool shard::is_stalled(shard_id other) const noexcept { return state_->is_stalled(other); }
+
+void shard::advance_time(now_t now) {
   const now_t before = std::exchange(state_->now, now);
   state_->work.batch_began(now.steady);
   hold_requests_after_pause(*state_, before);
@@ -181,27 +197,15 @@ void shard::end_of_batch(now_t now) {
   if (state_->metadata) state_->metadata->end_of_batch();
   state_->update_wake();
   report_long_batch();
+  auto& feed = *state_->server().feed;
+  const bool awaits_metadata = state_->forwarding->leaders().has_waiting() || !state_->next_image.empty();
+  feed.set_waiting(id(), awaits_metadata);
+  if (awaits_metadata && feed.has_unread(id())) state_->env.post(id(), [](shard& s) { s.begin_event(); });
+  if (state_->metadata && state_->metadata->is_up_to_date()) state_->monitor().set_last_serving(now);
+  state_->monitor().set_idle(id(), periodic_needs_of(*state_));
 }
 
 namespace {
-
-// Hands a committed change to every shard of the process, and says on shard 0 when all have applied it. No task: a
-// follower publishes each entry of the log, commits of offsets too, and on_each_shard() allocates for each shard.
-void publish(shard_state& control_shard, std::shared_ptr<const metadata::delta> change,
-             unique_function<void()> applied) {
-  struct barrier {
-    std::uint32_t left;
-    unique_function<void()> applied;
-  };
-  auto b = std::make_shared<barrier>(barrier{control_shard.shard_count(), std::move(applied)});
-  post_to_each_shard(control_shard, [b, change](shard_state& s) {
-    s.apply(change);
-    s.env.post(control_shard_id, [b](broker::shard&) {
-      JD_ASSERT(b->left > 0);
-      if (--b->left == 0) b->applied();
-    });
-  });
-}
 
 void controller_moved(shard_state& control_shard, const controller_location& at) {
   post_to_each_shard(control_shard, [at](shard_state& s) {
@@ -257,7 +261,7 @@ task<> close_shard_logs(shard_state& s) {
   co_await wait_for([&](resumer<> done) { s.partitions.close(std::move(done)); });
   // Behind the last checkpoints that the partitions send to shard 0, which have to be there before the end.
   co_await on_shard(s, control_shard_id, [](shard_state&) {});
-  if (!s.metadata) co_return;
+  if (!s.metadata) co_return s.peers.close();
   const bool is_clean = co_await wait_for<bool>([&](resumer<bool> done) { s.metadata->close(std::move(done)); });
   s.closed_cleanly = s.closed_cleanly && is_clean;
 }
@@ -265,8 +269,8 @@ task<> close_shard_logs(shard_state& s) {
 }  // namespace
 
 void shard::start(unique_function<void(result<void>)> ready) {
-  start_housekeeping(*state_);
   if (state_->id() != shard_id{0}) return ready({});
+  start_housekeeping(*state_);
   JD_ASSERT(!state_->metadata);
   for (const auto& why : state_->storage().failed_at_start())
     state_->log(log_level::error, "Data directory failed at startup; its replicas are offline: " + to_string(why));
@@ -277,7 +281,8 @@ void shard::start(unique_function<void(result<void>)> ready) {
         "back. If it is permanently lost, run `jackdaw topic elect --unclean` to recreate those partitions empty");
   }
   state_->metadata = std::make_unique<cluster_member>(
-      *state_, [&s = *state_](auto change, auto applied) { publish(s, std::move(change), std::move(applied)); },
+      *state_,
+      [&s = *state_](auto change, auto applied) { s.publisher->publish(std::move(change), std::move(applied)); },
       [&s = *state_](const controller_location& at) { controller_moved(s, at); },
       [&s = *state_](coordinator::marker_order order) { s.markers->write(std::move(order)); },
       cluster_member::neighbour_functions{[&s = *state_](broker_id id, bool is_there) { note_peer(s, id, is_there); },
@@ -323,6 +328,7 @@ void shard::hand_over(unique_function<void()> done) {
 }
 
 void shard::stop(unique_function<void()> done) {
+  begin_event();
   auto& s = *state_;
   static_cast<void>(s.held.end());  // the clients' connections close
   s.forwarding->stop();

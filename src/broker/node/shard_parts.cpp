@@ -14,6 +14,7 @@
 #include "handlers/share_fetch.hpp"
 #include "handlers/transaction_markers.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "metadata_publisher.hpp"
 #include "partitions/topic_settings.hpp"
 #include "quorum/active_coordinator.hpp"
 #include "quorum/cluster_member.hpp"
@@ -83,6 +84,7 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
   if (id() != control_shard_id) return;
   send_on_shard = std::bind_front(post_peer_frame, std::ref(env));
   markers = std::make_unique<transaction_markers>(*this);
+  publisher = std::make_unique<metadata_publisher>(*this);
   directories = std::make_unique<directory_watch>(*this, [this](std::size_t failed) {
     post_to_each_shard(*this, [failed](shard_state& s) {
       s.partitions.directory_failed(failed);
@@ -94,6 +96,19 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
 }
 
 shard_state::~shard_state() = default;
+
+void shard_state::catch_up() {
+  auto& feed = *server().feed;
+  // A request that a change completes can start another request.
+  if (!feed.has_unread(id()) || std::exchange(is_catching_up_, true)) return;
+  auto unread = feed.read(id(), image);
+  for (const auto& update : unread.updates) {
+    if (update.change) apply(update.change);
+    if (!update.released_topics.empty()) partitions.topics_left(update.released_topics);
+  }
+  image = std::move(unread.image);
+  is_catching_up_ = false;
+}
 
 void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
   // A quorum recovery can replace a log in which no cluster was created.
@@ -111,6 +126,7 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
   } else {
     // The changes after this one are about this process. The state up to here is taken up whole (recover_found).
     is_in_service = is_let_in(*image);
+    if (is_in_service) server().feed->allow_coalescing(id());
   }
   internal->writer.apply(*image);
   forwarding->leaders().look_again();

@@ -22,10 +22,10 @@ bool is_registered_anew(const metadata::delta& change, broker_id self) {
 void partition_changes::apply(const metadata::delta& change) {
   JD_ASSERT(change.after == shard_.image, "a change that the shard's image doesn't have");
   for (const auto& t : change.deleted_topics) {
+    taken_.topic_deleted(t);  // even if this shard never saw the topic: other shards may have its logs
     const auto* topic = change.before->find_topic(t.id);
     if (topic == nullptr) continue;
     configs_.forget(t.id);
-    taken_.topic_deleted(t);
     for (std::int32_t i = 0; i < topic->partition_count(); ++i) {
       const partition_key key{t.id, partition_id{i}};
       const log::topic_partition name{topic->name(), key.partition};

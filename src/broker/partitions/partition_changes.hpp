@@ -35,7 +35,7 @@ class partition_changes {
         flushes_(flushes),
         mover_(mover),
         cleaner_(cleaner),
-        taken_(shard.shard_count()),
+
         tasks_(shard.tasks) {}
 
   // Directories of deleted partitions go later. Only new partitions of the same names wait for that.

@@ -66,6 +66,8 @@ class partition_progress {
   // Passes on the values that moved since the last call.
   void checkpoint_recovery_points();
   void checkpoint_high_watermarks();
+  bool has_due_recovery_points() const noexcept { return !recovery_points_due_.empty(); }
+  bool has_due_high_watermarks() const noexcept { return !high_watermarks_due_.empty(); }
   void recovery_point_moved(hosted_partition& p);
 
   // ---- disks

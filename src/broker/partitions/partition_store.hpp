@@ -115,6 +115,12 @@ class partition_store {
   // ---- time
   // Flushes what was appended since the last call, in groups, and tells the fetches that wait for data.
   void end_of_batch();
+  periodic_needs needs() const noexcept {
+    return {.open_logs = table_.size() != 0,
+            .retention = table_.size() != 0 || !all_opened_,
+            .recovery_points = progress_.has_due_recovery_points(),
+            .high_watermarks = progress_.has_due_high_watermarks()};
+  }
   // Retention and rolling: what time alone brings about.
   void housekeeping();
   // Compacts one log, if one is due: see log_cleaner.

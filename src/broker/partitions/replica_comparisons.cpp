@@ -175,7 +175,7 @@ task<> replica_comparisons::ask_replica(piece* mine, std::size_t place) {
     co_return;
   }
   const auto response = co_await wait_for<result<std::shared_ptr<buffer>>>(
-      [&](auto done) { shard_.env.call_peer(*to, peer_lane::relay, std::move(*frame), std::move(done)); });
+      [&](auto done) { shard_.peers.call(*to, peer_lane::relay, std::move(*frame), std::move(done)); });
   if (!response || !note_response(*mine, place, **response)) mine->has_all = false;
 }
 

@@ -15,7 +15,7 @@ bool taken_names::log_left(const log::topic_partition& name) {
 void taken_names::topic_deleted(const metadata::topic_name_and_id& t) {
   ++topics_[t.name];
   here_.emplace(t.name, t.id);
-  deletions_[t.id].name = t.name;
+  deletions_[t.id] = t.name;
 }
 
 std::vector<uuid> taken_names::take_left(const std::string& topic) {
@@ -29,11 +29,9 @@ std::vector<uuid> taken_names::take_left(const std::string& topic) {
 }
 
 std::optional<std::string> taken_names::topic_left(const uuid& id) {
-  const auto at = deletions_.try_emplace(id).first;
-  JD_ASSERT(at->second.left_from < shards_, to_string(id));
-  if (++at->second.left_from != shards_) return std::nullopt;
-  JD_ASSERT(!at->second.name.empty(), to_string(id));  // this shard is among them
-  auto name = std::move(at->second.name);
+  const auto at = deletions_.find(id);
+  if (at == deletions_.end()) return std::nullopt;
+  auto name = std::move(at->second);
   deletions_.erase(at);
   const auto taken = topics_.find(name);
   if (--taken->second != 0) return std::nullopt;

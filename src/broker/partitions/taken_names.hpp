@@ -22,8 +22,6 @@ namespace jackdaw::broker {
 // One shard's thread only; each shard has its own.
 class taken_names {
  public:
-  explicit taken_names(std::uint32_t shards) : shards_(shards) {}
-
   bool contains(const log::topic_partition& name) const { return has_log(name) || topics_.contains(name.topic); }
 
   // ---- logs of this shard that leave
@@ -35,23 +33,17 @@ class taken_names {
 
   // ---- deleted topics
   void topic_deleted(const metadata::topic_name_and_id& t);
-  // Which deleted topics of this name have no log here any more. Each is returned once: all shards are to hear of it.
+  // Which deleted topics of this name have no log here any more. Each is returned once: shard 0 must be notified.
   std::vector<uuid> take_left(const std::string& topic);
-  // A shard, this one included, has no log of the topic left. It may have heard of the deletion before this one did.
+  // No shard has a log of the topic left (node/metadata_publisher.hpp).
   // Returns the topic's name if that is free now.
   std::optional<std::string> topic_left(const uuid& id);
 
  private:
-  struct deletion {
-    std::string name;             // empty: this shard hasn't heard of it yet
-    std::uint32_t left_from = 0;  // so many shards
-  };
-
-  std::uint32_t shards_;
   std::map<log::topic_partition, std::size_t> logs_;  // and how many jobs use the directory
   std::map<std::string, std::size_t> topics_;         // and how many deleted ones of that name aren't gone yet
   std::multimap<std::string, uuid> here_;             // deleted ones that may have logs here
-  std::unordered_map<uuid, deletion> deletions_;
+  std::unordered_map<uuid, std::string> deletions_;   // their names
 };
 
 }  // namespace jackdaw::broker

@@ -115,6 +115,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   }
   // `done` runs once this node knows what was decided while it stood still or was cut off; at once unless it did.
   void when_up_to_date(unique_function<void()> done) { pause_.when_over(std::move(done)); }
+  bool is_up_to_date() const noexcept { return pause_.is_over(); }
   std::optional<broker_epoch> epoch() const noexcept { return lifecycle_.epoch(); }
   fast_failover& failover() noexcept { return lifecycle_.failover(); }
   bool is_active_controller() const noexcept { return roles_ != nullptr; }

@@ -24,10 +24,10 @@ enum class topics_effect { none, changed, deleted };
 class cluster_state {
  public:
   using delta_ptr = std::shared_ptr<const metadata::delta>;
-  // Hands a change to every shard of the process; `applied` runs on shard 0 when all have taken it over. Changes arrive
-  // in the order in which they are handed over, and the next one doesn't wait for `applied`.
+  // Hands a change to every shard of the process; `applied` runs on shard 0 when no new request or message can miss it.
+  // Changes arrive in the order in which they are handed over, and the next one doesn't wait for `applied`.
   using publish_function = unique_function<void(delta_ptr change, unique_function<void()> applied)>;
-  // Told, on shard 0, when every shard has the image.
+  // Told, on shard 0, when the image applies to all new requests.
   using published_function = unique_function<void(const metadata::image_ptr& image)>;
 
   cluster_state(publish_function publish, published_function published);

@@ -38,6 +38,7 @@ class pause_recovery {
   void when_over(unique_function<void()> done);
   // The last time no controller answered, and clients are served by what this node knew before.
   bool was_in_vain() const noexcept { return is_over_ && was_in_vain_; }
+  bool is_over() const noexcept { return is_over_; }
 
  private:
   task<> keep_asking();

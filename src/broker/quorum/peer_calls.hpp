@@ -14,11 +14,11 @@ namespace jackdaw::broker {
 
 using peer_response = result<std::shared_ptr<buffer>>;
 
-// As environment::call_peer.
+// As peer_router::call.
 inline task<peer_response> call_peer(shard_context& shard, peer_address to, peer_lane lane,
                                      std::vector<std::byte> frame) {
   co_return co_await wait_for<peer_response>(
-      [&](resumer<peer_response> done) { shard.env.call_peer(to, lane, std::move(frame), std::move(done)); });
+      [&](resumer<peer_response> done) { shard.peers.call(to, lane, std::move(frame), std::move(done)); });
 }
 
 // For requests that this node makes up itself, so that they can always be encoded.

@@ -41,7 +41,6 @@ std::string_view transport::cluster_id() const { return sim::cluster_id; }
 void transport::begin_batch(now_t now) {
   running_transport = this;
   links_.set_now(now);
-  links_.take_turns();
 }
 
 bool transport::end_batch() {

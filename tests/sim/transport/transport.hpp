@@ -28,6 +28,7 @@ class transport final : net::request_handler {
   // Precedes every request, so that checkers and injected bugs see its address.
   void before_send(const broker::peer_address& to, broker::peer_lane lane);
   void begin_batch(now_t now);
+  void take_turns() { links_.take_turns(); }
   // Returns whether work is left for another batch.
   bool end_batch();
   void run_timers(time_point now) { timers_.run_due(now); }

@@ -1,0 +1,62 @@
+// The status that each shard publishes, so that other shards can read it without waking the shard or waiting for it.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <vector>
+
+#include "jackdaw/base/ids.hpp"
+#include "jackdaw/base/time.hpp"
+
+namespace jackdaw::broker {
+
+// State that needs periodic work (node/housekeeping.hpp).
+struct alignas(std::uint64_t) periodic_needs {
+  bool open_logs = false;
+  bool retention = false;
+  bool recovery_points = false;
+  bool high_watermarks = false;
+  bool telemetry = false;
+};
+
+// One per node. Thread-safe; each shard writes only its own status.
+class shard_monitor {
+ public:
+  static constexpr duration stalled_after = std::chrono::seconds(1);
+
+  explicit shard_monitor(std::uint32_t shards) : shards_(shards) {}
+
+  void set_busy(shard_id id, time_point since) noexcept { shards_[id.value()].busy_since.store(since, relaxed); }
+  void set_idle(shard_id id, periodic_needs current) noexcept {
+    shards_[id.value()].needs.store(current, relaxed);
+    set_busy(id, time_point::max());
+  }
+
+  // The start of the shard's current batch of events, or time_point::max().
+  time_point busy_since(shard_id id) const noexcept { return shards_[id.value()].busy_since.load(relaxed); }
+  bool is_stalled(shard_id id, time_point now) const noexcept { return busy_since(id) <= now - stalled_after; }
+  periodic_needs needs(shard_id id) const noexcept { return shards_[id.value()].needs.load(relaxed); }
+
+  // When shard 0 last ran without a reason to hold client requests (node/process_pause.hpp).
+  void set_last_serving(now_t now) noexcept {
+    serving_steady_.store(now.steady);
+    serving_wall_ms_.store(now.wall.value);
+  }
+  now_t last_serving() const noexcept { return {serving_steady_.load(), timestamp_ms{serving_wall_ms_.load()}}; }
+
+ private:
+  static constexpr auto relaxed = std::memory_order_relaxed;
+
+  // A cache line each, because every batch writes to it.
+  struct alignas(64) status {
+    std::atomic<time_point> busy_since{time_point::max()};
+    std::atomic<periodic_needs> needs{periodic_needs{.retention = true}};
+  };
+
+  std::vector<status> shards_;
+  alignas(64) std::atomic<time_point> serving_steady_{time_point{}};
+  std::atomic<std::int64_t> serving_wall_ms_{0};
+};
+
+}  // namespace jackdaw::broker
