@@ -115,7 +115,7 @@ task<> find_offset(shard_state& owner, offset_question* q) {
     case earliest_pending_upload: co_return;  // nothing is in remote storage: "unknown", as Kafka answers without tiers
     default: break;
   }
-  co_await search_by_time(owner, p, q);
+  if (!p->is_placeholder) co_await search_by_time(owner, p, q);
 }
 
 distinct_questions<offset_question> offset_questions(const request& r, const list_offsets_request& asked) {

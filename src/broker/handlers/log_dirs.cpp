@@ -56,7 +56,8 @@ task<> measure_size(shard_state& owner, size_question* q) {
     q->outlook = co_await encoded_outlook(owner, held);
     co_return;
   }
-  if (const auto* open = owner.partitions.find_open({q->topic_id, q->partition})) co_return note_size(owner, *open, *q);
+  if (const auto* open = owner.partitions.find_readable({q->topic_id, q->partition}))
+    co_return note_size(owner, *open, *q);
   const log::topic_partition name{std::string(q->topic), q->partition};
   const auto directory = owner.partitions.found_in(name);
   if (!directory) {

@@ -26,6 +26,7 @@ void for_each_compacted(partition_table& table, const metadata::image& image, F 
     });
   }
   for (const auto& [id, topic] : image.topics()) {
+    if (topic->allocated_count() == 0) continue;
     for (std::int32_t i = 0; i < topic->partition_count(); ++i) {
       auto* p = table.find({id, partition_id{i}});
       if (p != nullptr && !is_compacted(*p)) break;

@@ -53,6 +53,7 @@ class partition_appends {
   void go_on_behind(const verified_batch& first);
   // False: the item is refused, or the coordinator must be asked first.
   bool may_be_appended(hosted_partition& p, append_item& item, const append_job& job);
+  bool overtakes_retry(const hosted_partition& p, const append_item& item) const;
   void append_one(hosted_partition& p, append_item& item, const append_job& job);
   void log_failed_write(hosted_partition& p, const std::string& why);
   void hold(hosted_partition& p, append_item& item, log::append_options how);

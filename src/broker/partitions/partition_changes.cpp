@@ -26,25 +26,15 @@ void partition_changes::apply(const metadata::delta& change) {
     const auto* topic = change.before->find_topic(t.id);
     if (topic == nullptr) continue;
     configs_.forget(t.id);
-    for (std::int32_t i = 0; i < topic->partition_count(); ++i) {
-      const partition_key key{t.id, partition_id{i}};
-      const log::topic_partition name{topic->name(), key.partition};
-      if (shard_.owner_of(key.topic_id, key.partition) == shard_.id())
-        remove(key, name, {error_code::unknown_topic_or_partition, "the topic was deleted"});
-      // This shard may own the partition of a new topic of that name, whichever shard owned the old one.
-      opener_.forget_directory(name);
-    }
+    remove_topic(*topic);
     table_.activity().topics.forget(t.id);
   }
   apply_settings(change);
-  for (const auto& [topic_id, partition] : change.partitions) {
-    if (shard_.owner_of(topic_id, partition) != shard_.id()) continue;
-    count_election({topic_id, partition}, change);
-    follow({topic_id, partition}, change);
-  }
+  apply_partitions(change);
   if (!change.brokers.empty()) roles_.brokers_changed();
   if (is_registered_anew(change, shard_.node_id())) opener_.open_followed();
   opener_.begin_making();
+  opener_.allocations().image_changed();
   discard_all(std::exchange(unwanted_, {}));
   std::vector<uuid> gone;
   for (const auto& t : change.deleted_topics) {
@@ -53,18 +43,60 @@ void partition_changes::apply(const metadata::delta& change) {
   if (!gone.empty()) events_.topics_left(std::move(gone));
 }
 
-// Only the active controller's node counts elections, so that the cluster counts each once.
-void partition_changes::count_election(const partition_key& key, const metadata::delta& change) {
-  const auto* after = change.after->find_partition(key.topic_id, key.partition);
-  const auto* before = change.before->find_partition(key.topic_id, key.partition);
-  const bool is_unclean = after != nullptr && after->leader_recovering &&
-                          (before == nullptr || before->leader_epoch != after->leader_epoch);
-  if (!shard_.controller.is_here) return;
+void partition_changes::remove_topic(const metadata::topic& topic) {
+  const auto& unexpected = shard_.storage().unexpected_logs();
+  for (std::int32_t i = 0; i < topic.partition_count(); ++i) {
+    const partition_key key{topic.id(), partition_id{i}};
+    if (topic.partition(key.partition).is_unallocated && !unexpected.contains({key.topic_id, key.partition})) {
+      opener_.wake_unopened(key);
+      continue;
+    }
+    const log::topic_partition name{topic.name(), key.partition};
+    if (shard_.owner_of(key.topic_id, key.partition) == shard_.id())
+      remove(key, name, {error_code::unknown_topic_or_partition, "the topic was deleted"});
+    // This shard may own the partition of a new topic of that name, whichever shard owned the old one.
+    opener_.forget_directory(name);
+  }
+  opener_.forget_preferences(topic.name());
+}
+
+void partition_changes::apply_partitions(const metadata::delta& change) {
+  const auto& unexpected = shard_.storage().unexpected_logs();
+  // Only the active controller's node counts elections, so that the cluster counts each once.
+  const bool counts = shard_.controller.is_here;
+  const bool needs_all = counts || table_.has_unopened_watchers() || !unexpected.empty();
+  const metadata::topic* topic = nullptr;
+  const metadata::topic* old_topic = nullptr;
+  for (const auto& [topic_id, partition] : needs_all ? change.partitions : change.allocated_partitions) {
+    if (shard_.owner_of(topic_id, partition) != shard_.id()) continue;
+    if (topic == nullptr || topic->id() != topic_id) {
+      topic = change.after->find_topic(topic_id);
+      old_topic = change.before->find_topic(topic_id);
+    }
+    if (topic == nullptr || !topic->has(partition)) continue;
+    const partition_key key{topic_id, partition};
+    const auto& state = topic->partition(partition);
+    const auto& before = old_topic != nullptr && old_topic->has(partition) ? old_topic->partition(partition) : state;
+    if (counts) count_election(before, state);
+    if (before.leader_epoch != state.leader_epoch) opener_.wake_unopened(key);
+    const bool is_unexpected = before.is_unallocated && unexpected.contains({topic_id, partition});
+    if (is_unexpected && !state.replicas.contains(shard_.node_id())) {
+      // The controller moved the partition without knowing of these records. The next start quarantines them.
+      close(key, {error_code::not_leader_or_follower, "this broker no longer has a replica of this partition"});
+    } else if (is_unexpected || !state.is_unallocated) {
+      follow(key, change);
+    }
+  }
+}
+
+void partition_changes::count_election(const metadata::partition_state& before,
+                                       const metadata::partition_state& after) {
   auto& counted = table_.activity().changes;
-  if (is_unclean) counted.add<metrics::metric::unclean_elections>();
-  if (after == nullptr || before == nullptr || after->leader == before->leader || after->leader.value() < 0) return;
+  if (after.leader_recovering && before.leader_epoch != after.leader_epoch)
+    counted.add<metrics::metric::unclean_elections>();
+  if (after.leader == before.leader || after.leader.value() < 0) return;
   counted.add<metrics::metric::leader_changes>();
-  const auto* replaced = change.after->find_broker(before->leader);
+  const auto* replaced = shard_.image->find_broker(before.leader);
   if (replaced == nullptr || (replaced->fenced && !replaced->shutting_down)) counted.add<metrics::metric::failovers>();
 }
 
@@ -108,6 +140,7 @@ void partition_changes::follow(const partition_key& key, const metadata::delta& 
 
 void partition_changes::remove(const partition_key& key, const log::topic_partition& name,
                                const partition_problem& why) {
+  opener_.wake_unopened(key);
   if (auto waiting = opener_.let_in(key)) {
     for (auto& then : *waiting) then(why);
   }
@@ -204,7 +237,7 @@ void partition_changes::topics_left(const std::vector<uuid>& topics) {
   for (const auto& id : topics) {
     const auto name = taken_.topic_left(id);
     const auto* topic = name ? shard_.image->find_topic(*name) : nullptr;
-    for (std::int32_t i = 0; topic != nullptr && i < topic->partition_count(); ++i)
+    for (std::int32_t i = 0; topic != nullptr && topic->allocated_count() > 0 && i < topic->partition_count(); ++i)
       make_if_held_back({*name, partition_id{i}});
   }
   opener_.begin_making();

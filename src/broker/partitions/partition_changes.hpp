@@ -55,7 +55,10 @@ class partition_changes {
 
  private:
   void apply_settings(const metadata::delta& change);
-  void count_election(const partition_key& key, const metadata::delta& change);
+  void remove_topic(const metadata::topic& topic);
+  void apply_partitions(const metadata::delta& change);
+  void count_election(const metadata::partition_state& before, const metadata::partition_state& after);
+
   void follow(const partition_key& key, const metadata::delta& change);
   void remove(const partition_key& key, const log::topic_partition& name, const partition_problem& why);
   awaited_leases close(const partition_key& key, const partition_problem& why);

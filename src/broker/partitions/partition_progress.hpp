@@ -43,12 +43,13 @@ class partition_progress {
   // ---- fetches that wait
   void watch(read_job& job);
   // The same for the job's session and one partition, until the session heard of as many bytes as its fetches wait for.
-  void watch(hosted_partition& p, const read_item& item, const read_job& job);
+  void watch(const read_item& item, const read_job& job);
   void unwatch(fetch_key key);
   // The session has forgotten this partition.
   void unwatch(fetch_key session, const partition_key& key);
   // Ends the wait of the partition's watchers: they learn of its new state when they read again.
-  void wake_watchers(hosted_partition& p);
+  void wake_watchers(hosted_partition& p) { wake_watchers(p.key(), p.watchers); }
+  void wake_watchers(const partition_key& key, partition_table::watcher_list& watchers);
   // Ends the wait of one fetch, which then reads again.
   void wake(fetch_key fetch) { to_wake_[fetch].bytes = INT32_MAX; }
   // After a batch of events: tells the watchers which data came.

@@ -9,6 +9,7 @@
 //   lost_replicas      in failed directories, or damaged: other brokers lead
 //   unwritable_logs    whose disk refuses writes; when it takes them again
 //   partition_opener   how a log comes to be open             by need, in the background, or new
+//   partition_allocations  the first appends to unallocated partitions, which wait for the controller
 //   partition_appends  Produce                                validates, appends, asks for syncs
 //   flush_rounds       syncs, several of a disk beside each other; repairs
 //   partition_progress high watermarks that rise: appends are acknowledged, fetches told, checkpoints
@@ -61,11 +62,17 @@ class partition_store {
   void unwatch(fetch_key session, const partition_key& key) { progress_.unwatch(session, key); }
   // Since the start, how many partitions fetches have looked at.
   std::uint64_t looked_at() const noexcept { return reads_.looked_at(); }
-  // partition_opener says when `then` is called.
-  void with_open(const partition_key& key, opened_function then) { opener_.with_led(key, std::move(then)); }
+  // partition_opener says when `then` is called. Neither allocates a partition: `then` may get a placeholder.
+  void with_open(const partition_key& key, opened_function then);
   void with_held(const partition_key& key, opened_function then) { opener_.with_held(key, std::move(then)); }
   // Null unless the partition's log is open, whether this broker leads it or not.
   hosted_partition* find_open(const partition_key& key) const noexcept { return table_.find(key); }
+  // The same, or the placeholder of an unallocated partition, which is valid until the next call.
+  hosted_partition* find_readable(const partition_key& key) {
+    auto* p = table_.find(key);
+    return p != nullptr ? p : opener_.placeholder(key);
+  }
+  bool leads(const partition_key& key, leader_epoch epoch) const { return opener_.leads(key, epoch); }
   const partition_activity& activity() const noexcept { return table_.activity(); }
   // Fetches of this shard's followers to the leader that they ask least; nothing if they ask none.
   std::optional<double> least_fetches_per_second(time_point now) { return steps_.least_requests_per_second(now); }
