@@ -80,7 +80,7 @@ foreach(shape combined apart)
     --scenario recreated --scenario recreated-alone --scenario recreated-compacted --scenario directories
     --scenario retention --scenario snapshots --scenario moved-back --scenario transactions-compacted --scenario differences --scenario rights
     --scenario schemas --scenario limits
-    --scenario lost-disks --scenario metadata-disks --scenario unmounted --scenario identities --scenario last-copies --scenario lost-votes
+    --scenario lost-disks --scenario first-writes --scenario metadata-disks --scenario unmounted --scenario identities --scenario last-copies --scenario lost-votes
     --scenario moves --scenario moves-taken-back --scenario unregistered --scenario timestamps
     --scenario short-cuts --scenario failovers --scenario firewall --scenario dns-outage --scenario addresses --scenario wide-area
     --scenario quorum-loss --scenario balancing)

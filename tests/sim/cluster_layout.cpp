@@ -49,6 +49,7 @@ cluster_layout draw_layout(const scenario& s, std::uint64_t seed) {
   cluster_layout out;
   out.shape = s.shape == cluster_shape::any ? shapes[drawn] : s.shape;
   out.brokers = s.nodes;
+  out.has_lazy_partitions = random.one_in(2);
   out.lone_controllers = out.shape == cluster_shape::combined ? 0 : controllers_beside(s.nodes);
   // Voters that settings name are always controllers: such a cluster can't change its shape.
   out.has_static_voters = has_static_voters && out.shape != cluster_shape::mixed;

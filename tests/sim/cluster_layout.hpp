@@ -34,6 +34,8 @@ struct cluster_layout {
   // controller.quorum.voters names the voters. Otherwise the first ones are formatted with each other, and
   // controller.quorum.bootstrap.servers tells where to look for them.
   bool has_static_voters = true;
+  // New partitions are unallocated until their first write.
+  bool has_lazy_partitions = false;
 
   int size() const noexcept { return brokers + lone_controllers; }
   node_roles first_roles(broker_id id) const;

@@ -74,6 +74,7 @@ std::vector<std::string> sim_node::own_settings() const {
   if (roles_.is_broker) listeners.push_back(fmt::format("PLAINTEXT://:{}", client_port));
   if (roles_.is_controller) listeners.push_back(fmt::format("CONTROLLER://:{}", quorum_port));
   std::vector<std::string> out;
+  if (world_.layout.has_lazy_partitions) out.emplace_back("jackdaw.lazy.partitions.threshold=0");
   if (const auto& own = disks_.metadata_directory(); !own.empty()) out.push_back("metadata.log.dir=" + own);
   out.insert(out.end(),
              {fmt::format("log.dirs={}", fmt::join(disks_.log_directories(), ",")),

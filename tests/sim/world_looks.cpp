@@ -103,6 +103,7 @@ bool world::is_held_without(const sim_node& n) {
       const bool has_other = std::any_of(isr.begin(), isr.end(), [&](broker_id id) {
         auto& other = node(id);
         if (&other == &n || !other.is_serving()) return false;
+        if (t->partition(partition_id{p}).is_unallocated) return true;
         const auto path = other.path_of(known.name, p);
         return !path.empty() && !other.disks().is_on_dead_disk(path);
       });

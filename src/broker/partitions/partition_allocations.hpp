@@ -21,6 +21,7 @@ class partition_allocations {
 
   partition_allocations(shard_context& shard, partition_roles& roles, resume_function resume);
 
+  bool is_empty() const noexcept { return waiting_.empty(); }
   bool contains(const partition_key& key) const { return waiting_.contains(key); }
   // Requests the allocation of a partition that this broker leads. After a timeout, `then` gets a retriable error.
   void wait(const partition_key& key, opened_function then);

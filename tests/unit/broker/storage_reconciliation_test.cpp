@@ -11,7 +11,8 @@ using ::testing::ElementsAre;
 class reconciled_storage : public storage_test {
  protected:
   reconciled_storage() { config.log_dirs = {"/data"}, config.metadata_log_dir = "/data"; }
-  static metadata::image_ptr image_with(const std::vector<std::pair<std::string, uuid>>& topics, broker_id replica) {
+  static metadata::image_ptr image_with(const std::vector<std::pair<std::string, uuid>>& topics, broker_id replica,
+                                        bool is_unallocated = false) {
     metadata::image_builder builder(metadata::image::empty());
     for (const auto& [name, id] : topics) {
       EXPECT_TRUE(builder.apply(metadata::topic_created{name, id}));
@@ -20,6 +21,7 @@ class reconciled_storage : public storage_test {
       p.partition = partition_id{0};
       p.state.replicas = p.state.isr = metadata::broker_list{replica};
       p.state.leader = replica;
+      p.state.is_unallocated = is_unallocated;
       EXPECT_TRUE(builder.apply(p));
     }
     return builder.finish({raft_index{1}, raft_term{1}}).after;
@@ -63,6 +65,20 @@ TEST_F(reconciled_storage, a_log_that_the_state_does_not_know_is_set_aside_and_c
   EXPECT_TRUE(s->remove_orphans_before({1000}, {1001}).empty());
   EXPECT_EQ(s->remove_orphans_before({1001}, {1002}).size(), 1u);
   EXPECT_THAT(partitions(), ElementsAre("t-0"));
+}
+
+TEST_F(reconciled_storage, quarantines_the_log_of_an_unallocated_partition_that_was_reassigned) {
+  make("t-0", topic);
+  reconcile(*open(), *image_with({{"t", topic}}, broker_id{2}, true));
+  EXPECT_THAT(partitions(), ElementsAre("t-0.quorum-recovery.1000-orphan"));
+}
+
+TEST_F(reconciled_storage, the_log_of_an_earlier_topic_does_not_claim_an_unallocated_partition) {
+  make("t-0", other);
+  const auto s = open();
+  reconcile(*s, *image_with({{"t", topic}}, broker_id{1}, true));
+  EXPECT_THAT(partitions(), ElementsAre("t-0.unknown-topic.1000-orphan"));
+  EXPECT_TRUE(s->unexpected_logs().empty());
 }
 
 // The machine had no clock when it began.
