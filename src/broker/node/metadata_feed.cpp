@@ -9,45 +9,48 @@ namespace jackdaw::broker {
 
 std::vector<shard_id> metadata_feed::append(const update& next, const shard_set& affected, const shard_set& stalled) {
   std::vector<shard_id> to_wake;
-  const std::scoped_lock lock(mutex_);
-  if (next.change) newest_ = next.change->after;
+  const auto shared = contents_.lock();
+  if (next.change) shared->newest = next.change->after;
   // Before is_waiting is read: either this thread sees that flag, or the reader sees the new version.
   ++version_;
   for (std::uint32_t i = 0; i < readers_.size(); ++i) {
     const shard_id id{i};
-    auto& r = readers_[i];
-    r.updates.push_back(next);
-    const bool needs_wake = affected.contains(id) || r.is_waiting || r.updates.size() >= wake_backlog;
-    if (needs_wake && !std::exchange(r.is_woken, true)) to_wake.push_back(id);
-    if (r.skipped || (r.updates.size() >= coalesce_backlog && r.may_coalesce && stalled.contains(id))) coalesce(r);
+    const auto& r = readers_[i];
+    auto& q = shared->queues[i];
+    q.updates.push_back(next);
+    const bool needs_wake = affected.contains(id) || r.is_waiting || q.updates.size() >= wake_backlog;
+    if (needs_wake && !std::exchange(q.is_woken, true)) to_wake.push_back(id);
+    if (q.skipped || (q.updates.size() >= coalesce_backlog && r.may_coalesce && stalled.contains(id))) coalesce(q);
   }
   return to_wake;
 }
 
 void metadata_feed::advance(std::shared_ptr<const metadata::delta> change) {
-  const std::scoped_lock lock(mutex_);
-  newest_ = change->after;
-  readers_.front().updates.push_back({std::move(change)});
+  const auto shared = contents_.lock();
+  shared->newest = change->after;
+  shared->queues.front().updates.push_back({std::move(change)});
   ++version_;
 }
 
 std::vector<shard_id> metadata_feed::wake_lagging() {
   std::vector<shard_id> to_wake;
-  const std::scoped_lock lock(mutex_);
+  const auto shared = contents_.lock();
   for (std::uint32_t i = 0; i < readers_.size(); ++i) {
-    if (!readers_[i].updates.empty() && !std::exchange(readers_[i].is_woken, true)) to_wake.emplace_back(i);
+    if (!shared->queues[i].updates.empty() && !std::exchange(shared->queues[i].is_woken, true)) to_wake.emplace_back(i);
   }
   return to_wake;
 }
 
 metadata_feed::backlog metadata_feed::read(shard_id id, const metadata::image_ptr& current) {
-  auto& r = readers_[id.value()];
-  std::unique_lock lock(mutex_);
-  backlog unread{std::exchange(r.updates, {}), newest_};
-  const auto skipped = std::move(r.skipped);
-  r.version = version_;
-  r.is_woken = false;
-  lock.unlock();
+  backlog unread;
+  std::unique_ptr<gap> skipped;
+  {
+    const auto shared = contents_.lock();
+    auto taken = std::exchange(shared->queues[id.value()], {});
+    unread = {std::move(taken.updates), shared->newest};
+    skipped = std::move(taken.skipped);
+    readers_[id.value()].version = version_;
+  }
   if (skipped) unread.updates = bridge(std::move(*skipped), current, unread.image);
   return unread;
 }
@@ -57,10 +60,10 @@ void metadata_feed::set_waiting(shard_id id, bool is_waiting) noexcept {
   if (flag != is_waiting) flag = is_waiting;
 }
 
-void metadata_feed::coalesce(reader& r) {
-  if (!r.skipped) r.skipped = std::make_unique<gap>();
-  auto& [deleted, released] = *r.skipped;
-  for (const auto& u : std::exchange(r.updates, {})) {
+void metadata_feed::coalesce(queue& q) {
+  if (!q.skipped) q.skipped = std::make_unique<gap>();
+  auto& [deleted, released] = *q.skipped;
+  for (const auto& u : std::exchange(q.updates, {})) {
     if (u.change) deleted.insert(u.change->deleted_topics.begin(), u.change->deleted_topics.end());
     released.insert(released.end(), u.released_topics.begin(), u.released_topics.end());
   }

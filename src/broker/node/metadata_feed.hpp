@@ -6,10 +6,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <set>
 #include <vector>
 
+#include "jackdaw/base/guarded.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 
 namespace jackdaw::broker {
@@ -35,7 +35,7 @@ class metadata_feed {
     metadata::image_ptr image;
   };
 
-  explicit metadata_feed(std::uint32_t shards) : readers_(shards) {}
+  explicit metadata_feed(std::uint32_t shards) : readers_(shards) { contents_.lock()->queues.resize(shards); }
 
   // ---- shard 0
   // Returns the shards to wake: those that are `affected`, have waiting requests or a long backlog, and haven't been
@@ -65,18 +65,24 @@ class metadata_feed {
     std::uint64_t version = 0;  // only the reader's thread uses it
     std::atomic<bool> is_waiting = false;
     std::atomic<bool> may_coalesce = false;
+  };
+  struct queue {
     bool is_woken = false;
     std::vector<update> updates;
     std::unique_ptr<gap> skipped;  // if set, `updates` is empty
   };
 
-  static void coalesce(reader& r);
+  struct contents {
+    std::vector<queue> queues;
+    metadata::image_ptr newest = metadata::image::empty();
+  };
+
+  static void coalesce(queue& q);
   static std::vector<update> bridge(gap skipped, const metadata::image_ptr& from, const metadata::image_ptr& to);
 
   std::atomic<std::uint64_t> version_ = 0;
   std::vector<reader> readers_;
-  alignas(64) std::mutex mutex_;
-  metadata::image_ptr newest_ = metadata::image::empty();
+  alignas(64) guarded<contents> contents_;
 };
 
 }  // namespace jackdaw::broker

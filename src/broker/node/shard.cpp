@@ -122,9 +122,7 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
     r->refuse_with(protocol::error_code::illegal_sasl_state);
     return entry->handle(std::move(r));
   }
-  // Envelope's handler does this itself.
-  const bool is_relayed = r->client_id() == relay_client_id && entry->key != protocol::api_key::envelope;
-  if (is_relayed && why_no_node(*state_, *c, now.steady).empty()) r->let_others_pass();
+
   state_->work.begins(api->name, r->begun());
   dispatch(std::move(r), *entry);
   if (is_timed) state_->quotas.end_request();

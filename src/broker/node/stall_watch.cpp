@@ -2,35 +2,75 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 
-#include "context/waits.hpp"
+#include "entry/own_epoch.hpp"
+#include "entry/own_requests.hpp"
+#include "jackdaw/metadata/older_programs.hpp"
+#include "jackdaw/metadata/partition_visits.hpp"
+#include "metadata_feed.hpp"
 
 namespace jackdaw::broker {
+namespace {
 
-task<> watch_for_stalls(shard_context& control_shard, duration interval) {
-  constexpr duration repeated_every = std::chrono::minutes(1);
-  std::map<shard_id, time_point> next_warning;
+constexpr std::size_t stalled_replicas_per_request = 10'000;
+constexpr duration stall_logged_every = std::chrono::minutes(1);
+
+// Reports the replicas as unwritable. A shard that resumes sees that in the metadata and reports them as usable
+// (partitions/lost_replicas.hpp). replica_reports would retry until it saw the change, and could undo that repeatedly.
+task<> report_stalled_replicas(shard_state& shard, shard_set stalled) {
+  if (!shard.is_in_service || !metadata::all_know_directories(*shard.image)) co_return;
+  protocol::assign_replicas_to_dirs_request request;
+  request.broker_id = shard.node_id();
+  request.broker_epoch = epoch_of_this_process(shard);
+  auto& directory = request.directories.emplace_back();
+  directory.id = metadata::read_only_directory;
+  std::size_t count = 0;
+  visit_allocated_partitions(*shard.image, [&](const metadata::topic& topic, partition_id index, const auto& state) {
+    if (count == stalled_replicas_per_request || !stalled.contains(shard.owner_of(topic.id(), index))) return;
+    if (!state.isr.contains(shard.node_id()) || !shard.partitions.has_other_in_sync(state)) return;
+    auto& topics = directory.topics;
+    if (topics.empty() || topics.back().topic_id != topic.id()) topics.emplace_back().topic_id = topic.id();
+    topics.back().partitions.emplace_back().partition_index = index;
+    ++count;
+  });
+  if (count == 0) co_return;
+  co_await wait_for([&](resumer<> done) {
+    ask_here(shard, {}, 0, protocol::message_ref::of(request),
+             [resume = std::move(done)](bytes_view) mutable { resume(); });
+  });
+}
+
+}  // namespace
+
+task<> watch_for_stalls(shard_state& control_shard, duration interval) {
+  std::map<shard_id, time_point> next_logged;
   for (;;) {
     co_await pause(control_shard, interval);
     const auto now = control_shard.now.steady;
+    shard_set timed_out;
     for (std::uint32_t i = 1; i < control_shard.shard_count(); ++i) {
       const shard_id id{i};
-      const auto since = control_shard.monitor().busy_since(id);
-      if (since > now - shard_monitor::stalled_after) {
-        next_warning.erase(id);
+      const auto stalled_for = now - std::min(now, control_shard.monitor().busy_since(id));
+      if (stalled_for < shard_monitor::stalled_after) {
+        next_logged.erase(id);
         continue;
       }
-      // The first observation isn't logged: the whole process may have been paused.
-      const auto [entry, is_first] = next_warning.try_emplace(id, now);
-      if (is_first || now < entry->second) continue;
-      entry->second = now + repeated_every;
+      // The first observation is ignored, because the whole process may have been paused.
+      const auto [entry, is_first] = next_logged.try_emplace(id, now);
+      if (is_first) continue;
+      if (stalled_for >= duration_of_ms(control_shard.config().broker_session_timeout_ms)) timed_out.insert(id);
+      if (now < entry->second) continue;
+      entry->second = now + stall_logged_every;
       control_shard.log(log_level::error,
                         fmt::format("Shard is not responding (shard={} duration_ms={}): its partitions and connections "
-                                    "are blocked. Check the data disks. Stop this node to move its leaderships",
-                                    i, (now - since) / std::chrono::milliseconds(1)));
+                                    "are blocked. Other in-sync replicas take over after broker.session.timeout.ms. "
+                                    "Check the data disks",
+                                    i, stalled_for / std::chrono::milliseconds(1)));
     }
+    if (!timed_out.empty()) co_await report_stalled_replicas(control_shard, std::move(timed_out));
   }
 }
 

@@ -1,11 +1,12 @@
-// Logs shards that are stalled. A stalled shard cannot report that itself until it resumes.
+// Acts for stalled shards, which can neither log nor resign. Shard 0 keeps the broker's session alive, so the
+// controller would otherwise leave their partitions on a disk that hangs.
 #pragma once
 
-#include "context/shard_context.hpp"
+#include "entry/shard_state.hpp"
 
 namespace jackdaw::broker {
 
 // Runs on shard 0 until it is cancelled.
-task<> watch_for_stalls(shard_context& control_shard, duration interval);
+task<> watch_for_stalls(shard_state& control_shard, duration interval);
 
 }  // namespace jackdaw::broker

@@ -62,8 +62,9 @@ class lost_replicas {
   // The cluster's state says something new of a partition, or its log can be used again.
   void follow(hosted_partition& p, const metadata::partition_state& state);
 
- private:
   bool is_anybody_else_in_sync(const metadata::partition_state& state) const;
+
+ private:
   bool give_up(const partition_key& key);
   uuid named_by(const metadata::partition_state& state) const;
   bool has_its_directory(const partition_key& key, const metadata::partition_state& state) const;

@@ -103,6 +103,7 @@ class partition_store {
     changes_.apply(change);
     deletions_.look_at_all();
   }
+  bool has_other_in_sync(const metadata::partition_state& state) const { return lost_.is_anybody_else_in_sync(state); }
   // As partition_changes has it.
   void topics_left(const std::vector<uuid>& topics) { changes_.topics_left(topics); }
   // The broker's dynamic settings changed; called before the change that brings them is applied.
