@@ -11,6 +11,7 @@
 #include "batch_loop.hpp"
 #include "byte_stream.hpp"
 #include "jackdaw/net/outlets.hpp"
+#include "loop_pool.hpp"
 
 namespace jackdaw::net::loop_support {
 
@@ -41,7 +42,7 @@ class recording_watcher final : public stream_watcher {
 
 class connected {
  public:
-  explicit connected(poller& sockets) {
+  explicit connected(socket_set& sockets) {
     int fds[2];
     EXPECT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, fds), 0);
     int error = 0;

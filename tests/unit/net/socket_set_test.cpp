@@ -1,5 +1,5 @@
 // Waits for sockets, and the plain stream.
-#include "poller.hpp"
+#include "socket_set.hpp"
 
 #include <cerrno>
 
@@ -8,16 +8,24 @@
 namespace jackdaw::net::loop_support {
 namespace {
 
+struct polled_context {
+  boost::asio::io_context context;
+  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{context.get_executor()};
+};
+
+struct polled_sockets : polled_context, socket_set {
+  polled_sockets() : socket_set([] {}) { use(context); }
+};
+
 // Whether there was an event.
-bool look_once(poller& sockets) {
-  poller::events found;
-  sockets.look(found, false);
-  sockets.tell_watchers(found);
-  return found.has_sockets();
+bool look_once(polled_sockets& sockets) {
+  const bool has_event = sockets.context.poll() != 0;
+  sockets.notify_watchers();
+  return has_event;
 }
 
 TEST(plain_stream, tells_bytes_nothing_the_end_and_a_break_apart) {
-  poller sockets;
+  polled_sockets sockets;
   connected c(sockets);
   std::byte room[16];
   EXPECT_EQ(c.stream->read(room).what, io_result::state::full);
@@ -34,7 +42,7 @@ TEST(plain_stream, tells_bytes_nothing_the_end_and_a_break_apart) {
 }
 
 TEST(plain_stream, a_full_one_is_writable_once_the_peer_has_read) {
-  poller sockets;
+  polled_sockets sockets;
   connected c(sockets);
   recording_watcher heard;
   std::string block(64 * 1024, 'x');
@@ -53,17 +61,39 @@ TEST(plain_stream, a_full_one_is_writable_once_the_peer_has_read) {
   EXPECT_EQ(heard.heard, "w");
 }
 
-TEST(poller, counts_the_sockets_that_are_open) {
-  poller sockets;
-  connected first(sockets);
-  connected second(sockets);
-  EXPECT_EQ(sockets.socket_count(), 2U);
-  first.stream.reset();
-  EXPECT_EQ(sockets.socket_count(), 1U);
+TEST(socket_set, a_socket_moves_with_all_its_waits_at_its_next_wait) {
+  polled_context next;
+  polled_sockets sockets;
+  connected c(sockets);
+  recording_watcher heard;
+  c.stream->wait(readiness::broken, heard);
+  c.stream->wait(readiness::readable, heard);
+  sockets.use(next.context);
+  c.say("x");
+  look_once(sockets);
+  EXPECT_EQ(heard.heard, "r");
+  c.stream->wait(readiness::readable, heard);
+  c.peer.reset();
+  look_once(sockets);
+  EXPECT_EQ(heard.heard, "r");
+  next.context.poll();
+  sockets.notify_watchers();
+  EXPECT_TRUE(heard.heard == "rrb" || heard.heard == "rbr") << heard.heard;
 }
 
-TEST(poller, two_waits_of_one_kind_are_one) {
-  poller sockets;
+TEST(socket_set, a_completed_write_wait_causes_no_further_events) {
+  polled_sockets sockets;
+  connected c(sockets);
+  recording_watcher heard;
+  c.stream->wait(readiness::writable, heard);
+  look_once(sockets);
+  c.stream->wait(readiness::readable, heard);
+  EXPECT_FALSE(look_once(sockets));
+  EXPECT_EQ(heard.heard, "w");
+}
+
+TEST(socket_set, two_waits_of_one_kind_are_one) {
+  polled_sockets sockets;
   connected c(sockets);
   recording_watcher heard;
   c.stream->wait(readiness::readable, heard);
@@ -74,8 +104,8 @@ TEST(poller, two_waits_of_one_kind_are_one) {
   EXPECT_EQ(heard.heard, "r");
 }
 
-TEST(poller, bytes_that_came_before_the_wait_end_it) {
-  poller sockets;
+TEST(socket_set, bytes_that_came_before_the_wait_end_it) {
+  polled_sockets sockets;
   connected c(sockets);
   recording_watcher heard;
   c.say("early");
@@ -89,8 +119,8 @@ TEST(poller, bytes_that_came_before_the_wait_end_it) {
   EXPECT_EQ(heard.heard, "rr") << "nobody has read them";
 }
 
-TEST(poller, an_end_that_came_with_the_last_bytes_ends_the_next_wait) {
-  poller sockets;
+TEST(socket_set, an_end_that_came_with_the_last_bytes_ends_the_next_wait) {
+  polled_sockets sockets;
   connected c(sockets);
   recording_watcher heard;
   c.stream->wait(readiness::readable, heard);
@@ -105,9 +135,9 @@ TEST(poller, an_end_that_came_with_the_last_bytes_ends_the_next_wait) {
 }
 
 // Or the shard would spin for each connection that it has stopped reading.
-TEST(poller, what_nobody_waits_for_is_soon_reported_no_more) {
+TEST(socket_set, what_nobody_waits_for_is_soon_reported_no_more) {
   for (const bool is_broken : {false, true}) {
-    poller sockets;
+    polled_sockets sockets;
     connected c(sockets);
     recording_watcher heard;
     c.stream->wait(readiness::writable, heard);
@@ -121,8 +151,8 @@ TEST(poller, what_nobody_waits_for_is_soon_reported_no_more) {
   }
 }
 
-TEST(poller, a_wait_for_a_break_is_not_ended_by_bytes) {
-  poller sockets;
+TEST(socket_set, a_wait_for_a_break_is_not_ended_by_bytes) {
+  polled_sockets sockets;
   connected c(sockets);
   recording_watcher heard;
   c.stream->wait(readiness::broken, heard);
@@ -135,24 +165,22 @@ TEST(poller, a_wait_for_a_break_is_not_ended_by_bytes) {
   EXPECT_EQ(heard.heard, "b");
 }
 
-TEST(poller, the_event_of_a_closed_socket_does_not_reach_its_successor) {
-  poller sockets;
+TEST(socket_set, the_event_of_a_closed_socket_does_not_reach_its_successor) {
+  polled_sockets sockets;
   recording_watcher heard;
   connected first(sockets);
   first.stream->wait(readiness::broken, heard);
   first.peer.reset();
-  poller::events found;
-  sockets.look(found, false);
-  ASSERT_TRUE(found.has_sockets());
+  ASSERT_NE(sockets.context.poll(), 0U);
   first.stream.reset();
   connected second(sockets);
   second.stream->wait(readiness::broken, heard);
-  sockets.tell_watchers(found);
+  sockets.notify_watchers();
   EXPECT_EQ(heard.heard, "");
 }
 
-TEST(poller, a_watcher_that_closes_the_socket_hears_no_more) {
-  poller sockets;
+TEST(socket_set, a_watcher_that_closes_the_socket_hears_no_more) {
+  polled_sockets sockets;
   recording_watcher heard;
   connected c(sockets);
   heard.then = [&] { c.stream.reset(); };
@@ -160,7 +188,7 @@ TEST(poller, a_watcher_that_closes_the_socket_hears_no_more) {
   c.stream->wait(readiness::writable, heard);
   c.say("x");
   look_once(sockets);
-  EXPECT_EQ(heard.heard, "r");
+  EXPECT_EQ(heard.heard.size(), 1U);
   EXPECT_FALSE(look_once(sockets));
 }
 
