@@ -196,7 +196,8 @@ void shard::end_of_batch(now_t now) {
   state_->update_wake();
   report_long_batch();
   auto& feed = *state_->server().feed;
-  const bool awaits_metadata = state_->forwarding->leaders().has_waiting() || !state_->next_image.empty();
+  const bool awaits_metadata = state_->forwarding->leaders().has_waiting() || !state_->next_image.empty() ||
+                               state_->partitions.awaits_metadata();
   feed.set_waiting(id(), awaits_metadata);
   if (awaits_metadata && feed.has_unread(id())) state_->env.post(id(), [](shard& s) { s.begin_event(); });
   if (state_->metadata && state_->metadata->is_up_to_date()) state_->monitor().set_last_serving(now);

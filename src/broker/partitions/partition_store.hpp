@@ -104,6 +104,8 @@ class partition_store {
     deletions_.look_at_all();
   }
   bool has_other_in_sync(const metadata::partition_state& state) const { return lost_.is_anybody_else_in_sync(state); }
+  // Requests wait for unallocated partitions, whose changes don't otherwise wake a shard.
+  bool awaits_metadata() { return !opener_.allocations().is_empty() || table_.has_unopened_watchers(); }
   // As partition_changes has it.
   void topics_left(const std::vector<uuid>& topics) { changes_.topics_left(topics); }
   // The broker's dynamic settings changed; called before the change that brings them is applied.
