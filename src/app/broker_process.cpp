@@ -126,8 +126,7 @@ std::vector<disk::worker_pool::options> worker_threads(const broker_config& conf
 // The threads that a node starts with beside its shards: a worker of each class, HTTP's, and those that watch keys.
 std::size_t threads_beside_shards(const broker_config& config) {
   constexpr std::size_t for_http_and_keys = 3;
-  constexpr std::size_t shared_loop_and_monitor = 2;
-  return worker_threads(config).size() + for_http_and_keys + shared_loop_and_monitor;
+  return worker_threads(config).size() + for_http_and_keys;
 }
 
 // Whether other nodes have to reach this one before it can be ready.

@@ -58,14 +58,16 @@ void find_directories_in_latin_1(broker_config& config) {
 
 result<std::size_t> choose_shard_count(const broker_config& config, std::size_t other_threads) {
   const auto wanted = fit_to_open_files(config.shards > 0 ? static_cast<std::size_t>(config.shards) : usable_cores());
-  const auto available = disk::available_threads(other_threads + wanted);
-  if (available == other_threads + wanted) return wanted;
+  constexpr std::size_t shared_loop_and_monitor = 2;
+  const auto needed = other_threads + wanted + (wanted > 1 ? shared_loop_and_monitor : 0);
+  const auto available = disk::available_threads(needed);
+  if (available == needed) return wanted;
   if (available <= other_threads) {
     return fail(errc::busy,
                 fmt::format("Thread limit is too low: this process can start {} more, but a node needs {}: {}",
                             counted(available, "thread"), other_threads + 1, disk::thread_limit_advice));
   }
-  const auto shards = (available - other_threads + 1) / 2;  // the other half is for more workers
+  const auto shards = std::max<std::size_t>((available - other_threads) / 2, 1);  // the other half is for more workers
   net::server_log().warn("Thread limit is low: this process can start {} more, so it runs {} instead of {}: {}",
                          counted(available, "thread"), counted(shards, "shard"), wanted, disk::thread_limit_advice);
   return shards;
