@@ -18,7 +18,7 @@ bool becomes_true(Condition condition) {
   const auto deadline = loop_clock() + std::chrono::seconds(20);
   while (!condition()) {
     if (loop_clock() > deadline) return false;
-    std::this_thread::sleep_for(std::chrono::microseconds(20));
+    std::this_thread::yield();
   }
   return true;
 }
@@ -41,6 +41,10 @@ class reading_loop {
     socket_.say("x");
     return becomes_true([&] { return received_ == before + 1; });
   }
+  void unblock() {
+    should_block = false;
+    should_block.notify_all();
+  }
   int batches() const { return user_.ended; }
 
  private:
@@ -56,10 +60,8 @@ class reading_loop {
 
  private:
   time_point end_batch() {
-    while (should_block && !should_stop) {
-      is_blocked = true;
-      std::this_thread::sleep_for(milliseconds(1));
-    }
+    is_blocked = should_block.load();
+    if (is_blocked) should_block.wait(true);
     EXPECT_EQ(user_.begun, user_.ended) << "batches overlap";
     if (should_stop) loop.stop();
     return user_.read_clock() + sleep.load();
@@ -79,6 +81,7 @@ struct running_pool {
   ~running_pool() {
     for (auto& one : loops) {
       one.should_stop = true;
+      one.unblock();
       one.loop.wake();
     }
     pool.join();
@@ -131,7 +134,7 @@ TEST(loop_pool, stalled_loops_block_neither_the_sockets_nor_the_timer_of_another
   ASSERT_TRUE(healthy.receives_a_byte());
   const int before = healthy.batches();
   ASSERT_TRUE(becomes_true([&] { return healthy.batches() > before + 5; }));
-  for (auto& one : running.loops) one.should_block = false;
+  for (auto& one : running.loops) one.unblock();
   EXPECT_TRUE(becomes_true([&] { return running.ends_share_a_thread(); }));
 }
 
