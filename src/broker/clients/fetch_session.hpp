@@ -55,6 +55,7 @@ class fetch_session {
 
   // Its newest fetch that isn't answered yet, 0 if none. A follower that wants more asks again before it is answered.
   std::uint64_t fetch = 0;
+  bool had_late_read = false;  // a read returned after its fetch had been completed
 
   // The partition is due then.
   void put(fetch_target target);

@@ -2,7 +2,6 @@
 
 #include "fetch_operation.hpp"
 #include "handlers.hpp"
-#include "internal_topics.hpp"
 #include "partition_answers.hpp"
 
 namespace jackdaw::broker {
@@ -27,6 +26,7 @@ void fetch_operation::begin() {
   if (is_replica()) r_->be_of_follower();
   if (!open_session()) return;
   limit_by_quota();
+  deadline_ = r_->home().now.steady + std::chrono::milliseconds(request_.max_wait_ms);
   // An answer can't hold more than its limit, so the fetch doesn't wait for more either.
   min_bytes_ = std::min({request_.min_bytes, request_.max_bytes, r_->home().config().fetch_max_bytes});
   if (session_ && request_.max_wait_ms > 0) session_->want_bytes(min_bytes_);
@@ -68,12 +68,12 @@ error_code fetch_operation::why_not_read(const metadata::topic* topic, const fet
 }
 
 void fetch_operation::read(bool may_wait) {
-  JD_ASSERT(jobs_left_ == 0 && !waiting_, id_, jobs_left_);
+  JD_ASSERT(reading_.empty() && !waiting_, id_, reading_.size());
   auto& shard = r_->home();
   available_bytes_ = arrived_bytes_ = 0;
   is_urgent_ = false;
   try_again_after_ = {};
-  std::map<shard_id, read_job_ptr> jobs;
+  passes_ = 0;
   const bool by_id = r_->version() >= 13;
   // A topic that is deleted while the fetch waits is an unknown partition, not an unknown id: observed with Kafka.
   const bool is_first = !std::exchange(has_read_, true);
@@ -84,24 +84,15 @@ void fetch_operation::read(bool may_wait) {
     items_[i].records = {};
     items_[i].available_bytes = 0;
     items_[i].error = why_not_read(topic, target, by_id && !was_known);
+    items_[i].is_deferred = items_[i].error == error_code::none;
     if (items_[i].error != error_code::none) continue;
     // A session made by name follows the name: the topic may have been deleted and made again.
     items_[i].target.topic_id = topic->id();
-    auto& job = jobs[shard.owner_of(topic->id(), target.partition)];
-    if (!job) job = std::make_unique<read_job>();
-    auto& item = job->items.emplace_back();
-    item.target = items_[i].target;
-    item.answer_at = i;
-    item.slot = items_[i].slot;
   }
-  jobs_left_ = jobs.size();
-  may_wait_ = may_wait && (!jobs.empty() || (session_ && session_->size() > items_.size()));
-  if (jobs.empty()) return round_done();
-  const auto payer = r_->payer();
-  for (auto& [owner, job] : jobs) {
-    complete(*job, may_wait);
-    post_read(shard, owner, std::move(job), payer);
-  }
+  const bool has_reads = std::ranges::any_of(items_, &read_item::is_deferred);
+  may_wait_ = may_wait && (has_reads || (session_ && session_->size() > items_.size()));
+  if (has_reads) arm_read_deadline();
+  next_pass();
 }
 
 // Adds what the partitions' owner has to know besides the partitions.
@@ -122,61 +113,6 @@ void fetch_operation::complete(read_job& job, bool may_wait) const {
   }
 }
 
-namespace {
-
-// The fetch and its session may be gone when the read comes back: their connection closed.
-void take_back(shard_state& shard, std::uint64_t id, read_job_ptr filled, shard_id owner) {
-  if (filled->session && shard.sessions.find_numbered(filled->session->fetch_id) == nullptr)
-    post_unwatch(shard, owner, *filled->session);
-  if (const auto found = shard.fetches.find(id); found != shard.fetches.end()) {
-    found->second->on_read(std::move(filled), owner);
-  } else if (filled->is_watched) {
-    post_unwatch(shard, owner, {shard.id(), id});
-  }
-}
-
-}  // namespace
-
-void post_read(shard_state& shard, shard_id owner, read_job_ptr job, const quota_payer& payer) {
-  const auto id = job->watcher.fetch_id;
-  if (owner == shard.id()) {
-    job->done = [&shard, id, owner](read_job_ptr filled) { take_back(shard, id, std::move(filled), owner); };
-    shard.internal->writer.read(std::move(job));
-    return;
-  }
-  shard.env.post(owner, [job = std::move(job), payer, id, owner, to = shard.id()](broker::shard& s) mutable {
-    auto& there = s.state();
-    for (const auto& item : job->items) {
-      const auto& t = item.target;
-      JD_ASSERT(there.owner_of(t.topic_id, t.partition) == there.id(), t.topic_name, t.partition.value());
-    }
-    const paid_time paid(there.quotas, std::move(payer));
-    job->done = [id, owner, to, &there](read_job_ptr filled) {
-      there.env.post(to, [id, owner, filled = std::move(filled)](broker::shard& back) mutable {
-        take_back(back.state(), id, std::move(filled), owner);
-      });
-    };
-    there.internal->writer.read(std::move(job));
-  });
-}
-
-void post_unwatch(shard_state& shard, shard_id owner, fetch_key key) {
-  if (owner == shard.id()) return shard.partitions.unwatch(key);
-  shard.env.post(owner, [key](broker::shard& s) { s.state().partitions.unwatch(key); });
-}
-
-void fetch_operation::on_read(read_job_ptr filled, shard_id owner) {
-  JD_ASSERT(jobs_left_ != 0 && filled->watcher.fetch_id == id_, owner.value(), filled->watcher.fetch_id, id_);
-  if (filled->is_watched) watching_.push_back(owner);
-  for (auto& item : filled->items) {
-    const std::size_t at = item.answer_at;
-    JD_ASSERT(at < items_.size() && items_[at].target.partition == item.target.partition, at, items_.size());
-    note(item);
-    items_[at] = std::move(item);
-  }
-  if (--jobs_left_ == 0) round_done();
-}
-
 void fetch_operation::superseded() {
   is_superseded_ = true;
   give_back();
@@ -190,7 +126,6 @@ void fetch_operation::superseded() {
 // learns at once that records were deleted, since the client that deleted them waits; a follower that serves clients
 // also learns the new high watermark at once.
 void fetch_operation::note(const read_item& item) {
-  available_bytes_ += item.available_bytes;
   if (item.throttled_for > duration::zero())
     try_again_after_ =
         try_again_after_ == duration::zero() ? item.throttled_for : std::min(try_again_after_, item.throttled_for);
@@ -225,7 +160,7 @@ void fetch_operation::read_again() {
 }
 
 void fetch_operation::wait() {
-  JD_ASSERT(!waiting_ && jobs_left_ == 0, id_, jobs_left_);
+  JD_ASSERT(!waiting_ && reading_.empty(), id_, reading_.size());
   auto& shard = r_->home();
   waiting_ = true;
   settle();

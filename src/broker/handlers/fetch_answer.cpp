@@ -4,6 +4,7 @@
 #include "fetch_operation.hpp"
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/broker/node_pools.hpp"
 #include "leader_hints.hpp"
 
 namespace jackdaw::broker {
@@ -84,9 +85,11 @@ void fetch_operation::trim() {
   bool first = true;
   for (auto& item : items_) {
     if (item.records.size == 0) continue;
-    // The shards that own the partitions don't know how much the others have read. Records that don't fit are left out
-    // whole: a client gives up on a partition whose first batch is torn.
-    if (!first && item.records.size > left) {
+    // Speculative reads may not fit. They are left out whole: a client gives up on a partition whose first batch is
+    // torn.
+    if (!first && item.records.size > std::min<std::int64_t>(left, item.target.max_bytes)) {
+      if (item.is_charged)
+        r_->home().pools().leader_replication.charge(-std::int64_t{item.records.size}, r_->home().now.steady);
       item.records = {};
       continue;
     }
@@ -130,7 +133,7 @@ void fetch_operation::charge_answer() {
 }
 
 void fetch_operation::answer() {
-  JD_ASSERT(jobs_left_ == 0 && !waiting_, id_, jobs_left_);
+  JD_ASSERT(reading_.empty() && !waiting_, id_, reading_.size());
   trim();
   if (is_over_quota()) return answer_throttled();
   const bool by_replica = is_replica();

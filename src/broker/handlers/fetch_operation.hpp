@@ -49,6 +49,10 @@ class fetch_operation {
   void settle();
   void read_again();
   void read(bool may_wait);
+  void next_pass();
+  void end_reads();
+  void arm_read_deadline();
+  void abandon_reads();
   void complete(read_job& job, bool may_wait) const;
   void note(const read_item& item);
   void round_done();
@@ -77,8 +81,11 @@ class fetch_operation {
   bool incremental_ = false;  // the answer names only what changed
   std::vector<read_item> items_;
   std::vector<shard_id> watching_;  // shards that will tell of new data
-  timer_queue::handle timer_;
-  std::size_t jobs_left_ = 0;
+  std::vector<shard_id> reading_;   // shards whose read is in flight
+  timer_queue::handle timer_;       // ends the wait, or a follower's reads
+  time_point deadline_;
+  int passes_ = 0;  // of the current read (fetch_plan.hpp)
+  bool has_sole_owner_ = false;
   std::int64_t available_bytes_ = 0;  // found by the last read
   std::int64_t arrived_bytes_ = 0;    // since that read
   std::int32_t min_bytes_ = 0;        // the fetch waits for so many

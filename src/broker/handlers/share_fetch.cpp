@@ -38,10 +38,7 @@ bool share_fetch::begin() {
   has_asked_ = !wants_records();
   // Callbacks run after this function, so the object lives until its end.
   hand_in_acks();
-  if (!has_asked_) {
-    plan();
-    ask();
-  }
+  if (!has_asked_) ask(request_.min_bytes);
   return true;
 }
 
@@ -169,7 +166,10 @@ void share_fetch::plan() {
   }
 }
 
-void share_fetch::ask() {
+void share_fetch::ask(std::int64_t min_bytes) {
+  plan();
+  min_bytes_ = std::max(std::min(min_bytes, bytes_left_), std::int64_t{1});
+  available_bytes_ = 0;
   look_again_ = false;
   for (const auto owner : std::exchange(watching_, {})) post_unwatch_shares(r_->home(), owner, id_);
   ask_next();
@@ -185,7 +185,9 @@ void share_fetch::ask_next() {
   job->items = std::move(s.items);
   job->max_records = records_left_;
   job->max_bytes = bytes_left_;
-  job->min_bytes = std::max(std::min<std::int64_t>(request_.min_bytes, bytes_left_), std::int64_t{1});
+  // After an owner with too few bytes, the others only count theirs, so that its partitions keep their turn.
+  job->min_bytes = available_bytes_ == 0 ? min_bytes_ : INT64_MAX;
+  job->allows_oversized_batch = records_left_ == request_.max_records;
   job->is_strict = request_.share_acquire_mode == 1;
   job->may_wait = !is_last_round_ && shard.now.steady < give_up_ && records_left_ == request_.max_records;
   job->watcher = {shard.id(), id_};
@@ -219,7 +221,8 @@ void share_fetch::on_filled(share_fetch_job_ptr filled) {
     to.records = std::move(item.records);
     to.acquired = std::move(item.acquired);
   }
-  ask_next();
+  available_bytes_ += filled->available_bytes;
+  available_bytes_ >= min_bytes_ ? ask(1) : ask_next();
 }
 
 void share_fetch::end_round() {
@@ -235,10 +238,7 @@ void share_fetch::end_round() {
 
 void share_fetch::wait() {
   auto& shard = r_->home();
-  if (look_again_) {
-    plan();
-    return ask();
-  }
+  if (look_again_) return ask(request_.min_bytes);
   is_waiting_ = true;
   waits_since_ = shard.now.steady;
   timer_ = shard.timers.schedule(give_up_, [this] {
@@ -257,8 +257,7 @@ void share_fetch::look_again() {
   is_waiting_ = false;
   shard.timers.cancel(std::exchange(timer_, {}));
   r_->did_wait(std::min(shard.now.steady, give_up_) - waits_since_);
-  plan();
-  ask();
+  ask(request_.min_bytes);
 }
 
 void share_fetch::stop_waiting() {

@@ -55,7 +55,7 @@ class share_fetch {
   protocol::error_code open_session();
   void hand_in_acks();
   void plan();
-  void ask();
+  void ask(std::int64_t min_bytes);
   void ask_next();
   void on_filled(share_fetch_job_ptr filled);
   void end_round();
@@ -80,6 +80,8 @@ class share_fetch {
   std::size_t next_stop_ = 0;
   std::int64_t records_left_ = 0;
   std::int64_t bytes_left_ = 0;
+  std::int64_t min_bytes_ = 1;        // of this round
+  std::int64_t available_bytes_ = 0;  // at the owners that had less than that
   std::vector<shard_id> watching_;
   time_point give_up_;
   time_point waits_since_;

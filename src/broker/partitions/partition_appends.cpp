@@ -95,6 +95,7 @@ void partition_appends::append_apart(append_job_ptr job, const std::vector<std::
     for (const auto i : of) piece->items.push_back(std::move(d->whole->items[i]));
     piece->done = [d, of = std::move(of)](append_job_ptr back) {
       for (std::size_t i = 0; i < of.size(); ++i) d->whole->items[of[i]] = std::move(back->items[i]);
+      if (back->frame) d->whole->frame = std::move(back->frame);
       if (--d->left != 0) return;
       auto done = std::move(d->whole->done);
       done(std::move(d->whole));
@@ -108,7 +109,9 @@ void partition_appends::append_apart(append_job_ptr job, const std::vector<std::
   }
   std::vector<append_job_ptr> pieces;
   for (const auto i : places) pieces.push_back(cut({i}));
-  if (!appended.empty()) finish_job(cut(std::move(appended)));
+  auto appended_piece = appended.empty() ? nullptr : cut(std::move(appended));
+  d->whole->frame.reset();
+  if (appended_piece) finish_job(std::move(appended_piece));
   for (auto& piece : pieces) append_piece(std::move(piece));
 }
 
@@ -186,6 +189,7 @@ void partition_appends::with_writable(const partition_key& key, opened_function 
 void partition_appends::finish_job(append_job_ptr job) {
   const bool waits = std::any_of(job->items.begin(), job->items.end(),
                                  [](const append_item& item) { return item.waits_for.value() >= 0; });
+  if (std::ranges::none_of(job->items, &append_item::must_be_verified)) job->frame.reset();
   if (waits) return progress_.wait(std::move(job));
   auto done = std::move(job->done);
   done(std::move(job));

@@ -61,7 +61,7 @@ struct append_item {
 };
 
 struct append_job {
-  std::shared_ptr<buffer> frame;
+  std::shared_ptr<buffer> frame;  // the owner drops it when the items wait only for their acknowledgement
   std::vector<append_item> items;
   bool wait_for_all = false;  // acks=all
   // Of Produce: how long acks=all waits for other replicas, once the records are in the log. Negative is 0.
@@ -86,6 +86,8 @@ struct read_item {
   fetch_target target;
   std::size_t answer_at = 0;
   std::uint32_t slot = 0;  // the partition's place in the fetch session
+  // The response may have no space for this partition: it is read only from memory, within read_job::speculative_bytes.
+  bool is_speculative = false;
 
   protocol::error_code error = protocol::error_code::none;
   offset high_watermark{-1};
@@ -101,6 +103,8 @@ struct read_item {
   std::int64_t available_bytes = 0;
   duration throttled_for{};         // after that the replication quota lets the replica have more
   broker_id preferred_replica{-1};  // the broker that the client had better read from (KIP-392)
+  bool is_deferred = false;         // there are records, but the limits of this read allowed none
+  bool is_charged = false;          // to the leader's replication quota
   bool is_doubted = false;          // the replica may have got damaged records: they are checked
   // The partition was read to its end, and the fetch session hears of later records.
   bool is_watched = false;
@@ -118,7 +122,9 @@ struct reader_identity {
 struct read_job {
   std::vector<read_item> items;
   reader_identity reader;
-  std::int64_t max_bytes = 0;  // of all items together; the first batch is given even if it is larger
+  std::int64_t max_bytes = 0;  // of all items together, except the speculative ones
+  std::int64_t speculative_bytes = 0;
+  bool allows_oversized_batch = true;  // the first batch is returned even if it exceeds the limits (KIP-74)
   bool read_committed = false;
   bool only_from_leader = true;  // replicas, and clients that know nothing of reading from followers
   std::string client_rack;       // empty: the client needs no preferred replica

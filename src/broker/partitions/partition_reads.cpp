@@ -30,7 +30,7 @@ struct partition_reads::slow_item {
 
 void partition_reads::read(read_job_ptr job) {
   std::vector<slow_item> slow;
-  room r{job->max_bytes};
+  room r{job->max_bytes, job->allows_oversized_batch, job->speculative_bytes};
   for (std::size_t i = 0; i < job->items.size(); ++i) {
     auto& item = job->items[i];
     if (item.error != error_code::none) continue;  // its log could not be opened
@@ -60,6 +60,7 @@ void partition_reads::read_on_worker(read_job_ptr job, std::vector<slow_item> sl
       [this, w]() {
         for (auto& s : w->slow) {
           const bool is_current = apply_slow_read(w->job->items[s.item], *w->job, s);
+          s.read.quota = {};
           if (!is_current && w->job->watch_below_bytes > 0) progress_.wake(w->job->watcher);
         }
         auto done = std::move(w->job->done);
@@ -101,7 +102,15 @@ file_slice to_file_slice(log::read_slice&& s) { return {std::move(s.file), s.pos
 // others wouldn't make the answer larger.
 void take_slice(read_item& item, log::read_slice&& s, std::int64_t limit) {
   item.available_bytes = s.more ? std::max<std::int64_t>(s.size_bytes, limit) : s.size_bytes;
+  item.is_deferred = s.more && s.empty();
   item.records = to_file_slice(std::move(s));
+}
+
+// Waiting wouldn't bring these records into the response, so they count for min.bytes.
+std::nullopt_t defer_read(read_item& item) {
+  item.is_deferred = true;
+  item.available_bytes = std::max(item.target.max_bytes, 0);
+  return std::nullopt;
 }
 
 error_code check_epoch(leader_epoch asked, leader_epoch ours) {
@@ -156,7 +165,7 @@ bool partition_reads::find_place(hosted_partition& p, read_item& item, const rea
     return false;
   }
   if (!parts && job.reader.is_replica()) {
-    item.is_doubted = roles_.fetched(p, job.reader, from);
+    item.is_doubted = roles_.fetched(p, job.reader, from) || item.is_doubted;
     deletions_.heard(p, job.reader.replica, item.target.log_start);
   }
   item.high_watermark = p.high_watermark();
@@ -168,23 +177,24 @@ bool partition_reads::find_place(hosted_partition& p, read_item& item, const rea
 
 // How many bytes the replication quota lets a replica have. A replica in sync isn't held up, since acknowledgements
 // wait for it.
-std::int64_t partition_reads::allowed(const hosted_partition& p, read_item& item, const read_job& job) {
-  const std::int64_t wanted = std::max(item.target.max_bytes, 0);
-  if (!job.reader.is_replica() || !throttle_.concerns(replication_side::leader, p)) return wanted;
-  if (p.as_leading()->core.is_in_sync(job.reader.replica)) return wanted;
-  item.throttled_for = throttle_.wait(replication_side::leader);
-  return std::min(wanted, throttle_.portion(replication_side::leader));
+shared_rate::reservation partition_reads::allowed(const hosted_partition& p, const read_item& item, const read_job& job,
+                                                  const room& r) {
+  const auto wanted = r.grant(item);
+  if (!job.reader.is_replica() || !throttle_.concerns(replication_side::leader, p)) return {wanted};
+  if (p.as_leading()->core.is_in_sync(job.reader.replica)) return {wanted};
+  if (item.is_speculative) return {0, throttle_.wait(replication_side::leader)};
+  return throttle_.reserve(replication_side::leader, wanted);
 }
 
-void partition_reads::count(const hosted_partition& p, const read_item& item, const read_job& job) {
-  if (job.reader.is_replica() && throttle_.concerns(replication_side::leader, p))
-    throttle_.used(replication_side::leader, item.records.size);
+void partition_reads::count(const hosted_partition& p, read_item& item, const read_job& job) {
+  item.is_charged = job.reader.is_replica() && throttle_.concerns(replication_side::leader, p);
+  if (item.is_charged) throttle_.used(replication_side::leader, item.records.size);
 }
 
 std::optional<partition_reads::slow_part> partition_reads::read_one(hosted_partition& p, read_item& item,
                                                                     const read_job& job, room& r) {
   // The item may have been read before, while another log wasn't open yet.
-  item.is_watched = false;
+  item.is_watched = item.is_deferred = false;
   item.throttled_for = {};
   item.aborted.clear();
   item.preferred_replica = broker_id{-1};
@@ -202,13 +212,18 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(hosted_parti
     return std::nullopt;
   }
   if (p.damaged_at && from < *p.damaged_at) bound = std::min(bound, *p.damaged_at);
-  const auto max_bytes = static_cast<std::uint32_t>(std::clamp<std::int64_t>(r.left, 0, allowed(p, item, job)));
+  return read_records(p, item, job, bound, r);
+}
+
+std::optional<partition_reads::slow_part> partition_reads::read_records(hosted_partition& p, read_item& item,
+                                                                        const read_job& job, offset bound, room& r) {
+  const offset from = item.target.fetch_offset;
+  if (item.is_speculative) r.is_first = false;
+  auto quota = allowed(p, item, job, r);
+  const auto max_bytes = static_cast<std::uint32_t>(quota.amount);
+  item.throttled_for = quota.wait;
   if (item.throttled_for > duration::zero()) return std::nullopt;
-  if (max_bytes == 0 && !r.is_first) {
-    // The room may be gone only by what workers were granted. Waiting wouldn't bring these records into the answer.
-    item.available_bytes = std::max(item.target.max_bytes, 0);
-    return std::nullopt;
-  }
+  if (max_bytes == 0 && !r.is_first) return defer_read(item);
   files_.use(p);
   auto outcome = item.is_doubted ? p.log->read_checked(from, max_bytes, bound, r.is_first)
                                  : p.log->read(from, max_bytes, bound, r.is_first);
@@ -220,8 +235,10 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(hosted_parti
     // Unless the log knows how much the worker will read, the limit counts.
     const auto& foreseen = outcome->slice;
     item.available_bytes = max_bytes;
-    r = {r.left - (foreseen.empty() || foreseen.more ? max_bytes : foreseen.size_bytes), false};
-    slow_part slow{std::move(outcome->cold)};
+    r.use(item, foreseen.empty() || foreseen.more ? max_bytes : foreseen.size_bytes);
+    if (item.is_speculative) return defer_read(item);
+    r.is_first = false;
+    slow_part slow{.records = std::move(outcome->cold), .quota = std::move(quota)};
     if (job.read_committed) slow.aborted = p.log->find_aborted(from);
     return slow;
   }
@@ -234,9 +251,8 @@ std::optional<partition_reads::slow_part> partition_reads::take_at_once(hosted_p
   const offset end = slice.end;
   take_slice(item, std::move(slice), max_bytes);
   count(p, item, job);
-  r.left -= item.records.size;
+  r.use(item, item.records.size);
   if (item.records.size == 0) return std::nullopt;
-  r.is_first = false;
   if (!job.read_committed) return std::nullopt;
   auto aborted = p.log->find_aborted(item.target.fetch_offset);
   if (aborted.needs_disk()) return slow_part{std::nullopt, std::move(aborted), end};
@@ -307,7 +323,7 @@ void partition_reads::finish_read(read_job_ptr job) {
   std::int64_t total = 0;
   bool failed = false;
   for (const auto& item : job->items) {
-    total += item.available_bytes;
+    if (!item.is_deferred) total += item.available_bytes;  // a later pass may find fewer bytes
     failed = failed || item.error != error_code::none || item.diverging_end_offset.value() >= 0;
   }
   if (!failed && total < job->watch_below_bytes) progress_.watch(*job);

@@ -1,6 +1,7 @@
 // Reads from the partitions of a shard: what is in memory at once, the rest by a worker.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <vector>
@@ -41,20 +42,35 @@ class partition_reads {
   struct room {
     std::int64_t left = 0;
     bool is_first = true;  // no records were given yet: the first batch is, however large
+    std::int64_t speculative_left = 0;
+
+    std::int64_t grant(const read_item& item) const {
+      const std::int64_t limit = std::max(item.target.max_bytes, 0);
+      if (item.is_speculative) return speculative_left > 0 ? limit : 0;
+      return std::clamp<std::int64_t>(left, 0, limit);
+    }
+    void use(const read_item& item, std::int64_t bytes) {
+      (item.is_speculative ? speculative_left : left) -= bytes;
+      is_first = is_first && bytes == 0;
+    }
   };
   // What a worker has to read of an item: its records, or only which of them were aborted.
   struct slow_part {
     std::optional<log::cold_read> records{};
     std::optional<log::aborted_lookup> aborted{};
     offset end{};  // of the records, once they are known
+    shared_rate::reservation quota{};
   };
   struct slow_item;
 
   protocol::error_code admit(const hosted_partition& p, const fetch_target& target, const read_job& job) const;
   bool find_place(hosted_partition& p, read_item& item, const read_job& job);
-  std::int64_t allowed(const hosted_partition& p, read_item& item, const read_job& job);
-  void count(const hosted_partition& p, const read_item& item, const read_job& job);
+  shared_rate::reservation allowed(const hosted_partition& p, const read_item& item, const read_job& job,
+                                   const room& r);
+  void count(const hosted_partition& p, read_item& item, const read_job& job);
   std::optional<slow_part> read_one(hosted_partition& p, read_item& item, const read_job& job, room& r);
+  std::optional<slow_part> read_records(hosted_partition& p, read_item& item, const read_job& job, offset bound,
+                                        room& r);
   std::optional<slow_part> take_at_once(hosted_partition& p, read_item& item, const read_job& job,
                                         log::read_slice slice, std::uint32_t max_bytes, room& r);
   void read_when_open(read_job_ptr job);

@@ -38,7 +38,9 @@ struct share_fetch_job {
   std::vector<share_fetch_item> items;
   std::int64_t max_records = 0;
   std::int64_t max_bytes = 0;
-  std::int64_t min_bytes = 1;  // that must be available, if it may wait
+  std::int64_t min_bytes = 1;          // that must be available, if it may wait
+  std::int64_t available_bytes = 0;    // set by the owner if it acquires nothing because of `min_bytes`
+  bool allows_oversized_batch = true;  // the response has no records yet
   bool is_strict = false;
   // If nothing is acquired, the watcher is told once that there may be records, unless it ends the watch before.
   bool may_wait = false;

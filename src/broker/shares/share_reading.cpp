@@ -14,6 +14,10 @@ struct share_partitions::reading {
   read_job_ptr read;
   std::vector<std::optional<result<std::vector<placed_batch>>>> batches;  // of each item that was read
 
+  bool has_failed() const {
+    return std::ranges::any_of(read->items, [](const read_item& item) { return item.error != error_code::none; });
+  }
+
   // False: the disk would have to be waited for.
   bool list(bool may_wait) {
     batches.resize(read->items.size());
@@ -68,6 +72,7 @@ void share_partitions::read(share_fetch_job_ptr job) {
   }
   if (asked->items.empty()) return finish_fetch(std::move(job));
   asked->max_bytes = job->max_bytes;
+  asked->allows_oversized_batch = job->allows_oversized_batch;
   asked->read_committed = config.read_committed;
   asked->watch_below_bytes = job->may_wait ? job->min_bytes : 0;
   asked->watcher = job->watcher;
@@ -81,6 +86,12 @@ void share_partitions::read(share_fetch_job_ptr job) {
 }
 
 void share_partitions::list(std::shared_ptr<reading> r) {
+  std::int64_t available = 0;
+  for (const auto& item : r->read->items) available += item.available_bytes;
+  if (r->job->may_wait && !r->has_failed() && available < r->job->min_bytes) {
+    r->job->available_bytes = available;
+    return finish_fetch(std::move(r->job));
+  }
   if (r->list(false)) return acquire(*r);
   shard_.env.run_on_worker(
       work_class::read, [r] { r->list(true); }, [this, r] { acquire(*r); });
@@ -107,13 +118,7 @@ error_code code_for_reader(const error& why) {
 
 void share_partitions::acquire(reading& r) {
   auto& job = *r.job;
-  std::int64_t available = 0;
-  bool has_failed = false;
-  for (const auto& item : r.read->items) {
-    available += item.available_bytes;
-    has_failed = has_failed || item.error != error_code::none;
-  }
-  if (job.may_wait && !has_failed && available < job.min_bytes) return finish_fetch(std::move(r.job));
+  const bool has_failed = r.has_failed();
   auto left = job.max_records;
   bool is_moving = false;  // a partition had no record for members there, and more may follow
   const auto limits = limits_of(config_of(job.group));

@@ -1,0 +1,144 @@
+// Sends a fetch's reads to the shards that own its partitions, and collects the results.
+#include <algorithm>
+#include <map>
+
+#include "fetch_operation.hpp"
+#include "fetch_plan.hpp"
+#include "handlers.hpp"
+#include "internal_topics.hpp"
+
+namespace jackdaw::broker {
+
+void fetch_operation::next_pass() {
+  auto& shard = r_->home();
+  const std::int64_t max_bytes = std::min(request_.max_bytes, shard.config().fetch_max_bytes);
+  const auto plan = plan_reads(items_, max_bytes, passes_);
+  if (plan.empty() || is_superseded_) return end_reads();
+  std::map<shard_id, read_job_ptr> jobs;
+  for (const auto& planned : plan) {
+    const auto& source = items_[planned.item];
+    auto& job = jobs[shard.owner_of(source.target.topic_id, source.target.partition)];
+    if (!job) {
+      job = std::make_unique<read_job>();
+      job->allows_oversized_batch = planned.is_first;
+    }
+    auto& item = job->items.emplace_back();
+    item.target = source.target;
+    item.target.max_bytes = planned.max_bytes;
+    item.answer_at = planned.item;
+    item.slot = source.slot;
+    item.is_doubted = source.is_doubted;
+    item.is_speculative = planned.is_speculative;
+  }
+  // A sole owner reads in response order and applies the limit itself.
+  has_sole_owner_ = passes_++ == 0 && jobs.size() == 1;
+  if (has_sole_owner_) {
+    for (auto& item : jobs.begin()->second->items) item.is_speculative = false;
+  }
+  for (auto& [owner, job] : jobs) {
+    complete(*job, may_wait_);
+    job->speculative_bytes = speculative_share(max_bytes, jobs.size());
+    reading_.push_back(owner);
+  }
+  const auto payer = r_->payer();
+  for (auto& [owner, job] : jobs) post_read(shard, owner, std::move(job), payer);  // the last may destroy *this
+}
+
+void fetch_operation::on_read(read_job_ptr filled, shard_id owner) {
+  const bool was_reading = std::erase(reading_, owner) == 1;
+  JD_ASSERT(was_reading && filled->watcher.fetch_id == id_, owner.value(), filled->watcher.fetch_id, id_);
+  if (filled->is_watched && std::ranges::find(watching_, owner) == watching_.end()) watching_.push_back(owner);
+  // No other pass could get more from the first partition, and the passes must end.
+  if (filled->allows_oversized_batch) filled->items.front().is_deferred = false;
+  for (auto& item : filled->items) {
+    const std::size_t at = item.answer_at;
+    JD_ASSERT(at < items_.size() && items_[at].target.partition == item.target.partition, at, items_.size());
+    item.target.max_bytes = items_[at].target.max_bytes;
+    note(item);
+    items_[at] = std::move(item);
+  }
+  if (reading_.empty()) has_sole_owner_ ? end_reads() : next_pass();
+}
+
+void fetch_operation::end_reads() {
+  r_->home().timers.cancel(std::exchange(timer_, {}));
+  for (const auto& item : items_) available_bytes_ += item.available_bytes;
+  round_done();
+}
+
+// A stalled shard must not stop the replication of other shards' partitions. Only an incremental response may omit
+// partitions. A read that was late once is awaited, or a slow disk would never deliver its records.
+void fetch_operation::arm_read_deadline() {
+  constexpr duration min_read_time = std::chrono::milliseconds(100);
+  if (!incremental_ || !is_replica() || std::exchange(session_->had_late_read, false)) return;
+  auto& shard = r_->home();
+  timer_ = shard.timers.schedule(std::max(deadline_, shard.now.steady + min_read_time), [this] {
+    timer_ = {};
+    abandon_reads();
+  });
+}
+
+// The abandoned partitions are not due until their read returns, so later fetches don't wait for them.
+void fetch_operation::abandon_reads() {
+  const auto late = std::exchange(reading_, {});
+  std::erase_if(items_, [&](const read_item& item) {
+    const auto owner = r_->home().owner_of(item.target.topic_id, item.target.partition);
+    return item.is_deferred && std::ranges::find(late, owner) != late.end();
+  });
+  may_wait_ = false;
+  end_reads();
+}
+
+namespace {
+
+void retry_late_read(shard_state& shard, fetch_session& session, const read_job& late) {
+  session.had_late_read = true;
+  for (const auto& item : late.items) session.set_due(item.slot);
+  if (const auto found = shard.fetches.find(session.fetch); found != shard.fetches.end())
+    found->second->data_arrived(INT32_MAX);
+}
+
+// The fetch and its session may be gone when the read comes back: their connection closed.
+void take_back(shard_state& shard, std::uint64_t id, read_job_ptr filled, shard_id owner) {
+  auto* session = filled->session ? shard.sessions.find_numbered(filled->session->fetch_id) : nullptr;
+  if (filled->session && session == nullptr) post_unwatch(shard, owner, *filled->session);
+  if (const auto found = shard.fetches.find(id); found != shard.fetches.end()) {
+    found->second->on_read(std::move(filled), owner);
+  } else if (session != nullptr) {
+    retry_late_read(shard, *session, *filled);
+  } else if (filled->is_watched) {
+    post_unwatch(shard, owner, {shard.id(), id});
+  }
+}
+
+}  // namespace
+
+void post_read(shard_state& shard, shard_id owner, read_job_ptr job, const quota_payer& payer) {
+  const auto id = job->watcher.fetch_id;
+  if (owner == shard.id()) {
+    job->done = [&shard, id, owner](read_job_ptr filled) { take_back(shard, id, std::move(filled), owner); };
+    shard.internal->writer.read(std::move(job));
+    return;
+  }
+  shard.env.post(owner, [job = std::move(job), payer, id, owner, to = shard.id()](broker::shard& s) mutable {
+    auto& there = s.state();
+    for (const auto& item : job->items) {
+      const auto& t = item.target;
+      JD_ASSERT(there.owner_of(t.topic_id, t.partition) == there.id(), t.topic_name, t.partition.value());
+    }
+    const paid_time paid(there.quotas, std::move(payer));
+    job->done = [id, owner, to, &there](read_job_ptr filled) {
+      there.env.post(to, [id, owner, filled = std::move(filled)](broker::shard& back) mutable {
+        take_back(back.state(), id, std::move(filled), owner);
+      });
+    };
+    there.internal->writer.read(std::move(job));
+  });
+}
+
+void post_unwatch(shard_state& shard, shard_id owner, fetch_key key) {
+  if (owner == shard.id()) return shard.partitions.unwatch(key);
+  shard.env.post(owner, [key](broker::shard& s) { s.state().partitions.unwatch(key); });
+}
+
+}  // namespace jackdaw::broker
