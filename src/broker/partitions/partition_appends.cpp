@@ -44,6 +44,11 @@ void count_failure(const hosted_partition& p) {
   p.traffic->add<metric::failed_produce_requests>();
 }
 
+// The batch has not been validated yet.
+bool has_sequence(const append_item& item) noexcept {
+  return item.records.size() >= protocol::batch_header_bytes && protocol::batch_view(item.records).base_sequence() >= 0;
+}
+
 bool must_be_checked(const append_item& item) noexcept {
   return item.schemas ? !item.schemas->is_decided() : item.check && !item.check->is_finished();
 }
@@ -127,6 +132,9 @@ void partition_appends::append_piece(append_job_ptr piece) {
       append_one(**found, item, *piece);
     } else {
       refuse(item, found.error().code, std::move(found.error().detail));
+      // The allocation timed out. A new log accepts any sequence, so a later batch could overtake the retry.
+      if (item.error == error_code::request_timed_out && has_sequence(item) && !verifications_.follows_refused(item))
+        verifications_.refused(item, shard_.now.steady);
     }
     if (item.check) return check_apart(std::move(piece));
     const auto first = as_verified(item);
@@ -208,7 +216,7 @@ bool partition_appends::may_be_appended(hosted_partition& p, append_item& item, 
   // The log knows the next sequence of a producer that has written to it. Of another producer no batch may be missing
   // before this one.
   const bool begins_late = job.has_epoch_per_transaction && batch.base_sequence() != 0;
-  if (!now.is_known && (begins_late || verifications_.follows_refused(item))) {
+  if ((!now.is_known && begins_late) || overtakes_retry(p, item)) {
     refuse(item, error_code::out_of_order_sequence_number,
            fmt::format("out-of-order sequence: producer {} sent sequence {} before its first batch for this partition",
                        batch.producer_id().value(), batch.base_sequence()));
@@ -222,6 +230,12 @@ bool partition_appends::may_be_appended(hosted_partition& p, append_item& item, 
   return false;
 }
 
+bool partition_appends::overtakes_retry(const hosted_partition& p, const append_item& item) const {
+  if (!has_sequence(item) || !verifications_.follows_refused(item)) return false;
+  const protocol::batch_view batch(item.records);
+  return !p.log->progress_of(batch.producer_id(), batch.producer_epoch()).is_known;
+}
+
 void partition_appends::append_one(hosted_partition& p, append_item& item, const append_job& job) {
   const auto& l = *p.as_leading();
   JD_ASSERT(item.waits_for.value() < 0 && item.error == error_code::none, item.waits_for.value());
@@ -230,6 +244,8 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
       item.transaction == transaction_part::marker || item.transaction == transaction_part::last_marker;
   const bool is_of_transaction = item.transaction == transaction_part::unverified;
   if (is_of_transaction && !may_be_appended(p, item, job)) return;
+  if (overtakes_retry(p, item))
+    return refuse(item, error_code::out_of_order_sequence_number, "the preceding batch was rejected");
   if (job.wait_for_all && !l.core.has_enough_replicas()) {
     count_failure(p);
     return refuse(item, error_code::not_enough_replicas, "the number of in-sync replicas is below min.insync.replicas");
@@ -252,7 +268,7 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   if (outcome.unpacks_to_much || (how.guard != nullptr && schemas_.must_wait())) return hold(p, item, how);
   item.error = to_error_code(outcome.error);
   if (outcome.ok()) {
-    if (item.transaction != transaction_part::none) verifications_.forget_refused(item);
+    verifications_.forget_refused(item);
     return record_outcome(p, item, job, outcome, size);
   }
   is_failure(outcome.error) ? count_failure(p) : p.traffic->add<metric::produce_requests>();

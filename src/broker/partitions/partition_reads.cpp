@@ -35,8 +35,10 @@ void partition_reads::read(read_job_ptr job) {
     auto& item = job->items[i];
     if (item.error != error_code::none) continue;  // its log could not be opened
     auto* p = table_.find({item.target.topic_id, item.target.partition});
+    if (p == nullptr) p = opener_.placeholder({item.target.topic_id, item.target.partition});
     if (p == nullptr) return read_when_open(std::move(job));
     ++looked_at_;
+    if (p->is_placeholder) p->traffic = table_.activity().topics.of(p->topic_id);
     p->traffic->add<metrics::metric::fetch_requests>();
     if (auto part = read_one(*p, item, *job, r)) slow.push_back({i, std::move(*part), p->log->truncations()});
   }
@@ -83,8 +85,9 @@ void partition_reads::read_when_open(read_job_ptr job) {
     item.records = {};
     item.available_bytes = 0;
     item.error = error_code::none;
-    ++w->left;
     const partition_key key{item.target.topic_id, item.target.partition};
+    if (opener_.is_unallocated(key)) continue;
+    ++w->left;
     const auto opened = [&item, arrived](open_outcome found) {
       if (!found) item.error = found.error().code;
       arrived();
@@ -146,6 +149,8 @@ offset bound_of(const hosted_partition& p, const read_job& job) {
 error_code partition_reads::admit(const hosted_partition& p, const fetch_target& target, const read_job& job) const {
   const bool is_leader = p.as_leading() != nullptr;
   if (!is_leader && (job.only_from_leader || !p.is_following())) return error_code::not_leader_or_follower;
+  // The follower has learned of the allocation first, and retries.
+  if (p.is_placeholder && job.reader.is_replica()) return error_code::unknown_leader_epoch;
   const auto problem = check_epoch(target.current_leader_epoch, p.epoch);
   return problem == error_code::none && job.reader.is_replica() ? roles_.check_replica(p, job.reader, target) : problem;
 }
@@ -204,7 +209,7 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(hosted_parti
   offset bound = bound_of(p, job);
   if (from >= bound) {
     item.is_watched = job.session.has_value();
-    if (item.is_watched) progress_.watch(p, item, job);
+    if (item.is_watched) progress_.watch(item, job);
     return std::nullopt;
   }
   if (p.damaged_at && from == *p.damaged_at) {
