@@ -37,6 +37,11 @@ reply_queue::ticket reply_ticket::take_place() {
 void reply_ticket::operator()(broker::reply answer) {
   JD_ASSERT(connection_ != nullptr, ticket_);
   if (answer.what == broker::reply::action::let_pass) return let_pass();
+  if (answer.what == broker::reply::action::release) {
+    if (connection_->is_closed_) return;
+    connection_->replies_[ticket_].cost -= answer.released_bytes;
+    return connection_->release_memory(answer.released_bytes);
+  }
   const auto place = connection_->is_closed_ ? ticket_ : take_place();
   connection& c = *std::exchange(connection_, nullptr);
   if (!c.is_closed_) c.complete_reply(place, std::move(answer));

@@ -244,6 +244,7 @@ void sim_node::take(const link_ptr& l, frame_ptr frame) {
     s.handle(
         l->connection, std::move(frame),
         [this, l, turn, request, has_passed = false](broker::reply r) mutable {
+          if (r.what == broker::reply::action::release) return;
           if (r.what != broker::reply::action::let_pass) return answered(l, turn, request, std::move(r), has_passed);
           has_passed = true;
           answered(l, turn, request, broker::reply::nothing(), false);

@@ -51,9 +51,11 @@ struct reply {
     send,
     skip,      // no answer (acks=0): the request's turn passes
     let_pass,  // answers of later requests may go first; this one's comes by a second call of the sink
+    release,   // the request has freed `released_bytes`; its response comes by a second call of the sink
     close,     // close the connection once earlier replies and `bytes` are sent; `reason` goes to the log
   };
   action what = action::send;
+  std::uint32_t released_bytes = 0;
   buffer bytes;                     // starts with the 4-byte size of the whole frame, slices included
   std::vector<reply_slice> slices;  // `at` ascending
   // The connection isn't read from for this long, beginning now: the client has used up a quota (KIP-219).
@@ -78,6 +80,12 @@ struct reply {
     r.what = action::let_pass;
     return r;
   }
+  static reply frame_released(std::size_t size) {
+    reply r;
+    r.what = action::release;
+    r.released_bytes = static_cast<std::uint32_t>(size);
+    return r;
+  }
   static reply close_connection(std::string why) {
     reply r;
     r.what = action::close;
@@ -100,7 +108,7 @@ struct reply {
 
 // Called exactly once, on the shard that took the request, now or later; never after shard::close_connection. Before
 // that call it may be called once with reply::others_first(), by requests of nodes, which tell answers apart by their
-// correlation ids.
+// correlation ids, or once with reply::frame_released().
 using reply_sink = unique_function<void(reply)>;
 
 }  // namespace jackdaw::broker

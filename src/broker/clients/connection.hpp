@@ -45,9 +45,6 @@ struct connection {
   duration forwarding_latency{};
   std::unique_ptr<const mapped_names> certificate_names{};  // null unless the two differ
   produce_turns produces{};
-  // Produce requests that wait for the next leader of a partition, and those that came after them: both may write to
-  // another partition, too, and its records keep their order.
-  std::vector<const request*> produces_in_line{};
 };
 
 }  // namespace jackdaw::broker

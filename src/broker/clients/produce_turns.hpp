@@ -1,10 +1,8 @@
-// The produce requests of one connection that are under way, in the order in which they came. A broker that shuts down
-// passes refused requests on to the next leaders of their partitions, where that order counts: a request with many
-// partitions may be refused later than the next request with few.
+// The Produce requests of one connection that are in flight, in arrival order. They are dispatched to the partitions'
+// owners in that order, and relayed to new leaders in that order (docs/development/internals.md, "Produce ordering").
 #pragma once
 
 #include <algorithm>
-#include <cstdint>
 #include <utility>
 #include <vector>
 
@@ -16,39 +14,45 @@ namespace jackdaw::broker {
 // On the connection's home shard.
 class produce_turns {
  public:
-  using number = std::uint64_t;
+  using request_key = const void*;  // the request's address
 
-  number begin() {
-    under_way_.push_back({++last_, nullptr});
-    return last_;
+  // The first call queues the request. False while it is blocked or an earlier request has not been dispatched.
+  bool try_dispatch(request_key r, bool is_blocked) {
+    auto at = find(r);
+    if (at == in_flight_.end()) at = in_flight_.insert(at, turn{r});
+    at->is_dispatched = !is_blocked && (at == in_flight_.begin() || std::prev(at)->is_dispatched);
+    return at->is_dispatched;
   }
-  // Whether no earlier request is under way.
-  bool is_first(number n) const { return !under_way_.empty() && under_way_.front().n == n; }
+  // Whether no earlier request is in flight.
+  bool is_first(request_key r) const { return !in_flight_.empty() && in_flight_.front().key == r; }
   // end() gives `then` back once this request is the first.
-  void wait(number n, unique_function<void()> then) {
-    const auto found = find(n);
-    JD_ASSERT(found != under_way_.end() && found != under_way_.begin(), n);
+  void wait(request_key r, unique_function<void()> then) {
+    const auto found = find(r);
+    JD_ASSERT(found != in_flight_.end() && found != in_flight_.begin(), in_flight_.size());
     found->then = std::move(then);
   }
-  // The request is answered, or has been passed on. Returns what the next request waits to do; null: nothing.
-  [[nodiscard]] unique_function<void()> end(number n) {
-    const auto found = find(n);
-    if (found == under_way_.end()) return nullptr;
-    under_way_.erase(found);
-    return under_way_.empty() ? nullptr : std::exchange(under_way_.front().then, nullptr);
+  // The request has been completed or relayed. Returns what the next request waits to do; null: nothing.
+  [[nodiscard]] unique_function<void()> end(request_key r) {
+    const auto found = find(r);
+    if (found == in_flight_.end()) return nullptr;
+    in_flight_.erase(found);
+    return in_flight_.empty() ? nullptr : std::exchange(in_flight_.front().then, nullptr);
   }
+
+  // The client must retry a rejected batch itself, and later batches must not overtake it.
+  void stop_relaying() noexcept { may_relay_ = false; }
+  bool may_relay() const noexcept { return may_relay_; }
 
  private:
   struct turn {
-    number n = 0;
-    unique_function<void()> then;
+    request_key key = nullptr;
+    bool is_dispatched = false;
+    unique_function<void()> then{};
   };
-  std::vector<turn>::iterator find(number n) {
-    return std::find_if(under_way_.begin(), under_way_.end(), [n](const turn& t) { return t.n == n; });
-  }
+  std::vector<turn>::iterator find(request_key r) { return std::ranges::find(in_flight_, r, &turn::key); }
 
-  std::vector<turn> under_way_;
-  number last_ = 0;
+  std::vector<turn> in_flight_;
+  bool may_relay_ = true;
 };
 
 }  // namespace jackdaw::broker

@@ -24,6 +24,12 @@ request::request(shard_state& shard, connection_id connection, caller_ptr from, 
   shard.activity.times.begins(begun_);
 }
 
+void request::release_frame() {
+  if (header_.client_id) header_.client_id = keep(std::string(*header_.client_id));
+  frame_.reset();
+  sink_(reply::frame_released(frame_bytes_));
+}
+
 broker::connection* request::client() const noexcept {
   return spoken_for_ ? spoken_for_.get() : shard_->find_connection(connection_);
 }
@@ -73,7 +79,7 @@ void request::note_answer(const broker::connection& from, reply& r) {
   if (!shard_->activity.slowest.wants(took, now.steady)) return;
   const timestamp_ms began{now.wall.value - std::chrono::duration_cast<std::chrono::milliseconds>(since).count()};
   shard_->activity.slowest.add({began, took, header_.api_key, version(), std::string(cut_client_id(client_id())),
-                                from.info.peer_address, frame_->size(), r.size_bytes()},
+                                from.info.peer_address, frame_bytes_, r.size_bytes()},
                                now.steady);
 }
 
@@ -83,7 +89,7 @@ void request::log_answer(const broker::connection& from, const reply& r) const {
               fmt::format("Request completed: {} v{} (principal={} client={} listener={} client_id=\"{}\" "
                           "request_bytes={} response_bytes={} duration_ms={:.3f})",
                           api_->name, version(), from_->name, from.info.peer_address, from.info.listener,
-                          cut_client_id(client_id()), frame_->size(), r.size_bytes(), took.count()));
+                          cut_client_id(client_id()), frame_bytes_, r.size_bytes(), took.count()));
 }
 
 void request::respond_nothing() {
@@ -114,7 +120,7 @@ quota_payer request::payer() {
 
 void request::refuse_bytes(const protocol::reader& in) {
   close_connection(fmt::format("malformed {} request v{}: {} at byte {} of {}", api_->name, version(),
-                               protocol::name_of(in.status()), in.position() + body_at_, frame_->size()));
+                               protocol::name_of(in.status()), in.position() + body_at_, frame_bytes_));
 }
 
 }  // namespace jackdaw::broker

@@ -40,6 +40,11 @@ class request {
   std::int16_t version() const noexcept { return header_.api_version; }
   const protocol::api_description& api() const noexcept { return *api_; }
   const std::shared_ptr<buffer>& frame() const noexcept { return frame_; }
+  std::size_t frame_bytes() const noexcept { return frame_bytes_; }
+  // Frees the frame before the response and returns its memory to the connection's budget. Decoded views become
+  // invalid.
+  void release_frame();
+  bool can_release_frame() const noexcept { return came_directly() && client() != nullptr && !has_denied_rows(); }
   // When this shard began to work on it, by the clock.
   time_point begun() const noexcept { return begun_; }
 
@@ -229,6 +234,7 @@ class request {
   const protocol::api_description* api_;
   protocol::request_header header_;
   std::shared_ptr<buffer> frame_;
+  std::size_t frame_bytes_ = frame_ ? frame_->size() : 0;
   std::size_t body_at_;
   reply_sink sink_;
   std::deque<std::string> kept_;

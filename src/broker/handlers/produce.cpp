@@ -11,6 +11,7 @@
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "leader_hints.hpp"
 #include "partitions/partition_jobs.hpp"
+#include "produce_batches.hpp"
 #include "produce_relay.hpp"
 #include "transaction_verification.hpp"
 
@@ -22,6 +23,11 @@ using protocol::produce_request;
 using protocol::produce_response;
 using answer_row = produce_response::partition_produce_response;
 
+// A request that waits for replication keeps its payload this long, so that a controlled shutdown can relay it. The
+// relay saves the client its retry backoff, which matters little after a wait of the same length.
+constexpr duration payload_retention = std::chrono::milliseconds(100);
+constexpr std::size_t min_released_bytes = 8192;  // smaller payloads aren't worth a timer
+
 class produce_operation {
  public:
   explicit produce_operation(request_ptr r) : r_(std::move(r)) {}
@@ -29,12 +35,11 @@ class produce_operation {
   using ptr = std::shared_ptr<produce_operation>;
 
   static void start(const ptr& op) {
-    if (!op->r_->decode(op->request_)) return;
+    if (!op->r_->decode(op->request_)) return op->end_turn();  // it may have lost its permission while it waited
     if (op->must_wait()) return op->r_->home().forwarding->leaders().wait(std::move(op->r_), handle_produce);
     op->make_rows();
-    if (auto* from = op->connection()) op->turn_ = from->produces.begin();
     const auto acks = op->request_.acks;
-    if (!op->request_.transactional_id && op->has_transactional_records()) {
+    if (!op->request_.transactional_id && has_transactional_records(op->request_)) {
       // A producer without a transactional id may not write to a transaction.
       op->fail_all(error_code::transactional_id_authorization_failed);
     } else if (acks != 0 && acks != 1 && acks != -1) {
@@ -43,6 +48,7 @@ class produce_operation {
       op->sort_by_owner();
     }
     if (op->jobs_.empty()) return op->finish_produce();
+    if (op->r_->frame_bytes() >= min_released_bytes && acks == -1) schedule_release(op);
     send_jobs(op);
   }
 
@@ -52,15 +58,7 @@ class produce_operation {
   bool must_wait() const {
     auto* from = connection();
     const bool is_blocked = awaits_admission() || has_lost_leader();
-    if (from == nullptr) return is_blocked;
-    auto& line = from->produces_in_line;
-    const bool is_behind = !line.empty() && line.front() != r_.get();
-    if (!is_behind && !is_blocked) {
-      if (!line.empty()) line.erase(line.begin());
-      return false;
-    }
-    if (std::find(line.begin(), line.end(), r_.get()) == line.end()) line.push_back(r_.get());
-    return true;
+    return from == nullptr ? is_blocked : !from->produces.try_dispatch(r_.get(), is_blocked);
   }
 
   // A row of the answer for each partition, in the order asked.
@@ -115,41 +113,9 @@ class produce_operation {
     for (auto* row : rows_) row->error_code = code;
   }
 
-  bool has_transactional_records() const {
-    for (const auto& topic : request_.topic_data) {
-      for (const auto& part : topic.partition_data) {
-        if (is_transactional(part)) return true;
-      }
-    }
-    return false;
-  }
-
-  // A transactional id belongs to one producer in one epoch: the coordinator wouldn't know of records of another one.
-  bool has_records_of_two_producers() const {
-    std::optional<std::pair<producer_id, producer_epoch>> first;
-    for (const auto& topic : request_.topic_data) {
-      for (const auto& part : topic.partition_data) {
-        if (!is_transactional(part)) continue;
-        const protocol::batch_view batch(bytes_view{part.records->data, part.records->size});
-        const std::pair producer(batch.producer_id(), batch.producer_epoch());
-        if (first && *first != producer) return true;
-        first = producer;
-      }
-    }
-    return false;
-  }
-
-  // Looks at the first batch only: whether it is valid, and the only one, is checked where it is appended.
-  static bool is_transactional(const produce_request::partition_produce_data& part) {
-    if (!part.records || part.records->size < protocol::batch_header_bytes) return false;
-    const bytes_view bytes{part.records->data, part.records->size};
-    return protocol::batch_view(bytes).magic() == protocol::batch_magic &&
-           protocol::batch_view(bytes).is_transactional();
-  }
-
   void sort_by_owner() {
     std::size_t at = 0;
-    const bool are_mixed = request_.transactional_id && has_records_of_two_producers();
+    const bool are_mixed = request_.transactional_id && has_records_of_two_producers(request_);
     for (const auto& topic : request_.topic_data) {
       const bool by_id = r_->version() >= 13;
       const auto* known = find(topic);
@@ -261,30 +227,55 @@ class produce_operation {
                        });
   }
 
+  static void schedule_release(const ptr& op) {
+    auto& shard = op->r_->home();
+    op->release_timer_ = shard.timers.schedule(shard.now.steady + payload_retention, [weak = std::weak_ptr(op)] {
+      const auto waiting = weak.lock();
+      if (!waiting) return;
+      waiting->release_timer_ = {};
+      // Each job holds the frame until its batches are appended.
+      const bool is_appended = waiting->unverified_.empty() && waiting->r_->frame().use_count() == 1;
+      is_appended ? waiting->release_payload() : schedule_release(waiting);
+    });
+  }
+
+  void release_payload() {
+    if (!r_->can_release_frame()) return;
+    for (auto& topic : answer_.responses) topic.name = r_->keep(std::string(topic.name));
+    request_.topic_data.clear();
+    request_.transactional_id.reset();
+    r_->release_frame();
+  }
+
   static void conclude(const ptr& op) {
     auto& shard = op->r_->home();
+    shard.timers.cancel(std::exchange(op->release_timer_, {}));
     if (op->request_.acks == 0 || !is_leaving(*shard.image, shard.node_id())) return op->finish_produce();
     auto* from = op->connection();
-    if (from == nullptr || from->produces.is_first(op->turn_)) return pass_on(op);
-    const auto turn = op->turn_;
-    from->produces.wait(turn, [op] { pass_on(op); });
+    if (from == nullptr || from->produces.is_first(op->r_.get())) return pass_on(op);
+    from->produces.wait(op->r_.get(), [op] { pass_on(op); });
   }
 
   static void pass_on(const ptr& op) {
     auto& shard = op->r_->home();
-    const auto from = op->r_->connection();
-    const auto turn = op->turn_;
+    auto* from = op->connection();
+    const bool is_released = !op->r_->frame();
+    const auto is_rejected = [](const answer_row* row) {
+      return row->error_code == error_code::not_leader_or_follower;
+    };
+    if (from != nullptr && is_released && std::ranges::any_of(op->rows_, is_rejected)) from->produces.stop_relaying();
+    if (is_released || (from != nullptr && !from->produces.may_relay())) return op->finish_produce();
     auto relaying = relay_refused(shard, op->request_, op->r_->version(), op->answer_, op->relayed_);
     shard.tasks.spawn(then_call(std::move(relaying), [op] { op->finish_produce(); }));
-    end_turn(shard, from, turn);
+    op->end_turn();
   }
 
   broker::connection* connection() const { return r_->home().find_connection(r_->connection()); }
 
-  static void end_turn(shard_state& shard, connection_id id, produce_turns::number turn) {
-    auto* from = shard.find_connection(id);
+  void end_turn() const {
+    auto* from = connection();
     if (from == nullptr) return;
-    if (auto next = from->produces.end(turn)) next();
+    if (auto next = from->produces.end(r_.get())) next();
   }
 
   void fill_row(answer_row& row, append_item& item) {
@@ -314,9 +305,9 @@ class produce_operation {
 
   void finish_produce() {
     JD_ASSERT(jobs_left_ == 0 && jobs_.empty(), jobs_left_, jobs_.size());
-    r_->charge(security::quota_kind::produce, static_cast<double>(r_->frame()->size()));
+    r_->charge(security::quota_kind::produce, static_cast<double>(r_->frame_bytes()));
     answer();
-    end_turn(r_->home(), r_->connection(), turn_);
+    end_turn();
   }
 
   void answer() {
@@ -339,7 +330,7 @@ class produce_operation {
   std::map<shard_id, append_job_ptr> jobs_;
   std::vector<append_item> unverified_;  // not appended yet: the coordinator has to confirm them
   std::size_t jobs_left_ = 0;
-  produce_turns::number turn_ = 0;  // among the requests of its connection
+  timer_queue::handle release_timer_{};
 };
 
 }  // namespace

@@ -41,7 +41,9 @@ class cluster_client {
     auto bytes = std::make_shared<buffer>(frame->size() - sizeof(std::int32_t));
     std::copy(frame->begin() + sizeof(std::int32_t), frame->end(), bytes->data());
     cluster_.handle(to, shard, connection_to(to, shard), std::move(bytes),
-                    [answer, version, number](const broker::reply& r) { take(*answer, r, version, number); });
+                    [answer, version, number](const broker::reply& r) {
+                      if (r.what != broker::reply::action::release) take(*answer, r, version, number);
+                    });
     return answer;
   }
   // The node has died: its connections with it.
