@@ -9,6 +9,7 @@
 #include <limits>
 #include <random>
 
+#include "heap_trimmer.hpp"
 #include "http_admission.hpp"
 #include "http_service.hpp"
 #include "image_start.hpp"
@@ -92,8 +93,7 @@ net::server_options network_options(const broker_config& config, std::uint32_t s
   o.connections.connection_bytes = static_cast<std::size_t>(config.memory_connection_bytes);
   o.connections.unsent_reply_bytes = o.connections.connection_bytes / 4;
   o.connections.requests_in_flight = static_cast<std::size_t>(config.connection_requests_max);
-  o.connections.shard_bytes = static_cast<std::size_t>(config.memory_shard_bytes);
-  o.connections.on_calm = give_back_memory;
+  o.connections.pool_bytes = static_cast<std::size_t>(config.memory_requests_bytes);
   o.out = {log_for_shard, is_logged, end_process, log_event};
   return o;
 }
@@ -309,7 +309,7 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
   find_directories_in_latin_1(config);
   fit_memory_budgets(config, shards);
   tell_of_socket_buffers(config);
-  tune_allocator(shards + 1);
+  tune_allocator(std::min<std::size_t>(shards, 2 * usable_cores()) + 1);
   const char* const java_options = std::getenv("KAFKA_OPTS");
   auto secured = open_secure_listeners(config, java_options == nullptr ? "" : java_options);
   if (!secured) return secured.error();

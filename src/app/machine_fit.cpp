@@ -75,6 +75,11 @@ result<std::size_t> choose_shard_count(const broker_config& config, std::size_t 
 
 void fit_memory_budgets(broker_config& config, std::size_t shards) {
   constexpr std::int64_t mib = 1024 * 1024;
+  const bool is_set_per_shard = config.settings.contains("jackdaw.memory.shard.bytes");
+  if (is_set_per_shard && !config.settings.contains("jackdaw.memory.requests.bytes")) {
+    const auto count = static_cast<std::int64_t>(shards);
+    config.memory_requests_bytes = std::min(config.memory_shard_bytes, INT64_MAX / count) * count;
+  }
   const auto limit = memory_limit_bytes();
   if (!limit) return;
   const auto all = static_cast<std::int64_t>(*limit);
@@ -85,10 +90,10 @@ void fit_memory_budgets(broker_config& config, std::size_t shards) {
     lowered.push_back(fmt::format("{}={}", key, share));
   };
   // The budget of groups stays: their stored state may be above a lower one, and no consumer could join a group.
-  const auto of_shard = std::max(all / 4 / static_cast<std::int64_t>(shards), 16 * mib);
-  fit("jackdaw.memory.shard.bytes", config.memory_shard_bytes, of_shard);
-  // One client that doesn't read must leave room for the others of its shard.
-  if (!lowered.empty()) fit("jackdaw.memory.connection.bytes", config.memory_connection_bytes, of_shard / 4);
+  const auto of_requests = std::max(all / 4, 16 * mib);
+  if (!is_set_per_shard) fit("jackdaw.memory.requests.bytes", config.memory_requests_bytes, of_requests);
+  // One client that doesn't read must leave room for the others.
+  if (!lowered.empty()) fit("jackdaw.memory.connection.bytes", config.memory_connection_bytes, of_requests / 4);
   fit("jackdaw.memory.fetch.sessions.bytes", config.memory_fetch_sessions_bytes, std::max(all / 8, 16 * mib));
   if (!lowered.empty())
     net::server_log().info("Memory defaults reduced to fit a limit of {} MiB: {}", all / mib, fmt::join(lowered, ", "));

@@ -1,7 +1,6 @@
 #include "process.hpp"
 
 #include <fcntl.h>
-#include <malloc.h>
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
@@ -9,23 +8,17 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <atomic>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
-#include <mutex>
 #include <random>
 
 #include "control_groups.hpp"
+#include "heap_trimmer.hpp"
 
 namespace jackdaw::app {
 
 namespace {
-
-constexpr int mib = 1024 * 1024;
-
-// The free bytes that malloc keeps at the end of each thread's heap.
-std::atomic<int> trim_threshold{32 * mib};
 
 // A parent that ignores SIGHUP, as nohup does, wants the process to outlive its terminal.
 const sigset_t& stop_signals() {
@@ -88,30 +81,6 @@ std::size_t open_files_max() {
   return static_cast<std::size_t>(std::min<rlim_t>(files.rlim_cur, 1 << 24));
 }
 
-void tune_allocator(std::size_t threads) {
-  // A frame of a megabyte taken from the system each time costs 250 page faults, more than receiving it.
-  ::mallopt(M_MMAP_THRESHOLD, 4 * mib);
-  // The free bytes that each thread's heap keeps at its end: some frames of a megabyte for each shard, less when there
-  // are many.
-  trim_threshold = std::clamp(128 * mib / static_cast<int>(threads), 4 * mib, 32 * mib);
-  ::mallopt(M_TRIM_THRESHOLD, trim_threshold);
-  ::mallopt(M_TOP_PAD, 256 * 1024);
-  ::mallopt(M_ARENA_MAX, static_cast<int>(threads));
-}
-
-void give_back_memory() {
-  // All threads share the threshold: a second one would set it back before the first has freed anything.
-  static std::mutex one_at_a_time;
-  const std::lock_guard lock(one_at_a_time);
-  // malloc_trim leaves out the end of every heap but the main one. Freeing a piece that isn't small cuts off the free
-  // end of this thread's heap, if that is longer than the threshold.
-  ::mallopt(M_TRIM_THRESHOLD, mib);
-  void* volatile piece = std::malloc(mib / 4);  // volatile: or the compiler leaves out both calls
-  std::free(piece);
-  ::mallopt(M_TRIM_THRESHOLD, trim_threshold);
-  ::malloc_trim(0);
-}
-
 bool is_stop_signal_pending() {
   sigset_t pending;
   sigemptyset(&pending);
@@ -122,9 +91,7 @@ bool is_stop_signal_pending() {
 
 std::string wait_for_stop_signal() {
   const sigset_t set = stop_signals();
-  int number = 0;
-  while (::sigwait(&set, &number) != 0) {
-  }
+  const int number = trim_heap_until_signal(set);
   struct sigaction action {};
   action.sa_handler = [](int) { ::_exit(130); };
   for (const int s : {SIGTERM, SIGINT, SIGHUP}) {

@@ -15,11 +15,6 @@ namespace jackdaw::app {
 void prepare_process();
 // How many files and connections this process may have open, after prepare_process().
 std::size_t open_files_max();
-// Makes malloc keep the memory that a busy broker needs again at once, and give back the rest.
-void tune_allocator(std::size_t threads);
-// Gives back to the system the memory that malloc kept for the calling thread, and free pages of other threads; takes
-// milliseconds.
-void give_back_memory();
 
 // Whether a signal has come that wait_for_stop_signal waits for.
 bool is_stop_signal_pending();

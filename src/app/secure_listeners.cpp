@@ -151,6 +151,7 @@ result<secure_listeners> open_secure_listeners(const broker_config& config, std:
   for (const auto* group : {&config.listeners, &config.controller_listeners}) {
     for (const auto& l : *group) {
       net::listener_options o{l.name, l.host, l.port, use_of(config, l.name), nullptr, has_sasl(l.security)};
+      o.is_inter_broker = o.use != listener_use::controllers && takes_nodes(config, l.name);
       if (has_tls(l.security)) {
         auto keys = open_keys(config, l, false);
         if (!keys) return keys.error();

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "jackdaw/broker/known_users.hpp"
+#include "jackdaw/broker/node_connections.hpp"
 #include "jackdaw/broker/shard.hpp"
 #include "jackdaw/net/request_handler.hpp"
 
@@ -26,6 +27,8 @@ class shard_handler final : public net::request_handler {
   void handle(broker::connection_id id, std::shared_ptr<buffer> frame, broker::reply_sink sink, now_t now) override {
     shard_.handle(id, std::move(frame), std::move(sink), now);
   }
+  bool may_act_as_node(broker::connection_id id) const override { return broker::may_act_as_node(shard_, id); }
+  bool has_peers() const override { return broker::has_peers(shard_); }
   void left_late(const broker::late_answer& answer) override { shard_.left_late(answer); }
   void run(unique_function<void(broker::shard&)>& message) override {
     shard_.begin_event();

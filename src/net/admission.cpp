@@ -72,9 +72,9 @@ bool admission::admit_beside_rate(const ip_address& ip) {
   return true;
 }
 
-void admission::admit_always(const ip_address& ip) {
-  ++by_ip_[ip];
-  ++open_;
+void admission::refund_rates(const ip_address& ip, bool of_node_too, time_point now) {
+  if (of_node_too) paid_until_ -= spacing_;
+  if (const auto used = attempts_.find(ip); used != attempts_.end()) used->second.add(-1, now);
 }
 
 void admission::release(const ip_address& ip) {

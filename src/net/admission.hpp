@@ -1,6 +1,7 @@
 // Who may connect: counts connections, in all, for each address, and new ones for each second.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
@@ -33,9 +34,12 @@ class admission {
   // Whether one more may be accepted now; if not, it waits in the kernel's backlog until a connection closes.
   bool has_room() const noexcept { return open_ < all_; }
   // The same by the descriptors for connections, of which the last eighth is kept for brokers.
-  bool has_descriptor(bool is_for_broker) const noexcept {
-    return open_ < descriptors_ - (is_for_broker ? 0 : descriptors_ / 8);
+  // `uncounted` connections hold descriptors, too.
+  bool has_descriptor(bool is_for_broker, std::size_t uncounted = 0) const noexcept {
+    return open_ + uncounted < descriptors_ - (is_for_broker ? 0 : descriptors_ / 8);
   }
+  // Provisional connections may use half of that eighth.
+  std::size_t provisional_max() const noexcept { return std::clamp<std::size_t>(descriptors_ / 16, 1, 4096); }
   // When the rate of new connections allows the next one; any time in the past for at once.
   time_point next_allowed() const noexcept {
     return spacing_ == duration::zero() ? time_point::min() : paid_until_ - allowance_;
@@ -45,8 +49,8 @@ class admission {
   [[nodiscard]] bool admit(const ip_address& ip, time_point now);
   // The same for a connection that doesn't wait for the rate of new ones: others must not wait in its place.
   [[nodiscard]] bool admit_beside_rate(const ip_address& ip);
-  // Counts one that no limit holds for.
-  void admit_always(const ip_address& ip);
+  // Takes back a connection from the rate of its address, and with `of_node_too` from the rate of the whole node.
+  void refund_rates(const ip_address& ip, bool of_node_too, time_point now);
   void release(const ip_address& ip);
 
   // Counts an attempt to connect. Above zero: its address made too many, this one isn't counted and must be refused,

@@ -33,6 +33,8 @@ connection::connection(connection_table& table, broker::connection_id id, accept
       reader_(is_stranger ? table.options().stranger_frame_bytes : table.options().max_frame_bytes),
       is_stranger_(is_stranger) {
   if (is_stranger_) wait_for_name();
+  is_gated_ = table.self_.listeners[socket_.listener].is_inter_broker;
+  if (is_gated_) origin_ = connection_origin::unknown;
 }
 
 void connection::on_ready(readiness what) {
@@ -48,7 +50,7 @@ void connection::on_ready(readiness what) {
       break;
     case readiness::broken:
       // No client is left that would wait for the quota's end.
-      if (is_muted()) end_after_flush("the peer disconnected", false);
+      if (is_muted() || socket_.slot != slot_state::admitted) end_after_flush("the peer disconnected", false);
       break;
   }
 }
@@ -84,13 +86,15 @@ void connection::read() {
       table_.take_turn_later(*this);
       break;
     }
+    const std::size_t limit = read_limit();
     const auto space = reader_.space(table_.scratch());
-    const std::size_t asked = std::min(space.size(), most - turn);
+    const std::size_t asked = std::min({space.size(), most - turn, limit});
     const auto got = stream_->read(space.first(asked));
     if (got.what == io_result::state::some) {
       turn += got.bytes;
       reader_.received(got.bytes);
-      charge(reader_bytes_, reader_.held_bytes());
+      if (is_identifying()) identification_bytes_left_ -= static_cast<std::uint16_t>(got.bytes);
+      charge_reader();
       // A stream that gives less than asked is empty. What has come since, its end included, ends the next wait at
       // once.
       if (got.bytes < asked) is_readable_ = false;
@@ -103,9 +107,9 @@ void connection::read() {
   table_.received_bytes_ += turn;
   table_.batch_received_bytes_ += turn;
   reader_.leave_scratch();
-  charge(reader_bytes_, reader_.held_bytes());
+  charge_reader();
+  if (is_paused_) budget_->end_overdraft(*this);
   if (turn != 0) table_.touch(*this);
-  if (is_waiting) table_.watch_pressure();
   if (!is_readable_ && !is_ending_) wait_until_readable();
   is_quiet_ = turn == 0 && !is_readable_;
   if (is_parting_) table_.flush_later(*this);
@@ -124,6 +128,9 @@ void connection::stop_reading() {
 // Hands over the whole frames that are there. False when no more should be read now.
 bool connection::start_requests() {
   while (!is_ending_) {
+    identify();
+    if (origin_ == connection_origin::unknown) return true;
+    if (is_gated_ && !is_identifying() && !pass_gate()) return false;
     if (!may_start_request()) {
       is_paused_ = true;
       return false;
@@ -150,10 +157,23 @@ std::size_t connection::appetite() const noexcept {
   return std::max(held_bytes_, static_cast<std::size_t>(std::max(reader_.claimed(), 0)));
 }
 
-// What comes in for the quorum never waits for memory: one connection's limits hold all the same.
+// Nodes never wait for a pool. Their reserve is the limit for one connection.
 bool connection::may_read() {
-  return (socket_.use == listener_use::controllers && !is_stranger_) ||
-         budget_->may_read(*this, appetite(), reader_.growth());
+  return budget_ == &table_.budgets_.of_nodes() || reader_.has_space() || is_identifying() ||
+         budget_->may_read(*this, {appetite(), reader_.growth(), is_inside_frame()});
+}
+
+std::size_t connection::read_limit() const noexcept {
+  if (is_identifying()) return std::min<std::size_t>(node_claim_bytes, identification_bytes_left_);
+  return reserved ? reserved.amount() : SIZE_MAX;
+}
+
+void connection::charge_reader() {
+  const auto before = std::exchange(reader_bytes_, reader_.held_bytes());
+  held_bytes_ = held_bytes_ - before + reader_bytes_;
+  if (reader_bytes_ > before) budget_->take(memory_budget::kind::partial, reader_bytes_ - before);
+  if (reader_bytes_ < before) budget_->give_back(memory_budget::kind::partial, before - reader_bytes_);
+  reserved.reset();
 }
 
 bool connection::may_start_request() const noexcept {
@@ -166,11 +186,12 @@ bool connection::may_start_request() const noexcept {
 }
 
 void connection::start(std::shared_ptr<buffer> frame) {
-  budget_->end_exemption(*this);
   const auto ticket = replies_.reserve();
   const std::size_t cost = frame->size() + request_overhead;
   replies_[ticket].cost = cost;
   hold(cost);
+  charge_reader();
+  budget_->end_overdraft(*this);
   table_.handler().handle(id_, std::move(frame), reply_ticket(*this, ticket), table_.now());
 }
 
@@ -258,7 +279,8 @@ void connection::flush() {
   if (is_ending_) return table_.close(*this, end_reason_, is_protocol_error_);
   if (!has_requests()) {
     // A connection that isn't read counts as idle.
-    const bool may_part = is_parting_ && (is_quiet_ || is_muted() || is_waiting);
+    const bool may_part =
+        is_parting_ && (is_quiet_ || is_muted() || is_waiting || socket_.slot != slot_state::admitted);
     if (!is_reading_ || may_part) return table_.close(*this, "the server is shutting down");
     if (is_parting_) {
       is_readable_ = true;  // perhaps: what has come since is taken before it closes
@@ -299,12 +321,12 @@ void connection::end_after_flush(std::string why, bool is_protocol_error) {
 
 void connection::hold(std::size_t bytes) noexcept {
   held_bytes_ += bytes;
-  budget_->take(bytes);
+  budget_->take(memory_budget::kind::complete, bytes);
 }
 
 void connection::release_memory(std::size_t bytes) noexcept {
   held_bytes_ -= bytes;
-  budget_->give_back(bytes);
+  budget_->give_back(memory_budget::kind::complete, bytes);
 }
 
 }  // namespace jackdaw::net

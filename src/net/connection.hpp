@@ -11,6 +11,7 @@
 #include "jackdaw/broker/shard.hpp"
 #include "jackdaw/net/idle_list.hpp"
 #include "memory_budget.hpp"
+#include "node_claim.hpp"
 #include "reply_queue.hpp"
 #include "reply_writer.hpp"
 
@@ -76,7 +77,7 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   bool has_unsent() noexcept { return !replies_.empty() && replies_.front().is_ready; }
   // It is the peer's turn: to send the rest of a frame, or to take an answer.
   bool waits_for_peer() noexcept {
-    return has_unsent() || (is_inside_frame() && !is_waiting && !is_paused_ && !is_readable_);
+    return has_unsent() || (is_inside_frame() && !is_gated_ && !is_waiting && !is_paused_ && !is_readable_);
   }
   std::size_t held_bytes() const noexcept { return held_bytes_; }
   std::size_t appetite() const noexcept;
@@ -84,6 +85,15 @@ class connection final : public stream_watcher, public idle_hook, public budget_
  private:
   friend class connection_table;
   friend class reply_ticket;
+
+  // connection_origin.cpp
+  void identify();
+  // Whether it reads regardless of the limits, because it may turn out to be a node.
+  bool is_identifying() const noexcept;
+  // Whether the limits allow handling what it read while identifying.
+  bool pass_gate();
+  void set_slot(slot_state slot);
+  void change_budget(memory_budget& to);
 
   // connection_greeting.cpp
   void wait_for_name();
@@ -100,6 +110,8 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   bool start_requests();
   bool may_start_request() const noexcept;
   bool may_read();
+  std::size_t read_limit() const noexcept;
+  void charge_reader();
   void start(std::shared_ptr<buffer> frame);
   void complete_reply(reply_queue::ticket ticket, broker::reply answer);
   // What was ready in earlier batches: their times are told once they have left.
@@ -131,8 +143,11 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   std::uint32_t ready_ = 0;       // answers that are not sent whole
   time_point last_left_{};        // the batch in which the last answer left
   std::uint32_t place_in_table_ = 0;
-  std::uint32_t tickets_ = 0;  // not dropped yet; a step of the handshake has one, too
-  bool is_orphan_ = false;     // out of the table: goes with its last ticket
+  std::uint32_t tickets_ = 0;                       // not dropped yet; a step of the handshake has one, too
+  std::uint16_t identification_bytes_left_ = 4096;  // enough for ApiVersions and SCRAM
+  connection_origin origin_ = connection_origin::client;
+  bool is_gated_ = false;   // until pass_gate() succeeds
+  bool is_orphan_ = false;  // out of the table: goes with its last ticket
   bool is_reading_ = true;
   bool is_greeted_ = false;
   bool has_begun_handshake_ = false;

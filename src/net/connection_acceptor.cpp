@@ -52,6 +52,7 @@ class connection_acceptor::listener final : stream_watcher {
 
   const std::uint16_t number;
   const listener_use use;
+  bool is_inter_broker = false;
 
  private:
   void wait() { socket_.wait(readiness::readable, *this); }
@@ -86,6 +87,7 @@ void connection_acceptor::open(std::vector<bound_listener> listeners) {
   for (std::size_t i = 0; i < listeners.size(); ++i) {
     for (auto& fd : listeners[i].sockets) {
       listeners_.push_back(std::make_unique<listener>(*this, static_cast<std::uint16_t>(i), listeners[i].use));
+      listeners_.back()->is_inter_broker = listeners[i].is_inter_broker;
       const int error = listeners_.back()->adopt(std::move(fd));
       if (error != 0)
         log_of(log_component::network).error("Listener failed to accept connections: {}", std::strerror(error));
@@ -107,12 +109,14 @@ void connection_acceptor::set_limits(const admission::limits& limits) {
 }
 
 std::map<std::uint16_t, duration> connection_acceptor::waits() const {
-  std::map<std::uint16_t, duration> all;
+  auto all = queue_waits_;
+  if (queue_) all[queue_->first] += shard_.now().steady - queue_->second;
   for (const auto& l : listeners_) all[l->number] += l->waited();
   return all;
 }
 
 void connection_acceptor::accept_everywhere() {
+  admit_queued();
   for (const auto& l : listeners_) l->accept_all();
 }
 
@@ -120,10 +124,12 @@ void connection_acceptor::resume_accepting(listener& l) {
   shard_.run_at(shard_id{0}, [&l] { l.accept_all(); });
 }
 
-bool connection_acceptor::has_descriptor(const listener& at) {
-  if (admission_.has_descriptor(at.use == listener_use::brokers)) return true;
+bool connection_acceptor::has_descriptor(listener_use use, bool has_caller) {
+  const bool is_for_broker = use == listener_use::brokers;
+  const auto uncounted = uncounted_.size() + (is_for_broker ? queued_.size() + rejected_.size() : 0);
+  if (admission_.has_descriptor(is_for_broker, uncounted)) return true;
   is_full_ = true;
-  if (!at.has_caller() || is_paused_) return false;
+  if (!has_caller || is_paused_) return false;
   std::uint64_t left_out = 0;
   if (allow(line::full, left_out)) {
     log_of(log_component::network)
@@ -148,10 +154,10 @@ void connection_acceptor::make_room_for_broker() {
                    "an inter-broker connection needs its slot (max.connections)");
 }
 
-bool connection_acceptor::may_accept(const listener& at) {
-  if (at.use == listener_use::controllers) return true;
-  if (!has_descriptor(at)) return false;
-  if (at.use == listener_use::brokers) return true;
+bool connection_acceptor::may_accept(listener_use use, bool has_caller) {
+  if (use == listener_use::controllers) return true;
+  if (!has_descriptor(use, has_caller)) return false;
+  if (use == listener_use::brokers) return true;
   std::uint64_t left_out = 0;
   if (is_paused_) return false;
   if (!admission_.has_room()) {
@@ -172,29 +178,41 @@ bool connection_acceptor::may_accept(const listener& at) {
 }
 
 connection_acceptor::outcome connection_acceptor::accept_one(int listening, const listener& at) {
-  if (!may_accept(at)) return outcome::not_now;
+  const auto may_be_node = [&] { return at.is_inter_broker && shard_.handler().has_peers(); };
+  const bool must_wait = (at.is_inter_broker && !queued_.empty()) || !may_accept(at.use, at.has_caller());
+  if (must_wait && !(may_be_node() && may_accept(listener_use::brokers, at.has_caller()))) return outcome::not_now;
   sockaddr_storage from{};
   socklen_t size = sizeof from;
   unique_fd fd(::accept4(listening, reinterpret_cast<sockaddr*>(&from), &size, SOCK_NONBLOCK | SOCK_CLOEXEC));
   if (!fd) return on_accept_failed(errno);
   accepted_socket socket{std::move(fd), ip_of(from), endpoint_text(from), at.number, at.use};
+  socket.serial = ++last_serial_;
+  const bool was_full = !admission_.has_room();
+  const bool is_banned = admission_.limit_of(socket.ip) == 0;
   if (at.use == listener_use::controllers) {
-    admission_.admit_always(socket.ip);
-  } else {
-    const auto delay = admission_.delay_of(socket.ip, shard_.now().steady);
-    if (delay > duration::zero()) {
-      refuse_later(std::move(socket), delay);
-      return outcome::more;
-    }
-    const bool was_full = !admission_.has_room();
-    if (!admit(socket)) return outcome::more;
+    uncounted_.insert(socket.serial);
+    hand_over(std::move(socket));
+  } else if (must_wait && !is_banned) {
+    accept_provisionally(std::move(socket), std::nullopt);
+  } else if (const auto why = count(socket.ip, at.use); !why) {
     if (was_full) make_room_for_broker();
+    hand_over(std::move(socket));
+  } else if (!is_banned && may_be_node()) {
+    accept_provisionally(std::move(socket), why);
+  } else {
+    log_rejection(socket.ip, socket.peer, *why);
+    if (why->delay > duration::zero()) refuse_later(std::move(socket), why->delay);
   }
-  const shard_id to = pick_shard();
-  ++load_[to.value()];
-  if (at.use == listener_use::clients) ++clients_[to.value()];
-  shard_.give_socket(to, std::move(socket));
   return outcome::more;
+}
+
+shard_id connection_acceptor::hand_over(accepted_socket socket) {
+  // The quorum and the controller run on shard 0, and must not depend on a shard that does data I/O.
+  const shard_id to = socket.use == listener_use::controllers ? shard_id{0} : pick_shard();
+  ++load_[to.value()];
+  if (socket.use == listener_use::clients) ++clients_[to.value()];
+  shard_.give_socket(to, std::move(socket));
+  return to;
 }
 
 connection_acceptor::outcome connection_acceptor::on_accept_failed(int error) {
@@ -211,27 +229,30 @@ connection_acceptor::outcome connection_acceptor::on_accept_failed(int error) {
   return outcome::not_now;
 }
 
-bool connection_acceptor::admit(const accepted_socket& socket) {
-  const bool is_of_broker = socket.use == listener_use::brokers;
-  if (is_of_broker ? admission_.admit_beside_rate(socket.ip) : admission_.admit(socket.ip, shard_.now().steady))
-    return true;
+std::optional<connection_acceptor::rejection> connection_acceptor::count(const ip_address& ip, listener_use use) {
+  const auto now = shard_.now().steady;
+  if (const auto delay = admission_.delay_of(ip, now); delay > duration::zero()) return rejection{delay};
+  if (use == listener_use::brokers ? admission_.admit_beside_rate(ip) : admission_.admit(ip, now)) return std::nullopt;
+  return rejection{};
+}
+
+void connection_acceptor::log_rejection(const ip_address& ip, const std::string& peer, rejection why) {
+  const bool is_rate = why.delay > duration::zero();
   std::uint64_t left_out = 0;
-  if (allow(line::too_many_of_ip, left_out)) {
+  if (!allow(is_rate ? line::too_fast_of_ip : line::too_many_of_ip, left_out)) return;
+  if (is_rate) {
     log_of(log_component::network)
-        .warn("Connection rejected: max.connections.per.ip reached (client={} limit={} suppressed={})", socket.peer,
-              admission_.limit_of(socket.ip), left_out);
+        .warn("Connection rejected: connection_creation_rate exceeded (client={} limit={} suppressed={})", peer,
+              admission_.rate_of(ip), left_out);
+  } else {
+    log_of(log_component::network)
+        .warn("Connection rejected: max.connections.per.ip reached (client={} limit={} suppressed={})", peer,
+              admission_.limit_of(ip), left_out);
   }
-  return false;
 }
 
 // As Kafka does (KIP-612): the peer is connected, hears nothing, and is cut off.
 void connection_acceptor::refuse_later(accepted_socket socket, duration delay) {
-  std::uint64_t left_out = 0;
-  if (allow(line::too_fast_of_ip, left_out)) {
-    log_of(log_component::network)
-        .warn("Connection rejected: connection_creation_rate exceeded (client={} limit={} suppressed={})", socket.peer,
-              admission_.rate_of(socket.ip), left_out);
-  }
   if (refused_later_ == refused_later_max) return;
   ++refused_later_;
   auto fd = std::make_unique<unique_fd>(std::move(socket.fd));
@@ -243,20 +264,23 @@ bool connection_acceptor::allow(line kind, std::uint64_t& left_out) {
 }
 
 shard_id connection_acceptor::pick_shard() {
-  // The next in turn among the shards with the fewest connections.
-  std::size_t best = next_shard_;
+  // The next in turn among the responsive shards with the fewest connections.
+  std::size_t best = 0;
+  auto least = UINT32_MAX;
   for (std::size_t i = 0; i < load_.size(); ++i) {
-    const std::size_t candidate = (next_shard_ + i) % load_.size();
-    if (load_[candidate] < load_[best]) best = candidate;
+    const auto candidate = static_cast<std::uint32_t>((next_shard_ + i) % load_.size());
+    if (load_[candidate] >= least || shard_.handler().is_stalled(shard_id{candidate})) continue;
+    best = candidate;
+    least = load_[candidate];
   }
   next_shard_ = (best + 1) % load_.size();
   return shard_id{static_cast<std::uint32_t>(best)};
 }
 
-void connection_acceptor::on_closed(shard_id shard, const ip_address& ip, listener_use use) {
+void connection_acceptor::on_closed(shard_id shard, std::uint64_t serial, const ip_address& ip, listener_use use) {
   --load_[shard.value()];
   if (use == listener_use::clients) --clients_[shard.value()];
-  admission_.release(ip);
+  release(serial, ip);
   if (std::exchange(is_full_, false)) accept_everywhere();
 }
 

@@ -68,11 +68,8 @@ void connection::admit() {
   if (!std::exchange(is_stranger_, false)) return;
   table_.timers_.cancel(stranger_end_);
   reader_.allow(table_.options().max_frame_bytes);
-  if (is_waiting) table_.take_turn_later(*this);
-  budget_->forget(*this);
-  budget_->give_back(held_bytes_);
-  budget_ = &table_.budgets_.of(socket_.use, false);
-  budget_->take(held_bytes_);
+  change_budget(table_.budgets_.of(socket_.use, false));
+  if (origin_ == connection_origin::claims_node) table_.take_turn_later(*this);
 }
 
 }  // namespace jackdaw::net

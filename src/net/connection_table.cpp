@@ -28,7 +28,7 @@ connection_table::connection_table(identity self, const connection_options& opti
       timers_(timers),
       handler_(handler),
       on_closed_(std::move(on_closed)),
-      budgets_(options.shard_bytes),
+      budgets_(*options.pools, self_.shard, self_.shard_count),
       handshakes_(std::move(run_on_worker)),
       scratch_(scratch_bytes),
       idle_(idle_grain(options)) {}
@@ -37,6 +37,7 @@ connection_table::~connection_table() {
   for (auto& c : open_) closed_.push_back(std::move(c));
   for (auto& c : closed_) {
     c->is_closed_ = true;
+    c->budget_->forget(*c);
     c->stream_.reset();
   }
   handshakes_.clear();
@@ -76,7 +77,20 @@ void connection_table::adopt(accepted_socket socket) {
   touch(*c);
   c->wait_until_readable();
   if (c->socket().use == listener_use::controllers) on_controller_listeners_.emplace(id, c.get());
+  if (c->socket().slot != slot_state::admitted) provisional_.emplace(c->socket().serial, c.get());
   open_.push_back(std::move(c));
+}
+
+void connection_table::set_slot(std::uint64_t serial, slot_state slot) {
+  const auto found = provisional_.find(serial);
+  if (found == provisional_.end()) return;
+  found->second->set_slot(slot);
+  if (slot == slot_state::admitted) provisional_.erase(found);
+}
+
+void connection_table::node_identified(const connection& c) {
+  provisional_.erase(c.socket().serial);
+  on_node_(c.socket());
 }
 
 void connection_table::send(broker::connection_id id, bytes_view frame) {
@@ -146,12 +160,15 @@ void connection_table::close(connection& c, const std::string& why, bool is_prot
         .debug("Connection closed (connection={} client={}): {}", c.id().value(), c.socket().peer, why);
   }
   on_controller_listeners_.erase(c.id());
+  provisional_.erase(c.socket().serial);
   c.unmute();
   timers_.cancel(c.stranger_end_);
   c.budget_->forget(c);
   idle_.remove(c);
   if (c.is_greeted_) handler_.close_connection(c.id(), now_);
   waiting_answers_ -= std::exchange(c.ready_, 0);
+  c.reader_ = frame_reader(0);
+  c.charge_reader();
   c.release_memory(c.held_bytes());
   c.stream_.reset();
   on_closed_(c.socket());
@@ -205,6 +222,7 @@ void connection_table::make_room(std::size_t count, duration idle_for, std::stri
   for (auto* hook = idle_.oldest(); hook != nullptr && chosen.size() < count; hook = idle_.after(*hook)) {
     if (hook->touched + idle_for > now_.steady) break;
     auto& c = static_cast<connection&>(*hook);
+    if (c.socket().slot != slot_state::admitted) continue;  // it has no slot to give up
     const bool waits_for_us = c.has_requests() && !c.has_unsent();
     // Clients may use the listener for brokers, too; a broker makes an idle connection anew.
     const bool is_forgotten = c.socket().use != listener_use::controllers && !waits_for_us;
@@ -217,12 +235,14 @@ void connection_table::make_room(std::size_t count, duration idle_for, std::stri
 }
 
 void connection_table::watch_pressure() {
-  if (pressure_timer_armed_ || !budgets_.has_waiting()) return;
+  if (pressure_timer_armed_) return;
   pressure_timer_armed_ = true;
   timers_.schedule(now_.steady + options_.stall_under_pressure / 4, [this] {
     pressure_timer_armed_ = false;
-    if (budgets_.has_waiting()) close_stalled();
-    watch_pressure();
+    close_stalled();
+    if (!budgets_.has_waiting()) return;
+    // A stalled connection may be on a shard that has no other reason to run.
+    for (std::uint32_t i = 0; i < self_.shard_count; ++i) options_.pools->wake(shard_id{i});
   });
 }
 
@@ -230,7 +250,7 @@ void connection_table::close_stalled() {
   std::vector<connection*> stalled;
   for (const auto& c : open_) {
     const bool is_still = c->touched + options_.stall_under_pressure <= now_.steady;
-    if (is_still && c->budget_->has_waiting() && c->waits_for_peer()) stalled.push_back(c.get());
+    if (is_still && c->budget_->is_under_pressure() && c->waits_for_peer()) stalled.push_back(c.get());
   }
   for (connection* c : stalled) {
     tell(line::stalled,
@@ -242,10 +262,9 @@ void connection_table::close_stalled() {
 }
 
 void connection_table::resume_waiting() {
-  if (!budgets_.has_waiting()) return;
+  if (!budgets_.is_under_pressure()) return;
   for (auto& budget : budgets_) {
-    budget.resume_waiting([](budget_hook& h) { return static_cast<connection&>(h).is_inside_frame(); },
-                          [this](budget_hook& h) { take_turn_later(static_cast<connection&>(h)); });
+    for (auto* hook : budget.take_resumed()) take_turn_later(static_cast<connection&>(*hook));
   }
   watch_pressure();
 }

@@ -40,6 +40,10 @@ class connection_table {
     batch_received_bytes_ = 0;
   }
   void adopt(accepted_socket socket);
+  // The acceptor's decision on a provisional connection.
+  void set_slot(std::uint64_t serial, slot_state slot);
+  // Before the first connection. `sink` is called for each node that is identified on an inter-broker listener.
+  void set_node_sink(closed_sink sink) { on_node_ = std::move(sink); }
   // As environment::send_on_connection.
   void send(broker::connection_id id, bytes_view frame);
 
@@ -70,13 +74,12 @@ class connection_table {
   void introduce(connection& c, std::string certificate_subject);
   const connection_options& options() const noexcept { return options_; }
   request_handler& handler() noexcept { return handler_; }
-  memory_budgets& budgets() noexcept { return budgets_; }
   mutable_bytes scratch() noexcept { return scratch_.span(); }
   now_t now() const noexcept { return now_; }
   void touch(connection& c) noexcept;
   void flush_later(connection& c);
   void take_turn_later(connection& c);
-  void watch_pressure();
+  void node_identified(const connection& c);
 
  private:
   enum class line : std::uint8_t { protocol_error, failed, idle, stalled, gave_way, count };
@@ -85,6 +88,7 @@ class connection_table {
   void tell_fault(const connection& c, const std::string& why);
   void arm_idle_timer();
   void close_idle();
+  void watch_pressure();
   void close_stalled();
   void resume_waiting();
   // A line for the log, unless there were too many of its kind; `what` is as log_limiter::allow has it.
@@ -104,6 +108,7 @@ class connection_table {
   timer_queue& timers_;
   request_handler& handler_;
   closed_sink on_closed_;
+  closed_sink on_node_;
   now_t now_;
   memory_budgets budgets_;
   handshake_queue handshakes_;
@@ -117,6 +122,7 @@ class connection_table {
   std::vector<std::unique_ptr<connection>> open_;
   std::vector<std::unique_ptr<connection>> closed_;                       // until the batch ends
   std::map<broker::connection_id, connection*> on_controller_listeners_;  // a subset of open_
+  std::map<std::uint64_t, connection*> provisional_;                      // the same, by serial
   std::vector<connection*> flushes_;
   std::vector<connection*> turns_;
   bool closed_some_ = false;

@@ -34,6 +34,10 @@ class frame_reader {
   std::int32_t claimed() const noexcept { return claimed_; }
   // How much more memory the next space() will hold.
   std::size_t growth() const noexcept { return large_ ? next_capacity() - large_->capacity() : 0; }
+  // Whether the next space() is memory that is already held.
+  bool has_space() const noexcept { return large_ && large_filled_ < large_->size(); }
+  // Received bytes that next() has not consumed.
+  bytes_view unread() const noexcept { return {unread_, unread_size_}; }
   bool is_inside_frame() const noexcept { return large_ != nullptr || unread_size_ != 0; }
   std::size_t held_bytes() const noexcept { return (large_ ? large_->capacity() : 0) + kept_.capacity(); }
 

@@ -15,6 +15,7 @@ struct bound_listener {
   std::vector<unique_fd> sockets;  // one for each address of the host
   std::uint16_t port = 0;
   listener_use use = listener_use::clients;
+  bool is_inter_broker = false;
 };
 
 // Binds every address that the listener's host has here, all to the same port, without listening yet. No host, and

@@ -1,121 +1,86 @@
-// What the connections of a shard hold together, and who waits until it is less.
+// One shard's use of a memory_pool, and its connections that wait for memory.
 #pragma once
 
-#include <algorithm>
-#include <array>
 #include <cstddef>
 #include <cstdint>
-#include <utility>
+#include <functional>
+#include <list>
 #include <vector>
 
 #include "jackdaw/base/memory_use.hpp"
+#include "memory_pool.hpp"
 
 namespace jackdaw::net {
 
-// Part of what shares a budget.
+// Part of each connection.
 struct budget_hook {
+  // Memory for the next read. The connection resets it after it has charged what it read.
+  budget_lease reserved;
   bool is_waiting = false;
-  std::uint8_t waits_in = 0;  // the class that it was refused in
-  std::size_t waits_for = 0;  // the growth that it was refused
+  bool has_overdraft = false;
 };
 
-// Who holds or announces much is stopped first: small requests go on while large ones have taken what is theirs. While
-// a class has spent its share nobody of it reads on, except one who is inside a frame: so frames that are all half
-// there still get finished, one after the other, and what is held stays below the limit and one frame of each class.
+// Large requests wait first, so small ones continue under pressure. Waiting connections resume in order on a shard, and
+// shards take turns. Partially received requests could fill the pool and wait for each other forever, so one connection
+// of each size class on the node gets an overdraft, unless complete requests are what fills the pool.
 class memory_budget {
  public:
-  explicit memory_budget(std::size_t limit) noexcept : limit_(limit) {}
+  enum class kind : std::uint8_t { partial, complete };
+  struct demand {
+    std::size_t size = 0;    // what the connection holds or has announced; selects the size class
+    std::size_t growth = 0;  // what the read allocates; 0 if that depends on what arrives
+    bool is_inside_frame = false;
+  };
 
-  void take(std::size_t bytes) noexcept {
-    used_ += bytes;
-    is_busy_ = is_busy_ || bytes > busy_step_bytes || used_ > busy_bytes;
-  }
-  void give_back(std::size_t bytes) noexcept { used_ -= bytes; }
-  memory_use use() const noexcept { return {used_, limit_, refused_}; }
-  // Whether so much was held, or taken at once, since this was set to false that the allocator keeps more than its
-  // usual bit afterwards: what is held here is a small part of what a large request costs while it is worked on.
-  bool is_busy() const noexcept { return is_busy_; }
-  void set_calm() noexcept { is_busy_ = used_ > busy_bytes; }
+  // `wake` is called on any thread when take_resumed() has work.
+  memory_budget(memory_pool& pool, std::size_t shard_count, std::function<void()> wake);
 
-  // Whether one who holds or announces `bytes` may read on, which takes `growth` more at once; if not, it waits until
-  // resume_waiting() names it.
-  bool may_read(budget_hook& hook, std::size_t bytes, std::size_t growth = 0) {
-    const auto its_class = class_of(bytes);
-    if (used_ + growth < share(its_class) || is_exempt(hook)) return true;
-    hook.waits_for = growth;
-    if (!std::exchange(hook.is_waiting, true)) {
-      ++refused_;
-      hook.waits_in = static_cast<std::uint8_t>(its_class);
-      waiting_[its_class].push_back(&hook);
-    }
-    return false;
-  }
-  bool has_waiting() const noexcept {
-    return std::any_of(waiting_.begin(), waiting_.end(), [](const auto& w) { return !w.empty(); });
-  }
+  void take(kind of, std::size_t bytes) noexcept;
+  void give_back(kind of, std::size_t bytes);
+  // The limit is the node's, the other values are this shard's.
+  memory_use use() const noexcept { return {used_, pool_.all.limit(), refused_}; }
 
-  // Calls `resume` for those that may try again: all for whom there is enough now, else one of each class that is
-  // inside a frame.
-  template <class IsInsideFrame, class Resume>
-  void resume_waiting(IsInsideFrame&& is_inside_frame, Resume&& resume) {
-    for (std::size_t c = 0; c < classes; ++c) {
-      if (waiting_[c].empty()) continue;
-      auto left = std::exchange(waiting_[c], {});
-      std::erase_if(left, [&](budget_hook* hook) {
-        if (used_ + hook->waits_for >= share(c)) return false;
-        hook->is_waiting = false;
-        resume(*hook);
-        return true;
-      });
-      waiting_[c] = std::move(left);
-      if (exempt_[c] == nullptr) exempt_one(c, is_inside_frame, resume);
-    }
-  }
+  // False: the connection waits until take_resumed() returns it.
+  bool may_read(budget_hook& hook, const demand& wanted);
+  std::vector<budget_hook*> take_resumed();
+  bool has_waiting() const noexcept { return waiting_ != 0; }
+  // Whether a connection on any shard waits.
+  bool is_under_pressure() const noexcept { return has_waiting() || pool_.all.has_waiters(); }
 
-  // The frame of the one that was let through is whole.
-  void end_exemption(budget_hook& hook) noexcept {
-    std::replace(exempt_.begin(), exempt_.end(), &hook, static_cast<budget_hook*>(nullptr));
-  }
-  void forget(budget_hook& hook) {
-    end_exemption(hook);
-    if (std::exchange(hook.is_waiting, false)) std::erase(waiting_[hook.waits_in], &hook);
-  }
+  void end_overdraft(budget_hook& hook) noexcept;
+  void forget(budget_hook& hook);
 
  private:
-  // Small, as nearly all requests are; a full batch of a producer; what no ordinary client sends.
-  static constexpr std::size_t classes = 3;
-  static constexpr std::size_t small_at_most = 16 * 1024;
-  static constexpr std::size_t usual_at_most = 2 * 1024 * 1024;
+  struct waiter {
+    budget_hook* hook;
+    std::size_t bytes;
+    bool is_inside_frame;
+  };
+  struct size_class {
+    size_class(memory_pool& pool, std::size_t its_index, const std::function<void()>& wake);
 
-  static constexpr std::size_t busy_bytes = 4 * 1024 * 1024;
-  static constexpr std::size_t busy_step_bytes = 64 * 1024;
+    std::size_t index;
+    std::list<waiter> queue;
+    budget_waiter for_memory;  // on behalf of the front of the queue
+    budget_waiter for_overdraft;
+    budget_waiter for_completions;
+    budget_lease overdraft;
+    budget_hook* overdrawn = nullptr;
+  };
 
-  static std::size_t class_of(std::size_t bytes) noexcept {
-    return bytes <= small_at_most ? 0 : bytes <= usual_at_most ? 1 : 2;
-  }
-  // All, three quarters, half.
-  std::size_t share(std::size_t its_class) const noexcept { return limit_ - limit_ / 4 * its_class; }
-  bool is_exempt(const budget_hook& hook) const noexcept {
-    return std::find(exempt_.begin(), exempt_.end(), &hook) != exempt_.end();
-  }
+  std::size_t headroom_of(std::size_t index) const noexcept { return pool_.all.limit() / 4 * index; }
+  budget_hook* dequeue(size_class& c, std::list<waiter>::iterator at);
+  budget_hook* grant_overdraft(size_class& c);
+  static void cancel_overdraft(size_class& c) noexcept;
 
-  template <class IsInsideFrame, class Resume>
-  void exempt_one(std::size_t c, IsInsideFrame&& is_inside_frame, Resume&& resume) {
-    auto& queue = waiting_[c];
-    const auto it = std::find_if(queue.begin(), queue.end(), [&](budget_hook* h) { return is_inside_frame(*h); });
-    if (it == queue.end()) return;
-    exempt_[c] = *it;
-    exempt_[c]->is_waiting = false;
-    queue.erase(it);
-    resume(*exempt_[c]);
-  }
-
-  std::size_t limit_;
+  memory_pool& pool_;
+  std::function<void()> wake_;
+  budget_cache all_;
+  budget_cache complete_;
   std::size_t used_ = 0;
-  bool is_busy_ = false;
+  std::size_t waiting_ = 0;
   std::uint64_t refused_ = 0;
-  std::array<std::vector<budget_hook*>, classes> waiting_;  // in the order in which they were refused
-  std::array<budget_hook*, classes> exempt_{};
+  std::list<size_class> classes_;  // empty until the first connection waits
 };
 
 }  // namespace jackdaw::net

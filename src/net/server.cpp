@@ -1,6 +1,7 @@
 #include "jackdaw/net/server.hpp"
 
 #include "connection_acceptor.hpp"
+#include "connection_table.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/net/log.hpp"
 #include "listening_socket.hpp"
@@ -48,6 +49,8 @@ admission::limits limits_of(const admission_options& o) {
 server::server(server_options options, disk::worker_pools& workers, clock_function clock)
     : options_(std::move(options)), loops_(std::make_unique<loop_pool>()) {
   JD_ASSERT(options_.shards > 0);
+  options_.connections.pools =
+      std::make_shared<memory_pools>(options_.connections.pool_bytes, [this](shard_id id) { run_at(id, [] {}); });
   options_.peers.refusals = std::make_shared<logged_refusals>();
   options_.peers.addresses = std::make_shared<last_addresses>();
   for (std::uint32_t i = 0; i < options_.shards; ++i) {
@@ -68,6 +71,7 @@ result<void> server::bind() {
   for (const auto& listener : options_.listeners) {
     auto bound = bind_listener(listener, options_.sockets);
     if (!bound) return bound.error();
+    bound->is_inter_broker = listener.is_inter_broker;
     ports_.push_back(bound->port);
     bound_.push_back(std::move(*bound));
   }
@@ -84,10 +88,16 @@ void server::start(const std::vector<request_handler*>& handlers, stop_function 
     shard_thread& shard = *shards_[i];
     shard.serve(*handlers[i], options_.connections, options_.peers, options_.listeners,
                 [&shard, i, acceptor = acceptor_.get()](const accepted_socket& socket) {
-                  shard.run_at(shard_id{0}, [acceptor, i, ip = socket.ip, use = socket.use] {
-                    acceptor->on_closed(shard_id{i}, ip, use);
+                  shard.run_at(shard_id{0}, [acceptor, i, serial = socket.serial, ip = socket.ip, use = socket.use] {
+                    acceptor->on_closed(shard_id{i}, serial, ip, use);
                   });
                 });
+    shard.connections_of(shard_id{i})
+        .set_node_sink([&shard, acceptor = acceptor_.get()](const accepted_socket& socket) {
+          shard.run_at(shard_id{0}, [acceptor, serial = socket.serial, ip = socket.ip, use = socket.use] {
+            acceptor->on_node_identified(serial, ip, use);
+          });
+        });
   }
   shards_.front()->set_connection_acceptor(*acceptor_);
   loops_->start();

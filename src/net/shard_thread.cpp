@@ -12,9 +12,7 @@
 
 namespace jackdaw::net {
 
-namespace {
-constexpr duration calm_after = std::chrono::seconds(1);
-}  // namespace
+namespace {}  // namespace
 
 now_t system_now() {
   timespec steady{};
@@ -107,21 +105,6 @@ void shard_thread::finish_batch() {
   connections_->destroy_ended();
   peers_->destroy_ended();
   if (parted_ && !connections_->has_clients()) end_parting();
-  if (!is_memory_watched_ && connections_->budgets().is_busy() && connections_->options().on_calm != nullptr) {
-    watch_memory();
-  }
-}
-
-// The allocator keeps what busy times needed. Once nothing large has been held for a while, it goes back to the
-// system.
-void shard_thread::watch_memory() {
-  is_memory_watched_ = true;
-  connections_->budgets().set_calm();
-  timers_.schedule(now_.steady + calm_after, [this] {
-    if (connections_->budgets().is_busy()) return watch_memory();
-    is_memory_watched_ = false;
-    connections_->options().on_calm();
-  });
 }
 
 void shard_thread::send_messages() {

@@ -53,6 +53,8 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   request_handler& handler() noexcept { return *handler_; }
   // The same as run_here of another shard, but in one bundle with what this batch posts there.
   void run_at(shard_id to, unique_function<void()> task);
+  // Use the table only in a task on that shard.
+  connection_table& connections_of(shard_id shard) noexcept { return *everybody_[shard.value()]->connections_; }
   // The connection lives at `to` (which may be this one) from its next batch on.
   void give_socket(shard_id to, accepted_socket socket);
   // connection_table::make_room on that shard; `why` lives for ever.
@@ -99,7 +101,6 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   void read_messages();
   void end_parting();
   void finish_batch();
-  void watch_memory();
   void send_messages();
   void deliver(message l);
   bool is_finished();
@@ -117,7 +118,6 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   std::vector<shard_thread*> everybody_;
   std::vector<std::vector<message>> outboxes_;  // by shard
   std::size_t on_workers_ = 0;
-  bool is_memory_watched_ = false;
   unique_function<void()> parted_;  // while clients leave
   bool is_finishing_ = false;
   time_point give_up_at_ = time_point::max();

@@ -6,6 +6,7 @@
 #include <new>
 
 #include "jackdaw/base/bytes.hpp"
+#include "jackdaw/base/large_allocations.hpp"
 
 namespace jackdaw {
 
@@ -15,6 +16,12 @@ class buffer {
   buffer() noexcept = default;
   explicit buffer(std::size_t size) : size_(size), capacity_(size) {
     if (size != 0) bytes_.reset(allocate(nullptr, size));
+  }
+
+  buffer(buffer&&) noexcept = default;
+  buffer& operator=(buffer&&) noexcept = default;
+  ~buffer() {
+    if (capacity_ > large_allocation_bytes && bytes_) note_large_allocation();
   }
 
   std::byte* data() noexcept { return bytes_.get(); }
@@ -39,6 +46,7 @@ class buffer {
     void operator()(std::byte* p) const noexcept { std::free(p); }
   };
   static std::byte* allocate(std::byte* old, std::size_t size) {
+    if (size > large_allocation_bytes) note_large_allocation();
     auto* p = static_cast<std::byte*>(std::realloc(old, size));
     if (p == nullptr) throw std::bad_alloc();
     return p;

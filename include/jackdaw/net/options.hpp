@@ -18,6 +18,7 @@ namespace jackdaw::net {
 class last_addresses;
 class logged_refusals;
 class tls_context;
+struct memory_pools;
 
 struct listener_options {
   std::string name;        // as in listeners=: PLAINTEXT
@@ -27,6 +28,7 @@ struct listener_options {
   std::shared_ptr<const tls_context> tls = {};  // null: plain text
   bool has_login = false;                       // clients say who they are before they ask for anything
   bool takes_plain_text = false;                // beside TLS, while a running cluster changes to that
+  bool is_inter_broker = false;                 // nodes connect here, and clients may, too
 };
 
 // How many connections may be open: Kafka's max.connections, max.connections.per.ip and its overrides,
@@ -50,7 +52,7 @@ struct socket_options {
   int backlog = 50;
 };
 
-// What one connection, and all connections of a shard together, may hold: requests that are being read or answered,
+// What one connection, and all client connections together, may hold: requests that are being read or answered,
 // and answers that the peer hasn't taken. Whoever reaches a limit isn't read from until it holds less.
 struct connection_options {
   std::uint32_t max_frame_bytes = 100 * 1024 * 1024;  // socket.request.max.bytes; a larger claim closes
@@ -58,16 +60,15 @@ struct connection_options {
   std::size_t connection_bytes = 32 * 1024 * 1024;
   std::size_t unsent_reply_bytes = 8 * 1024 * 1024;  // of connection_bytes, what may wait for a slow reader
   std::size_t requests_in_flight = 1024;
-  std::size_t shard_bytes = 256 * 1024 * 1024;  // of clients; nodes have as much (memory_budgets.hpp)
-  // While a shard's budget is spent, whoever doesn't move for this long (a request begun, an answer not taken) is
+  std::size_t pool_bytes = 1024 * 1024 * 1024;  // for the whole node (memory_pool.hpp)
+  std::shared_ptr<memory_pools> pools;          // set by the server
+  // While a pool is exhausted, whoever doesn't move for this long (a request begun, an answer not taken) is
   // closed, so that a few stalled peers can't hold the memory that others wait for.
   duration stall_under_pressure = std::chrono::seconds(10);
   // Of a stranger: who hasn't finished the TLS handshake, or the login where there is one. It may send one request at a
   // time, and has so long for all of it.
   std::uint32_t stranger_frame_bytes = 512 * 1024;
   duration stranger_patience = std::chrono::seconds(30);
-  // Called on a shard's thread when its connections have held little for a second after they had held much.
-  void (*on_calm)() = nullptr;
 };
 
 // How this node gets in where others listen for nodes.

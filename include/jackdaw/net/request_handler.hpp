@@ -27,6 +27,10 @@ class request_handler {
   // A connection ended before open_connection because the client's certificate was refused.
   virtual void login_refused(const broker::refused_login&, now_t) {}
   virtual void handle(broker::connection_id id, std::shared_ptr<buffer> frame, broker::reply_sink sink, now_t now) = 0;
+  // Whether the connection's principal is authorized to send inter-node requests.
+  virtual bool may_act_as_node(broker::connection_id) const { return false; }
+  // Whether other nodes may have to connect to this one.
+  virtual bool has_peers() const { return false; }
   // An answer that did not leave with the batch in which it was given; for statistics.
   virtual void left_late(const broker::late_answer&) {}
   // Calls what environment::post or run_on_worker was given, with the shard that it waits for.

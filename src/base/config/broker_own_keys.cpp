@@ -69,13 +69,20 @@ constexpr key_row broker_own_table[] = {
      "connection."},
     {"jackdaw.memory.fetch.sessions.bytes", &broker_config::memory_fetch_sessions_bytes, "134217728", at_least(0),
      read_only, medium, honoured, "",
-     "Memory limit for fetch sessions. At the limit, fetches are served without a session."},
+     "Memory limit for the fetch sessions of consumers; followers have the same amount again. At the limit, fetches "
+     "are served without a session."},
     {"jackdaw.memory.groups.bytes", &broker_config::memory_groups_bytes, "1073741824", at_least(1048576), read_only,
      medium, honoured, "",
      "Memory limit for group members and committed offsets. At the limit, new ones are rejected until memory is "
      "freed."},
+    {"jackdaw.memory.requests.bytes", &broker_config::memory_requests_bytes, "1073741824", at_least(1048576), read_only,
+     medium, honoured, "",
+     "Memory limit for the requests and responses of all client connections on a node. At the limit, the broker stops "
+     "reading from clients, but not from other nodes."},
     {"jackdaw.memory.shard.bytes", &broker_config::memory_shard_bytes, "268435456", at_least(1048576), read_only,
-     medium, honoured, "", "Memory limit for the requests and responses of all connections on one shard."},
+     medium, honoured, "",
+     "If this is set and `jackdaw.memory.requests.bytes` is not, that limit is this value times the number of shards. "
+     "The default has no effect."},
     {"jackdaw.metrics.excludes", &broker_config::metrics_excludes, "", items, read_only, low, honoured, "",
      "Name prefixes, such as `kafka_log_log_`, of metric families that `/metrics` omits unless they are requested by "
      "name."},
