@@ -43,13 +43,8 @@ result<std::unique_ptr<partition_log>> partition_log::open(disk& d, open_options
   return log;
 }
 
-std::unique_ptr<partition_log> partition_log::without_directory(disk& d, std::shared_ptr<const log_config> config) {
-  open_options options;
-  options.config = std::move(config);
-  return std::unique_ptr<partition_log>(new partition_log(d, options));
-}
-
 result<void> log_opener::open() {
+  if (options.is_placeholder) return {};
   if (options.is_new) {
     // Makes the log's directory, not its parents: a data directory that is gone must not come back empty.
     if (auto made = d.create_directory(log.directory_); !made) return made;

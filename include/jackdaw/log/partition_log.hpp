@@ -43,8 +43,9 @@ struct open_options {
   offset log_start_offset{0};   // from the checkpoint; 0 if it has none
   offset cleaned_to{0};         // the same, for compaction
   timestamp_ms now;
-  bool is_new = false;      // true: just created, don't look for files; partition.metadata is synced by create_logs
-  bool must_exist = false;  // true: errc::not_found when the directory isn't there, instead of a new one
+  bool is_new = false;          // true: just created, don't look for files; partition.metadata is synced by create_logs
+  bool must_exist = false;      // true: errc::not_found when the directory isn't there, instead of a new one
+  bool is_placeholder = false;  // true: an empty log without a directory, for reading only; opening it does no I/O
 };
 
 // What opening a log found and did. The caller logs it when `notable()`.
@@ -63,8 +64,6 @@ class partition_log {
   // errc::io, errc::no_space; errc::invalid_argument if the directory belongs to another topic id. Touches nothing but
   // its directory: many may be opened at once on worker threads, then handed to their shards.
   static result<std::unique_ptr<partition_log>> open(disk& d, open_options options, recovery_report* report = nullptr);
-  // An empty log that must not be appended to. Does no I/O.
-  static std::unique_ptr<partition_log> without_directory(disk& d, std::shared_ptr<const log_config> config);
   // Closing is close(); without it the files are as after a kill.
   ~partition_log();
   partition_log(const partition_log&) = delete;

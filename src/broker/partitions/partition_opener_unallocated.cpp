@@ -16,8 +16,11 @@ hosted_partition* partition_opener::placeholder(const partition_key& key) {
   const auto& topic = *shard_.image->find_topic(key.topic_id);
   log::topic_partition name{topic.name(), key.partition};
   const auto directory = nominal_directory(key, name);
-  auto empty = log::partition_log::without_directory(shard_.disk(), configs_.of_logs(topic));
-  auto& p = placeholder_.emplace(std::move(name), key.topic_id, directory, std::move(empty));
+  log::open_options options;
+  options.config = configs_.of_logs(topic);
+  options.is_placeholder = true;
+  auto empty = log::partition_log::open(shard_.disk(), std::move(options));
+  auto& p = placeholder_.emplace(std::move(name), key.topic_id, directory, std::move(*empty));
   p.is_placeholder = true;
   roles_.assign_placeholder(p, topic);
   return &p;
