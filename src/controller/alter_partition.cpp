@@ -1,10 +1,11 @@
-// AlterPartition: a leader changes its partition's ISR, or says that it has recovered.
+// AlterPartition: a leader changes its partition's ISR, reports that it has recovered, or allocates the partition.
 #include <algorithm>
 #include <map>
 
 #include "broker_epochs.hpp"
 #include "jackdaw/controller/partitions.hpp"
 #include "partition_change.hpp"
+#include "unallocated.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -56,7 +57,7 @@ class isr_changer {
     const auto& state = newest(topic, asked.partition_index);
     const auto isr = isr_of(asked);
     if (const auto why = why_not(state, asked, isr); why != error_code::none) return why;
-    auto wanted = state;
+    auto wanted = state.is_unallocated ? with_allocation(image_, state, asked.partition_index) : state;
     wanted.isr = metadata::broker_list(std::span<const broker_id>(isr));
     wanted.leader_recovering = asked.leader_recovery_state == recovering;
     auto next = next_state(rules_, topic, state, std::move(wanted));
@@ -81,6 +82,8 @@ class isr_changer {
     if (state.leader != leader_) return error_code::invalid_request;
     if (asked.partition_epoch < state.partition_epoch.value()) return error_code::invalid_update_version;
     if (!is_isr_of(state, isr) || !is_recovery_of(state, asked, isr.size())) return error_code::invalid_request;
+    // The controller chooses the ISR with which a partition is allocated.
+    if (state.is_unallocated) return is_eligible(leader_) ? error_code::none : error_code::ineligible_replica;
     const bool have_logs = std::all_of(isr.begin(), isr.end(), [&](broker_id id) {
       return !state.lost_replicas.contains(id) && rules_.has_log(state, id);
     });

@@ -150,7 +150,7 @@ void balancer::take_moves(const metadata::image& image, std::size_t free_slots, 
       continue;
     }
     if (!std::ranges::equal(state->replicas, move->from)) return plan_.reset();
-    auto& budget = move->added().empty() ? free_elections : free_slots;
+    auto& budget = move->added().empty() || state->is_unallocated ? free_elections : free_slots;
     if (budget == 0) return;
     --budget;
     step.actions.push_back({balance_action::kind::reassign, topic->id(), move->id, state->partition_epoch,

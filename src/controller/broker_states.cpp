@@ -45,9 +45,11 @@ class unfencing {
   template <class Concerns, class Must>
   bool change(Concerns concerns, Must must) {
     bool is_all = true;
-    visit_partitions(image_, [&](const metadata::topic& topic, partition_id p, const partition_state& state) {
+    const auto changes_max = walk_limits_for(image_).changes;
+    // The walk that follows updates the unallocated partitions.
+    visit_allocated_partitions(image_, [&](const metadata::topic& topic, partition_id p, const partition_state& state) {
       if (!concerns(state)) return;
-      const bool has_room = records_.size() < walk_limits{}.changes;
+      const bool has_room = records_.size() < changes_max;
       if (!has_room && !must(state)) {
         is_all = false;
         return;

@@ -21,11 +21,9 @@ using protocol::error_code;
 // process may have ended unclean.
 bool holds_records(const metadata::image& image, broker_id id) {
   bool holds = false;
-  visit_partitions(
-      image, {}, image.partition_count(), [&holds] { return !holds; },
-      [&](const metadata::topic&, partition_id, const metadata::partition_state& state) {
-        holds = state.isr.contains(id) || state.elr.contains(id) || state.last_known_elr.contains(id);
-      });
+  visit_allocated_partitions(image, [&](const metadata::topic&, partition_id, const metadata::partition_state& state) {
+    holds = holds || state.isr.contains(id) || state.elr.contains(id) || state.last_known_elr.contains(id);
+  });
   return holds;
 }
 

@@ -25,7 +25,7 @@ bool cluster_rules::must_keep_leader(const uuid& topic, const metadata::partitio
   if (!is_stopping(state.leader) || !state.isr.contains(state.leader) || state.lost_replicas.contains(state.leader))
     return false;
   const auto& leader = *image_.find_broker(state.leader);
-  if (!leader.unreachable) return false;
+  if (!leader.unreachable || state.is_unallocated) return false;
   if (!leader.fast_failover || !leader.fast_failover->enabled) return true;
   const auto& excluded = leader.fast_failover->excluded_topics;
   return std::find(excluded.begin(), excluded.end(), topic) != excluded.end();

@@ -6,6 +6,7 @@
 #include "jackdaw/controller/topics.hpp"
 #include "partition_steps.hpp"
 #include "placement.hpp"
+#include "unallocated.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -106,8 +107,10 @@ class topic_grower {
 
 decision<std::vector<grown_topic>> create_partitions(const metadata::image& image,
                                                      const create_partitions_request& request, random_source& random,
-                                                     mutation_quota* quota) {
-  return topic_grower(image, random, quota).decide(request);
+                                                     mutation_quota* quota, std::int32_t lazy_threshold) {
+  auto out = topic_grower(image, random, quota).decide(request);
+  defer_allocation(image, lazy_threshold, out.records);
+  return out;
 }
 
 }  // namespace jackdaw::controller

@@ -9,6 +9,7 @@
 #include "jackdaw/controller/topics.hpp"
 #include "partition_steps.hpp"
 #include "placement.hpp"
+#include "unallocated.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -60,6 +61,7 @@ class topic_creator {
     }
     JD_ASSERT(out_.reply.size() == times.size(), out_.reply.size(), times.size());  // one answer for each name
     if (request_.validate_only) out_.records.clear();
+    defer_allocation(image_, config_.lazy_partitions_threshold, out_.records);
     return std::move(out_);
   }
 

@@ -34,6 +34,7 @@ void forget_eligible(const metadata::topic& topic, const config_layers& layers, 
 
 void forget_eligible(const metadata::image& image, const config_layers& layers, std::vector<metadata::record>& out) {
   for (const auto& [id, topic] : image.topics()) {
+    if (topic->allocated_count() == 0) continue;
     auto of_topic = layers;
     of_topic.resource = &image.configs(metadata::config_resource::topic, topic->name());
     forget_eligible(*topic, of_topic, out);

@@ -19,7 +19,7 @@ bool compares_with_last_leader(const cluster_rules& rules, const metadata::parti
 }
 
 bool needs_longest(cluster_rules& rules, const metadata::topic& topic, const metadata::partition_state& s) {
-  if (s.leader != broker_id{}) return false;
+  if (s.leader != broker_id{} || s.is_unallocated) return false;
   // Another replica that is fenced meanwhile may be gone for good.
   const auto is_stopping = [&](broker_id id) { return rules.is_stopping(id); };
   if (compares_with_last_leader(rules, s)) return std::none_of(s.replicas.begin(), s.replicas.end(), is_stopping);
@@ -42,12 +42,13 @@ broker_id first_silent(const cluster_rules& rules, const metadata::partition_sta
 std::vector<partition_number> partitions_to_measure(const metadata::image& image, const broker_config& config,
                                                     std::size_t most) {
   std::vector<partition_number> found;
+  if (image.leaderless_count() == 0) return found;
   cluster_rules rules(image, config);
-  visit_partitions(
-      image, {}, image.partition_count(), [&] { return found.size() < most; },
-      [&](const metadata::topic& topic, partition_id p, const metadata::partition_state& state) {
-        if (needs_longest(rules, topic, state)) found.emplace_back(topic.id(), p);
-      });
+  visit_allocated_partitions(image,
+                             [&](const metadata::topic& topic, partition_id p, const metadata::partition_state& state) {
+                               if (found.size() < most && needs_longest(rules, topic, state))
+                                 found.emplace_back(topic.id(), p);
+                             });
   return found;
 }
 

@@ -9,6 +9,7 @@
 #include "jackdaw/metadata/replica_places.hpp"
 #include "partition_change.hpp"
 #include "partition_steps.hpp"
+#include "unallocated.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -53,6 +54,7 @@ class replica_assigner {
     if (changed_.contains(key)) return error_code::none;
     const auto& state = topic->partition(p);
     if (!state.replicas.contains(of_)) return error_code::not_leader_or_follower;
+    if (state.is_unallocated) return metadata::is_a_directory(where) ? adopt_log(key, state, where) : error_code::none;
     const bool is_lost = metadata::is_no_directory(where);
     const bool is_known = is_lost ? metadata::has_heard(state, of_, where)
                                   : !state.lost_replicas.contains(of_) && !rules_.names_directory(state, of_, where);
@@ -63,6 +65,21 @@ class replica_assigner {
     auto next = with_replica_in(rules_, *topic, state, of_, where);
     if (next && is_lost && !notes_lost_) next->lost_replicas = state.lost_replicas;  // it only has to leave the ISR
     if (next) changed_.emplace(key, std::move(*next));
+    return error_code::none;
+  }
+
+  // The broker has records of an unallocated partition, so the metadata was restored from before the allocation. Any
+  // other leader could be empty and would make the broker truncate them.
+  error_code adopt_log(const state_key& key, const metadata::partition_state& state, const uuid& directory) {
+    if (!rules_.is_active(of_)) return error_code::ineligible_replica;
+    auto next = with_allocation(image_, state, key.second);
+    if (rules_.names_directory(next, of_, directory)) next.directories.set(of_, directory);
+    next.leader = of_;
+    next.isr = {of_};
+    ++next.leader_epoch;
+    ++next.partition_epoch;
+    check_step(state, next);
+    changed_.emplace(key, std::move(next));
     return error_code::none;
   }
 

@@ -4,6 +4,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "partition_steps.hpp"
+#include "unallocated.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -31,7 +32,7 @@ class partition_step {
                  partition_state wanted, const replica_report& report = {})
       : rules_(rules),
         topic_(topic.id()),
-        demands_(rules.demands_of(topic)),
+        demands_(before.is_unallocated ? cluster_rules::topic_demands{} : rules.demands_of(topic)),
         before_(before),
         next_(std::move(wanted)),
         report_(report) {}
@@ -39,9 +40,12 @@ class partition_step {
   // `extents`: see next_state(); null: not known.
   std::optional<partition_state> run(leader_choice choice, const replica_extents* extents = nullptr) {
     extents_ = extents;
+    if (before_.is_unallocated) next_.isr = unallocated_isr(rules_, next_);
     finish_move();
-    settle_eligible();
-    doubt_last_leader();
+    if (!before_.is_unallocated) {
+      settle_eligible();
+      doubt_last_leader();
+    }
     elect(choice);
     if (next_.leader != broker_id{}) next_.last_known_elr = {};
     // A leader whose process ended unclean goes on in a new epoch: its new records aren't the ones that it lost.
@@ -219,7 +223,7 @@ class partition_step {
 
   const cluster_rules& rules_;
   uuid topic_;
-  const cluster_rules::topic_demands& demands_;
+  cluster_rules::topic_demands demands_;
   const partition_state& before_;
   partition_state next_;
   replica_report report_;
@@ -250,6 +254,7 @@ std::optional<partition_state> next_state(cluster_rules& rules, const metadata::
 }
 
 bool may_be_out_of_line(const cluster_rules& rules, const partition_state& s) {
+  if (s.is_unallocated && s.isr != unallocated_isr(rules, s)) return true;
   const auto is_active = [&rules](broker_id id) { return rules.is_active(id); };
   return !rules.can_serve(s, s.leader) || !std::all_of(s.isr.begin(), s.isr.end(), is_active) || !s.elr.empty();
 }
@@ -258,7 +263,7 @@ std::optional<partition_state> in_line(cluster_rules& rules, const metadata::top
                                        const partition_state& before, leader_choice choice,
                                        const replica_extents* extents) {
   auto wanted = before;
-  wanted.isr = isr_in_line(rules, topic.id(), before);
+  if (!before.is_unallocated) wanted.isr = isr_in_line(rules, topic.id(), before);
   return next_state(rules, topic, before, std::move(wanted), choice, extents);
 }
 
@@ -284,6 +289,7 @@ bool is_last_leader_in_doubt(const partition_state& s) {
 }
 
 bool leaves_records_behind(const partition_state& s, const broker_list& replicas) {
+  if (s.is_unallocated) return false;
   const auto& have_all = !s.isr.empty() ? s.isr : !s.elr.empty() ? s.elr : s.last_known_elr;
   return !have_all.empty() &&
          std::none_of(have_all.begin(), have_all.end(), [&replicas](broker_id id) { return replicas.contains(id); });

@@ -45,6 +45,7 @@ void check_state(const metadata::partition_state& s) {
 
 void check_step(const metadata::partition_state& before, const metadata::partition_state& after) {
   check_state(after);
+  JD_ASSERT(before.is_unallocated || !after.is_unallocated, before.partition_epoch.value());
   JD_ASSERT(after.partition_epoch == before.partition_epoch + 1, before.partition_epoch.value(),
             after.partition_epoch.value());
   JD_ASSERT(after.leader_epoch >= before.leader_epoch, before.leader_epoch.value(), after.leader_epoch.value());

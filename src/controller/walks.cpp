@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 #include "partition_change.hpp"
 #include "partition_steps.hpp"
 #include "partition_visits.hpp"
@@ -56,6 +57,10 @@ class reconciling_walk {
 };
 
 }  // namespace
+
+walk_limits walk_limits_for(const metadata::image& image) {
+  return metadata::has_compact_partitions(image) ? walk_limits{.changes = 10'000} : walk_limits{};
+}
 
 decision<walked<walk_cursor>> reconcile_partitions(const metadata::image& image, const broker_config& config,
                                                    const walk_cursor& from, const walk_limits& limits) {

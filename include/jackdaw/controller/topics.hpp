@@ -57,8 +57,10 @@ struct grown_topic {
   verdict outcome;
 };
 
+// `lazy_threshold` is jackdaw.lazy.partitions.threshold.
 decision<std::vector<grown_topic>> create_partitions(const metadata::image& image,
                                                      const protocol::create_partitions_request& request,
-                                                     random_source& random, mutation_quota* quota = nullptr);
+                                                     random_source& random, mutation_quota* quota = nullptr,
+                                                     std::int32_t lazy_threshold = -1);
 
 }  // namespace jackdaw::controller

@@ -33,6 +33,9 @@ struct walk_limits {
   std::size_t partitions = 100'000;  // looked at
 };
 
+// Steps are larger once their records are compact.
+walk_limits walk_limits_for(const metadata::image& image);
+
 template <class Cursor>
 struct walked {
   std::optional<Cursor> next;  // nothing: the walk is over
@@ -49,6 +52,7 @@ struct walked {
 // - Inactive brokers leave the ISR, all but the last one. Where the cluster keeps eligible replicas the last one
 //   leaves, too, and is eligible. Brokers that came back from an unclean end leave ISR and ELR.
 // - A partition without a leader gets one as soon as a replica can lead it.
+// - Active brokers join the ISR of unallocated partitions.
 //
 // To be walked from the beginning, by the active controller, when it begins, and after every fence_broker,
 // unfence_broker, begin_shutdown, register_broker, unregister_broker, and change of min.insync.replicas or

@@ -54,26 +54,33 @@ bool is_reassigning(const metadata::partition_state& s) {
 
 void partition_transitions::add(const metadata::partition_changed& change) {
   const auto& image = before_.image;
-  const auto* old = image.find_partition(change.topic, change.partition);
-  if (old == nullptr) return;
+
   if (topic_ == nullptr || topic_->id() != change.topic) {
     topic_ = image.find_topic(change.topic);
+    if (topic_ == nullptr) return;
     const config_layers layers{
         .resource = &image.configs(metadata::config_resource::topic, topic_->name()),
         .dynamic_default = &image.configs(metadata::config_resource::broker, metadata::default_broker_resource),
         .static_broker = &before_.static_config};
     min_isr_ = static_cast<std::size_t>(setting<std::int32_t>(config_scope::topic, "min.insync.replicas", layers));
   }
-  partition_ = change.partition;
-  compare_replicas(*old, change.state);
-  compare_leaders(*old, change.state);
-  compare_isr(*old, change.state);
+  if (!topic_->has(change.partition)) return;
+  const auto& old = topic_->partition(change.partition);
+  comparison_ = &by_old_state_[&old];
+  if (comparison_->now == nullptr || comparison_->min_isr != min_isr_ || *comparison_->now != change.state) {
+    *comparison_ = {&change.state, min_isr_, {}};
+    compare_replicas(old, change.state);
+    compare_leaders(old, change.state);
+    compare_isr(old, change.state);
+  }
+  for (auto* topics : comparison_->transitions) {
+    if (topics->empty() || topics->back().topic != topic_) topics->push_back({topic_, {}});
+    topics->back().partitions.push_back(change.partition);
+  }
 }
 
 void partition_transitions::note(event_type type, std::string previous, std::string next, std::string_view reason) {
-  auto& topics = found_[{type, std::move(previous), std::move(next), reason}];
-  if (topics.empty() || topics.back().topic != topic_) topics.push_back({topic_, {}});
-  topics.back().partitions.push_back(partition_);
+  comparison_->transitions.push_back(&found_[{type, std::move(previous), std::move(next), reason}]);
 }
 
 void partition_transitions::compare_replicas(const state& old, const state& now) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <unordered_map>
 #include <vector>
 
 #include "derive.hpp"
@@ -12,6 +13,7 @@ class partition_transitions {
  public:
   explicit partition_transitions(const cluster_before& before) noexcept : before_(before) {}
 
+  // `change` must outlive this object.
   void add(const metadata::partition_changed& change);
   void append_events(events::event_list& out) const;
 
@@ -31,6 +33,12 @@ class partition_transitions {
     std::vector<partition_id> partitions;
   };
   using state = metadata::partition_state;
+  // The result of a comparison, reused for partitions that share the old state.
+  struct comparison {
+    const state* now = nullptr;
+    std::size_t min_isr = 0;
+    std::vector<std::vector<topic_partitions>*> transitions;  // in `found_`
+  };
 
   void note(events::event_type type, std::string previous, std::string next, std::string_view reason = {});
   void compare_replicas(const state& old, const state& now);
@@ -42,9 +50,10 @@ class partition_transitions {
 
   const cluster_before& before_;
   std::map<transition, std::vector<topic_partitions>> found_;
+  std::unordered_map<const state*, comparison> by_old_state_;
   // The partition that is being added.
   const metadata::topic* topic_ = nullptr;
-  partition_id partition_;
+  comparison* comparison_ = nullptr;
   std::size_t min_isr_ = 1;
 };
 

@@ -129,7 +129,8 @@ void handle_create_partitions(request_ptr r) {
   run_change(
       std::move(c),
       [](grow_change& it, const metadata::image& image, random_source& random) {
-        return controller::create_partitions(image, it.asked, random, it.quota());
+        return controller::create_partitions(image, it.asked, random, it.quota(),
+                                             it.config().lazy_partitions_threshold);
       },
       answer_grown);
 }

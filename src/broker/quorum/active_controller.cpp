@@ -1,6 +1,7 @@
 #include "active_controller.hpp"
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 
 namespace jackdaw::broker {
 
@@ -14,7 +15,7 @@ void active_controller::submit(decide_function decide, unique_function<void(resu
   // Without `newest_` no entry is in flight: the committed state has all decisions.
   JD_ASSERT(newest_ || state_.committed()->position().index >= last_proposed_, last_proposed_.value());
   if (!newest_) newest_ = std::make_unique<metadata::image_builder>(state_.committed());
-  const auto records = decide(newest_->current(), shard_.random);
+  auto records = decide(newest_->current(), shard_.random);
   if (records.empty()) {
     drop_newest_if_idle();
     if (in_flight_.empty()) return done({});
@@ -26,6 +27,7 @@ void active_controller::submit(decide_function decide, unique_function<void(resu
     return done(error(*trouble));
   }
   auto derived = derive_cluster_events({newest_->current(), shard_.config().settings, stopping_}, records, from);
+  records = metadata::compact_records(newest_->current(), std::move(records));
   auto proposed = outbox_.propose(metadata::encode(records), std::move(derived));
   if (!proposed) {
     drop_newest_if_idle();

@@ -197,7 +197,8 @@ void broker_watch::step() {
   const auto is_refused = std::make_shared<bool>(false);  // outlives this step: later answers go there, too
   decides_.submit(
       [&, this](const metadata::image& image, random_source&) {
-        auto decided = controller::reconcile_partitions(image, shard_.config(), from);
+        auto decided =
+            controller::reconcile_partitions(image, shard_.config(), from, controller::walk_limits_for(image));
         walking_ = decided.reply.next;
         return std::move(decided.records);
       },

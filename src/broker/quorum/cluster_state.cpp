@@ -75,10 +75,9 @@ bool concerns_leaders(const metadata::record& r) {
          std::holds_alternative<metadata::feature_level_set>(r);
 }
 
-topics_effect effect_on_topics(const metadata::record& r) {
+topics_effect effect_on_topics(const metadata::record& r, bool adds_partitions) {
   if (std::holds_alternative<metadata::topic_deleted>(r)) return topics_effect::deleted;
-  const bool grows =
-      std::holds_alternative<metadata::topic_created>(r) || std::holds_alternative<metadata::partition_created>(r);
+  const bool grows = std::holds_alternative<metadata::topic_created>(r) || adds_partitions;
   return grows ? topics_effect::changed : topics_effect::none;
 }
 
@@ -100,8 +99,9 @@ result<void> cluster_state::apply_records(const std::vector<metadata::record>& r
     }
     effect.touches_image = true;
     if (notes_deletions_) note_deletion(r);
+    const auto partitions = builder_->current().partition_count();
     if (auto applied = builder_->apply(r); !applied) return applied;
-    effect.topics = std::max(effect.topics, effect_on_topics(r));
+    effect.topics = std::max(effect.topics, effect_on_topics(r, builder_->current().partition_count() > partitions));
     effect.concerns_leaders = effect.concerns_leaders || concerns_leaders(r);
   }
   return {};

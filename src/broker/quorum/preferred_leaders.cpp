@@ -34,7 +34,7 @@ void preferred_leaders::periodic_step(controller::partition_cursor from) {
   std::optional<controller::partition_cursor> next;
   controller_.submit(
       [&, this](const metadata::image& image, random_source&) {
-        auto decided = controller::balance_leaders(image, shard_.config(), from);
+        auto decided = controller::balance_leaders(image, shard_.config(), from, controller::walk_limits_for(image));
         next = decided.reply.next;
         return std::move(decided.records);
       },
@@ -53,7 +53,7 @@ void preferred_leaders::return_step() {
   bool continues = false;
   controller_.submit(
       [&, this](const metadata::image& image, random_source&) {
-        auto records = return_.step(image, shard_.config());
+        auto records = return_.step(image, shard_.config(), controller::walk_limits_for(image));
         continues = return_.is_in_pass();
         return records;
       },

@@ -1,0 +1,66 @@
+#include "unallocated.hpp"
+
+#include <algorithm>
+#include <boost/container/small_vector.hpp>
+
+#include "jackdaw/controller/features.hpp"
+#include "jackdaw/controller/topic_names.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
+#include "placement.hpp"
+
+namespace jackdaw::controller {
+namespace {
+
+// A new cluster raises the level only when it needs it, so that nodes of release 0.1.0 can join until then.
+bool may_raise_format(const metadata::image& image) {
+  return image.automatic_format_level() >= metadata::compact_partitions_level &&
+         std::all_of(image.brokers().begin(), image.brokers().end(), [](const auto& broker) {
+           return supports(*broker.value, metadata::format_feature, metadata::compact_partitions_level);
+         });
+}
+
+}  // namespace
+
+void defer_allocation(const metadata::image& image, std::int32_t threshold, std::vector<metadata::record>& records) {
+  const auto added = std::ranges::count_if(
+      records, [](const auto& r) { return std::holds_alternative<metadata::partition_created>(r); });
+  if (threshold < 0 || added == 0 || static_cast<std::int64_t>(image.partition_count()) + added <= threshold) return;
+  if (!metadata::has_compact_partitions(image)) {
+    if (!may_raise_format(image)) return;
+    records.insert(records.begin(), metadata::feature_level_set{std::string(metadata::format_feature),
+                                                                metadata::compact_partitions_level});
+  }
+  uuid id;
+  std::string_view name;
+  for (auto& r : records) {
+    if (const auto* topic = std::get_if<metadata::topic_created>(&r)) {
+      id = topic->id;
+      name = topic->name;
+    }
+    auto* created = std::get_if<metadata::partition_created>(&r);
+    if (created == nullptr) continue;
+    if (std::exchange(id, created->topic) != created->topic) name = image.find_topic(id)->name();
+    if (is_internal_topic(name) || name == "_schemas") continue;
+    created->state.is_unallocated = true;
+    created->state.directories = {};
+  }
+}
+
+metadata::broker_list unallocated_isr(const cluster_rules& rules, const metadata::partition_state& state) {
+  boost::container::small_vector<broker_id, 8> isr;
+  for (const broker_id id : state.replicas) {
+    if (rules.is_active(id)) isr.push_back(id);
+  }
+  if (!isr.empty()) return metadata::broker_list(std::span<const broker_id>(isr.data(), isr.size()));
+  if (rules.is_stopping(state.leader) && state.replicas.contains(state.leader)) return {state.leader};
+  return rules.has_eligible_replicas() ? metadata::broker_list{} : state.isr;
+}
+
+metadata::partition_state with_allocation(const metadata::image& image, metadata::partition_state state,
+                                          partition_id p) {
+  state.is_unallocated = false;
+  state.directories = first_state(image, state.replicas, static_cast<std::size_t>(p.value())).directories;
+  return state;
+}
+
+}  // namespace jackdaw::controller
