@@ -87,6 +87,15 @@ groups:
           description: Its replicas are offline. Leadership moves to other in-sync replicas, if any.
           command: jackdaw cluster explain
 
+      - alert: JackdawShardStalled
+        expr: jackdaw_stalled_shards > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A shard on {{ $labels.instance }} is stalled"
+          description: Its partitions and connections are blocked. Check the data disks.
+          command: jackdaw cluster explain
+
       - alert: JackdawSyncFails
         expr: increase(jackdaw_log_flush_failures_total[15m]) > 0
         labels: {severity: critical}

@@ -180,7 +180,17 @@ tests:
         values: '15x20 2x20'
       - {series: 'jackdaw_log_directory_size_bytes{job="jackdaw", instance="a", directory="/data"}', values: '100x40'}
       - {series: 'jackdaw_certificate_expiry_seconds{job="jackdaw", instance="a", listener="TLS"}', values: '864600x40'}
+      - {series: 'jackdaw_stalled_shards{job="jackdaw", instance="a"}', values: '0x10 1x30'}
     alert_rule_test:
+      - {eval_time: 9m, alertname: JackdawShardStalled, exp_alerts: []}
+      - eval_time: 15m
+        alertname: JackdawShardStalled
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jackdaw, instance: a}
+            exp_annotations:
+              summary: A shard on a is stalled
+              description: Its partitions and connections are blocked. Check the data disks.
+              command: jackdaw cluster explain
       - {eval_time: 9m, alertname: JackdawSyncFails, exp_alerts: []}
       - eval_time: 15m
         alertname: JackdawSyncFails

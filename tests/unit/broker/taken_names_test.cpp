@@ -16,7 +16,7 @@ const log::topic_partition name_1{"t", partition_id{1}};
 constexpr uuid earlier_id{1, 1}, later_id{2, 2};
 
 TEST(taken_names, are_free_when_no_shard_has_a_log_of_the_topic_left) {
-  taken_names names(2);
+  taken_names names;
   names.topic_deleted({"t", earlier_id});
   names.log_leaves(name_0);
   names.log_leaves(name_0);  // two jobs are at it
@@ -26,18 +26,15 @@ TEST(taken_names, are_free_when_no_shard_has_a_log_of_the_topic_left) {
   EXPECT_TRUE(names.log_left(name_0));
   EXPECT_EQ(names.take_left("t"), topic_ids{earlier_id});
   EXPECT_EQ(names.take_left("t"), topic_ids{}) << "the others hear of it once";
-  EXPECT_EQ(names.topic_left(earlier_id), std::nullopt);
   EXPECT_TRUE(names.contains(name_0));
   EXPECT_EQ(names.topic_left(earlier_id), "t");
   EXPECT_FALSE(names.contains(name_0));
 }
 
 TEST(taken_names, stay_taken_while_a_later_topic_of_the_name_goes_too) {
-  taken_names names(2);
+  taken_names names;
   names.topic_deleted({"t", earlier_id});
   EXPECT_EQ(names.take_left("t"), topic_ids{earlier_id});
-  EXPECT_EQ(names.topic_left(later_id), std::nullopt) << "the other shard is ahead of this one";
-  EXPECT_EQ(names.topic_left(earlier_id), std::nullopt);
   names.topic_deleted({"t", later_id});
   EXPECT_EQ(names.take_left("t"), topic_ids{later_id});
   EXPECT_EQ(names.topic_left(earlier_id), std::nullopt);
@@ -47,7 +44,7 @@ TEST(taken_names, stay_taken_while_a_later_topic_of_the_name_goes_too) {
 }
 
 TEST(taken_names, of_replicas_that_moved_away_are_their_own_shards_affair) {
-  taken_names names(2);
+  taken_names names;
   names.log_leaves(name_1);
   EXPECT_TRUE(names.contains(name_1));
   EXPECT_FALSE(names.contains(name_0));

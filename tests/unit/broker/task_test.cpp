@@ -127,11 +127,11 @@ TEST_F(tasks_of_a_shard, a_dropped_callback_ends_the_caller_after_all_parts) {
 }
 
 TEST_F(tasks_of_a_shard, each_shard_gives_its_value) {
-  std::vector<std::string> names;
+  std::vector<std::optional<std::string>> names;
   scope->spawn(store_into(&names, gather_from_shards(here, [](shard_state& s) { return name_after_pause(s); })));
   b.run();
   b.advance(5);
-  EXPECT_EQ(names, (std::vector<std::string>{"the shard with the number 0", "the shard with the number 1"}));
+  EXPECT_EQ(names, (decltype(names){"the shard with the number 0", "the shard with the number 1"}));
 }
 
 TEST_F(tasks_of_a_shard, a_caller_is_destroyed_by_its_own_shard) {

@@ -1,6 +1,7 @@
 #include "test_broker.hpp"
 
 #include <cstring>
+#include "context/shard_monitor.hpp"
 
 namespace jackdaw::testing {
 
@@ -52,6 +53,7 @@ struct test_broker::test_environment final : broker::environment {
   decltype(jobs) held_reads;
   bool workers_held = false;
   bool reads_held = false;
+  bool is_stalled = false;
   time_point wake = time_point::max();
 };
 
@@ -184,7 +186,8 @@ void test_broker::run() {
 void test_broker::advance(std::int64_t ms) {
   time_ms_ += ms;
   for (std::size_t i = 0; i < environments_.size(); ++i) {
-    if (environments_[i]->wake <= now().steady) {
+    if (environments_[i]->wake <= now().steady && !environments_[i]->is_stalled) {
+      woken_shards.insert(static_cast<std::uint32_t>(i));
       environments_[i]->wake = time_point::max();
       auto& s = node_->at(shard_id{static_cast<std::uint32_t>(i)});
       s.on_wake(now());
@@ -203,8 +206,14 @@ bool test_broker::run_shard(std::size_t i) {
   auto& env = *environments_[i];
   auto& s = node_->at(shard_id{static_cast<std::uint32_t>(i)});
   const bool had_work = !env.inbox.empty() || (!env.jobs.empty() && !env.workers_held);
+  const bool is_in_batch = server().monitor->busy_since(s.id()) != time_point::max();
+  if (env.is_stalled || (idle_shards_sleep && !had_work && !is_in_batch)) return false;
+  woken_shards.insert(s.id().value());
   s.set_now(now());
-  for (auto messages = std::exchange(env.inbox, {}); !messages.empty(); messages.pop_front()) messages.front()(s);
+  for (auto messages = std::exchange(env.inbox, {}); !messages.empty(); messages.pop_front()) {
+    s.begin_event();
+    messages.front()(s);
+  }
   auto jobs = env.workers_held ? decltype(env.jobs)() : std::exchange(env.jobs, {});
   for (; !jobs.empty(); jobs.pop_front()) {
     is_working_ = true;
@@ -251,6 +260,18 @@ void test_broker::forget() {
 broker::shard& test_broker::shard_of(broker::connection_id id) {
   return node_->at(shard_id{static_cast<std::uint32_t>(id.value() % 64)});
 }
+
+void test_broker::stall(std::uint32_t shard) {
+  node_->at(shard_id{shard}).set_now(now());
+  environments_[shard]->is_stalled = true;
+}
+
+void test_broker::resume(std::uint32_t shard) {
+  environments_[shard]->is_stalled = false;
+  run();
+}
+
+std::size_t test_broker::queued_messages(std::uint32_t shard) const { return environments_[shard]->inbox.size(); }
 
 void test_broker::hold_workers(std::uint32_t shard) { environments_[shard]->workers_held = true; }
 

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -37,6 +38,14 @@ class test_broker final : broker::node_host {
     held_ = false;
     run();
   }
+
+  // The shard blocks in the middle of a batch, as in a write to a disk that hangs.
+  void stall(std::uint32_t shard);
+  void resume(std::uint32_t shard);
+  std::size_t queued_messages(std::uint32_t shard) const;
+  // As in a process, a shard runs only if it has work. Otherwise all shards run, so tests can inspect their state.
+  bool idle_shards_sleep = false;
+  std::set<std::uint32_t> woken_shards;
 
   // What the workers of this shard are given waits until they are released.
   void hold_workers(std::uint32_t shard);
@@ -109,6 +118,7 @@ class test_broker final : broker::node_host {
   now_t now() const;
 
   broker::connection_id connection() const { return connection_; }
+  void use_connection(broker::connection_id id) { connection_ = id; }
   broker::shard_state& state(std::uint32_t shard);
   broker::node& running_node() { return *node_; }
   const broker::server_info& server() const;

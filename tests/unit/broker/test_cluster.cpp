@@ -199,6 +199,7 @@ void test_cluster::batch(sim_node& n, std::size_t i) {
   for (auto left = 1 + random_.below(4); left > 0 && !env.inbox.empty(); --left) {
     auto message = std::move(env.inbox.front());
     env.inbox.pop_front();
+    s.begin_event();
     message(s);
   }
   s.end_of_batch(now_of(n));

@@ -72,6 +72,7 @@ class test_cluster {
                                 const std::string& address = "client:1") {
     const broker::connection_id connection{++last_connection_};
     node_of(id).at(shard).open_connection({connection, listener, address}, now_of(node_of(id)));
+    node_of(id).at(shard).end_of_batch(now_of(node_of(id)));
     return connection;
   }
   void disconnect(broker_id id, std::uint32_t shard, broker::connection_id connection) {

@@ -1,0 +1,107 @@
+#!/usr/bin/env python3
+"""A node with many shards: a stalled data write, read-your-writes on every connection, and the shared inter-node lanes."""
+import os
+import pathlib
+import struct
+import subprocess
+import tempfile
+import time
+import unittest
+
+import kafka
+from broker import BIN, Broker, free_port
+from http_test import get
+from three_nodes import NODES, Jackdaws
+
+SHARDS = 8
+
+
+class ShardIsolation(unittest.TestCase):
+    def wait_until(self, what, condition):
+        deadline = time.monotonic() + 60
+        while not condition():
+            self.assertLess(time.monotonic(), deadline, what)
+            time.sleep(0.05)
+
+    def start_with_stallable_disks(self):
+        library = f'{self.enterContext(tempfile.TemporaryDirectory(prefix="jackdaw-test-"))}/stalled_disk.so'
+        subprocess.run(['cc', '-shared', '-fPIC', '-o', library, pathlib.Path(__file__).with_name('stalled_disk.c'), '-ldl'], check=True)
+        nodes = Jackdaws([f'jackdaw.shards={SHARDS}', 'broker.session.timeout.ms=6000'])
+        http_ports = {node: free_port() for node in NODES}
+        for node, broker in nodes.brokers.items():
+            broker.arguments += ['--override', f'jackdaw.http.listeners=http://localhost:{http_ports[node]}']
+            broker.environment = {'LD_PRELOAD': library, 'STALL_FLAG': str(broker.folder / 'stall'),
+                                  'ASAN_OPTIONS': os.environ.get('ASAN_OPTIONS', '') + ':verify_asan_link_order=0'}
+        return self.enterContext(nodes), http_ports
+
+    def test_a_stalled_write_blocks_neither_the_controller_nor_its_partition(self):
+        nodes, http_ports = self.start_with_stallable_disks()
+        active = nodes.controller()
+        others = [node for node in NODES if node != active]
+        writer = self.enterContext(nodes.client(active))
+        writer.create_topic('stalled', 1, nodes=[active, *others])
+        writer.produce('stalled', 0, [b'before'])
+        flag = nodes.brokers[active].folder / 'stall'
+        flag.touch()
+        writer.send_produce('stalled', 0, kafka.record_batch([b'blocked']))
+        nodes.brokers[active].said('Shard is not responding')
+
+        self.assertIn('\njackdaw_stalled_shards 1\n', get(http_ports[active], '/metrics')[2].decode())
+        self.assertEqual(get(http_ports[active], '/readyz')[0], 200)
+        for node in NODES:
+            for i in range(2 * SHARDS):   # the connections stay open, so that every running shard gets some
+                client = self.enterContext(nodes.client(node))
+                client.create_topic(f'new-{node}-{i}', 1, nodes=others)
+                client.init_producer_id()
+
+        self.wait_until('failover', lambda: all(nodes.leaders('stalled', [node])[0] == others[0] for node in others))
+        successor = self.enterContext(nodes.client(others[0]))
+        self.assertEqual(successor.produce('stalled', 0, [b'after']), 1)
+        flag.unlink()
+        _, error, _ = writer.produce_answer()
+        self.wait_until('a full ISR', lambda: successor.metadata(['stalled']) and len(successor.in_sync['stalled', 0]) == 3)
+        with nodes.client(nodes.leaders('stalled')[0]) as leader:
+            values = [value for _, value in leader.read('stalled', 0, 0, leader.list_offset('stalled', 0))]
+        self.assertEqual(values, [b'before', b'after'] + ([] if error else [b'blocked']))
+
+    def test_all_shards_see_a_forwarded_change_and_share_one_connection(self):
+        nodes = self.enterContext(Jackdaws(['jackdaw.shards=16'], shape='combined'))
+        active = nodes.controller()
+        node = active % 3 + 1
+        clients = [self.enterContext(nodes.client(node)) for _ in range(32)]
+
+        def sockets():
+            descriptors = pathlib.Path(f'/proc/{nodes.pid(active)}/fd')
+            return sum(descriptor.is_socket() for descriptor in descriptors.iterdir())
+        before = sockets()
+        for i, client in enumerate(clients):
+            client.create_topic(f't{i}', 1, [('min.insync.replicas', '1')], nodes=[node])
+            self.assertEqual(clients[i - 1].produce(f't{i}', 0, [b'v']), 0)
+            client.commit_offset('g', f't{i}', 0, 1)
+        self.assertLessEqual(sockets() - before, 4)
+
+    def test_an_acl_change_applies_to_every_connection(self):
+        broker = self.enterContext(Broker([f'jackdaw.shards={SHARDS}', 'allow.everyone.if.no.acl.found=true',
+                                           'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer']))
+        clients = [self.enterContext(broker.client()) for _ in range(2 * SHARDS)]
+        clients[0].create_topic('t', 1)
+        for action, user, error in (('--add', 'alice', 29), ('--add', 'ANONYMOUS', 0), ('--remove', 'ANONYMOUS', 29)):
+            subprocess.run([BIN / 'kafka-acls', '--bootstrap-server', f'127.0.0.1:{broker.port}', action, '--force', '--topic', 't',
+                            '--allow-principal', f'User:{user}'], check=True, capture_output=True, timeout=60)
+            self.assertEqual({client.metadata(['t'])[1]['t'][0] for client in clients}, {error})
+
+    def test_a_waiting_relayed_request_delays_no_other(self):
+        broker = self.enterContext(Broker([f'jackdaw.shards={SHARDS}']))
+        client = self.enterContext(broker.client())
+        client.create_topic('t', 1)
+        client.client_id = 'jackdaw-relay'
+        partitions = kafka.array([kafka.string('t') + kafka.array([struct.pack('>iqi', 0, 0, 1000)])])
+        waiting = client.send(kafka.FETCH, 4, struct.pack('>iiiib', -1, 60_000, 1, 1000, 0) + partitions)
+        self.assertEqual(client.list_offset('t', 0), 0)
+        with broker.client() as producer:
+            producer.produce('t', 0, [b'v'])
+        self.assertEqual(client.receive()[0], waiting)
+
+
+if __name__ == '__main__':
+    unittest.main()
