@@ -292,6 +292,10 @@ void connection::flush() {
   }
   if (outcome == reply_writer::status::more) table_.take_turn_later(*this);
   if (sent != 0) table_.touch(*this);
+  resume_if_drained();
+}
+
+void connection::resume_if_drained() {
   const auto& o = table_.options();
   // Half of each limit: reading in steps of one request would cost more than waiting a little.
   if (is_paused_ && !is_muted() &&

@@ -109,6 +109,7 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   void unmute();
   bool start_requests();
   bool may_start_request() const noexcept;
+  void resume_if_drained();
   bool may_read();
   std::size_t read_limit() const noexcept;
   void charge_reader();

@@ -1,5 +1,8 @@
 #include "connection_table.hpp"
 
+#include <sys/mman.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <cstring>
 
@@ -122,8 +125,21 @@ bool connection_table::flush() {
     flushes_[i]->flush();
   }
   flushes_.clear();
+  if (received_bytes_ + sent_bytes_ > release_scratch_at_) release_scratch_later();
   resume_waiting();
   return closed_some_;
+}
+
+// Otherwise a single peak would leave every shard's scratch area resident.
+void connection_table::release_scratch_later() {
+  release_scratch_at_ = UINT64_MAX;
+  timers_.schedule(now_.steady + std::chrono::seconds(5), [this] {
+    release_scratch_at_ = received_bytes_ + sent_bytes_ + large_allocation_bytes;
+    const auto page = static_cast<std::size_t>(::getpagesize());
+    void* start = scratch_.data();
+    std::size_t size = scratch_.size();
+    if (std::align(page, page, start, size) != nullptr) ::madvise(start, size - size % page, MADV_DONTNEED);
+  });
 }
 
 void connection_table::destroy_ended() noexcept {

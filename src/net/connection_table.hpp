@@ -88,6 +88,7 @@ class connection_table {
   void tell_fault(const connection& c, const std::string& why);
   void arm_idle_timer();
   void close_idle();
+  void release_scratch_later();
   void watch_pressure();
   void close_stalled();
   void resume_waiting();
@@ -113,6 +114,7 @@ class connection_table {
   memory_budgets budgets_;
   handshake_queue handshakes_;
   buffer scratch_;
+  std::uint64_t release_scratch_at_ = large_allocation_bytes;  // of received and sent bytes
   std::uint64_t opened_ = 0;
   std::uint64_t received_bytes_ = 0;
   std::uint64_t sent_bytes_ = 0;

@@ -7,6 +7,7 @@
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/shared_rate.hpp"
+#include "jackdaw/broker/session_pools.hpp"
 
 namespace jackdaw::broker {
 
@@ -23,6 +24,9 @@ struct node_pools {
 
   // Runs a task on a shard. Unlike environment::post, any thread may call it.
   post_function run_at;
+
+  fetch_session_pools fetch_sessions;
+  shared_budget share_sessions;
 
   // Bytes per second.
   shared_rate leader_replication;

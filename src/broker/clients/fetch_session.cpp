@@ -99,51 +99,59 @@ fetch_session* fetch_session_cache::find_numbered(std::uint64_t number) const no
 }
 
 std::shared_ptr<fetch_session> fetch_session_cache::create(const wanted& w, random_source& random, time_point now) {
-  if (slots_ == 0) return nullptr;
-  while (sessions_.size() >= slots_ || use_.is_spent()) {
-    if (make_room(now, w.is_replica)) continue;
-    ++use_.refused;
-    return nullptr;
-  }
+  auto& pool = w.is_replica ? pools_.followers : pools_.consumers;
+  if (pool.slots.limit() == 0) return nullptr;
+  auto place = acquire(pool.slots, 1, now);
+  auto bytes = place ? acquire(pool.bytes, sizeof(fetch_session), now) : budget_lease();
+  if (!bytes) return nullptr;
   std::int32_t id = 0;
   while (id == 0 || sessions_.contains(id)) id = static_cast<std::int32_t>(random.next() & INT32_MAX);
   auto session = std::make_shared<fetch_session>(id, w.by_topic_id, w.number);
   by_use_.push_back(id);
-  sessions_.emplace(id, slot{session, session->bytes(), now, w.is_replica, std::prev(by_use_.end())});
+  sessions_.emplace(id, slot{session, std::move(place), std::move(bytes), now, &pool, std::prev(by_use_.end())});
   by_number_.emplace(w.number, session.get());
   use_.used_bytes += session->bytes();
-  JD_ASSERT(sessions_.size() == by_use_.size() && sessions_.size() <= slots_, sessions_.size(), by_use_.size());
+  JD_ASSERT(sessions_.size() == by_use_.size(), sessions_.size(), by_use_.size());
   return session;
 }
 
 bool fetch_session_cache::keep(const fetch_session& session, time_point now) {
   auto& s = sessions_.at(session.id());
-  JD_ASSERT(s.session.get() == &session && use_.used_bytes >= s.counted_bytes, session.id(), s.counted_bytes);
-  use_.used_bytes -= s.counted_bytes;
-  use_.used_bytes += session.bytes();
-  s.counted_bytes = session.bytes();
-  while (use_.used_bytes > use_.limit_bytes) {
-    if (make_room(now, s.is_replica)) continue;  // never this one: it is being used
-    ++use_.refused;
+  const auto before = s.bytes.amount();
+  JD_ASSERT(s.session.get() == &session && use_.used_bytes >= before, session.id(), before);
+  // This session is in use, so acquire() doesn't evict it.
+  if (session.bytes() > before && !acquire(s.pool->bytes, session.bytes() - before, now)) {
     remove(session.id());
     return false;
   }
+  s.bytes.resize(session.bytes());
+  use_.used_bytes = use_.used_bytes - before + session.bytes();
   return true;
 }
 
-bool fetch_session_cache::make_room(time_point now, bool for_replica) {
-  if (by_use_.empty()) return false;
-  if (now - sessions_.at(by_use_.front()).last_used >= idle_) {
-    remove(by_use_.front());
-    ++evicted_;
-    return true;
-  }
-  const auto of_client =
-      std::find_if(by_use_.begin(), by_use_.end(), [this](std::int32_t id) { return !sessions_.at(id).is_replica; });
-  if (!for_replica || of_client == by_use_.end()) return false;
-  remove(*of_client);
+budget_lease fetch_session_cache::acquire(shared_budget& from, std::size_t amount, time_point now) {
+  auto lease = from.try_lease(amount);
+  while (!lease && evict_oldest_if_idle(now)) lease = from.try_lease(amount);
+  if (lease) return lease;
+  ++use_.refused;
+  // A client without a session asks for one in every fetch, which must not wake every shard.
+  constexpr duration eviction_interval = std::chrono::seconds(5);
+  auto due = pools_.next_eviction.load();
+  if (due <= now && pools_.next_eviction.compare_exchange_strong(due, now + eviction_interval))
+    notify_.evict_on_all_shards();
+  return lease;
+}
+
+bool fetch_session_cache::evict_oldest_if_idle(time_point now) {
+  if (by_use_.empty() || now - sessions_.at(by_use_.front()).last_used < idle_) return false;
+  remove(by_use_.front());
   ++evicted_;
   return true;
+}
+
+void fetch_session_cache::evict_idle(time_point now) {
+  while (evict_oldest_if_idle(now)) {
+  }
 }
 
 void fetch_session_cache::remove_numbered(std::uint64_t number) {
@@ -153,13 +161,13 @@ void fetch_session_cache::remove_numbered(std::uint64_t number) {
 void fetch_session_cache::remove(std::int32_t id) {
   const auto found = sessions_.find(id);
   if (found == sessions_.end()) return;
-  const auto number = found->second.session->number();
+  const auto session = found->second.session;
   by_use_.erase(found->second.by_use);
-  by_number_.erase(number);
-  use_.used_bytes -= found->second.counted_bytes;
+  by_number_.erase(session->number());
+  use_.used_bytes -= found->second.bytes.amount();
   sessions_.erase(found);
   JD_ASSERT(sessions_.empty() == (use_.used_bytes == 0), sessions_.size(), use_.used_bytes);
-  ended_(number);
+  notify_.ended(*session);
 }
 
 }  // namespace jackdaw::broker

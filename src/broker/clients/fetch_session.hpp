@@ -9,6 +9,7 @@
 #include <list>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -20,6 +21,7 @@
 #include "jackdaw/base/random.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/base/unique_function.hpp"
+#include "jackdaw/broker/session_pools.hpp"
 
 namespace jackdaw::broker {
 
@@ -56,6 +58,9 @@ class fetch_session {
   // Its newest fetch that isn't answered yet, 0 if none. A follower that wants more asks again before it is answered.
   std::uint64_t fetch = 0;
   bool had_late_read = false;  // a read returned after its fetch had been completed
+
+  // The shards that watch partitions for this session.
+  std::set<shard_id> owners;
 
   // The partition is due then.
   void put(fetch_target target);
@@ -115,15 +120,20 @@ class fetch_session {
   std::unordered_map<key, slot, key_hash> index_;
 };
 
-// At most `slots` sessions, and about `bytes_max` of memory. In a full cache a new session only replaces one that
-// wasn't used for `idle`; else the client is served without a session, as in Kafka. A follower's session replaces a
-// client's.
+// One shard's sessions, within the node's pools. If a pool is full, a new session replaces one that was unused for
+// `idle`; otherwise the fetch is served without a session, as in Kafka. Idle sessions on other shards are evicted
+// asynchronously, so the client gets its session with a later fetch.
 class fetch_session_cache {
  public:
-  // `ended` is told the number of each session that goes.
-  fetch_session_cache(std::size_t slots, std::size_t bytes_max, duration idle,
-                      unique_function<void(std::uint64_t)> ended)
-      : slots_(slots), idle_(idle), use_{0, bytes_max, 0}, ended_(std::move(ended)) {}
+  struct callbacks {
+    unique_function<void(const fetch_session&)> ended;
+    unique_function<void()> evict_on_all_shards;  // must not call evict_idle synchronously
+  };
+  fetch_session_cache(fetch_session_pools& pools, shard_id shard, duration idle, callbacks notify)
+      : pools_(pools),
+        idle_(idle),
+        use_{0, shard == shard_id{0} ? pools.consumers.bytes.limit() : 0, 0},
+        notify_(std::move(notify)) {}
 
   // Null when there is no such session.
   std::shared_ptr<fetch_session> find(std::int32_t id, time_point now);
@@ -139,32 +149,36 @@ class fetch_session_cache {
   // Called after partitions were put into a session or forgotten. False when all sessions together are too large, and
   // none can make room: then this one is removed.
   bool keep(const fetch_session& session, time_point now);
+  void evict_idle(time_point now);
   void remove(std::int32_t id);
   void remove_numbered(std::uint64_t number);
   std::size_t size() const noexcept { return sessions_.size(); }
+  // Metrics sum over the shards, so only shard 0 reports the limit.
   const memory_use& use() const noexcept { return use_; }
   // Sessions that had to make room for others, since the start.
   std::uint64_t evicted() const noexcept { return evicted_; }
 
  private:
-  // Removes the least recently used session if it was idle for long enough; else, for a follower, a client's session.
-  bool make_room(time_point now, bool for_replica);
+  bool evict_oldest_if_idle(time_point now);
+  // Evicts idle sessions as needed.
+  budget_lease acquire(shared_budget& from, std::size_t amount, time_point now);
 
   struct slot {
     std::shared_ptr<fetch_session> session;
-    std::size_t counted_bytes = 0;
+    budget_lease place;
+    budget_lease bytes;
     time_point last_used;
-    bool is_replica = false;
+    fetch_session_pools::pool* pool;
     std::list<std::int32_t>::iterator by_use;
   };
-  std::size_t slots_;
+  fetch_session_pools& pools_;
   duration idle_;
   memory_use use_;
   std::uint64_t evicted_ = 0;
   std::unordered_map<std::int32_t, slot> sessions_;
   std::list<std::int32_t> by_use_;  // least recently used first
   std::unordered_map<std::uint64_t, fetch_session*> by_number_;
-  unique_function<void(std::uint64_t)> ended_;
+  callbacks notify_;
 };
 
 }  // namespace jackdaw::broker

@@ -24,8 +24,9 @@ share_session* share_session_cache::begin(const std::string& group, const std::s
     known->begin_again();
     return known;
   }
-  if (all_.size() >= sessions_max_) return nullptr;
-  return &all_.emplace(std::pair(group, member), share_session(number, connection)).first->second;
+  auto slot = slots_.try_lease(1);
+  if (!slot) return nullptr;
+  return &all_.emplace(std::pair(group, member), share_session(number, connection, std::move(slot))).first->second;
 }
 
 std::vector<std::uint64_t> share_session_cache::remove_all_of(connection_id connection) {

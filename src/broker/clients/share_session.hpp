@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "context/partition_key.hpp"
+#include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/broker/shard.hpp"
 
 namespace jackdaw::broker {
@@ -21,7 +22,8 @@ class share_session {
   static constexpr std::int32_t epoch_initial = 0;
   static constexpr std::int32_t epoch_final = -1;
 
-  share_session(std::uint64_t number, connection_id connection) : number_(number), connection_(connection) {}
+  share_session(std::uint64_t number, connection_id connection, budget_lease slot)
+      : number_(number), connection_(connection), slot_(std::move(slot)) {}
 
   // Names it for the owners of partitions, together with the shard.
   std::uint64_t number() const noexcept { return number_; }
@@ -42,6 +44,7 @@ class share_session {
  private:
   std::uint64_t number_;
   connection_id connection_;
+  budget_lease slot_;
   std::int32_t next_epoch_ = 1;
   std::set<partition_key> partitions_;
   std::optional<partition_key> first_;  // with which the last turn began
@@ -50,7 +53,7 @@ class share_session {
 // Of one shard's connections. Nothing ends a session but the member, or its connection's end.
 class share_session_cache {
  public:
-  explicit share_session_cache(std::size_t sessions_max) : sessions_max_(sessions_max) {}
+  explicit share_session_cache(shared_budget& node_slots) : slots_(node_slots) {}
 
   // Null if there is no such session. A session lives until it is removed.
   share_session* find(const std::string& group, const std::string& member) noexcept;
@@ -63,7 +66,7 @@ class share_session_cache {
   std::size_t size() const noexcept { return all_.size(); }
 
  private:
-  std::size_t sessions_max_;
+  shared_budget& slots_;
   std::map<std::pair<std::string, std::string>, share_session> all_;
 };
 

@@ -41,7 +41,9 @@ bool fetch_operation::open_session() {
 
 void fetch_operation::begin_session(bool by_id) {
   auto& shard = r_->home();
-  session_ = shard.sessions.create({by_id, is_replica(), ++shard.last_fetch_id}, shard.random, shard.now.steady);
+  // An unauthorized client must not use the slots of followers.
+  const bool is_follower = is_replica() && may_read({});
+  session_ = shard.sessions.create({by_id, is_follower, ++shard.last_fetch_id}, shard.random, shard.now.steady);
   if (session_ && !update_session(*session_)) session_.reset();
   if (!session_) return;
   session_->fetch = id_;

@@ -101,6 +101,7 @@ void retry_late_read(shard_state& shard, fetch_session& session, const read_job&
 // The fetch and its session may be gone when the read comes back: their connection closed.
 void take_back(shard_state& shard, std::uint64_t id, read_job_ptr filled, shard_id owner) {
   auto* session = filled->session ? shard.sessions.find_numbered(filled->session->fetch_id) : nullptr;
+  if (session != nullptr) session->owners.insert(owner);
   if (filled->session && session == nullptr) post_unwatch(shard, owner, *filled->session);
   if (const auto found = shard.fetches.find(id); found != shard.fetches.end()) {
     found->second->on_read(std::move(filled), owner);

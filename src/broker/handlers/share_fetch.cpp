@@ -90,7 +90,10 @@ error_code share_fetch::open_session() {
     session->advance_epoch();
   }
   for (const auto& t : request_.topics) {
-    for (const auto& p : t.partitions) session->add({t.topic_id, p.partition_index});
+    for (const auto& p : t.partitions) {
+      session->add({t.topic_id, p.partition_index});
+      shard.shares->note_owner(session->number(), shard.owner_of(t.topic_id, p.partition_index));
+    }
   }
   for (const auto& t : request_.forgotten_topics_data) {
     for (const auto p : t.partitions) session->forget({t.topic_id, p});
@@ -314,6 +317,7 @@ void share_fetch::take_back(shard_state& shard, share_fetch_job_ptr filled, shar
   const bool is_there = found != shard.shares->fetches.end();
   if (!is_there || !found->second->has_session()) {
     // The session has ended meanwhile, so no member has these records.
+    shard.shares->note_owner(filled->holder->session.fetch_id, owner);
     shard.shares->end_session(filled->holder->session.fetch_id);
     for (auto& item : filled->items) item.acquired.clear();
   }

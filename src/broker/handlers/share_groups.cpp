@@ -6,7 +6,7 @@
 #include "entry/own_requests.hpp"
 #include "entry/shard_calls.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/protocol/messages/read_share_group_state.hpp"
 #include "jackdaw/protocol/messages/write_share_group_state.hpp"
@@ -27,11 +27,6 @@ std::int16_t share_level(const metadata::image& image) noexcept {
   return found == image.features().end() ? std::int16_t{0} : found->second;
 }
 
-std::size_t sessions_max(const shard_state& shard) {
-  const auto all = setting<std::int64_t>(shard.config(), "group.share.max.share.sessions");
-  return std::max<std::size_t>(1, static_cast<std::size_t>(all) / shard.shard_count());
-}
-
 }  // namespace
 
 bool has_share_groups(const metadata::image& image) noexcept { return share_level(image) >= 1; }
@@ -40,7 +35,7 @@ bool has_dead_letter_queues(const metadata::image& image) noexcept {
 }
 
 share_groups::share_groups(shard_state& shard)
-    : partitions(shard, shard.partitions, *this), sessions(sessions_max(shard)), shard_(shard) {}
+    : partitions(shard, shard.partitions, *this), sessions(shard.pools().share_sessions), shard_(shard) {}
 
 share_groups::~share_groups() = default;
 
@@ -48,7 +43,10 @@ share_groups::~share_groups() = default;
 
 void share_groups::end_session(std::uint64_t number) {
   const fetch_key key{shard_.id(), number};
-  post_to_each_shard(shard_, [key](shard_state& there) { there.shares->partitions.end_session(key); });
+  if (const auto owners = owners_.extract(number)) {
+    for (const auto owner : owners.mapped())
+      shard_.env.post(owner, [key](broker::shard& s) { s.state().shares->partitions.end_session(key); });
+  }
   // A fetch that waits for records by this session is answered now: the answers to the member's later requests come
   // behind it.
   for (const auto& [id, fetch] : fetches) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -24,6 +25,8 @@ class share_groups final : private share_outside {
 
   // Releases the records that the connection's sessions had acquired.
   void closed(connection_id connection);
+  // The session reads from a partition of `owner`, so end_session must notify that shard.
+  void note_owner(std::uint64_t number, shard_id owner) { owners_[number].insert(owner); }
   void end_session(std::uint64_t number);
   // There may be records for this fetch, if it still waits.
   void look_again(std::uint64_t fetch);
@@ -44,6 +47,7 @@ class share_groups final : private share_outside {
   }
 
   shard_state& shard_;
+  std::unordered_map<std::uint64_t, std::set<shard_id>> owners_;  // by session number
 };
 
 // Whether the cluster has share groups (share.version), and their dead-letter queues.

@@ -14,6 +14,7 @@
 #include "handlers/share_fetch.hpp"
 #include "handlers/transaction_markers.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/broker/node_pools.hpp"
 #include "metadata_publisher.hpp"
 #include "partitions/topic_settings.hpp"
 #include "quorum/active_coordinator.hpp"
@@ -46,6 +47,16 @@ void note_leaving(lost_leaders& leaders, const metadata::delta& change) {
   }
 }
 
+fetch_session_cache::callbacks session_callbacks(shard_state& shard) {
+  const auto unwatch = [&shard](const fetch_session& ended) {
+    for (const auto owner : ended.owners) post_unwatch(shard, owner, {shard.id(), ended.number()});
+  };
+  const auto evict = [&shard] {
+    post_to_each_shard(shard, [](shard_state& s) { s.sessions.evict_idle(s.now.steady); });
+  };
+  return {unwatch, evict};
+}
+
 }  // namespace
 
 shard_state::shard_state(shard_options given, environment& environment, find_api_function find_answered)
@@ -56,11 +67,7 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
       refused_logins(*this),
       secrets(*this),
       partitions(*this, *this),
-      sessions(static_cast<std::size_t>(config().max_incremental_fetch_session_cache_slots) / shard_count() + 1,
-               static_cast<std::size_t>(config().memory_fetch_sessions_bytes) / shard_count(), std::chrono::minutes(2),
-               [this](std::uint64_t number) {
-                 for (std::uint32_t i = 0; i < shard_count(); ++i) post_unwatch(*this, shard_id{i}, {id(), number});
-               }),
+      sessions(pools().fetch_sessions, id(), std::chrono::minutes(2), session_callbacks(*this)),
       isr(*this),
       reports(*this),
       quotas(*this,

@@ -1,0 +1,31 @@
+// The node-wide limits for fetch sessions. Thread-safe.
+#pragma once
+
+#include <algorithm>
+#include <atomic>
+#include <cstddef>
+
+#include "jackdaw/base/shared_budget.hpp"
+#include "jackdaw/base/time.hpp"
+
+namespace jackdaw::broker {
+
+// Followers have their own pool, so neither they nor consumers can displace the other.
+struct fetch_session_pools {
+  struct pool {
+    shared_budget slots;
+    shared_budget bytes;
+  };
+  static constexpr std::size_t follower_slots_min = 4096;
+
+  fetch_session_pools(std::size_t slots, std::size_t bytes)
+      : consumers{shared_budget(slots), shared_budget(bytes)},
+        followers{shared_budget(slots == 0 ? 0 : std::max(slots, follower_slots_min)), shared_budget(bytes)} {}
+
+  pool consumers;
+  pool followers;
+  // The earliest time at which all shards may be asked again to evict their idle sessions.
+  std::atomic<time_point> next_eviction{time_point::min()};
+};
+
+}  // namespace jackdaw::broker
