@@ -77,7 +77,7 @@ constexpr metric_row request_table[] = {
      "Requests in purgatory: Produce waiting for replication, Fetch waiting for records.",
      called(both("kafka_server_delayedoperationpurgatory_purgatorysize", "delayedOperation+delayedoperation"))},
     {metric::handlers_idle, gauge, sum, "ratio", "",
-     "Fraction of the last minute that the shards were idle, from 0 to 1.",
+     "Fraction of the last minute that the shards that own partitions were idle, from 0 to 1.",
      called(jmx("kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent"),
             confluent("kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_oneminuterate"),
             confluent("kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total"))},

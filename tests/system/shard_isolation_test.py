@@ -46,7 +46,7 @@ class ShardIsolation(unittest.TestCase):
         writer.send_produce('stalled', 0, kafka.record_batch([b'blocked']))
         nodes.brokers[active].said('Shard is not responding')
 
-        self.assertIn('\njackdaw_stalled_shards 1\n', get(http_ports[active], '/metrics')[2].decode())
+        self.assertIn('\njackdaw_stalled_shards 1\n', get(http_ports[active], '/metrics')[2])
         self.assertEqual(get(http_ports[active], '/readyz')[0], 200)
         for node in NODES:
             for i in range(2 * SHARDS):   # the connections stay open, so that every running shard gets some
@@ -85,9 +85,9 @@ class ShardIsolation(unittest.TestCase):
                                            'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer']))
         clients = [self.enterContext(broker.client()) for _ in range(2 * SHARDS)]
         clients[0].create_topic('t', 1)
-        for action, user, error in (('--add', 'alice', 29), ('--add', 'ANONYMOUS', 0), ('--remove', 'ANONYMOUS', 29)):
-            subprocess.run([BIN / 'kafka-acls', '--bootstrap-server', f'127.0.0.1:{broker.port}', action, '--force', '--topic', 't',
-                            '--allow-principal', f'User:{user}'], check=True, capture_output=True, timeout=60)
+        for action, user, error in (('add', 'alice', 29), ('add', 'ANONYMOUS', 0), ('remove', 'ANONYMOUS', 29)):
+            subprocess.run([BIN / 'jackdaw', '-b', f'127.0.0.1:{broker.port}', 'acl', action, user, 'describe', '--topic', 't'],
+                           check=True, capture_output=True, timeout=60)
             self.assertEqual({client.metadata(['t'])[1]['t'][0] for client in clients}, {error})
 
     def test_a_waiting_relayed_request_delays_no_other(self):

@@ -171,10 +171,12 @@ void add_quotas(shard_state& shard, chosen_samples& out) {
   });
 }
 
-// Each shard gives its part of the mean.
+// Each shard gives its part of the mean. A shard without partitions would hide the saturation of the others.
 void add_idle_time(shard_state& shard, chosen_samples& out) {
+  const auto data_shards = data_shard_count(shard.shard_count());
+  if (shard.id() == control_shard_id && data_shards != shard.shard_count()) return;
   const auto busy = std::clamp(shard.activity.busy.per_second(shard.now.steady), 0.0, 1.0);
-  const auto idle = (1 - busy) / shard.shard_count();
+  const auto idle = (1 - busy) / data_shards;
   out.add(metric::handlers_idle, idle);
   out.add(metric::network_idle, idle);
 }

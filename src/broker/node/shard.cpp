@@ -122,7 +122,6 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
     r->refuse_with(protocol::error_code::illegal_sasl_state);
     return entry->handle(std::move(r));
   }
-
   state_->work.begins(api->name, r->begun());
   dispatch(std::move(r), *entry);
   if (is_timed) state_->quotas.end_request();
