@@ -227,6 +227,7 @@ bool test_broker::run_shard(std::size_t i) {
 
 void test_broker::take(answer& a, broker::reply r) {
   a.muted_ms = std::chrono::duration_cast<std::chrono::milliseconds>(r.mute_for).count();
+  a.released_bytes += r.released_bytes;
   a.skipped = r.what == broker::reply::action::skip;
   if (r.what == broker::reply::action::close) a.closed = r.reason;
   if (r.bytes.size() == 0) return;

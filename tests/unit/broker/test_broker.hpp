@@ -90,8 +90,9 @@ class test_broker final : broker::node_host {
     std::vector<std::byte> frame;  // without the size
     bool arrived = false;
     bool skipped = false;
-    std::int64_t muted_ms = 0;  // how long the connection isn't read from
-    std::string closed;         // why the connection was to be closed
+    std::size_t released_bytes = 0;  // of the request, before its response
+    std::int64_t muted_ms = 0;       // how long the connection isn't read from
+    std::string closed;              // why the connection was to be closed
   };
   template <class Request>
   std::shared_ptr<answer> send(broker::connection_id connection, std::int16_t version, const Request& request) {
