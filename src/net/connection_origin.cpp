@@ -3,13 +3,19 @@
 // the limits allow it.
 #include <utility>
 
+#include "claim_limiter.hpp"
 #include "connection.hpp"
 #include "connection_table.hpp"
 
 namespace jackdaw::net {
 
 void connection::identify() {
-  if (origin_ == connection_origin::unknown) origin_ = origin_of_first_bytes(reader_.unread());
+  if (origin_ == connection_origin::unknown) {
+    origin_ = origin_of_first_bytes(reader_.unread());
+    if (origin_ == connection_origin::claims_node && is_stranger_ && socket_.slot != slot_state::admitted &&
+        !table_.options().claims->allow(socket_.ip, table_.now().steady))
+      identification_bytes_left_ = 0;
+  }
   // Repeated while it fails, because the ACL may not be loaded yet.
   if (origin_ != connection_origin::claims_node || is_stranger_ || !table_.handler().may_act_as_node(id_)) return;
   origin_ = connection_origin::node;

@@ -1,5 +1,6 @@
 #include "jackdaw/net/server.hpp"
 
+#include "claim_limiter.hpp"
 #include "connection_acceptor.hpp"
 #include "connection_table.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -51,6 +52,7 @@ server::server(server_options options, disk::worker_pools& workers, clock_functi
   JD_ASSERT(options_.shards > 0);
   options_.connections.pools =
       std::make_shared<memory_pools>(options_.connections.pool_bytes, [this](shard_id id) { run_at(id, [] {}); });
+  options_.connections.claims = std::make_shared<claim_limiter>();
   options_.peers.refusals = std::make_shared<logged_refusals>();
   options_.peers.addresses = std::make_shared<last_addresses>();
   for (std::uint32_t i = 0; i < options_.shards; ++i) {

@@ -5,7 +5,7 @@
 
 namespace jackdaw::broker {
 
-// Whether the connection's principal is authenticated and has CLUSTER_ACTION.
+// Whether the connection's principal is authenticated and has CLUSTER_ACTION. Always false on a single node.
 bool may_act_as_node(shard& home, connection_id id);
 // False for a single node.
 bool has_peers(shard& any);

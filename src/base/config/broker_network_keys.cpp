@@ -44,8 +44,7 @@ constexpr key_row broker_network_table[] = {
      "Connection limits for specific IP addresses or host names, as HOST:COUNT pairs."},
     {"max.incremental.fetch.session.cache.slots", &broker_config::max_incremental_fetch_session_cache_slots, "1000",
      at_least(0), read_only, medium, honoured, "",
-     "Maximum number of cached incremental fetch sessions of consumers. Followers have separate slots. 0 disables "
-     "sessions for both."},
+     "Maximum number of cached incremental fetch sessions of consumers. Followers have separate slots."},
     {"max.request.partition.size.limit", &broker_config::max_request_partition_size_limit, "2000", at_least(1),
      read_only, medium, honoured, "", "Maximum number of partitions in one DescribeTopicPartitions response."},
     {"num.io.threads", int32, "8", at_least(1), cluster_wide, high, ignored, no_threads,

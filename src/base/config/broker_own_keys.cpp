@@ -69,8 +69,7 @@ constexpr key_row broker_own_table[] = {
      "connection."},
     {"jackdaw.memory.fetch.sessions.bytes", &broker_config::memory_fetch_sessions_bytes, "134217728", at_least(0),
      read_only, medium, honoured, "",
-     "Memory limit for the fetch sessions of consumers; followers have the same amount again. At the limit, fetches "
-     "are served without a session."},
+     "Memory limit for the fetch sessions of consumers. At the limit, fetches are served without a session."},
     {"jackdaw.memory.groups.bytes", &broker_config::memory_groups_bytes, "1073741824", at_least(1048576), read_only,
      medium, honoured, "",
      "Memory limit for group members and committed offsets. At the limit, new ones are rejected until memory is "
