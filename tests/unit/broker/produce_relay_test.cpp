@@ -1,0 +1,37 @@
+// Produce requests that wait for replication when their leader starts a controlled shutdown.
+#include "replication_fixture.hpp"
+
+namespace jackdaw::testing {
+namespace {
+
+class relayed_produce : public replication_test {
+ protected:
+  // The errors of a request that is interrupted by the shutdown, and of the producer's next request.
+  std::vector<error_code> interrupt(std::size_t payload_bytes) {
+    const auto sequence = [](std::int32_t n) { return written_by{producer_id{7}, producer_epoch{0}, n}; };
+    start_all();
+    make_topic(1);
+    EXPECT_TRUE(cluster.run_until([this] { return state_at(n1) != nullptr; }));
+    EXPECT_EQ(write(n1, "first", -1, sequence(0)).error_code, error_code::none);
+    for (const auto follower : {n2, n3}) cluster.deafen(follower, n1);
+    const auto waiting = send(n1, std::string(payload_bytes, 'x'), -1, sequence(1));
+    const auto next = send(n1, "next", -1, sequence(2));
+    cluster.run_for(std::chrono::milliseconds(150));
+    cluster.hand_over(n1, [] {});
+    EXPECT_TRUE(cluster.run_until([&] { return waiting->arrived && next->arrived; }));
+    return {row_of(waiting).error_code, row_of(next).error_code};
+  }
+};
+
+TEST_P(relayed_produce, retained_payloads_reach_the_new_leader_in_order) {
+  EXPECT_EQ(interrupt(100), std::vector(2, error_code::none));
+}
+
+TEST_P(relayed_produce, later_request_does_not_overtake_a_released_payload) {
+  EXPECT_EQ(interrupt(50'000), std::vector(2, error_code::not_leader_or_follower));
+}
+
+INSTANTIATE_TEST_SUITE_P(seeds, relayed_produce, ::testing::Range<std::uint64_t>(1, 4));
+
+}  // namespace
+}  // namespace jackdaw::testing
