@@ -37,16 +37,21 @@ shared_rate::reservation shared_rate::reserve(std::int64_t wanted, time_point no
   if (const auto debt = refill(*b, now); debt > duration::zero()) return {0, debt};
   const auto amount = std::min(wanted, static_cast<std::int64_t>(std::clamp(tokens_in(burst_), 1.0, 1e18)));
   b->tokens -= static_cast<double>(amount);
-  return {amount};
+  return {amount, {}, {this, refund{amount}}};
 }
 
-void shared_rate::settle(std::int64_t reserved, std::int64_t used, time_point now) {
-  if (!has_limit()) return;
+void shared_rate::refund::operator()(shared_rate* rate) const noexcept {
+  const auto b = rate->bucket_.lock();
+  b->tokens = std::min(b->tokens + static_cast<double>(amount), rate->tokens_in(rate->window_));
+}
+
+void shared_rate::charge(std::int64_t amount, time_point now) {
+  if (!has_limit() || amount == 0) return;
   const auto b = bucket_.lock();
   if (limit_ <= 0) return;
   refill(*b, now);
-  b->tokens = std::min(b->tokens + static_cast<double>(reserved - used), tokens_in(window_));
-  if (used != 0) b->busy_at = b->filled_at;
+  b->tokens -= static_cast<double>(amount);
+  b->busy_at = b->filled_at;
 }
 
 duration shared_rate::wait(time_point now) { return has_limit() ? refill(*bucket_.lock(), now) : duration::zero(); }

@@ -30,11 +30,6 @@ void paced_use::pay(double amount, time_point now) {
   if (paid_until_ > now) calm_at_ = paid_until_ + shape_.whole();
 }
 
-void paced_use::learn(double amount, time_point now) {
-  window_.add(amount, now);
-  if (is_paced(now)) pay(amount, now);
-}
-
 duration paced_use::charge(double amount, double limit, time_point now) {
   hold_to(limit);
   window_.add(amount, now);

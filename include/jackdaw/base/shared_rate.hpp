@@ -4,20 +4,27 @@
 #include <atomic>
 #include <cstdint>
 
+#include <memory>
 #include "jackdaw/base/guarded.hpp"
 #include "jackdaw/base/time.hpp"
 
 namespace jackdaw {
 
-// Callers reserve before the work and settle after it, so concurrent callers can't spend the same tokens. Threads may
-// pass slightly different times; the latest one applies.
+// Callers hold a reservation during the work and charge the actual amount before they drop it, so concurrent callers
+// can't spend the same tokens. Threads may pass slightly different times; the latest one applies.
 class shared_rate {
  public:
   static constexpr std::int64_t no_limit = INT64_MAX;
 
+  struct refund {
+    std::int64_t amount;
+    void operator()(shared_rate* rate) const noexcept;
+  };
+  // Refunded when it is destroyed, on any thread. It must not outlive the rate.
   struct reservation {
     std::int64_t amount = 0;
     duration wait{};  // positive: nothing was reserved; retry after this time
+    std::unique_ptr<shared_rate, refund> hold{};
   };
 
   // The bucket starts with `burst` times the rate, and again after a whole `window` without use. While it is in use,
@@ -31,8 +38,8 @@ class shared_rate {
 
   // Grants `wanted`, up to one burst, unless the bucket is in debt.
   [[nodiscard]] reservation reserve(std::int64_t wanted, time_point now);
-  // Refunds the unused part of a reservation, or charges the excess. `reserved` is 0 for work that can't be delayed.
-  void settle(std::int64_t reserved, std::int64_t used, time_point now);
+  // Work that must not be delayed is charged without a reservation.
+  void charge(std::int64_t amount, time_point now);
   // The time until the debt is repaid.
   duration wait(time_point now);
 

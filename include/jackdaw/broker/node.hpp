@@ -20,6 +20,7 @@
 namespace jackdaw::broker {
 
 class end_gaps;
+class node;
 class sync_check;
 
 enum class sync_status : std::uint8_t { waiting_for_quorum, waiting_for_replicas, in_sync };
@@ -31,6 +32,11 @@ class node_host {
   virtual environment& environment_of(shard_id id) = 0;
   // Runs `task` on a shard's thread, after the shard was told the time of the batch that it runs in. Any thread.
   virtual void run_at(shard_id id, unique_function<void()> task) = 0;
+
+ private:
+  friend class node;
+  // Messages and jobs that are still queued in the host when the node is destroyed may hold leases.
+  std::shared_ptr<node_pools> node_pools_;
 };
 
 struct node_options {

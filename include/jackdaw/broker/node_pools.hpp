@@ -4,13 +4,23 @@
 #include <functional>
 #include <memory>
 
+#include <atomic>
+#include <vector>
+#include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/base/ids.hpp"
+#include "jackdaw/base/say_once.hpp"
 #include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/shared_rate.hpp"
 #include "jackdaw/broker/session_pools.hpp"
 
+namespace jackdaw::security {
+class checked_passwords;
+}
+
 namespace jackdaw::broker {
 
+class quota_meters;
+class schema_cache;
 struct server_info;
 
 // Every member is thread-safe.
@@ -18,6 +28,9 @@ struct node_pools {
   using post_function = std::function<void(shard_id, unique_function<void()>)>;
 
   node_pools(const server_info& server, post_function post);
+
+  // Only shard 0 calls this, so a shard with older metadata can't restore an old limit.
+  void set_limits(const dynamic_config& settings, time_point now);
 
   // A `wake` function for a budget_waiter. It runs `resume` on the shard's thread, unless the waiter is gone by then.
   unique_function<void()> waker(shard_id shard, unique_function<void()> resume) const;
@@ -33,6 +46,26 @@ struct node_pools {
   shared_rate follower_replication;
   shared_rate balancing;
   shared_rate directory_moves;
+  shared_rate cleaning{duration::zero(), duration::zero()};
+
+  // Concurrent disk jobs.
+  std::vector<shared_budget> syncs;  // by data directory
+  shared_budget moves;
+  shared_budget log_creations{4};  // few, so that other bulk jobs run in between
+  // An opening takes two units of an odd limit. A headroom of one then lowers its priority but not the concurrency.
+  static constexpr std::size_t opening_units = 2;
+  shared_budget log_openings;
+
+  shared_budget logs_with_files;
+  std::atomic<time_point> files_reclaimed_at{time_point::min()};  // see file_budget
+
+  shared_budget telemetry_clients{16'384};
+  shared_budget telemetry_bytes{32 << 20};
+
+  std::shared_ptr<quota_meters> quotas;
+  std::shared_ptr<schema_cache> schemas;
+  std::shared_ptr<guarded<security::checked_passwords>> passwords;
+  guarded<say_once> warnings{say_once({.keys_max = 1000, .forgets_when_full = false})};
 };
 
 }  // namespace jackdaw::broker

@@ -16,8 +16,6 @@ class paced_use {
  public:
   explicit paced_use(const rate_window& w) : shape_(w), window_(w) {}
 
-  // What was used elsewhere.
-  void learn(double amount, time_point now);
   // Counts `amount`: how long the client has to wait before the next.
   duration charge(double amount, double limit, time_point now);
   // For who can still refrain: how long to wait before `amount` is used, which isn't counted. Who used nothing lately

@@ -4,18 +4,13 @@
 
 #include "connection.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/broker/node_pools.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
 using metadata::quota_entity;
 using security::quota_kind;
-
-// Long enough to bundle what busy connections use, short beside any window.
-constexpr duration share_every = std::chrono::milliseconds(20);
-
-// Metrics show clients that came and went as long as there are no more than these.
-constexpr std::size_t meters_shown = 1000;
 
 // Every client that has a quota costs memory for its samples.
 security::rate_window window(std::int32_t samples, std::int32_t sample_seconds) {
@@ -40,9 +35,6 @@ security::rate_window mutation_window_of(const broker_config& config) noexcept {
   return window(config.controller_quota_window_num, config.controller_quota_window_size_seconds);
 }
 
-client_quotas::client_quotas(shard_context& shard, unique_function<void(shard_id, const quota_uses&)> tell)
-    : shard_(shard), tell_(std::move(tell)) {}
-
 // The first change comes on top of a snapshot, whose quotas it doesn't name.
 void client_quotas::apply(const metadata::delta& change) {
   const bool is_first = generation_ == 0;
@@ -50,8 +42,8 @@ void client_quotas::apply(const metadata::delta& change) {
   ++generation_;
   const auto& all = change.after->quotas();
   are_set_ = all.size() != 0;
-  if (!are_set_) {
-    meters_.clear();
+  if (!are_set_ && shard_.id() == control_shard_id) {
+    shard_.pools().quotas->clear();
     buckets_.clear();
   }
   if (shard_.id() != shard_id{0} || !shard_.options.connection_rates_changed) return;
@@ -72,18 +64,6 @@ void client_quotas::tell_connection_rates() const {
     }
   }
   shard_.options.connection_rates_changed(rates);
-}
-
-void quota_meter::note_wait(std::int32_t wait_ms, time_point now) {
-  if (wait_ms == 0) return;
-  if (!waited) waited = std::make_unique<waits>();
-  waited->count.add(1, now);
-  waited->ms.add(wait_ms, now);
-}
-
-double quota_meter::wait_ms(time_point now) const noexcept {
-  const auto count = waited ? waited->count.per_second(now) : 0;
-  return count > 0 ? waited->ms.per_second(now) / count : 0;
 }
 
 // ---- limits of clients
@@ -107,37 +87,28 @@ const quota_binding::limit& client_quotas::limit_of(connection& c, std::string_v
 }
 
 std::shared_ptr<quota_meter> client_quotas::meter_of(kind k, const quota_entity& entity) {
-  auto& meter = meters_[{k, entity}];
-  if (!meter) {
-    meter =
-        std::make_shared<quota_meter>(quota_meter{k, entity, security::paced_use(quota_window_of(shard_.config()))});
-    arm_sweep();
-  }
+  auto& meters = *shard_.pools().quotas;
+  auto meter = meters.find_or_add(k, entity);
+  if (meters.claim_sweeps()) arm_meter_sweep();
   return meter;
 }
 
 std::int32_t client_quotas::charge(connection& c, std::string_view client_id, kind k, double amount) {
   const auto& limit = limit_of(c, client_id, k);
   if (!limit.meter) return 0;
-  note_use(limit.meter, amount);
-  const auto wait = security::throttle_ms(limit.meter->used.charge(amount, limit.per_second, shard_.now.steady));
-  if (wait != 0) tell_others();  // the client may be back at once, by another connection
-  limit.meter->note_wait(wait, shard_.now.steady);
-  return wait;
+  return limit.meter->charge(amount, limit.per_second, shard_.now.steady);
 }
 
 std::int32_t client_quotas::wait_before(connection& c, std::string_view client_id, kind k, double amount) {
   const auto& limit = limit_of(c, client_id, k);
   if (!limit.meter) return 0;
-  const auto wait = security::throttle_ms(limit.meter->used.wait_before(amount, limit.per_second, shard_.now.steady));
-  limit.meter->note_wait(wait, shard_.now.steady);
-  return wait;
+  return limit.meter->wait_before(amount, limit.per_second, shard_.now.steady);
 }
 
 std::optional<double> client_quotas::portion_of(connection& c, std::string_view client_id, kind k) {
   const auto& limit = limit_of(c, client_id, k);
   if (!limit.meter) return std::nullopt;
-  return limit.meter->used.portion(limit.per_second, shard_.now.steady);
+  return limit.meter->portion(limit.per_second, shard_.now.steady);
 }
 
 // ---- time
@@ -164,26 +135,15 @@ std::int32_t client_quotas::request_wait(connection& c, std::string_view client_
   if (!limit.meter) return 0;
   if (paying_ == limit.meter) charge_section();
   const auto longest = quota_window_of(shard_.config()).sample;
-  const auto wait = limit.meter->used.window().wait_for(limit.per_second, shard_.now.steady);
-  const auto wait_ms = security::throttle_ms(std::min(wait, longest));
-  limit.meter->note_wait(wait_ms, shard_.now.steady);
-  return wait_ms;
+  return limit.meter->window_wait(limit.per_second, longest, shard_.now.steady);
 }
 
 quota_payer client_quotas::payer_of(connection& c, std::string_view client_id) {
-  const auto& meter = limit_of(c, client_id, kind::request).meter;
-  if (!meter) return nullptr;
-  return std::make_shared<const quota_entity>(meter->entity);
+  return limit_of(c, client_id, kind::request).meter;
 }
 
 void client_quotas::charge_time(const quota_payer& payer, duration used) {
-  if (are_set_) charge_time(meter_of(kind::request, *payer), used);
-}
-
-void client_quotas::charge_time(const std::shared_ptr<quota_meter>& meter, duration used) {
-  const double percent = percent_seconds(used);
-  note_use(meter, percent);
-  meter->used.window().add(percent, shard_.now.steady);
+  payer->add(percent_seconds(used), shard_.now.steady);
 }
 
 paid_time::paid_time(client_quotas& there, quota_payer payer) : there_(there), payer_(std::move(payer)) {
@@ -194,68 +154,31 @@ paid_time::~paid_time() {
   if (payer_) there_.charge_time(payer_, there_.read_clock() - begun_);
 }
 
-// ---- what all shards use
+// ---- idle clients
 
-void client_quotas::note_use(const std::shared_ptr<quota_meter>& meter, double amount) {
-  if (shard_.shard_count() == 1) return;
-  meter->unshared += amount;
-  if (!std::exchange(meter->is_listed, true)) unshared_.push_back(meter);
-  if (std::exchange(is_share_due_, true)) return;
-  shard_.timers.schedule(shard_.now.steady + share_every, [this] { share(); });
-}
-
-void client_quotas::share() {
-  JD_ASSERT(is_share_due_ && shard_.shard_count() > 1, unshared_.size());
-  is_share_due_ = false;
-  tell_others();
-}
-
-void client_quotas::tell_others() {
-  if (unshared_.empty()) return;
-  auto used = std::make_shared<std::vector<quota_use>>();
-  for (const auto& meter : std::exchange(unshared_, {})) {
-    JD_ASSERT(meter->is_listed, static_cast<int>(meter->kind), meter->unshared);
-    meter->is_listed = false;
-    used->push_back({meter->kind, meter->entity, std::exchange(meter->unshared, 0)});
-  }
-  for (std::uint32_t i = 0; i < shard_.shard_count(); ++i) {
-    if (shard_id{i} != shard_.id()) tell_(shard_id{i}, used);
-  }
-}
-
-void client_quotas::learn(const std::vector<quota_use>& used) {
-  if (!are_set_) return;
-  for (const auto& u : used) meter_of(u.kind, u.entity)->used.learn(u.amount, shard_.now.steady);
+void client_quotas::arm_meter_sweep() {
+  shard_.timers.schedule(shard_.now.steady + quota_window_of(shard_.config()).whole(), [this] {
+    if (shard_.pools().quotas->sweep(shard_.now.steady)) arm_meter_sweep();
+  });
 }
 
 void client_quotas::arm_sweep() {
   if (std::exchange(is_sweep_due_, true)) return;
-  const auto c = shard_.config();
-  const auto period = std::max(quota_window_of(c).whole(), mutation_window_of(c).whole());
+  const auto period = mutation_window_of(shard_.config()).whole();
   shard_.timers.schedule(shard_.now.steady + period, [this] { sweep(); });
 }
 
-// Forgets clients that have no connection and used nothing lately: clients choose their ids, which may be very many. As
-// long as they are few, metrics show them for an hour, as Kafka's do.
+// A full bucket equals a new one, so it can be removed.
 void client_quotas::sweep() {
   is_sweep_due_ = false;
   const auto now = shard_.now.steady;
-  const auto shown_for = meters_.size() > meters_shown ? duration::zero() : std::chrono::hours(1);
-  std::erase_if(meters_, [now, shown_for](const auto& entry) {
-    auto& m = *entry.second;
-    if (entry.second.use_count() != 1 || !m.used.is_idle(now))
-      m.unused_since.reset();
-    else if (!m.unused_since)
-      m.unused_since = now;
-    return m.unused_since && now - *m.unused_since >= shown_for;
-  });
   const double burst_seconds = seconds(mutation_window_of(shard_.config()).whole());
   std::erase_if(buckets_, [now, burst_seconds](const auto& entry) {
     auto& b = *entry.second;
     const double burst = b.per_second * burst_seconds;
     return entry.second.use_count() == 1 && b.tokens.tokens(b.per_second, burst, now) >= burst;
   });
-  if (!meters_.empty() || !buckets_.empty()) arm_sweep();
+  if (!buckets_.empty()) arm_sweep();
 }
 
 // ---- controller mutations

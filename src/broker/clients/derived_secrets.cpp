@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/security/token.hpp"
 
 namespace jackdaw::broker {
@@ -74,21 +75,23 @@ security::stored_passwords derived_secrets::passwords_of(const security::login_p
 
 bool derived_secrets::is_password_of(const security::login_policy& policy, const std::string& user,
                                      std::string_view password) const {
-  return right_.has(right_.digest_of(user, password, security::digest_of_stored(passwords_of(policy, user))),
-                    shard_.now.steady);
+  const auto stored = security::digest_of_stored(passwords_of(policy, user));
+  const auto checked = shard_.pools().passwords->lock();
+  return checked->has(checked->digest_of(user, password, stored), shard_.now.steady);
 }
 
 void derived_secrets::check_password(const security::login_policy& policy, const std::string& user,
                                      const std::string& password, unique_function<void()> done) {
   auto stored = passwords_of(policy, user);
-  const auto digest = right_.digest_of(user, password, security::digest_of_stored(stored));
-  if (right_.has(digest, shard_.now.steady)) return done();
+  auto& checked = *shard_.pools().passwords;
+  const auto digest = checked.lock()->digest_of(user, password, security::digest_of_stored(stored));
+  if (checked.lock()->has(digest, shard_.now.steady)) return done();
   auto is_right = std::make_shared<bool>(false);
   once(
       digest,
       [is_right, stored = std::move(stored), password] { *is_right = security::is_password_of_one(stored, password); },
       [this, is_right, digest] {
-        if (*is_right) right_.add(digest, shard_.now.steady);
+        if (*is_right) shard_.pools().passwords->lock()->add(digest, shard_.now.steady);
       },
       std::move(done));
 }

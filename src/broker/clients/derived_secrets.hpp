@@ -1,5 +1,5 @@
 // What logins need that takes milliseconds to derive: the SCRAM credential of a delegation token, and whether a
-// password that came by PLAIN is a SCRAM user's. A worker derives each once, and the shard remembers it.
+// password that came by PLAIN is a SCRAM user's. A worker derives each once, and the result is cached.
 #pragma once
 
 #include <map>
@@ -22,7 +22,7 @@ std::string token_secret_of(const shard_context& shard);
 // On its shard's thread.
 class derived_secrets {
  public:
-  explicit derived_secrets(shard_context& shard) : shard_(shard), right_(shard.server().login_secret) {}
+  explicit derived_secrets(shard_context& shard) : shard_(shard) {}
 
   // `done` runs, at once or later, when the functions below can answer the question of a login by this mechanism.
   void derive(const security::login_policy& policy, std::string_view mechanism, const security::sasl_question& asked,
@@ -43,7 +43,6 @@ class derived_secrets {
 
   shard_context& shard_;
   std::map<metadata::scram_user, metadata::scram_credential> tokens_;  // by id and mechanism
-  security::checked_passwords right_;
   std::map<std::string, std::vector<unique_function<void()>>> waiting_;
 };
 

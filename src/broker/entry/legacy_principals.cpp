@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/broker/node_pools.hpp"
 #include "shard_state.hpp"
 
 namespace jackdaw::broker {
@@ -22,7 +23,7 @@ const std::string& legacy_principals::select(const shard_state& shard, const std
   }
   const auto legacy = "User:" + legacy_name;
   if (!acl_principals_.contains(legacy) && !shard.access.is_super(legacy)) return name;
-  if (logged_.insert(legacy).second) {
+  if (logged_.insert(legacy).second && shard.pools().warnings.lock()->should_say(legacy)) {
     shard.log(log_level::warning, fmt::format("Legacy principal in use: ssl.principal.mapping.rules maps a certificate "
                                               "to User:{0}, but ACLs or super.users refer to {1}. ACLs and quotas "
                                               "for User:{0} do not apply. When you no longer need a rollback, "

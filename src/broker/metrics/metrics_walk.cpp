@@ -31,7 +31,8 @@ class walk_stretch {
 
 }  // namespace
 
-task<shard_metrics> walk_metrics(shard_state& shard, end_gaps* gaps, chosen_metrics chosen) {
+task<shard_metrics> walk_metrics(shard_state& shard, end_gaps* gaps, chosen_metrics chosen,
+                                 std::shared_ptr<shared_budget> pushed_series) {
   chosen_samples out(std::move(chosen));
   partition_metrics partitions(shard, *gaps, out);
   const auto image = shard.image;
@@ -55,7 +56,7 @@ task<shard_metrics> walk_metrics(shard_state& shard, end_gaps* gaps, chosen_metr
       if (i % partitions_at_a_time == 0 && stretch.is_over()) co_await stretch.begin_next();
     }
   }
-  for (pushed_metrics pushed; pushed.add_some(shard, out);) {
+  for (pushed_metrics pushed(*pushed_series); pushed.add_some(shard, out);) {
     if (stretch.is_over()) co_await stretch.begin_next();
   }
   for (group_metrics groups; shard.groups() != nullptr && groups.add_some(*shard.groups(), out);) {

@@ -8,6 +8,7 @@
 #include "entry/shard_calls.hpp"
 #include "group_metrics.hpp"
 #include "metrics_walk.hpp"
+#include "pushed_metrics.hpp"
 #include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
@@ -60,8 +61,9 @@ group_progress progress_of_groups(shard_state& control_shard) {
 
 task<finish_metrics> walk_all_shards(shard_state& control_shard, end_gaps* gaps, chosen_metrics chosen) {
   gathered_node all{chosen, {}, progress_of_groups(control_shard)};
-  auto walks = gather_from_shards(control_shard, [gaps, chosen](shard_state& there) {
-    return walk_metrics(there, &gaps[there.id().value()], chosen);
+  const auto series = std::make_shared<shared_budget>(pushed_metrics::series_max);
+  auto walks = gather_from_shards(control_shard, [gaps, chosen, series](shard_state& there) {
+    return walk_metrics(there, &gaps[there.id().value()], chosen, series);
   });
   auto parts = co_await std::move(walks);
   for (auto& part : parts) {

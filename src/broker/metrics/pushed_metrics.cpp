@@ -6,7 +6,6 @@ namespace jackdaw::broker {
 namespace {
 
 constexpr std::size_t series_at_a_time = 64;
-constexpr std::size_t series_max = 10'000;  // clients choose names and labels as they like
 
 // "partition=0,topic=orders"
 std::string text_of(const std::map<std::string, std::string>& labels) {
@@ -26,13 +25,13 @@ bool pushed_metrics::add_some(const shard_state& shard, chosen_samples& out) {
     clients_.emplace();
     shard.telemetry.for_each([this](const uuid& id, const client_metrics&) { clients_->push_back(id); });
   }
-  if (clients_->empty() || reported_ >= series_max) return false;
+  if (clients_->empty()) return false;
   const auto* client = shard.telemetry.find(clients_->back());
   auto at = client == nullptr ? decltype(client->metrics.begin()){}
             : last_           ? client->metrics.upper_bound(*last_)
                               : client->metrics.begin();
-  for (std::size_t i = 0; client != nullptr && at != client->metrics.end() && i < series_at_a_time;
-       ++i, ++at, ++reported_) {
+  for (std::size_t i = 0; client != nullptr && at != client->metrics.end() && i < series_at_a_time; ++i, ++at) {
+    if (!series_.try_acquire(1)) return false;
     const auto& [key, kept] = *at;
     const auto& client_id = client->client[static_cast<std::size_t>(controller::client_fact::client_id)];
     const auto& instance = client->client[static_cast<std::size_t>(controller::client_fact::client_instance_id)];

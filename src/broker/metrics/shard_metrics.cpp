@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/protocol/apis.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "quorum/active_coordinator.hpp"
@@ -143,8 +144,9 @@ void add_network(const network_use& use, shard_id id, chosen_samples& out) {
     out.add(metric::acceptor_blocked, std::chrono::nanoseconds(waited).count(), out.keep({listener}));
 }
 
-// Every shard knows what clients use on all of them.
+// The meters belong to the node, so one shard reports them.
 void add_quotas(shard_state& shard, chosen_samples& out) {
+  if (shard.id() != control_shard_id) return;
   using kind = security::quota_kind;
   constexpr std::size_t reported_rows_max = 1000;  // clients choose their ids
   struct names {
@@ -157,18 +159,18 @@ void add_quotas(shard_state& shard, chosen_samples& out) {
     if (k == kind::request) return names{metric::request_time_share, metric::request_throttle_time};
     return std::nullopt;
   };
-  std::size_t reported = 0;
-  shard.quotas.for_each_use([&](const quota_meter& meter, double rate) {
+  for (const auto& listed : shard.pools().quotas->list(reported_rows_max)) {
+    auto& meter = *listed;
     const auto named = names_of(meter.kind);
-    if (!named || ++reported > reported_rows_max) return;
+    if (!named) continue;
     const auto part = [&meter](const char* type) {
       const auto found = meter.entity.parts.find(type);
       return found != meter.entity.parts.end() && found->second ? std::string_view(*found->second) : std::string_view();
     };
     const auto labels = out.keep({part("user"), part("client-id")});
-    out.add(named->rate, rate, labels);
+    out.add(named->rate, meter.per_second(shard.now.steady), labels);
     out.add(named->wait, meter.wait_ms(shard.now.steady), labels);
-  });
+  }
 }
 
 // Each shard gives its part of the mean. A shard without partitions would hide the saturation of the others.

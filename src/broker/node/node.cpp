@@ -38,6 +38,7 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
   info->config = std::move(options.config);
   info->pools = std::make_shared<node_pools>(
       *info, [&host](shard_id id, unique_function<void()> task) { host.run_at(id, std::move(task)); });
+  host.node_pools_ = info->pools;
   std::unique_ptr<node> made(new node(host, std::move(info)));
   for (std::uint32_t i = 0; i < made->info_->shard_count; ++i) {
     shard_options o{shard_id{i}, made->info_, random.next(), {}, {}, &host.environment_of(control_shard_id)};

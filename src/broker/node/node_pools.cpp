@@ -2,8 +2,12 @@
 
 #include <algorithm>
 
+#include "clients/quota_meters.hpp"
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/broker/shard_options.hpp"
+#include "jackdaw/broker/sync_workers.hpp"
+#include "jackdaw/security/login_history.hpp"
+#include "partitions/schema_cache.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -22,7 +26,30 @@ node_pools::node_pools(const server_info& server, post_function post)
       share_sessions(static_cast<std::size_t>(setting<std::int64_t>(server.config, "group.share.max.share.sessions"))),
       leader_replication(replication_rate_of(server.config)),
       follower_replication(replication_rate_of(server.config)),
-      balancing(replication_rate_of(server.config)) {}
+      balancing(replication_rate_of(server.config)),
+      syncs(server.storage->directory_count()) {
+  for (auto& disk : syncs) disk.set_limit(syncs_of_a_disk(server.config));
+  const auto movers =
+      server.config.num_replica_alter_log_dirs_threads.value_or(static_cast<std::int32_t>(syncs.size()));
+  moves.set_limit(static_cast<std::size_t>(std::max(movers, 1)));
+  // A log in use has a segment and two indexes open, which leaves a quarter of the descriptors for other files.
+  logs_with_files.set_limit(std::max<std::size_t>(2, server.open_files_max / 4));
+  quotas = std::make_shared<quota_meters>(quota_window_of(server.config));
+  schemas = std::make_shared<schema_cache>();
+  passwords = std::make_shared<guarded<security::checked_passwords>>(security::checked_passwords(server.login_secret));
+  set_limits(server.config.dynamic, {});
+}
+
+void node_pools::set_limits(const dynamic_config& settings, time_point now) {
+  leader_replication.set_limit(settings.leader_replication_throttled_rate, now);
+  follower_replication.set_limit(settings.follower_replication_throttled_rate, now);
+  balancing.set_limit(settings.auto_balance_throttle, now);
+  directory_moves.set_limit(settings.alter_log_dirs_max_bytes_per_second, now);
+  const double cleaner_rate = std::max(1.0, settings.cleaner.io_max_bytes_per_second);
+  cleaning.set_limit(cleaner_rate < 1e18 ? static_cast<std::int64_t>(cleaner_rate) : shared_rate::no_limit, now);
+  const auto threads = static_cast<std::size_t>(std::max(settings.num_recovery_threads_per_data_dir, 1));
+  log_openings.set_limit(threads * syncs.size() * opening_units + 1);
+}
 
 unique_function<void()> node_pools::waker(shard_id shard, unique_function<void()> resume) const {
   return [this, shard, owned = std::make_shared<unique_function<void()>>(std::move(resume))] {

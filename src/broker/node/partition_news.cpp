@@ -31,13 +31,6 @@ void shard_state::data_arrived(fetch_key watcher, std::int64_t bytes, std::vecto
   });
 }
 
-void shard_state::throttled_bytes(replication_side side, std::int64_t bytes) {
-  for (std::uint32_t i = 0; i < shard_count(); ++i) {
-    if (shard_id{i} == id()) continue;
-    env.post(shard_id{i}, [side, bytes](broker::shard& s) { s.state().partitions.learn_throttled(side, bytes); });
-  }
-}
-
 void shard_state::checkpoints_moved(std::vector<checkpoint_row> rows) {
   env.post(control_shard_id, [storage = options.server->storage, rows = std::move(rows)](broker::shard& s) {
     bool has_start_moved = false;

@@ -24,14 +24,6 @@ namespace jackdaw::broker {
 
 namespace {
 
-// The limits of the process, shared by its shards.
-client_telemetry::limits telemetry_limits(std::uint32_t shards) {
-  client_telemetry::limits l;
-  l.clients_max = std::max<std::size_t>(1, l.clients_max / shards);
-  l.metrics_max_bytes /= shards;
-  return l;
-}
-
 void post_peer_frame(environment& env, shard_id to, connection_id connection, std::vector<std::byte> frame) {
   env.post(to, [connection, frame = std::move(frame)](shard& s) mutable {
     s.state().env.send_on_connection(connection, std::move(frame));
@@ -70,11 +62,8 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
       sessions(pools().fetch_sessions, id(), std::chrono::minutes(2), session_callbacks(*this)),
       isr(*this),
       reports(*this),
-      quotas(*this,
-             [this](shard_id to, const quota_uses& used) {
-               env.post(to, [used](broker::shard& s) { s.state().quotas.learn(*used); });
-             }),
-      telemetry(telemetry_limits(shard_count())),
+      quotas(*this),
+      telemetry({pools().telemetry_clients, pools().telemetry_bytes}),
       forwarding(std::make_unique<broker::forwarding>(*this)) {
   partitions.set_isr_proposer([this](const partition_key& key, leader_epoch epoch,
                                      const replica::isr_proposal& wanted) { isr.propose(key, epoch, wanted); });
@@ -161,7 +150,7 @@ void shard_state::note_settings(const metadata::delta& change) {
   auto now_set = effective_dynamic_config(layers_for_broker(*image, config()));
   if (now_set == dynamic) return;
   dynamic = std::move(now_set);
-  partitions.settings_changed();
+  if (id() == control_shard_id) pools().set_limits(dynamic, now.steady);
   if (id() == shard_id{0} && options.settings_changed) options.settings_changed(dynamic);
 }
 

@@ -1,4 +1,4 @@
-// Keeps the open files of a shard's logs below the limit of the process.
+// Keeps the open files of all logs below the limit of the process. Any shard may use the whole limit.
 #pragma once
 
 #include <cstddef>
@@ -7,6 +7,7 @@
 
 #include "context/partition_key.hpp"
 #include "context/shard_context.hpp"
+#include "jackdaw/base/shared_budget.hpp"
 #include "partition_table.hpp"
 
 namespace jackdaw::broker {
@@ -17,23 +18,28 @@ class file_budget {
 
   // Before a partition's log is used.
   void use(hosted_partition& p);
-  // After a batch of uses: when too many logs have files open, half of them close theirs, busy logs last. `sync` is
-  // called for logs whose files must be synced before they can be closed.
+  // After a batch of uses: when too many logs of the node have files open, half of them close theirs, busy logs last.
+  // `sync` is called for logs whose files must be synced before they can be closed.
   template <class F>
   void keep(F&& sync) {
-    if (with_files_.size() > max_ && !waits_for_sync_) release(sync);
+    if (must_release() && !waits_for_sync_) release(sync);
   }
   // A sync that keep() asked for may have ended, so that the log's files can be closed.
   void synced() noexcept { waits_for_sync_ = false; }
 
  private:
+  void remove_closed();
+  bool must_release();
+  std::size_t release_target() const noexcept;
   bool release_one(hosted_partition& p);
 
   // A log that was used since the last look gets a second chance, so that busy logs keep their files open.
   template <class F>
   void release(F&& sync) {
+    remove_closed();
+    const auto target = release_target();
     std::size_t chances = with_files_.size();
-    for (auto left = with_files_.size(); left != 0 && with_files_.size() > max_ / 2;) {
+    for (auto left = with_files_.size(); left != 0 && with_files_.size() > target;) {
       const auto key = with_files_.front();
       with_files_.pop_front();
       auto* p = table_.find(key);
@@ -48,13 +54,14 @@ class file_budget {
       with_files_.push_back(key);
       sync(*p);
     }
-    waits_for_sync_ = with_files_.size() > max_ / 2;
+    waits_for_sync_ = with_files_.size() > target;
   }
 
+  const shard_context& shard_;
   partition_table& table_;
-  std::size_t max_;
+  time_point last_reclaim_ = time_point::min();
   bool waits_for_sync_ = false;
-  std::deque<partition_key> with_files_;  // partitions with has_files, the longest unused rather at the front
+  std::deque<partition_key> with_files_;  // partitions with a slot, the longest unused rather at the front
 };
 
 }  // namespace jackdaw::broker

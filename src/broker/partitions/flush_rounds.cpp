@@ -6,7 +6,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/time.hpp"
-#include "jackdaw/broker/sync_workers.hpp"
+#include "jackdaw/broker/node_pools.hpp"
 
 namespace jackdaw::broker {
 
@@ -20,8 +20,11 @@ flush_rounds::flush_rounds(shard_context& shard, partition_table& table, file_bu
       roles_(roles),
       progress_(progress),
       ended_(std::move(ended)),
-      running_max_(std::max<std::size_t>(1, syncs_of_a_disk(shard.config()) / shard.shard_count())),
-      disks_(shard.storage().directory_count()) {}
+      disks_(shard.storage().directory_count()) {
+  auto& pools = shard.pools();
+  for (std::size_t i = 0; i < disks_.size(); ++i)
+    disks_[i].slots = std::make_unique<budget_waiter>(pools.syncs[i], pools.waker(shard.id(), [this] { begin(); }));
+}
 
 // A log that needs a repair is synced by the repair, and queued again afterwards if it has to be. A log that is being
 // synced is queued when that sync has ended.
@@ -69,25 +72,33 @@ void flush_rounds::begin() {
 
 void flush_rounds::begin(std::size_t directory) {
   auto& disk = disks_[directory];
-  while (disk.running.size() < running_max_ && !disk.wanted.empty()) {
+  while (!disk.wanted.empty()) {
+    auto slot = disk.slots->acquire(1);
+    // A closing shard waits only for running syncs, so one must run while any is wanted.
+    if (!slot && is_closed_ && disk.running.empty()) slot = shard_.pools().syncs[directory].force_lease(1);
+    if (!slot) return;
     auto r = next_round(directory);
     if (r->flushes.empty()) continue;
+    r->slot = std::move(slot);
     disk.running.push_back(r);
     r->began = shard_.env.read_clock();
     shard_.env.run_on_worker(
         work_class::sync,
         [r, &d = shard_.disk()] {
           for (auto& f : r->flushes) f.outcome = f.job.run(d);
+          r->slot.reset();  // on the worker, so that a stalled shard can't keep it
         },
         [this, r] { on_round_ended(r); });
   }
+  disk.slots->cancel();
 }
 
 // One log, unless so many wait that handing them to workers one by one would cost more than it gains.
 std::shared_ptr<flush_rounds::round> flush_rounds::next_round(std::size_t directory) {
   constexpr std::size_t at_a_time_max = 16;
   auto& wanted = disks_[directory].wanted;
-  const auto count = std::clamp<std::size_t>(wanted.size() / (2 * running_max_), 1, at_a_time_max);
+  const auto count =
+      std::clamp<std::size_t>(wanted.size() / (2 * shard_.pools().syncs[directory].limit()), 1, at_a_time_max);
   auto r = std::make_shared<round>();
   r->directory = directory;
   while (r->flushes.size() < count && !wanted.empty()) {

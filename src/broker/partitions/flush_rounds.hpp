@@ -13,6 +13,7 @@
 
 #include "context/shard_context.hpp"
 #include "file_budget.hpp"
+#include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "partition_progress.hpp"
 #include "partition_roles.hpp"
@@ -51,10 +52,12 @@ class flush_rounds {
     std::size_t directory = 0;
     time_point began{};
     std::vector<flush> flushes;
+    budget_lease slot;
   };
   struct disk_queue {
     std::deque<partition_key> wanted;
     std::vector<std::shared_ptr<round>> running;
+    std::unique_ptr<budget_waiter> slots;
   };
 
   void want_later(hosted_partition& p);
@@ -74,7 +77,6 @@ class flush_rounds {
   partition_roles& roles_;
   partition_progress& progress_;
   unique_function<void()> ended_;
-  std::size_t running_max_;        // rounds of one disk
   std::vector<disk_queue> disks_;  // by data directory
   bool is_closed_ = false;
   task_scope tasks_{shard_.tasks};

@@ -17,6 +17,7 @@
 
 #include "ack_queue.hpp"
 #include "context/partition_key.hpp"
+#include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/log/log_directory.hpp"
 #include "jackdaw/log/outlook.hpp"
@@ -76,8 +77,8 @@ class flush_notes {
 
 class file_notes {
   friend class file_budget;
-  bool has_files = false;  // used since its files were last let go of: some may be open
-  bool was_used = false;   // since the file budget last looked
+  budget_lease slot;      // held if used since its files were last let go of: some may be open
+  bool was_used = false;  // since the file budget last looked
 };
 
 class checkpoint_notes {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/broker/node_pools.hpp"
 #include "log_mover.hpp"
 
 namespace jackdaw::broker {
@@ -138,7 +139,9 @@ task<bool> log_cleaner::compact(const log_lease* lease, log::compaction_job* job
       if (is_closed_ || !lease->is_uncut() || log::has_unplaced_segment(*p.log)) break;
     }
     const auto bytes = job->so_far().read_bytes + job->so_far().written_bytes;
-    const auto time = pause_for(bytes - std::exchange(paid_bytes, bytes));
+    auto& rate = shard_.pools().cleaning;
+    rate.charge(static_cast<std::int64_t>(bytes - std::exchange(paid_bytes, bytes)), shard_.now.steady);
+    const auto time = std::min<duration>(rate.wait(shard_.now.steady), std::chrono::hours(1));
     if (time >= std::chrono::milliseconds(1)) co_await lease->pause(shard_, time);
   }
   co_return false;
@@ -149,13 +152,6 @@ void log_cleaner::close() {
   for (const auto& key : cleanings_) {
     if (auto* p = table_.find(key)) p->leases.end_pauses();
   }
-}
-
-duration log_cleaner::pause_for(std::uint64_t bytes) const {
-  const auto& settings = shard_.dynamic.cleaner;
-  const double rate = settings.io_max_bytes_per_second >= 1 ? settings.io_max_bytes_per_second : 1;
-  const double seconds = static_cast<double>(bytes) * std::max(cleaner_threads(settings), 1) / rate;
-  return std::chrono::microseconds(static_cast<std::int64_t>(std::min(seconds, 3600.0) * 1e6));
 }
 
 void log_cleaner::record_success(hosted_partition& p, log::compaction_job& job) {

@@ -61,7 +61,7 @@ class log_cleaner {
   task<choice> choose();
   task<bool> compact(const log_lease* lease, log::compaction_job* job);
   log::compaction_limits limits();
-  duration pause_for(std::uint64_t bytes) const;
+
   void record_success(hosted_partition& p, log::compaction_job& job);
   void record_failure(hosted_partition& p, const error& why);
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "discarding.hpp"
+#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/log/handover.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "log_housekeeping.hpp"
@@ -21,13 +22,18 @@ constexpr auto retry_pause = std::chrono::seconds(1);
 
 // ---- beginning and ending
 
-// num.replica.alter.log.dirs.threads is for the whole process; its shards share it.
-std::size_t log_mover::active_max() const {
-  const auto& server = *shard_.options.server;
-  const auto threads = server.config.num_replica_alter_log_dirs_threads.value_or(
-      static_cast<std::int32_t>(server.storage->directory_count()));
-  return std::max<std::size_t>(1, static_cast<std::size_t>(threads) / server.shard_count);
-}
+log_mover::log_mover(shard_context& shard, partition_events& events, partition_table& table, topic_configs& configs,
+                     file_budget& files, flush_rounds& flushes, partition_progress& high_watermarks,
+                     const log_housekeeping& housekeeping)
+    : shard_(shard),
+      events_(events),
+      table_(table),
+      configs_(configs),
+      files_(files),
+      flushes_(flushes),
+      progress_(high_watermarks),
+      housekeeping_(housekeeping),
+      slots_(shard.pools().moves, shard.pools().waker(shard.id(), [this] { start_next(); })) {}
 
 void log_mover::move(hosted_partition& p, std::size_t directory, std::string resumed) {
   if (is_closed_) return;
@@ -52,13 +58,15 @@ void log_mover::move(hosted_partition& p, std::size_t directory, std::string res
 }
 
 void log_mover::start_next() {
-  while (!is_closed_ && active_ < active_max() && !waiting_.empty()) {
+  while (!waiting_.empty()) {
+    auto slot = slots_.acquire(1);
+    if (!slot) return;
     auto m = std::move(waiting_.front());
     waiting_.pop_front();
-    m->is_active = true;
-    ++active_;
+    m->slot = std::move(slot);
     tasks_.spawn(run(std::move(m)));
   }
+  slots_.cancel();
 }
 
 void log_mover::cancel(const partition_key& key) {
@@ -68,7 +76,7 @@ void log_mover::cancel(const partition_key& key) {
   m->is_cancelled = true;
   if (m->source && std::exchange(m->source->is_moving, false))
     events_.replica_in(key, shard_.storage().directory_id(m->source->directory));
-  if (m->is_active) return m->news.wake_all();
+  if (m->slot) return m->news.wake_all();
   std::erase(waiting_, m);
   tasks_.spawn(run(m));  // an earlier run may have left a copy
 }
@@ -80,6 +88,7 @@ void log_mover::state_changed(const hosted_partition& p) {
 
 void log_mover::close() {
   is_closed_ = true;
+  slots_.cancel();
   for (const auto& m : std::exchange(waiting_, {})) moves_.erase(m->key);
   const auto active = moves_;
   for (const auto& [key, m] : active) m->news.wake_all();
@@ -108,7 +117,7 @@ task<> log_mover::run(move_ptr m) {
   } else {
     moves_.erase(m->key);  // the shard closes
   }
-  if (m->is_active) --active_;
+  m->slot.reset();
   if (auto* p = table_.find(m->key); p != nullptr && m->is_switching) {
     for (auto& append : p->resume_appends()) append();
   }
@@ -125,6 +134,10 @@ task<duration> log_mover::copy_piece(log_move* m) {
     begin_anew(*m);
     co_return duration::zero();
   }
+  auto& rate = shard_.pools().directory_moves;
+  const auto reserved = rate.reserve(piece_bytes_max, shard_.now.steady);
+  // The pause is short because the limit may be raised.
+  if (reserved.wait > duration::zero()) co_return std::min<duration>(reserved.wait, retry_pause);
   files_.use(p);
   const auto max_bytes =
       std::min<std::uint32_t>(piece_bytes_max, static_cast<std::uint32_t>(p.log->config().segment_bytes));
@@ -145,6 +158,8 @@ task<duration> log_mover::copy_piece(log_move* m) {
   });
   m->next = m->copy->end();
   const auto size_before = std::exchange(m->size_bytes, m->copy->size_bytes());
+  if (m->size_bytes > size_before)
+    rate.charge(static_cast<std::int64_t>(m->size_bytes - size_before), shard_.now.steady);
   if (m->is_cancelled) co_return duration::zero();
   if (!outcome) {
     shard_.log(log_level::error,
@@ -154,7 +169,7 @@ task<duration> log_mover::copy_piece(log_move* m) {
   } else if (m->copy->is_finished() && (is_stale(*m) || p.is_repairing() || p.log->needs_repair())) {
     begin_anew(*m);  // while the worker copied, the log was cut, or a flush of it failed
   }
-  co_return pause_after(m->size_bytes - size_before);
+  co_return duration::zero();
 }
 
 bool log_mover::must_wait(const hosted_partition& p) const {
@@ -170,14 +185,6 @@ bool log_mover::is_stale(const log_move& m) {
 void log_mover::begin_anew(log_move& m) {
   cancel(m.key);
   move(*m.source, m.to);
-}
-
-duration log_mover::pause_after(std::uint64_t bytes) const {
-  const auto limit = shard_.dynamic.alter_log_dirs_max_bytes_per_second;
-  if (limit == INT64_MAX || bytes == 0) return duration::zero();
-  const double seconds =
-      static_cast<double>(bytes) * shard_.shard_count() / static_cast<double>(std::max<std::int64_t>(1, limit));
-  return std::chrono::milliseconds(static_cast<std::int64_t>(std::min(seconds, 3600.0) * 1000));
 }
 
 // Before the log takes records in another directory, the cluster's state has to say that it may be in either. A start

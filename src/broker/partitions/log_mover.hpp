@@ -17,6 +17,7 @@
 #include "context/shard_context.hpp"
 #include "file_budget.hpp"
 #include "flush_rounds.hpp"
+#include "jackdaw/base/shared_budget.hpp"
 #include "log_copy.hpp"
 #include "partition_events.hpp"
 #include "partition_progress.hpp"
@@ -31,15 +32,7 @@ class log_mover {
  public:
   log_mover(shard_context& shard, partition_events& events, partition_table& table, topic_configs& configs,
             file_budget& files, flush_rounds& flushes, partition_progress& high_watermarks,
-            const log_housekeeping& housekeeping)
-      : shard_(shard),
-        events_(events),
-        table_(table),
-        configs_(configs),
-        files_(files),
-        flushes_(flushes),
-        progress_(high_watermarks),
-        housekeeping_(housekeeping) {}
+            const log_housekeeping& housekeeping);
 
   // Moves the partition's log to a data directory. If the log is there already, a running move ends. `resumed` is the
   // path of a copy that an earlier run left.
@@ -69,21 +62,19 @@ class log_mover {
     std::unique_ptr<log_copy> copy;
     offset next;
     std::uint64_t size_bytes = 0;
-    bool is_active = false;     // counts towards active_max()
+    budget_lease slot{};        // empty while the move is queued
     bool is_switching = false;  // appends wait for the move
     bool is_cancelled = false;
     wait_list news{};  // ends the pause between two pieces
   };
   using move_ptr = std::shared_ptr<log_move>;
 
-  std::size_t active_max() const;
   void start_next();
   task<> run(move_ptr m);
   task<duration> copy_piece(log_move* m);
   bool must_wait(const hosted_partition& p) const;
   static bool is_stale(const log_move& m);
   bool is_announced(hosted_partition& p);
-  duration pause_after(std::uint64_t bytes) const;
   void begin_anew(log_move& m);
   task<bool> undo(log_move* m);
   void switch_over(log_move& m);
@@ -100,7 +91,7 @@ class log_mover {
   std::map<partition_key, move_ptr> moves_;  // without cancelled ones
   std::deque<move_ptr> waiting_;             // for their turn; they have no task yet
   std::set<partition_key> leaving_;          // have moved, and their old directories aren't put away yet
-  std::size_t active_ = 0;
+  budget_waiter slots_;
   bool is_closed_ = false;
   wait_list closing_;
   task_scope tasks_{shard_.tasks};

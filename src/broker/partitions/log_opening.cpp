@@ -76,26 +76,24 @@ void opening_queue::ask_quietly(const partition_key& key) {
 void opening_queue::begin_making(const partition_key& key) {
   const auto [at, added] = openings_.try_emplace(key);
   JD_ASSERT(added, key.partition.value());
-  at->second.is_running = at->second.is_made = true;
+  at->second.is_running = true;
 }
 
-std::optional<partition_key> opening_queue::pop(std::deque<partition_key>& from) {
-  while (!from.empty()) {
-    const auto key = from.front();
-    from.pop_front();
-    const auto found = openings_.find(key);
-    if (found != openings_.end() && !found->second.is_running) return key;
+// Returns whether a log is left.
+bool opening_queue::skip_stale(std::deque<partition_key>& from) {
+  for (; !from.empty(); from.pop_front()) {
+    const auto found = openings_.find(from.front());
+    if (found != openings_.end() && !found->second.is_running) return true;
   }
-  return std::nullopt;
+  return false;
 }
 
 std::optional<partition_key> opening_queue::next() {
-  if (running_ >= running_max_) return std::nullopt;
-  auto key = pop(urgent_);
-  if (!key) key = pop(background_);
-  if (!key) return std::nullopt;
-  openings_.at(*key).is_running = true;
-  ++running_;
+  if (!has_next()) return std::nullopt;
+  auto& from = urgent_.empty() ? background_ : urgent_;
+  const auto key = from.front();
+  from.pop_front();
+  openings_.at(key).is_running = true;
   return key;
 }
 
@@ -103,7 +101,6 @@ opening_queue::ended opening_queue::finished(const partition_key& key) {
   auto node = openings_.extract(key);
   JD_ASSERT(node && node.mapped().is_running, key.partition.value());
   auto& o = node.mapped();
-  if (!o.is_made) --running_;
   return {std::move(o.waiting), o.is_dropped, o.is_in_background};
 }
 

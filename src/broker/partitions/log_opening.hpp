@@ -48,9 +48,6 @@ using opened_function = unique_function<void(open_outcome)>;
 // needs come first, then logs that only have to be checked.
 class opening_queue {
  public:
-  explicit opening_queue(std::size_t running_max) : running_max_(running_max) {}
-
-  void set_running_max(std::size_t running_max) noexcept { running_max_ = running_max; }
   bool contains(const partition_key& key) const { return openings_.contains(key) || is_held_back(key); }
   bool is_empty() const noexcept { return openings_.empty(); }
 
@@ -68,7 +65,10 @@ class opening_queue {
   // The log is new, and is made at once together with others, however many logs are being opened. It must not be in the
   // queue yet.
   void begin_making(const partition_key& key);
-  // The next log to open, if one more may be opened.
+  // Whether next() would return a log that a request needs, or any log.
+  bool has_urgent() { return skip_stale(urgent_); }
+  bool has_next() { return has_urgent() || skip_stale(background_); }
+  // The next log to open.
   std::optional<partition_key> next();
 
   struct ended {
@@ -89,14 +89,11 @@ class opening_queue {
   struct opening {
     std::vector<opened_function> waiting;
     bool is_running = false;
-    bool is_made = false;
     bool is_dropped = false;
     bool is_in_background = false;
   };
-  std::optional<partition_key> pop(std::deque<partition_key>& from);
+  bool skip_stale(std::deque<partition_key>& from);
 
-  std::size_t running_max_;
-  std::size_t running_ = 0;
   std::unordered_map<partition_key, opening, partition_key_hash> openings_;
   std::unordered_map<partition_key, std::vector<opened_function>, partition_key_hash> held_back_;
   std::deque<partition_key> urgent_;

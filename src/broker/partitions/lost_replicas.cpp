@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 
@@ -59,7 +60,7 @@ void lost_replicas::is_in(const partition_key& key, const metadata::partition_st
   const auto& id = shard_.storage().directory_id(directory);
   if (!metadata::has_to_name(*shard_.image, state, shard_.node_id(), id)) return;
   if (is_older_copy(state)) {
-    if (!std::exchange(has_logged_older_, true)) {
+    if (shard_.pools().warnings.lock()->should_say("stale log copy")) {
       shard_.log(log_level::warning,
                  "Only a stale copy of a partition's log is available: the newest is in a missing data directory. If "
                  "that directory is permanently lost, run `jackdaw topic elect --unclean` to use the stale copy");

@@ -72,7 +72,6 @@ class lost_replicas {
   shard_context& shard_;
   partition_events& events_;
   std::unordered_set<partition_key, partition_key_hash> gone_;
-  bool has_logged_older_ = false;
 };
 
 }  // namespace jackdaw::broker

@@ -33,8 +33,6 @@ class partition_events {
   // Bytes came to partitions that a fetch, or a fetch session, of any shard watches. `slots` are the partitions' places
   // in the session; some may have other news than bytes.
   virtual void data_arrived(fetch_key watcher, std::int64_t bytes, std::vector<std::uint32_t> slots) = 0;
-  // To the other shards: so much was copied of throttled partitions.
-  virtual void throttled_bytes(replication_side side, std::int64_t bytes) = 0;
   // To shard 0, which keeps the checkpoints; rows of one partition keep their order, removals included.
   virtual void checkpoints_moved(std::vector<checkpoint_row> rows) = 0;
   virtual void checkpoints_forgotten(std::size_t directory, const log::topic_partition& name, const uuid& topic) = 0;

@@ -7,6 +7,7 @@
 
 #include "discarding.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/log/jobs.hpp"
 
 namespace jackdaw::broker {
@@ -26,22 +27,12 @@ partition_opener::partition_opener(
       flushes_(flushes),
       lost_(lost),
       discard_directory_(std::move(discard_directory)),
-      openings_(openings_at_a_time()),
+      opening_slots_(shard.pools().log_openings, shard.pools().waker(shard.id(), [this] { start(); })),
+      creation_slots_(shard.pools().log_creations, shard.pools().waker(shard.id(), [this] { begin_making(); })),
       allocations_(shard, roles,
                    [this](const partition_key& key, opened_function then) { with_led(key, std::move(then)); }) {
   const auto& found = shard_.storage().found();
   all_trusted_ = std::all_of(found.begin(), found.end(), [](const auto& f) { return f.second.clean; });
-}
-
-// num.recovery.threads.per.data.dir is for the whole process; its shards share it.
-std::size_t partition_opener::openings_at_a_time() const {
-  const auto threads = static_cast<std::size_t>(std::max(shard_.dynamic.num_recovery_threads_per_data_dir, 1));
-  return std::max<std::size_t>(1, threads * shard_.storage().directory_count() / shard_.shard_count());
-}
-
-void partition_opener::settings_changed() {
-  openings_.set_running_max(openings_at_a_time());
-  start();
 }
 
 // ---- which logs may be opened
@@ -108,12 +99,13 @@ namespace {
 // So many logs are made by one job: few jobs for a hundred thousand partitions, and no shard waits long for its first
 // log. All of them take half a minute, so other jobs of that class come in between.
 constexpr std::size_t made_at_a_time = 256;
-constexpr std::size_t making_jobs_max = 2;
 
 }  // namespace
 
 void partition_opener::begin_making() {
-  while (!to_make_.empty() && making_jobs_ < making_jobs_max) {
+  while (!to_make_.empty()) {
+    auto slot = creation_slots_.acquire(1);
+    if (!slot) return;
     std::vector<made_log> next;
     while (!to_make_.empty() && next.size() < made_at_a_time) {
       auto m = std::move(to_make_.front());
@@ -124,12 +116,12 @@ void partition_opener::begin_making() {
         next.push_back(std::move(m));
       }
     }
-    if (!next.empty()) opening_tasks_.spawn(make_logs(std::move(next)));
+    if (!next.empty()) opening_tasks_.spawn(make_logs(std::move(next), std::move(slot)));
   }
+  creation_slots_.cancel();
 }
 
-task<> partition_opener::make_logs(std::vector<made_log> logs) {
-  ++making_jobs_;
+task<> partition_opener::make_logs(std::vector<made_log> logs, budget_lease slot) {
   const auto storage = shard_.server().storage;
   co_await on_worker(shard_, work_class::bulk, [&] {
     std::vector<log::open_options> wanted;
@@ -146,8 +138,8 @@ task<> partition_opener::make_logs(std::vector<made_log> logs) {
     auto opened = log::create_logs(storage->disk(), std::move(wanted));
     JD_ASSERT(opened.size() == created.size(), opened.size(), created.size());
     for (std::size_t i = 0; i < opened.size(); ++i) created[i]->log = std::move(opened[i]);
+    slot.reset();
   });
-  --making_jobs_;
   for (auto& m : logs) on_opened(m.key, m.opening);
   begin_making();
 }
@@ -230,16 +222,24 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
 }
 
 void partition_opener::start() {
-  while (const auto key = openings_.next()) opening_tasks_.spawn(open_log(*key));
+  while (openings_.has_next()) {
+    const bool is_urgent = openings_.has_urgent();
+    if (std::exchange(is_urgent_, is_urgent) != is_urgent) opening_slots_.cancel();
+    auto slot = opening_slots_.acquire(node_pools::opening_units, is_urgent ? 0 : 1);
+    if (!slot) return;
+    if (const auto key = openings_.next()) opening_tasks_.spawn(open_log(*key, std::move(slot)));
+  }
+  opening_slots_.cancel();
 }
 
-task<> partition_opener::open_log(partition_key key) {
+task<> partition_opener::open_log(partition_key key, budget_lease slot) {
   const auto topic = held_here(key);
   const auto storage = shard_.server().storage;
   log_opening opening;
   if (topic) opening = prepare(key, **topic);
   co_await on_worker(shard_, work_class::bulk, [&] {
     if (topic) opening.run(*storage);
+    slot.reset();  // on the worker, so that a stalled shard can't keep it
   });
   on_opened(key, opening);
   start();
@@ -317,6 +317,8 @@ bool partition_opener::abandon(const partition_key& key, const partition_problem
 
 void partition_opener::close() {
   is_closed_ = true;
+  opening_slots_.cancel();
+  creation_slots_.cancel();
   allocations_.close();
   for (auto& m : std::exchange(to_make_, {})) on_opened(m.key, m.opening);
   for (auto& then : openings_.give_up()) {

@@ -12,6 +12,7 @@
 
 #include "context/shard_context.hpp"
 #include "flush_rounds.hpp"
+#include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "log_opening.hpp"
 #include "log_search.hpp"
@@ -84,7 +85,6 @@ class partition_opener {
   void recover_found();
   // Opens the logs that hold records and weren't opened yet: retention applies to unused logs, too.
   void open_all_found();
-  void settings_changed();
 
   void close();
   // Waits until no worker opens or makes a log.
@@ -95,19 +95,18 @@ class partition_opener {
  private:
   using topic_or_problem = boost::system::result<const metadata::topic*, partition_problem>;
 
-  std::size_t openings_at_a_time() const;
   topic_or_problem held_here(const partition_key& key) const;
   bool is_lost(const partition_key& key, const metadata::topic& topic) const;
   struct made_log {
     partition_key key;
     log_opening opening;
   };
-  task<> make_logs(std::vector<made_log> logs);
+  task<> make_logs(std::vector<made_log> logs, budget_lease slot);
   std::size_t place(const log::topic_partition& name, const metadata::partition_state& state);
   std::size_t nominal_directory(const partition_key& key, const log::topic_partition& name) const;
   log_opening prepare(const partition_key& key, const metadata::topic& topic);
   void start();
-  task<> open_log(partition_key key);
+  task<> open_log(partition_key key, budget_lease slot);
   void on_opened(const partition_key& key, log_opening& o);
   open_outcome host(const partition_key& key, log_opening& o);
   std::vector<log_search::candidate> found_here(bool unclean_only) const;
@@ -125,10 +124,12 @@ class partition_opener {
   lost_replicas& lost_;
   unique_function<void(std::size_t, const log::topic_partition&, const uuid&)> discard_directory_;
   opening_queue openings_;
+  budget_waiter opening_slots_;
+  budget_waiter creation_slots_;
+  bool is_urgent_ = false;  // the priority that opening_slots_ waits with
   partition_allocations allocations_;
   std::optional<hosted_partition> placeholder_;
   std::deque<made_log> to_make_;
-  std::size_t making_jobs_ = 0;
   std::set<log::topic_partition> gone_;                    // found at start, and put away since
   std::map<log::topic_partition, std::size_t> preferred_;  // directories of partitions that don't exist yet
   std::map<log::topic_partition, std::size_t> placed_;     // directories of logs that aren't made yet

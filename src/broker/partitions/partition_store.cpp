@@ -14,7 +14,7 @@ partition_store::partition_store(shard_context& shard, partition_events& events)
       events_(events),
       files_(shard, table_),
       configs_(shard),
-      throttle_(shard, events, configs_),
+      throttle_(shard, configs_),
       progress_(shard, events, table_),
       steps_(shard, table_, files_, progress_, throttle_, needs_of_followers()),
       lost_(shard, events),
@@ -75,7 +75,6 @@ void partition_store::end_of_batch() {
   files_.keep([this](hosted_partition& p) { flushes_.want(p); });
   flushes_.begin();
   steps_.end_of_batch();
-  throttle_.end_of_batch();
 }
 
 void partition_store::housekeeping() {

@@ -108,13 +108,6 @@ class partition_store {
   bool awaits_metadata() { return !opener_.allocations().is_empty() || table_.has_unopened_watchers(); }
   // As partition_changes has it.
   void topics_left(const std::vector<uuid>& topics) { changes_.topics_left(topics); }
-  // The broker's dynamic settings changed; called before the change that brings them is applied.
-  void settings_changed() {
-    opener_.settings_changed();
-    throttle_.settings_changed();
-  }
-  // Another shard copied so many bytes of throttled partitions.
-  void learn_throttled(replication_side side, std::int64_t bytes) { throttle_.learn(side, bytes); }
   void set_schema_sources(std::unique_ptr<schema_sources> sources) { appends_.set_schema_sources(std::move(sources)); }
   void set_isr_proposer(isr_proposer proposer) { roles_.set_isr_proposer(std::move(proposer)); }
   // The directory's replicas are lost until the next start; the storage says that it has failed.

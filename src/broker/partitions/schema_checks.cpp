@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/broker/node_pools.hpp"
+#include "schema_cache.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -15,8 +17,6 @@ using protocol::error_code;
 
 // A deleted schema may still count for so long.
 constexpr duration counts_for = std::chrono::seconds(10);
-// Of memory for schemas that are kept parsed.
-constexpr std::size_t read_bytes_max = 64 << 20;
 
 }  // namespace
 
@@ -32,14 +32,15 @@ log::batch_guard* schema_checks::guard_of(const hosted_partition& p) {
 }
 
 bool schema_checks::is_current() const noexcept {
-  return known_.table != nullptr && shard_.now.steady - fetched_at_ < counts_for;
+  return registry_ != nullptr && shard_.now.steady - fetched_at_ < counts_for;
 }
 
 bool schema_checks::lets_pass(const protocol::batch_view& batch, const std::optional<bytes_view>& plain,
                               log::append_outcome& out) {
   must_wait_ = !plain || !is_current();
   if (must_wait_) return false;
-  schema_validator judge(*rules_, topic_, known_, limits_on_shard());
+  const known_schemas known{registry_, shard_.pools().schemas->snapshot()};
+  schema_validator judge(*rules_, topic_, known, limits_on_shard());
   judge_plain(judge, batch, *plain);
   const auto& refused = judge.refused();
   if (refused.empty() && !judge.needs_worker()) return true;
@@ -87,9 +88,13 @@ task<> schema_checks::decide(check_ptr check) {
 }
 
 task<> schema_checks::run(schema_check* check, bool is_newest) {
-  const auto known = known_;
-  co_await on_worker(shard_, work_class::checks, [&] { check->run(known, is_newest); });
-  remember(std::exchange(check->newly_read(), {}));
+  const auto table = registry_;
+  const auto cache = shard_.pools().schemas;
+  // The worker reads and fills the cache, so checks that many shards have queued parse a schema only once.
+  co_await on_worker(shard_, work_class::checks, [&] {
+    check->run({table, cache->snapshot()}, is_newest);
+    cache->add(std::exchange(check->newly_read(), {}));
+  });
 }
 
 task<> schema_checks::write_dead_letters(schema_check* check) {
@@ -121,23 +126,12 @@ void schema_checks::fetch_next() {
     is_fetching_ = false;
     const bool is_there = table != nullptr;
     if (is_there) {
-      known_.table = std::move(table);
+      registry_ = std::move(table);
       fetched_at_ = shard_.now.steady;
     }
     for (auto& a : asking) a.then(is_there);
     if (!is_fetching_ && !waiting_.empty()) fetch_next();
   });
-}
-
-// Beyond the limit only the latest schemas stay: older ones that are still in use are parsed again.
-void schema_checks::remember(read_schemas newly) {
-  if (newly.empty()) return;
-  std::size_t bytes = 0;
-  for (const auto& [id, schema] : newly) bytes += schema->bytes;
-  const bool has_room = known_.read != nullptr && read_bytes_ + bytes <= read_bytes_max;
-  if (has_room) newly.insert(known_.read->begin(), known_.read->end());
-  read_bytes_ = bytes + (has_room ? read_bytes_ : 0);
-  known_.read = std::make_shared<const read_schemas>(std::move(newly));
 }
 
 }  // namespace jackdaw::broker

@@ -68,14 +68,12 @@ class schema_checks final : public log::batch_guard {
   task<> decide(check_ptr check);
   task<> run(schema_check* check, bool is_newest);
   task<> write_dead_letters(schema_check* check);
-  void remember(read_schemas newly);
 
   shard_context& shard_;
   topic_configs& configs_;
   std::unique_ptr<schema_sources> sources_;
-  known_schemas known_;
+  schema_sources::table_ptr registry_;
   time_point fetched_at_;
-  std::size_t read_bytes_ = 0;          // of memory, about
   std::vector<registry_wait> waiting_;  // for the next answer of the registry
   bool is_fetching_ = false;
   // Of the append that is under way.

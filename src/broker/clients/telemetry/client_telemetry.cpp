@@ -36,8 +36,10 @@ client_telemetry::instance& client_telemetry::known(const uuid& id, const contro
   const auto found = by_id_.find(id);
   auto at = found == by_id_.end() ? instances_.end() : found->second;
   if (at == instances_.end()) {
-    if (instances_.size() >= limits_.clients_max) forget(instances_.begin());
+    if (limits_.clients.available() == 0 && !instances_.empty()) forget(instances_.begin());
     at = instances_.emplace(instances_.end(), id, instance{});
+    at->second.slot = limits_.clients.force_lease(1);
+    at->second.bytes = limits_.metrics_bytes.force_lease(0);
     by_id_[id] = at;
     JD_ASSERT(by_id_.size() == instances_.size(), by_id_.size(), instances_.size());
   } else {
@@ -112,29 +114,20 @@ void client_telemetry::keep(const uuid& id, std::vector<pushed_metric> metrics, 
     const auto at = i.kept.metrics.find(m.key);
     if (at == i.kept.metrics.end()) {
       if (i.kept.metrics.size() >= limits_.metrics_per_client_max) continue;
-      const auto cost = cost_of(m.key);
-      i.bytes += cost;
-      metrics_bytes_ += cost;
+      i.bytes.resize(i.bytes.amount() + cost_of(m.key));
       i.kept.metrics.emplace(std::move(m.key), kept_metric{m.value, m.is_counter, m.time_ms});
       continue;
     }
     at->second = {m.is_delta ? at->second.value + m.value : m.value, m.is_counter, m.time_ms};
   }
   for (auto& [other, silent] : instances_) {
-    if (metrics_bytes_ <= limits_.metrics_max_bytes) break;
-    drop_metrics(silent);
+    if (metrics_bytes() <= limits_.metrics_bytes.limit()) break;
+    silent.kept.metrics.clear();
+    silent.bytes.resize(0);
   }
 }
 
-void client_telemetry::drop_metrics(instance& i) {
-  JD_ASSERT(metrics_bytes_ >= i.bytes, metrics_bytes_, i.bytes);
-  metrics_bytes_ -= i.bytes;
-  i.bytes = 0;
-  i.kept.metrics.clear();
-}
-
 void client_telemetry::forget(instance_list::iterator at) {
-  drop_metrics(at->second);
   by_id_.erase(at->first);
   instances_.erase(at);
   JD_ASSERT(by_id_.size() == instances_.size(), by_id_.size(), instances_.size());

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "jackdaw/base/ids.hpp"
+#include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/protocol/error_codes.hpp"
 #include "jackdaw/protocol/messages/push_telemetry.hpp"
@@ -36,9 +37,11 @@ struct client_metrics {
 
 class client_telemetry {
  public:
+  // The pools belong to the node. When one is full, a shard evicts its own longest-silent clients, which is fair
+  // because clients are spread by hash.
   struct limits {
-    std::size_t clients_max = 16'384;
-    std::size_t metrics_max_bytes = 32 << 20;  // of all clients together; those of the longest silent client go first
+    shared_budget& clients;
+    shared_budget& metrics_bytes;
     std::size_t metrics_per_client_max = 4'096;
   };
   explicit client_telemetry(const limits& l) : limits_(l) {}
@@ -71,12 +74,13 @@ class client_telemetry {
     for (const auto& [id, i] : instances_) f(id, i.kept);
   }
   std::size_t size() const noexcept { return instances_.size(); }
-  std::size_t metrics_bytes() const noexcept { return metrics_bytes_; }
+  std::size_t metrics_bytes() const noexcept { return limits_.metrics_bytes.used(); }
 
  private:
   struct instance {
     client_metrics kept;
-    std::size_t bytes = 0;
+    budget_lease slot;
+    budget_lease bytes;
     wanted_metrics wanted;
     std::int32_t subscription = 0;
     std::uint64_t version = 0;  // of the subscriptions that `wanted` is made of
@@ -92,7 +96,6 @@ class client_telemetry {
   instance& known(const uuid& id, const controller::client_facts& client, now_t now);
   protocol::error_code check_push(const instance& i, const protocol::push_telemetry_request& push,
                                   std::size_t max_bytes) const;
-  void drop_metrics(instance& i);
   void forget(instance_list::iterator at);
 
   limits limits_;
@@ -100,7 +103,6 @@ class client_telemetry {
   std::uint64_t version_ = 1;  // 0: none yet
   instance_list instances_;    // the longest silent first
   std::unordered_map<uuid, instance_list::iterator> by_id_;
-  std::size_t metrics_bytes_ = 0;
 };
 
 // Ids that no client has: zero, and that of the metadata log's topic.
