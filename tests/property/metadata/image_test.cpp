@@ -3,6 +3,7 @@
 
 #include <set>
 
+#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/difference.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "property/metadata/random_records.hpp"
@@ -123,6 +124,27 @@ TEST_P(image_property, a_snapshot_gives_the_same_image) {
   const auto again = image_from_snapshot(image->position(), *decoded);
   ASSERT_TRUE(again) << to_string(again.error());
   EXPECT_TRUE(**again == *image);
+}
+
+TEST_P(image_property, compact_records_have_the_same_effect) {
+  SCOPED_TRACE("seed " + std::to_string(GetParam()));
+  record_source source(GetParam());
+  const auto start = *image_from_snapshot({}, {feature_level_set{std::string(format_feature), 1}});
+  image_builder plain(start);
+  image_builder compact(start);
+  model now;
+  for (int step = 0; step < 200; ++step) {
+    std::vector<record> records;
+    for (auto count = source.random().below(20); count > 0; --count) now.apply(records.emplace_back(source.next(now)));
+    for (const auto& r : records) ASSERT_TRUE(plain.apply(r));
+    records = *decode(encode(compact_records(compact.current(), records)));
+    for (const auto& r : records) ASSERT_TRUE(compact.apply(r));
+    const delta expected = plain.finish({});
+    const delta actual = compact.finish({});
+    ASSERT_TRUE(*actual.after == *expected.after) << step;
+    ASSERT_EQ(actual.partitions, expected.partitions);
+    ASSERT_EQ(actual.allocated_partitions, expected.allocated_partitions);
+  }
 }
 
 TEST_P(image_property, two_futures_of_one_image_dont_meet) {

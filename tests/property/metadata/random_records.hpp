@@ -194,6 +194,7 @@ class record_source {
     s.leader_epoch = leader_epoch{small(100)};
     s.partition_epoch = partition_epoch{small(100)};
     s.leader_recovering = random_.one_in(2);
+    s.is_unallocated = random_.one_in(2);
     return s;
   }
 

@@ -87,22 +87,23 @@ TEST_F(admin, only_features_that_are_there_are_offered) {
   for (std::int16_t v = 3; v <= 4; ++v) {
     const auto got = hello(b, v);
     // Clients that can't read a lowest level of 0 aren't shown what has it.
-    ASSERT_EQ(got.supported_features.size(), v < 4 ? 1U : 7U);
+    ASSERT_EQ(got.supported_features.size(), v < 4 ? 1U : 8U);
     if (v >= 4) {
-      constexpr std::string_view names[] = {"eligible.leader.replicas.version", "group.version", "kraft.version"};
-      for (const auto i : {0U, 1U, 2U}) {
+      constexpr std::string_view names[] = {"eligible.leader.replicas.version", "group.version",
+                                            "jackdaw.metadata.version", "kraft.version"};
+      for (const auto i : {0U, 1U, 2U, 3U}) {
         EXPECT_EQ(got.supported_features[i].name, names[i]);
         EXPECT_EQ(got.supported_features[i].min_version, 0);
         EXPECT_EQ(got.supported_features[i].max_version, 1);
       }
     }
-    const auto& metadata_version = got.supported_features[v < 4 ? 0 : 3];
+    const auto& metadata_version = got.supported_features[v < 4 ? 0 : 4];
     EXPECT_EQ(metadata_version.name, "metadata.version");
     EXPECT_EQ(metadata_version.min_version, 7);
     if (v >= 4) {
-      EXPECT_EQ(got.supported_features[4].name, "share.version");
-      EXPECT_EQ(got.supported_features[5].name, "streams.version");
-      EXPECT_EQ(got.supported_features[6].name, "transaction.version");
+      EXPECT_EQ(got.supported_features[5].name, "share.version");
+      EXPECT_EQ(got.supported_features[6].name, "streams.version");
+      EXPECT_EQ(got.supported_features[7].name, "transaction.version");
     }
     std::map<std::string_view, int> finalized;
     for (const auto& f : got.finalized_features) finalized[f.name] = f.max_version_level;

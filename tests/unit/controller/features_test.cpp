@@ -2,6 +2,7 @@
 #include "jackdaw/controller/features.hpp"
 
 #include "jackdaw/controller/brokers.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 #include "support.hpp"
 
 namespace jackdaw::controller {
@@ -102,7 +103,8 @@ TEST_F(features, a_new_cluster_has_the_highest_levels) {
   cluster fresh;
   fresh.apply(records_of_new_cluster("abc", broker_config{}));
   EXPECT_EQ(fresh.image().cluster_id(), "abc");
-  for (const auto& f : supported_features()) EXPECT_EQ(finalized_level(fresh.image(), f.name), f.max);
+  for (const auto& f : supported_features())
+    EXPECT_EQ(finalized_level(fresh.image(), f.name), f.name == metadata::format_feature ? 0 : f.max);
   EXPECT_TRUE(keeps_eligible_replicas(fresh.image()));
   EXPECT_EQ(fresh.image().configs(metadata::config_resource::broker, ""), (config_map{{"min.insync.replicas", "1"}}));
 }

@@ -1,6 +1,7 @@
 // A rolling upgrade: what the controller writes is read by the programs of older releases that are still there.
 #include "jackdaw/controller/credentials.hpp"
 #include "jackdaw/controller/partitions.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/group_changes.hpp"
 #include "jackdaw/metadata/registry_changes.hpp"
 #include "support/formats/older_readers.hpp"
@@ -117,6 +118,7 @@ const std::map<std::string, std::string_view> needs{
     {"acl_changed", credentials_feature},
     {"delegation_token_changed", credentials_feature},
     {"registry_changed", schemas_feature},
+    {"partitions_stored", metadata::format_feature},
 };
 
 TEST_F(older_programs, know_every_kind_of_record_that_no_feature_stands_for) {

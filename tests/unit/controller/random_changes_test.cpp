@@ -66,6 +66,11 @@ class random_cluster : public walking_cluster {
     topic("risky", 2, {broker_id(3), broker_id(4)});
     config(config_resource::topic, "risky", "unclean.leader.election.enable", "true");
     topic("alone", 2, {broker_id(5)});
+    for (const char* name : {"safe", "usual", "risky", "alone"}) {
+      auto first = state(name);
+      first.is_unallocated = true;
+      change(name, first);
+    }
     for (const auto& [id, t] : image().topics()) {
       for (int p = 0; p < t->partition_count(); ++p)
         model_[{id, partition_id(p)}].full = set_of(t->partition(partition_id(p)).isr);
@@ -132,7 +137,8 @@ class random_cluster : public walking_cluster {
     take(register_broker(image(), r, broker_epoch(static_cast<std::int64_t>(10'000 + epochs_)), false).records);
     if (!clean) {
       for (auto& [key, partition] : model_) {
-        if (image().find_partition(key.first, key.second)->leader == id) partition.outlived = id;
+        const auto& s = *image().find_partition(key.first, key.second);
+        if (s.leader == id && !s.is_unallocated) partition.outlived = id;
       }
     }
     // Without eligible replicas Kafka trusts whoever comes back.
@@ -270,6 +276,10 @@ class random_cluster : public walking_cluster {
     check_step(before, after);
     const bool lost_replicas = !without(before.replicas, after.replicas).empty();
     auto& model = model_[{t.id(), p}];
+    if (before.is_unallocated) {
+      model = {set_of(after.isr), {}, {}};
+      return;
+    }
     // What a replica fetched before it lost records counts no more.
     const bool is_one_back = after.leader != broker_id{} && after.lost_replicas.size() < before.lost_replicas.size();
     // One that led before its process ended unclean leads again, in a new epoch.

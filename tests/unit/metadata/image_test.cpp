@@ -87,7 +87,9 @@ TEST(image, a_change_names_only_what_changed) {
   ASSERT_TRUE(b.apply(partition_changed{orders, p1, led_by(5)}));
   EXPECT_EQ(b.current().find_partition(orders, p1)->leader, broker_id{5}) << "visible to who decides next";
   delta d = b.finish({raft_index{7}, raft_term{1}});
-  EXPECT_EQ(d.partitions, (std::set<std::pair<uuid, partition_id>>{{orders, p1}}));
+  partition_set changed;
+  changed.insert({orders, p1});
+  EXPECT_EQ(d.partitions, changed);
   ASSERT_TRUE(b.apply(config_changed{config_resource::topic, "orders", "retention.ms", std::nullopt}));
   d = b.finish({raft_index{8}, raft_term{1}});
   EXPECT_TRUE(d.partitions.empty());
