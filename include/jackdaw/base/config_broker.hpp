@@ -65,6 +65,7 @@ struct dynamic_config {
   std::int64_t leader_replication_throttled_rate = INT64_MAX;    // bytes per second, of this broker to all followers
   std::int64_t follower_replication_throttled_rate = INT64_MAX;  // the same from all leaders
   std::int64_t auto_balance_throttle = 52428800;                 // the same for automatic balancing
+  std::uint32_t replica_fetchers = 0;                            // num.replica.fetchers; 0: unset
   cleaner_config cleaner;
   config_map tls;  // ssl.* keys set since the start, also for single listeners: over broker_config::settings
 
@@ -161,6 +162,7 @@ struct broker_config {
   std::int64_t memory_shard_bytes = 268435456;      // applies only if it is set
   std::int64_t memory_connection_bytes = 33554432;  // the same for one connection
   std::int64_t memory_fetch_sessions_bytes = 134217728;
+  std::int64_t memory_replica_fetch_bytes = 268435456;
   std::int64_t memory_groups_bytes = 1073741824;  // members and committed offsets
   std::int64_t orphans_retention_ms = 604800000;
   std::int32_t connection_requests_max = 1024;  // unanswered, of one connection

@@ -46,6 +46,9 @@ struct node_pools {
   shared_rate follower_replication;
   shared_rate balancing;
   shared_rate directory_moves;
+
+  // The shared half of jackdaw.memory.replica.fetch.bytes (partitions/replica_fetcher.cpp).
+  shared_budget replica_responses;
   shared_rate cleaning{duration::zero(), duration::zero()};
 
   // Concurrent disk jobs.

@@ -74,6 +74,10 @@ constexpr key_row broker_own_table[] = {
      medium, honoured, "",
      "Memory limit for group members and committed offsets. At the limit, new ones are rejected until memory is "
      "freed."},
+    {"jackdaw.memory.replica.fetch.bytes", &broker_config::memory_replica_fetch_bytes, "268435456", at_least(1048576),
+     read_only, medium, honoured, "",
+     "Memory budget for the fetch responses that a broker receives as a follower. At the limit, it requests smaller "
+     "responses."},
     {"jackdaw.memory.requests.bytes", &broker_config::memory_requests_bytes, "1073741824", at_least(1048576), read_only,
      medium, honoured, "",
      "Memory limit for the requests and responses of all client connections on a node. At the limit, the broker stops "

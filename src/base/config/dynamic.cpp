@@ -32,6 +32,11 @@ dynamic_config effective_dynamic_config(const config_layers& layers) {
   dynamic_config c;
   fill_fields(c, config_scope::broker, layers);
   fill_fields(c.cleaner, config_scope::broker, layers);
+  for (const auto* set : {layers.dynamic_broker, layers.dynamic_default, layers.static_broker}) {
+    if (set != nullptr && set->contains("num.replica.fetchers"))
+      c.replica_fetchers =
+          static_cast<std::uint32_t>(setting<std::int32_t>(config_scope::broker, "num.replica.fetchers", layers));
+  }
   const auto per_ip = setting<std::string>(config_scope::broker, "max.connections.per.ip.overrides", layers);
   // Values were checked before they were stored.
   if (auto overrides = parse_connection_overrides(per_ip)) c.max_connections_per_ip_overrides = std::move(*overrides);

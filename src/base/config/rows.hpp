@@ -50,7 +50,6 @@ constexpr config_check some_items_of(std::string_view values) {
 // Why a key has no effect.
 inline constexpr std::string_view no_internals = "it is specific to Apache Kafka's implementation";
 inline constexpr std::string_view own_buffers = "the log cleaner reads and writes one megabyte or one batch at a time";
-inline constexpr std::string_view one_fetcher = "each shard has its own replication connection to each broker";
 inline constexpr std::string_view no_java = "Java classes cannot be loaded";
 inline constexpr std::string_view no_metrics = "metrics are exported in Prometheus format, without Kafka's sampling";
 inline constexpr std::string_view no_offsets_topic =

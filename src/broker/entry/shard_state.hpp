@@ -124,6 +124,7 @@ class shard_state final : public shard_context, private partition_events {
  private:
   // What the partitions here tell others (partition_news.cpp).
   void data_arrived(fetch_key watcher, std::int64_t bytes, std::vector<std::uint32_t> slots) override;
+  void post_to_fetchers(shard_id to, unique_function<void(replica_fetchers&)> message) override;
   void checkpoints_moved(std::vector<checkpoint_row> rows) override;
   void checkpoints_forgotten(std::size_t directory, const log::topic_partition& name, const uuid& topic) override;
   void topics_left(std::vector<uuid> topics) override;

@@ -27,6 +27,7 @@ node_pools::node_pools(const server_info& server, post_function post)
       leader_replication(replication_rate_of(server.config)),
       follower_replication(replication_rate_of(server.config)),
       balancing(replication_rate_of(server.config)),
+      replica_responses(static_cast<std::size_t>(server.config.memory_replica_fetch_bytes / 2)),
       syncs(server.storage->directory_count()) {
   for (auto& disk : syncs) disk.set_limit(syncs_of_a_disk(server.config));
   const auto movers =

@@ -31,6 +31,10 @@ void shard_state::data_arrived(fetch_key watcher, std::int64_t bytes, std::vecto
   });
 }
 
+void shard_state::post_to_fetchers(shard_id to, unique_function<void(replica_fetchers&)> message) {
+  env.post(to, [run = std::move(message)](broker::shard& s) mutable { run(s.state().partitions.fetchers()); });
+}
+
 void shard_state::checkpoints_moved(std::vector<checkpoint_row> rows) {
   env.post(control_shard_id, [storage = options.server->storage, rows = std::move(rows)](broker::shard& s) {
     bool has_start_moved = false;

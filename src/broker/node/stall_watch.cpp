@@ -8,6 +8,7 @@
 
 #include "entry/own_epoch.hpp"
 #include "entry/own_requests.hpp"
+#include "entry/shard_calls.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "metadata_feed.hpp"
@@ -47,9 +48,11 @@ task<> report_stalled_replicas(shard_state& shard, shard_set stalled) {
 
 task<> watch_for_stalls(shard_state& control_shard, duration interval) {
   std::map<shard_id, time_point> next_logged;
+  shard_set announced;
   for (;;) {
     co_await pause(control_shard, interval);
     const auto now = control_shard.now.steady;
+    shard_set stalled;
     shard_set timed_out;
     for (std::uint32_t i = 1; i < control_shard.shard_count(); ++i) {
       const shard_id id{i};
@@ -61,6 +64,7 @@ task<> watch_for_stalls(shard_state& control_shard, duration interval) {
       // The first observation is ignored, because the whole process may have been paused.
       const auto [entry, is_first] = next_logged.try_emplace(id, now);
       if (is_first) continue;
+      stalled.insert(id);
       if (stalled_for >= duration_of_ms(control_shard.config().broker_session_timeout_ms)) timed_out.insert(id);
       if (now < entry->second) continue;
       entry->second = now + stall_logged_every;
@@ -70,6 +74,8 @@ task<> watch_for_stalls(shard_state& control_shard, duration interval) {
                                     "Check the data disks",
                                     i, stalled_for / std::chrono::milliseconds(1)));
     }
+    if (std::exchange(announced, stalled) != stalled)
+      post_to_each_shard(control_shard, [stalled](shard_state& s) { s.partitions.fetchers().set_stalled(stalled); });
     if (!timed_out.empty()) co_await report_stalled_replicas(control_shard, std::move(timed_out));
   }
 }

@@ -8,13 +8,15 @@
 namespace jackdaw::broker {
 
 void follower_session::list(const partition_key& key, entry& e) {
-  e.requested_in = never;
   if (!std::exchange(e.is_listed, true)) news_.push_back(key);
 }
 
 void follower_session::follow(const partition_key& key, const fetch_position& at) {
   auto& e = entries_[key];
-  if (e.is_wanted && e.at == at) return;
+  const bool is_same_fetch = e.is_wanted && e.at.fetch_id == at.fetch_id;
+  if (is_same_fetch && (e.is_held || e.at == at)) return;
+  if (!is_same_fetch) e.requested_in = never;
+  e.is_held = false;
   if (!std::exchange(e.is_wanted, true)) ++wanted_;
   e.at = at;
   list(key, e);
@@ -25,6 +27,17 @@ void follower_session::leave(const partition_key& key) {
   if (found == entries_.end() || !std::exchange(found->second.is_wanted, false)) return;
   --wanted_;
   list(key, found->second);
+}
+
+void follower_session::hold(const partition_key& key) { entries_.at(key).is_held = true; }
+
+follower_session::positions follower_session::leave_if(unique_function<bool(const partition_key&)> matches) {
+  positions left;
+  for (const auto& [key, e] : entries_) {
+    if (e.is_wanted && !e.is_held && matches(key)) left.emplace_back(key, e.at);
+  }
+  for (const auto& [key, at] : left) leave(key);
+  return left;
 }
 
 follower_session::request_number follower_session::next(protocol::fetch_request& request,
@@ -42,9 +55,10 @@ follower_session::request_number follower_session::next(protocol::fetch_request&
     JD_ASSERT(found != entries_.end() && found->second.is_listed, to_string(key.topic_id), key.partition.value());
     auto& e = found->second;
     e.is_listed = false;
+    if (e.is_wanted && e.is_held) continue;
     if (e.is_wanted) {
       e.is_known = true;
-      e.requested_in = number;
+      e.requested_in = std::min(e.requested_in, number);
       wanted.push_back(key);
       continue;
     }
@@ -86,9 +100,13 @@ void follower_session::answered(std::int32_t session_id) {
   epoch_ = 1;
 }
 
-bool follower_session::is_awaited(const partition_key& key, request_number number) const noexcept {
+std::optional<std::uint64_t> follower_session::awaited_fetch(const partition_key& key,
+                                                             request_number number) const noexcept {
   const auto found = entries_.find(key);
-  return found != entries_.end() && found->second.is_wanted && found->second.requested_in <= number;
+  if (found == entries_.end()) return std::nullopt;
+  const auto& e = found->second;
+  if (!e.is_wanted || e.is_held || e.requested_in > number) return std::nullopt;
+  return e.at.fetch_id;
 }
 
 void follower_session::lost() {
@@ -96,6 +114,8 @@ void follower_session::lost() {
   for (auto at = entries_.begin(); at != entries_.end();) {
     auto& e = at->second;
     e.is_known = false;
+    e.requested_in = never;
+    if (e.is_held && std::exchange(e.is_wanted, false)) --wanted_;
     if (e.is_wanted) list(at->first, e);
     // next() erases a listed entry that isn't wanted when its turn comes.
     at = e.is_wanted || e.is_listed ? std::next(at) : entries_.erase(at);

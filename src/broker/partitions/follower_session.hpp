@@ -1,4 +1,4 @@
-// The partitions that one shard fetches from one leader, named by an incremental fetch session (KIP-227): a request
+// The partitions of one replica fetcher, named by an incremental fetch session (KIP-227): a request
 // names only those that changed since the last one. Pure.
 //
 //   none --full request--> beginning --answer with an id--> established --what changed--> established
@@ -11,23 +11,16 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <unordered_map>
 #include <vector>
 
 #include "context/partition_key.hpp"
-#include "jackdaw/base/ids.hpp"
+#include "follower_position.hpp"
+#include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/protocol/messages/fetch.hpp"
 
 namespace jackdaw::broker {
-
-// From which offset a follower fetches a partition, and what the leader learns of the follower's log.
-struct fetch_position {
-  leader_epoch epoch;  // the leader's
-  offset from;         // this broker has all records before it
-  leader_epoch last_fetched;
-  offset log_start;
-  bool operator==(const fetch_position&) const noexcept = default;
-};
 
 class follower_session {
  public:
@@ -38,6 +31,11 @@ class follower_session {
   // Fetches the partition from `at` on; leave() ends that.
   void follow(const partition_key& key, const fetch_position& at);
   void leave(const partition_key& key);
+  // The owner has records to append. The partition is not named again until it has a new fetch ID.
+  void hold(const partition_key& key);
+  // Leaves the matching partitions that are not held, and returns their positions.
+  using positions = std::vector<std::pair<partition_key, fetch_position>>;
+  positions leave_if(unique_function<bool(const partition_key&)> matches);
 
   // No partition is wanted.
   bool is_empty() const noexcept { return wanted_ == 0; }
@@ -50,8 +48,8 @@ class follower_session {
   request_number next(protocol::fetch_request& request, std::int32_t partition_max_bytes);
   // An answer without an error was handled. The answers of one session come in the order of its requests.
   void answered(std::int32_t session_id);
-  // Whether the answer to that request is about the position from which the partition is wanted.
-  bool is_awaited(const partition_key& key, request_number number) const noexcept;
+  // The ID of the partition's current fetch, if the response to that request applies to it.
+  std::optional<std::uint64_t> awaited_fetch(const partition_key& key, request_number number) const noexcept;
   // The leader has forgotten the session, or may know another state of it: the next request begins a new one.
   void lost();
 
@@ -59,9 +57,10 @@ class follower_session {
   struct entry {
     fetch_position at;
     bool is_wanted = false;
+    bool is_held = false;
     bool is_known = false;                // to the leader, perhaps with another position
     bool is_listed = false;               // in news_
-    request_number requested_in = never;  // the request that named `at`
+    request_number requested_in = never;  // the first request that named `at.fetch_id`
   };
   static constexpr request_number never = UINT64_MAX;
 

@@ -13,15 +13,18 @@ using protocol::error_code;
 using answered = replica::fetch_result::outcome;
 using kind = replica::follower_step::kind;
 
-follower_steps::follower_steps(shard_context& shard, partition_table& table, file_budget& files,
-                               partition_progress& progress, replication_throttle& throttle, follower_needs needs)
+follower_steps::follower_steps(shard_context& shard, partition_events& events, partition_table& table,
+                               file_budget& files, partition_progress& progress, replication_throttle& throttle,
+                               follower_needs needs)
     : shard_(shard),
       table_(table),
       files_(files),
       progress_(progress),
       throttle_(throttle),
       needs_(std::move(needs)),
-      fetcher_(shard, [this](const partition_key& key, const row& answer) { on_fetched(key, answer); }) {}
+      fetchers_(
+          shard, events, [this](const fetched_partition& fetched) { on_fetched(fetched); },
+          [this] { follow_moved_fetchers(); }) {}
 
 replica::follower_log follower_steps::log_of(const hosted_partition& p) const {
   const auto start = p.log->log_start_offset();
@@ -48,7 +51,7 @@ void follower_steps::end(hosted_partition& p) {
   auto* f = p.as_following();
   if (f == nullptr) return;
   shard_.timers.cancel(f->pause);
-  fetcher_.leave(f->leader, p.key());
+  stop_fetching(p, *f);
   p.role = offline{};
 }
 
@@ -61,7 +64,7 @@ following* follower_steps::role_numbered(const partition_key& key, std::uint64_t
 
 void follower_steps::close() {
   is_closed_ = true;
-  fetcher_.close();
+  fetchers_.close();
 }
 
 // ---- what to do next
@@ -83,21 +86,49 @@ bool follower_steps::must_wait(hosted_partition& p, following& f) {
 void follower_steps::resume_steps(hosted_partition& p) {
   auto* f = p.as_following();
   if (f == nullptr || is_closed_) return;
-  if (must_wait(p, *f)) return fetcher_.leave(f->leader, p.key());
+  if (must_wait(p, *f)) return stop_fetching(p, *f);
   step(p, *f);
 }
 
-// How long the replication quota delays a fetch. Never that of a replica in sync: acknowledgements wait for it.
-duration follower_steps::throttled_for(const hosted_partition& p) {
-  duration wait{};
-  for (const auto side : {replication_side::follower, replication_side::balancing}) {
-    if (throttle_.concerns(side, p)) wait = std::max(wait, throttle_.wait(side));
-  }
-  if (wait == duration::zero()) return {};
+// An in-sync replica is never throttled, because acknowledgements wait for it. A replica that has caught up bypasses
+// the queue while there is quota: it could not join the ISR with a fetch offset that became stale there.
+fetch_quotas follower_steps::quotas_of(const hosted_partition& p, const following& f, bool is_new_fetch) {
+  if (!is_new_fetch && f.fetch && !f.fetch->quotas.any()) return {};
+  const bool has_caught_up = is_new_fetch && f.fetch && f.core.lag() == 0;
+  const auto applies = [&](replication_side side) {
+    return throttle_.concerns(side, p) && (!has_caught_up || throttle_.wait(side) > duration::zero());
+  };
+  const fetch_quotas quotas{applies(replication_side::follower), applies(replication_side::balancing)};
+  if (!quotas.any()) return {};
   const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
-  if (state == nullptr || state->isr.contains(shard_.node_id())) return {};
-  // The limit may be raised meanwhile.
-  return std::min<duration>(wait, std::chrono::seconds(1));
+  return state == nullptr || state->isr.contains(shard_.node_id()) ? fetch_quotas{} : quotas;
+}
+
+void follower_steps::fetch(hosted_partition& p, following& f) {
+  const auto host = fetchers_.host_of(f.leader);
+  if (host != f.fetch_host) stop_fetching(p, f);
+  const auto last = f.fetch.value_or(partition_fetch{}).at;
+  const bool is_new = last.fetch_id == 0 || last.from != f.out.at || last.last_fetched != f.out.epoch;
+  const partition_fetch wanted{
+      {p.epoch, f.out.at, f.out.epoch, p.log->log_start_offset(), is_new ? ++last_fetch_id_ : last.fetch_id},
+      quotas_of(p, f, is_new)};
+  // The replica may join the ISR, or its throttle may be removed, while it is queued.
+  if (wanted.quotas.any()) resume_at(p, f, shard_.now.steady + std::chrono::seconds(1));
+  if (f.fetch == wanted) return;
+  f.fetch = wanted;
+  f.fetch_host = host;
+  fetchers_.update(host, f.leader, p.key(), wanted);
+}
+
+void follower_steps::stop_fetching(const hosted_partition& p, following& f) {
+  if (std::exchange(f.fetch, std::nullopt)) fetchers_.update(f.fetch_host, f.leader, p.key(), std::nullopt);
+}
+
+void follower_steps::follow_moved_fetchers() {
+  table_.for_each([this](hosted_partition& p) {
+    const auto* f = p.as_following();
+    if (f != nullptr && f->fetch && f->fetch_host != fetchers_.host_of(f->leader)) resume_steps(p);
+  });
 }
 
 void follower_steps::step(hosted_partition& p, following& f) {
@@ -109,19 +140,16 @@ void follower_steps::step(hosted_partition& p, following& f) {
     case kind::wait:
       if (f.out.what != kind::fetch) return;
       [[fallthrough]];
-    case kind::fetch:
-      if (const auto wait = throttled_for(p); wait > duration::zero()) return pause(p, f, shard_.now.steady + wait);
-      return fetcher_.fetch(f.leader, p.key(), {p.epoch, f.out.at, f.out.epoch, p.log->log_start_offset()});
+    case kind::fetch: return fetch(p, f);
     case kind::cut:
-    case kind::restart: fetcher_.leave(f.leader, p.key()); return tasks_.spawn(cut(p.key(), f.number, next));
-    case kind::pause: return pause(p, f, next.until);
-    case kind::new_role: return fetcher_.leave(f.leader, p.key());
+    case kind::restart: stop_fetching(p, f); return tasks_.spawn(cut(p.key(), f.number, next));
+    case kind::pause: stop_fetching(p, f); return resume_at(p, f, next.until);
+    case kind::new_role: return stop_fetching(p, f);
     case kind::append: JD_ASSERT(false, p.name.topic, p.name.partition.value());
   }
 }
 
-void follower_steps::pause(hosted_partition& p, following& f, time_point until) {
-  fetcher_.leave(f.leader, p.key());
+void follower_steps::resume_at(hosted_partition& p, following& f, time_point until) {
   shard_.timers.cancel(f.pause);
   f.pause = shard_.timers.schedule(until, [this, key = p.key()] {
     auto* still = table_.find(key);
@@ -150,7 +178,7 @@ std::optional<offset> end_of(bytes_view records, leader_epoch epoch) {
   return end;
 }
 
-bytes_view records_of(const replica_fetcher::row& answer) {
+bytes_view records_of(const protocol::fetch_response::partition_data& answer) {
   return answer.records ? answer.records->bytes() : bytes_view{};
 }
 
@@ -186,12 +214,14 @@ replica::fetch_result follower_steps::to_result(const hosted_partition& p, const
   return r;
 }
 
-void follower_steps::on_fetched(const partition_key& key, const row& answer) {
-  auto* p = table_.find(key);
+void follower_steps::on_fetched(const fetched_partition& fetched) {
+  auto* p = table_.find(fetched.key);
   auto* f = p == nullptr ? nullptr : p->as_following();
-  JD_ASSERT(f != nullptr && !p->log->is_truncating(), to_string(key.topic_id), key.partition.value());
+  if (f == nullptr || !f->fetch || f->fetch->at.fetch_id != fetched.fetch_id) return;
+  if (fetched.ends_fetch) f->fetch->at.fetch_id = 0;
+  const auto& answer = *fetched.data;
   // An answer that comes while the log can't be used is dropped: the leader is asked again when it can.
-  if (must_wait(*p, *f)) return fetcher_.leave(f->leader, key);
+  if (must_wait(*p, *f)) return stop_fetching(*p, *f);
   f->core.log_start_moved(p->log->log_start_offset());
   const auto result = to_result(*p, answer);
   if (result.what == answered::failed && answer.error_code == error_code::none) {

@@ -7,8 +7,8 @@
 //   cut      by a worker; meanwhile the log can't be used, and a new role of the partition waits for the end
 //   pause    a timer
 //
-// Nothing of an earlier role counts for the next one: a cut has the number of its role, and replica_fetcher drops
-// answers for positions that aren't wanted any more.
+// Nothing of an earlier role counts for the next one: a cut has the number of its role, and a response has
+// the ID of its fetch.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@
 #include "jackdaw/log/jobs.hpp"
 #include "partition_progress.hpp"
 #include "partition_table.hpp"
-#include "replica_fetcher.hpp"
+#include "replica_fetchers.hpp"
 #include "replication_throttle.hpp"
 
 namespace jackdaw::broker {
@@ -35,8 +35,8 @@ struct follower_needs {
 
 class follower_steps {
  public:
-  follower_steps(shard_context& shard, partition_table& table, file_budget& files, partition_progress& progress,
-                 replication_throttle& throttle, follower_needs needs);
+  follower_steps(shard_context& shard, partition_events& events, partition_table& table, file_budget& files,
+                 partition_progress& progress, replication_throttle& throttle, follower_needs needs);
 
   // The partition begins to follow `leader`. Its log isn't being cut.
   void begin(hosted_partition& p, broker_id leader);
@@ -44,22 +44,26 @@ class follower_steps {
   void end(hosted_partition& p);
   // A step may have waited for this: records are synced, the log is repaired, or a copy has taken its place.
   void resume_steps(hosted_partition& p);
-  void end_of_batch() { fetcher_.end_of_batch(); }
-  std::optional<double> least_requests_per_second(time_point now) { return fetcher_.least_requests_per_second(now); }
+  void end_of_batch() { fetchers_.end_of_batch(); }
+  replica_fetchers& fetchers() noexcept { return fetchers_; }
+  std::optional<double> least_requests_per_second(time_point now) { return fetchers_.least_requests_per_second(now); }
 
   void close();
 
  private:
-  using row = replica_fetcher::row;
+  using row = protocol::fetch_response::partition_data;
 
   replica::follower_log log_of(const hosted_partition& p) const;
   bool must_wait(hosted_partition& p, following& f);
-  duration throttled_for(const hosted_partition& p);
-  void on_fetched(const partition_key& key, const row& answer);
+  fetch_quotas quotas_of(const hosted_partition& p, const following& f, bool is_new_fetch);
+  void fetch(hosted_partition& p, following& f);
+  void stop_fetching(const hosted_partition& p, following& f);
+  void follow_moved_fetchers();
+  void on_fetched(const fetched_partition& fetched);
   replica::fetch_result to_result(const hosted_partition& p, const row& answer) const;
   void step(hosted_partition& p, following& f);
   void append(hosted_partition& p, following& f, mutable_bytes records);
-  void pause(hosted_partition& p, following& f, time_point until);
+  void resume_at(hosted_partition& p, following& f, time_point until);
   following* role_numbered(const partition_key& key, std::uint64_t number) const;
   task<> cut(partition_key key, std::uint64_t role, replica::follower_step step);
   log::truncation_job prepare_cut(hosted_partition& p, broker_id leader, const replica::follower_step& step);
@@ -72,9 +76,10 @@ class follower_steps {
   partition_progress& progress_;
   replication_throttle& throttle_;
   follower_needs needs_;
-  replica_fetcher fetcher_;
+  replica_fetchers fetchers_;
   log::append_scratch scratch_;
   std::uint64_t last_role_ = 0;
+  std::uint64_t last_fetch_id_ = 0;
   bool is_closed_ = false;
   task_scope tasks_{shard_.tasks};
 };

@@ -17,6 +17,7 @@
 
 #include "ack_queue.hpp"
 #include "context/partition_key.hpp"
+#include "follower_position.hpp"
 #include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/log/log_directory.hpp"
@@ -60,6 +61,8 @@ struct following {
   replica::follower_step out{};  // the last step that was begun
   timer_queue::handle pause{};
   bool waits_for_move = false;  // `held` has a callback for it
+  shard_id fetch_host{0};
+  std::optional<partition_fetch> fetch{};  // as last sent to `fetch_host`; its ID is 0 once a response has ended it
 };
 
 struct offline {};

@@ -12,6 +12,8 @@
 
 namespace jackdaw::broker {
 
+class replica_fetchers;
+
 // Values for the checkpoints of a data directory. A value that is missing here stays as it is there.
 struct checkpoint_row {
   std::size_t directory = 0;  // index into the storage's data directories
@@ -33,6 +35,8 @@ class partition_events {
   // Bytes came to partitions that a fetch, or a fetch session, of any shard watches. `slots` are the partitions' places
   // in the session; some may have other news than bytes.
   virtual void data_arrived(fetch_key watcher, std::int64_t bytes, std::vector<std::uint32_t> slots) = 0;
+  // Between the owners of followed partitions and the hosts of their fetchers.
+  virtual void post_to_fetchers(shard_id to, unique_function<void(replica_fetchers&)> message) = 0;
   // To shard 0, which keeps the checkpoints; rows of one partition keep their order, removals included.
   virtual void checkpoints_moved(std::vector<checkpoint_row> rows) = 0;
   virtual void checkpoints_forgotten(std::size_t directory, const log::topic_partition& name, const uuid& topic) = 0;

@@ -16,7 +16,7 @@ partition_store::partition_store(shard_context& shard, partition_events& events)
       configs_(shard),
       throttle_(shard, configs_),
       progress_(shard, events, table_),
-      steps_(shard, table_, files_, progress_, throttle_, needs_of_followers()),
+      steps_(shard, events, table_, files_, progress_, throttle_, needs_of_followers()),
       lost_(shard, events),
       roles_(shard, table_, configs_, progress_, steps_, lost_),
       unwritable_(shard, table_,

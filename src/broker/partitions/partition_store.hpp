@@ -76,6 +76,7 @@ class partition_store {
   const partition_activity& activity() const noexcept { return table_.activity(); }
   // Fetches of this shard's followers to the leader that they ask least; nothing if they ask none.
   std::optional<double> least_fetches_per_second(time_point now) { return steps_.least_requests_per_second(now); }
+  replica_fetchers& fetchers() noexcept { return steps_.fetchers(); }
   // So many bytes of a topic were sent to a client.
   void count_sent(const uuid& topic, std::uint64_t bytes);
   std::int32_t min_insync_replicas(const metadata::topic& topic) {

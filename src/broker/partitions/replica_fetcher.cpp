@@ -16,6 +16,8 @@ using protocol::error_code;
 constexpr std::int16_t fetch_version = 18;
 // Partitions in one request, whose size stays well below what a broker accepts.
 constexpr std::size_t named_max = 20'000;
+// How long the next request waits for the positions of other shards.
+constexpr duration owner_wait_max = std::chrono::milliseconds(5);
 
 // The epoch of this process's registration; nothing before the image has it. With the epoch of an earlier process a
 // leader would take this process's log for the earlier one's.
@@ -27,157 +29,226 @@ std::optional<broker_epoch> own_epoch(const shard_context& shard) {
 
 }  // namespace
 
-replica_fetcher::link::link(broker_id id) : leader(id), session(named_max) {}
+replica_fetcher::replica_fetcher(shard_context& shard, broker_id leader, deliver_function deliver)
+    : shard_(shard),
+      leader_(leader),
+      deliver_(std::move(deliver)),
+      session_(named_max),
+      throttled_(shard.pools().follower_replication, shard.pools().balancing) {}
 
-void replica_fetcher::fetch(broker_id leader, const partition_key& key, const fetch_position& at) {
-  auto& l = links_[leader];
-  if (!l) {
-    l = std::make_unique<link>(leader);
-    l->life = ++last_life_;
+replica_fetcher::~replica_fetcher() {
+  for (const auto timer : {backoff_, request_timeout_, owner_timeout_, quota_delay_}) shard_.timers.cancel(timer);
+}
+
+bool replica_fetcher::is_unused() const noexcept {
+  return session_.is_empty() && throttled_.is_empty() && borrowers_.empty() && *in_flight_ == 0 &&
+         backoff_ == timer_queue::handle{};
+}
+
+// ---- owners
+
+void replica_fetcher::update(shard_id owner, const partition_key& key, const std::optional<partition_fetch>& fetch) {
+  if (const auto found = borrowers_.find(owner); found != borrowers_.end()) resume(found->second);
+  throttled_.remove(key);
+  if (fetch && !fetch->quotas.any()) return session_.follow(key, fetch->at);
+  session_.leave(key);
+  if (fetch) throttled_.add(key, *fetch);
+}
+
+// An owner that is late with an earlier response is not awaited again.
+void replica_fetcher::lend(shard_id owner, std::size_t bytes) {
+  const auto [entry, is_new] = borrowers_.try_emplace(owner);
+  entry->second.bytes += bytes;
+  if (!is_new || owner_timeout_ != timer_queue::handle{}) return;
+  owner_timeout_ = shard_.timers.schedule(shard_.now.steady + owner_wait_max, [this] {
+    owner_timeout_ = {};
+    for (auto& [id, late] : borrowers_) late.is_awaited = false;
+  });
+}
+
+void replica_fetcher::released(shard_id owner, std::size_t response_bytes) {
+  const auto found = borrowers_.find(owner);
+  JD_ASSERT(found != borrowers_.end() && found->second.bytes >= response_bytes, owner.value(), response_bytes);
+  resume(found->second);
+  found->second.bytes -= response_bytes;
+  if (found->second.bytes == 0) borrowers_.erase(found);
+  if (std::none_of(borrowers_.begin(), borrowers_.end(), [](const auto& b) { return b.second.is_awaited; }))
+    shard_.timers.cancel(std::exchange(owner_timeout_, {}));
+}
+
+// A slow owner keeps whole responses in memory. Its partitions leave the session, and the others continue.
+void replica_fetcher::suspend_backlogged_owners() {
+  for (auto& entry : borrowers_) {
+    auto& owner = entry.second;
+    const bool is_backlogged = owner.bytes > response_bytes_max() || shard_.pools().replica_responses.available() == 0;
+    if (owner.suspended || !is_backlogged) continue;
+    owner.suspended = session_.leave_if(
+        [&](const partition_key& key) { return shard_.owner_of(key.topic_id, key.partition) == entry.first; });
   }
-  l->session.follow(key, at);
 }
 
-void replica_fetcher::leave(broker_id leader, const partition_key& key) {
-  if (const auto found = links_.find(leader); found != links_.end()) found->second->session.leave(key);
+void replica_fetcher::resume(borrower& owner) {
+  if (!owner.suspended) return;
+  for (const auto& [key, at] : *owner.suspended) session_.follow(key, at);
+  owner.suspended.reset();
 }
 
-void replica_fetcher::close() {
-  is_closed_ = true;
-  for (auto& [id, l] : links_) {
-    shard_.timers.cancel(l->pause);
-    shard_.timers.cancel(l->patience);
-  }
-  links_.clear();
+// ---- requests
+
+std::size_t replica_fetcher::response_bytes_max() const noexcept {
+  return static_cast<std::size_t>(shard_.config().replica_fetch_response_max_bytes);
 }
 
-std::optional<double> replica_fetcher::least_requests_per_second(time_point now) {
-  std::optional<double> least;
-  for (const auto& [id, l] : links_) {
-    const auto rate = l->requests.per_second(now);
-    least = std::min(least.value_or(rate), rate);
-  }
-  return least;
+// Half of the budget is divided among all possible fetchers, so that none ever waits for memory and an idle long poll
+// reserves nothing. The other half is node_pools::replica_responses.
+std::size_t replica_fetcher::guaranteed_bytes(std::uint32_t fetchers_per_leader) const noexcept {
+  const auto leaders = std::max<std::size_t>(shard_.image->brokers().size(), 2) - 1;
+  const auto share = shard_.pools().replica_responses.limit() / (leaders * fetchers_per_leader);
+  return std::min(share, response_bytes_max());
 }
 
-// ---- asking
-
-bool replica_fetcher::may_send(const link& l) const noexcept {
-  if (l.session.is_empty() || l.pause != timer_queue::handle{}) return false;
-  return l.unanswered == 0 || (l.unanswered == 1 && l.session.is_established() && l.session.has_news());
+bool replica_fetcher::can_send() const noexcept {
+  if (backoff_ != timer_queue::handle{} || owner_timeout_ != timer_queue::handle{}) return false;
+  // A request that superseded one with a quota reservation would get its records without the reservation.
+  return *in_flight_ == 0 || (*in_flight_ == 1 && session_.is_established() && !holds_quota_);
 }
 
-void replica_fetcher::end_of_batch() {
-  if (is_closed_) return;
-  for (auto at = links_.begin(); at != links_.end();) {
-    auto& l = *at->second;
-    if (may_send(l)) send(l);
-    at = l.session.is_empty() && l.unanswered == 0 && l.pause == timer_queue::handle{} ? links_.erase(at)
-                                                                                       : std::next(at);
-  }
+std::vector<shared_rate::reservation> replica_fetcher::admit_throttled(std::size_t response_bytes) {
+  if (throttled_.is_empty() || quota_delay_ != timer_queue::handle{}) return {};
+  auto admitted = throttled_.admit(session_, shard_.config().replica_fetch_max_bytes,
+                                   static_cast<std::int64_t>(response_bytes), shard_.now.steady);
+  if (admitted.reserved.empty()) start_delay(quota_delay_, admitted.retry_after);
+  return std::move(admitted.reserved);
 }
 
-void replica_fetcher::send(link& l) {
+void replica_fetcher::send_if_due(std::uint32_t fetchers_per_leader) {
+  if (!can_send() || (*in_flight_ != 0 && !session_.has_news() && throttled_.is_empty())) return;
   const auto epoch = own_epoch(shard_);
   if (!epoch) return;  // an image with the registration will come
-  const auto address = shard_.address_of_broker(l.leader);
-  if (!address) return failed(l);
   // The broker epoch in a request holds for the partitions that it names: with a new one, all have to be named again.
-  if (std::exchange(l.epoch, *epoch) != *epoch && l.session.is_established()) begin_anew(l);
+  if (std::exchange(epoch_, *epoch) != *epoch && session_.is_established()) reset_session();
+  const auto guaranteed = guaranteed_bytes(fetchers_per_leader);
+  auto quota = admit_throttled(guaranteed);
+  suspend_backlogged_owners();
+  if (!session_.is_empty() && (*in_flight_ == 0 || session_.has_news())) send(std::move(quota), guaranteed);
+}
+
+void replica_fetcher::send(std::vector<shared_rate::reservation> quota, std::size_t guaranteed) {
+  const auto address = shard_.address_of_broker(leader_);
+  if (!address) return failed();
+  auto response = std::make_shared<replica_response>();
+  response->pools = shard_.server().pools;
+  holds_quota_ = !quota.empty();
+  response->quota = std::move(quota);
+  if (guaranteed < response_bytes_max() && last_response_bytes_ > guaranteed / 2)
+    response->memory = shard_.pools().replica_responses.lease_up_to(response_bytes_max() - guaranteed);
   const auto& config = shard_.config();
   protocol::fetch_request request;
   request.replica_state.replica_id = shard_.node_id();
-  request.replica_state.replica_epoch = *epoch;
-  request.max_wait_ms = config.replica_fetch_wait_max_ms;
+  request.replica_state.replica_epoch = epoch_;
   request.min_bytes = config.replica_fetch_min_bytes;
-  request.max_bytes = config.replica_fetch_response_max_bytes;
-  const auto number = l.session.next(request, config.replica_fetch_max_bytes);
-  if (!l.session.is_established() && l.session.has_news()) request.max_wait_ms = 0;  // the next request names the rest
+  request.max_bytes = static_cast<std::int32_t>(guaranteed + response->memory.amount());
+  const auto number = session_.next(request, config.replica_fetch_max_bytes);
+  const bool opens_session = !session_.is_established() && (!is_session_denied_ || session_.has_news());
+  // No second request can end the wait of these, and more partitions may be ready.
+  request.max_wait_ms = holds_quota_ || opens_session ? 0 : config.replica_fetch_wait_max_ms;
   protocol::request_header header;
   header.api_version = fetch_version;
   auto frame = protocol::encode_request_frame(std::move(header), request);
   JD_ASSERT(frame, to_string(frame.error()));
-  ++l.unanswered;
-  l.requests.add(1, shard_.now.steady);
-  be_patient(l);
+  ++*in_flight_;
+  requests_.add(1, shard_.now.steady);
+  arm_request_timeout();
   shard_.env.call_peer(*address, peer_lane::replication, std::move(*frame),
-                       [this, leader = l.leader, life = l.life, number](result<std::shared_ptr<buffer>> answer) {
-                         answered(leader, life, number, answer);
+                       [this, current = std::weak_ptr(in_flight_), number,
+                        pending = std::move(response)](result<std::shared_ptr<buffer>> received) mutable {
+                         if (current.expired()) return;
+                         if (!received) return failed();
+                         pending->frame = std::move(*received);
+                         on_response(number, std::exchange(pending, nullptr));
                        });
 }
 
-// ---- answers
+// ---- responses
 
-void replica_fetcher::answered(broker_id leader, std::uint64_t life, follower_session::request_number number,
-                               const result<std::shared_ptr<buffer>>& answer) {
-  const auto found = links_.find(leader);
-  if (is_closed_ || found == links_.end() || found->second->life != life) return;
-  auto& l = *found->second;
-  JD_ASSERT(l.unanswered > 0, leader.value());
-  --l.unanswered;
-  shard_.timers.cancel(std::exchange(l.patience, {}));
-  if (l.unanswered > 0) be_patient(l);
-  if (!answer) return failed(l);
-  apply_response(l, number, **answer);
+void replica_fetcher::on_response(follower_session::request_number number,
+                                  const std::shared_ptr<replica_response>& response) {
+  shard_.timers.cancel(std::exchange(request_timeout_, {}));
+  if (--*in_flight_ > 0) arm_request_timeout();
+  auto decoded = protocol::decode_response<protocol::fetch_response>(response->frame->view(), fetch_version);
+  if (!decoded) {
+    shard_.log(log_level::error, fmt::format("Failed to decode a replica fetch response (leader={}): {}",
+                                             leader_.value(), to_string(decoded.error())));
+    return failed();
+  }
+  if (const auto code = decoded->body.error_code; code != error_code::none) {
+    const bool is_of_session = code == error_code::fetch_session_id_not_found ||
+                               code == error_code::invalid_fetch_session_epoch ||
+                               code == error_code::fetch_session_topic_id_error;
+    return is_of_session && session_.is_established() ? reset_session() : failed();
+  }
+  failures_ = 0;
+  last_response_bytes_ = response->frame->size();
+  response->memory = shard_.pools().replica_responses.force_lease(last_response_bytes_);
+  response->body = std::move(decoded->body);
+  distribute(number, response);
+  is_session_denied_ = response->body.session_id == 0;
+  session_.answered(response->body.session_id);
 }
 
-void replica_fetcher::apply_response(link& l, follower_session::request_number number, buffer& frame) {
-  const auto response = protocol::decode_response<protocol::fetch_response>(frame.view(), fetch_version);
-  if (!response) {
-    shard_.log(log_level::error, fmt::format("Failed to decode a replica fetch response (leader={}): {}",
-                                             l.leader.value(), to_string(response.error())));
-    return failed(l);
-  }
-  const auto& answer = response->body;
-  if (answer.error_code != error_code::none) {
-    const bool is_of_session = answer.error_code == error_code::fetch_session_id_not_found ||
-                               answer.error_code == error_code::invalid_fetch_session_epoch ||
-                               answer.error_code == error_code::fetch_session_topic_id_error;
-    if (!is_of_session || !l.session.is_established()) return failed(l);
-    return begin_anew(l);
-  }
-  l.failures = 0;
-  for (const auto& topic : answer.responses) {
+void replica_fetcher::distribute(follower_session::request_number number,
+                                 const std::shared_ptr<replica_response>& response) {
+  std::map<shard_id, std::vector<fetched_partition>> by_owner;
+  for (const auto& topic : response->body.responses) {
     for (const auto& p : topic.partitions) {
       const partition_key key{topic.topic_id, p.partition_index};
-      if (l.session.is_awaited(key, number)) take_(key, p);
+      const auto fetch_id = session_.awaited_fetch(key, number);
+      if (!fetch_id) continue;
+      const bool is_rejected = p.error_code != error_code::none || p.diverging_epoch.end_offset.value() >= 0;
+      const bool has_records = p.records && !p.records->bytes().empty();
+      // The leader would repeat a rejection, without waiting, until the owner reacts.
+      if (is_rejected) session_.leave(key);
+      if (has_records) session_.hold(key);
+      by_owner[shard_.owner_of(key.topic_id, key.partition)].push_back(
+          {key, *fetch_id, &p, is_rejected || has_records});
     }
   }
-  l.session.answered(answer.session_id);
+  for (auto& [owner, partitions] : by_owner) {
+    if (owner != shard_.id()) lend(owner, response->frame->size());
+    deliver_(owner, {leader_, response, std::move(partitions)});
+  }
 }
 
-// Answers that are still on their way don't count.
-void replica_fetcher::begin_anew(link& l) {
-  l.session.lost();
-  l.life = ++last_life_;
-  l.unanswered = 0;
-  shard_.timers.cancel(std::exchange(l.patience, {}));
+// ---- failures
+
+void replica_fetcher::reset_session() {
+  session_.lost();
+  in_flight_ = std::make_shared<std::size_t>(0);
+  shard_.timers.cancel(std::exchange(request_timeout_, {}));
 }
 
-// A leader that is silent, e.g. because its host has vanished, is asked again; by another connection, since this one
-// may be dead in one direction alone.
-void replica_fetcher::be_patient(link& l) {
-  if (l.patience != timer_queue::handle{}) return;
-  const auto longest = duration_of_ms(shard_.config().replica_socket_timeout_ms);
-  l.patience = shard_.timers.schedule(shard_.now.steady + longest, [this, leader = l.leader] {
-    const auto found = links_.find(leader);
-    if (found == links_.end()) return;
-    found->second->patience = {};
+// The retry uses a new connection, because this one may be dead in one direction only.
+void replica_fetcher::arm_request_timeout() {
+  if (request_timeout_ != timer_queue::handle{}) return;
+  const auto timeout_ms = shard_.config().replica_socket_timeout_ms;
+  request_timeout_ = shard_.timers.schedule(shard_.now.steady + duration_of_ms(timeout_ms), [this, timeout_ms] {
+    request_timeout_ = {};
     shard_.log(log_level::warning,
-               fmt::format("Replica fetch timed out; retrying (leader={} replica.socket.timeout.ms={})", leader.value(),
-                           shard_.config().replica_socket_timeout_ms));
-    failed(*found->second);
-    shard_.env.renew_connection(leader, peer_lane::replication);
+               fmt::format("Replica fetch timed out; retrying (leader={} replica.socket.timeout.ms={})",
+                           leader_.value(), timeout_ms));
+    failed();
+    shard_.env.renew_connection(leader_, peer_lane::replication);
   });
 }
 
-void replica_fetcher::failed(link& l) {
-  begin_anew(l);
-  const auto pause = pause_after_failures(duration_of_ms(shard_.config().replica_fetch_backoff_ms), ++l.failures);
-  shard_.timers.cancel(l.pause);
-  l.pause = shard_.timers.schedule(shard_.now.steady + pause, [this, leader = l.leader] {
-    if (const auto found = links_.find(leader); found != links_.end()) found->second->pause = {};
-  });
+void replica_fetcher::failed() {
+  reset_session();
+  start_delay(backoff_, pause_after_failures(duration_of_ms(shard_.config().replica_fetch_backoff_ms), ++failures_));
+}
+
+void replica_fetcher::start_delay(timer_queue::handle& timer, duration length) {
+  shard_.timers.cancel(timer);
+  timer = shard_.timers.schedule(shard_.now.steady + length, [&timer] { timer = {}; });
 }
 
 }  // namespace jackdaw::broker

@@ -1,12 +1,8 @@
-// The fetches of a shard's followers: one link to each broker that leads partitions that this shard follows, with one
-// session for all of them. A leader holds back its answer until there is something to tell; a second request, which
-// says what is new here meanwhile, ends that wait.
+// One connection and fetch session to a leader, shared by a group of owner shards (replica_fetcher_placement.hpp).
 //
-//   idle --something to ask--> waiting --answer--> (what it says is done) --> waiting for the next
-//     ^                           |  | news here: one more request
-//     '-- pause <--no answer------'
-//
-// follower_steps decides what a partition does with its answers.
+// The fetcher lends each response to the owners of its partitions, and waits briefly for their next positions so that
+// one request carries them all. The leader delays its response until it has data. A position that arrives later goes
+// into a second request, which ends that wait.
 #pragma once
 
 #include <cstddef>
@@ -14,64 +10,99 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <vector>
 
 #include "context/shard_context.hpp"
+#include "follower_quota_queue.hpp"
 #include "follower_session.hpp"
-#include "jackdaw/base/buffer.hpp"
-#include "jackdaw/base/timer_queue.hpp"
-#include "jackdaw/base/unique_function.hpp"
+#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/metrics/recent_sum.hpp"
 
 namespace jackdaw::broker {
 
-// One shard's thread only.
+// A response and the resources reserved for it. The last shard to finish with it releases them.
+struct replica_response {
+  std::shared_ptr<node_pools> pools;  // outlives the reservations
+  budget_lease memory;
+  std::vector<shared_rate::reservation> quota;
+  std::shared_ptr<buffer> frame;
+  protocol::fetch_response body;
+};
+
+struct fetched_partition {
+  partition_key key;
+  std::uint64_t fetch_id;
+  const protocol::fetch_response::partition_data* data;
+  // The entry has records, an error or a diverging epoch. The owner must fetch again or leave.
+  bool ends_fetch;
+};
+
+// One owner's part of a response.
+struct fetch_delivery {
+  broker_id leader;
+  std::shared_ptr<const replica_response> response;
+  std::vector<fetched_partition> partitions;
+};
+
+// Used only by the shard that hosts it.
 class replica_fetcher {
  public:
-  using row = protocol::fetch_response::partition_data;
-  // What a leader says of a partition that is being fetched. `row` lies in a buffer of the call's own, whose bytes may
-  // be changed; it is gone afterwards.
-  using take_row = unique_function<void(const partition_key&, const row&)>;
+  using deliver_function = unique_function<void(shard_id owner, fetch_delivery)>;
 
-  replica_fetcher(shard_context& shard, take_row take) : shard_(shard), take_(std::move(take)) {}
+  replica_fetcher(shard_context& shard, broker_id leader, deliver_function deliver);
+  replica_fetcher(const replica_fetcher&) = delete;
+  replica_fetcher& operator=(const replica_fetcher&) = delete;
+  ~replica_fetcher();
 
-  void fetch(broker_id leader, const partition_key& key, const fetch_position& at);
-  // Answers for the partition that are still on their way don't count.
-  void leave(broker_id leader, const partition_key& key);
-  // Sends the fetches that are due.
-  void end_of_batch();
-  void close();
-  // Requests to the leader that is asked least, over the last minute; nothing if no leader is asked.
-  std::optional<double> least_requests_per_second(time_point now);
+  // Without `fetch`, removes the partition.
+  void update(shard_id owner, const partition_key& key, const std::optional<partition_fetch>& fetch);
+  // Another shard has finished with a response of this size.
+  void released(shard_id owner, std::size_t response_bytes);
+  void send_if_due(std::uint32_t fetchers_per_leader);
+  bool is_unused() const noexcept;
+  double requests_per_second(time_point now) { return requests_.per_second(now); }
 
  private:
-  struct link {
-    explicit link(broker_id id);
-
-    broker_id leader;
-    follower_session session;
-    std::size_t unanswered = 0;
-    std::uint64_t life = 0;  // answers of an earlier one come too late
-    std::uint32_t failures = 0;
-    timer_queue::handle pause{};
-    timer_queue::handle patience{};  // until an answer is overdue
-    metrics::recent_sum requests;
-    broker_epoch epoch{};  // of this broker's registration when the session began
+  // Another shard that still holds responses.
+  struct borrower {
+    std::size_t bytes = 0;
+    bool is_awaited = true;
+    std::optional<follower_session::positions> suspended;
   };
 
-  bool may_send(const link& l) const noexcept;
-  void send(link& l);
-  void answered(broker_id leader, std::uint64_t life, follower_session::request_number number,
-                const result<std::shared_ptr<buffer>>& answer);
-  void apply_response(link& l, follower_session::request_number number, buffer& frame);
-  void begin_anew(link& l);
-  void failed(link& l);
-  void be_patient(link& l);
+  bool can_send() const noexcept;
+  std::vector<shared_rate::reservation> admit_throttled(std::size_t response_bytes);
+  void suspend_backlogged_owners();
+  void resume(borrower& owner);
+  std::size_t response_bytes_max() const noexcept;
+  std::size_t guaranteed_bytes(std::uint32_t fetchers_per_leader) const noexcept;
+  void send(std::vector<shared_rate::reservation> quota, std::size_t guaranteed);
+  void on_response(follower_session::request_number number, const std::shared_ptr<replica_response>& response);
+  void distribute(follower_session::request_number number, const std::shared_ptr<replica_response>& response);
+  void lend(shard_id owner, std::size_t bytes);
+  void reset_session();
+  void failed();
+  void arm_request_timeout();
+  void start_delay(timer_queue::handle& timer, duration length);
 
   shard_context& shard_;
-  take_row take_;
-  std::map<broker_id, std::unique_ptr<link>> links_;
-  std::uint64_t last_life_ = 0;
-  bool is_closed_ = false;
+  broker_id leader_;
+  deliver_function deliver_;
+  follower_session session_;
+  follower_quota_queue throttled_;
+  std::map<shard_id, borrower> borrowers_;
+  // Requests in flight. Replaced with the session, which invalidates their callbacks.
+  std::shared_ptr<std::size_t> in_flight_ = std::make_shared<std::size_t>(0);
+  bool holds_quota_ = false;        // the latest request does
+  bool is_session_denied_ = false;  // the leader has no slot for it
+  std::size_t last_response_bytes_ = 0;
+  std::uint32_t failures_ = 0;
+  broker_epoch epoch_{};  // of this broker's registration when the session began
+  timer_queue::handle backoff_{};
+  timer_queue::handle request_timeout_{};
+  timer_queue::handle owner_timeout_{};
+  timer_queue::handle quota_delay_{};
+  metrics::recent_sum requests_;
 };
 
 }  // namespace jackdaw::broker
