@@ -27,7 +27,8 @@ bool shared_budget::acquire_if_fits(std::size_t amount, std::size_t headroom) no
 bool shared_budget::acquire_in_turn(std::size_t amount, std::size_t headroom) {
   if (!has_waiters()) return acquire_if_fits(amount, headroom);
   const auto waiting = waiting_.lock();
-  return (waiting->empty() || headroom < waiting->begin()->first) && acquire_if_fits(amount, headroom);
+  const auto& queued = waiting->by_headroom;
+  return (queued.empty() || headroom < queued.begin()->first) && acquire_if_fits(amount, headroom);
 }
 
 bool shared_budget::try_acquire(std::size_t amount, std::size_t headroom) {
@@ -46,16 +47,26 @@ void shared_budget::release(std::size_t amount) {
 }
 
 void shared_budget::grant(queues& waiting) {
-  while (!waiting.empty()) {
-    auto& queue = waiting.begin()->second;
+  auto& queued = waiting.by_headroom;
+  while (!queued.empty()) {
+    auto& queue = queued.begin()->second;
     auto& first = *queue.front();
     if (!acquire_if_fits(first.amount_, first.headroom_)) return;
-    queue.pop_front();
-    if (queue.empty()) waiting.erase(waiting.begin());
+    waiting.granted.splice(waiting.granted.end(), queue, queue.begin());
+    if (queue.empty()) queued.erase(queued.begin());
     --waiter_count_;
-    first.is_granted_ = true;
+    first.stage_ = budget_waiter::stage::granted;
     first.wake_();
   }
+}
+
+void shared_budget::revoke_grants() {
+  const auto waiting = waiting_.lock();
+  for (auto* waiter : std::exchange(waiting->granted, {})) {
+    used_ -= waiter->amount_;
+    waiter->stage_ = budget_waiter::stage::idle;
+  }
+  grant(*waiting);
 }
 
 budget_lease shared_budget::try_lease(std::size_t amount, std::size_t headroom) {
@@ -95,16 +106,19 @@ void budget_lease::resize(std::size_t amount) {
 budget_lease budget_waiter::acquire(std::size_t amount, std::size_t headroom) {
   if (!is_waiting_ && pool_.try_acquire(amount, headroom)) return {pool_, amount};
   const auto waiting = pool_.waiting_.lock();
-  if (std::exchange(is_granted_, false)) {
+  if (stage_ == stage::granted) {
+    waiting->granted.erase(place_);
+    stage_ = stage::idle;
     is_waiting_ = false;
     return {pool_, amount_};
   }
-  if (is_waiting_) return {};
+  if (stage_ == stage::queued) return {};
   amount_ = amount;
   headroom_ = headroom;
-  auto& queue = (*waiting)[headroom];
+  auto& queue = waiting->by_headroom[headroom];
   place_ = queue.insert(queue.end(), this);
   is_waiting_ = true;
+  stage_ = stage::queued;
   ++pool_.waiter_count_;
   pool_.grant(*waiting);  // another thread may have released since try_acquire
   return {};
@@ -113,12 +127,14 @@ budget_lease budget_waiter::acquire(std::size_t amount, std::size_t headroom) {
 void budget_waiter::cancel() noexcept {
   if (!std::exchange(is_waiting_, false)) return;
   const auto waiting = pool_.waiting_.lock();
-  if (std::exchange(is_granted_, false)) {
+  const auto before = std::exchange(stage_, stage::idle);
+  if (before == stage::granted) {
+    waiting->granted.erase(place_);
     pool_.used_ -= amount_;
-  } else {
-    const auto queue = waiting->find(headroom_);
+  } else if (before == stage::queued) {
+    const auto queue = waiting->by_headroom.find(headroom_);
     queue->second.erase(place_);
-    if (queue->second.empty()) waiting->erase(queue);
+    if (queue->second.empty()) waiting->by_headroom.erase(queue);
     --pool_.waiter_count_;
   }
   pool_.grant(*waiting);

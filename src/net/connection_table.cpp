@@ -49,7 +49,7 @@ connection_table::~connection_table() {
 
 void connection_table::tell(line kind, const std::string& sentence, std::size_t what) {
   std::uint64_t left_out = 0;
-  if (!limiter_.allow(static_cast<std::size_t>(kind), now_.steady, left_out, what)) return;
+  if (!options_.log_limits->lines.lock()->allow(static_cast<std::size_t>(kind), now_.steady, left_out, what)) return;
   const auto level = kind == line::idle ? spdlog::level::info : spdlog::level::warn;
   if (left_out == 0) {
     log_of(log_component::network).write(level, "{}", sentence);

@@ -82,6 +82,7 @@ class connection_table {
   void node_identified(const connection& c);
 
  private:
+  friend struct connection_log_limiter;
   enum class line : std::uint8_t { protocol_error, failed, idle, stalled, gave_way, count };
 
   void close(connection& c, const std::string& why, bool is_protocol_error = false);
@@ -132,7 +133,11 @@ class connection_table {
   idle_list idle_;
   bool idle_timer_armed_ = false;
   bool pressure_timer_armed_ = false;
-  log_limiter<static_cast<std::size_t>(line::count)> limiter_;
+};
+
+// One per node.
+struct connection_log_limiter {
+  guarded<log_limiter<static_cast<std::size_t>(connection_table::line::count)>> lines;
 };
 
 }  // namespace jackdaw::net

@@ -53,6 +53,7 @@ server::server(server_options options, disk::worker_pools& workers, clock_functi
   options_.connections.pools =
       std::make_shared<memory_pools>(options_.connections.pool_bytes, [this](shard_id id) { run_at(id, [] {}); });
   options_.connections.claims = std::make_shared<claim_limiter>();
+  options_.connections.log_limits = std::make_shared<connection_log_limiter>();
   options_.peers.refusals = std::make_shared<logged_refusals>();
   options_.peers.addresses = std::make_shared<last_addresses>();
   for (std::uint32_t i = 0; i < options_.shards; ++i) {

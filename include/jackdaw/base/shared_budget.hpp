@@ -42,10 +42,16 @@ class shared_budget {
   [[nodiscard]] budget_lease lease_up_to(std::size_t amount);
   [[nodiscard]] budget_lease force_lease(std::size_t amount) noexcept;
 
+  // Takes back uncollected grants, which a stalled thread would keep. Their waiters queue again on their next call.
+  void revoke_grants();
+
  private:
   friend class budget_waiter;
   friend class budget_cache;
-  using queues = std::map<std::size_t, std::list<budget_waiter*>>;  // by headroom; none is empty
+  struct queues {
+    std::map<std::size_t, std::list<budget_waiter*>> by_headroom;  // none is empty
+    std::list<budget_waiter*> granted;
+  };
 
   bool acquire_in_turn(std::size_t amount, std::size_t headroom);
   bool acquire_if_fits(std::size_t amount, std::size_t headroom) noexcept;
@@ -101,13 +107,14 @@ class budget_waiter {
 
  private:
   friend class shared_budget;
+  enum class stage : std::uint8_t { idle, queued, granted };
 
   shared_budget& pool_;
   unique_function<void()> wake_;
   std::size_t amount_ = 0;
   std::size_t headroom_ = 0;
   bool is_waiting_ = false;
-  bool is_granted_ = false;  // under the pool's lock
+  stage stage_ = stage::idle;  // under the pool's lock
   std::list<budget_waiter*>::iterator place_;
 };
 

@@ -16,6 +16,7 @@
 namespace jackdaw::net {
 
 class claim_limiter;
+struct connection_log_limiter;
 class last_addresses;
 class logged_refusals;
 class tls_context;
@@ -61,9 +62,10 @@ struct connection_options {
   std::size_t connection_bytes = 32 * 1024 * 1024;
   std::size_t unsent_reply_bytes = 8 * 1024 * 1024;  // of connection_bytes, what may wait for a slow reader
   std::size_t requests_in_flight = 1024;
-  std::size_t pool_bytes = 1024 * 1024 * 1024;  // for the whole node (memory_pool.hpp)
-  std::shared_ptr<memory_pools> pools;          // set by the server
-  std::shared_ptr<claim_limiter> claims;        // the same
+  std::size_t pool_bytes = 1024 * 1024 * 1024;         // for the whole node (memory_pool.hpp)
+  std::shared_ptr<memory_pools> pools;                 // set by the server
+  std::shared_ptr<claim_limiter> claims;               // the same
+  std::shared_ptr<connection_log_limiter> log_limits;  // the same
   // While a pool is exhausted, whoever doesn't move for this long (a request begun, an answer not taken) is
   // closed, so that a few stalled peers can't hold the memory that others wait for.
   duration stall_under_pressure = std::chrono::seconds(10);

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "connection.hpp"
+#include "context/node_pools.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/broker/node_pools.hpp"
 
 namespace jackdaw::broker {
 namespace {

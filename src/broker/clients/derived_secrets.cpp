@@ -3,8 +3,8 @@
 #include <memory>
 #include <utility>
 
+#include "context/node_pools.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/security/token.hpp"
 
 namespace jackdaw::broker {

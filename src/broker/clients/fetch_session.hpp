@@ -16,12 +16,12 @@
 #include <vector>
 
 #include "context/fetch_target.hpp"
+#include "context/session_pools.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/memory_use.hpp"
 #include "jackdaw/base/random.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/base/unique_function.hpp"
-#include "jackdaw/broker/session_pools.hpp"
 
 namespace jackdaw::broker {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "jackdaw/broker/node_pools.hpp"
+#include "context/node_pools.hpp"
 #include "shard_state.hpp"
 
 namespace jackdaw::broker {

@@ -1,10 +1,10 @@
 // The end of a fetch: cuts what was read to the allowed size, charges the client's quota and answers.
 #include <algorithm>
 
+#include "context/node_pools.hpp"
 #include "fetch_operation.hpp"
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/broker/node_pools.hpp"
 #include "leader_hints.hpp"
 
 namespace jackdaw::broker {

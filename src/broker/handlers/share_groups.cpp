@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "context/node_pools.hpp"
 #include "entry/own_requests.hpp"
 #include "entry/shard_calls.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/protocol/messages/read_share_group_state.hpp"
 #include "jackdaw/protocol/messages/write_share_group_state.hpp"

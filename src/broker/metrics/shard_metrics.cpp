@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "jackdaw/broker/node_pools.hpp"
+#include "context/node_pools.hpp"
 #include "jackdaw/protocol/apis.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "quorum/active_coordinator.hpp"

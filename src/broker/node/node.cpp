@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "context/node_pools.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/random.hpp"
-#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/broker/storage.hpp"
 #include "metadata_feed.hpp"
 #include "metrics/node_metrics.hpp"

@@ -1,4 +1,4 @@
-#include "jackdaw/broker/node_pools.hpp"
+#include "context/node_pools.hpp"
 
 #include <algorithm>
 
@@ -50,6 +50,11 @@ void node_pools::set_limits(const dynamic_config& settings, time_point now) {
   cleaning.set_limit(cleaner_rate < 1e18 ? static_cast<std::int64_t>(cleaner_rate) : shared_rate::no_limit, now);
   const auto threads = static_cast<std::size_t>(std::max(settings.num_recovery_threads_per_data_dir, 1));
   log_openings.set_limit(threads * syncs.size() * opening_units + 1);
+}
+
+void node_pools::revoke_grants() {
+  for (auto& disk : syncs) disk.revoke_grants();
+  for (auto* pool : {&moves, &log_creations, &log_openings}) pool->revoke_grants();
 }
 
 unique_function<void()> node_pools::waker(shard_id shard, unique_function<void()> resume) const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <functional>
+#include "context/node_pools.hpp"
 #include "directory_watch.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/request.hpp"
@@ -14,7 +15,6 @@
 #include "handlers/share_fetch.hpp"
 #include "handlers/transaction_markers.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/broker/node_pools.hpp"
 #include "metadata_publisher.hpp"
 #include "partitions/topic_settings.hpp"
 #include "quorum/active_coordinator.hpp"

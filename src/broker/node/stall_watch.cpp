@@ -6,6 +6,7 @@
 #include <chrono>
 #include <map>
 
+#include "context/node_pools.hpp"
 #include "entry/own_epoch.hpp"
 #include "entry/own_requests.hpp"
 #include "entry/shard_calls.hpp"
@@ -76,6 +77,7 @@ task<> watch_for_stalls(shard_state& control_shard, duration interval) {
     }
     if (std::exchange(announced, stalled) != stalled)
       post_to_each_shard(control_shard, [stalled](shard_state& s) { s.partitions.fetchers().set_stalled(stalled); });
+    if (!next_logged.empty()) control_shard.pools().revoke_grants();
     if (!timed_out.empty()) co_await report_stalled_replicas(control_shard, std::move(timed_out));
   }
 }

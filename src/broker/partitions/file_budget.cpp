@@ -1,7 +1,7 @@
 #include "file_budget.hpp"
 
 #include <algorithm>
-#include "jackdaw/broker/node_pools.hpp"
+#include "context/node_pools.hpp"
 
 namespace jackdaw::broker {
 

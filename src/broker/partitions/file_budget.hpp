@@ -7,7 +7,6 @@
 
 #include "context/partition_key.hpp"
 #include "context/shard_context.hpp"
-#include "jackdaw/base/shared_budget.hpp"
 #include "partition_table.hpp"
 
 namespace jackdaw::broker {

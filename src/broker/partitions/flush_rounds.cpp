@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "context/node_pools.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/time.hpp"
-#include "jackdaw/broker/node_pools.hpp"
 
 namespace jackdaw::broker {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "jackdaw/broker/node_pools.hpp"
+#include "context/node_pools.hpp"
 #include "log_mover.hpp"
 
 namespace jackdaw::broker {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "context/node_pools.hpp"
 #include "discarding.hpp"
-#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/log/handover.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "log_housekeeping.hpp"

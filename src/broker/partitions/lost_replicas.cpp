@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "jackdaw/broker/node_pools.hpp"
+#include "context/node_pools.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <iterator>
 
+#include "context/node_pools.hpp"
 #include "discarding.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/log/jobs.hpp"
 
 namespace jackdaw::broker {

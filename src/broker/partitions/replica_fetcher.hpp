@@ -12,10 +12,10 @@
 #include <optional>
 #include <vector>
 
+#include "context/node_pools.hpp"
 #include "context/shard_context.hpp"
 #include "follower_quota_queue.hpp"
 #include "follower_session.hpp"
-#include "jackdaw/broker/node_pools.hpp"
 #include "jackdaw/metrics/recent_sum.hpp"
 
 namespace jackdaw::broker {

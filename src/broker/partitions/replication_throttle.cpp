@@ -1,6 +1,6 @@
 #include "replication_throttle.hpp"
 
-#include "jackdaw/broker/node_pools.hpp"
+#include "context/node_pools.hpp"
 
 namespace jackdaw::broker {
 

@@ -6,8 +6,8 @@
 #include <chrono>
 #include <utility>
 
+#include "context/node_pools.hpp"
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/broker/node_pools.hpp"
 #include "schema_cache.hpp"
 
 namespace jackdaw::broker {

@@ -11,7 +11,7 @@
 #include "jackdaw/base/say_once.hpp"
 #include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/shared_rate.hpp"
-#include "jackdaw/broker/session_pools.hpp"
+#include "session_pools.hpp"
 
 namespace jackdaw::security {
 class checked_passwords;
@@ -31,6 +31,8 @@ struct node_pools {
 
   // Only shard 0 calls this, so a shard with older metadata can't restore an old limit.
   void set_limits(const dynamic_config& settings, time_point now);
+  // While a shard is stalled: frees the slots for disk jobs that it was granted.
+  void revoke_grants();
 
   // A `wake` function for a budget_waiter. It runs `resume` on the shard's thread, unless the waiter is gone by then.
   unique_function<void()> waker(shard_id shard, unique_function<void()> resume) const;
