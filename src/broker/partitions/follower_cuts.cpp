@@ -9,7 +9,7 @@
 
 namespace jackdaw::broker {
 
-using kind = replica::follower_step::kind;
+using step_kind = replica::follower_step::kind;
 
 namespace {
 
@@ -24,7 +24,7 @@ std::string quarantine_directory(const hosted_partition& p, const replica::follo
   const auto end = p.log->log_end_offset();
   if (p.damaged_at || end == p.log->log_start_offset()) return {};
   // A restart discards the whole log, and the leader can no longer tell which of the records it ever had.
-  const auto at = step.what == kind::restart ? end - 1 : std::max(step.at, p.log->log_start_offset());
+  const auto at = step.what == step_kind::restart ? end - 1 : std::max(step.at, p.log->log_start_offset());
   const auto written_in = p.log->epochs().epoch_at(at).value_or(leader_epoch{});
   if (recovery_generation(written_in) >= recovery_generation(p.epoch)) return {};
   return log::parent_directory(p.log->directory()) + '/' +
@@ -62,18 +62,18 @@ task<> follower_steps::cut(partition_key key, std::uint64_t role, replica::follo
 log::truncation_job follower_steps::prepare_cut(hosted_partition& p, broker_id leader,
                                                 const replica::follower_step& step) {
   const auto to = std::max(step.at, p.log->log_start_offset());
-  const auto* reason = p.damaged_at                 ? "corrupt batch"
-                       : step.what == kind::restart ? "restarting at the leader's log start offset"
-                                                    : "diverged from the leader";
+  const auto* reason = p.damaged_at                      ? "corrupt batch"
+                       : step.what == step_kind::restart ? "restarting at the leader's log start offset"
+                                                         : "diverged from the leader";
   shard_.report_event(events::event(events::event_type::log_truncated)
                           .with("topic", p.name.topic)
                           .with("partition", p.name.partition.value())
                           .with("old_end_offset", p.log->log_end_offset().value())
-                          .with("new_end_offset", (step.what == kind::restart ? step.at : to).value())
+                          .with("new_end_offset", (step.what == step_kind::restart ? step.at : to).value())
                           .with("leader", leader.value())
                           .with("reason", reason));
   files_.use(p);
-  return step.what == kind::restart ? p.log->prepare_restart(step.at) : p.log->prepare_truncation(to);
+  return step.what == step_kind::restart ? p.log->prepare_restart(step.at) : p.log->prepare_truncation(to);
 }
 
 // The role that wanted the cut may be over.

@@ -10,8 +10,8 @@
 namespace jackdaw::broker {
 
 using protocol::error_code;
-using answered = replica::fetch_result::outcome;
-using kind = replica::follower_step::kind;
+using fetch_outcome = replica::fetch_result::outcome;
+using step_kind = replica::follower_step::kind;
 
 follower_steps::follower_steps(shard_context& shard, partition_events& events, partition_table& table,
                                file_budget& files, partition_progress& progress, replication_throttle& throttle,
@@ -135,17 +135,17 @@ void follower_steps::step(hosted_partition& p, following& f) {
   f.core.log_start_moved(p.log->log_start_offset());
   // While the core waits for a fetch, the fetcher is told of it again: it may have had to leave the partition.
   const auto next = f.core.next(shard_.now.steady);
-  if (next.what != kind::wait) f.out = next;
+  if (next.what != step_kind::wait) f.out = next;
   switch (next.what) {
-    case kind::wait:
-      if (f.out.what != kind::fetch) return;
+    case step_kind::wait:
+      if (f.out.what != step_kind::fetch) return;
       [[fallthrough]];
-    case kind::fetch: return fetch(p, f);
-    case kind::cut:
-    case kind::restart: stop_fetching(p, f); return tasks_.spawn(cut(p.key(), f.number, next));
-    case kind::pause: stop_fetching(p, f); return resume_at(p, f, next.until);
-    case kind::new_role: return stop_fetching(p, f);
-    case kind::append: JD_ASSERT(false, p.name.topic, p.name.partition.value());
+    case step_kind::fetch: return fetch(p, f);
+    case step_kind::cut:
+    case step_kind::restart: stop_fetching(p, f); return tasks_.spawn(cut(p.key(), f.number, next));
+    case step_kind::pause: stop_fetching(p, f); return resume_at(p, f, next.until);
+    case step_kind::new_role: return stop_fetching(p, f);
+    case step_kind::append: JD_ASSERT(false, p.name.topic, p.name.partition.value());
   }
 }
 
@@ -190,15 +190,15 @@ replica::fetch_result follower_steps::to_result(const hosted_partition& p, const
   r.log_start = answer.log_start_offset;
   switch (answer.error_code) {
     case error_code::none: break;
-    case error_code::fenced_leader_epoch: r.what = answered::other_epoch; return r;
+    case error_code::fenced_leader_epoch: r.what = fetch_outcome::other_epoch; return r;
     case error_code::offset_out_of_range:
-      r.what = answered::out_of_range;
+      r.what = fetch_outcome::out_of_range;
       r.log_end = answer.last_stable_offset;  // where partition_reads has it for replicas
       return r;
-    default: r.what = answered::failed; return r;  // e.g. the leader hasn't heard yet that it leads
+    default: r.what = fetch_outcome::failed; return r;  // e.g. the leader hasn't heard yet that it leads
   }
   if (answer.diverging_epoch.end_offset.value() >= 0) {
-    r.what = answered::diverged;
+    r.what = fetch_outcome::diverged;
     r.diverged_at = answer.diverging_epoch.end_offset;
     const auto here = p.log->end_offset_for(answer.diverging_epoch.epoch);
     if (here.end_offset.value() >= 0) r.diverged_at = std::min(r.diverged_at, here.end_offset);
@@ -209,7 +209,7 @@ replica::fetch_result follower_steps::to_result(const hosted_partition& p, const
   if (const auto end = end_of(records, p.epoch)) {
     r.records_end = *end;
   } else {
-    r.what = answered::failed;
+    r.what = fetch_outcome::failed;
   }
   return r;
 }
@@ -224,7 +224,7 @@ void follower_steps::on_fetched(const fetched_partition& fetched) {
   if (must_wait(*p, *f)) return stop_fetching(*p, *f);
   f->core.log_start_moved(p->log->log_start_offset());
   const auto result = to_result(*p, answer);
-  if (result.what == answered::failed && answer.error_code == error_code::none) {
+  if (result.what == fetch_outcome::failed && answer.error_code == error_code::none) {
     shard_.log(log_level::error,
                fmt::format("Invalid replica fetch response: the records do not continue the log (leader={} "
                            "partition={} log_end_offset={})",
