@@ -68,7 +68,7 @@ class Machines(unittest.TestCase):
         write_files(broker.folder, {'cgroup': groups.encode(), 'mountinfo': mounts.format(broker.folder).encode(), **files})
         output = broker.start().said(STARTED)
         self.assertIn('has 1 shard,', output)
-        self.assertIn(f'to fit a limit of 256 MiB: jackdaw.memory.shard.bytes={64 * MIB}', output)
+        self.assertIn(f'to fit a limit of 256 MiB: jackdaw.memory.requests.bytes={64 * MIB}', output)
         self.assertIn(f'jackdaw.memory.connection.bytes={16 * MIB}', output)
         self.assertNotIn('sessions.bytes', output, 'a budget that is set stays')
         self.assertNotIn('groups.bytes', output, 'stored groups may need more')

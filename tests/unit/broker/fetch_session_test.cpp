@@ -139,7 +139,7 @@ TEST_F(fetch_session, a_session_by_id_follows_the_id_and_names_an_unknown_one) {
 }
 
 TEST_F(fetch_session, a_full_cache_serves_without_a_session_until_an_old_one_is_idle) {
-  test_broker b(1, {"max.incremental.fetch.session.cache.slots=0"});  // leaves one slot
+  test_broker b(1, {"max.incremental.fetch.session.cache.slots=1"});
   ASSERT_EQ(create_topic(b, "t"), error_code::none);
   const auto first = fetch(b, in_session(0, 0, {{"t", 0}}));
   ASSERT_NE(first.session_id, 0);
@@ -152,16 +152,27 @@ TEST_F(fetch_session, a_full_cache_serves_without_a_session_until_an_old_one_is_
   EXPECT_EQ(fetch(b, in_session(first.session_id, 1)).error_code, error_code::fetch_session_id_not_found);
 }
 
-TEST_F(fetch_session, a_replica_takes_a_clients_place) {
-  test_broker b(1, {"max.incremental.fetch.session.cache.slots=0"});  // leaves one slot
+TEST_F(fetch_session, a_follower_gets_a_session_without_evicting_a_consumer) {
+  test_broker b(1, {"max.incremental.fetch.session.cache.slots=1"});
   ASSERT_EQ(create_topic(b, "t"), error_code::none);
   const auto first = fetch(b, in_session(0, 0, {{"t", 0}}));
   ASSERT_NE(first.session_id, 0);
   auto of_replica = in_session(0, 0, {{"t", 0}});
   of_replica.replica_id = broker_id{2};
   EXPECT_NE(fetch(b, of_replica).session_id, 0);
-  EXPECT_EQ(fetch(b, in_session(first.session_id, 1)).error_code, error_code::fetch_session_id_not_found);
-  EXPECT_EQ(fetch(b, in_session(0, 0, {{"t", 0}})).session_id, 0) << "not the other way round";
+  EXPECT_EQ(fetch(b, in_session(first.session_id, 1)).error_code, error_code::none);
+}
+
+TEST_F(fetch_session, an_idle_session_on_another_shard_is_evicted) {
+  test_broker b(2, {"max.incremental.fetch.session.cache.slots=1"});
+  ASSERT_EQ(create_topic(b, "t"), error_code::none);
+  b.use_connection(b.connect(0));
+  ASSERT_NE(fetch(b, in_session(0, 0, {{"t", 0}})).session_id, 0);
+  b.use_connection(b.connect(1));
+  b.advance(120'000);
+  EXPECT_EQ(rows_of(fetch(b, in_session(0, 0, {{"t", 0}}))), rows{"t 0"});
+  EXPECT_NE(fetch(b, in_session(0, 0, {{"t", 0}})).session_id, 0);
+  EXPECT_EQ(b.state(0).sessions.evicted(), 1U);
 }
 
 TEST_F(fetch_session, a_fetch_looks_only_at_what_changed) {

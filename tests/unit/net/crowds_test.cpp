@@ -63,7 +63,7 @@ TEST(crowds, a_client_that_has_logged_in_holds_no_memory_of_strangers) {
   });
   server_options options;
   options.listeners = {{"SASL", "127.0.0.1", 0, listener_use::clients, nullptr, true}};
-  options.connections.shard_bytes = 16'000'000;  // strangers get a sixteenth
+  options.connections.pool_bytes = 16'000'000;  // strangers get a sixteenth
   running_server server({&handler}, options);
   const auto logs_in = [](client& c) { return c.send(framed("login")) && c.receive_frame() == "login"; };
   client known(server.port());

@@ -112,7 +112,7 @@ TEST(limits, a_reader_that_does_not_read_is_not_read_from) {
 TEST(limits, half_requests_that_together_spend_the_budget_are_all_finished) {
   fake_handler handler([](const std::string& body) { return std::optional(reply_of(std::to_string(body.size()))); });
   server_options options;
-  options.connections.shard_bytes = 1'000'000;
+  options.connections.pool_bytes = 1'000'000;
   running_server server({&handler}, options);
   std::vector<client> clients;
   const std::string request = framed(std::string(700'000, 'x'));
@@ -128,7 +128,7 @@ TEST(limits, half_requests_that_together_spend_the_budget_are_all_finished) {
 TEST(limits, who_stalls_while_the_budget_is_spent_is_closed_for_those_who_wait) {
   fake_handler handler([](const std::string& body) { return std::optional(reply_of(std::to_string(body.size()))); });
   server_options options;
-  options.connections.shard_bytes = 1'000'000;
+  options.connections.pool_bytes = 1'000'000;
   options.connections.stall_under_pressure = std::chrono::seconds(10);
   running_server server({&handler}, options, manual_now);
   // Two that begin large requests and stop, enough to spend the budget.
@@ -154,7 +154,7 @@ TEST(limits, who_stalls_while_the_budget_is_spent_is_closed_for_those_who_wait) 
 TEST(limits, small_requests_go_on_while_announced_large_ones_hold_their_share) {
   fake_handler handler([](const std::string& body) { return std::optional(reply_of(std::to_string(body.size()))); });
   server_options options;
-  options.connections.shard_bytes = 32'000'000;
+  options.connections.pool_bytes = 32'000'000;
   running_server server({&handler}, options, manual_now);
   client before(server.port());
   std::vector<client> announcers;

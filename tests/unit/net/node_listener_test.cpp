@@ -24,7 +24,7 @@ TEST(node_listener, other_nodes_are_let_in_whatever_clients_have_used_up) {
   options.admission.max_connections_per_ip = 1;
   options.admission.ip_new_per_second = 0.2;
   options.admission.ip_new_per_second_overrides = {{"127.0.0.1", 0.2}};
-  options.connections.shard_bytes = 100'000;
+  options.connections.pool_bytes = 100'000;
   running_server server({&handler}, options);
   client greedy(server.port(0));
   ASSERT_TRUE(greedy.send(framed("keep" + std::string(200'000, 'x'))));
@@ -64,7 +64,7 @@ TEST(node_listener, neither_clients_nor_brokers_wait_for_memory_that_strangers_h
   options.listeners = {
       {"OPEN", "127.0.0.1", 0}, {"BROKERS", "127.0.0.1", 0, listener_use::brokers}, {"SASL", "127.0.0.1", 0}};
   options.listeners[2].has_login = true;
-  options.connections.shard_bytes = 100'000;
+  options.connections.pool_bytes = 100'000;
   running_server server({&handler}, options);
   const std::string greedy = framed("keep" + std::string(200'000, 'x'));
   client stranger(server.port(2));
@@ -85,7 +85,7 @@ TEST(node_listener, a_controller_that_logged_in_waits_for_no_stranger_at_its_lis
   options.listeners = {{"SASL", "127.0.0.1", 0, listener_use::controllers},
                        {"KNOWN", "127.0.0.1", 0, listener_use::controllers}};
   options.listeners[0].has_login = true;
-  options.connections.shard_bytes = 100'000;
+  options.connections.pool_bytes = 100'000;
   running_server server({&handler}, options);
   client stranger(server.port(0));
   ASSERT_TRUE(stranger.send(framed("keep" + std::string(200'000, 'x'))));

@@ -44,7 +44,7 @@ TEST(server, bytes_are_counted_of_closed_connections_too) {
   EXPECT_EQ(use.received_bytes, 3u * 9 + 8);
   EXPECT_EQ(use.sent_bytes, 3u * 14);
   EXPECT_GT(use.memory.used_bytes, 0u) << "the request that isn't answered";
-  EXPECT_EQ(use.memory.limit_bytes, server_options{}.connections.shard_bytes);
+  EXPECT_EQ(use.memory.limit_bytes, server_options{}.connections.pool_bytes);
   EXPECT_EQ(use.memory.refused, 0u);
 }
 

@@ -1,0 +1,84 @@
+#!/usr/bin/env python3
+"""Request memory and connection limits apply to the node, and clients cannot keep replication out with them."""
+import concurrent.futures
+import pathlib
+import re
+import signal
+import time
+import unittest
+
+import kafka
+from broker import PROGRAM, Broker, free_port
+from http_test import get
+from three_nodes import Jackdaws
+
+MIB = 1 << 20
+VALUE = b'x' * 900_000
+BATCH = kafka.record_batch([VALUE])
+
+
+def produce(client, partition=0):
+    client.send_produce('t', partition, BATCH)
+    return client.produce_answer()[1]
+
+
+class NodeLimits(unittest.TestCase):
+    def wait_until(self, what, condition):
+        deadline = time.monotonic() + 40
+        while not condition():
+            self.assertLess(time.monotonic(), deadline, what)
+            time.sleep(0.05)
+
+    def test_only_an_explicit_shard_limit_depends_on_the_shard_count(self):
+        def limit(shards, *settings):
+            port = free_port()
+            with Broker([f'jackdaw.shards={shards}', f'jackdaw.http.listeners=http://localhost:{port}', *settings]):
+                return float(re.search(r'jackdaw_memory_limit_bytes{kind="connections"} (\S+)', get(port, '/metrics')[2])[1])
+        self.assertEqual(limit(1), limit(8))
+        self.assertEqual(limit(8, f'jackdaw.memory.shard.bytes={MIB}'), 8 * MIB)
+        self.assertEqual(limit(8, f'jackdaw.memory.shard.bytes={MIB}', f'jackdaw.memory.requests.bytes={3 * MIB}'), 3 * MIB)
+
+    def test_waiting_producers_do_not_block_the_follower(self):
+        nodes = self.enterContext(Jackdaws(['jackdaw.shards=8', f'jackdaw.memory.requests.bytes={4 * MIB}']))
+        leader = nodes.controller()
+        follower = leader % 3 + 1
+        clients = [self.enterContext(nodes.client(leader)) for _ in range(32)]
+        clients[0].create_topic('t', 1, [('min.insync.replicas', '1')], nodes=[leader, follower])
+        self.assertEqual(produce(clients[0]), 0)
+        nodes.signal(follower, signal.SIGSTOP)
+        with concurrent.futures.ThreadPoolExecutor(len(clients)) as threads:
+            errors = threads.map(produce, clients)
+            time.sleep(0.5)
+            nodes.signal(follower, signal.SIGCONT)
+            self.assertEqual(set(errors), {0})
+        self.assertEqual(list(clients[0].read('t', 0, 32, 33)), [(32, VALUE)])
+
+    def test_a_follower_connects_when_clients_have_reached_a_limit(self):
+        for setting in ('max.connections', 'max.connections.per.ip'):
+            with self.subTest(setting), Jackdaws([f'{setting}=8']) as nodes, nodes.client(1) as writer:
+                writer.create_topic('t', 1, nodes=[1, 2])
+                nodes.brokers[2].stop()
+                for _ in range(40):
+                    self.enterContext(nodes.client(1)).send(18, 0, b'')
+                nodes.brokers[1].said(f'Connection .*{setting}')
+                nodes.brokers[2].start()
+                self.wait_until('a full ISR', lambda w=writer: w.metadata(['t']) and len(w.in_sync['t', 0]) == 2)
+                self.assertEqual(writer.produce('t', 0, [b'replicated']), 0)
+
+    def test_memory_is_returned_after_a_peak_on_many_shards(self):
+        if re.search(b'__[at]san_init', pathlib.Path(PROGRAM).read_bytes()):
+            self.skipTest('sanitizers replace the allocator')
+        broker = self.enterContext(Broker(['jackdaw.shards=64']))
+
+        def resident():
+            return int(re.search(r'RssAnon:\s+(\d+)', pathlib.Path(f'/proc/{broker.process.pid}/status').read_text())[1]) * 1024
+        clients = [self.enterContext(broker.client()) for _ in range(128)]
+        clients[0].create_topic('t', len(clients))
+        before = resident()
+        with concurrent.futures.ThreadPoolExecutor(len(clients)) as threads:
+            self.assertEqual(set(threads.map(produce, clients, range(len(clients)))), {0})
+        self.wait_until('memory is returned', lambda: resident() < before + 8 * MIB)
+
+
+if __name__ == '__main__':
+    unittest.main()
