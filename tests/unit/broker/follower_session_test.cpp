@@ -17,7 +17,9 @@ using broker::partition_key;
 constexpr uuid one_topic{1, 1}, another{2, 2};
 
 partition_key key(std::int32_t partition, const uuid& of = one_topic) { return {of, partition_id{partition}}; }
-fetch_position from(std::int64_t at) { return {leader_epoch{3}, offset{at}, leader_epoch{2}, offset{0}}; }
+fetch_position from(std::int64_t at) {
+  return {leader_epoch{3}, offset{at}, leader_epoch{2}, offset{0}, static_cast<std::uint64_t>(at) + 1};
+}
 
 // "partition@offset" of what is named, "-partition" of what is forgotten.
 std::vector<std::string> said(const protocol::fetch_request& request) {
@@ -67,17 +69,40 @@ TEST(follower_session, takes_no_answer_to_what_it_does_not_ask_any_more) {
   follower_session s(100);
   s.follow(key(0), from(5));
   const asked first(s);
-  EXPECT_TRUE(s.is_awaited(key(0), first.number));
+  EXPECT_TRUE(s.awaited_fetch(key(0), first.number));
   s.answered(1);
   s.follow(key(0), from(6));
-  EXPECT_FALSE(s.is_awaited(key(0), first.number));
+  EXPECT_FALSE(s.awaited_fetch(key(0), first.number));
   const asked second(s);
-  EXPECT_FALSE(s.is_awaited(key(0), first.number));
-  EXPECT_TRUE(s.is_awaited(key(0), second.number));
+  EXPECT_FALSE(s.awaited_fetch(key(0), first.number));
+  EXPECT_TRUE(s.awaited_fetch(key(0), second.number));
   s.leave(key(0));
-  EXPECT_FALSE(s.is_awaited(key(0), second.number));
+  EXPECT_FALSE(s.awaited_fetch(key(0), second.number));
   s.follow(key(0), from(6));
-  EXPECT_FALSE(s.is_awaited(key(0), second.number)) << "it was left in between";
+  EXPECT_FALSE(s.awaited_fetch(key(0), second.number)) << "it was left in between";
+}
+
+TEST(follower_session, a_new_log_start_keeps_the_response_in_flight) {
+  follower_session s(100);
+  auto at = from(5);
+  s.follow(key(0), at);
+  const asked first(s);
+  at.log_start = offset{2};
+  s.follow(key(0), at);
+  EXPECT_EQ(said(asked(s).request), words{"0@5"});
+  EXPECT_EQ(s.awaited_fetch(key(0), first.number), at.fetch_id);
+}
+
+TEST(follower_session, a_new_session_does_not_refetch_records_that_the_owner_holds) {
+  follower_session s(100);
+  s.follow(key(0), from(5));
+  s.follow(key(1), from(7));
+  const asked first(s);
+  s.hold(key(0));
+  s.lost();
+  EXPECT_EQ(said(asked(s).request), words{"1@7"});
+  s.follow(key(0), from(6));
+  EXPECT_EQ(said(asked(s).request), words{"0@6"});
 }
 
 TEST(follower_session, begins_anew_when_the_leader_lost_it) {
@@ -88,7 +113,7 @@ TEST(follower_session, begins_anew_when_the_leader_lost_it) {
   s.leave(key(1));
   s.lost();
   EXPECT_FALSE(s.is_established());
-  EXPECT_FALSE(s.is_awaited(key(0), first.number));
+  EXPECT_FALSE(s.awaited_fetch(key(0), first.number));
   const asked again(s);
   EXPECT_EQ(again.request.session_epoch, 0);
   auto words_said = said(again.request);

@@ -170,6 +170,7 @@ bool test_cluster::step() {
   std::vector<choice> choices;
   for (auto& n : nodes_) {
     for (std::size_t i = 0; i < n->environments.size() && !n->is_paused; ++i) {
+      if (stalled_shards.contains({n->id, i})) continue;
       const auto& env = *n->environments[i];
       if (!env.inbox.empty() || env.wake <= now()) choices.push_back({n.get(), i, false});
       if (!env.jobs.empty()) choices.push_back({n.get(), i, true});
@@ -259,6 +260,7 @@ void test_cluster::pass_time(duration at_most) {
   for (auto& n : nodes_) {
     if (n->is_paused) continue;
     for (auto& env : n->environments) {
+      if (stalled_shards.contains({n->id, env->id.value()})) continue;
       if (env->wake != time_point::max()) next = std::min(next, env->wake.time_since_epoch());
     }
   }

@@ -23,7 +23,7 @@ namespace jackdaw::testing {
 
 class test_cluster {
  public:
-  // Nodes 1 to `count`, all of them voters, each with two shards. `{id}` in a setting stands for the node's.
+  // Nodes 1 to `count`, all of them voters, by default with two shards. `{id}` in a setting stands for the node's.
   test_cluster(std::uint64_t seed, int count, std::vector<std::string> settings = {})
       : random_(seed), settings_(std::move(settings)) {
     for (int i = 0; i < count; ++i) nodes_.push_back(std::make_unique<sim_node>(*this, broker_id{i + 1}, seed + 1000));
@@ -38,6 +38,7 @@ class test_cluster {
   // Odds of the network, in percent.
   std::uint64_t lost_percent = 0;
   std::uint64_t doubled_percent = 0;
+  std::set<std::pair<broker_id, std::size_t>> stalled_shards;  // they run no messages or timers
 
   // Settings of one node, which win over those of all; before it starts.
   void set(broker_id id, std::vector<std::string> settings) { node_of(id).own_settings = std::move(settings); }
@@ -236,7 +237,7 @@ class test_cluster {
       options.config = loaded->config;
       options.config.cluster_id = "4L6g3nShT-eMCtK--X86sw";
       options.version = "test";
-      options.shard_count = 2;
+      options.shard_count = options.config.shards > 0 ? static_cast<std::uint32_t>(options.config.shards) : 2;
       options.random_seed = cluster.random_.next();
       options.open_files_max = 1000;
       options.advertised_listeners = {
