@@ -20,8 +20,8 @@ See [Monitoring](../operations/monitoring.md) for scrape setup and alerts.
 | Partitions | 14 each; none while [unallocated](../operations/storage.md#unallocated-partitions) | Exclude families by name prefix: `jackdaw.metrics.excludes=kafka_topic_partition_,kafka_log_log_` |
 | Groups x partitions consumed | 2 each, for up to 50,000 per node | Lower `jackdaw.metrics.group.partitions.max`; 0 keeps only per-topic totals |
 | Groups x topics | 5 each | `jackdaw.metrics.excludes=kafka_consumergroup_,jackdaw_consumergroup_` |
-| Metrics pushed by clients | Up to 10,000 per shard | Narrow the subscription's `metrics`, or set `jackdaw.metrics.excludes=jackdaw_client_metric` |
-| Clients with a quota | 2 per quota, for up to 1,000 per shard | |
+| Metrics pushed by clients | Up to 10,000 | Narrow the subscription's `metrics`, or set `jackdaw.metrics.excludes=jackdaw_client_metric` |
+| Clients with a quota | 2 per quota, for up to 1,000 quotas | |
 
 ## Names and types
 

@@ -173,14 +173,12 @@ TEST_F(client_quotas, who_wants_no_answer_is_muted_all_the_same) {
 }
 
 TEST_F(client_quotas, all_shards_count_what_all_connections_of_a_client_send) {
-  test_broker b(3);
+  test_broker b(64);
   ASSERT_EQ(create_topic(b, "t", 3), error_code::none);
   set_quota(b, client, "producer_byte_rate", 1000);
   const auto other = b.connect(1);
   EXPECT_EQ(throttle_of(b, send_bytes_of(b, b.connection(), 8'000, 1)), 0);
-  EXPECT_EQ(throttle_of(b, send_bytes_of(b, other, 8'000, 2)), 0) << "the other shard doesn't know yet";
-  b.advance(20);
-  EXPECT_NEAR(throttle_of(b, send_bytes_of(b, other, 10)), 6'300, 300);
+  EXPECT_NEAR(throttle_of(b, send_bytes_of(b, other, 8'000, 2)), 6'200, 300);
   EXPECT_NEAR(throttle_of(b, send_bytes_of(b, b.connect(2), 10)), 6'400, 300) << "a shard without own use";
 }
 

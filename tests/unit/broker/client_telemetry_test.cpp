@@ -41,10 +41,19 @@ class telemetry : public ::testing::Test {
   }
 
   metadata::image_builder builder_{metadata::image::empty()};
-  client_telemetry core_{client_telemetry::limits{3, 20'000, 50}};
+  shared_budget clients_{3};
+  shared_budget bytes_{20'000};
+  client_telemetry core_{client_telemetry::limits{clients_, bytes_, 50}};
   controller::client_facts client_{"test", "", "java", "4", "127.0.0.1", "1"};
   std::int64_t ms_ = 1'000'000;
 };
+
+TEST_F(telemetry, shards_share_the_client_limit) {
+  client_telemetry other_shard({clients_, bytes_});
+  other_shard.get(one, client_, now());
+  for (std::uint64_t i = 0; i < 5; ++i) get(uuid{33, i});
+  EXPECT_EQ(core_.size(), 2U);
+}
 
 TEST_F(telemetry, without_subscriptions_nothing_is_wanted_every_five_minutes) {
   const auto s = get();

@@ -13,8 +13,8 @@ using broker::partition_key;
 
 partition_key key(std::int32_t p) { return {uuid{}, partition_id{p}}; }
 
-TEST(opening_queue, gives_what_requests_wait_for_before_what_only_has_to_be_checked_and_never_more_than_it_may) {
-  opening_queue q(2);
+TEST(opening_queue, gives_what_requests_wait_for_before_what_only_has_to_be_checked) {
+  opening_queue q;
   q.ask_in_background(key(1));
   q.ask_in_background(key(2));
   q.ask_in_background(key(3));
@@ -22,7 +22,7 @@ TEST(opening_queue, gives_what_requests_wait_for_before_what_only_has_to_be_chec
   q.ask(key(4), [](broker::open_outcome) {});
   EXPECT_EQ(q.next(), key(3));
   EXPECT_EQ(q.next(), key(4));
-  EXPECT_EQ(q.next(), std::nullopt) << "two are running";
+  EXPECT_FALSE(q.has_urgent());
   EXPECT_TRUE(q.finished(key(3)).was_in_background);
   EXPECT_EQ(q.next(), key(1));
   EXPECT_FALSE(q.finished(key(4)).was_in_background);
@@ -34,7 +34,7 @@ TEST(opening_queue, gives_what_requests_wait_for_before_what_only_has_to_be_chec
 }
 
 TEST(opening_queue, those_who_wait_are_given_back_in_their_order_even_if_they_came_while_it_ran) {
-  opening_queue q(1);
+  opening_queue q;
   std::string called;
   q.ask(key(1), [&](broker::open_outcome) { called += 'a'; });
   ASSERT_EQ(q.next(), key(1));
@@ -46,7 +46,7 @@ TEST(opening_queue, those_who_wait_are_given_back_in_their_order_even_if_they_ca
 }
 
 TEST(opening_queue, a_dropped_opening_that_runs_is_told_apart_when_it_ends_and_one_that_waits_is_gone) {
-  opening_queue q(1);
+  opening_queue q;
   q.ask(key(1), [](broker::open_outcome) {});
   q.ask(key(2), [](broker::open_outcome) {});
   ASSERT_EQ(q.next(), key(1));
@@ -55,22 +55,6 @@ TEST(opening_queue, a_dropped_opening_that_runs_is_told_apart_when_it_ends_and_o
   EXPECT_FALSE(q.contains(key(2)));
   EXPECT_TRUE(q.finished(key(1)).is_dropped);
   EXPECT_EQ(q.next(), std::nullopt);
-}
-
-TEST(opening_queue, how_many_may_run_can_change_while_some_do) {
-  opening_queue q(2);
-  for (int i = 1; i <= 4; ++i) q.ask_in_background(key(i));
-  EXPECT_EQ(q.next(), key(1));
-  EXPECT_EQ(q.next(), key(2));
-  q.set_running_max(3);
-  EXPECT_EQ(q.next(), key(3));
-  EXPECT_EQ(q.next(), std::nullopt);
-  q.set_running_max(1);
-  static_cast<void>(q.finished(key(1)));
-  static_cast<void>(q.finished(key(2)));
-  EXPECT_EQ(q.next(), std::nullopt) << "one is running";
-  static_cast<void>(q.finished(key(3)));
-  EXPECT_EQ(q.next(), key(4));
 }
 
 TEST(recovery_progress, says_how_many_how_far_and_how_long) {
