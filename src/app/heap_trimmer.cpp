@@ -68,7 +68,8 @@ void trim_heap() {
 
 void tune_allocator(std::size_t threads) {
   // Mapping a 1 MiB request anew each time costs 250 page faults, more than receiving it.
-  ::mallopt(M_MMAP_THRESHOLD, 4 * mebibyte);
+  // The threshold also covers a follower's 10 MiB fetch responses.
+  ::mallopt(M_MMAP_THRESHOLD, 12 * mebibyte);
   // Under load, each arena keeps space for a few such requests.
   trimmer.trim_threshold = std::clamp(128 * mebibyte / static_cast<int>(threads), 4 * mebibyte, 32 * mebibyte);
   keep_spare_memory();

@@ -201,6 +201,8 @@ void partition_log::commit(mutable_bytes bytes, const append_options& options, a
     if (batch.has_producer_id()) note_producer(batch, options.now, scratch.reader);
     log_end_ = batch.next_offset();
   });
+  state_->tail.newest.release();
+  if (!keeps_offsets(options.origin)) state_->tail.newest.appended(bytes, size_before);
   size_bytes_ += bytes.size();
   JD_ASSERT(s.end() == log_end_, s.end().value(), log_end_.value(), directory_);
   JD_ASSERT(s.size_bytes() == size_before + bytes.size(), s.size_bytes(), size_before, bytes.size(), directory_);

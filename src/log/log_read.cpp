@@ -26,6 +26,7 @@ result<read_outcome> partition_log::read(offset from, std::uint32_t max_bytes, o
       // The tail knows where its batches lie, not that they are still in memory: they may be large, or days old. Only
       // the newest batch goes unchecked: a reader that keeps up asks for it right after its append.
       const bool is_newest = state_->tail.next_boundary(*start, last.size_bytes()) == last.size_bytes();
+      if (is_newest && !out.slice.empty()) out.slice.file = state_->tail.newest.source(std::move(out.slice.file));
       if (is_newest || out.slice.empty() || seems_cached(*out.slice.file, out.slice.position, out.slice.size_bytes))
         return out;
     }

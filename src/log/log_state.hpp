@@ -10,6 +10,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/partition_log.hpp"
+#include "newest_batch.hpp"
 #include "producer_table.hpp"
 #include "segment.hpp"
 
@@ -22,6 +23,7 @@ class batch_tail {
   void restart(std::int64_t next) noexcept {
     count_ = 0;
     known_from_ = next;
+    newest.release();
   }
   void push(std::uint32_t last_offset, std::uint32_t position) noexcept {
     JD_ASSERT(count_ == 0 || (at(count_ - 1).last_offset < last_offset && at(count_ - 1).position < position),
@@ -37,6 +39,8 @@ class batch_tail {
   std::uint64_t next_boundary(std::uint64_t position, std::uint64_t end) const noexcept;
   // An offset of the remembered batch that starts at `position`.
   std::int64_t offset_at(std::uint64_t position) const noexcept;
+
+  newest_batch newest;
 
  private:
   static constexpr std::uint64_t capacity = 64;

@@ -10,7 +10,7 @@ namespace jackdaw::net {
 // A frame's buffer grows once it is full.
 std::size_t frame_reader::next_capacity() const noexcept {
   if (large_filled_ < large_->size()) return large_->capacity();
-  const std::size_t trusted = std::max(first_bytes, std::min(last_large_, trust_at_most));
+  const std::size_t trusted = std::max(trusted_bytes_, std::min(last_large_, trust_at_most));
   return std::min<std::size_t>(large_size_, std::max(std::size_t{4} * large_filled_, trusted));
 }
 

@@ -17,6 +17,9 @@ class frame_reader {
   // From the next frame on.
   void allow(std::uint32_t max_frame_bytes) noexcept { max_frame_bytes_ = max_frame_bytes; }
 
+  // Frames up to this size get their whole buffer at once, which saves the copies of growing it.
+  void trust(std::uint32_t frame_bytes) noexcept { trusted_bytes_ = frame_bytes; }
+
   // Where to receive next; never empty. It is `scratch`, or the rest of a large frame's own buffer. Call it only when
   // next() found nothing more.
   mutable_bytes space(mutable_bytes scratch);
@@ -56,6 +59,7 @@ class frame_reader {
   static constexpr std::size_t peek_bytes = 4096;
 
   std::uint32_t max_frame_bytes_;
+  std::uint32_t trusted_bytes_ = first_bytes;
   std::int32_t claimed_ = 0;
   std::uint32_t last_large_ = 0;
   std::uint32_t large_size_ = 0;

@@ -15,6 +15,8 @@ namespace {
 
 // What one connection may read before others have a turn.
 constexpr std::size_t peer_turn_bytes = 1024 * 1024;
+// Covers the default replica.fetch.response.max.bytes.
+constexpr std::uint32_t trusted_response_bytes = 12 * 1024 * 1024;
 
 constexpr std::string_view same_protocol =
     "set the same protocol for that listener in both nodes' listener.security.protocol.map";
@@ -139,6 +141,7 @@ bool peer_connection::is_for_login(const buffer& frame) const noexcept {
 }
 
 void peer_connection::become_up() {
+  reader_.trust(trusted_response_bytes);
   stage_ = stage::up;
   if (!is_readable_) wait(readiness::readable);
   user_->on_connected();

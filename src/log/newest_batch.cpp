@@ -1,0 +1,66 @@
+#include "newest_batch.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <utility>
+#include <vector>
+
+namespace jackdaw::log {
+namespace {
+
+// At most 4 MiB per process.
+constexpr std::size_t batch_copy_bytes_max = 4096;
+constexpr std::size_t batch_copies_max = 1024;
+std::atomic<std::size_t> batch_copies = 0;
+
+// A read-only range of a segment file.
+class batch_copy final : public file {
+ public:
+  batch_copy(bytes_view batch, std::uint64_t position) : bytes_(batch.begin(), batch.end()), start_(position) {
+    ++batch_copies;
+  }
+  batch_copy(const batch_copy&) = delete;
+  batch_copy& operator=(const batch_copy&) = delete;
+  ~batch_copy() override { --batch_copies; }
+
+  result<std::size_t> read_at(mutable_bytes into, std::uint64_t position) override {
+    if (position < start_ || position > start_ + bytes_.size()) return unsupported();
+    const auto rest = bytes_view(bytes_).subspan(position - start_);
+    const auto count = std::min(rest.size(), into.size());
+    std::copy_n(rest.begin(), count, into.begin());
+    return count;
+  }
+  std::optional<result<std::size_t>> try_read_at(mutable_bytes into, std::uint64_t position) override {
+    return read_at(into, position);
+  }
+  result<void> write_at(std::span<const bytes_view>, std::uint64_t) override { return unsupported(); }
+  result<void> truncate(std::uint64_t) override { return unsupported(); }
+  result<std::uint64_t> size() override { return start_ + bytes_.size(); }
+  result<void> sync() override { return unsupported(); }
+  bool is_cached(std::uint64_t, std::uint64_t) override { return true; }
+  void prefetch(std::uint64_t, std::uint64_t) override {}
+  int native_handle() const noexcept override { return -1; }
+
+ private:
+  static error unsupported() { return fail(errc::io, "a cached batch supports only reads of its own range"); }
+
+  std::vector<std::byte> bytes_;
+  std::uint64_t start_;
+};
+
+}  // namespace
+
+void newest_batch::appended(bytes_view batch, std::uint64_t position) {
+  copy_.reset();
+  is_unreplicated_ = true;
+  if (std::exchange(was_fetched_, false) && batch.size() <= batch_copy_bytes_max && batch_copies < batch_copies_max)
+    copy_ = std::make_shared<batch_copy>(batch, position);
+}
+
+std::shared_ptr<file> newest_batch::source(std::shared_ptr<file> segment) noexcept {
+  was_fetched_ = was_fetched_ || is_unreplicated_;
+  if (copy_) return copy_;
+  return segment;
+}
+
+}  // namespace jackdaw::log

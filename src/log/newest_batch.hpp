@@ -1,0 +1,30 @@
+// A copy of a leader's newest batch, kept until it is replicated. It saves one read system call per follower.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "jackdaw/log/disk.hpp"
+
+namespace jackdaw::log {
+
+class newest_batch {
+ public:
+  // Copies only a small batch, and only if its predecessor was read before the high watermark passed it. A log without
+  // followers that keep up therefore copies nothing.
+  void appended(bytes_view batch, std::uint64_t position);
+  // The batch is replicated or truncated.
+  void release() noexcept {
+    copy_.reset();
+    is_unreplicated_ = false;
+  }
+  // The file from which to send the newest batch: the copy, or else `segment`.
+  std::shared_ptr<file> source(std::shared_ptr<file> segment) noexcept;
+
+ private:
+  std::shared_ptr<file> copy_;
+  bool is_unreplicated_ = false;
+  bool was_fetched_ = false;
+};
+
+}  // namespace jackdaw::log
