@@ -18,6 +18,7 @@ constexpr std::int16_t fetch_version = 18;
 constexpr std::size_t named_max = 20'000;
 // How long the next request waits for the positions of other shards.
 constexpr duration owner_wait_max = std::chrono::milliseconds(5);
+constexpr duration fetch_timeout_margin = std::chrono::seconds(5);
 
 // The epoch of this process's registration; nothing before the image has it. With the epoch of an earlier process a
 // leader would take this process's log for the earlier one's.
@@ -174,6 +175,7 @@ void replica_fetcher::send(std::vector<shared_rate::reservation> quota, std::siz
 void replica_fetcher::on_response(follower_session::request_number number,
                                   const std::shared_ptr<replica_response>& response) {
   shard_.timers.cancel(std::exchange(request_timeout_, {}));
+  slowest_response_ = std::max(slowest_response_ - slowest_response_ / 64, shard_.now.steady - waiting_since_);
   if (--*in_flight_ > 0) arm_request_timeout();
   auto decoded = protocol::decode_response<protocol::fetch_response>(response->frame->view(), fetch_version);
   if (!decoded) {
@@ -227,15 +229,25 @@ void replica_fetcher::reset_session() {
   shard_.timers.cancel(std::exchange(request_timeout_, {}));
 }
 
-// The retry uses a new connection, because this one may be dead in one direction only.
+// A connection that is much slower than usual is replaced early. The retry gets the full timeout.
+duration replica_fetcher::request_timeout() const {
+  const duration configured = duration_of_ms(shard_.config().replica_socket_timeout_ms);
+  if (!session_.is_established()) return configured;
+  const auto margin = std::max(fetch_timeout_margin, 4 * slowest_response_);
+  return std::min<duration>(configured,
+                            duration_of_ms(std::max(shard_.config().replica_fetch_wait_max_ms, 0)) + margin);
+}
+
+// The retry uses a new connection: this one may be dead in one direction, or belong to a stalled shard of the leader.
 void replica_fetcher::arm_request_timeout() {
   if (request_timeout_ != timer_queue::handle{}) return;
-  const auto timeout_ms = shard_.config().replica_socket_timeout_ms;
-  request_timeout_ = shard_.timers.schedule(shard_.now.steady + duration_of_ms(timeout_ms), [this, timeout_ms] {
+  const auto timeout = request_timeout();
+  waiting_since_ = shard_.now.steady;
+  request_timeout_ = shard_.timers.schedule(waiting_since_ + timeout, [this, timeout] {
+    slowest_response_ = timeout;
     request_timeout_ = {};
-    shard_.log(log_level::warning,
-               fmt::format("Replica fetch timed out; retrying (leader={} replica.socket.timeout.ms={})",
-                           leader_.value(), timeout_ms));
+    shard_.log(log_level::warning, fmt::format("Replica fetch timed out; retrying (leader={} timeout_ms={})",
+                                               leader_.value(), timeout / std::chrono::milliseconds(1)));
     failed();
     shard_.env.renew_connection(leader_, peer_lane::replication);
   });

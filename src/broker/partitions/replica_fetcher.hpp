@@ -82,6 +82,7 @@ class replica_fetcher {
   void lend(shard_id owner, std::size_t bytes);
   void reset_session();
   void failed();
+  duration request_timeout() const;
   void arm_request_timeout();
   void start_delay(timer_queue::handle& timer, duration length);
 
@@ -96,6 +97,8 @@ class replica_fetcher {
   bool holds_quota_ = false;        // the latest request does
   bool is_session_denied_ = false;  // the leader has no slot for it
   std::size_t last_response_bytes_ = 0;
+  time_point waiting_since_;
+  duration slowest_response_{};  // decays with each response
   std::uint32_t failures_ = 0;
   broker_epoch epoch_{};  // of this broker's registration when the session began
   timer_queue::handle backoff_{};

@@ -108,6 +108,27 @@ TEST_P(shared_fetchers, move_away_from_a_stalled_host_and_back) {
   EXPECT_EQ(hosts(), usual);
 }
 
+TEST_P(shared_fetchers, replace_a_silent_connection_before_the_socket_timeout) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  cluster.deafen(n2, n1);
+  cluster.run_for(std::chrono::seconds(1));
+  write_all(std::chrono::seconds(8));
+  EXPECT_EQ(replicated_to(offset{1}), partitions);
+}
+
+TEST_P(shared_fetchers, the_leader_caches_its_newest_batch_until_it_is_replicated) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  EXPECT_EQ(write(n1, "a").error_code, error_code::none);
+  const auto source = [this](offset from) { return at(n1)->log->read(from, 1000, offset{2}, true)->slice.file; };
+  cluster.pause(n3);
+  EXPECT_EQ(write(n1, "b", 1).error_code, error_code::none);
+  EXPECT_NE(source(offset{1}), source(offset{0}));
+  cluster.go_on(n3);
+  ASSERT_TRUE(cluster.run_until([this] { return all_have(offset{2}); }));
+  EXPECT_EQ(source(offset{1}), source(offset{0}));
+  EXPECT_EQ(content_at(n3), content_at(n1));
+}
+
 TEST_P(shared_fetchers, the_follower_quota_alone_limits_many_partitions) {
   ASSERT_NO_FATAL_FAILURE(begin({{"follower.replication.throttled.replicas", "*"}}));
   configure("follower.replication.throttled.rate", "20000");
