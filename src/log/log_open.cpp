@@ -251,6 +251,7 @@ result<void> log_opener::finish_opening() {
   s.wants_flush = !options.clean_shutdown && log.recovery_point_ < log.log_end_;
   if (options.clean_shutdown) {
     s.synced = s.sequence;
+    if (!report.notable() && !s.last().has_unwritten_entries()) s.clean_end = log.log_end_;
     log.recovery_point_ = log.log_end_;
   }
   if (content.has_failed_sync) s.suspect = fail(errc::io, log.directory_ + ": fsync failed in a previous run");

@@ -97,6 +97,7 @@ struct partition_log::state {
   std::uint64_t synced = 0;
   std::vector<unsynced_file> unsynced;
   bool wants_flush = false;
+  offset clean_end = no_offset;  // the log end offset at opening, if a clean shutdown had left the indexes complete
   std::optional<offset> unfinished_cut;  // the disk failed while the log was cut there: a repair does it again
   // After a failed sync: jobs prepared before it don't count.
   std::optional<error> suspect;

@@ -51,13 +51,18 @@ result<void> partition_log::close(bool sync) {
   if (!state_) return {};
   state& s = *state_;
   if (s.suspect) return *s.suspect;
+  // An idle log's indexes are already durable, except for the final time index entry, which opening recomputes.
+  const bool is_unchanged = log_end_ == s.clean_end && truncations_ == 0 && s.last().size_bytes() != 0;
+  const auto sequence_before = s.sequence;
   if (auto renamed = rename_doomed(); !renamed) return renamed;
   if (auto cut = give_back_reserve(); !cut) return cut;
   if (auto finished = s.last().finish_index(disk_, directory_); !finished) return finished;
   if (auto written = write_unwritten_aborts(); !written) return written;
-  for (auto& f : s.last().index_files()) s.must_sync(std::move(f));
+  if (!is_unchanged) {
+    for (auto& f : s.last().index_files()) s.must_sync(std::move(f));
+  }
   write_producer_snapshot();
-  s.names_changed();
+  if (s.sequence != sequence_before) s.names_changed();
   if (!sync) return {};
   const flush_job job = prepare_flush();
   if (auto synced = job.run(disk_); !synced) return synced;

@@ -67,6 +67,7 @@ class segment {
   bool index_full(std::int32_t segment_index_bytes) const noexcept;
   // A page of index entries has gathered.
   bool wants_index_write() const noexcept { return pending_.size() >= entries_per_write; }
+  bool has_unwritten_entries() const noexcept { return !pending_.empty(); }
   // Writes the entries that gathered. After an error they stay in memory.
   result<void> write_index(disk& d, const std::string& directory);
   // The same, with the closing entry of the time index: for a segment that gets no more batches for now. Makes both

@@ -55,8 +55,11 @@ isr_changes::isr_changes(shard_state& shard) : shard_(shard), rounds_(shard, [th
 
 void isr_changes::propose(const partition_key& key, leader_epoch epoch, const replica::isr_proposal& isr) {
   JD_ASSERT(isr.isr.size() == isr.epochs.size(), isr.isr.size(), isr.epochs.size());
-  open_.insert_or_assign(key, proposal{epoch, isr});
+  const auto* state = shard_.image->find_partition(key.topic_id, key.partition);
+  const bool is_allocation = state != nullptr && state->is_unallocated;
+  open_.insert_or_assign(key, proposal{epoch, isr, is_allocation});
   rounds_.note_news();
+  if (is_allocation) rounds_.end_pause();
 }
 
 // Whether the partition's state that the proposal is to change is still the newest.
@@ -135,9 +138,9 @@ request_rounds::next_round isr_changes::on_response(const protocol::alter_partit
     });
   }
   if (open_.empty()) return std::nullopt;
-  // Only retries back off: producers wait for allocations.
-  const bool has_retries = std::ranges::any_of(open_, [](const auto& entry) { return entry.second.is_asked; });
-  return has_retries ? ask_again_after : duration::zero();
+  // The pause batches ISR changes, but a producer is waiting for each allocation.
+  const auto is_urgent = [](const auto& entry) { return entry.second.is_allocation && !entry.second.is_asked; };
+  return std::ranges::any_of(open_, is_urgent) ? duration::zero() : ask_again_after;
 }
 
 }  // namespace jackdaw::broker

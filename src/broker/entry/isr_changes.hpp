@@ -42,6 +42,7 @@ class isr_changes {
   struct proposal {
     leader_epoch epoch;
     replica::isr_proposal isr;
+    bool is_allocation = false;
     bool is_asked = false;  // by the last request
   };
 
