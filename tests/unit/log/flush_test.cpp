@@ -266,4 +266,24 @@ TEST(flush_policy_test, by_default_never) {
   EXPECT_EQ(flush_due({}, {1, {100}}).value, INT64_MAX);
 }
 
+class idle_log : public log_fixture {};
+
+TEST_F(idle_log, closes_without_fsync_and_survives_a_power_failure) {
+  for (const int batches : {1, 20}) {
+    for (int i = 0; i < batches; ++i) put(1, "v", 1000 + i);
+    const auto end = log->log_end_offset();
+    ASSERT_TRUE(log->close(true));
+    open(false, true, end);
+    disk.set_syncs_fail(true);
+    ASSERT_TRUE(log->close(true));
+    disk.set_syncs_fail(false);
+    disk.crash(crash_kind::power);
+    open(false, true, end);
+    EXPECT_EQ(log->log_end_offset(), end);
+    const auto newest = log->find_max_timestamp(end).run();
+    ASSERT_TRUE(newest && *newest);
+    EXPECT_EQ((*newest)->at, end - 1);
+  }
+}
+
 }  // namespace jackdaw::log
