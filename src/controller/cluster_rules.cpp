@@ -19,6 +19,7 @@ cluster_rules::cluster_rules(const metadata::image& image, const broker_config& 
     if (!broker->missing_directories.empty()) incomplete_.push_back(id);
     if (!broker->fenced) (broker->shutting_down ? stopping_ : active_).push_back(id);
   }
+  for (const broker_id id : active_) active_cache_[cache_slot(id)] = id;
 }
 
 bool cluster_rules::must_keep_leader(const uuid& topic, const metadata::partition_state& state) const noexcept {
@@ -56,6 +57,7 @@ void cluster_rules::count_as_active(broker_id id) {
 
 void cluster_rules::count_as_gone(broker_id id) {
   remove(active_, id);
+  active_cache_[cache_slot(id)].reset();
   remove(stopping_, id);
 }
 

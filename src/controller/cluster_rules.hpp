@@ -1,7 +1,9 @@
 // The facts that decisions about partitions depend on: which brokers can serve, and a topic's settings.
 #pragma once
 
+#include <array>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "jackdaw/base/config_broker.hpp"
@@ -19,7 +21,7 @@ class cluster_rules {
   void count_as_gone(broker_id id);
 
   // Whether the broker is registered, and neither fenced nor about to stop: it may lead.
-  bool is_active(broker_id id) const noexcept { return has(active_, id); }
+  bool is_active(broker_id id) const noexcept { return active_cache_[cache_slot(id)] == id || has(active_, id); }
   bool is_anybody_active() const noexcept { return !active_.empty(); }
   // Whether the broker is about to stop, but still there: it leads on where no other replica can.
   bool is_stopping(broker_id id) const noexcept { return has(stopping_, id); }
@@ -64,11 +66,14 @@ class cluster_rules {
  private:
   using sorted_brokers = std::vector<broker_id>;
   static bool has(const sorted_brokers& brokers, broker_id id) noexcept;
+  static std::uint8_t cache_slot(broker_id id) noexcept { return static_cast<std::uint8_t>(id.value()); }
   static void remove(sorted_brokers& brokers, broker_id id);
 
   const metadata::image& image_;
   const broker_config& config_;
   sorted_brokers active_;
+  // Some of `active_`, by the low byte of the ID. A walk checks every replica, and a search would dominate its cost.
+  std::array<std::optional<broker_id>, 256> active_cache_{};
   sorted_brokers stopping_;
   sorted_brokers unclean_;
   sorted_brokers incomplete_;  // they lack a data directory that they had

@@ -254,7 +254,7 @@ std::optional<partition_state> next_state(cluster_rules& rules, const metadata::
 }
 
 bool may_be_out_of_line(const cluster_rules& rules, const partition_state& s) {
-  if (s.is_unallocated && s.isr != unallocated_isr(rules, s)) return true;
+  if (s.is_unallocated && s.isr.size() < s.replicas.size() && s.isr != unallocated_isr(rules, s)) return true;
   const auto is_active = [&rules](broker_id id) { return rules.is_active(id); };
   return !rules.can_serve(s, s.leader) || !std::all_of(s.isr.begin(), s.isr.end(), is_active) || !s.elr.empty();
 }

@@ -59,7 +59,7 @@ class reconciling_walk {
 }  // namespace
 
 walk_limits walk_limits_for(const metadata::image& image) {
-  return metadata::has_compact_partitions(image) ? walk_limits{.changes = 10'000} : walk_limits{};
+  return metadata::has_compact_partitions(image) ? walk_limits{.changes = 5000, .partitions = 50'000} : walk_limits{};
 }
 
 decision<walked<walk_cursor>> reconcile_partitions(const metadata::image& image, const broker_config& config,

@@ -49,6 +49,7 @@ class broker_watch {
   bool has_double(const metadata::image& image, const registration_request& request) const;
   // `done` runs when partitions are in line with everything that was submitted before, or at the watch's end.
   void when_in_line(unique_function<void()> done);
+  bool is_walking() const noexcept { return walking_.has_value(); }
   // controller::partitions_to_measure, which looks at all partitions only after the cluster's state has changed.
   std::vector<controller::partition_number> partitions_to_measure(std::size_t most);
   // How often the watch has begun to look at all partitions.

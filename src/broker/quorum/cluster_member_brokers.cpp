@@ -115,14 +115,19 @@ void cluster_member::shut_down(const heartbeat_request& request, answer_function
   if (const auto* b = state_.committed()->find_broker(request.id); b != nullptr && b->epoch == request.epoch)
     peer_stopping(b->id, b->incarnation);
   auto answer = std::make_shared<broker_answer>();
+  bool is_repeated = false;
   submit(
-      [request, answer](const metadata::image& image, random_source&) {
+      [request, answer, &is_repeated](const metadata::image& image, random_source&) {
         auto decided = controller::begin_shutdown(image, request.id, request.epoch);
         answer->error = decided.reply.code;
         answer->why = decided.reply.message.value_or("");
+        is_repeated = decided.records.empty();
         return std::move(decided.records);
       },
       [](const result<void>&) {});
+  // With many partitions, a walk takes longer than the heartbeat interval, and would never end if each one restarted
+  // it.
+  if (is_repeated && roles_->watch.is_walking()) return done(*answer);
   roles_->watch.when_in_line([this, answer, id = request.id, done = std::move(done)]() mutable {
     if (!roles_) return done({protocol::error_code::not_controller, "this node is not the active controller"});
     submit(

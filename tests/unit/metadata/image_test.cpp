@@ -106,7 +106,7 @@ TEST(image, a_change_shares_what_it_didnt_touch) {
   EXPECT_NE(after->find_topic(orders), before->find_topic(orders));
 }
 
-TEST(image, one_change_of_ten_thousand_partitions_copies_one_chunk) {
+TEST(image, one_change_of_ten_thousand_partitions_copies_no_other_state) {
   image_builder b(image::empty());
   ASSERT_TRUE(b.apply(topic_created{"big", orders}));
   for (std::int32_t p = 0; p < 10000; ++p) ASSERT_TRUE(b.apply(partition_created{orders, partition_id{p}, led_by(p)}));
@@ -117,7 +117,7 @@ TEST(image, one_change_of_ten_thousand_partitions_copies_one_chunk) {
   for (std::int32_t p = 0; p < 10000; ++p) {
     if (after->find_partition(orders, partition_id{p}) != before->find_partition(orders, partition_id{p})) ++copied;
   }
-  EXPECT_EQ(copied, topic::chunk_size);
+  EXPECT_EQ(copied, 1U);
   EXPECT_LE(sizeof(partition_state), 144u);
 }
 
