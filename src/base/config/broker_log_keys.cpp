@@ -121,7 +121,9 @@ constexpr key_row broker_log_table[] = {
     {"min.insync.replicas", int32, "1", at_least(1), cluster_wide, high, honoured, "",
      "Minimum number of in-sync replicas (ISR) required to accept a write with `acks=all`."},
     {"num.recovery.threads.per.data.dir", &dynamic_config::num_recovery_threads_per_data_dir, "2", at_least(1),
-     cluster_wide, high, honoured, "", "Number of logs per log directory that are loaded or recovered in parallel."},
+     cluster_wide, high, honoured, "",
+     "Number of logs per log directory that are loaded or recovered in parallel. If unset, a node with many shards "
+     "loads more."},
     {"num.replica.alter.log.dirs.threads", &broker_config::num_replica_alter_log_dirs_threads, null, any, read_only,
      high, honoured, "", "Maximum number of concurrent replica moves between log directories."},
     {"producer.id.expiration.check.interval.ms", &broker_config::producer_id_expiration_check_interval_ms, "600000",

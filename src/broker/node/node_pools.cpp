@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "clients/quota_meters.hpp"
+#include "disk_jobs.hpp"
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/broker/shard_options.hpp"
 #include "jackdaw/broker/sync_workers.hpp"
@@ -30,9 +31,11 @@ node_pools::node_pools(const server_info& server, post_function post)
       replica_responses(static_cast<std::size_t>(server.config.memory_replica_fetch_bytes / 2)),
       syncs(server.storage->directory_count()) {
   for (auto& disk : syncs) disk.set_limit(syncs_of_a_disk(server.config));
-  const auto movers =
-      server.config.num_replica_alter_log_dirs_threads.value_or(static_cast<std::int32_t>(syncs.size()));
-  moves.set_limit(static_cast<std::size_t>(std::max(movers, 1)));
+  const auto movers = server.config.num_replica_alter_log_dirs_threads;
+  moves.set_limit(movers ? static_cast<std::size_t>(std::max(*movers, 1))
+                         : std::max(syncs.size(), default_disk_jobs(server)));
+  log_creations.set_limit(std::max(log_creations.limit(), default_disk_jobs(server)));
+  log_openings.set_limit(log_opening_limit(server, {.static_broker = &server.config.settings}));
   // A log in use has a segment and two indexes open, which leaves a quarter of the descriptors for other files.
   logs_with_files.set_limit(std::max<std::size_t>(2, server.open_files_max / 4));
   quotas = std::make_shared<quota_meters>(quota_window_of(server.config));
@@ -48,21 +51,11 @@ void node_pools::set_limits(const dynamic_config& settings, time_point now) {
   directory_moves.set_limit(settings.alter_log_dirs_max_bytes_per_second, now);
   const double cleaner_rate = std::max(1.0, settings.cleaner.io_max_bytes_per_second);
   cleaning.set_limit(cleaner_rate < 1e18 ? static_cast<std::int64_t>(cleaner_rate) : shared_rate::no_limit, now);
-  const auto threads = static_cast<std::size_t>(std::max(settings.num_recovery_threads_per_data_dir, 1));
-  log_openings.set_limit(threads * syncs.size() * opening_units + 1);
 }
 
 void node_pools::revoke_grants() {
   for (auto& disk : syncs) disk.revoke_grants();
   for (auto* pool : {&moves, &log_creations, &log_openings}) pool->revoke_grants();
-}
-
-unique_function<void()> node_pools::waker(shard_id shard, unique_function<void()> resume) const {
-  return [this, shard, owned = std::make_shared<unique_function<void()>>(std::move(resume))] {
-    run_at(shard, [weak = std::weak_ptr(owned)] {
-      if (const auto alive = weak.lock()) (*alive)();
-    });
-  };
 }
 
 }  // namespace jackdaw::broker

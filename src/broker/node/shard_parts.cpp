@@ -5,6 +5,7 @@
 #include <functional>
 #include "context/node_pools.hpp"
 #include "directory_watch.hpp"
+#include "disk_jobs.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/request.hpp"
 #include "entry/shard_calls.hpp"
@@ -147,7 +148,10 @@ void shard_state::note_settings(const metadata::delta& change) {
                                     [](const auto& c) { return c.type == metadata::config_resource::broker; });
   if (!is_named && std::exchange(has_settings_, true)) return;
   has_settings_ = true;
-  auto now_set = effective_dynamic_config(layers_for_broker(*image, config()));
+  const auto layers = layers_for_broker(*image, config());
+  // Before the comparison: setting the default value explicitly changes this limit.
+  if (id() == control_shard_id) pools().log_openings.set_limit(log_opening_limit(server(), layers));
+  auto now_set = effective_dynamic_config(layers);
   if (now_set == dynamic) return;
   dynamic = std::move(now_set);
   if (id() == control_shard_id) pools().set_limits(dynamic, now.steady);

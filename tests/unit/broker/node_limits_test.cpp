@@ -85,25 +85,38 @@ TEST_F(node_limits, a_stalled_shard_loses_its_sync_slot) {
 
 TEST_F(node_limits, recovery_threads_limit_log_openings_and_are_dynamic) {
   for (const int stride : {1, data_shards}) {
-    test_broker b(shards, {"num.recovery.threads.per.data.dir=3"});
-    ASSERT_EQ(create_topic(b, "t", 8 * stride), error_code::none);
-    write(b, 8, stride);
+    test_broker b(shards);
+    ASSERT_EQ(create_topic(b, "t", 12 * stride), error_code::none);
+    write(b, 12, stride);
     b.stop();
     b.start();
     hold_all_workers(b);
-    const auto all = write(b, 8, stride);
-    EXPECT_EQ(jobs(b), 3U) << stride;
+    const auto all = write(b, 12, stride);
+    EXPECT_EQ(jobs(b), 8U) << stride;
     constexpr std::int8_t broker_resource = 4;
-    ASSERT_EQ(alter(b, broker_resource, "", "num.recovery.threads.per.data.dir", "5"), error_code::none);
-    EXPECT_EQ(jobs(b), 5U) << stride;
+    ASSERT_EQ(alter(b, broker_resource, "", "num.recovery.threads.per.data.dir", "10"), error_code::none);
+    EXPECT_EQ(jobs(b), 10U) << stride;
     b.release_workers();
     expect_written(b, all);
   }
 }
 
+TEST_F(node_limits, an_explicit_recovery_thread_count_is_exact) {
+  test_broker b(shards, {"num.recovery.threads.per.data.dir=2"});
+  ASSERT_EQ(create_topic(b, "t", 8), error_code::none);
+  write(b, 8);
+  b.stop();
+  b.start();
+  hold_all_workers(b);
+  write(b, 8);
+  EXPECT_EQ(jobs(b), 2U);
+  b.release_workers();
+}
+
 TEST_F(node_limits, one_move_or_many_get_the_configured_rate) {
   for (const int count : {1, 30}) {
-    test_broker b(shards, settings({"replica.alter.log.dirs.io.max.bytes.per.second=1000000"}));
+    test_broker b(shards, settings({"replica.alter.log.dirs.io.max.bytes.per.second=1000000",
+                                    "num.replica.alter.log.dirs.threads=2"}));
     ASSERT_EQ(create_topic(b, "t", count), error_code::none);
     for (int i = 0; i < 60 / count; ++i) write(b, count, 1, 100'000);
     move_all(b, count);
