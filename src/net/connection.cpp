@@ -157,9 +157,9 @@ std::size_t connection::appetite() const noexcept {
   return std::max(held_bytes_, static_cast<std::size_t>(std::max(reader_.claimed(), 0)));
 }
 
-// Nodes never wait for a pool. Their reserve is the limit for one connection.
+// The quorum never waits for a pool. The limits for one connection still apply.
 bool connection::may_read() {
-  return budget_ == &table_.budgets_.of_nodes() || reader_.has_space() || is_identifying() ||
+  return (socket_.use == listener_use::controllers && !is_stranger_) || reader_.has_space() || is_identifying() ||
          budget_->may_read(*this, {appetite(), reader_.growth(), is_inside_frame()});
 }
 

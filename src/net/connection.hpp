@@ -134,6 +134,7 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   accepted_socket socket_;
   std::shared_ptr<byte_stream> stream_;  // null once closed; a worker may have it for a step of the handshake
   memory_budget* budget_;                // one of the table's
+  budget_lease node_slot_;
   frame_reader reader_;
   reply_queue replies_;
   reply_writer writer_;

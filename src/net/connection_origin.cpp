@@ -18,6 +18,8 @@ void connection::identify() {
   }
   // Repeated while it fails, because the ACL may not be loaded yet.
   if (origin_ != connection_origin::claims_node || is_stranger_ || !table_.handler().may_act_as_node(id_)) return;
+  node_slot_ = table_.options().pools->node_connections.try_lease(1);
+  if (!node_slot_) return;
   origin_ = connection_origin::node;
   is_gated_ = false;
   socket_.slot = slot_state::admitted;

@@ -41,6 +41,7 @@ connection_table::~connection_table() {
   for (auto& c : closed_) {
     c->is_closed_ = true;
     c->budget_->forget(*c);
+    c->node_slot_.reset();
     c->stream_.reset();
   }
   handshakes_.clear();
@@ -180,6 +181,7 @@ void connection_table::close(connection& c, const std::string& why, bool is_prot
   c.unmute();
   timers_.cancel(c.stranger_end_);
   c.budget_->forget(c);
+  c.node_slot_.reset();
   idle_.remove(c);
   if (c.is_greeted_) handler_.close_connection(c.id(), now_);
   waiting_answers_ -= std::exchange(c.ready_, 0);

@@ -18,8 +18,7 @@ class memory_budgets {
   memory_budget& of(listener_use use, bool is_stranger) noexcept {
     return all_[memory_pools::index_of(use, is_stranger)];
   }
-  // Nodes are counted here on any listener, but never wait.
-  memory_budget& of_nodes() noexcept { return of(listener_use::controllers, false); }
+  memory_budget& of_nodes() noexcept { return all_[memory_pools::reserve_index]; }
   auto begin() noexcept { return all_.begin(); }
   auto end() noexcept { return all_.end(); }
 

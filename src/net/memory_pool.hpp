@@ -32,8 +32,10 @@ struct memory_pool {
   std::array<shared_budget, size_classes> overdrafts{shared_budget(1), shared_budget(1), shared_budget(1)};
 };
 
-// Each kind of listener has one pool for authenticated connections and a smaller one for the others.
+// Each kind of listener has one pool for authenticated connections and a smaller one for the others. Nodes on the
+// inter-broker listener have a reserve. It is bounded, too, because without ACLs any client can claim to be a node.
 struct memory_pools {
+  static constexpr std::size_t reserve_index = 6;
   static constexpr std::size_t index_of(listener_use use, bool is_unauthenticated) noexcept {
     return static_cast<std::size_t>(use) * 2 + (is_unauthenticated ? 1 : 0);
   }
@@ -44,10 +46,13 @@ struct memory_pools {
       pools[index_of(use, false)].set_limit(limit);
       pools[index_of(use, true)].set_limit(std::max(limit / 16, unauthenticated_min));
     }
+    constexpr std::size_t reserve_min = 16 * 1024 * 1024;
+    pools[reserve_index].set_limit(std::max(limit / 2, reserve_min));
   }
 
   std::function<void(shard_id)> wake;  // schedules a batch on that shard; any thread
-  std::array<memory_pool, 6> pools;
+  std::array<memory_pool, reserve_index + 1> pools;
+  shared_budget node_connections{1024};  // further ones are treated as clients
 };
 
 }  // namespace jackdaw::net

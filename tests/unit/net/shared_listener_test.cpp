@@ -28,12 +28,14 @@ class shared_listener : public ::testing::Test {
 
   // The clock doesn't advance, so rates never recover and no timeout expires.
   void start(bool has_login = false) {
+    is_stopping = false;
     options.listeners = {{.name = "ALL", .host = "127.0.0.1", .has_login = has_login, .is_inter_broker = true}};
     options.connections.pool_bytes = 100'000;
     running = std::make_unique<testing::running_server>(std::vector<testing::fake_handler*>{&handler}, options, [] {
-      return now_t{time_point(std::chrono::hours(1)), timestamp_ms{1}};
+      return now_t{time_point(std::chrono::hours(is_stopping ? ++hours : hours.load())), timestamp_ms{1}};
     });
   }
+  void TearDown() override { is_stopping = true; }  // shutdown needs its timeouts
   client connect(const std::string& bytes) const {
     client c(running->port());
     EXPECT_TRUE(c.send(bytes));
@@ -65,6 +67,8 @@ class shared_listener : public ::testing::Test {
     return ::recv(c.fd(), &byte, 1, MSG_DONTWAIT | MSG_PEEK) < 0 && errno == EAGAIN;
   }
 
+  static inline std::atomic<bool> is_stopping = false;
+  static inline std::atomic<int> hours = 1;
   cluster_handler handler;
   server_options options;
   std::unique_ptr<testing::running_server> running;
@@ -85,6 +89,17 @@ TEST_F(shared_listener, an_unauthorized_claim_gets_no_reserve) {
   start();
   const auto producer = fill_pool();
   EXPECT_TRUE(has_no_response(connect(node_handshake())));
+}
+
+TEST_F(shared_listener, the_reserve_is_bounded_and_separate_from_the_pool_of_clients) {
+  start();
+  auto greedy = connect_node();
+  auto other = connect_node();
+  ASSERT_TRUE(greedy.send(testing::framed("keep" + std::string(std::size_t{17} << 20, 'x'))));
+  ASSERT_TRUE(handler.saw.wait([](const auto& s) { return s.requests == 7; }));
+  ASSERT_TRUE(other.send(testing::framed("fetch")));
+  EXPECT_TRUE(has_no_response(other));
+  connect_client();
 }
 
 TEST_F(shared_listener, a_node_passes_clients_that_wait_for_max_connections) {
