@@ -125,10 +125,11 @@ TEST_P(failover, repeated_shutdown_heartbeats_do_not_restart_the_walk) {
   const auto stopping = other_than(lead);
   auto& member = *cluster.state(lead).metadata;
   const auto before = member.watch()->walks();
-  const heartbeat_request request{stopping, image(lead).find_broker(stopping)->epoch, raft_index{}, false, true};
+  const broker::heartbeat_request request{stopping, image(lead).find_broker(stopping)->epoch, raft_index{}, false,
+                                          true};
   const auto may_shut_down = std::make_shared<bool>(false);
   for (int i = 0; i < 3; ++i)
-    member.on_request(request, [may_shut_down](const broker_answer& a) { *may_shut_down |= a.may_shut_down; });
+    member.on_request(request, [may_shut_down](const auto& a) { *may_shut_down |= a.may_shut_down; });
   EXPECT_EQ(member.watch()->walks(), before + 1);
   ASSERT_TRUE(cluster.run_until([&] { return *may_shut_down; }, seconds(5)));
   EXPECT_TRUE(all_led_without(lead, {stopping}));
