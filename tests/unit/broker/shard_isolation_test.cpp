@@ -42,8 +42,8 @@ class shard_isolation : public group_test {
   }
   static std::uint32_t other_than(std::uint32_t shard) { return shard == 1 ? 2 : 1; }
   shard_numbers take_woken() { return std::exchange(b.woken_shards, {}); }
-  void pass_seconds(int seconds) {
-    for (int i = 0; i < seconds; ++i) b.advance(1000);
+  void pass_seconds(int count) {
+    for (int i = 0; i < count; ++i) b.advance(1000);
   }
   void change_retention(std::string_view topic, std::size_t times) {
     for (std::size_t i = 0; i < times; ++i)
