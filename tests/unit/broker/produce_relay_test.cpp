@@ -11,13 +11,19 @@ class relayed_produce : public replication_test {
     const auto sequence = [](std::int32_t n) { return written_by{producer_id{7}, producer_epoch{0}, n}; };
     start_all();
     make_topic(1);
-    EXPECT_TRUE(cluster.run_until([this] { return state_at(n1) != nullptr; }));
-    EXPECT_EQ(write(n1, "first", -1, sequence(0)).error_code, error_code::none);
-    for (const auto follower : {n2, n3}) cluster.deafen(follower, n1);
-    const auto waiting = send(n1, std::string(payload_bytes, 'x'), -1, sequence(1));
-    const auto next = send(n1, "next", -1, sequence(2));
+    // A broker rejects relayed batches until it learns that it leads. The controller learns that first.
+    const auto successor = controller().value();
+    const auto leader = successor == n1 ? n2 : n1;
+    const auto third = successor == n3 ? n2 : n3;
+    decide([=](auto& s) { s.replicas = s.isr = broker_list{leader, successor, third}; });
+    elect(leader);
+    cluster.run_for(std::chrono::seconds(1));
+    EXPECT_EQ(write(leader, "first", -1, sequence(0)).error_code, error_code::none);
+    for (const auto follower : {successor, third}) cluster.deafen(follower, leader);
+    const auto waiting = send(leader, std::string(payload_bytes, 'x'), -1, sequence(1));
+    const auto next = send(leader, "next", -1, sequence(2));
     cluster.run_for(std::chrono::milliseconds(150));
-    cluster.hand_over(n1, [] {});
+    cluster.hand_over(leader, [] {});
     EXPECT_TRUE(cluster.run_until([&] { return waiting->arrived && next->arrived; }));
     return {row_of(waiting).error_code, row_of(next).error_code};
   }

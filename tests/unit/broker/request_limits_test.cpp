@@ -185,6 +185,9 @@ TEST_F(request_limits, produce_releases_its_payload_while_it_waits_for_replicati
 }
 
 TEST_F(request_limits, produce_keeps_its_payload_until_it_is_appended) {
+  write_to(0, 1);
+  node.stop();
+  node.start();
   for (std::uint32_t i = 0; i < shards; ++i) node.hold_workers(i);  // the log can't be opened
   const std::string value(50'000, 'x');
   const auto response = send_produce(node, node.connection(), "t", 0, batch(node, {value}, {}));
@@ -192,7 +195,7 @@ TEST_F(request_limits, produce_keeps_its_payload_until_it_is_appended) {
   EXPECT_FALSE(response->arrived);
   EXPECT_EQ(response->released_bytes, 0U);
   node.release_workers();
-  EXPECT_EQ(read_all(node, "t", 0), std::vector{"0:" + value});
+  EXPECT_EQ(read_all(node, "t", 0, 1), std::vector{"1:" + value});
 }
 
 }  // namespace
