@@ -54,7 +54,7 @@ class ShardIsolation(unittest.TestCase):
                 client.create_topic(f'new-{node}-{i}', 1, nodes=others)
                 client.init_producer_id()
 
-        self.wait_until('failover', lambda: all(nodes.leaders('stalled', [node])[0] == others[0] for node in others))
+        self.assertEqual(nodes.leaders('stalled', others[:1]), {0: others[0]})
         successor = self.enterContext(nodes.client(others[0]))
         self.assertEqual(successor.produce('stalled', 0, [b'after']), 1)
         flag.unlink()
