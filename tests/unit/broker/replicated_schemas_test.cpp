@@ -165,6 +165,8 @@ TEST_F(schemas_elsewhere, wait_until_every_broker_can_read_them) {
         [&](const result<void>& outcome) { is_done = outcome.has_value(); });
     ASSERT_TRUE(cluster.run_until([&] { return is_done; }));
   };
+  // A broker repeats its registration just after startup, which would restore its features.
+  cluster.run_for(std::chrono::seconds(1));
   register_as(true);
   const auto refused = call(through, registration("a", "bytes"));
   EXPECT_EQ(refused.error, error_code::unsupported_version);
