@@ -9,6 +9,10 @@ namespace jackdaw::broker {
 
 void log_opening::run(storage& s) {
   open(s);
+  sync(s);
+}
+
+void log_opening::sync(storage& s) {
   // If this repair fails, flush_rounds tries again.
   if (log && (*log)->needs_repair()) static_cast<void>((*log)->repair_now());
   if (!log || !(*log)->wants_flush()) return;
@@ -95,6 +99,12 @@ std::optional<partition_key> opening_queue::next() {
   from.pop_front();
   openings_.at(key).is_running = true;
   return key;
+}
+
+void opening_queue::postpone(const partition_key& key) {
+  auto& o = openings_.at(key);
+  o.is_running = false;
+  (o.waiting.empty() ? background_ : urgent_).push_front(key);
 }
 
 opening_queue::ended opening_queue::finished(const partition_key& key) {

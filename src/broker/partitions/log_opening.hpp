@@ -36,9 +36,10 @@ struct log_opening {
   std::uint64_t orphan_bytes = 0;
 
   void run(storage& s);
-
- private:
+  // The two steps of run().
   void open(storage& s);
+  void sync(storage& s);
+  bool needs_sync() const { return log && ((*log)->needs_repair() || (*log)->wants_flush()); }
 };
 
 using open_outcome = boost::system::result<hosted_partition*, partition_problem>;
@@ -70,6 +71,10 @@ class opening_queue {
   bool has_next() { return has_urgent() || skip_stale(background_); }
   // The next log to open.
   std::optional<partition_key> next();
+  // Undoes next().
+  void postpone(const partition_key& key);
+  // May include logs that are already open.
+  std::size_t background_size() const noexcept { return background_.size(); }
 
   struct ended {
     std::vector<opened_function> waiting;  // in the order in which they asked

@@ -227,22 +227,9 @@ void partition_opener::start() {
     if (std::exchange(is_urgent_, is_urgent) != is_urgent) opening_slots_.cancel();
     auto slot = opening_slots_.acquire(node_pools::opening_units, is_urgent ? 0 : 1);
     if (!slot) return;
-    if (const auto key = openings_.next()) opening_tasks_.spawn(open_log(*key, std::move(slot)));
+    opening_tasks_.spawn(open_logs(std::move(slot)));
   }
   opening_slots_.cancel();
-}
-
-task<> partition_opener::open_log(partition_key key, budget_lease slot) {
-  const auto topic = held_here(key);
-  const auto storage = shard_.server().storage;
-  log_opening opening;
-  if (topic) opening = prepare(key, **topic);
-  co_await on_worker(shard_, work_class::bulk, [&] {
-    if (topic) opening.run(*storage);
-    slot.reset();  // on the worker, so that a stalled shard can't keep it
-  });
-  on_opened(key, opening);
-  start();
 }
 
 void partition_opener::on_opened(const partition_key& key, log_opening& o) {

@@ -106,7 +106,7 @@ class partition_opener {
   std::size_t nominal_directory(const partition_key& key, const log::topic_partition& name) const;
   log_opening prepare(const partition_key& key, const metadata::topic& topic);
   void start();
-  task<> open_log(partition_key key, budget_lease slot);
+  task<> open_logs(budget_lease slot);
   void on_opened(const partition_key& key, log_opening& o);
   open_outcome host(const partition_key& key, log_opening& o);
   std::vector<log_search::candidate> found_here(bool unclean_only) const;

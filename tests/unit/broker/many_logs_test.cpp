@@ -35,6 +35,19 @@ TEST_F(many_logs, that_nobody_has_begun_to_make_when_the_broker_stops_are_made_b
   }
 }
 
+TEST_F(many_logs, are_recovered_in_groups_that_a_large_log_ends_early) {
+  constexpr std::int32_t count = 100;
+  test_broker b(1);
+  ASSERT_EQ(create_topic(b, "t", count), error_code::none);
+  for (std::int32_t p = 0; p < count; ++p) produce(b, "t", p, {"a"});
+  for (int i = 0; i < 5; ++i) produce(b, "t", 0, {std::string(1'000'000, 'x')});
+  b.crash(crash_kind::process);
+  b.start();
+  b.crash(crash_kind::worst);  // only recovery has synced the records
+  b.start();
+  for (std::int32_t p = 1; p < count; ++p) EXPECT_EQ(read_all(b, "t", p), (std::vector<std::string>{"0:a"})) << p;
+}
+
 TEST_F(many_logs, that_are_being_made_do_not_keep_one_waiting_that_somebody_reads) {
   test_broker b(2);
   ASSERT_EQ(create_topic(b, "t", 2), error_code::none);

@@ -180,6 +180,8 @@ void test_broker::run() {
   for (bool busy = !held_; busy;) {
     busy = false;
     for (std::size_t i = 0; i < environments_.size(); ++i) busy = run_shard(i) || busy;
+    // The end of an otherwise empty batch can post to a shard that has had its turn.
+    for (const auto& env : environments_) busy = busy || (!env->is_stalled && !env->inbox.empty());
   }
 }
 
