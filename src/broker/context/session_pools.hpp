@@ -18,12 +18,12 @@ struct fetch_session_pools {
   };
   // Only a safeguard: the numbers of brokers and replicas bound what followers need.
   static constexpr std::size_t follower_slots_min = 4096;
-  static constexpr std::size_t follower_bytes_min = 1024 * 1024 * 1024;
+  static constexpr std::size_t follower_bytes_min = 16 * 1024 * 1024;
 
-  fetch_session_pools(std::size_t slots, std::size_t bytes)
+  fetch_session_pools(std::size_t slots, std::size_t bytes, std::size_t follower_bytes = 0)
       : consumers{shared_budget(slots), shared_budget(bytes)},
         followers{shared_budget(std::max(slots, follower_slots_min)),
-                  shared_budget(std::max(bytes, follower_bytes_min))} {}
+                  shared_budget(std::max({bytes, follower_bytes, follower_bytes_min}))} {}
 
   pool consumers;
   pool followers;

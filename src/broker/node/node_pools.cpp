@@ -23,7 +23,8 @@ shared_rate replication_rate_of(const broker_config& config) {
 node_pools::node_pools(const server_info& server, post_function post)
     : run_at(std::move(post)),
       fetch_sessions(static_cast<std::size_t>(server.config.max_incremental_fetch_session_cache_slots),
-                     static_cast<std::size_t>(server.config.memory_fetch_sessions_bytes)),
+                     static_cast<std::size_t>(server.config.memory_fetch_sessions_bytes),
+                     static_cast<std::size_t>(server.config.memory_requests_bytes / 2)),
       share_sessions(static_cast<std::size_t>(setting<std::int64_t>(server.config, "group.share.max.share.sessions"))),
       leader_replication(replication_rate_of(server.config)),
       follower_replication(replication_rate_of(server.config)),
