@@ -11,7 +11,7 @@ std::size_t fetch_session::cost_of(const fetch_target& target) noexcept {
   return sizeof(place) + sizeof(key) + 2 * target.topic_name.size() + 120;
 }
 
-void fetch_session::put(fetch_target target) {
+void fetch_session::put(fetch_target target, bool by_replica) {
   const auto [found, is_new] =
       index_.try_emplace(key_of(target.topic_id, target.topic_name, target.partition), slot{0});
   if (is_new) {
@@ -32,6 +32,8 @@ void fetch_session::put(fetch_target target) {
   bytes_ += cost_of(target);
   auto& value = places_[found->second].value;
   value.target = std::move(target);
+  // A follower that restarts a fetch ignores the responses in flight, which may have carried the high watermark.
+  if (by_replica && !value.was_given) value.high_watermark_sent = no_offset;
   value.was_given = false;
   set_due(found->second);
 }

@@ -63,7 +63,7 @@ class fetch_session {
   std::set<shard_id> owners;
 
   // The partition is due then.
-  void put(fetch_target target);
+  void put(fetch_target target, bool by_replica = false);
   // Returns what the session had of the partition, if it had it.
   std::optional<fetch_target> forget(const uuid& topic_id, const std::string& topic_name, partition_id partition);
   // Null when the partition was forgotten meanwhile.

@@ -89,7 +89,7 @@ bool fetch_operation::update_session(fetch_session& session) {
   auto& shard = r_->home();
   const auto& image = *shard.image;
   for (const auto& topic : request_.topics) {
-    for (const auto& p : topic.partitions) session.put(target_of(image, topic, p));
+    for (const auto& p : topic.partitions) session.put(target_of(image, topic, p), is_replica());
   }
   for (const auto& topic : request_.forgotten_topics_data) {
     const auto* now = image.find_topic(topic.topic);  // a topic that is fetched by name may have been created anew

@@ -266,6 +266,8 @@ bool partition_roles::fetched(hosted_partition& p, const reader_identity& reader
   auto* l = p.as_leading();
   JD_ASSERT(l != nullptr && from <= p.log->log_end_offset(), from.value(), p.log->log_end_offset().value());
   const bool again = l->core.asks_again(reader.replica, from, shard_.now.steady);
+  // This may be a delayed fetch from a replaced connection. The current session then reports its offset again.
+  if (from < l->core.follower_end(reader.replica).value_or(from)) progress_.wake_watchers(p);
   if (l->core.fetched(reader.replica, from, shard_.now.steady, reader.epoch)) progress_.moved(p);
   propose_isr(p);
   return again;

@@ -129,6 +129,21 @@ TEST_P(shared_fetchers, the_leader_caches_its_newest_batch_until_it_is_replicate
   EXPECT_EQ(content_at(n3), content_at(n1));
 }
 
+TEST_P(shared_fetchers, a_delayed_fetch_does_not_keep_an_idle_follower_out_of_sync) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  write_all();
+  protocol::fetch_request stale;
+  stale.replica_id = n2;
+  stale.topics.emplace_back().topic = "t";
+  stale.topics.back().partitions.emplace_back().fetch_offset = offset{0};
+  const auto response = client.send<protocol::fetch_response>(n1, 1, 12, stale);
+  cluster.run_for(std::chrono::seconds(2));
+  ASSERT_TRUE(response->arrived);
+  EXPECT_EQ(response->body.responses.at(0).partitions.at(0).error_code, error_code::none);
+  EXPECT_EQ(at(n1)->as_leading()->core.follower_end(n2), offset{1});
+  EXPECT_TRUE(has_isr(n1, {n1, n2, n3}));
+}
+
 TEST_P(shared_fetchers, the_follower_quota_alone_limits_many_partitions) {
   ASSERT_NO_FATAL_FAILURE(begin({{"follower.replication.throttled.replicas", "*"}}));
   configure("follower.replication.throttled.rate", "20000");
@@ -145,7 +160,7 @@ TEST_P(shared_fetchers, the_follower_quota_alone_limits_many_partitions) {
   EXPECT_EQ(replicated_to(offset{1}), partitions);
 }
 
-INSTANTIATE_TEST_SUITE_P(seeds, shared_fetchers, ::testing::Range(std::uint64_t{1}, std::uint64_t{4}));
+INSTANTIATE_TEST_SUITE_P(seeds, shared_fetchers, ::testing::Range(std::uint64_t{1}, 1 + replication_seeds() / 3));
 
 }  // namespace
 }  // namespace jackdaw::testing
