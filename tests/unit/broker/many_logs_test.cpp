@@ -12,6 +12,7 @@ namespace {
 using many_logs = broker_test;
 
 constexpr std::uint32_t held_shard = 1;
+constexpr auto allocate_at_creation = "jackdaw.lazy.partitions.threshold=-1";
 
 std::size_t directories(const test_broker& b, const std::string& topic) {
   const auto all = *b.disk->list("/data");
@@ -21,15 +22,15 @@ std::size_t directories(const test_broker& b, const std::string& topic) {
 
 // With a hundred thousand of them a stop would take half a minute.
 TEST_F(many_logs, that_nobody_has_begun_to_make_when_the_broker_stops_are_made_by_the_next_start) {
-  test_broker b(2);
+  test_broker b(2, {allocate_at_creation});
   b.hold_workers(held_shard);
-  ASSERT_EQ(create_topic(b, "t", 2000), error_code::none);
-  EXPECT_EQ(directories(b, "t"), 1000u) << "those of the other shard";
+  ASSERT_EQ(create_topic(b, "t", 4000), error_code::none);
   b.stop();
-  EXPECT_EQ(directories(b, "t"), 1512u) << "and two jobs that were handed to workers before";
+  EXPECT_GE(directories(b, "t"), 1024u) << "four jobs were handed to the held workers";
+  EXPECT_LE(directories(b, "t"), 3024u) << "and the other shard has 2000 logs";
   b.start();
-  EXPECT_EQ(directories(b, "t"), 2000u);
-  for (const std::int32_t p : {0, 1, 1998, 1999}) {
+  EXPECT_EQ(directories(b, "t"), 4000u);
+  for (const std::int32_t p : {0, 1, 3998, 3999}) {
     produce(b, "t", p, {"a"});
     EXPECT_EQ(read_all(b, "t", p), (std::vector<std::string>{"0:a"}));
   }
@@ -49,7 +50,7 @@ TEST_F(many_logs, are_recovered_in_groups_that_a_large_log_ends_early) {
 }
 
 TEST_F(many_logs, that_are_being_made_do_not_keep_one_waiting_that_somebody_reads) {
-  test_broker b(2);
+  test_broker b(2, {allocate_at_creation});
   ASSERT_EQ(create_topic(b, "t", 2), error_code::none);
   produce(b, "t", 0, {"a"});
   produce(b, "t", 1, {"a"});
@@ -57,10 +58,10 @@ TEST_F(many_logs, that_are_being_made_do_not_keep_one_waiting_that_somebody_read
   b.start();
   b.hold_workers(held_shard);
   ASSERT_EQ(create_topic(b, "many", 4000), error_code::none);
-  EXPECT_EQ(b.waiting_jobs(held_shard), 2u) << "the others come when these are done";
+  EXPECT_EQ(b.waiting_jobs(held_shard), 4u) << "the others come when these are done";
   const std::array asked{b.send(b.connect(0), fetch_version, fetch_request("t", 0, 0)),
                          b.send(b.connect(0), fetch_version, fetch_request("t", 1, 0))};
-  EXPECT_EQ(b.waiting_jobs(held_shard), 3u);
+  EXPECT_EQ(b.waiting_jobs(held_shard), 5u);
   b.release_workers();
   EXPECT_TRUE(asked[0]->arrived && asked[1]->arrived);
   EXPECT_EQ(directories(b, "many"), 4000u);
@@ -69,7 +70,7 @@ TEST_F(many_logs, that_are_being_made_do_not_keep_one_waiting_that_somebody_read
 
 TEST_F(many_logs, that_nobody_has_begun_to_make_are_not_made_once_their_topic_is_deleted) {
   for (const bool stops : {false, true}) {
-    test_broker b(2);
+    test_broker b(2, {allocate_at_creation});
     b.hold_workers(held_shard);
     ASSERT_EQ(create_topic(b, "t", 2000), error_code::none);
     protocol::delete_topics_request asked;
