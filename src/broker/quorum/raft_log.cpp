@@ -9,6 +9,7 @@
 #include "jackdaw/protocol/record_reader.hpp"
 #include "jackdaw/raft/wire.hpp"
 #include "raft_snapshot.hpp"
+#include "unsynced_tail.hpp"
 #include "vote_file.hpp"
 
 namespace jackdaw::broker {
@@ -90,6 +91,11 @@ result<void> raft_log::open_log(const open_options& options, restored& found) {
 result<void> raft_log::sync_found(const open_options& options, restored& found) {
   const auto& state = found.state.hard_state;
   if (!options.clean && state != raft::hard_state{}) unsynced_state_ = encode_vote({state, own_directory_id_});
+  if (!options.clean) {
+    // A full copy-on-write file system rejects the rewrite, and the node must start anyway.
+    auto rewritten = rewrite_unsynced_tail(*log_, offset_of(synced_.at() + 1));
+    if (!rewritten && rewritten.error().code != errc::no_space) return rewritten;
+  }
   const sync_job job = prepare_sync();
   auto synced = sync_name(disk_, directory_);
   if (synced) synced = job.run(disk_);

@@ -213,6 +213,19 @@ TEST_F(raft_log_test, after_a_failed_sync_everything_is_synced_again) {
   EXPECT_EQ(found_.state.hard_state.voted_for, broker_id{1});
 }
 
+TEST_F(raft_log_test, a_restart_after_an_unrecorded_fsync_failure_makes_the_entries_durable) {
+  ASSERT_TRUE(write({make(1, 1, "one")}));
+  sync();
+  ASSERT_TRUE(write({make(2, 1, "two")}));
+  disk_.set_fault_hook([](auto, const auto&) { return std::optional(errc::io); });
+  ASSERT_FALSE(log_->prepare_sync().run(disk_));
+  disk_.set_fault_hook(nullptr);
+  crash(crash_kind::process);
+  ASSERT_EQ(last(), raft_index{2});
+  crash(crash_kind::worst);
+  EXPECT_EQ(text(2), "two");
+}
+
 TEST_F(raft_log_test, entries_that_a_snapshot_covers_go_by_segments) {
   std::int64_t index = 0;
   for (int i = 0; i < 70; ++i) {
