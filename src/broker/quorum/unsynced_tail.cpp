@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "jackdaw/log/jobs.hpp"
+#include "jackdaw/protocol/record_batch.hpp"
 
 namespace jackdaw::broker {
 
@@ -21,7 +22,11 @@ result<void> rewrite_unsynced_tail(log::partition_log& entries, offset from) {
     if (!size) return size.error();
     const std::array<bytes_view, 1> parts{bytes_view(batches).first(*size)};
     if (auto written = slice->file->write_at(parts, slice->position); !written) return written;
-    next = slice->end;
+    // slice->end is only an upper bound.
+    const auto first = next;
+    protocol::batch_iterator rewritten(parts[0]);
+    for (auto batch = rewritten.next(); batch && *batch; batch = rewritten.next()) next = (*batch)->next_offset();
+    if (next <= first) return fail(errc::corrupt, "invalid batch in " + entries.directory());
   }
   return {};
 }
