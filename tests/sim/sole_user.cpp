@@ -256,7 +256,7 @@ leader_epoch sole_user::epoch_at(broker_id leader) {
   auto& n = world_.node(leader);
   const auto* t = n.state(0).image->find_topic(name_);
   const auto* newest = world_.newest_image()->find_partition(id_, number());
-  const auto* hosted = n.find_log(id_, number());
+  const auto* hosted = n.state(n.state(0).owner_of(id_, number()).value()).partitions.find_readable({id_, number()});
   const bool leads = hosted != nullptr && hosted->as_leading() != nullptr;
   const bool is_today_s = t != nullptr && t->id() == id_ && newest != nullptr;
   return leads && is_today_s && hosted->epoch >= newest->leader_epoch ? hosted->epoch : leader_epoch{};

@@ -72,19 +72,20 @@ TEST_F(many_logs, that_nobody_has_begun_to_make_are_not_made_once_their_topic_is
   for (const bool stops : {false, true}) {
     test_broker b(2, {allocate_at_creation});
     b.hold_workers(held_shard);
-    ASSERT_EQ(create_topic(b, "t", 2000), error_code::none);
+    ASSERT_EQ(create_topic(b, "t", 4000), error_code::none);
     protocol::delete_topics_request asked;
     asked.topics.emplace_back().name = "t";
     asked.timeout_ms = 1000;
     const auto before = b.disk->operations(disk_operation::rename);
     const auto deleted = b.send(b.connect(0), 6, asked);
-    EXPECT_TRUE(deleted->arrived) << "though two jobs are at it";
+    EXPECT_TRUE(deleted->arrived) << "though four jobs are at it";
     if (stops) {
       b.stop();
       b.start();
     } else {
       b.release_workers();
-      EXPECT_LT(b.disk->operations(disk_operation::rename) - before, 1600u) << "1512 were made, and are put away";
+      EXPECT_LT(b.disk->operations(disk_operation::rename) - before, 3100u)
+          << "at most 3024 were made, and are put away";
     }
     EXPECT_EQ(directories(b, "t"), 0u);
     ASSERT_EQ(create_topic(b, "t", 3), error_code::none);
