@@ -107,12 +107,18 @@ void shard_thread::finish_batch() {
   if (parted_ && !connections_->has_clients()) end_parting();
 }
 
+std::vector<shard_thread::message>& shard_thread::outbox_for(shard_id to) {
+  auto& outbox = outboxes_[to.value()];
+  if (outbox.empty()) receivers_.push_back(to.value());
+  return outbox;
+}
+
 void shard_thread::send_messages() {
-  for (std::size_t to = 0; to < outboxes_.size(); ++to) {
-    if (outboxes_[to].empty()) continue;
+  for (const std::size_t to : receivers_) {
     shard_thread& receiver = *everybody_[to];
     if (receiver.inbox_.send(std::exchange(outboxes_[to], {}))) receiver.loop_.wake();
   }
+  receivers_.clear();
 }
 
 bool shard_thread::is_finished() { return is_finishing_ && on_workers_ == 0 && connections_->size() == 0; }
@@ -127,9 +133,7 @@ void shard_thread::deliver(message l) {
 
 void shard_thread::run_here(unique_function<void()> what) { deliver(std::move(what)); }
 
-void shard_thread::run_at(shard_id to, unique_function<void()> what) {
-  outboxes_[to.value()].emplace_back(std::move(what));
-}
+void shard_thread::run_at(shard_id to, unique_function<void()> what) { outbox_for(to).emplace_back(std::move(what)); }
 
 void shard_thread::give_socket(shard_id to, accepted_socket socket) {
   connection_table& table = *everybody_[to.value()]->connections_;
@@ -161,7 +165,7 @@ void shard_thread::drain_and_stop(duration grace) {
 }
 
 void shard_thread::post(shard_id to, unique_function<void(broker::shard&)> what) {
-  outboxes_[to.value()].emplace_back(std::move(what));
+  outbox_for(to).emplace_back(std::move(what));
 }
 
 void shard_thread::run_on_worker(broker::work_class what, unique_function<void()> work, unique_function<void()> done) {
