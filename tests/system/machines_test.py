@@ -63,7 +63,7 @@ class Machines(unittest.TestCase):
 
     def check_control_group(self, groups: str, mounts: str, files: dict[str, bytes]) -> None:
         """The files allow half a core and 256 MiB."""
-        broker = self.broker('jackdaw.memory.fetch.sessions.bytes=1073741824')
+        broker = self.broker('jackdaw.shards=0', 'jackdaw.memory.fetch.sessions.bytes=1073741824')
         broker.environment['OTHER_PROC'] = str(broker.folder)
         write_files(broker.folder, {'cgroup': groups.encode(), 'mountinfo': mounts.format(broker.folder).encode(), **files})
         output = broker.start().said(STARTED)

@@ -55,13 +55,13 @@ kafka_network_requestmetrics_totaltimems_count{request="Produce"} 3
 # HELP kafka_server_delayedoperationpurgatory_purgatorysize Requests in purgatory: Produce waiting for replication, Fetch waiting for records.
 # TYPE kafka_server_delayedoperationpurgatory_purgatorysize gauge
 kafka_server_delayedoperationpurgatory_purgatorysize{delayedOperation="Fetch",delayedoperation="Fetch"} 1
-# HELP kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent Fraction of the last minute that the shards were idle, from 0 to 1.
+# HELP kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent Fraction of the last minute that the shards that own partitions were idle, from 0 to 1.
 # TYPE kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent gauge
 kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent 0.985
-# HELP kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_oneminuterate Fraction of the last minute that the shards were idle, from 0 to 1.
+# HELP kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_oneminuterate Fraction of the last minute that the shards that own partitions were idle, from 0 to 1.
 # TYPE kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_oneminuterate gauge
 kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_oneminuterate 0.985
-# HELP kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total Fraction of the last minute that the shards were idle, from 0 to 1.
+# HELP kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total Fraction of the last minute that the shards that own partitions were idle, from 0 to 1.
 # TYPE kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total untyped
 kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total 0.985
 # HELP kafka_log_log_logendoffset Log end offset: the offset of the next record appended to this replica.
