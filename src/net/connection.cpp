@@ -178,10 +178,13 @@ void connection::charge_reader() {
 
 bool connection::may_start_request() const noexcept {
   if (is_muted()) return false;
-  if (replies_.empty()) return true;
+  // A request that lets others pass keeps only its ticket. Nodes may have any number: they send those of many clients.
+  const bool is_node = origin_ == connection_origin::node || socket_.use == listener_use::controllers;
+  const auto in_flight = is_node ? replies_.size() : std::max<std::size_t>(replies_.size(), tickets_);
+  if (in_flight == 0) return true;
   if (is_stranger_) return false;
   const auto& o = table_.options();
-  return replies_.size() < o.requests_in_flight && held_bytes_ - reader_bytes_ < o.connection_bytes &&
+  return in_flight < o.requests_in_flight && held_bytes_ - reader_bytes_ < o.connection_bytes &&
          unsent_bytes_ < o.unsent_reply_bytes;
 }
 

@@ -269,6 +269,8 @@ shard_id connection_acceptor::pick_shard() {
   auto least = UINT32_MAX;
   for (std::size_t i = 0; i < load_.size(); ++i) {
     const auto candidate = static_cast<std::uint32_t>((next_shard_ + i) % load_.size());
+    // As with partitions, a node with enough shards keeps clients off the controller's, unless all others are stalled.
+    if (candidate == 0 && load_.size() >= 4) continue;
     if (load_[candidate] >= least || shard_.handler().is_stalled(shard_id{candidate})) continue;
     best = candidate;
     least = load_[candidate];

@@ -39,7 +39,7 @@ void reply_ticket::operator()(broker::reply answer) {
   if (answer.what == broker::reply::action::let_pass) return let_pass();
   if (answer.what == broker::reply::action::release) {
     if (connection_->is_closed_) return;
-    connection_->replies_[ticket_].cost -= answer.released_bytes;
+    (has_turn_ ? connection_->replies_[ticket_].cost : cost_) -= answer.released_bytes;
     return connection_->release_memory(answer.released_bytes);
   }
   const auto place = connection_->is_closed_ ? ticket_ : take_place();

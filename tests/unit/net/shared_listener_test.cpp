@@ -163,6 +163,31 @@ TEST_F(shared_listener, nodes_neither_use_nor_wait_for_the_limits_of_clients) {
   connect_node();
 }
 
+TEST_F(shared_listener, a_client_request_that_lets_others_pass_still_counts_and_can_release_its_frame) {
+  options.connections.requests_in_flight = 1;
+  start();
+  auto c = connect(testing::framed("keep") + testing::framed("next"));
+  ASSERT_TRUE(handler.saw.wait([](const auto& s) { return s.requests == 1; }));
+  running->run(0, [this] { handler.let_others_pass("keep"); });
+  EXPECT_TRUE(has_no_response(c));
+  running->run(0, [this] {
+    handler.release_frame("keep");
+    handler.release("keep", testing::reply_of("kept"));
+  });
+  EXPECT_EQ(c.receive_frame(), "kept");
+  EXPECT_EQ(c.receive_frame(), "ok");
+}
+
+TEST_F(shared_listener, clients_stay_off_shard_0_of_four) {
+  std::array<cluster_handler, 3> others;
+  const testing::running_server four({&handler, &others.at(0), &others.at(1), &others.at(2)});
+  for (int i = 0; i < 8; ++i) {
+    client c(four.port());
+    EXPECT_TRUE(is_served(c));
+  }
+  EXPECT_EQ(handler.saw.get().opened, 0);
+}
+
 TEST(node_claim, needs_the_whole_handshake_and_the_software_name) {
   const auto origin_of = [](const std::string& s) { return origin_of_first_bytes(std::as_bytes(std::span(s))); };
   auto bytes = node_handshake();

@@ -103,6 +103,7 @@ class fake_handler : public request_handler {
     ASSERT_NE(it, kept_.end()) << body;
     it->second.second(broker::reply::others_first());
   }
+  void release_frame(const std::string& body) { kept_.at(body).second(broker::reply::frame_released(body.size())); }
   // The same without an answer.
   void drop(const std::string& body) { EXPECT_EQ(kept_.erase(body), 1u) << body; }
   std::size_t kept() const { return kept_.size(); }
