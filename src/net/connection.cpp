@@ -81,6 +81,7 @@ void connection::read() {
   // Large requests of many connections at once, into memory that is new, would keep small ones waiting.
   const std::size_t most = table_.batch_received_bytes_ < batch_bytes ? turn_bytes : late_turn_bytes;
   std::size_t turn = 0;
+  const bool was_inside_frame = is_inside_frame();
   while (start_requests() && is_readable_ && may_read()) {
     if (turn >= most) {
       table_.take_turn_later(*this);
@@ -107,8 +108,9 @@ void connection::read() {
   table_.received_bytes_ += turn;
   table_.batch_received_bytes_ += turn;
   reader_.leave_scratch();
-  charge_reader();
   if (is_paused_) budget_->end_overdraft(*this);
+  charge_reader();
+  note_progress(turn, was_inside_frame);
   if (turn != 0) table_.touch(*this);
   if (!is_readable_ && !is_ending_) wait_until_readable();
   is_quiet_ = turn == 0 && !is_readable_;
@@ -168,14 +170,6 @@ std::size_t connection::read_limit() const noexcept {
   return reserved ? reserved.amount() : SIZE_MAX;
 }
 
-void connection::charge_reader() {
-  const auto before = std::exchange(reader_bytes_, reader_.held_bytes());
-  held_bytes_ = held_bytes_ - before + reader_bytes_;
-  if (reader_bytes_ > before) budget_->take(memory_budget::kind::partial, reader_bytes_ - before);
-  if (reader_bytes_ < before) budget_->give_back(memory_budget::kind::partial, before - reader_bytes_);
-  reserved.reset();
-}
-
 bool connection::may_start_request() const noexcept {
   if (is_muted()) return false;
   // A request that lets others pass keeps only its ticket. Nodes may have any number: they send those of many clients.
@@ -193,8 +187,10 @@ void connection::start(std::shared_ptr<buffer> frame) {
   const std::size_t cost = frame->size() + request_overhead;
   replies_[ticket].cost = cost;
   hold(cost);
-  charge_reader();
   budget_->end_overdraft(*this);
+  charge_reader();
+  progress_at_ = table_.now().steady;
+  has_waited_long_ = false;
   table_.handler().handle(id_, std::move(frame), reply_ticket(*this, ticket), table_.now());
 }
 

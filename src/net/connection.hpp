@@ -113,6 +113,9 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   bool may_read();
   std::size_t read_limit() const noexcept;
   void charge_reader();
+  void note_progress(std::size_t received, bool was_inside_frame) noexcept;
+  // Whether the peer is too slow to keep its memory under pressure.
+  bool is_stalled() noexcept;
   void start(std::shared_ptr<buffer> frame);
   void complete_reply(reply_queue::ticket ticket, broker::reply answer);
   // What was ready in earlier batches: their times are told once they have left.
@@ -138,18 +141,23 @@ class connection final : public stream_watcher, public idle_hook, public budget_
   frame_reader reader_;
   reply_queue replies_;
   reply_writer writer_;
-  std::size_t held_bytes_ = 0;    // of `budget_`
-  std::size_t reader_bytes_ = 0;  // of held_bytes_, what the reader holds
-  std::size_t writer_bytes_ = 0;  // the same of the writer
-  std::size_t unsent_bytes_ = 0;  // of held_bytes_, answers
-  std::uint32_t ready_ = 0;       // answers that are not sent whole
-  time_point last_left_{};        // the batch in which the last answer left
+  std::size_t held_bytes_ = 0;       // of `budget_`
+  std::size_t reader_bytes_ = 0;     // of held_bytes_, what the reader holds
+  std::size_t writer_bytes_ = 0;     // the same of the writer
+  std::size_t unsent_bytes_ = 0;     // of held_bytes_, answers
+  std::size_t overdraft_bytes_ = 0;  // of reader_bytes_
+  std::size_t progress_bytes_ = 0;   // received since progress_at_
+  time_point progress_at_{};
+  std::uint32_t ready_ = 0;  // answers that are not sent whole
+  time_point last_left_{};   // the batch in which the last answer left
   std::uint32_t place_in_table_ = 0;
   std::uint32_t tickets_ = 0;                       // not dropped yet; a step of the handshake has one, too
   std::uint16_t identification_bytes_left_ = 4096;  // enough for ApiVersions and SCRAM
   connection_origin origin_ = connection_origin::client;
-  bool is_gated_ = false;   // until pass_gate() succeeds
-  bool is_orphan_ = false;  // out of the table: goes with its last ticket
+  bool is_gated_ = false;         // until pass_gate() succeeds
+  bool was_held_back_ = false;    // a limit ended its last read
+  bool has_waited_long_ = false;  // for memory, during this request
+  bool is_orphan_ = false;        // out of the table: goes with its last ticket
   bool is_reading_ = true;
   bool is_greeted_ = false;
   bool has_begun_handshake_ = false;

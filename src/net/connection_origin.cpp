@@ -49,6 +49,7 @@ void connection::change_budget(memory_budget& to) {
   using kind = memory_budget::kind;
   if (is_waiting) table_.take_turn_later(*this);
   budget_->forget(*this);
+  charge_reader();
   for (const auto& [of, bytes] :
        {std::pair(kind::partial, reader_bytes_), std::pair(kind::complete, held_bytes_ - reader_bytes_)}) {
     budget_->give_back(of, bytes);

@@ -255,7 +255,7 @@ void connection_table::make_room(std::size_t count, duration idle_for, std::stri
 void connection_table::watch_pressure() {
   if (pressure_timer_armed_) return;
   pressure_timer_armed_ = true;
-  timers_.schedule(now_.steady + options_.stall_under_pressure / 4, [this] {
+  timers_.schedule(now_.steady + options_.stall_under_pressure / 10, [this] {
     pressure_timer_armed_ = false;
     close_stalled();
     if (!budgets_.has_waiting()) return;
@@ -267,8 +267,7 @@ void connection_table::watch_pressure() {
 void connection_table::close_stalled() {
   std::vector<connection*> stalled;
   for (const auto& c : open_) {
-    const bool is_still = c->touched + options_.stall_under_pressure <= now_.steady;
-    if (is_still && c->budget_->is_under_pressure() && c->waits_for_peer()) stalled.push_back(c.get());
+    if (c->budget_->is_under_pressure() && c->is_stalled()) stalled.push_back(c.get());
   }
   for (connection* c : stalled) {
     tell(line::stalled,

@@ -39,7 +39,7 @@ memory_budget::memory_budget(memory_pool& pool, std::size_t shard_count, std::fu
 
 void memory_budget::take(kind of, std::size_t bytes) noexcept {
   used_ += bytes;
-  all_.force(bytes);
+  if (of != kind::overdraft) all_.force(bytes);
   if (of == kind::complete) complete_.force(bytes);
 }
 
@@ -47,7 +47,7 @@ void memory_budget::give_back(kind of, std::size_t bytes) {
   if (bytes == 0) return;
   if (used_ > burst_bytes) note_large_allocation();
   used_ -= bytes;
-  all_.release(bytes);
+  if (of != kind::overdraft) all_.release(bytes);
   if (of == kind::complete) complete_.release(bytes);
 }
 

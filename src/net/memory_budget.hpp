@@ -25,7 +25,8 @@ struct budget_hook {
 // of each size class on the node gets an overdraft, unless complete requests are what fills the pool.
 class memory_budget {
  public:
-  enum class kind : std::uint8_t { partial, complete };
+  // `overdraft` is outside the pool, so that one slow, large request doesn't block smaller ones.
+  enum class kind : std::uint8_t { partial, complete, overdraft };
   struct demand {
     std::size_t size = 0;    // what the connection holds or has announced; selects the size class
     std::size_t growth = 0;  // what the read allocates; 0 if that depends on what arrives
@@ -44,8 +45,10 @@ class memory_budget {
   bool may_read(budget_hook& hook, const demand& wanted);
   std::vector<budget_hook*> take_resumed();
   bool has_waiting() const noexcept { return waiting_ != 0; }
-  // Whether a connection on any shard waits.
-  bool is_under_pressure() const noexcept { return has_waiting() || pool_.all.has_waiters(); }
+  // Whether a connection on any shard waits, or the pool is over its limit.
+  bool is_under_pressure() const noexcept {
+    return has_waiting() || pool_.all.has_waiters() || pool_.all.used() > pool_.all.limit();
+  }
 
   void end_overdraft(budget_hook& hook) noexcept;
   void forget(budget_hook& hook);

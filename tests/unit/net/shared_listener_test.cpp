@@ -188,6 +188,18 @@ TEST_F(shared_listener, clients_stay_off_shard_0_of_four) {
   EXPECT_EQ(handler.saw.get().opened, 0);
 }
 
+TEST_F(shared_listener, an_unfinished_request_above_the_limit_does_not_block_small_ones) {
+  const testing::running_server small_pool({&handler}, [this] {
+    options.connections.pool_bytes = 4'000'000;
+    options.connections.stall_under_pressure = std::chrono::hours(1);
+    return options;
+  }());
+  client slow(small_pool.port());
+  ASSERT_TRUE(slow.send(testing::framed(std::string(std::size_t{30} << 20, 'x')).substr(0, 25'000'000)));
+  client other(small_pool.port());
+  EXPECT_TRUE(is_served(other));
+}
+
 TEST(node_claim, needs_the_whole_handshake_and_the_software_name) {
   const auto origin_of = [](const std::string& s) { return origin_of_first_bytes(std::as_bytes(std::span(s))); };
   auto bytes = node_handshake();
