@@ -42,6 +42,7 @@ struct node_pools {
 
   fetch_session_pools fetch_sessions;
   shared_budget share_sessions;
+  shared_budget large_metadata_responses{2};  // that are being built
 
   // Bytes per second.
   shared_rate leader_replication;

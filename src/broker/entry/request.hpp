@@ -99,6 +99,19 @@ class request {
     encode(v, message, std::move(slices));
   }
   void respond_nothing();
+  // For a handler that encodes the frame itself. complete() adds the denied entries and the throttle time.
+  template <class T>
+  void complete(T& message) {
+    if (const auto struck = std::exchange(struck_, nullptr)) struck->add_to(&message);
+    message.throttle_time_ms = wait_for_time();
+    count_errors(message);
+  }
+  correlation_id correlation() const noexcept { return header_.correlation_id; }
+  void respond_frame(buffer bytes) {
+    reply r;
+    r.bytes = std::move(bytes);
+    deliver(std::move(r));
+  }
   // The same with the bytes of a whole answer, header included, that another node made of this very request.
   void respond_bytes(bytes_view answer);
   // The answers of later requests needn't wait for this one's: only for requests of nodes, which can tell such answers
@@ -200,11 +213,15 @@ class request {
   }
 
   template <class T>
+  void count_errors(const T& message) {
+    if (skips_activity_) return;
+    protocol::error_fields<T>::visit(message,
+                                     [this](protocol::error_code e) { errors_.add(static_cast<std::int16_t>(e)); });
+  }
+
+  template <class T>
   void encode(std::int16_t v, const T& message, std::vector<file_slice> slices) {
-    if (!skips_activity_) {
-      protocol::error_fields<T>::visit(message,
-                                       [this](protocol::error_code e) { errors_.add(static_cast<std::int16_t>(e)); });
-    }
+    count_errors(message);
     protocol::response_header head;
     head.correlation_id = header_.correlation_id;
     const auto head_version = protocol::response_header_version(*api_, v);

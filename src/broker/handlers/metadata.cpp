@@ -12,6 +12,7 @@
 #include "handlers.hpp"
 #include "internal_topics.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "large_metadata.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -67,7 +68,15 @@ class metadata_answer {
     }
   }
 
-  const metadata_response& message() const { return message_; }
+  // Its topics have no partitions yet.
+  metadata_response take_message() { return std::move(message_); }
+
+  void add_partitions(metadata_response::metadata_response_topic& row) {
+    if (row.error_code != error_code::none) return;
+    const auto& topic = *image_->find_topic(row.topic_id);
+    row.partitions.reserve(static_cast<std::size_t>(topic.partition_count()));
+    for (partition_id p{0}; topic.has(p); p = partition_id{p.value() + 1}) add_partition(row, p, topic.partition(p));
+  }
 
  private:
   void add_by_id(const uuid& id) {
@@ -112,10 +121,6 @@ class metadata_answer {
     row.is_internal = is_internal_topic(topic.name());
     if (request_.include_topic_authorized_operations)
       row.topic_authorized_operations = operations_on(r_, resource_type::topic, topic.name());
-    row.partitions.reserve(static_cast<std::size_t>(topic.partition_count()));
-    for (partition_id p{0}; p.value() < topic.partition_count(); p = partition_id{p.value() + 1}) {
-      add_partition(row, p, topic.partition(p));
-    }
   }
 
   void add_partition(metadata_response::metadata_response_topic& row, partition_id id,
@@ -139,7 +144,7 @@ class metadata_answer {
   const request& r_;
   metadata::image_ptr image_;
   const metadata_request& request_;
-  std::string_view listener_;
+  std::string listener_;
   std::int16_t version_;
   metadata_response message_;
 };
@@ -149,12 +154,39 @@ bool is_about_all(const request& r, const metadata_request& asked) {
   return !asked.topics || (r.version() == 0 && asked.topics->empty() && !r.has_denied_rows());
 }
 
-void answer(request& r, const metadata_request& asked) {
-  const auto* c = r.home().find_connection(r.connection());
+bool has_large_response(const request& r, const metadata_request& asked) {
+  const auto& image = *r.home().image;
+  if (image.partition_count() <= metadata_partitions_per_turn) return false;
+  if (is_about_all(r, asked)) return true;
+  std::size_t count = 0;
+  for (const auto& t : *asked.topics) {
+    if (const auto* topic = topic_of(image, t.topic_id, t.name.value_or("")))
+      count += static_cast<std::size_t>(topic->partition_count());
+  }
+  return count > metadata_partitions_per_turn;
+}
+
+task<> answer_large(request_ptr r) {
+  const auto slot = co_await wait_for_metadata_slot(r->home());
+  const auto* c = r->home().find_connection(r->connection());
+  metadata_request asked;
+  if (c == nullptr || !r->decode(asked)) co_return;
+  metadata_answer a(*r, asked, c->info.listener);
+  is_about_all(*r, asked) ? a.add_all() : a.add_asked();
+  auto responding = respond_in_turns(r.get(), a.take_message(), [&a](auto& row) { a.add_partitions(row); });
+  co_await std::move(responding);
+}
+
+void answer(request_ptr r, const metadata_request& asked) {
+  auto& shard = r->home();
+  const auto* c = shard.find_connection(r->connection());
   if (c == nullptr) return;
-  metadata_answer a(r, asked, c->info.listener);
-  is_about_all(r, asked) ? a.add_all() : a.add_asked();
-  r.respond(a.message());
+  if (has_large_response(*r, asked)) return shard.tasks.spawn(answer_large(std::move(r)));
+  metadata_answer a(*r, asked, c->info.listener);
+  is_about_all(*r, asked) ? a.add_all() : a.add_asked();
+  auto message = a.take_message();
+  for (auto& row : message.topics) a.add_partitions(row);
+  r->respond(message);
 }
 
 // A topic needs a name or an id. Versions 10 and 11 have ids in the answer only.
@@ -233,7 +265,7 @@ task<> create_and_answer(request_ptr r, std::vector<std::string> missing) {
   auto& shard = r->home();
   co_await wait_no_longer_than(shard, created_within, auto_create_topics(shard, asker_of(*r), std::move(missing)));
   metadata_request asked;
-  if (r->decode(asked)) answer(*r, asked);
+  if (r->decode(asked)) answer(std::move(r), asked);
 }
 
 void answer_when_led(request_ptr r, const metadata_request& asked);
@@ -249,7 +281,7 @@ void answer_when_led(request_ptr r, const metadata_request& asked) {
   if (will_have_other_leaders(shard, asked)) return shard.forwarding->leaders().wait(std::move(r), read_again);
   std::vector<std::string> missing;
   if (wants_creation(*r, asked)) missing = missing_topics(*r, asked);
-  if (missing.empty()) return answer(*r, asked);
+  if (missing.empty()) return answer(std::move(r), asked);
   shard.tasks.spawn(create_and_answer(std::move(r), std::move(missing)));
 }
 

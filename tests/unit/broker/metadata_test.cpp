@@ -17,6 +17,27 @@ class metadata_request : public broker_test {
   static constexpr std::int16_t last = 13;
 };
 
+TEST_F(metadata_request, large_response_matches_small_ones_in_every_version) {
+  test_broker b;
+  for (const auto* name : {"a", "b"}) ASSERT_EQ(create_topic(b, name, 5001), error_code::none);
+  for (std::int16_t v = 0; v <= last; ++v) {
+    const auto describe = [&](std::initializer_list<std::string_view> names) {
+      protocol::metadata_request message;
+      message.topics.emplace();
+      for (const auto name : names) message.topics->emplace_back().name = name;
+      auto sent = b.send(b.connection(), v, message);
+      for (int turn = 0; turn < 10 && !sent->arrived; ++turn) b.advance(1);
+      return sent;
+    };
+    const auto first = describe({"a", "in valid"});
+    const auto second = describe({"b"});
+    const auto both = describe({"a", "in valid", "b"});
+    auto expected = b.decode<protocol::metadata_response>(first, v);
+    expected.topics.push_back(b.decode<protocol::metadata_response>(second, v).topics.at(0));
+    EXPECT_TRUE(b.decode<protocol::metadata_response>(both, v) == expected) << v;
+  }
+}
+
 TEST_F(metadata_request, every_version_tells_brokers_and_partitions) {
   test_broker b(3);
   ASSERT_EQ(create_topic(b, "t", 5), error_code::none);
