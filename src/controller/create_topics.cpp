@@ -61,7 +61,6 @@ class topic_creator {
     }
     JD_ASSERT(out_.reply.size() == times.size(), out_.reply.size(), times.size());  // one answer for each name
     if (request_.validate_only) out_.records.clear();
-    defer_allocation(image_, config_.lazy_partitions_threshold, out_.records);
     return std::move(out_);
   }
 
@@ -220,8 +219,10 @@ class topic_creator {
 
 decision<std::vector<created_topic>> create_topics(const metadata::image& image, const create_topics_request& request,
                                                    const broker_config& config, random_source& random,
-                                                   mutation_quota* quota) {
-  return topic_creator(image, request, config, random, quota).decide();
+                                                   mutation_quota* quota, std::optional<std::int32_t> lazy_threshold) {
+  auto out = topic_creator(image, request, config, random, quota).decide();
+  defer_allocation(image, lazy_threshold.value_or(config.lazy_partitions_threshold), out.records);
+  return out;
 }
 
 }  // namespace jackdaw::controller

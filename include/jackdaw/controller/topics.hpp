@@ -33,13 +33,15 @@ struct created_topic {
 };
 
 // `quota`, here and below, is null if there is none; changes that it doesn't allow are refused, the others are made.
+// `lazy_threshold` is the effective jackdaw.lazy.partitions.threshold; it overrides `config`.
 //
 // One row for each name, in the order of Kafka's answers: topics that are named once, then those named twice, then the
 // metadata log. With validate_only there are rows and no records.
 decision<std::vector<created_topic>> create_topics(const metadata::image& image,
                                                    const protocol::create_topics_request& request,
                                                    const broker_config& config, random_source& random,
-                                                   mutation_quota* quota = nullptr);
+                                                   mutation_quota* quota = nullptr,
+                                                   std::optional<std::int32_t> lazy_threshold = {});
 
 struct deleted_topic {
   std::optional<std::string> name;  // nothing when an unknown id was asked for
@@ -57,7 +59,6 @@ struct grown_topic {
   verdict outcome;
 };
 
-// `lazy_threshold` is jackdaw.lazy.partitions.threshold.
 decision<std::vector<grown_topic>> create_partitions(const metadata::image& image,
                                                      const protocol::create_partitions_request& request,
                                                      random_source& random, mutation_quota* quota = nullptr,

@@ -147,6 +147,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   // As in quorum.
   std::optional<peer_address> address_of(broker_id id) const { return quorum_.address_of(id); }
   quorum& peers() noexcept { return quorum_; }
+  // A voter that might stop if jackdaw.metadata.version were raised now. Dedicated controllers register no features.
+  std::optional<broker_id> voter_blocking_format();
   reverse_calls& broker_calls() noexcept { return broker_calls_; }
   // The voters, and where they listen for messages of the quorum; an empty host: unknown.
   std::vector<raft::voter> controllers() const { return voter_registration_.everybody(); }

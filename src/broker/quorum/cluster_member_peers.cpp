@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "cluster_member.hpp"
+#include "jackdaw/metadata/compact_records.hpp"
 
 namespace jackdaw::broker {
 
@@ -93,6 +94,14 @@ void cluster_member::cut_off(bool is_cut_off) {
   }
   pause_.begin("Lost contact with a majority of the controllers");
   neighbours_.hold_requests();
+}
+
+std::optional<broker_id> cluster_member::voter_blocking_format() {
+  if (raft() == nullptr || metadata::has_compact_partitions(*state_.committed())) return std::nullopt;
+  for (const auto& v : raft()->voters().voters) {
+    if (v.id != shard_.node_id() && !quorum_.routes().is_upgraded(v.id)) return v.id;
+  }
+  return std::nullopt;
 }
 
 bool cluster_member::is_quorum_down() const {
