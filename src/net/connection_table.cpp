@@ -259,6 +259,10 @@ void connection_table::watch_pressure() {
     pressure_timer_armed_ = false;
     close_stalled();
     if (!budgets_.has_waiting()) return;
+    // A stalled shard would keep the only overdraft of a size class. The others ask again when they run.
+    for (auto& pool : options_.pools->pools) {
+      for (auto& overdraft : pool.overdrafts) overdraft.revoke_grants();
+    }
     // A stalled connection may be on a shard that has no other reason to run.
     for (std::uint32_t i = 0; i < self_.shard_count; ++i) options_.pools->wake(shard_id{i});
   });
