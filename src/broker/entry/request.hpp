@@ -101,11 +101,7 @@ class request {
   void respond_nothing();
   // For a handler that encodes the frame itself. complete() adds the denied entries and the throttle time.
   template <class T>
-  void complete(T& message) {
-    if (const auto struck = std::exchange(struck_, nullptr)) struck->add_to(&message);
-    message.throttle_time_ms = wait_for_time();
-    count_errors(message);
-  }
+  void complete(T& message);
   correlation_id correlation() const noexcept { return header_.correlation_id; }
   void respond_frame(buffer bytes) {
     reply r;
@@ -213,31 +209,10 @@ class request {
   }
 
   template <class T>
-  void count_errors(const T& message) {
-    if (skips_activity_) return;
-    protocol::error_fields<T>::visit(message,
-                                     [this](protocol::error_code e) { errors_.add(static_cast<std::int16_t>(e)); });
-  }
+  void count_errors(const T& message);
 
   template <class T>
-  void encode(std::int16_t v, const T& message, std::vector<file_slice> slices) {
-    count_errors(message);
-    protocol::response_header head;
-    head.correlation_id = header_.correlation_id;
-    const auto head_version = protocol::response_header_version(*api_, v);
-    reply r;
-    r.bytes = buffer(4 + head.encoded_size(head_version) + message.encoded_size(v));
-    std::size_t total = r.bytes.size() - 4;
-    for (const auto& s : slices) total += s.size;
-    std::vector<protocol::writer::external> externals;
-    protocol::writer out(r.bytes.span(), &externals);
-    out.fixed(static_cast<std::int32_t>(total));
-    head.encode(out, head_version);
-    message.encode(out, v);
-    JD_ASSERT(out.written() == r.bytes.size(), api_->name, v, out.written(), r.bytes.size());
-    place_slices(r, externals, std::move(slices));
-    deliver(std::move(r));
-  }
+  void encode(std::int16_t v, const T& message, std::vector<file_slice> slices);
   void refuse_bytes(const protocol::reader& in);
   static void place_slices(reply& r, const std::vector<protocol::writer::external>& externals,
                            std::vector<file_slice> slices);
@@ -271,6 +246,40 @@ class request {
   bool is_refused_ = false;
   bool has_logged_in_ = false;
 };
+
+template <class T>
+void request::complete(T& message) {
+  if (const auto struck = std::exchange(struck_, nullptr)) struck->add_to(&message);
+  message.throttle_time_ms = wait_for_time();
+  count_errors(message);
+}
+
+template <class T>
+void request::count_errors(const T& message) {
+  if (skips_activity_) return;
+  protocol::error_fields<T>::visit(message,
+                                   [this](protocol::error_code e) { errors_.add(static_cast<std::int16_t>(e)); });
+}
+
+template <class T>
+void request::encode(std::int16_t v, const T& message, std::vector<file_slice> slices) {
+  count_errors(message);
+  protocol::response_header head;
+  head.correlation_id = header_.correlation_id;
+  const auto head_version = protocol::response_header_version(*api_, v);
+  reply r;
+  r.bytes = buffer(4 + head.encoded_size(head_version) + message.encoded_size(v));
+  std::size_t total = r.bytes.size() - 4;
+  for (const auto& s : slices) total += s.size;
+  std::vector<protocol::writer::external> externals;
+  protocol::writer out(r.bytes.span(), &externals);
+  out.fixed(static_cast<std::int32_t>(total));
+  head.encode(out, head_version);
+  message.encode(out, v);
+  JD_ASSERT(out.written() == r.bytes.size(), api_->name, v, out.written(), r.bytes.size());
+  place_slices(r, externals, std::move(slices));
+  deliver(std::move(r));
+}
 
 using request_ptr = std::unique_ptr<request>;
 
