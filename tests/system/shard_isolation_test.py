@@ -14,6 +14,7 @@ from http_test import get
 from three_nodes import NODES, Jackdaws
 
 SHARDS = 8
+JOIN_GROUP = 11
 
 
 class ShardIsolation(unittest.TestCase):
@@ -48,6 +49,11 @@ class ShardIsolation(unittest.TestCase):
 
         self.assertIn('\njackdaw_stalled_shards 1\n', get(http_ports[active], '/metrics')[2])
         self.assertEqual(get(http_ports[active], '/readyz')[0], 200)
+        with nodes.client(active) as relay:   # a blocked request on the relay lane delays no later response
+            relay.client_id = 'jackdaw-relay'
+            partitions = kafka.array([kafka.string('stalled') + kafka.array([struct.pack('>iq', 0, -1)])])
+            relay.send(kafka.LIST_OFFSETS, 1, struct.pack('>i', -1) + partitions)
+            self.assertTrue(relay.api_versions())
         for node in NODES:
             for i in range(2 * SHARDS):   # the connections stay open, so that every running shard gets some
                 client = self.enterContext(nodes.client(node))
@@ -90,17 +96,19 @@ class ShardIsolation(unittest.TestCase):
                            check=True, capture_output=True, timeout=60)
             self.assertEqual({client.metadata(['t'])[1]['t'][0] for client in clients}, {error})
 
-    def test_a_waiting_relayed_request_delays_no_other(self):
-        broker = self.enterContext(Broker([f'jackdaw.shards={SHARDS}']))
-        client = self.enterContext(broker.client())
-        client.create_topic('t', 1)
-        client.client_id = 'jackdaw-relay'
-        partitions = kafka.array([kafka.string('t') + kafka.array([struct.pack('>iqi', 0, 0, 1000)])])
-        waiting = client.send(kafka.FETCH, 4, struct.pack('>iiiib', -1, 60_000, 1, 1000, 0) + partitions)
-        self.assertEqual(client.list_offset('t', 0), 0)
-        with broker.client() as producer:
-            producer.produce('t', 0, [b'v'])
-        self.assertEqual(client.receive()[0], waiting)
+    def test_an_oversized_envelope_fails_only_its_client(self):
+        limit = 100_000
+        nodes = self.enterContext(Jackdaws([f'jackdaw.shards={SHARDS}', f'socket.request.max.bytes={limit}']))
+        node = nodes.controller() % 3 + 1
+        member, large = (self.enterContext(nodes.client(node)) for _ in range(2))
+
+        def join_request(group, metadata_bytes):
+            protocols = kafka.array([kafka.string('range') + struct.pack('>i', metadata_bytes) + bytes(metadata_bytes)])
+            return kafka.string(group) + struct.pack('>ii', 30_000, 30_000) + kafka.string('') + kafka.string('test') + protocols
+        member.send(JOIN_GROUP, 1, join_request('a', 4))
+        large.send(JOIN_GROUP, 1, join_request('b', limit - 10 - len(large.client_id) - len(join_request('b', 0))))
+        nodes.brokers[node].said('request too large to forward')
+        self.assertEqual(member.receive()[1].unpack('>h'), 0)
 
 
 if __name__ == '__main__':

@@ -27,15 +27,21 @@ class shard_monitor {
 
   explicit shard_monitor(std::uint32_t shards) : shards_(shards) {}
 
-  void set_busy(shard_id id, time_point since) noexcept { shards_[id.value()].busy_since.store(since, relaxed); }
+  void begin_event(shard_id id, time_point batch_start) noexcept {
+    auto& own = shards_[id.value()];
+    own.busy_since.store(batch_start, relaxed);
+    own.events.store(own.events.load(relaxed) + 1, relaxed);
+  }
   void set_idle(shard_id id, periodic_needs current) noexcept {
     shards_[id.value()].needs.store(current, relaxed);
-    set_busy(id, time_point::max());
+    shards_[id.value()].busy_since.store(time_point::max(), relaxed);
   }
 
   // The start of the shard's current batch of events, or time_point::max().
   time_point busy_since(shard_id id) const noexcept { return shards_[id.value()].busy_since.load(relaxed); }
   bool is_stalled(shard_id id, time_point now) const noexcept { return busy_since(id) <= now - stalled_after; }
+  // Distinguishes a long batch from a blocked one.
+  std::uint64_t event_count(shard_id id) const noexcept { return shards_[id.value()].events.load(relaxed); }
   periodic_needs needs(shard_id id) const noexcept { return shards_[id.value()].needs.load(relaxed); }
 
   // When shard 0 last ran without a reason to hold client requests (node/process_pause.hpp).
@@ -51,6 +57,7 @@ class shard_monitor {
   // A cache line each, because every batch writes to it.
   struct alignas(64) status {
     std::atomic<time_point> busy_since{time_point::max()};
+    std::atomic<std::uint64_t> events{0};
     std::atomic<periodic_needs> needs{periodic_needs{.retention = true}};
   };
 

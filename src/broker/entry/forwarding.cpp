@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "envelope.hpp"
 #include "group_coordinators.hpp"
@@ -150,6 +151,11 @@ void forwarding::send(number n, passed p) {
   p.sent_to = shard_.controller.elsewhere->id;
   p.sent = shard_.now.steady;
   auto frame = to_envelope(*p.r);
+  // The controller would close the connection that all clients of this broker share.
+  if (std::cmp_greater(frame.size() - sizeof(std::int32_t), shard_.config().socket_request_max_bytes)) {
+    forget(n, *p.r);
+    return p.r->close_connection("request too large to forward: its Envelope exceeds socket.request.max.bytes");
+  }
   const bool is_new = away_.emplace(n, std::move(p)).second;
   JD_ASSERT(is_new, n);
   shard_.peers.call(*shard_.controller.elsewhere, peer_lane::forward, std::move(frame),

@@ -19,7 +19,9 @@ void metadata_publisher::publish(std::shared_ptr<const metadata::delta> change, 
   if (is_in_service_) {
     for (const auto& topic : change->deleted_topics) {
       shard_set owners;
-      add_owners(owners, change->before->find_topic(topic.id));
+      const auto* deleted = change->before->find_topic(topic.id);
+      if (deleted != nullptr && (deleted->allocated_count() != 0 || !shard_.storage().unexpected_logs().empty()))
+        add_owners(owners, deleted);
       if (owners.empty()) {
         next.released_topics.push_back(topic.id);
       } else {

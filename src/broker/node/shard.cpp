@@ -151,7 +151,7 @@ void shard::set_now(now_t now) {
 }
 
 void shard::begin_event() {
-  state_->monitor().set_busy(id(), state_->now.steady);
+  state_->monitor().begin_event(id(), state_->now.steady);
   state_->catch_up();
 }
 

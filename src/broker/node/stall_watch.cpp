@@ -20,6 +20,12 @@ namespace {
 constexpr std::size_t stalled_replicas_per_request = 10'000;
 constexpr duration stall_logged_every = std::chrono::minutes(1);
 
+struct observed_stall {
+  std::uint64_t event_count = 0;
+  time_point since;
+  time_point next_logged;
+};
+
 // Reports the replicas as unwritable. A shard that resumes sees that in the metadata and reports them as usable
 // (partitions/lost_replicas.hpp). replica_reports would retry until it saw the change, and could undo that repeatedly.
 task<> report_stalled_replicas(shard_state& shard, shard_set stalled) {
@@ -48,7 +54,7 @@ task<> report_stalled_replicas(shard_state& shard, shard_set stalled) {
 }  // namespace
 
 task<> watch_for_stalls(shard_state& control_shard, duration interval) {
-  std::map<shard_id, time_point> next_logged;
+  std::map<shard_id, observed_stall> stalls;
   shard_set announced;
   for (;;) {
     co_await pause(control_shard, interval);
@@ -57,18 +63,20 @@ task<> watch_for_stalls(shard_state& control_shard, duration interval) {
     shard_set timed_out;
     for (std::uint32_t i = 1; i < control_shard.shard_count(); ++i) {
       const shard_id id{i};
-      const auto stalled_for = now - std::min(now, control_shard.monitor().busy_since(id));
-      if (stalled_for < shard_monitor::stalled_after) {
-        next_logged.erase(id);
+      if (!control_shard.is_stalled(id)) {
+        stalls.erase(id);
         continue;
       }
-      // The first observation is ignored, because the whole process may have been paused.
-      const auto [entry, is_first] = next_logged.try_emplace(id, now);
-      if (is_first) continue;
+      // Measured between observations: the process may have been paused, or the batch may be long but progressing.
+      const observed_stall current{control_shard.monitor().event_count(id), now, now};
+      auto& stall = stalls.try_emplace(id, current).first->second;
+      if (stall.event_count != current.event_count) stall = current;
+      if (stall.since == now) continue;
+      const auto stalled_for = now - stall.since;
       stalled.insert(id);
       if (stalled_for >= duration_of_ms(control_shard.config().broker_session_timeout_ms)) timed_out.insert(id);
-      if (now < entry->second) continue;
-      entry->second = now + stall_logged_every;
+      if (now < stall.next_logged) continue;
+      stall.next_logged = now + stall_logged_every;
       control_shard.log(log_level::error,
                         fmt::format("Shard is not responding (shard={} duration_ms={}): its partitions and connections "
                                     "are blocked. Other in-sync replicas take over after broker.session.timeout.ms. "
@@ -77,7 +85,7 @@ task<> watch_for_stalls(shard_state& control_shard, duration interval) {
     }
     if (std::exchange(announced, stalled) != stalled)
       post_to_each_shard(control_shard, [stalled](shard_state& s) { s.partitions.fetchers().set_stalled(stalled); });
-    if (!next_logged.empty()) control_shard.pools().revoke_grants();
+    if (!stalls.empty()) control_shard.pools().revoke_grants();
     if (!timed_out.empty()) co_await report_stalled_replicas(control_shard, std::move(timed_out));
   }
 }

@@ -120,6 +120,36 @@ TEST_F(shard_isolation, recreating_a_topic_waits_only_for_its_former_owners) {
   b.resume(stalled);
 }
 
+TEST_F(shard_isolation, recreating_an_unallocated_topic_waits_for_no_shard) {
+  b.stop();
+  b.set("jackdaw.lazy.partitions.threshold=0");
+  b.start();
+  b.use_connection(b.connect(0));
+  ASSERT_EQ(create_topic(b, "t", one_per_shard), error_code::none);
+  b.stall(1);
+  ASSERT_EQ(delete_topic(b, "t"), error_code::none);
+  ASSERT_EQ(create_topic(b, "t", 2), error_code::none);
+  EXPECT_EQ(produce(b, "t", owner("t") == 1 ? 1 : 0, {"new"}).base_offset, offset{0});
+  b.resume(1);
+}
+
+TEST_F(shard_isolation, a_long_batch_is_reported_only_without_progress) {
+  const auto is_reported = [] {
+    const auto logged = test_broker::take_log();
+    return std::ranges::any_of(logged, [](const auto& text) { return text.starts_with("Shard is not responding"); });
+  };
+  test_broker::take_log();
+  b.stall(1);
+  for (int i = 0; i < 20; ++i) {
+    b.running_node().at(shard_id{1}).begin_event();
+    pass_seconds(1);
+  }
+  EXPECT_FALSE(is_reported());
+  pass_seconds(5);
+  EXPECT_TRUE(is_reported());
+  b.resume(1);
+}
+
 TEST_F(shard_isolation, a_long_stall_queues_a_bounded_amount) {
   ASSERT_EQ(create_topic(b, "t", one_per_shard), error_code::none);
   for (std::int32_t p = 0; p < one_per_shard; ++p) produce(b, "t", p, {"old"});
