@@ -64,7 +64,11 @@ error_code fetch_operation::why_not_read(const metadata::topic* topic, const fet
     return error_code::topic_authorization_failed;
   }
   if (topic == nullptr && wants_id) return error_code::unknown_topic_id;
-  return topic == nullptr || !topic->has(target.partition) ? error_code::unknown_topic_or_partition : error_code::none;
+  if (topic == nullptr || !topic->has(target.partition)) return error_code::unknown_topic_or_partition;
+  // The follower retries this partition after a backoff, and continues with the others.
+  const auto& shard = r_->home();
+  const bool is_stalled = is_replica() && shard.is_stalled(shard.owner_of(topic->id(), target.partition));
+  return is_stalled ? error_code::kafka_storage_error : error_code::none;
 }
 
 void fetch_operation::read(bool may_wait) {

@@ -52,6 +52,7 @@ class fetch_operation {
   void next_pass();
   void end_reads();
   void arm_read_deadline();
+  void watch_for_stalled_owners();
   void abandon_reads();
   void complete(read_job& job, bool may_wait) const;
   void note(const read_item& item);

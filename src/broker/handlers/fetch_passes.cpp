@@ -66,15 +66,27 @@ void fetch_operation::end_reads() {
   round_done();
 }
 
-// A stalled shard must not stop the replication of other shards' partitions. Only an incremental response may omit
-// partitions. A read that was late once is awaited, or a slow disk would never deliver its records.
+// A stalled shard must not stop the replication of other shards' partitions. The first read of a session and a read
+// that was late once have no deadline, or a slow disk would never deliver its records.
 void fetch_operation::arm_read_deadline() {
   constexpr duration min_read_time = std::chrono::milliseconds(100);
-  if (!incremental_ || !is_replica() || std::exchange(session_->had_late_read, false)) return;
+  if (!is_replica()) return;
+  if (!incremental_ || std::exchange(session_->had_late_read, false)) return watch_for_stalled_owners();
   auto& shard = r_->home();
   timer_ = shard.timers.schedule(std::max(deadline_, shard.now.steady + min_read_time), [this] {
     timer_ = {};
     abandon_reads();
+  });
+}
+
+// Followers accept a response that omits partitions, even the first one of a session.
+void fetch_operation::watch_for_stalled_owners() {
+  auto& shard = r_->home();
+  timer_ = shard.timers.schedule(shard.now.steady + shard_monitor::stalled_after, [this] {
+    timer_ = {};
+    if (std::ranges::any_of(reading_, [this](shard_id owner) { return r_->home().is_stalled(owner); }))
+      return abandon_reads();
+    watch_for_stalled_owners();
   });
 }
 

@@ -144,6 +144,23 @@ TEST_P(shared_fetchers, a_delayed_fetch_does_not_keep_an_idle_follower_out_of_sy
   EXPECT_TRUE(has_isr(n1, {n1, n2, n3}));
 }
 
+TEST_P(shared_fetchers, a_new_session_does_not_wait_for_a_stalled_shard_of_the_leader) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  cluster.stalled_shards = {{n1, 1}};
+  cluster.state(n1).monitor().set_busy(shard_id{1}, cluster.now());
+  offset end{0};
+  // The first sessions begin before the stall is detected, and the second ones after.
+  for (int round = 0; round < 2; ++round) {
+    for (const auto host : hosts()) cluster.state(n2, host).env.renew_connection(n1, broker::peer_lane::replication);
+    for (std::int32_t p = 0; p < partitions; ++p) {
+      if (shard_of(p) != 1) send(n1, "a", 1, {}, p);
+    }
+    cluster.run_for(std::chrono::seconds(3));
+    end = end + 1;
+    EXPECT_EQ(replicated_to(end), partitions - partitions / 12);
+  }
+}
+
 TEST_P(shared_fetchers, the_follower_quota_alone_limits_many_partitions) {
   ASSERT_NO_FATAL_FAILURE(begin({{"follower.replication.throttled.replicas", "*"}}));
   configure("follower.replication.throttled.rate", "20000");
