@@ -1,8 +1,11 @@
 #!/usr/bin/env python3
-"""Partitions that have no directory before their first write, on three nodes."""
+"""Partitions that have no directory before their first write."""
+import pathlib
+import tempfile
 import unittest
 
 import kafka
+from broker import Broker
 from quorum_recover_test import eventually, jackdaw, move_metadata_log_aside, wipe
 from three_nodes import APART, NODES, Jackdaws
 
@@ -101,6 +104,31 @@ class Unallocated(unittest.TestCase):
             self.expect_records(partition, [value])
         self.expect_on_disk(1, 't-0', [b'old'])
         self.expect_on_disk(2, 't-1.quorum-recovery.*', [b'old'])
+
+
+class FailedDirectories(unittest.TestCase):
+    def test_first_writes_use_a_healthy_directory(self):
+        root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        broker = self.enterContext(Broker(['jackdaw.lazy.partitions.threshold=0', f'log.dirs={root}/a,{root}/b,{root}/c']))
+
+        def fail(name):
+            (root / name).rename(root / f'{name}.failed')
+            (root / name).touch()
+
+        def write(partitions):
+            with broker.client() as client:
+                for partition in partitions:
+                    self.assertEqual(eventually(lambda at=partition: client.produce('t', at, [b'x'])), 0)
+
+        with broker.client() as client:
+            client.create_topic('t', 6)
+        fail('c')
+        write(range(3))   # before the broker detects the failure
+        broker.stop()
+        broker.start()   # with a missing directory, the controller assigns directories
+        fail('b')
+        broker.said(r'Data directory failed.*/b\)')
+        write(range(3, 6))
 
 
 if __name__ == '__main__':

@@ -12,6 +12,11 @@ namespace {
 // wait for this one.
 constexpr duration allocation_timeout = std::chrono::seconds(5);
 
+partition_problem allocation_timed_out() {
+  return {protocol::error_code::request_timed_out,
+          "timed out waiting for the active controller to allocate the partition"};
+}
+
 }  // namespace
 
 partition_allocations::partition_allocations(shard_context& shard, partition_roles& roles, resume_function resume)
@@ -21,6 +26,9 @@ partition_allocations::partition_allocations(shard_context& shard, partition_rol
       timeouts_logged_(say_once_limits{.again_after = std::chrono::minutes(1)}) {}
 
 void partition_allocations::wait(const partition_key& key, opened_function then) {
+  // During an outage, each retry would otherwise delay the other partitions on its connection.
+  const bool is_outage = !timeouts_logged_.is_empty() && !shard_.controller.is_here && !shard_.controller.elsewhere;
+  if (is_outage && !contains(key)) return then(allocation_timed_out());
   auto& a = waiting_[key];
   a.appends.push_back(std::move(then));
   if (a.appends.size() > 1) return;
@@ -38,6 +46,7 @@ bool partition_allocations::request(const partition_key& key, allocation& a) {
 }
 
 void partition_allocations::image_changed() {
+  timeouts_logged_.clear();
   std::vector<partition_key> ready;
   for (auto& [key, a] : waiting_) {
     if (!request(key, a)) ready.push_back(key);
@@ -71,9 +80,7 @@ void partition_allocations::timed_out(const partition_key& key) {
                            "the active controller. Run: jackdaw cluster explain",
                            topic->name(), key.partition.value()));
   }
-  const partition_problem why{protocol::error_code::request_timed_out,
-                              "timed out waiting for the active controller to allocate the partition"};
-  for (auto& then : take(key)) then(why);
+  for (auto& then : take(key)) then(allocation_timed_out());
 }
 
 void partition_allocations::close() {

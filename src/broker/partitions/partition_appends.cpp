@@ -232,6 +232,8 @@ bool partition_appends::may_be_appended(hosted_partition& p, append_item& item, 
 
 bool partition_appends::overtakes_retry(const hosted_partition& p, const append_item& item) const {
   if (!has_sequence(item) || !verifications_.follows_refused(item)) return false;
+  // If another leader has written to the log, it may have accepted the retry.
+  if (item.transaction == transaction_part::none && p.log->epochs().epoch_at(offset{0}) != p.epoch) return false;
   const protocol::batch_view batch(item.records);
   return !p.log->progress_of(batch.producer_id(), batch.producer_epoch()).is_known;
 }

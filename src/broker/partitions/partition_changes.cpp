@@ -17,6 +17,17 @@ bool is_registered_anew(const metadata::delta& change, broker_id self) {
   return after != nullptr && (before == nullptr || before->epoch != after->epoch);
 }
 
+// The controller can assign a replica to a directory that has failed since the broker registered.
+void avoid_failed_directory(const shard_context& shard, partition_opener& opener, const metadata::topic& topic,
+                            partition_id partition) {
+  const auto& storage = shard.storage();
+  const auto assigned = topic.partition(partition).directories.of(shard.node_id());
+  if (!metadata::is_a_directory(assigned) || storage.has_directory(assigned)) return;
+  const auto healthy = storage.place_partition();
+  storage.partition_went(healthy);  // counted when the log is created
+  opener.prefer_directory(log::topic_partition{topic.name(), partition}, healthy);
+}
+
 }  // namespace
 
 void partition_changes::apply(const metadata::delta& change) {
@@ -84,6 +95,7 @@ void partition_changes::apply_partitions(const metadata::delta& change) {
       // The controller moved the partition without knowing of these records. The next start quarantines them.
       close(key, {error_code::not_leader_or_follower, "this broker no longer has a replica of this partition"});
     } else if (is_unexpected || !state.is_unallocated) {
+      if (before.is_unallocated && !is_unexpected) avoid_failed_directory(shard_, opener_, *topic, partition);
       follow(key, change);
     }
   }

@@ -55,7 +55,10 @@ partition_opener::topic_or_problem partition_opener::held_here(const partition_k
 bool partition_opener::is_lost(const partition_key& key, const metadata::topic& topic) const {
   if (lost_.contains(key)) return true;
   const auto& state = topic.partition(key.partition);
-  return !state.is_unallocated && !found_in({topic.name(), key.partition}) && lost_.is_away(key, state);
+  if (state.is_unallocated) return false;
+  const log::topic_partition name{topic.name(), key.partition};
+  // Only a replica that has never had a log has a preferred directory.
+  return !found_in(name) && !preferred_.contains(name) && lost_.is_away(key, state);
 }
 
 void partition_opener::with_led(const partition_key& key, opened_function then) {
@@ -174,17 +177,16 @@ void partition_opener::prefer_directory(const log::topic_partition& name, std::s
   if (preferred_.size() < preferred_max || preferred_.contains(name)) preferred_[name] = directory;
 }
 
-// The directory for a log that isn't there yet. It stays the same until the log is made, however many attempts that
-// takes.
+// The directory for a log that isn't there yet. It stays the same until the log is made, unless it fails.
 std::size_t partition_opener::place(const log::topic_partition& name, const metadata::partition_state& state) {
-  auto wish = preferred_.extract(name);
-  if (wish && shard_.storage().is_failed(wish.mapped())) wish = {};
-  const auto [at, is_new] = placed_.try_emplace(name);
-  if (!is_new) return at->second;
   const auto& storage = shard_.storage();
-  const auto named = storage.find_directory(state.directories.of(shard_.node_id()));
-  at->second = wish ? wish.mapped() : named ? *named : storage.place_partition();
-  if (wish || named) storage.partition_came(at->second);
+  const auto [at, is_new] = placed_.try_emplace(name);
+  if (!is_new && !storage.is_failed(at->second)) return at->second;
+  auto chosen = storage.find_directory(state.directories.of(shard_.node_id()));
+  const auto preferred = preferred_.find(name);
+  if (preferred != preferred_.end() && !storage.is_failed(preferred->second)) chosen = preferred->second;
+  at->second = chosen ? *chosen : storage.place_partition();
+  if (chosen) storage.partition_came(*chosen);
   return at->second;
 }
 
@@ -270,6 +272,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
                fmt::format("Log recovered (partition={}): {}", log::directory_name(o.name), o.report.detail));
   }
   placed_.erase(o.name);
+  preferred_.erase(o.name);
   const auto& topic = *shard_.image->find_topic(key.topic_id);
   if (topic.partition(key.partition).is_unallocated) {
     shard_.log(log_level::warning,

@@ -29,11 +29,14 @@ task<error_code> share_partitions::open(share_key key) {
       co_await wait_for<open_outcome>([&](auto done) { store_.with_open(key.partition, std::move(done)); });
   if (!found) co_return found.error().code;
   const leader_epoch epoch = (*found)->epoch;
+  const bool was_unallocated = (*found)->is_placeholder;
   auto progress = co_await wait_for<share_outside::progress>(
       [&](auto done) { outside_.read_progress(key, epoch, std::move(done)); });
   auto& state = progress.state;
   const bool is_new = state.start.value() < 0;
-  if (progress.error == error_code::none && is_new) progress.error = co_await find_start(key, epoch, &state.start);
+  if (is_new && was_unallocated) state.start = offset{0};
+  if (progress.error == error_code::none && is_new && !was_unallocated)
+    progress.error = co_await find_start(key, epoch, &state.start);
   if (progress.error != error_code::none) co_return progress.error;
 
   const auto limits = limits_of(config_of(key.group));
@@ -53,9 +56,7 @@ task<error_code> share_partitions::open(share_key key) {
 
 task<error_code> share_partitions::find_start(share_key key, leader_epoch epoch, offset* start) {
   const auto* p = store_.find_open(key.partition);
-  if (!store_.leads(key.partition, epoch)) co_return error_code::not_leader_or_follower;
-  *start = offset{0};
-  if (p == nullptr) co_return error_code::none;  // the partition has no log yet
+  if (p == nullptr || p->as_leading() == nullptr || p->epoch != epoch) co_return error_code::not_leader_or_follower;
   const auto config = config_of(key.group);
   const offset end = config.read_committed ? p->last_stable_offset() : p->high_watermark();
   *start = config.start.where == share_start::kind::earliest ? p->log->log_start_offset() : end;

@@ -60,6 +60,9 @@ TEST_P(first_writes, a_later_batch_cannot_overtake_one_that_timed_out) {
   kill(n2);
   kill(n3);
   EXPECT_EQ(write(n1, "a", -1, sequence(0)).error_code, error_code::request_timed_out);
+  const auto retried_at = cluster.now();
+  EXPECT_EQ(write(n1, "a", -1, sequence(0)).error_code, error_code::request_timed_out);
+  EXPECT_EQ(cluster.now(), retried_at) << "only the first attempt of an outage waits";
   EXPECT_FALSE(cluster.disk(n1).exists("/data/t-0"));
   cluster.start(n2);
   cluster.start(n3);
@@ -67,6 +70,21 @@ TEST_P(first_writes, a_later_batch_cannot_overtake_one_that_timed_out) {
   EXPECT_EQ(write(n1, "b", -1, sequence(1)).error_code, error_code::out_of_order_sequence_number);
   EXPECT_EQ(write(n1, "a", -1, sequence(0)).error_code, error_code::none);
   EXPECT_EQ(write(n1, "b", -1, sequence(1)).base_offset, offset{1});
+}
+
+TEST_P(first_writes, a_timeout_is_forgotten_once_another_leader_has_written) {
+  kill(n2);
+  kill(n3);
+  EXPECT_EQ(write(n1, "a", -1, {producer_id{7}, producer_epoch{0}, 0}).error_code, error_code::request_timed_out);
+  cluster.start(n2);
+  cluster.start(n3);
+  cluster.run_for(std::chrono::seconds(10));
+  elect(n2);
+  cluster.run_for(std::chrono::seconds(1));
+  EXPECT_EQ(write(n2, "a").error_code, error_code::none);  // like a retry whose producer state has expired
+  elect(n1);
+  ASSERT_TRUE(cluster.run_until([&] { return leads(n1); }));
+  EXPECT_EQ(write(n1, "b", -1, {producer_id{7}, producer_epoch{0}, 1}).error_code, error_code::none);
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, first_writes, ::testing::Range(std::uint64_t{1}, replication_seeds() + 1));
