@@ -251,6 +251,17 @@ void partition_opener::on_opened(const partition_key& key, log_opening& o) {
   for (auto& then : ended.waiting) then(outcome);
 }
 
+namespace {
+
+std::string unexpected_log_warning(const log::topic_partition& name) {
+  return fmt::format(
+      "Found records in an unallocated partition (partition={}): the cluster metadata is older than this log. "
+      "Requesting leadership to preserve them",
+      log::directory_name(name));
+}
+
+}  // namespace
+
 open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   if (!o.orphan.empty()) {
     shard_.log(log_level::warning, sentence_of_orphan(o.how.directory, o.orphan, o.orphan_bytes));
@@ -274,12 +285,7 @@ open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
   placed_.erase(o.name);
   preferred_.erase(o.name);
   const auto& topic = *shard_.image->find_topic(key.topic_id);
-  if (topic.partition(key.partition).is_unallocated) {
-    shard_.log(log_level::warning,
-               fmt::format("Found records in an unallocated partition (partition={}): the cluster metadata is older "
-                           "than this log. Requesting leadership to preserve them",
-                           log::directory_name(o.name)));
-  }
+  if (topic.partition(key.partition).is_unallocated) shard_.log(log_level::warning, unexpected_log_warning(o.name));
   auto& p = table_.add(std::make_unique<hosted_partition>(o.name, key.topic_id, o.directory, std::move(*o.log)));
   p.log->set_config(configs_.of_logs(topic));  // the settings may have changed while a worker opened the log
   p.unflushed.last_flush = shard_.now.wall;
