@@ -99,7 +99,7 @@ TEST_P(shared_fetchers, move_away_from_a_stalled_host_and_back) {
   ASSERT_NO_FATAL_FAILURE(begin());
   const auto usual = hosts();
   cluster.stalled_shards = {{n2, *usual.begin()}};
-  cluster.state(n2).monitor().set_busy(shard_id{*usual.begin()}, cluster.now());
+  cluster.state(n2).monitor().begin_event(shard_id{*usual.begin()}, cluster.now());
   write_all(std::chrono::seconds(6));
   EXPECT_EQ(replicated_to(offset{1}), partitions - partitions / 12);
   cluster.stalled_shards.clear();
@@ -147,7 +147,7 @@ TEST_P(shared_fetchers, a_delayed_fetch_does_not_keep_an_idle_follower_out_of_sy
 TEST_P(shared_fetchers, a_new_session_does_not_wait_for_a_stalled_shard_of_the_leader) {
   ASSERT_NO_FATAL_FAILURE(begin());
   cluster.stalled_shards = {{n1, 1}};
-  cluster.state(n1).monitor().set_busy(shard_id{1}, cluster.now());
+  cluster.state(n1).monitor().begin_event(shard_id{1}, cluster.now());
   offset end{0};
   // The first sessions begin before the stall is detected, and the second ones after.
   for (int round = 0; round < 2; ++round) {
