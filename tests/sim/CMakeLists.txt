@@ -89,3 +89,7 @@ endforeach()
 
 file(GLOB unit_tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/unit/sim/*.cpp)
 jackdaw_test(unit_sim SOURCES ${unit_tests} LINKS jackdaw_sim)
+
+# These runs end during a leader change and during a metadata log truncation.
+add_test(NAME sim_late_election COMMAND jackdaw-sim --once --as-found --seed 63064 --scenario directories --shape combined)
+add_test(NAME sim_late_truncation COMMAND jackdaw-sim --once --as-found --seed 63097 --scenario short-cuts --shape combined)

@@ -13,6 +13,11 @@ namespace jackdaw::sim {
 
 namespace {
 constexpr auto boot_max = std::chrono::seconds(60);
+
+bool has_stored_commits(const std::unique_ptr<sim_node>& node) {
+  const auto* raft = node->state(0).metadata->raft();
+  return raft == nullptr || raft->durable_index() >= raft->commit_index();
+}
 }  // namespace
 
 world::world(const run_plan& plan)
@@ -188,6 +193,9 @@ void world::settle() {
       scenario().settle);
   // A broker that serves opens its logs a moment later.
   if (are_done) run_until([] { return false; }, std::chrono::milliseconds(100));
+  // A leadership can have moved in that time, and a slow disk can still be truncating the metadata log.
+  if (are_done)
+    run_until([this] { return is_whole() && std::ranges::all_of(nodes_, has_stored_commits); }, scenario().settle);
   if (are_done || !violations_.empty()) return;
   for (std::size_t i = 0; i < workloads_.size(); ++i) {
     if (!is_done(workloads_[i])) history_->add(work_unfinished{workload_names_[i], workloads_[i]->what_is_left()});
