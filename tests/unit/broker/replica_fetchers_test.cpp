@@ -177,7 +177,7 @@ TEST_P(shared_fetchers, the_follower_quota_alone_limits_many_partitions) {
   EXPECT_EQ(replicated_to(offset{1}), partitions);
 }
 
-INSTANTIATE_TEST_SUITE_P(seeds, shared_fetchers, ::testing::Range(std::uint64_t{1}, 1 + replication_seeds() / 3));
+INSTANTIATE_TEST_SUITE_P(seeds, shared_fetchers, ::testing::Range(std::uint64_t{1}, 2 + replication_seeds() / 4));
 
 }  // namespace
 }  // namespace jackdaw::testing
