@@ -28,8 +28,8 @@ struct arena_block {
 };
 
 struct trimmer_state {
-  int trim_threshold = 4 * mebibyte;
-  pthread_t thread{};
+  std::atomic<int> trim_threshold = 4 * mebibyte;
+  std::atomic<pthread_t> thread{};  // zero until a thread waits for peaks
   std::atomic<arena_block*> blocks = nullptr;
   std::atomic<std::uint64_t> peak = 1;
   std::atomic<bool> was_busy = false;
@@ -46,7 +46,8 @@ void on_large_allocation() noexcept {
   auto* next = trimmer.blocks.load();
   auto* block = new (memory) arena_block{next};
   while (!trimmer.blocks.compare_exchange_weak(next, block)) block->next = next;
-  if (next == nullptr) ::pthread_kill(trimmer.thread, peak_signal);
+  const pthread_t thread = trimmer.thread;
+  if (next == nullptr && thread != pthread_t{}) ::pthread_kill(thread, peak_signal);
 }
 
 void keep_spare_memory() {
@@ -74,13 +75,13 @@ void tune_allocator(std::size_t threads) {
   trimmer.trim_threshold = std::clamp(128 * mebibyte / static_cast<int>(threads), 4 * mebibyte, 32 * mebibyte);
   keep_spare_memory();
   ::mallopt(M_ARENA_MAX, static_cast<int>(threads));
-  trimmer.thread = ::pthread_self();
   large_allocation_observer = on_large_allocation;
 }
 
 int trim_heap_until_signal(sigset_t signals) {
   sigaddset(&signals, peak_signal);
   ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+  trimmer.thread = ::pthread_self();
   constexpr timespec second{1, 0};
   for (int busy_seconds = 0;;) {
     trimmer.was_busy = false;
