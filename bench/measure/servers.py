@@ -21,6 +21,10 @@ BIN = broker.BIN
 SCHEDULER_CLOCK = 2   # of clock_getcpuclockid(3), which Python doesn't offer
 
 
+def memory_mib(pid: int, field: str = 'VmRSS') -> float:
+    return int(re.findall(rf'{field}:\s+(\d+)', pathlib.Path(f'/proc/{pid}/status').read_text())[0]) / 1024
+
+
 def cpu_of(pid):
     """User and system time of all threads of a process so far: what /proc/PID/stat shows, but in ns instead of ticks of 10 ms.
     Unlike a sum over /proc/PID/task, it includes threads that have exited and does not race with them."""
@@ -50,8 +54,7 @@ class Server:
         return cpu_of(self.pid)
 
     def rss_mib(self):
-        status = pathlib.Path(f'/proc/{self.pid}/status').read_text()
-        return int(re.search(r'VmRSS:\s+(\d+) kB', status).group(1)) / 1024
+        return memory_mib(self.pid)
 
     def client(self):
         return kafka.Client(self.port)
