@@ -169,10 +169,14 @@ struct broker_config {
   std::string controllers_tls = "required";     // accepted, used, required
   std::string log_level = "info";               // trace, debug, info, warn, error
   std::string log_format = "text";              // text, json
-  // HTTP: `name` is HTTP or REGISTRY, by which their own settings are named (listener.name.http.ssl.client.auth);
-  // `security` is plaintext, or ssl for https://.
+  // HTTP: `name` is HTTP, REGISTRY or CONSOLE, by which their own settings are named
+  // (listener.name.http.ssl.client.auth); `security` is plaintext, or ssl for https://.
   std::vector<listener_config> http_listeners;      // health checks and metrics
   std::vector<listener_config> registry_listeners;  // the schema registry
+  std::vector<listener_config> console_listeners;   // the web console and the admin API
+  std::int64_t console_session_timeout_ms = 28800000;
+  std::int64_t memory_console_bytes = 67108864;
+  bool is_console_read_only = false;
   bool http_allows_anonymous = false;
   std::int32_t lazy_partitions_threshold = 1000;      // -1: every partition is allocated when it is created
   std::int32_t metrics_group_partitions_max = 50000;  // committed offsets that have series of their own

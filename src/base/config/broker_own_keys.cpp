@@ -32,6 +32,14 @@ constexpr key_row broker_own_table[] = {
      honoured, "",
      "Maximum number of in-flight requests per connection. At the limit, the broker stops reading from the "
      "connection."},
+    {"jackdaw.console.listeners", list, "", items, read_only, medium, honoured,
+     "`https://` uses the `ssl.*` settings, which the prefix `listener.name.console.` overrides",
+     "Listeners for the web console and the admin API, such as `http://localhost:9680`. An empty value disables them. "
+     "Dedicated controllers ignore this setting."},
+    {"jackdaw.console.read.only", &broker_config::is_console_read_only, "false", any, read_only, medium, honoured, "",
+     "Whether this node's console and admin API reject all changes, regardless of the user's ACLs."},
+    {"jackdaw.console.session.timeout.ms", &broker_config::console_session_timeout_ms, "28800000",
+     between(1000, 2592000000), read_only, low, honoured, "", "Time after sign-in at which a console session expires."},
     {"jackdaw.controllers.tls", &broker_config::controllers_tls, "required", one_of("accepted,used,required"),
      read_only, low, honoured, "",
      "Stage of a rolling migration of the controller listener to TLS. `accepted`: connect with plaintext, accept both. "
@@ -46,11 +54,11 @@ constexpr key_row broker_own_table[] = {
     {"jackdaw.http.allow.anonymous", &broker_config::http_allows_anonymous, "false", any, read_only, medium, honoured,
      "",
      "Whether unauthenticated HTTP requests are accepted even though Kafka clients must authenticate. They are "
-     "authorized as `User:ANONYMOUS`."},
+     "authorized as `User:ANONYMOUS`. It does not apply to the console."},
     {"jackdaw.http.host.names", list, "", items, read_only, low, honoured, "",
-     "Host names under which a reverse proxy exposes metrics and the schema registry, such as `schemas.example.com`. "
-     "Browser requests from these origins are allowed. When set, a loopback listener rejects all host names except "
-     "these and its own."},
+     "Host names under which a reverse proxy exposes the console, metrics or the schema registry, such as "
+     "`kafka.example.com`. Browser requests to these hosts and from these origins are allowed. When set, a loopback "
+     "listener rejects all host names except these and its own."},
     {"jackdaw.http.listeners", list, "http://localhost:9644", items, read_only, medium, honoured,
      "`https://` uses the `ssl.*` settings, which the prefix `listener.name.http.` overrides",
      "Listeners for health checks and metrics (`/healthz`, `/readyz`, `/metrics`). An empty value disables them."},
@@ -67,6 +75,10 @@ constexpr key_row broker_own_table[] = {
      medium, honoured, "",
      "Memory limit for the requests and responses of one connection. At the limit, the broker stops reading from the "
      "connection."},
+    {"jackdaw.memory.console.bytes", &broker_config::memory_console_bytes, "67108864", at_least(1048576), read_only,
+     low, honoured, "",
+     "Memory limit for all requests to this node's console and admin API. At the limit, requests fail with status "
+     "429."},
     {"jackdaw.memory.fetch.sessions.bytes", &broker_config::memory_fetch_sessions_bytes, "134217728", at_least(0),
      read_only, medium, honoured, "",
      "Memory limit for the fetch sessions of consumers. At the limit, fetches are served without a session."},

@@ -124,6 +124,15 @@ void read_topics_and_logs(settings& from, broker_config& to) {
 void read_http(settings& from, broker_config& to) {
   to.http_listeners = read_http_listeners(from, "jackdaw.http.listeners", "HTTP");
   to.registry_listeners = read_http_listeners(from, "jackdaw.schema.registry.listeners", "REGISTRY");
+  to.console_listeners = read_http_listeners(from, "jackdaw.console.listeners", "CONSOLE");
+  // A firewall rule that was written for another listener must not expose the console.
+  for (const auto* others : {&to.http_listeners, &to.registry_listeners, &to.listeners, &to.controller_listeners}) {
+    for (const auto& other : *others) {
+      if (other.port != 0 && std::ranges::count(to.console_listeners, other.port, &listener_config::port) != 0)
+        return from.problem("jackdaw.console.listeners", "expected a port that no other listener uses, but " +
+                                                             other.name + " uses " + std::to_string(other.port));
+    }
+  }
 }
 
 // Kafka's containers set no listeners when only the advertised ones are known: they listen on those ports, on all
