@@ -1,4 +1,4 @@
-// The client half of the protocol, for the command line: one thread, nothing running between calls of poll().
+// The client half of the protocol, for the CLI and the console: one thread, no callbacks between calls of poll().
 // It speaks to any Kafka-compatible cluster.
 #pragma once
 
@@ -7,6 +7,7 @@
 #include <limits>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,35 +18,10 @@
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/net/client_metadata.hpp"
 #include "jackdaw/net/client_options.hpp"
+#include "jackdaw/net/client_transport.hpp"
 #include "jackdaw/protocol/frames.hpp"
 
 namespace jackdaw::net {
-
-class client_connection;
-class client_loop;
-
-// A broker answers the requests of one connection one after the other: what may wait there for long (a fetch for
-// records, a join for other members) goes by a connection of its own, where it holds up nothing else.
-enum class client_lane { ordinary, fetches, group };
-
-struct raw_reply {
-  buffer frame;  // without its size
-  std::int16_t version = 0;
-};
-
-// One request on its way. `done` is called exactly once, from poll() or send(); it may send, but neither poll nor
-// call. It gets the reply; or errc::closed when the broker can't be reached or hung up, errc::unreachable when one side
-// doesn't accept the other's certificate, errc::timed_out, errc::unsupported when there is no version that both speak.
-struct raw_request {
-  protocol::api_key key{};
-  std::int16_t version_max = std::numeric_limits<std::int16_t>::max();
-  // The whole frame, once the version is known.
-  unique_function<result<std::vector<std::byte>>(std::int16_t version, correlation_id id)> encode;
-  unique_function<void(result<raw_reply>)> done;
-  bool has_reply = true;  // false: done when written, with an empty reply (Produce with acks=0)
-  client_lane lane = client_lane::ordinary;
-  std::chrono::milliseconds extra_time{0};  // that the answer may take beyond the client's request_timeout
-};
 
 // A decoded reply and the bytes that its views point into.
 template <class Response>
@@ -68,7 +44,9 @@ class client {
   static constexpr broker_id any_broker{-1};
   using clock = std::chrono::steady_clock;
 
+  // Connects over the network. Only programs that link jackdaw_net_client have this constructor.
   explicit client(client_options options);
+  client(client_options options, std::unique_ptr<client_transport> transport);
   client(const client&) = delete;
   client& operator=(const client&) = delete;
   ~client();
@@ -123,6 +101,8 @@ class client {
   bool poll(std::chrono::milliseconds wait, int also_fd = -1);
   // Requests without their answer yet, and bytes not yet given to the kernel.
   bool is_idle() const noexcept;
+  // The transport's deadline has passed: every request fails and poll() no longer waits, so retry loops must stop.
+  bool has_expired() const noexcept { return transport_->has_expired(); }
 
   const cluster_metadata& metadata() const noexcept { return metadata_; }
   // Fetches metadata of these topics; of all when `topics` is nothing. `may_create`: a broker with
@@ -135,22 +115,13 @@ class client {
   result<const topic_metadata*> topic(std::string_view name, std::chrono::milliseconds patience);
 
  private:
-  client_connection* connection_to(broker_id id, client_lane lane);
-  client_connection* open(const endpoint& at, client_lane lane);
-  // Where to look for any broker, the next time that no connection is there.
-  const endpoint& next_entry() const noexcept;
-  std::size_t tries_for(broker_id to) const noexcept;
   result<raw_reply> wait_for(raw_request request, broker_id to);
-  result<raw_reply> wait_once(raw_request& request, client_connection& on);
-  // What couldn't be reached isn't the next entry.
-  void drop_failed();
+  result<raw_reply> wait_once(raw_request& request, broker_id to);
 
   client_options options_;
   cluster_metadata metadata_;
-  std::unique_ptr<client_loop> loop_;
-  std::vector<std::shared_ptr<client_connection>> connections_;
-  std::size_t bootstrap_next_ = 0;
-  std::vector<std::string> watched_topics_;
+  std::unique_ptr<client_transport> transport_;
+  std::set<std::string> watched_topics_;
   bool refreshing_ = false;
   clock::time_point refreshed_{};
 };

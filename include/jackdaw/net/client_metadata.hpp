@@ -57,6 +57,7 @@ class cluster_metadata {
   broker_id controller_;
   std::vector<broker_metadata> brokers_;
   std::map<std::string, topic_metadata, std::less<>> topics_;
+  std::map<uuid, std::string> names_;  // can have IDs that a topic no longer has
 };
 
 }  // namespace jackdaw::net

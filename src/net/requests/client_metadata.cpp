@@ -27,10 +27,15 @@ void cluster_metadata::update(const protocol::metadata_response& response, bool 
         {b.node_id, {std::string(b.host), static_cast<std::uint16_t>(b.port)}, std::string(b.rack.value_or(""))});
   }
   std::sort(brokers_.begin(), brokers_.end(), [](const auto& a, const auto& b) { return a.id < b.id; });
-  if (whole) topics_.clear();
+  if (whole) {
+    topics_.clear();
+    names_.clear();
+  }
   for (const auto& t : response.topics) {
     topic_metadata topic = convert(t);
-    if (!topic.name.empty()) topics_.insert_or_assign(topic.name, std::move(topic));
+    if (topic.name.empty()) continue;
+    names_.insert_or_assign(topic.id, topic.name);
+    topics_.insert_or_assign(topic.name, std::move(topic));
   }
 }
 
@@ -45,18 +50,16 @@ const topic_metadata* cluster_metadata::topic(std::string_view name) const noexc
 }
 
 const topic_metadata* cluster_metadata::topic(const uuid& id) const noexcept {
-  for (const auto& [name, topic] : topics_) {
-    if (topic.id == id) return &topic;
-  }
-  return nullptr;
+  const auto name = names_.find(id);
+  const topic_metadata* found = name == names_.end() ? nullptr : topic(name->second);
+  return found != nullptr && found->id == id ? found : nullptr;
 }
 
 const partition_metadata* cluster_metadata::partition(std::string_view topic_name, partition_id id) const noexcept {
   const topic_metadata* found = topic(topic_name);
   if (found == nullptr) return nullptr;
-  const auto at =
-      std::find_if(found->partitions.begin(), found->partitions.end(), [&](const auto& p) { return p.id == id; });
-  return at == found->partitions.end() ? nullptr : &*at;
+  const auto at = std::ranges::lower_bound(found->partitions, id, {}, &partition_metadata::id);
+  return at == found->partitions.end() || at->id != id ? nullptr : &*at;
 }
 
 }  // namespace jackdaw::net

@@ -1,0 +1,34 @@
+// The console's transport: sends a client's requests through this node, with the permissions of one caller.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <memory>
+
+#include "jackdaw/base/unique_function.hpp"
+#include "jackdaw/broker/shard.hpp"
+#include "jackdaw/net/client.hpp"
+
+namespace jackdaw::broker {
+class node;
+class node_host;
+}  // namespace jackdaw::broker
+
+namespace jackdaw::console {
+
+struct node_transport_options {
+  broker::outside_caller caller;
+  // Rejects requests that change anything, and creates no topic.
+  bool is_read_only = true;
+  std::chrono::steady_clock::time_point deadline;
+  // Outlives the client. Any thread may set it; a waiting request fails within 50 ms.
+  const std::atomic<bool>* stop = nullptr;
+  // Called on the client's thread with the size of each response other than Fetch. False fails the request.
+  unique_function<bool(std::size_t bytes)> charge = {};
+};
+
+// For one thread that is not a shard's. The client must be destroyed before the node stops.
+net::client make_node_client(broker::node& node, broker::node_host& host, node_transport_options options);
+
+}  // namespace jackdaw::console

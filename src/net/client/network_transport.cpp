@@ -1,0 +1,125 @@
+// The transport of the CLI and the tools: one TCP connection per broker and lane.
+#include <algorithm>
+
+#include "connection.hpp"
+#include "jackdaw/net/client.hpp"
+#include "loop.hpp"
+
+namespace jackdaw::net {
+
+using std::chrono::milliseconds;
+
+namespace {
+
+// A fault that all brokers share is reported after this many attempts beyond the bootstrap list.
+constexpr std::size_t named_brokers_max = 3;
+
+class network_transport final : public client_transport {
+ public:
+  network_transport(const client_options& options, const cluster_metadata& metadata)
+      : options_(options), metadata_(metadata) {}
+
+  void send(raw_request request, broker_id to) override;
+  bool poll(milliseconds wait, int also_fd) override;
+  bool is_idle() const noexcept override;
+  std::size_t attempts_for_any_broker() const noexcept override;
+
+ private:
+  using clock = client::clock;
+
+  client_connection* connection_to(broker_id id, client_lane lane);
+  client_connection* open(const endpoint& at, client_lane lane);
+  // The address for the next connection to any broker.
+  const endpoint& next_entry() const noexcept;
+  // Also advances next_entry() past a failed address.
+  void drop_failed();
+
+  const client_options& options_;
+  const cluster_metadata& metadata_;
+  client_loop loop_;
+  std::vector<std::shared_ptr<client_connection>> connections_;
+  std::size_t bootstrap_next_ = 0;
+};
+
+client_connection* network_transport::open(const endpoint& at, client_lane lane) {
+  for (auto& c : connections_) {
+    if (c->at() == at && c->lane() == lane && !c->is_failed()) return c.get();
+  }
+  connections_.push_back(std::make_shared<client_connection>(loop_.context(), at, lane, options_, clock::now()));
+  connections_.back()->start();
+  return connections_.back().get();
+}
+
+client_connection* network_transport::connection_to(broker_id id, client_lane lane) {
+  if (id != client::any_broker) {
+    const broker_metadata* broker = metadata_.broker(id);
+    return broker != nullptr ? open(broker->at, lane) : nullptr;
+  }
+  for (auto& c : connections_) {
+    if (c->is_ready() && c->lane() == lane) return c.get();
+  }
+
+  return open(next_entry(), lane);
+}
+
+// All that the list names may have been stopped since: then others lead.
+const endpoint& network_transport::next_entry() const noexcept {
+  const auto& given = options_.bootstrap;
+  const auto& named = metadata_.brokers();
+  const auto at = bootstrap_next_ % (given.size() + named.size());
+  return at < given.size() ? given[at] : named[at - given.size()].at;
+}
+
+std::size_t network_transport::attempts_for_any_broker() const noexcept {
+  return options_.bootstrap.size() + std::min(metadata_.brokers().size(), named_brokers_max);
+}
+
+void network_transport::send(raw_request request, broker_id to) {
+  client_connection* on = connection_to(to, request.lane);
+  if (on == nullptr) {
+    return request.done(
+        fail(errc::closed, "broker " + std::to_string(to.value()) + " is not in the current cluster metadata"));
+  }
+  on->send(std::move(request), clock::now());
+}
+
+bool network_transport::is_idle() const noexcept {
+  return std::all_of(connections_.begin(), connections_.end(),
+                     [](const auto& c) { return c->is_failed() || c->is_idle(); });
+}
+
+void network_transport::drop_failed() {
+  for (const auto& c : connections_) {
+    if (c->is_failed() && c->at() == next_entry()) ++bootstrap_next_;
+  }
+  std::erase_if(connections_, [](const auto& c) { return c->is_failed(); });
+}
+
+bool network_transport::poll(milliseconds wait, int also_fd) {
+  const auto now = clock::now();
+  auto until = now + wait;
+  // Callbacks may open connections: those come in the next round.
+  for (std::size_t i = 0, n = connections_.size(); i < n; ++i) {
+    client_connection& c = *connections_[i];
+    c.on_time(now);
+    c.flush();
+    if (!c.is_failed()) until = std::min(until, c.next_deadline());
+  }
+  bool input = false;
+  if (also_fd >= 0) {
+    input = loop_.run_until(until, also_fd);
+  } else {
+    loop_.run_until(until);
+  }
+  drop_failed();
+  return input;
+}
+
+}  // namespace
+
+client::client(client_options options)
+    : options_(std::move(options)), transport_(std::make_unique<network_transport>(options_, metadata_)) {
+  JD_ASSERT(!options_.bootstrap.empty());
+}
+
+}  // namespace jackdaw::net
