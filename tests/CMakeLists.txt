@@ -24,7 +24,7 @@ target_link_libraries(jackdaw_older_formats PUBLIC jackdaw_base PRIVATE protobuf
 find_path(RAPIDCHECK_INCLUDE rapidcheck.h REQUIRED)
 find_library(RAPIDCHECK_LIBRARY rapidcheck REQUIRED)
 
-foreach(module base metrics protocol events log raft replica placement schema metadata registry controller coordinator security broker disk net http app cli)
+foreach(module base metrics protocol events log raft replica placement schema metadata registry controller coordinator security broker disk net http admin console app cli)
   file(GLOB sources CONFIGURE_DEPENDS unit/${module}/*.cpp)
   jackdaw_test(unit_${module} SOURCES ${sources} LINKS jackdaw_${module} jackdaw_test_support)
   if(TARGET unit_${module})
@@ -58,7 +58,7 @@ endif()
 # The tests that compare files of the repository with what they are made from. Only these: a path in the flags of all
 # would keep clones from sharing what they compiled.
 set_source_files_properties(unit/base/config_table_test.cpp unit/base/config_loader_test.cpp unit/broker/compatibility_test.cpp
-  unit/metrics/table_test.cpp unit/broker/log_component_test.cpp unit/cli/node_health_test.cpp
+  unit/metrics/table_test.cpp unit/broker/log_component_test.cpp unit/admin/node_health_test.cpp
   PROPERTIES COMPILE_DEFINITIONS JACKDAW_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
 foreach(dir golden fuzz system compatibility sim tidy)

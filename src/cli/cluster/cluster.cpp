@@ -1,8 +1,8 @@
 // jackdaw cluster describe|brokers|unregister
 #include "cluster.hpp"
 
+#include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "kit/brokers_up.hpp"
 #include "nodes.hpp"
 
 namespace jackdaw::cli {

@@ -4,9 +4,9 @@
 #include "cluster.hpp"
 #include "decommission_run.hpp"
 #include "decommission_survey.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "kit/arguments.hpp"
-#include "replicas/cordon.hpp"
 #include "replicas/reassign.hpp"
 #include "replicas/replication_throttle.hpp"
 
@@ -84,7 +84,7 @@ void cancel_decommission(context& ctx, decommission_goal goal, const decommissio
     return node.is_live ? !node.is_cordoned : !node.is_registered || o.nodes.empty();
   });
   for (const broker_id id : goal.nodes) {
-    const auto changed = attempt([&] { set_cordon(ctx, id, false); });
+    const auto changed = attempt([&] { set_cordon(ctx.client(), id, false); });
     if (!changed && cluster.nodes.at(id).is_live) throw failure(changed.error());
     ctx.note(format_nodes("broker", {id}) +
              (changed ? " uncordoned" : " is down and could not be uncordoned; repeat this command when it is up"));

@@ -4,10 +4,10 @@
 #include <map>
 
 #include "cluster.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/events/codec.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
-#include "kit/arguments.hpp"
-#include "kit/brokers_up.hpp"
 #include "kit/terminal.hpp"
 
 namespace jackdaw::cli {

@@ -2,8 +2,8 @@
 #include <utility>
 
 #include "cluster.hpp"
+#include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "kit/brokers_up.hpp"
 #include "node_problems.hpp"
 #include "replicas/reassignments.hpp"
 

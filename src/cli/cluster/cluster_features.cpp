@@ -4,8 +4,8 @@
 #include <charconv>
 
 #include "cluster.hpp"
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/protocol/messages/update_features.hpp"
-#include "kit/arguments.hpp"
 
 namespace jackdaw::cli {
 

@@ -1,7 +1,7 @@
 // jackdaw cluster log-dirs
 #include "cluster.hpp"
-#include "kit/arguments.hpp"
-#include "replicas/data_directories.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/data_directories.hpp"
 
 namespace jackdaw::cli {
 

@@ -6,8 +6,8 @@
 #include <functional>
 #include <set>
 
+#include "jackdaw/admin/partition_health.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "kit/partition_health.hpp"
 
 namespace jackdaw::cli {
 namespace {

@@ -11,7 +11,8 @@
 #include <string>
 #include <vector>
 
-#include "replicas/reassignment.hpp"
+#include "jackdaw/admin/reassignment.hpp"
+#include "kit/admin_names.hpp"
 
 namespace jackdaw::cli {
 

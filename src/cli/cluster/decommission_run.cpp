@@ -1,11 +1,11 @@
 #include "decommission_run.hpp"
 
 #include "decommission_survey.hpp"
+#include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/terminal.hpp"
 #include "nodes.hpp"
 #include "quorum.hpp"
-#include "replicas/cordon.hpp"
 #include "replicas/reassign.hpp"
 #include "replicas/replication_throttle.hpp"
 
@@ -76,7 +76,7 @@ class decommission_runner {
       case kind::reject:
       case kind::await_replicas: report_progress(step); break;
       case kind::cordon:
-        for (const broker_id id : step.nodes) set_cordon(ctx_, id, true);
+        for (const broker_id id : step.nodes) set_cordon(ctx_.client(), id, true);
         report(format_nodes("broker", step.nodes) + " cordoned");
         break;
       case kind::reassign: reassign(step); break;
@@ -98,7 +98,7 @@ class decommission_runner {
 
   // The planner cannot see the cordon of a broker that is down, but the broker may return.
   void cordon_offline_broker(broker_id id) {
-    const auto changed = attempt([&] { set_cordon(ctx_, id, true); });
+    const auto changed = attempt([&] { set_cordon(ctx_.client(), id, true); });
     // Older brokers reject the request. A broker that returns during this run is cordoned then.
     if (!changed && changed.error().code != protocol::error_code::invalid_request) throw failure(changed.error());
     cordoned_offline_.insert(id);

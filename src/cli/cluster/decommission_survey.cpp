@@ -2,11 +2,11 @@
 
 #include <charconv>
 
+#include "jackdaw/admin/cordon.hpp"
+#include "jackdaw/admin/data_directories.hpp"
 #include "jackdaw/protocol/messages/metadata.hpp"
 #include "nodes.hpp"
 #include "quorum.hpp"
-#include "replicas/cordon.hpp"
-#include "replicas/data_directories.hpp"
 #include "replicas/reassignments.hpp"
 
 namespace jackdaw::cli {

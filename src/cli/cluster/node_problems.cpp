@@ -4,14 +4,14 @@
 #include <string>
 #include <utility>
 
+#include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/base/config.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "jackdaw/protocol/controller_status.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/protocol/messages/describe_configs.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
-#include "kit/brokers_up.hpp"
-#include "replicas/cordon.hpp"
 #include "top_activity.hpp"
 
 namespace jackdaw::cli {

@@ -2,8 +2,9 @@
 
 #include <vector>
 
+#include "jackdaw/admin/node_health.hpp"
 #include "jackdaw/net/client.hpp"
-#include "node_health.hpp"
+#include "kit/admin_names.hpp"
 
 namespace jackdaw::cli {
 

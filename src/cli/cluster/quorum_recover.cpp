@@ -5,9 +5,9 @@
 #include <cstdio>
 #include <thread>
 
+#include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "kit/client_properties.hpp"
-#include "kit/seeded_random.hpp"
 #include "kit/verbs.hpp"
 #include "quorum.hpp"
 #include "recovery_survey.hpp"

@@ -1,11 +1,11 @@
 // jackdaw storage format|info|random-uuid
 #include <unistd.h>
 
+#include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/disk/posix_disk.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/log/log_directory.hpp"
-#include "kit/seeded_random.hpp"
 #include "storage.hpp"
 #include "storage_format.hpp"
 

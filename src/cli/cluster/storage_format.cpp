@@ -5,6 +5,7 @@
 #include <boost/algorithm/string/trim.hpp>
 
 #include <unistd.h>
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/advertised_controller.hpp"
 #include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/base/image_variables.hpp"
@@ -13,7 +14,6 @@
 #include "jackdaw/net/client_options.hpp"
 #include "jackdaw/net/host_name.hpp"
 #include "jackdaw/security/first_users.hpp"
-#include "kit/arguments.hpp"
 
 namespace jackdaw::cli {
 namespace {

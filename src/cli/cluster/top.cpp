@@ -1,8 +1,8 @@
 // jackdaw top
 #include <algorithm>
 
-#include "groups/groups.hpp"
-#include "kit/arguments.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/groups.hpp"
 #include "kit/terminal.hpp"
 #include "kit/verbs.hpp"
 #include "top_activity.hpp"

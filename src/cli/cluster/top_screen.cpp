@@ -2,7 +2,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "kit/arguments.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "kit/admin_names.hpp"
 #include "kit/listing.hpp"
 #include "top_view.hpp"
 

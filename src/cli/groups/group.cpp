@@ -1,7 +1,7 @@
 // jackdaw group list
 #include "group.hpp"
 
-#include "groups.hpp"
+#include "jackdaw/admin/groups.hpp"
 
 namespace jackdaw::cli {
 

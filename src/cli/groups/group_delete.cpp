@@ -1,9 +1,9 @@
 // jackdaw group delete
 #include "group.hpp"
-#include "group_changes.hpp"
+#include "jackdaw/admin/group_changes.hpp"
+#include "jackdaw/admin/share_groups.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
-#include "share_groups.hpp"
 
 namespace jackdaw::cli {
 

@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "group.hpp"
-#include "group_story.hpp"
-#include "groups.hpp"
+#include "jackdaw/admin/group_story.hpp"
+#include "jackdaw/admin/groups.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/protocol/messages/describe_groups.hpp"
 
@@ -69,7 +69,7 @@ void explain(context& ctx, const explain_group_options& o) {
   for (std::size_t i = first; i < all.size(); ++i) {
     if (i != first) text += '\n';
     text += tell(all[i], style);
-    print(json, all[i]);
+    admin::print(json, all[i]);
   }
   json.end_array();
   if (ctx.is_json()) {

@@ -1,7 +1,7 @@
 // jackdaw group offsets
 #include "group.hpp"
-#include "groups.hpp"
-#include "share_groups.hpp"
+#include "jackdaw/admin/groups.hpp"
+#include "jackdaw/admin/share_groups.hpp"
 
 namespace jackdaw::cli {
 

@@ -1,13 +1,13 @@
 // jackdaw group reset
 #include "group.hpp"
-#include "group_changes.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/group_changes.hpp"
+#include "jackdaw/admin/offset_reset.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
-#include "kit/arguments.hpp"
-#include "kit/offsets.hpp"
 #include "kit/terminal.hpp"
 #include "kit/text_input.hpp"
-#include "offset_reset.hpp"
 
 namespace jackdaw::cli {
 

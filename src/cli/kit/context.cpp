@@ -3,8 +3,8 @@
 #include <cstdio>
 #include <thread>
 
-#include "arguments.hpp"
 #include "client_properties.hpp"
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
 #include "terminal.hpp"
 

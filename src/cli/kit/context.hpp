@@ -7,15 +7,12 @@
 #include <string>
 
 #include "failure.hpp"
-#include "jackdaw/net/client.hpp"
+#include "jackdaw/admin/requests.hpp"
 #include "jackdaw/protocol/json_printer.hpp"
 #include "login_settings.hpp"
 #include "table.hpp"
 
 namespace jackdaw::cli {
-
-// Before a question is asked again that nobody could answer.
-inline constexpr std::chrono::milliseconds retry_pause{100};
 
 class context {
  public:
@@ -49,10 +46,5 @@ class context {
  private:
   std::unique_ptr<net::client> client_;
 };
-
-// How long a request that changes something may take, which it says itself: as long as the client waits.
-inline std::int32_t timeout_of(const net::client& client) {
-  return static_cast<std::int32_t>(client.options().request_timeout.count());
-}
 
 }  // namespace jackdaw::cli

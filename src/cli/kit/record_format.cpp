@@ -1,8 +1,9 @@
 #include "record_format.hpp"
 
-#include "arguments.hpp"
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "jackdaw/protocol/json_printer.hpp"
+#include "kit/admin_names.hpp"
 
 namespace jackdaw::cli {
 

@@ -65,7 +65,4 @@ bool interrupted() noexcept;
 // Standard output is a pipe that nobody reads any more.
 bool is_output_abandoned() noexcept;
 
-// Milliseconds since 1970, for records.
-std::int64_t wall_clock_ms();
-
 }  // namespace jackdaw::cli

@@ -1,9 +1,9 @@
 // jackdaw log explain
+#include "jackdaw/admin/log_story.hpp"
 #include "jackdaw/log/log_directory.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 #include "kit/verbs.hpp"
 #include "log_files.hpp"
-#include "log_story.hpp"
 
 namespace jackdaw::cli {
 
@@ -73,7 +73,7 @@ void explain(context& ctx, const explain_log_options& o) {
   json.value(std::string_view(o.partition));
   json.key("broker");
   json.value(std::int64_t{broker.value()});
-  print(json, reported);
+  admin::print(json, reported);
   json.end_object();
   context::print(json);
 }

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/base/endian.hpp"
 #include "jackdaw/protocol/wire.hpp"
-#include "kit/arguments.hpp"
 #include "log_files.hpp"
 
 namespace jackdaw::cli {

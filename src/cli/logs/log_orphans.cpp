@@ -1,7 +1,7 @@
 // jackdaw log orphans: directories that a broker set aside since the cluster's state doesn't know their partitions
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/disk/posix_disk.hpp"
 #include "jackdaw/log/log_directory.hpp"
-#include "kit/arguments.hpp"
 #include "kit/verbs.hpp"
 #include "log_files.hpp"
 

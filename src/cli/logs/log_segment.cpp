@@ -1,10 +1,10 @@
 #include <algorithm>
 
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "jackdaw/protocol/legacy_records.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 #include "jackdaw/protocol/record_reader.hpp"
-#include "kit/arguments.hpp"
 #include "kit/record_format.hpp"
 #include "log_files.hpp"
 

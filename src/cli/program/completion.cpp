@@ -4,7 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 
-#include "groups/groups.hpp"
+#include "jackdaw/admin/groups.hpp"
 #include "schemas/registry_client.hpp"
 
 namespace jackdaw::cli {

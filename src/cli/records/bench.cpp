@@ -3,10 +3,10 @@
 
 #include <sys/resource.h>
 
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/random.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
-#include "kit/arguments.hpp"
 
 namespace jackdaw::cli {
 

@@ -1,6 +1,6 @@
 #include "bench.hpp"
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "kit/arguments.hpp"
 #include "kit/terminal.hpp"
 #include "producing.hpp"
 

@@ -3,7 +3,7 @@
 #include <csignal>
 
 #include "consuming.hpp"
-#include "kit/offsets.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "kit/terminal.hpp"
 #include "topic_reader.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "kit/offsets.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "registered_values.hpp"
 
 namespace jackdaw::cli {

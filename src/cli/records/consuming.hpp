@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/net/client_fetcher.hpp"
-#include "kit/arguments.hpp"
 #include "kit/record_format.hpp"
 #include "kit/verbs.hpp"
 

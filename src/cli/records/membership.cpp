@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <random>
 
-#include "groups/groups.hpp"
+#include "jackdaw/admin/groups.hpp"
 #include "jackdaw/net/client_group.hpp"
 #include "jackdaw/protocol/messages/consumer_group_heartbeat.hpp"
 

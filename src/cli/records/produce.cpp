@@ -7,13 +7,13 @@
 #include <cstring>
 #include <random>
 
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/base/utf8.hpp"
 #include "jackdaw/net/client_producer.hpp"
 #include "jackdaw/net/unique_fd.hpp"
-#include "kit/arguments.hpp"
-#include "kit/offsets.hpp"
 #include "kit/terminal.hpp"
 #include "kit/text_input.hpp"
 #include "kit/verbs.hpp"

@@ -2,8 +2,8 @@
 
 #include <random>
 
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "kit/arguments.hpp"
 
 namespace jackdaw::cli {
 

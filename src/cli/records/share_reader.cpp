@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <boost/range/adaptor/reversed.hpp>
 
-#include "groups/groups.hpp"
+#include "jackdaw/admin/groups.hpp"
 #include "jackdaw/protocol/messages/share_acknowledge.hpp"
 #include "jackdaw/protocol/messages/share_fetch.hpp"
 #include "jackdaw/protocol/messages/share_group_heartbeat.hpp"

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "jackdaw/admin/offsets.hpp"
 #include "kit/java_pattern.hpp"
-#include "kit/offsets.hpp"
 
 namespace jackdaw::cli {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "consuming.hpp"
-#include "groups/groups.hpp"
-#include "kit/offsets.hpp"
+#include "jackdaw/admin/groups.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "kit/terminal.hpp"
 #include "membership.hpp"
 #include "record_output.hpp"

@@ -5,9 +5,9 @@
 #include <optional>
 #include <string>
 
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/net/client_fetcher.hpp"
 #include "jackdaw/net/client_group_member.hpp"
-#include "kit/arguments.hpp"
 #include "kit/context.hpp"
 
 namespace jackdaw::cli {

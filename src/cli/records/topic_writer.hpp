@@ -2,7 +2,7 @@
 // make.
 #pragma once
 
-#include "groups/groups.hpp"
+#include "jackdaw/admin/groups.hpp"
 #include "record_properties.hpp"
 
 namespace jackdaw::cli {

@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
-#include "data_directories.hpp"
+#include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/data_directories.hpp"
 #include "jackdaw/protocol/messages/alter_replica_log_dirs.hpp"
-#include "kit/brokers_up.hpp"
 
 namespace jackdaw::cli {
 

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <iterator>
 
-#include "cordon.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/cordon.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "kit/arguments.hpp"
-#include "kit/offsets.hpp"
 #include "kit/text_input.hpp"
 
 namespace jackdaw::cli {

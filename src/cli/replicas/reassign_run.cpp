@@ -1,6 +1,6 @@
 // jackdaw reassign run|cancel
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "kit/arguments.hpp"
 #include "kit/terminal.hpp"
 #include "reassign.hpp"
 #include "replication_throttle.hpp"

@@ -1,8 +1,8 @@
 // jackdaw reassign status, and waiting for moves
 #include <algorithm>
 
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "kit/arguments.hpp"
 #include "kit/terminal.hpp"
 #include "reassign.hpp"
 #include "replication_throttle.hpp"

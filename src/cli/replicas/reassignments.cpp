@@ -4,13 +4,13 @@
 #include <charconv>
 
 #include "directory_moves.hpp"
+#include "jackdaw/admin/configs.hpp"
+#include "jackdaw/admin/eligible_replicas.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/protocol/messages/alter_partition_reassignments.hpp"
 #include "jackdaw/protocol/messages/elect_leaders.hpp"
 #include "jackdaw/protocol/messages/list_partition_reassignments.hpp"
-#include "kit/configs.hpp"
-#include "kit/offsets.hpp"
 #include "kit/terminal.hpp"
-#include "replicas/eligible_replicas.hpp"
 
 namespace jackdaw::cli {
 

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "groups/groups.hpp"
+#include "jackdaw/admin/groups.hpp"
+#include "jackdaw/admin/partition_health.hpp"
+#include "jackdaw/admin/reassignment.hpp"
 #include "kit/context.hpp"
-#include "kit/partition_health.hpp"
-#include "reassignment.hpp"
 
 namespace jackdaw::cli {
 

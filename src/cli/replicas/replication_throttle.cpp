@@ -4,11 +4,11 @@
 #include <charconv>
 #include <utility>
 
-#include "cordon.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/configs.hpp"
+#include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
-#include "kit/arguments.hpp"
-#include "kit/brokers_up.hpp"
-#include "kit/configs.hpp"
 
 namespace jackdaw::cli {
 
@@ -126,7 +126,7 @@ void limit_copying(context& ctx, broker_id id, copying what, std::optional<std::
   };
   if (what != copying::between_directories) std::ranges::for_each(rates, add);
   if (what != copying::between_brokers) add("replica.alter.log.dirs.io.max.bytes.per.second");
-  change_configs(ctx, {resource_type::broker, std::to_string(id.value())}, changes, false);
+  change_configs(ctx.client(), {resource_type::broker, std::to_string(id.value())}, changes, false);
 }
 
 void throttle_beside_ongoing(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second) {
@@ -161,7 +161,7 @@ throttle find_throttle(context& ctx) {
   need(client.refresh_metadata(std::nullopt));
   throttle out;
   for (const broker_id id : brokers_up(client)) {
-    auto answered = describe_configs(ctx, {resource_type::broker, std::to_string(id.value())}, false);
+    auto answered = describe_configs(ctx.client(), {resource_type::broker, std::to_string(id.value())}, false);
     for (const auto& c : answered.body.results.front().configs) {
       const bool is_rate = std::find(std::begin(rates), std::end(rates), c.name) != std::end(rates);
       if (!is_rate || c.config_source != source_of_one_broker || !c.value) continue;

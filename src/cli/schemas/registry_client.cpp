@@ -3,7 +3,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "kit/arguments.hpp"
+#include "jackdaw/admin/arguments.hpp"
 #include "kit/client_properties.hpp"
 
 namespace jackdaw::cli {

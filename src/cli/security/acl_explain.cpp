@@ -3,13 +3,13 @@
 #include <boost/algorithm/string/case_conv.hpp>
 
 #include "acl.hpp"
+#include "jackdaw/admin/configs.hpp"
+#include "jackdaw/admin/finding.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "jackdaw/security/needed_rights.hpp"
-#include "kit/configs.hpp"
-#include "kit/finding.hpp"
-#include "kit/offsets.hpp"
 
 namespace jackdaw::cli {
 namespace {
@@ -38,7 +38,7 @@ access_settings fetch_settings(context& ctx) {
   auto cluster = need(client.call<protocol::describe_cluster_response>(protocol::describe_cluster_request()));
   if (cluster.body.brokers.empty()) throw failure(exit_status::unreachable, "no broker is available");
   const resource broker{resource_type::broker, std::to_string(cluster.body.brokers.front().broker_id.value())};
-  auto response = describe_configs(ctx, broker, false);
+  auto response = describe_configs(ctx.client(), broker, false);
   access_settings out;
   for (const auto& c : response.body.results.front().configs) {
     const auto value = c.value.value_or("");

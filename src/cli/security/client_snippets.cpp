@@ -4,7 +4,8 @@
 
 #include <boost/algorithm/string/case_conv.hpp>
 
-#include "kit/arguments.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "kit/admin_names.hpp"
 
 namespace jackdaw::cli {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "jackdaw/admin/configs.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "kit/client_properties.hpp"
-#include "kit/configs.hpp"
 
 namespace jackdaw::cli {
 namespace {
@@ -39,7 +39,7 @@ client_login login_of(const listener_settings& settings) {
 }
 
 listener_settings settings_of(context& ctx, broker_id broker) {
-  const auto response = describe_configs(ctx, {resource_type::broker, std::to_string(broker.value())}, false);
+  const auto response = describe_configs(ctx.client(), {resource_type::broker, std::to_string(broker.value())}, false);
   listener_settings settings;
   for (const auto& c : response.body.results.front().configs) {
     if (c.name == "advertised.listeners") settings.places = c.value.value_or("");

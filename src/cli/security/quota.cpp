@@ -2,9 +2,9 @@
 #include <charconv>
 #include <cmath>
 
-#include "kit/arguments.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/quota_requests.hpp"
 #include "kit/verbs.hpp"
-#include "quota_requests.hpp"
 
 namespace jackdaw::cli {
 

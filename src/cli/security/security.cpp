@@ -9,10 +9,10 @@
 
 #include "authority.hpp"
 #include "client_snippets.hpp"
+#include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "kit/client_properties.hpp"
-#include "kit/seeded_random.hpp"
 #include "kit/verbs.hpp"
 #include "secured_settings.hpp"
 

@@ -1,12 +1,12 @@
 // jackdaw token create|list|renew|remove: delegation tokens (KIP-48), with which workers log in as who made them.
 #include <algorithm>
 
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/token_requests.hpp"
 #include "jackdaw/security/sasl.hpp"
 #include "jackdaw/security/token.hpp"
-#include "kit/arguments.hpp"
 #include "kit/verbs.hpp"
 #include "login_place.hpp"
-#include "token_requests.hpp"
 
 namespace jackdaw::cli {
 

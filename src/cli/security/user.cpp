@@ -1,10 +1,10 @@
 // jackdaw user list|add|remove: who logs in by SCRAM.
+#include "jackdaw/admin/scram_requests.hpp"
+#include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/security/sasl.hpp"
-#include "kit/seeded_random.hpp"
 #include "kit/text_input.hpp"
 #include "kit/verbs.hpp"
 #include "login_place.hpp"
-#include "scram_requests.hpp"
 
 namespace jackdaw::cli {
 

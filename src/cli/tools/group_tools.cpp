@@ -7,7 +7,7 @@
 #include <boost/algorithm/string/predicate.hpp>
 #include <boost/algorithm/string/trim.hpp>
 
-#include "kit/arguments.hpp"
+#include "jackdaw/admin/arguments.hpp"
 
 namespace jackdaw::cli::group_tools {
 namespace {

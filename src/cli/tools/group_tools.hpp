@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "given_flags.hpp"
-#include "groups/groups.hpp"
+#include "jackdaw/admin/groups.hpp"
 #include "padded_rows.hpp"
 
 namespace jackdaw::cli::group_tools {

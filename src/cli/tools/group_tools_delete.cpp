@@ -2,8 +2,8 @@
 #include <fmt/format.h>
 
 #include "group_tools.hpp"
-#include "groups/group_changes.hpp"
-#include "kit/offsets.hpp"
+#include "jackdaw/admin/group_changes.hpp"
+#include "jackdaw/admin/offsets.hpp"
 
 namespace jackdaw::cli::group_tools {
 namespace {

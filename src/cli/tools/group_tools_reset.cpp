@@ -6,10 +6,10 @@
 #include <boost/algorithm/string/replace.hpp>
 
 #include "group_tools.hpp"
-#include "groups/group_changes.hpp"
-#include "groups/share_groups.hpp"
-#include "kit/arguments.hpp"
-#include "kit/offsets.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/group_changes.hpp"
+#include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/admin/share_groups.hpp"
 #include "kit/terminal.hpp"
 #include "kit/text_input.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "kit/json_input.hpp"
+#include "jackdaw/admin/json_input.hpp"
 #include "kit/text_input.hpp"
 
 namespace jackdaw::cli {

@@ -5,8 +5,8 @@
 
 #include "given_flags.hpp"
 #include "group_tools.hpp"
-#include "kit/configs.hpp"
-#include "kit/seeded_random.hpp"
+#include "jackdaw/admin/configs.hpp"
+#include "jackdaw/admin/seeded_random.hpp"
 
 namespace jackdaw::cli::kafka_client_metrics {
 namespace {
@@ -25,7 +25,7 @@ void describe(context& ctx, const given_flags& given) {
           fmt::format("The client metric resource {} doesn't exist and doesn't have dynamic config.\n", *name));
   }
   for (const auto& name : names) {
-    auto answered = describe_configs(ctx, {subscription, name}, false);
+    auto answered = describe_configs(ctx.client(), {subscription, name}, false);
     auto& configs = answered.body.results.front().configs;
     std::ranges::sort(configs, {}, &described_config::name);
     context::print(fmt::format("Client metrics configs for {} are:\n", name));
@@ -46,17 +46,17 @@ void alter(context& ctx, const given_flags& given) {
   add("--metrics", "metrics");
   auto random = seeded_random();
   const auto name = given.has("--generate-name") ? to_string(random_uuid(random)) : given.value("--name");
-  change_configs(ctx, {subscription, name}, changes, false);
+  change_configs(ctx.client(), {subscription, name}, changes, false);
   context::print(fmt::format("Altered client metrics config for {}.\n", name));
 }
 
 void remove(context& ctx, const given_flags& given) {
   const resource of{subscription, given.value("--name")};
-  const auto answered = describe_configs(ctx, of, false);
+  const auto answered = describe_configs(ctx.client(), of, false);
   std::vector<config_change> changes;
   for (const auto& c : answered.body.results.front().configs)
     changes.push_back({std::string(c.name), config_operation::remove, {}});
-  change_configs(ctx, of, changes, false);
+  change_configs(ctx.client(), of, changes, false);
   context::print(fmt::format("Deleted client metrics config for {}.\n", of.name));
 }
 

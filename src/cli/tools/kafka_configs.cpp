@@ -10,16 +10,16 @@
 
 #include "cluster/nodes.hpp"
 #include "config_arguments.hpp"
-#include "groups/groups.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/configs.hpp"
+#include "jackdaw/admin/groups.hpp"
+#include "jackdaw/admin/quota_requests.hpp"
+#include "jackdaw/admin/scram_requests.hpp"
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/security/sasl.hpp"
 #include "java_forms.hpp"
-#include "kit/arguments.hpp"
-#include "kit/brokers_up.hpp"
-#include "kit/configs.hpp"
 #include "kit/text_input.hpp"
-#include "security/quota_requests.hpp"
-#include "security/scram_requests.hpp"
 
 namespace jackdaw::cli::kafka_configs {
 namespace {
@@ -64,7 +64,7 @@ std::string_view source_named(std::int8_t source) {
 
 void print_resource(context& ctx, const given_flags& given, const config_entity& e, const resource& of) {
   const bool wants_all = given.has("--all");
-  auto answered = describe_configs(ctx, of, false);
+  auto answered = describe_configs(ctx.client(), of, false);
   context::print(of.name.empty() ? "Default configs for brokers in the cluster are:\n"
                                  : fmt::format("{} configs for {} {} are:\n", wants_all ? "All" : "Dynamic",
                                                e.singular(), of.name));
@@ -240,7 +240,7 @@ void alter(context& ctx, const given_flags& given) {
   const auto& first = all.front();
   choose_controller(ctx, given, first, true);
   if (const auto type = resource_type_of(first)) {
-    change_configs(ctx, resource_of(given, *type, first.name.value_or("")), changes, false);
+    change_configs(ctx.client(), resource_of(given, *type, first.name.value_or("")), changes, false);
   } else if (std::ranges::any_of(changes, is_credential)) {
     alter_credentials(ctx, all, changes);
   } else {

@@ -5,8 +5,8 @@
 #include <ctime>
 
 #include "given_flags.hpp"
+#include "jackdaw/admin/token_requests.hpp"
 #include "jackdaw/security/token.hpp"
-#include "security/token_requests.hpp"
 
 namespace jackdaw::cli::kafka_delegation_tokens {
 namespace {

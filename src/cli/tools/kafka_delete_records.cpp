@@ -2,9 +2,9 @@
 #include <fmt/format.h>
 
 #include "group_tools.hpp"
+#include "jackdaw/admin/json_input.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "json_file.hpp"
-#include "kit/json_input.hpp"
-#include "kit/offsets.hpp"
 #include "kit/text_input.hpp"
 
 namespace jackdaw::cli::kafka_delete_records {

@@ -4,8 +4,8 @@
 #include <filesystem>
 
 #include "given_flags.hpp"
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/protocol/legacy_records.hpp"
-#include "kit/arguments.hpp"
 #include "logs/internal_records.hpp"
 #include "logs/log_files.hpp"
 #include "logs/log_index.hpp"

@@ -6,8 +6,8 @@
 #include <set>
 
 #include "given_flags.hpp"
-#include "kit/arguments.hpp"
-#include "kit/offsets.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "topic_arguments.hpp"
 
 namespace jackdaw::cli::kafka_get_offsets {

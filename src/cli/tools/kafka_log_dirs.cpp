@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "kit/arguments.hpp"
-#include "kit/broker_ids.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/broker_ids.hpp"
+#include "jackdaw/admin/data_directories.hpp"
 #include "node_flags.hpp"
-#include "replicas/data_directories.hpp"
 
 namespace jackdaw::cli::kafka_log_dirs {
 namespace {

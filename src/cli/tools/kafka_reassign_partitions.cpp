@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <thread>
 
+#include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "json_file.hpp"
-#include "kit/brokers_up.hpp"
-#include "kit/offsets.hpp"
 #include "kit/text_input.hpp"
 #include "node_flags.hpp"
 #include "replicas/directory_moves.hpp"

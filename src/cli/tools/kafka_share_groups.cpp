@@ -2,7 +2,7 @@
 #include <fmt/format.h>
 
 #include "group_tools.hpp"
-#include "groups/share_groups.hpp"
+#include "jackdaw/admin/share_groups.hpp"
 
 namespace jackdaw::cli::kafka_share_groups {
 namespace {

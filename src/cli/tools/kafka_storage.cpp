@@ -8,8 +8,8 @@
 #include "cluster/releases.hpp"
 #include "cluster/storage.hpp"
 #include "cluster/storage_format.hpp"
+#include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/disk/posix_disk.hpp"
-#include "kit/seeded_random.hpp"
 #include "node_flags.hpp"
 
 namespace jackdaw::cli::kafka_storage {

@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "group_tools.hpp"
-#include "groups/streams_groups.hpp"
-#include "kit/offsets.hpp"
-#include "topics/topic_requests.hpp"
+#include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/admin/streams_groups.hpp"
+#include "jackdaw/admin/topic_requests.hpp"
 
 namespace jackdaw::cli::kafka_streams_groups {
 namespace {

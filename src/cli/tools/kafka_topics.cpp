@@ -4,14 +4,14 @@
 #include <boost/algorithm/string/trim.hpp>
 
 #include "given_flags.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/configs.hpp"
+#include "jackdaw/admin/eligible_replicas.hpp"
+#include "jackdaw/admin/topic_requests.hpp"
 #include "java_forms.hpp"
-#include "kit/arguments.hpp"
-#include "kit/brokers_up.hpp"
-#include "kit/configs.hpp"
-#include "replicas/eligible_replicas.hpp"
 #include "replicas/reassignments.hpp"
 #include "topic_arguments.hpp"
-#include "topics/topic_requests.hpp"
 
 namespace jackdaw::cli::kafka_topics {
 namespace {

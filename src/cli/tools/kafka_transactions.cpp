@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "given_flags.hpp"
-#include "kit/offsets.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "kit/terminal.hpp"
 #include "padded_rows.hpp"
 #include "transactions/transactions.hpp"

@@ -10,7 +10,7 @@
 
 #include "cluster/cluster_features.hpp"
 #include "cluster/releases.hpp"
-#include "kit/arguments.hpp"
+#include "jackdaw/admin/arguments.hpp"
 
 namespace jackdaw::cli {
 namespace {

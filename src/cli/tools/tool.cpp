@@ -7,7 +7,7 @@
 
 #include "given_flags.hpp"
 #include "help.hpp"
-#include "kit/arguments.hpp"
+#include "jackdaw/admin/arguments.hpp"
 
 namespace jackdaw::cli {
 namespace {

@@ -5,7 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "kit/broker_ids.hpp"
+#include "jackdaw/admin/broker_ids.hpp"
+#include "kit/admin_names.hpp"
 
 namespace jackdaw::cli {
 

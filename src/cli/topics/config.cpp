@@ -1,9 +1,9 @@
 // jackdaw config describe|set|unset
 #include <algorithm>
 
+#include "jackdaw/admin/configs.hpp"
 #include "jackdaw/base/config.hpp"
 #include "jackdaw/base/shell_words.hpp"
-#include "kit/configs.hpp"
 #include "kit/verbs.hpp"
 
 namespace jackdaw::cli {
@@ -31,7 +31,7 @@ cell value_of(const described_config& config) {
 
 void describe(context& ctx, const describe_configs_options& o) {
   auto of = parse_resource(o.type, o.name);
-  auto answered = describe_configs(ctx, of, o.help, o.keys);
+  auto answered = describe_configs(ctx.client(), of, o.help, o.keys);
   std::vector<column> columns{{"name"}, {"value"}, {"source"}, {"read_only"}};
   if (o.help) columns.push_back({"help"});
   table rows(std::move(columns));
@@ -77,7 +77,7 @@ void change(context& ctx, const change_configs_options& o, bool is_unset) {
   const std::vector<std::string> none;
   auto changes = parse_changes(is_unset ? none : o.items, is_unset ? o.items : none);
   check_spelling(of, changes);
-  change_configs(ctx, of, changes, o.validate_only);
+  change_configs(ctx.client(), of, changes, o.validate_only);
   ctx.note(of.describe() + (o.validate_only ? ": can be changed (dry run)" : ": changed"));
 }
 

@@ -1,11 +1,11 @@
 // jackdaw topic create|alter|delete|add-partitions
 #include "topic.hpp"
 
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/configs.hpp"
+#include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/admin/topic_requests.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "kit/arguments.hpp"
-#include "kit/configs.hpp"
-#include "kit/offsets.hpp"
-#include "topic_requests.hpp"
 
 namespace jackdaw::cli {
 
@@ -99,7 +99,7 @@ struct alter_options {
 
 void alter(context& ctx, const alter_options& o) {
   auto changes = parse_changes(o.set, o.unset);
-  change_configs(ctx, {resource_type::topic, o.name}, changes, o.validate_only);
+  change_configs(ctx.client(), {resource_type::topic, o.name}, changes, o.validate_only);
   ctx.note(topic_named(o.name) + (o.validate_only ? " can be changed (dry run)" : " changed"));
 }
 

@@ -1,7 +1,7 @@
 // jackdaw topic list|describe
-#include "kit/broker_ids.hpp"
-#include "kit/configs.hpp"
-#include "kit/offsets.hpp"
+#include "jackdaw/admin/broker_ids.hpp"
+#include "jackdaw/admin/configs.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "topic.hpp"
 
 namespace jackdaw::cli {
@@ -65,7 +65,7 @@ table partition_rows(net::client& client, const net::topic_metadata& topic, bool
 using settings = std::vector<std::pair<std::string, std::string>>;
 
 settings own_settings(context& ctx, const std::string& topic) {
-  auto answered = describe_configs(ctx, {resource_type::topic, topic}, false);
+  auto answered = describe_configs(ctx.client(), {resource_type::topic, topic}, false);
   settings out;
   for (const auto& config : answered.body.results.front().configs) {
     if (config.config_source == source_topic) out.emplace_back(config.name, config.value.value_or(""));

@@ -1,6 +1,6 @@
 // jackdaw topic elect
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "kit/offsets.hpp"
 #include "kit/terminal.hpp"
 #include "replicas/reassignments.hpp"
 #include "topic.hpp"

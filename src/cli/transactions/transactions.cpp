@@ -5,13 +5,13 @@
 #include <set>
 #include <tuple>
 
+#include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/protocol/messages/describe_producers.hpp"
 #include "jackdaw/protocol/messages/describe_transactions.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
 #include "jackdaw/protocol/messages/list_transactions.hpp"
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
-#include "kit/brokers_up.hpp"
-#include "kit/offsets.hpp"
 
 namespace jackdaw::cli {
 

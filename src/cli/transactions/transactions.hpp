@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "groups/groups.hpp"
+#include "jackdaw/admin/groups.hpp"
+#include "jackdaw/admin/open_transactions.hpp"
 #include "kit/verbs.hpp"
-#include "open_transactions.hpp"
 
 namespace jackdaw::cli {
 

@@ -1,6 +1,6 @@
 // jackdaw txn list|describe
-#include "kit/arguments.hpp"
-#include "kit/partition_health.hpp"
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/partition_health.hpp"
 #include "transactions.hpp"
 
 namespace jackdaw::cli {

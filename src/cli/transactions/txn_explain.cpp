@@ -1,8 +1,8 @@
 // jackdaw txn explain
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/finding.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
-#include "kit/arguments.hpp"
-#include "kit/finding.hpp"
-#include "kit/offsets.hpp"
 #include "transactions.hpp"
 
 namespace jackdaw::cli {

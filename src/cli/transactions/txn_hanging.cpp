@@ -1,6 +1,6 @@
 // jackdaw txn find-hanging|abort
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "kit/arguments.hpp"
 #include "kit/terminal.hpp"
 #include "transactions.hpp"
 

@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "jackdaw.hpp"
-#include "kit/arguments.hpp"
+#include "jackdaw/admin/arguments.hpp"
 
 namespace jackdaw::cli {
 namespace {

@@ -1,0 +1,44 @@
+// What is wrong with brokers themselves, in words, with the way out. The alerts in config/monitoring say it in the same
+// words, which a test compares.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "jackdaw/admin/finding.hpp"
+#include "jackdaw/base/ids.hpp"
+#include "jackdaw/base/time.hpp"
+
+namespace jackdaw::admin {
+
+struct node_problem {
+  const char* name;  // "broker_down": for scripts
+  finding found;
+  bool is_hint = false;  // goes to standard error only: scripts expect no findings from a healthy cluster
+};
+
+// From this share of its size on a disk is nearly full.
+inline constexpr double disk_share_warning = 0.8;
+
+// `is_partial`: other brokers have an active controller.
+node_problem no_active_controller(const std::set<broker_id>& brokers, bool is_partial);
+node_problem broker_down(broker_id broker);
+node_problem directory_failed(broker_id broker, const std::string& directory);
+// Cordoned and empty brokers. `replicas` has the replica count of every live broker.
+std::vector<node_problem> placement_problems(const std::map<broker_id, std::size_t>& replicas,
+                                             const std::set<broker_id>& cordoned);
+// Nothing if there is room, or if the sizes, in bytes, aren't known (-1).
+std::optional<node_problem> disk_nearly_full(broker_id broker, const std::string& directory, std::int64_t total_bytes,
+                                             std::int64_t usable_bytes);
+// Nothing if it is good for more than a month.
+std::optional<node_problem> certificate_ends(broker_id broker, const std::string& listener, timestamp_ms until,
+                                             timestamp_ms now);
+
+// What brokers' files say of one setting for groups and transactions. Nothing if they agree.
+std::optional<node_problem> settings_differ(const std::string& key, const std::map<broker_id, std::string>& by_broker);
+
+}  // namespace jackdaw::admin

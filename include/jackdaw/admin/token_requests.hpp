@@ -1,0 +1,35 @@
+// The requests about delegation tokens that `jackdaw token` and kafka-delegation-tokens share. Refusals are thrown.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "jackdaw/admin/requests.hpp"
+#include "jackdaw/protocol/messages/create_delegation_token.hpp"
+#include "jackdaw/protocol/messages/describe_delegation_token.hpp"
+
+namespace jackdaw::admin {
+
+struct token_principal {
+  std::string principal_type;
+  std::string principal_name;
+};
+
+// Without `owner` the token stands for the user who asks.
+net::answer<protocol::create_delegation_token_response> issue_token(net::client& client,
+                                                                    const std::optional<token_principal>& owner,
+                                                                    const std::vector<token_principal>& renewers,
+                                                                    std::int64_t lifetime_ms);
+// Without `owners`: all tokens that the user may see.
+net::answer<protocol::describe_delegation_token_response> fetch_tokens(net::client& client,
+                                                                       const std::vector<token_principal>& owners);
+// Both return when the token expires now.
+std::int64_t extend_token(net::client& client, std::string_view hmac, std::int64_t period_ms);
+std::int64_t expire_token(net::client& client, std::string_view hmac, std::int64_t period_ms);
+
+// The reverse of security::password_of_token; nothing for a text that is no base64.
+std::optional<std::string> hmac_of_password(std::string_view password);
+
+}  // namespace jackdaw::admin

@@ -1,0 +1,109 @@
+#include "jackdaw/admin/node_health.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "jackdaw/base/counted.hpp"
+#include "jackdaw/net/certificate_end.hpp"
+
+namespace jackdaw::admin {
+
+node_problem no_active_controller(const std::set<broker_id>& brokers, bool is_partial) {
+  std::string ids;
+  for (const auto id : brokers) ids += fmt::format("{}{}", ids.empty() ? "" : ", ", id.value());
+  const auto where = fmt::format("{} {}", brokers.size() == 1 ? "broker" : "brokers", ids);
+  if (is_partial) {
+    return {"controller_unreachable",
+            {"Active controller unreachable from " + where + ": group and transaction requests fail there", "",
+             "check the server logs and the network connections to the controllers"}};
+  }
+  return {"no_active_controller",
+          {"No active controller (reported by " + where +
+               "). Unlike in Kafka, offset commits, rebalances, transactions and share acknowledgements need a "
+               "majority of the controllers. Members of stable groups keep their partitions, but only for a limited "
+               "time if their broker cannot rule out a network partition. Leader and ISR information may be stale",
+           "",
+           "start the stopped controllers or restore the network; see Quorum loss in "
+           "docs/operations/disaster-recovery.md"}};
+}
+
+node_problem broker_down(broker_id broker) {
+  return {"broker_down",
+          {fmt::format("Broker {} is down", broker.value()), "",
+           fmt::format(
+               "check its server log and restart it. If it is gone permanently, run: jackdaw cluster decommission {}",
+               broker.value())}};
+}
+
+std::vector<node_problem> placement_problems(const std::map<broker_id, std::size_t>& replicas,
+                                             const std::set<broker_id>& cordoned) {
+  // Otherwise balancing would have nothing to give to an empty broker.
+  const bool has_surplus = std::ranges::any_of(replicas, [](const auto& entry) { return entry.second > 1; });
+  std::vector<node_problem> out;
+  for (const auto& [id, count] : replicas) {
+    if (cordoned.contains(id)) {
+      out.push_back({"broker_cordoned",
+                     {fmt::format("Broker {} is cordoned: it holds {} and gets no new ones", id.value(),
+                                  counted(count, "replica")),
+                      "",
+                      fmt::format("to remove it, run: jackdaw cluster decommission {}; to uncordon it, add --cancel",
+                                  id.value())}});
+    } else if (count == 0 && has_surplus) {
+      out.push_back({"broker_empty",
+                     {fmt::format("Broker {} holds no replicas", id.value()), "",
+                      "run jackdaw reassign run --balance, or set jackdaw.auto.balance.enable=true"},
+                     true});
+    }
+  }
+  return out;
+}
+
+node_problem directory_failed(broker_id broker, const std::string& directory) {
+  return {
+      "directory_failed",
+      {fmt::format("Log directory failed on broker {}: {}", broker.value(), directory), "",
+       "repair or replace the disk and restart the broker; until then, only replicas on other brokers are available"}};
+}
+
+std::optional<node_problem> disk_nearly_full(broker_id broker, const std::string& directory, std::int64_t total_bytes,
+                                             std::int64_t usable_bytes) {
+  if (total_bytes <= 0 || usable_bytes < 0) return std::nullopt;
+  const double share = 1 - static_cast<double>(usable_bytes) / static_cast<double>(total_bytes);
+  if (share <= disk_share_warning) return std::nullopt;
+  return node_problem{
+      "disk_nearly_full",
+      {fmt::format("Disk nearly full: {} on broker {} is {:.0f}% full", directory, broker.value(), share * 100), "",
+       "check disk usage: jackdaw cluster log-dirs; lower retention.ms or retention.bytes, or move replicas: jackdaw "
+       "reassign run --balance"}};
+}
+
+std::optional<node_problem> certificate_ends(broker_id broker, const std::string& listener, timestamp_ms until,
+                                             timestamp_ms now) {
+  const auto when = net::words_for_end(until, now);
+  if (!when) return std::nullopt;
+  return node_problem{"certificate_ends",
+                      {fmt::format("TLS certificate of listener {} on broker {} {}", listener, broker.value(), *when),
+                       "", "replace the certificate file; the broker reloads it within seconds"}};
+}
+
+std::optional<node_problem> settings_differ(const std::string& key, const std::map<broker_id, std::string>& by_broker) {
+  std::map<std::string, std::string> brokers_with;
+  for (const auto& [id, value] : by_broker) {
+    auto& brokers = brokers_with[value];
+    if (!brokers.empty()) brokers += ", ";
+    brokers += std::to_string(id.value());
+  }
+  if (brokers_with.size() < 2) return std::nullopt;
+  std::string values;
+  for (const auto& [value, brokers] : brokers_with) {
+    if (!values.empty()) values += "; ";
+    values += fmt::format("{} on {}", value.empty() ? "unset" : value, brokers);
+  }
+  return node_problem{"settings_differ",
+                      {fmt::format("Configuration mismatch between brokers for {}: {}", key, values), "",
+                       "group and transaction settings apply cluster-wide; set the "
+                       "same value in every broker's configuration file and restart the brokers that changed"}};
+}
+
+}  // namespace jackdaw::admin

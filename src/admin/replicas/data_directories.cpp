@@ -1,0 +1,74 @@
+#include "jackdaw/admin/data_directories.hpp"
+
+#include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/protocol/messages/describe_log_dirs.hpp"
+
+namespace jackdaw::admin {
+
+using protocol::error_code;
+
+std::int64_t data_directory::size_bytes() const {
+  std::int64_t sum = 0;
+  for (const auto& r : replicas) sum += r.size_bytes;
+  return sum;
+}
+
+std::vector<broker_id> brokers_to_ask(net::client& client, const std::vector<std::int32_t>& wanted) {
+  need(client.refresh_metadata(std::vector<std::string>{}));
+  std::vector<broker_id> out;
+  for (const std::int32_t id : wanted) {
+    if (client.metadata().broker(broker_id{id}) == nullptr) {
+      throw failure{failure_kind::not_found,
+                    "unknown broker " + std::to_string(id) + "; see: jackdaw cluster describe"};
+    }
+    out.emplace_back(id);
+  }
+  if (wanted.empty()) {
+    const auto up = brokers_up(client);
+    out.assign(up.begin(), up.end());
+  }
+  return out;
+}
+
+std::vector<data_directory> directories_of_broker(net::client& client, broker_id broker,
+                                                  const std::optional<std::set<topic_partition>>& partitions) {
+  protocol::describe_log_dirs_request asked{std::nullopt, {}};
+  if (partitions) {
+    auto& topics = asked.topics.emplace();
+    for (const auto& [topic, id] : *partitions) {
+      if (topics.empty() || topics.back().topic != topic) topics.emplace_back().topic = topic;
+      topics.back().partitions.push_back(id);
+    }
+  }
+  const auto answered = need(client.call<protocol::describe_log_dirs_response>(asked, broker));
+  if (answered.body.error_code != error_code::none)
+    throw refused("broker " + std::to_string(broker.value()), answered.body.error_code);
+  std::vector<data_directory> out;
+  for (const auto& d : answered.body.results) {
+    out.push_back(
+        {broker.value(), std::string(d.log_dir), d.error_code, d.total_bytes, d.usable_bytes, {}, d.is_cordoned});
+    for (const auto& t : d.topics) {
+      for (const auto& p : t.partitions) {
+        out.back().replicas.push_back(
+            {std::string(t.name), p.partition_index.value(), p.partition_size, p.offset_lag, p.is_future_key});
+      }
+    }
+  }
+  return out;
+}
+
+std::vector<data_directory> directories_of_brokers(net::client& client, const std::vector<broker_id>& brokers,
+                                                   const partition_selection& selection) {
+  std::vector<data_directory> all;
+  for (const broker_id broker : brokers) {
+    for (auto& d : directories_of_broker(client, broker, std::nullopt)) {
+      std::erase_if(d.replicas, [&](const auto& r) {
+        return !is_selected(selection, {r.topic, partition_id{r.partition}});
+      });
+      all.push_back(std::move(d));
+    }
+  }
+  return all;
+}
+
+}  // namespace jackdaw::admin

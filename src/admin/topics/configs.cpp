@@ -1,0 +1,164 @@
+#include "jackdaw/admin/configs.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
+#include "jackdaw/protocol/messages/list_config_resources.hpp"
+
+namespace jackdaw::admin {
+
+using protocol::error_code;
+
+namespace {
+
+struct type_name {
+  std::string_view name;
+  resource_type type;
+  std::int8_t own_source;
+};
+constexpr type_name types[] = {{"topic", resource_type::topic, source_topic},
+                               {"broker", resource_type::broker, 2},
+                               {"broker-logger", resource_type::broker_logger, 6},
+                               {"group", resource_type::group, 8},
+                               {"client-metrics", resource_type::client_metrics, 7}};
+
+// What belongs to one broker is asked of that broker; the rest of anybody.
+broker_id broker_for(net::client& client, const resource& of) {
+  const bool is_brokers = of.type == resource_type::broker || of.type == resource_type::broker_logger;
+  if (!is_brokers || of.name.empty() || of.is_at_controller) return net::client::any_broker;
+  need(client.refresh_metadata(std::vector<std::string>{}));
+  std::int32_t id = -1;
+  std::from_chars(of.name.data(), of.name.data() + of.name.size(), id);
+  if (client.metadata().broker(broker_id{id}) == nullptr) {
+    throw failure{failure_kind::not_found, "unknown broker " + of.name + "; see: jackdaw cluster describe"};
+  }
+  return broker_id{id};
+}
+
+}  // namespace
+
+std::string resource::describe() const {
+  for (const auto& t : types) {
+    if (t.type == type) return std::string(t.name) + " '" + (name.empty() ? "default" : name) + "'";
+  }
+  return name;
+}
+
+std::int8_t resource::own_source() const noexcept {
+  constexpr std::int8_t source_all_brokers = 3;
+  if (type == resource_type::broker && name.empty()) return source_all_brokers;
+  return std::ranges::find(types, type, &type_name::type)->own_source;
+}
+
+resource parse_resource(std::string_view type, std::string_view name) {
+  for (const auto& t : types) {
+    if (t.name != type) continue;
+    const bool is_brokers = t.type == resource_type::broker || t.type == resource_type::broker_logger;
+    const bool is_default = t.type == resource_type::broker && name == "default";
+    if (is_brokers && !is_default && name.find_first_not_of("0123456789") != std::string_view::npos) {
+      throw usage("'" + std::string(name) + "' is not a valid broker ID; expected an integer" +
+                  (t.type == resource_type::broker ? ", or default for all brokers" : ""));
+    }
+    return resource{t.type, is_default ? std::string{} : std::string(name)};
+  }
+  throw usage("'" + std::string(type) +
+              "' is not a resource type; expected topic, broker, broker-logger, group or client-metrics");
+}
+
+const char* name_of_config_source(std::int8_t source) noexcept {
+  switch (source) {
+    case 1: return "topic";
+    case 2: return "broker";
+    case 3: return "all brokers";
+    case 4: return "file";
+    case 5: return "default";
+    case 6: return "logger";
+    case 7: return "client metrics";
+    case 8: return "group";
+    default: return "unknown";
+  }
+}
+
+net::answer<protocol::describe_configs_response> describe_configs(net::client& client, const resource& of,
+                                                                  bool with_documentation,
+                                                                  const std::vector<std::string>& keys) {
+  auto to = broker_for(client, of);
+  protocol::describe_configs_request request;
+  request.include_synonyms = true;
+  request.resources.push_back({static_cast<std::int8_t>(of.type), of.name, std::nullopt, {}});
+  if (!keys.empty()) request.resources.back().configuration_keys.emplace(keys.begin(), keys.end());
+  request.include_documentation = with_documentation;
+  auto answered = need(client.call<protocol::describe_configs_response>(request, to));
+  if (answered.body.results.empty()) throw refused(of.describe(), error_code::resource_not_found);
+  const auto& result = answered.body.results.front();
+  if (result.error_code != error_code::none) throw refused(of.describe(), result.error_code, result.error_message);
+  return answered;
+}
+
+net::answer<protocol::describe_configs_response> describe_topic_configs(net::client& client,
+                                                                        const std::vector<std::string>& topics,
+                                                                        const std::vector<std::string>& keys) {
+  std::optional<std::vector<std::string_view>> wanted;
+  if (!keys.empty()) wanted.emplace(keys.begin(), keys.end());
+  protocol::describe_configs_request request;
+  for (const auto& name : topics)
+    request.resources.push_back({static_cast<std::int8_t>(resource_type::topic), name, wanted, {}});
+  return need(client.call<protocol::describe_configs_response>(request));
+}
+
+std::vector<std::string> list_config_resources(net::client& client, resource_type type) {
+  const auto answered = need(client.call_as<protocol::list_config_resources_response>([type](std::int16_t version) {
+    protocol::list_config_resources_request request;
+    // Version 0 lists subscriptions only.
+    if (version > 0) request.resource_types.push_back(static_cast<std::int8_t>(type));
+    return request;
+  }));
+  if (answered.body.error_code != error_code::none)
+    throw refused("cannot list configuration resources", answered.body.error_code);
+  std::vector<std::string> names;
+  for (const auto& r : answered.body.config_resources) {
+    if (r.resource_type == static_cast<std::int8_t>(type)) names.emplace_back(r.resource_name);
+  }
+  std::ranges::sort(names);
+  return names;
+}
+
+void change_configs(net::client& client, const resource& of, const std::vector<config_change>& changes,
+                    bool validate_only) {
+  auto to = broker_for(client, of);
+  protocol::incremental_alter_configs_request request;
+  request.validate_only = validate_only;
+  auto& changed = request.resources.emplace_back();
+  changed.resource_type = static_cast<std::int8_t>(of.type);
+  changed.resource_name = of.name;
+  for (const auto& c : changes) {
+    auto& config = changed.configs.emplace_back();
+    config.name = c.name;
+    config.config_operation = static_cast<std::int8_t>(c.operation);
+    config.value = c.operation == config_operation::remove ? std::nullopt : std::optional<std::string_view>(c.value);
+  }
+  auto answered = need(client.call<protocol::incremental_alter_configs_response>(request, to));
+  for (const auto& r : answered.body.responses) {
+    if (r.error_code != error_code::none) throw refused(of.describe(), r.error_code, r.error_message);
+  }
+}
+
+std::vector<config_change> parse_changes(const std::vector<std::string>& set, const std::vector<std::string>& unset) {
+  std::vector<config_change> out;
+  for (const auto& text : set) {
+    auto pair = need(parse_setting(text));
+    auto& [name, value] = pair;
+    config_operation operation = config_operation::set;
+    if (name.ends_with('+')) operation = config_operation::append;
+    if (name.ends_with('-')) operation = config_operation::subtract;
+    if (operation != config_operation::set) name.pop_back();
+    out.push_back({std::move(name), operation, std::move(value)});
+  }
+  for (const auto& name : unset) out.push_back({name, config_operation::remove, {}});
+  if (out.empty()) throw usage("nothing to change; specify key=value to set, or a key to unset");
+  return out;
+}
+
+}  // namespace jackdaw::admin

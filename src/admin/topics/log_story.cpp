@@ -1,0 +1,197 @@
+#include "jackdaw/admin/log_story.hpp"
+
+#include <algorithm>
+#include <cstdio>
+
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/base/counted.hpp"
+
+namespace jackdaw::admin {
+
+namespace {
+
+using outlook = protocol::log_outlook;
+
+std::string bytes(std::int64_t count) { return format_bytes(static_cast<double>(count)); }
+
+// "2024-05-01T10:20:30.123Z (in 3 h 5 min)"
+std::string when(std::int64_t at_ms, std::int64_t now_ms) {
+  const std::int64_t distance = at_ms - now_ms;
+  return format_time(at_ms) + (distance >= 0 ? " (in " + format_long_duration(distance) + ")"
+                                             : " (" + format_long_duration(-distance) + " ago)");
+}
+
+std::string ratio(double value) {
+  char text[32];
+  std::snprintf(text, sizeof text, "%.2f", value);
+  return text;
+}
+
+double dirty_ratio(const outlook& o) {
+  const auto all = static_cast<double>(o.clean_bytes + o.dirty_bytes);
+  return all == 0 ? 0 : static_cast<double>(o.dirty_bytes) / all;
+}
+
+std::string tell_active(const outlook& o) {
+  if (o.active_size_bytes == 0) return {};
+  std::string out = "  the active segment starts at offset " + std::to_string(o.active_base_offset) + " (" +
+                    bytes(o.active_size_bytes) + "); it rolls at " + bytes(o.segment_bytes) + " (segment.bytes)";
+  if (o.active_rolls_at_ms >= 0) out += ", or " + when(o.active_rolls_at_ms, o.asked_at_ms);
+  return out + '\n';
+}
+
+std::string tell_deletion(const outlook& o) {
+  if (!o.deletes) return "  retention does not apply: cleanup.policy does not include delete\n";
+  if (o.oldest_end_offset < 0) return "  no segments to delete\n";
+  const std::string oldest = "the oldest segment, up to offset " + std::to_string(o.oldest_end_offset) + " (" +
+                             bytes(o.oldest_size_bytes) + "),";
+  if (o.oldest_end_offset > o.high_watermark)
+    return "  " + oldest + " is retained until all in-sync replicas have it: the high watermark is " +
+           std::to_string(o.high_watermark) + '\n';
+  const std::int64_t left = o.size_bytes - o.oldest_size_bytes;
+  if (o.retention_bytes >= 0 && left >= o.retention_bytes)
+    return "  " + oldest + " will be deleted at the next retention check: without it the log still has " + bytes(left) +
+           ", and retention.bytes is " + bytes(o.retention_bytes) + '\n';
+  std::string out;
+  if (o.oldest_goes_at_ms >= 0) {
+    out += "  " + oldest + " will be deleted " +
+           (o.oldest_goes_at_ms <= o.asked_at_ms ? "at the next retention check"
+                                                 : when(o.oldest_goes_at_ms, o.asked_at_ms)) +
+           ": its largest timestamp is " + format_time(o.oldest_newest_ms) + ", and retention.ms is " +
+           format_long_duration(o.retention_ms) + '\n';
+  }
+  if (o.retention_bytes >= 0)
+    out += "  size-based retention starts after another " + bytes(o.retention_bytes - left) + ": retention.bytes is " +
+           bytes(o.retention_bytes) + '\n';
+  return out.empty() ? "  retention is unlimited: retention.ms and retention.bytes are -1\n" : out;
+}
+
+std::string tell_bound(const outlook& o) {
+  const std::string from = "  records from offset " + std::to_string(o.cleanable_to) + " cannot be compacted yet: ";
+  if (o.held_by == "active_segment") return from + "they are in the active segment\n";
+  if (o.held_by == "high_watermark")
+    return from + "not all in-sync replicas have them; the high watermark is " + std::to_string(o.high_watermark) +
+           '\n';
+  if (o.held_by == "sync") return from + "they have not been flushed to disk\n";
+  if (o.held_by == "min_lag")
+    return from + "they are newer than min.compaction.lag.ms, " + format_long_duration(o.min_lag_ms) + '\n';
+  if (o.held_by != "transaction") return from + std::string(o.held_by) + '\n';
+  if (o.transactions.empty()) return from + "a transaction has just completed\n";
+  const auto& first = o.transactions.front();
+  return from + "producer " + std::to_string(first.producer_id) + " (epoch " + std::to_string(first.producer_epoch) +
+         ") has had a transaction open since offset " + std::to_string(first.first_offset) +
+         "; its last write was at " + when(first.last_write_ms, o.asked_at_ms) + '\n';
+}
+
+std::string tell_due(const outlook& o) {
+  if (!o.uncleanable_because.empty()) return "  the log is uncleanable: " + std::string(o.uncleanable_because) + '\n';
+  if (!o.is_cleaner_enabled)
+    return "  the log cleaner is disabled: log.cleaner.enable is false or log.cleaner.threads is 0\n";
+  if (o.is_running) return "  compaction is in progress\n";
+  if (o.dirty_bytes == 0) return {};
+  const std::string now = "the dirty ratio is " + ratio(dirty_ratio(o)) + " (" + bytes(o.dirty_bytes) + ")";
+  if (o.is_due) return "  compaction is queued: " + now + '\n';
+  std::string out = "  compaction starts above a dirty ratio of " + ratio(o.min_dirty_ratio) +
+                    " (min.cleanable.dirty.ratio): " + now + '\n';
+  if (o.due_at_ms >= 0) out += "  or at " + when(o.due_at_ms, o.asked_at_ms) + ", because of max.compaction.lag.ms\n";
+  return out;
+}
+
+std::string tell_compaction(const outlook& o) {
+  if (!o.compacts) return {};
+  return "  compacted up to offset " + std::to_string(o.cleaned_to) + '\n' + tell_due(o) + tell_bound(o) +
+         "  tombstones are retained for " + format_long_duration(o.tombstones_kept_ms) +
+         " after their first compaction (delete.retention.ms)\n";
+}
+
+}  // namespace
+
+std::string format_long_duration(std::int64_t ms) {
+  struct unit {
+    std::int64_t ms;
+    const char* name;
+  };
+  constexpr unit units[] = {{86'400'000, " d"}, {3'600'000, " h"}, {60'000, " min"}, {1000, " s"}, {1, " ms"}};
+  std::string out;
+  for (std::size_t i = 0; i < std::size(units); ++i) {
+    if (ms < units[i].ms) continue;
+    out = std::to_string(ms / units[i].ms) + units[i].name;
+    const bool has_next = i + 1 < std::size(units) && ms % units[i].ms >= units[i + 1].ms;
+    if (has_next) out += ' ' + std::to_string(ms % units[i].ms / units[i + 1].ms) + units[i + 1].name;
+    return out;
+  }
+  return "0 ms";
+}
+
+std::string tell(std::string_view partition, const outlook& o) {
+  return std::string(partition) + ": offsets " + std::to_string(o.log_start_offset) + " to " +
+         std::to_string(o.log_end_offset) + " in " + counted(static_cast<std::uint64_t>(o.segment_count), "segment") +
+         ", " + bytes(o.size_bytes) + '\n' + tell_active(o) + tell_deletion(o) + tell_compaction(o);
+}
+
+namespace {
+
+void print_number(protocol::json_printer& out, std::string_view key, std::int64_t value) {
+  out.key(key);
+  out.value(value);
+}
+
+void print_time(protocol::json_printer& out, std::string_view key, std::int64_t at_ms) {
+  out.key(key);
+  at_ms < 0 ? out.null() : out.value(std::string_view(format_time(at_ms)));
+}
+
+void print_transactions(protocol::json_printer& out, const outlook& o) {
+  out.key("open_transactions");
+  out.begin_array();
+  for (const auto& t : o.transactions) {
+    out.begin_object();
+    print_number(out, "producer", t.producer_id);
+    print_number(out, "epoch", t.producer_epoch);
+    print_number(out, "from", t.first_offset);
+    print_time(out, "last_write", t.last_write_ms);
+    out.end_object();
+  }
+  out.end_array();
+}
+
+}  // namespace
+
+void print(protocol::json_printer& out, const outlook& o) {
+  const auto number = [&](std::string_view key, std::int64_t value) { print_number(out, key, value); };
+  const auto time = [&](std::string_view key, std::int64_t at_ms) { print_time(out, key, at_ms); };
+  const auto flag = [&](std::string_view key, bool value) {
+    out.key(key);
+    out.value(value);
+  };
+  flag("is_leader", o.is_leader);
+  number("log_start", o.log_start_offset);
+  number("log_end", o.log_end_offset);
+  number("high_watermark", o.high_watermark);
+  number("last_stable", o.last_stable_offset);
+  number("size_bytes", o.size_bytes);
+  number("segments", o.segment_count);
+  number("last_segment_from", o.active_base_offset);
+  time("last_segment_closes", o.active_rolls_at_ms);
+  flag("deletes", o.deletes);
+  number("oldest_segment_to", o.oldest_end_offset);
+  number("oldest_segment_bytes", o.oldest_size_bytes);
+  time("oldest_segment_goes", o.deletes ? o.oldest_goes_at_ms : -1);
+  flag("compacts", o.compacts);
+  number("compacted_to", o.cleaned_to);
+  number("may_be_compacted_to", o.cleanable_to);
+  out.key("held_back_by");
+  out.value(o.held_by);
+  number("clean_bytes", o.clean_bytes);
+  number("dirty_bytes", o.dirty_bytes);
+  out.key("dirty_ratio");
+  out.value(dirty_ratio(o));
+  flag("is_due", o.is_due);
+  time("due", o.due_at_ms);
+  flag("is_being_compacted", o.is_running);
+  out.key("cannot_be_compacted");
+  o.uncleanable_because.empty() ? out.null() : out.value(o.uncleanable_because);
+  print_transactions(out, o);
+}
+
+}  // namespace jackdaw::admin
