@@ -1,0 +1,28 @@
+// All routes of /api/v1, and the types that several subjects share.
+#pragma once
+
+#include "api/route.hpp"
+#include "jackdaw/admin/finding.hpp"
+
+namespace jackdaw::console {
+
+// Built on first use.
+const route_table& api_routes();
+
+void add_session_routes(route_table& routes);
+void add_overview_routes(route_table& routes);
+void add_topic_routes(route_table& routes);
+void add_record_routes(route_table& routes);
+void add_group_routes(route_table& routes);
+void add_schema_routes(route_table& routes);
+void add_security_routes(route_table& routes);
+void add_cluster_routes(route_table& routes);
+void add_transaction_routes(route_table& routes);
+
+struct topic_path {
+  std::string topic;
+};
+json_type describe(tag<topic_path>);
+json_type describe(tag<admin::finding>);
+
+}  // namespace jackdaw::console
