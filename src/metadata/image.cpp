@@ -61,7 +61,7 @@ const scram_credential* image::find_credential(const scram_user& of) const noexc
 }
 
 bool image::operator==(const image& other) const {
-  return position_ == other.position_ && cluster_id_ == other.cluster_id_ &&
+  return position_ == other.position_ && cluster_id_ == other.cluster_id_ && session_key_ == other.session_key_ &&
          automatic_format_level_ == other.automatic_format_level_ && leaderless_count_ == other.leaderless_count_ &&
          next_producer_id_ == other.next_producer_id_ && features_ == other.features_ &&
          partition_count_ == other.partition_count_ &&
@@ -74,7 +74,7 @@ bool image::operator==(const image& other) const {
 }
 
 void image::for_each_record(const std::function<void(record)>& yield) const {
-  if (!cluster_id_.empty()) yield(cluster_created{cluster_id_, automatic_format_level_});
+  if (!cluster_id_.empty()) yield(cluster_created{cluster_id_, automatic_format_level_, session_key_});
   for (const auto& [name, level] : features_) yield(feature_level_set{name, level});
   for (const auto& [id, broker] : brokers_) yield(*broker);
   std::size_t partitions = 0;

@@ -18,6 +18,11 @@ security::stored_passwords passwords_of(broker::shard& shard, const std::string&
 // The user in whose name a delegation token speaks (KIP-48), by the id and the password that clients log in with.
 // Nothing: there is no such token, or it has ended.
 std::optional<outside_caller> holder_of_token(broker::shard& shard, const std::string& id, std::string_view password);
+// The same for a token whose password was verified earlier.
+std::optional<outside_caller> owner_of_token(broker::shard& shard, const std::string& id);
+
+// The cluster's key for console sessions. Until a controller has written one, a key of this process.
+std::string session_key_of(broker::shard& shard);
 
 struct refused_login {
   std::string_view listener;

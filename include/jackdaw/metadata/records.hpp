@@ -70,6 +70,8 @@ struct cluster_created {
   std::string cluster_id;
   // The level of jackdaw.metadata.version that the controller may finalize on its own; 0 if 0.1.0 created the cluster.
   std::int16_t automatic_format_level = 0;
+  // Secret; signs console sessions. The controller repeats this record, because 0.1.0 drops the key from its snapshots.
+  std::string session_key = {};
   bool operator==(const cluster_created&) const = default;
 };
 

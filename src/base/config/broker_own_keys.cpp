@@ -38,6 +38,9 @@ constexpr key_row broker_own_table[] = {
      "Dedicated controllers ignore this setting."},
     {"jackdaw.console.read.only", &broker_config::is_console_read_only, "false", any, read_only, medium, honoured, "",
      "Whether this node's console and admin API reject all changes, regardless of the user's ACLs."},
+    {"jackdaw.console.session.secret", password, null, any, read_only, low, honoured, "",
+     "Optional secret that is combined with the cluster's random key to sign console sessions. Use the same value on "
+     "all brokers. Changing it ends all sessions."},
     {"jackdaw.console.session.timeout.ms", &broker_config::console_session_timeout_ms, "28800000",
      between(1000, 2592000000), read_only, low, honoured, "", "Time after sign-in at which a console session expires."},
     {"jackdaw.controllers.tls", &broker_config::controllers_tls, "required", one_of("accepted,used,required"),

@@ -125,6 +125,11 @@ void read_http(settings& from, broker_config& to) {
   to.http_listeners = read_http_listeners(from, "jackdaw.http.listeners", "HTTP");
   to.registry_listeners = read_http_listeners(from, "jackdaw.schema.registry.listeners", "REGISTRY");
   to.console_listeners = read_http_listeners(from, "jackdaw.console.listeners", "CONSOLE");
+  if (!to.is_broker && !to.console_listeners.empty()) {
+    from.warnings().emplace_back(
+        "jackdaw.console.listeners has no effect on a dedicated controller: use the console of a broker");
+    to.console_listeners.clear();
+  }
   // A firewall rule that was written for another listener must not expose the console.
   for (const auto* others : {&to.http_listeners, &to.registry_listeners, &to.listeners, &to.controller_listeners}) {
     for (const auto& other : *others) {

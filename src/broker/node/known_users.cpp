@@ -3,6 +3,7 @@
 #include "clients/caller.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/security/access.hpp"
+#include "jackdaw/security/session.hpp"
 #include "jackdaw/security/token.hpp"
 
 namespace jackdaw::broker {
@@ -16,15 +17,25 @@ security::stored_passwords passwords_of(broker::shard& shard, const std::string&
   return all;
 }
 
-std::optional<outside_caller> holder_of_token(broker::shard& shard, const std::string& id, std::string_view password) {
+std::optional<outside_caller> owner_of_token(broker::shard& shard, const std::string& id) {
   const auto& state = shard.state();
   const auto* token = state.image->tokens().find(id);
   const auto secret = token_secret_of(state);
   if (token == nullptr || (*token)->expires < state.now.wall || secret.empty()) return std::nullopt;
-  if (!security::is_password_of_token(secret, id, password)) return std::nullopt;
   const std::string& owner = (*token)->owner;
   const auto colon = owner.find(':');
   return outside_caller{owner.substr(0, colon), owner.substr(colon + 1), std::string(token_proof), {}, {}};
+}
+
+std::optional<outside_caller> holder_of_token(broker::shard& shard, const std::string& id, std::string_view password) {
+  auto owner = owner_of_token(shard, id);
+  if (owner && !security::is_password_of_token(token_secret_of(shard.state()), id, password)) return std::nullopt;
+  return owner;
+}
+
+std::string session_key_of(broker::shard& shard) {
+  const auto& key = shard.state().image->session_key();
+  return key.empty() ? security::derive_session_key(shard.state().server().login_secret) : key;
 }
 
 void tell_refused_login(broker::shard& shard, const refused_login& login) { shard.state().refused_logins.tell(login); }

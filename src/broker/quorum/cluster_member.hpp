@@ -183,6 +183,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
     // A request that hears of the coordinator's end may ask it again at once, and must not find half of it.
     ~roles() { coordinator.reset(); }
     raft_term term;
+    bool has_written_session_key = false;
     event_outbox outbox;
     active_controller controller;
     broker_watch watch;
@@ -217,6 +218,7 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void on(const registration_request& request, answer_function done);
   void on(const heartbeat_request& request, answer_function done);
   void shut_down(const heartbeat_request& request, answer_function done);
+  void write_session_key(const metadata::image& image, std::vector<metadata::record>& records);
   void heard_of(broker_id id) { down_.erase(id); }
   void peer_connected(broker_id id);
   void peer_down(broker_id id);

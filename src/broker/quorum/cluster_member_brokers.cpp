@@ -3,6 +3,7 @@
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/silent_brokers.hpp"
 #include "jackdaw/controller/walks.hpp"
+#include "jackdaw/security/session.hpp"
 #include "peer_calls.hpp"
 
 namespace jackdaw::broker {
@@ -46,6 +47,20 @@ broker_answer to_answer(const controller::verdict& verdict, const result<void>& 
 
 }  // namespace
 
+// Creates the session key, or repeats it for nodes that have just been upgraded: 0.1.0 drops it from its snapshots.
+// `records` start with cluster_created if the cluster is new.
+void cluster_member::write_session_key(const metadata::image& image, std::vector<metadata::record>& records) {
+  roles_->has_written_session_key = true;
+  const auto& process_secret = shard_.server().login_secret;
+  if (process_secret.empty()) return;
+  auto key = image.session_key().empty() ? security::derive_session_key(process_secret) : image.session_key();
+  if (!image.cluster_id().empty()) {
+    records.emplace_back(metadata::cluster_created{image.cluster_id(), image.automatic_format_level(), std::move(key)});
+  } else if (!records.empty()) {
+    std::get<metadata::cluster_created>(records.front()).session_key = std::move(key);
+  }
+}
+
 void cluster_member::on(const registration_request& request, answer_function done) {
   heard_of(request.registration.id);
   if (!reads_schemas(request.registration)) {
@@ -55,7 +70,7 @@ void cluster_member::on(const registration_request& request, answer_function don
   }
   auto decided = std::make_shared<controller::registered>();
   submit(
-      [request, decided, epoch = roles_->controller.next_broker_epoch(), &config = shard_.config(),
+      [this, request, decided, epoch = roles_->controller.next_broker_epoch(), &config = shard_.config(),
        &users = first_users_, &watch = roles_->watch](const metadata::image& image, random_source&) {
         std::vector<metadata::record> records;
         if (!image.cluster_id().empty() && image.cluster_id() != request.cluster_id) {
@@ -80,6 +95,7 @@ void cluster_member::on(const registration_request& request, answer_function don
         auto made = controller::register_broker(image, request.registration, epoch, watch.has_double(image, request));
         *decided = std::move(made.reply);
         for (auto& r : made.records) records.push_back(std::move(r));
+        if (!records.empty()) write_session_key(image, records);
         return records;
       },
       [decided, done = std::move(done)](const result<void>& outcome) mutable {
@@ -92,6 +108,14 @@ void cluster_member::on(const registration_request& request, answer_function don
 void cluster_member::on(const heartbeat_request& request, answer_function done) {
   heard_of(request.id);
   if (request.wants_shutdown) return shut_down(request, std::move(done));
+  if (!roles_->has_written_session_key) {
+    const auto decide = [this](const metadata::image& image, random_source&) {
+      std::vector<metadata::record> records;
+      write_session_key(image, records);
+      return records;
+    };
+    submit(decide, [](const result<void>&) {});
+  }
   auto verdict = std::make_shared<controller::verdict>();
   submit(
       [request, verdict, &config = shard_.config()](const metadata::image& image, random_source&) {

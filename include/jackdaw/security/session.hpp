@@ -1,0 +1,59 @@
+// Console sessions. A session is a signed cookie value, so every node can verify it without storing it.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "jackdaw/base/time.hpp"
+
+namespace jackdaw::security {
+
+enum class session_origin : char { password = 'p', bearer_token = 'b', delegation_token = 'd' };
+
+struct session_claims {
+  session_origin origin = session_origin::password;
+  std::string subject;  // the user's name, or the ID of a delegation token
+  std::string id;       // random
+  timestamp_ms issued{};
+  timestamp_ms expires{};
+  bool operator==(const session_claims&) const = default;
+};
+
+// A key for a cluster that has none. It is independent of everything else that is derived from `process_secret`.
+std::string derive_session_key(std::string_view process_secret);
+
+// Does not verify the signature: the claims are needed to look up the credential for that.
+std::optional<session_claims> parse_session(std::string_view cookie);
+
+class session_signer {
+ public:
+  session_signer(std::string_view cluster_key, std::string_view configured_secret);
+
+  // Differs between clusters, because browsers send a host's cookies to all of its ports.
+  std::string cookie_name() const;
+  // The signature covers the user's stored `credential`, so changing it ends the session. The cookie does not contain
+  // it.
+  std::string sign(const session_claims& claims, std::string_view credential) const;
+  bool verify(std::string_view cookie, const session_claims& claims, std::string_view credential) const;
+
+ private:
+  std::string key_;
+};
+
+// Sessions that were signed out before they expired. When full, it drops those that expire first.
+class revoked_sessions {
+ public:
+  static constexpr std::size_t capacity = 16384;
+
+  void add(const session_claims& session, timestamp_ms now);
+  bool contains(const session_claims& session) const { return sessions_.contains({session.expires, session.id}); }
+
+ private:
+  std::set<std::pair<timestamp_ms, std::string>> sessions_;
+};
+
+}  // namespace jackdaw::security

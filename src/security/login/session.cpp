@@ -1,0 +1,76 @@
+#include "jackdaw/security/session.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+#include "digests.hpp"
+
+namespace jackdaw::security {
+namespace {
+
+std::string session_hmac(std::string_view key, std::string_view text) {
+  return hmac_of(metadata::scram_mechanism::sha_256, key, text);
+}
+
+std::string to_cookie_text(std::string_view bytes) {
+  auto text = to_base64(bytes);
+  std::ranges::replace(text, '+', '-');
+  std::ranges::replace(text, '/', '_');
+  std::erase(text, '=');
+  return text;
+}
+
+bool parse_session_time(std::string_view text, timestamp_ms& out) {
+  return std::from_chars(text.data(), text.data() + text.size(), out.value).ec == std::errc{} && out.value >= 0;
+}
+
+}  // namespace
+
+// The secret is the message rather than the key: SCRAM reveals HMACs of client-chosen names under that key.
+std::string derive_session_key(std::string_view process_secret) { return session_hmac("session key", process_secret); }
+
+// ORIGIN.SUBJECT.ID.ISSUED.EXPIRES.SIGNATURE
+std::optional<session_claims> parse_session(std::string_view cookie) {
+  std::array<std::string_view, 5> fields;
+  for (auto& field : fields) {
+    const auto end = cookie.find('.');
+    if (end == std::string_view::npos || end == 0) return std::nullopt;
+    field = cookie.substr(0, end);
+    cookie.remove_prefix(end + 1);
+  }
+  auto subject = from_base64url(fields[1]);
+  auto id = from_base64url(fields[2]);
+  if (!subject || !id) return std::nullopt;
+  session_claims claims{static_cast<session_origin>(fields[0][0]), std::move(*subject), std::move(*id)};
+  if (!parse_session_time(fields[3], claims.issued) || !parse_session_time(fields[4], claims.expires))
+    return std::nullopt;
+  return claims;
+}
+
+session_signer::session_signer(std::string_view cluster_key, std::string_view configured_secret)
+    : key_(session_hmac(cluster_key, configured_secret)) {}
+
+std::string session_signer::cookie_name() const {
+  return "jackdaw_session_" + to_cookie_text(session_hmac(key_, "cookie name").substr(0, 6));
+}
+
+std::string session_signer::sign(const session_claims& claims, std::string_view credential) const {
+  std::string cookie{static_cast<char>(claims.origin), '.'};
+  for (const auto& field : {to_cookie_text(claims.subject), to_cookie_text(claims.id),
+                            std::to_string(claims.issued.value), std::to_string(claims.expires.value)})
+    cookie.append(field).push_back('.');
+  return cookie + to_cookie_text(session_hmac(key_, cookie + std::string(credential)));
+}
+
+bool session_signer::verify(std::string_view cookie, const session_claims& claims, std::string_view credential) const {
+  return are_same_secrets(sign(claims, credential), cookie);
+}
+
+void revoked_sessions::add(const session_claims& session, timestamp_ms now) {
+  while (!sessions_.empty() && (sessions_.size() >= capacity || sessions_.begin()->first <= now))
+    sessions_.erase(sessions_.begin());
+  sessions_.emplace(session.expires, session.id);
+}
+
+}  // namespace jackdaw::security
