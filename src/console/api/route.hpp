@@ -24,6 +24,7 @@ struct api_call {
   std::string principal = {};  // "User:alice"
   std::string address = {};    // the caller's IP address
   bool is_read_only = false;
+  std::size_t memory_limit = 0;  // the most that one call can reserve when the console is otherwise idle
   list_query list = {};
   admin::omissions omitted = {};  // marks the response as partial
 };
