@@ -102,8 +102,6 @@ class budget_waiter {
   // request. After `wake`, the amount is reserved until the next call collects it or cancel() releases it.
   [[nodiscard]] budget_lease acquire(std::size_t amount, std::size_t headroom = 0);
   void cancel() noexcept;
-  // Queued, or granted and not yet collected.
-  bool is_waiting() const noexcept { return is_waiting_; }
 
  private:
   friend class shared_budget;
@@ -132,7 +130,6 @@ class budget_cache {
   void release(std::size_t amount);
   // Returns the spare amount to the pool.
   void flush() { pool_.release(std::exchange(spare_, 0)); }
-  std::size_t spare() const noexcept { return spare_; }
 
  private:
   shared_budget& pool_;
