@@ -52,16 +52,18 @@ inline constexpr std::size_t work_classes = 10;
 
 // What a shard sends to another node keeps its order within a lane, and no lane waits for another.
 enum class peer_lane : std::uint8_t {
-  quorum,       // raft, between shards 0
-  forward,      // requests that the active controller answers
-  replication,  // fetches of followers, which wait for records
-  relay,        // what a client waits for: writes that are passed on, whether a leader is alive
+  quorum,         // raft, between shards 0
+  forward,        // requests that the active controller answers
+  replication,    // fetches of followers, which wait for records
+  relay,          // what a client waits for: writes that are passed on, whether a leader is alive
+  console,        // delegated requests (delegated_request.hpp)
+  console_fetch,  // those with large responses
 };
-inline constexpr std::size_t peer_lanes = 4;
+inline constexpr std::size_t peer_lanes = 6;
 
 // Where other brokers listen, or where controllers do.
 constexpr bool is_for_brokers(peer_lane lane) noexcept {
-  return lane == peer_lane::replication || lane == peer_lane::relay;
+  return lane != peer_lane::quorum && lane != peer_lane::forward;
 }
 
 // The listener at a peer's address: this node has a certificate and a password for each kind.

@@ -38,6 +38,8 @@ struct outside_caller {
 };
 
 class shard_state;
+struct delegated_request;
+struct delegated_response;
 struct shard_options;
 
 class shard {
@@ -70,6 +72,9 @@ class shard {
   // `reason` says so. No quota is used.
   void ask(const outside_caller& requester, std::int16_t version, const protocol::message_ref& message, reply_sink done,
            now_t now);
+  // The same on any broker (delegated_request.hpp), without a timeout. errc::unreachable: the request was not sent.
+  // errc::closed: its response was lost. errc::unsupported: it was rejected.
+  void ask(const delegated_request& delegated, unique_function<void(result<delegated_response>)> done, now_t now);
 
   // Before each event that isn't one of the above (a posted message, a worker's completion): sets the shard's time.
   void set_now(now_t now);

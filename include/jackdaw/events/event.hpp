@@ -20,6 +20,9 @@ enum class event_type : std::uint8_t {
   topic_deleted,
   partitions_added,
   records_deleted,
+  records_produced,
+  transaction_aborted,
+  producer_fenced,
   config_changed,
   feature_changed,
   quota_changed,
@@ -107,6 +110,8 @@ struct origin {
   std::string_view client_id{};
   std::string_view reason{};
 };
+
+inline constexpr std::string_view console_client_id = "jackdaw-console";
 
 // Identifies a replicated event on every node. A node's local events have index 0.
 struct event_id {

@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "api_entry.hpp"
+#include "delegation.hpp"
 #include "forwarding.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/endian.hpp"
@@ -28,6 +29,7 @@ constexpr std::int16_t principal_version = 0;
 constexpr std::uint32_t answer_tag = 10000;
 constexpr std::uint32_t caller_tag = 10000;
 constexpr std::uint32_t latency_tag = 10001;
+constexpr std::uint32_t delegation_tag = 10002;
 
 // As Kafka's DefaultKafkaPrincipalBuilder writes it: a version, then the message.
 std::vector<std::byte> to_bytes(const principal& identity) {
@@ -48,6 +50,14 @@ std::optional<principal> to_principal(bytes_view bytes) {
   const auto message = protocol::decode_message<protocol::default_principal>(in, version);
   if (!message) return std::nullopt;
   return principal{std::string(message->type), std::string(message->name)};
+}
+
+std::vector<std::byte> envelope_frame(const protocol::envelope_request& message) {
+  protocol::request_header header;
+  header.api_version = envelope_version;
+  auto frame = protocol::encode_request_frame(std::move(header), message);
+  JD_ASSERT(frame, message.request_data.size());
+  return std::move(*frame);
 }
 
 }  // namespace
@@ -74,11 +84,18 @@ std::vector<std::byte> to_envelope(const request& r, bytes_view instead) {
     store_be(latency_ms.data(), static_cast<std::int32_t>(latency / std::chrono::milliseconds(1)));
     message.unknown_tags.add({latency_tag, latency_ms});
   }
-  protocol::request_header header;
-  header.api_version = envelope_version;
-  auto frame = protocol::encode_request_frame(std::move(header), message);
-  JD_ASSERT(frame, r.api().name);
-  return std::move(*frame);
+  return envelope_frame(message);
+}
+
+// request_principal stays null, so that a node that does not know the tag executes nothing.
+std::vector<std::byte> to_delegating_envelope(const principal& identity, std::string_view address, bytes_view encoded) {
+  const auto tag = to_bytes(identity);
+  protocol::envelope_request message;
+  message.request_data = encoded;
+  message.request_principal.reset();
+  message.client_host_address = as_bytes(address);
+  message.unknown_tags.add({delegation_tag, tag});
+  return envelope_frame(message);
 }
 
 result<enveloped_answer> from_envelope(bytes_view frame) {
@@ -93,6 +110,7 @@ result<enveloped_answer> from_envelope(bytes_view frame) {
     answer.changed = beside->metadata_index;
     answer.mute_ms = std::max(0, beside->mute_ms);
   }
+  if (const auto* tag = decoded->body.unknown_tags.find(delegation_tag)) answer.rejection = as_text(tag->value);
   return answer;
 }
 
@@ -195,6 +213,50 @@ void execute(const outer_ptr& outer, const protocol::envelope_request& asked, co
   entry->handle(std::move(inner));
 }
 
+// ---- delegated requests
+
+void reject_delegated(request& outer, std::string_view reason) {
+  protocol::envelope_response message;
+  message.error_code = error_code::invalid_request;
+  message.unknown_tags.add({delegation_tag, as_bytes(reason)});
+  outer.respond(message);
+}
+
+// The generated encoder needs response_data in memory, but the records of a Fetch are sent from their files.
+void respond_delegated(request& outer, reply inner) {
+  if (inner.what != reply::action::send) return reject_delegated(outer, inner.reason);
+  protocol::forwarded_answer beside;
+  beside.mute_ms = static_cast<std::int32_t>(inner.mute_for / std::chrono::milliseconds(1));
+  const auto tag = protocol::encode_message(beside, 0);
+  protocol::envelope_response without_data;
+  without_data.unknown_tags.add({answer_tag, tag});
+  const auto fields = protocol::encode_message(without_data, envelope_version);
+  constexpr std::size_t size_bytes = sizeof(std::int32_t);
+  constexpr std::size_t prefix_bytes_max = 16;
+  buffer bytes(prefix_bytes_max + inner.bytes.size() + fields.size());
+  protocol::writer out(bytes.span());
+  out.fixed(std::int32_t{0});
+  out.fixed(outer.correlation().value());
+  out.uvarint(0);  // the header's tagged fields
+  out.uvarint(static_cast<std::uint32_t>(inner.size_bytes() - size_bytes + 1));
+  for (auto& s : inner.slices) s.at += out.written() - size_bytes;
+  out.raw(inner.bytes.view().subspan(size_bytes));
+  out.raw(bytes_view(fields).subspan(1));  // after the null response_data
+  bytes.resize(out.written());
+  store_be(bytes.data(),
+           static_cast<std::int32_t>(bytes.size() - size_bytes + inner.size_bytes() - inner.bytes.size()));
+  outer.respond_frame(std::move(bytes), std::move(inner.slices));
+}
+
+void handle_delegated(request_ptr outer, const protocol::envelope_request& asked, bytes_view encoded_principal) {
+  auto identity = to_principal(encoded_principal);
+  if (!identity) return reject_delegated(*outer, "the principal is invalid");
+  auto& shard = outer->home();
+  const auto frame = outer->frame();  // `asked` has views of it
+  execute_delegated(shard, std::move(*identity), as_text(asked.client_host_address), asked.request_data,
+                    [outer = std::move(outer)](reply inner) { respond_delegated(*outer, std::move(inner)); });
+}
+
 }  // namespace
 
 void handle_envelope(request_ptr r) {
@@ -205,6 +267,8 @@ void handle_envelope(request_ptr r) {
   r->skip_activity();
   // Some requests wait for minutes for other members of their group, whose requests come by the same connection.
   r->let_others_pass();
+  if (const auto* tag = asked.unknown_tags.find(delegation_tag))
+    return handle_delegated(std::move(r), asked, tag->value);
   if (!r->home().controller.is_here) return refuse_envelope(*r, error_code::not_controller);
   execute(std::make_shared<request_ptr>(std::move(r)), asked, *from);
 }

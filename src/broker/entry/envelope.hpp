@@ -17,6 +17,9 @@ std::vector<std::byte> to_envelope(const request& r);
 // The same with another request (`instead`, without its frame's size) by the same client.
 std::vector<std::byte> to_envelope(const request& r, bytes_view instead);
 
+// The same for a delegated request (delegation.hpp), which the receiving broker executes itself.
+std::vector<std::byte> to_delegating_envelope(const principal& identity, std::string_view address, bytes_view encoded);
+
 // The tag of a LeaveGroup request that spares members that have been part of a generation
 // (docs/development/formats/forwarding.md).
 inline constexpr std::uint32_t only_newcomers_tag = 10000;
@@ -24,14 +27,16 @@ inline constexpr std::uint32_t only_newcomers_tag = 10000;
 struct enveloped_answer {
   // Whether the request was executed at all. NOT_CONTROLLER: it wasn't.
   protocol::error_code error = protocol::error_code::none;
-  bytes_view bytes;          // the answer's frame without its size; a view into the frame that was read
-  raft_index changed;        // the cluster's state has its changes from here on; -1: none that the client must see
-  std::int32_t mute_ms = 0;  // how long the client isn't to be read from, by its quota
+  bytes_view bytes;            // the answer's frame without its size; a view into the frame that was read
+  raft_index changed;          // the cluster's state has its changes from here on; -1: none that the client must see
+  std::int32_t mute_ms = 0;    // how long the client isn't to be read from, by its quota
+  std::string_view rejection;  // why a delegated request was rejected; a view like `bytes`
 };
 // `frame` is the answer to an Envelope, without its size.
 result<enveloped_answer> from_envelope(bytes_view frame);
 
-// At the active controller: answers what the envelope holds, as if its client had sent it here.
+// At the active controller, or at any broker for a delegated request: answers what the envelope holds, as if its client
+// had sent it here.
 void handle_envelope(request_ptr r);
 
 }  // namespace jackdaw::broker

@@ -38,15 +38,14 @@ void ask_for_all(shard_state& shard, const asker& in_name_of, std::int16_t versi
   execute_request(shard, in_name_of, bytes_view(*encoded).subspan(sizeof(std::int32_t)), std::move(done));
 }
 
-void execute_request(shard_state& shard, const asker& in_name_of, bytes_view encoded, reply_sink done) {
+request_ptr make_request(shard_state& shard, const asker& in_name_of, bytes_view encoded, reply_sink done) {
   auto frame = std::make_shared<buffer>(encoded.size());
   std::memcpy(frame->data(), encoded.data(), frame->size());
   protocol::reader in(frame->view());
   auto decoded = protocol::decode_request_header(in);
   JD_ASSERT(decoded, encoded.size());
   const auto key = decoded->api_key;
-  const auto* entry = shard.find_api(key);
-  JD_ASSERT(entry != nullptr, key);
+  JD_ASSERT(shard.find_api(key) != nullptr, key);
   const auto body_at = in.position();
   auto client = std::make_unique<connection>();
   client->info.peer_address = in_name_of.address;
@@ -54,8 +53,14 @@ void execute_request(shard_state& shard, const asker& in_name_of, bytes_view enc
   auto r = std::make_unique<request>(shard, connection_id{}, in_name_of.from, *protocol::find_api(key),
                                      std::move(*decoded), std::move(frame), body_at, std::move(done));
   r->on_behalf_of(std::move(client));
-  r->skip_quotas();
   r->skip_activity();
+  return r;
+}
+
+void execute_request(shard_state& shard, const asker& in_name_of, bytes_view encoded, reply_sink done) {
+  auto r = make_request(shard, in_name_of, encoded, std::move(done));
+  r->skip_quotas();
+  const auto* entry = shard.find_api(static_cast<std::int16_t>(r->api().key));
   dispatch(std::move(r), *entry);
 }
 

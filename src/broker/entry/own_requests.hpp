@@ -32,5 +32,7 @@ void ask_for_all(shard_state& shard, const asker& in_name_of, std::int16_t versi
 
 // The same for an encoded request without its size. Its header is valid, and its API and version are supported.
 void execute_request(shard_state& shard, const asker& in_name_of, bytes_view encoded, reply_sink done);
+// Creates that request without dispatching it.
+std::unique_ptr<request> make_request(shard_state& shard, const asker& in_name_of, bytes_view encoded, reply_sink done);
 
 }  // namespace jackdaw::broker

@@ -103,9 +103,10 @@ class request {
   template <class T>
   void complete(T& message);
   correlation_id correlation() const noexcept { return header_.correlation_id; }
-  void respond_frame(buffer bytes) {
+  void respond_frame(buffer bytes, std::vector<reply_slice> slices = {}) {
     reply r;
     r.bytes = std::move(bytes);
+    r.slices = std::move(slices);
     deliver(std::move(r));
   }
   // The same with the bytes of a whole answer, header included, that another node made of this very request.
@@ -127,6 +128,8 @@ class request {
   std::int32_t wait_for_time();
   // The client to charge for work on other shards.
   quota_payer payer();
+  // The client whose quotas apply; null if none do.
+  broker::connection* quota_client() const noexcept { return is_exempt_ ? nullptr : client(); }
 
   // Time that the client asked to wait, or that other members of its group took: it isn't counted as this broker's
   // slowness. The wait for a quota isn't told here: it begins after the answer (KIP-219), and requests that come
@@ -138,6 +141,10 @@ class request {
   void on_behalf_of(std::unique_ptr<broker::connection> client) { spoken_for_ = std::move(client); }
   // Its client is connected to this broker, and chose it.
   bool came_directly() const noexcept { return spoken_for_ == nullptr; }
+  // The console sent it on behalf of a user (jackdaw/broker/delegated_request.hpp).
+  bool is_delegated() const noexcept { return spoken_for_ != nullptr && spoken_for_->is_delegated; }
+  // Its client chose this broker; no broker forwarded or created the request.
+  bool is_addressed_here() const noexcept { return came_directly() || is_delegated(); }
   // The request uses no quotas but those that handlers ask for by name: nodes have none, and other brokers charge what
   // they forward.
   void skip_quotas() noexcept { is_exempt_ = true; }

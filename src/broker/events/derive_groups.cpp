@@ -36,7 +36,8 @@ std::optional<offset> committed_in(const coordinator::group_entry* group, std::s
 // The protocol has no request for a reset: admin clients commit exactly like consumers that assign partitions
 // manually. Such consumers move forward, and they continue from their own commits, not from those of group members.
 bool is_reset(const metadata::offsets_committed& r, const coordinator::group_entry* group, std::string_view client_id) {
-  if (client_id.starts_with("adminclient-") || client_id == "jackdaw") return true;
+  if (client_id.starts_with("adminclient-") || client_id == "jackdaw" || client_id == events::console_client_id)
+    return true;
   if (group == nullptr) return false;
   timestamp_ms last_member_left;
   if (group->stored() != nullptr) last_member_left = group->stored()->state_since;

@@ -239,7 +239,7 @@ bool has_part_here(const request& r) {
   Request asked;
   if (!r.peek(asked)) return false;
   const auto self = r.home().node_id();
-  const bool is_checked = r.came_directly() && r.home().server().check_tls;
+  const bool is_checked = r.is_addressed_here() && r.home().server().check_tls;
   return std::any_of(asked.resources.begin(), asked.resources.end(), [self, is_checked](const auto& resource) {
     return is_answered_here(resource, self) || (is_checked && names_tls(resource, self));
   });
@@ -248,7 +248,7 @@ bool has_part_here(const request& r) {
 // A request that another broker passed on, or that came by a controller's listener, may be about any broker.
 bool is_for_brokers(const request& r) {
   const auto* client = r.client();
-  return client != nullptr && !client->is_for_controller && client == r.home().find_connection(r.connection());
+  return client != nullptr && !client->is_for_controller && r.is_addressed_here();
 }
 
 }  // namespace

@@ -233,7 +233,7 @@ task<> handle_describe_topic_partitions(request_ptr r) {
     names.emplace();
     for (const auto& t : asked.topics) names->push_back(t.name);
   }
-  co_await ensure_internal_topics(r->home(), names, false);
+  co_await ensure_internal_topics(*r, names, false);
   if (decode_again(*r, asked)) answer_page(*r, asked);
 }
 

@@ -254,7 +254,7 @@ task<> handle_describe_configs(request_ptr r) {
     if (static_cast<config_resource>(resource.resource_type) == config_resource::topic)
       topics.push_back(resource.resource_name);
   }
-  co_await ensure_internal_topics(r->home(), topics, false);
+  co_await ensure_internal_topics(*r, topics, false);
   if (!decode_again(*r, asked)) co_return;
   const configs_answer answer(*r, asked);
   r->respond(answer.message());

@@ -25,6 +25,8 @@ void fetch_operation::start(request_ptr r) {
 void fetch_operation::begin() {
   if (is_replica()) r_->be_of_follower();
   if (!open_session()) return;
+  // The console has reserved only max_bytes. It learns the size of a larger batch from the batch's header.
+  if (r_->is_delegated()) truncate_at_ = static_cast<std::uint32_t>(std::max(request_.max_bytes, 0));
   limit_by_quota();
   deadline_ = r_->home().now.steady + std::chrono::milliseconds(request_.max_wait_ms);
   // An answer can't hold more than its limit, so the fetch doesn't wait for more either.

@@ -72,7 +72,7 @@ void fetch_operation::add_row(read_item& item) {
 void fetch_operation::limit_by_quota() {
   auto& shard = r_->home();
   if (!shard.quotas.are_set()) return;
-  auto* c = shard.find_connection(r_->connection());
+  auto* c = r_->quota_client();
   const auto portion = c != nullptr ? shard.quotas.portion_of(*c, r_->client_id(), security::quota_kind::fetch)
                                     : std::optional<double>();
   if (!portion || *portion >= request_.max_bytes) return;
@@ -93,6 +93,7 @@ void fetch_operation::trim() {
       item.records = {};
       continue;
     }
+    item.records.size = std::min(item.records.size, truncate_at_);
     left -= item.records.size;
     first = false;
   }
@@ -103,7 +104,7 @@ bool fetch_operation::is_over_quota() {
   if (!shard.quotas.are_set()) return false;
   double bytes = 0;
   for (const auto& item : items_) bytes += item.records.size;
-  if (auto* c = shard.find_connection(r_->connection()))
+  if (auto* c = r_->quota_client())
     r_->throttle(shard.quotas.wait_before(*c, r_->client_id(), security::quota_kind::fetch, bytes));
   return r_->wait_for_time() > 0;
 }
@@ -128,8 +129,7 @@ void fetch_operation::charge_answer() {
   if (!shard.quotas.are_set()) return;
   auto bytes = static_cast<double>(answer_.encoded_size(r_->version()));
   for (const auto& slice : slices_) bytes += slice.size;
-  if (auto* c = shard.find_connection(r_->connection()))
-    shard.quotas.charge(*c, r_->client_id(), security::quota_kind::fetch, bytes);
+  if (auto* c = r_->quota_client()) shard.quotas.charge(*c, r_->client_id(), security::quota_kind::fetch, bytes);
 }
 
 void fetch_operation::answer() {

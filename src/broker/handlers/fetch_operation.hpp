@@ -75,6 +75,7 @@ class fetch_operation {
 
   std::uint64_t id_;
   request_ptr r_;
+  std::uint32_t truncate_at_ = UINT32_MAX;  // for an oversized first batch
   protocol::fetch_request request_;
   protocol::fetch_response answer_;
   std::vector<file_slice> slices_;  // in the order of the answer's rows

@@ -86,16 +86,16 @@ found_coordinator verdict_on_kind(std::int8_t kind, std::int16_t version, const 
   return {};
 }
 
-found_coordinator find_by_key(const shard_state& shard, state_topic topic, std::string_view key,
-                              std::string_view listener) {
+found_coordinator find_by_key(const request& r, state_topic topic, std::string_view key, std::string_view listener) {
+  const auto& shard = r.home();
   const auto& image = *shard.image;
   if (topic == state_topic::shares && !is_share_key(key)) {
     return {error_code::invalid_request, "Invalid share coordinator key: expected GROUP:TOPIC-ID:PARTITION."};
   }
   constexpr auto none = error_code::coordinator_not_available;
   // No other broker stands in until the topic exists: clients that ask a moment later would get another coordinator for
-  // the same group.
-  if (image.find_topic(coordinator::name_of(topic)) == nullptr) {
+  // the same group. The console joins no group, and does not create the topic.
+  if (!r.is_delegated() && image.find_topic(coordinator::name_of(topic)) == nullptr) {
     return {none, "The coordinator's internal topic is being created; try again."};
   }
   const auto id = coordinator_of(image, topic, key, shard.forwarding->outage().status().unavailable_brokers);
@@ -123,9 +123,8 @@ void answer_find(request& r, const find_coordinator_request& asked) {
   const auto look_up = [&](std::string_view key) {
     if (const auto why = why_denied(r, asked.key_type, key); why != error_code::none)
       return found_coordinator{why, "Authorization failed."};
-    return verdict.error != error_code::none
-               ? verdict
-               : find_by_key(r.home(), *topic_of_kind(asked.key_type), key, c->info.listener);
+    return verdict.error != error_code::none ? verdict
+                                             : find_by_key(r, *topic_of_kind(asked.key_type), key, c->info.listener);
   };
   protocol::find_coordinator_response answer;
   if (r.version() < version_many_keys) fill(answer, look_up(asked.key));
@@ -151,7 +150,7 @@ task<> handle_find_coordinator(request_ptr r) {
                                : std::any_of(asked.coordinator_keys.begin(), asked.coordinator_keys.end(), may_ask);
   if (names_any && may_ask_any && verdict.error == error_code::none) {
     const std::vector<std::string_view> topic(1, coordinator::name_of(*topic_of_kind(asked.key_type)));
-    co_await ensure_internal_topics(r->home(), topic, true);
+    co_await ensure_internal_topics(*r, topic, true);
   }
   if (decode_again(*r, asked)) answer_find(*r, asked);
 }

@@ -78,7 +78,7 @@ void handle_list_groups(request_ptr r) {
           row.group_type = g.type;
         }
         // A broker that forwarded the request takes its own part of the answer.
-        it.came_directly() ? respond_own(it, std::move(message)) : it.respond(message);
+        it.is_addressed_here() ? respond_own(it, std::move(message)) : it.respond(message);
       });
 }
 

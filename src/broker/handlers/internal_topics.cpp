@@ -126,12 +126,13 @@ task<> create_if_needed(shard_state& shard, std::vector<std::string> missing, bo
 
 }  // namespace
 
-task<> ensure_internal_topics(shard_state& shard, const std::optional<std::vector<std::string_view>>& names,
+task<> ensure_internal_topics(const request& r, const std::optional<std::vector<std::string_view>>& names,
                               bool always) {
+  auto& shard = r.home();
   std::vector<std::string> missing;
   const auto look_for = [&](std::string_view name) {
     const bool is_asked_for = !names || std::find(names->begin(), names->end(), name) != names->end();
-    if (is_asked_for && shard.image->find_topic(name) == nullptr) missing.emplace_back(name);
+    if (is_asked_for && !r.is_delegated() && shard.image->find_topic(name) == nullptr) missing.emplace_back(name);
   };
   for (const auto topic : coordinator::state_topics) look_for(coordinator::name_of(topic));
   if (!always) look_for(registry::schemas_topic);

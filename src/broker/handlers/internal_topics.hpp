@@ -25,8 +25,7 @@ class internal_topics final : private state_reporter {
 };
 
 // Waits until the internal topics among `names`, or all, exist. A missing topic is created if it would have records, or
-// `always`; if that fails or takes long, the wait ends without it.
-task<> ensure_internal_topics(shard_state& shard, const std::optional<std::vector<std::string_view>>& names,
-                              bool always);
+// `always`; if that fails or takes long, the wait ends without it. A delegated request creates none.
+task<> ensure_internal_topics(const request& r, const std::optional<std::vector<std::string_view>>& names, bool always);
 
 }  // namespace jackdaw::broker

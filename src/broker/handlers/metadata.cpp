@@ -26,7 +26,7 @@ bool has_ids(const metadata_request& asked) {
 }
 
 bool wants_creation(const request& r, const metadata_request& asked) {
-  return r.home().config().auto_create_topics_enable && asked.allow_auto_topic_creation;
+  return r.home().config().auto_create_topics_enable && asked.allow_auto_topic_creation && !r.is_delegated();
 }
 
 bool may_create(const request& r, std::string_view topic) {
@@ -168,7 +168,7 @@ bool has_large_response(const request& r, const metadata_request& asked) {
 
 task<> answer_large(request_ptr r) {
   const auto slot = co_await wait_for_metadata_slot(r->home());
-  const auto* c = r->home().find_connection(r->connection());
+  const auto* c = r->client();
   metadata_request asked;
   if (c == nullptr || !r->decode(asked)) co_return;
   metadata_answer a(*r, asked, c->info.listener);
@@ -179,7 +179,7 @@ task<> answer_large(request_ptr r) {
 
 void answer(request_ptr r, const metadata_request& asked) {
   auto& shard = r->home();
-  const auto* c = shard.find_connection(r->connection());
+  const auto* c = r->client();
   if (c == nullptr) return;
   if (has_large_response(*r, asked)) return shard.tasks.spawn(answer_large(std::move(r)));
   metadata_answer a(*r, asked, c->info.listener);
@@ -298,7 +298,7 @@ task<> handle_metadata(request_ptr r) {
   }
   const bool creates = names && wants_creation(*r, asked);
   auto& shard = r->home();
-  co_await ensure_internal_topics(shard, names, creates);
+  co_await ensure_internal_topics(*r, names, creates);
   if (!decode_again(*r, asked)) co_return;
   if (shard.image->brokers().size() <= 1) co_return answer_when_led(std::move(r), asked);
   const auto leaders = leaders_of(*shard.image, asked);

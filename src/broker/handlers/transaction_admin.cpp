@@ -138,7 +138,7 @@ void handle_list_transactions(request_ptr r) {
           row.producer_id = t->producer_id;
           row.transaction_state = coordinator::name_of(t->state);
         }
-        it.came_directly() ? respond_own(it, std::move(message)) : it.respond(message);
+        it.is_addressed_here() ? respond_own(it, std::move(message)) : it.respond(message);
       });
 }
 

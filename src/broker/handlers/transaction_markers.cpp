@@ -240,6 +240,14 @@ void append_marker(shard_state& owner, marker_question& q, unique_function<void(
   owner.partitions.append(std::move(job));
 }
 
+// Coordinators use the relay lane's client ID, or none.
+void report_abort(const request& r, producer_id producer, std::string_view topic, partition_id partition) {
+  if (r.client_id().empty() || r.client_id() == relay_client_id) return;
+  events::event aborted(events::event_type::transaction_aborted);
+  aborted.with("topic", topic).with("partition", partition.value()).with("producer_id", producer.value());
+  r.home().report_event(aborted.with(origin_of(r)));
+}
+
 void answer_markers(request& r, const write_txn_markers_request& asked, const std::vector<marker_question>& filled) {
   write_txn_markers_response message;
   auto at = filled.begin();
@@ -254,6 +262,8 @@ void answer_markers(request& r, const write_txn_markers_request& asked, const st
         auto& row = topic.partitions.emplace_back();
         row.partition_index = partition;
         row.error_code = at++->error;
+        if (row.error_code == error_code::none && !m.transaction_result)
+          report_abort(r, m.producer_id, t.name, partition);
       }
     }
   }

@@ -1,0 +1,19 @@
+// Executes delegated requests (jackdaw/broker/delegated_request.hpp), on this broker or in an Envelope on another.
+#pragma once
+
+#include "jackdaw/broker/delegated_request.hpp"
+#include "shard_state.hpp"
+
+namespace jackdaw::broker {
+
+using delegated_sink = unique_function<void(result<delegated_response>)>;
+
+// As shard::ask.
+void route_delegated(shard_state& shard, const delegated_request& delegated, delegated_sink done);
+
+// On this broker. `encoded` is a frame without its size, and can be invalid. `done` gets the response, or
+// reply::action::close and a reason.
+void execute_delegated(shard_state& shard, principal identity, std::string_view address, bytes_view encoded,
+                       reply_sink done);
+
+}  // namespace jackdaw::broker
