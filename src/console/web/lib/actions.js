@@ -1,0 +1,130 @@
+// Buttons, toasts and the clipboard.
+import { isAbort, messageOf, session } from './api.js';
+import { h, uniqueId } from './dom.js';
+import { icon } from './icons.js';
+import { notice, prose } from './layout.js';
+
+/** @import { Child } from './dom.js' */
+/**
+ * @typedef {object} ButtonOptions
+ * @property {'primary' | 'danger' | 'quiet'} [kind]
+ * @property {import('./icons.js').IconName} [icon]
+ * @property {boolean} [iconOnly]
+ * @property {string} [name] A fuller accessible name, such as "Delete alice" for a row's "Delete".
+ * @property {boolean | string} [disabled] A string gives the reason.
+ * @property {boolean} [pressed]
+ */
+
+export const readOnlyReason = () => session.read_only && 'The console is in read-only mode.';
+
+/** Reloads every `load` and `pagedTable` of the page. */
+export const refresh = () => dispatchEvent(new Event('refresh'));
+
+/** Runs `work` unless the control is disabled or busy. @param {Element} control @param {() => unknown} work */
+export async function whileBusy(control, work) {
+  if (control.ariaBusy || control.ariaDisabled) return;
+  control.ariaBusy = 'true';
+  try {
+    await work();
+  } finally {
+    control.ariaBusy = null;
+  }
+}
+
+/**
+ * The button is busy until `onClick` completes, and shows a failure as a toast. Without `onClick`, it submits its form.
+ * @param {string} label @param {(() => unknown) | null} onClick @param {ButtonOptions} [options]
+ */
+export function button(label, onClick, { kind, icon: iconName, iconOnly, name, disabled, pressed } = {}) {
+  const accessibleName = name ?? (iconOnly ? label : null);
+  return h('button', {
+    type: onClick ? 'button' : 'submit',
+    class: `button ${kind ?? ''} ${iconOnly ? 'square' : ''}`,
+    title: typeof disabled === 'string' ? disabled : accessibleName,
+    'aria-label': accessibleName,
+    'aria-pressed': pressed,
+    // Unlike `disabled`, this keeps the button focusable, so that keyboard users can find the reason.
+    'aria-disabled': disabled ? true : null,
+    onclick: (event) => onClick && whileBusy(event.currentTarget, onClick).catch((error) => {
+      if (!isAbort(error)) toast(prose(messageOf(error)), { tone: 'danger' });
+    }),
+  }, iconName && icon(iconName), !iconOnly && label);
+}
+
+/**
+ * A button that changes the cluster, or opens a dialog that does. It is disabled in read-only mode.
+ * @param {string} label @param {() => unknown} onClick @param {ButtonOptions} [options]
+ */
+export function actionButton(label, onClick, options) {
+  return button(label, async () => {
+    const result = onClick();
+    if (result instanceof Promise) await result.finally(refresh);
+  }, { ...options, disabled: readOnlyReason() || options?.disabled });
+}
+
+/** A drop-down list of less common buttons. @param {string} label @param {Child[]} buttons */
+export function menu(label, ...buttons) {
+  const id = uniqueId();
+  /** @param {{ currentTarget: HTMLElement }} event */
+  const position = ({ currentTarget: opener }) => {
+    const { right, bottom } = opener.getBoundingClientRect();
+    document.body.style.setProperty('--menu-right', `${right}px`);
+    document.body.style.setProperty('--menu-top', `${bottom + scrollY}px`);
+  };
+  return [h('button', { type: 'button', class: 'button', popovertarget: id, onclick: position }, label, icon('down')),
+    h('div', { id, class: 'menu', popover: true, onclick: (event) => event.currentTarget.hidePopover() }, buttons)];
+}
+
+const toasts = h('div', { class: 'toasts', 'aria-live': 'polite' });
+
+/** Moves the toasts into the topmost dialog, because everything behind it is inert. */
+export function raiseToasts() {
+  ([...document.querySelectorAll('dialog[open]')].at(-1) ?? document.body).append(toasts);
+}
+
+/**
+ * A toast with an error or an action stays until it is dismissed or displaced by newer ones.
+ * @param {Child} message
+ * @param {{ tone?: import('./layout.js').Tone, action?: { label: string, run: () => unknown } }} [options]
+ */
+export function toast(message, { tone = 'ok', action } = {}) {
+  const element = notice(tone, message);
+  const dismiss = () => element.remove();
+  if (action) {
+    element.append(button(action.label, async () => {
+      await action.run();
+      dismiss();
+      refresh();
+    }));
+  } else if (tone !== 'danger') {
+    setTimeout(dismiss, 5000);
+  }
+  element.append(button('Dismiss', dismiss, { kind: 'quiet', icon: 'close', iconOnly: true }));
+  if (toasts.childElementCount >= 3) toasts.firstChild?.remove();
+  toasts.append(element);
+}
+
+/** @param {string} text */
+async function copy(text) {
+  if (navigator.clipboard) return navigator.clipboard.writeText(text);
+  // Plain-HTTP origins have no Clipboard API.
+  /** @param {ClipboardEvent} event */
+  const supply = (event) => {
+    event.clipboardData?.setData('text/plain', text);
+    event.preventDefault();
+  };
+  document.addEventListener('copy', supply);
+  const copied = document.execCommand('copy');
+  document.removeEventListener('copy', supply);
+  if (!copied) throw new Error('The browser denied access to the clipboard.');
+}
+
+/** @param {string} text */
+export function copyButton(text, label = 'Copy') {
+  return button(label, () => copy(text).then(() => toast('Copied')), { kind: 'quiet', icon: 'copy', iconOnly: true });
+}
+
+/** @param {string} text @param {{ content?: Child, wrap?: boolean }} [options] `content` is shown instead. */
+export function codeBlock(text, { content = text, wrap = true } = {}) {
+  return h('div', { class: 'code' }, h('pre', { class: wrap && 'wrap', tabindex: 0 }, content), copyButton(text));
+}

@@ -1,0 +1,96 @@
+// Data from the API with its loading, error and stale states.
+import { button } from './actions.js';
+import { ApiError, hooks, isAbort, messageOf, session } from './api.js';
+import { h, patch } from './dom.js';
+import { emptyState, link, notice, prose } from './layout.js';
+import { currentPage, href } from './route.js';
+
+/** @import { Child } from './dom.js' */
+
+export const loading = () => h('div', { class: 'loading', role: 'status', 'aria-label': 'Loading' });
+
+/** @param {unknown} error */
+function explainLink(error) {
+  const type = error instanceof ApiError && /^(\w+)_AUTHORIZATION_FAILED$/.exec(error.code)?.[1].toLowerCase();
+  if (!type) return null;
+  const query = { principal: session.principal, resource_type: type, resource_name: error.params[type] };
+  return link(href(['security', 'explain'], query), 'Why is this denied?');
+}
+
+/** An error within a form or a card. @param {unknown} error */
+export const errorNotice = (error) => notice('danger', prose(messageOf(error)), ' ', explainLink(error));
+
+/** An error in place of a view. @param {unknown} error @param {() => unknown} [retry] */
+export function errorState(error, retry) {
+  const status = error instanceof ApiError && error.status;
+  const text = prose(messageOf(error));
+  if (status === 403) return emptyState({ icon: 'lock', title: 'Permission denied', text, action: explainLink(error) });
+  if (status === 404) return emptyState({ icon: 'search', title: 'Not found', text });
+  return emptyState({ icon: 'warning', title: 'Failed to load', text, action: retry && button('Retry', retry) });
+}
+
+/** @param {unknown} error */
+const isTransient = (error) => error instanceof ApiError && (!error.status || error.status >= 429);
+
+/**
+ * Shows `render(await read())`, and patches it after each change and every `poll` milliseconds (0: no polling).
+ * Create forms, charts, paged tables and nested loads once, outside `render`; `render` may include them.
+ * @template [T=any]
+ * @param {(signal: AbortSignal) => Promise<T>} read @param {(data: T) => Child} render
+ * @param {{ poll?: number, fallback?: (state: Child) => Child }} [options] `fallback` wraps the loading and error
+ *   states, for example to add the page header.
+ */
+export function load(read, render, { poll = 5000, fallback = (state) => state } = {}) {
+  const element = h('div', { class: 'stack' });
+  const pageSignal = currentPage.signal;
+  let controller = new AbortController();
+  let timer = 0;
+  let loadedAt = 0;
+
+  async function update() {
+    clearTimeout(timer);
+    controller.abort();
+    controller = new AbortController();
+    const signal = AbortSignal.any([pageSignal, controller.signal]);
+    try {
+      const data = await read(signal);
+      signal.throwIfAborted();
+      patch(element, () => render(data));
+      loadedAt = Date.now();
+      hooks.stale(element);
+    } catch (error) {
+      if (signal.aborted || isAbort(error)) return;
+      showFailure(error);
+      // Each denied request is written to the server log.
+      if (error instanceof ApiError && error.status === 403) return;
+    }
+    if (poll) schedule();
+  }
+
+  /** @param {unknown} error */
+  function showFailure(error) {
+    if (loadedAt && isTransient(error)) return hooks.stale(element, { since: loadedAt, message: messageOf(error) });
+    if (!(error instanceof ApiError)) console.error(error);
+    loadedAt = 0;
+    hooks.stale(element);
+    patch(element, () => fallback(errorState(error, update)));
+  }
+
+  function schedule() {
+    timer = setTimeout(() => pageSignal.aborted || updateIfVisible() || schedule(), poll);
+  }
+
+  const updateIfVisible = () => element.isConnected && !document.hidden && update();
+
+  patch(element, () => fallback(loading()));
+  addEventListener('refresh', () => element.isConnected && update(), { signal: pageSignal });
+  if (poll) document.addEventListener('visibilitychange', updateIfVisible, { signal: pageSignal });
+  update();
+  return Object.assign(element, {
+    /** Call this when the parameters of `read` have changed: the old data is then no substitute for the new. */
+    reload() {
+      loadedAt = 0;
+      return update();
+    },
+  });
+}

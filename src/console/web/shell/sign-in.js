@@ -1,0 +1,59 @@
+// The sign-in form covers the current view, so an expired session loses neither the URL nor a half-filled form.
+import { api, button, field, fill, form, h, muted, notice, session } from '../lib/kit.js';
+
+/** @type {Promise<void> | undefined} */
+let pending;
+
+/** @param {string} method */
+function fields(method) {
+  const secret = { type: 'password', required: true };
+  if (method === 'token') return field({ name: 'token', label: 'Bearer token', ...secret });
+  return [field({ name: 'username', label: 'Username', required: true, attributes: { autocomplete: 'username' } }),
+    field({ name: 'password', label: 'Password', ...secret, attributes: { autocomplete: 'current-password' } })];
+}
+
+/** @param {() => void} done */
+function open(done) {
+  const { title } = document;
+  const methods = ['password', 'token'].filter((method) => session.methods.includes(method));
+  const panel = h('div', { class: 'stack' });
+  /** @type {HTMLDialogElement} */
+  const cover = h('dialog', {
+    class: 'sign-in',
+    'aria-label': 'Sign in',
+    onclose: () => cover.isConnected && cover.showModal(),
+  }, panel);
+
+  /** @param {import('../lib/kit.js').Values} credentials */
+  async function onSubmit(credentials) {
+    const renewed = await api.post('session', {}, credentials);
+    // Another user must neither see this view nor complete its pending requests.
+    if (session.principal && renewed.principal !== session.principal) return location.reload();
+    if (!(await api.get('session')).signed_in) throw new Error('The browser rejected the session cookie.');
+    Object.assign(session, renewed);
+    cover.close();
+    cover.remove();
+    document.title = title;
+    pending = undefined;
+    done();
+  }
+
+  /** @param {string} [method] */
+  function show(method) {
+    const other = methods.find((candidate) => candidate !== method);
+    fill(panel, h('img', { src: 'logo.svg', alt: '', width: 44, height: 44 }),
+      h('div', null, h('h1', null, 'Sign in to Jackdaw'),
+        muted(session.principal ? 'Your session has expired.' : 'Use the same credentials as your Kafka clients.')),
+      method ? form({ submit: 'Sign in', onSubmit }, fields(method))
+        : notice('info', 'This cluster requires a client certificate. Add one to your browser and reload the page.'),
+      other && button(`Use a ${other}`, () => show(other), { kind: 'quiet' }));
+    panel.querySelector('input')?.focus();
+  }
+
+  document.title = 'Sign in · Jackdaw';
+  document.body.appendChild(cover).showModal();
+  show(methods[0]);
+}
+
+/** Resolves once the user has signed in. Concurrent callers share one form. */
+export const signIn = () => (pending ??= new Promise(open));

@@ -1,0 +1,72 @@
+// Real nodes with the console enabled, started by tests/system/console.py.
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+
+export const root = fileURLToPath(new URL('../../../', import.meta.url));
+
+export async function startCluster({ secured = false, args = [] } = {}) {
+  const server = spawn('python3', [`${root}tests/system/console.py`, 'serve', ...(secured ? ['--secured'] : []),
+    '--set', 'group.initial.rebalance.delay.ms=0', ...args], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const exited = once(server, 'exit');
+  const lines = createInterface(server.stdout)[Symbol.asyncIterator]();
+  const clients = [];
+  const down = new Set();
+
+  async function receive() {
+    const { value, done } = await lines.next();
+    if (done) throw new Error('console.py exited unexpectedly');
+    return JSON.parse(value);
+  }
+
+  function command(line) {
+    server.stdin.write(`${line}\n`);
+    return receive();
+  }
+
+  const info = await receive();
+  const [program, ...connection] = info.cli;
+  const argv = (words) => [...connection, ...(Array.isArray(words) ? words : words.split(' '))];
+  const authorization = secured && { Authorization: `Basic ${btoa(`admin:${info.users.admin}`)}` };
+  return {
+    ...info,
+    secured,
+    down,
+    /** Runs `jackdaw` as the super user and returns its output. */
+    async cli(words, input) {
+      const run = promisify(execFile)(program, argv(words));
+      run.child.stdin.end(input);
+      return (await run).stdout;
+    },
+    /** Starts `jackdaw` in the background. It is killed with the cluster. */
+    spawn(words) {
+      const child = spawn(program, argv(words), { stdio: ['pipe', 'ignore', 'ignore'] });
+      clients.push(child);
+      return child;
+    },
+    /** Calls the API as the super user, and throws on an error. */
+    async api(method, path, body) {
+      const response = await fetch(`${info.urls[1]}/api/v1/${path}`, {
+        method, body: JSON.stringify(body), headers: { 'Content-Type': 'application/json', ...authorization },
+      });
+      const text = await response.text();
+      if (!response.ok) throw new Error(`${method} ${path}: ${text}`);
+      return text && JSON.parse(text);
+    },
+    async kill(node) {
+      down.add(node);
+      await command(`kill ${node}`);
+    },
+    async start(node) {
+      await command(`start ${node}`);
+      down.delete(node);
+    },
+    async close() {
+      for (const child of clients) child.kill('SIGKILL');
+      server.stdin.end();
+      await exited;
+    },
+  };
+}
