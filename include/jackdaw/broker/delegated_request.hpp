@@ -27,6 +27,8 @@ struct delegated_response {
   duration throttle{};
 };
 
+using delegated_sink = unique_function<void(result<delegated_response>)>;
+
 struct request_traits {
   bool may_change = true;
   // Another broker would only forward the request to the active controller, so this one does.

@@ -6,8 +6,6 @@
 
 namespace jackdaw::broker {
 
-using delegated_sink = unique_function<void(result<delegated_response>)>;
-
 // As shard::ask.
 void route_delegated(shard_state& shard, const delegated_request& delegated, delegated_sink done);
 

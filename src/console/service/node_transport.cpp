@@ -35,8 +35,8 @@ result<buffer> read_whole_frame(const broker::delegated_response& response) {
 
 class node_transport final : public net::client_transport {
  public:
-  node_transport(broker::node& node, broker::node_host& host, node_transport_options options)
-      : node_(node), host_(host), options_(std::move(options)), self_(node.info().config.node_id) {}
+  node_transport(broker_id self, delegate_function delegate, node_transport_options options)
+      : self_(self), delegate_(std::move(delegate)), options_(std::move(options)) {}
 
   void send(net::raw_request request, broker_id to) override;
   bool poll(std::chrono::milliseconds wait, int also_fd) override;
@@ -47,8 +47,6 @@ class node_transport final : public net::client_transport {
   using clock = std::chrono::steady_clock;
   using outcome = result<broker::delegated_response>;
 
-  // For reads. Allows for a new connection with TLS and SCRAM at 300 ms per round trip.
-  static constexpr std::chrono::seconds remote_timeout{3};
   // A stalled disk or controller must leave time for the rest of the page.
   static constexpr std::chrono::seconds local_timeout{5};
   static constexpr std::chrono::seconds throttle_max{1};
@@ -79,11 +77,9 @@ class node_transport final : public net::client_transport {
   bool deliver_due();
   result<net::raw_reply> reply_for(const pending_request& p);
 
-  broker::node& node_;
-  broker::node_host& host_;
-  node_transport_options options_;
   broker_id self_;
-  shard_id shard_{0};
+  delegate_function delegate_;
+  node_transport_options options_;
   std::int32_t last_id_ = 0;
   std::shared_ptr<mailbox> mailbox_ = std::make_shared<mailbox>();
   std::map<correlation_id, pending_request> pending_;
@@ -101,8 +97,6 @@ error node_transport::timeout_error(broker_id to) const {
 
 // Failures are delivered by poll() too, so a callback that retries cannot recurse.
 void node_transport::send(net::raw_request request, broker_id to) {
-  // Requests in flight together use one shard, which keeps their order.
-  if (pending_.empty()) shard_ = broker::shard_for_delegated(node_.info(), net::system_now().steady);
   const correlation_id id{++last_id_};
   pending_request p{std::move(request.done), request.key == protocol::api_key::fetch,
                     to == net::client::any_broker ? self_ : to};
@@ -125,23 +119,19 @@ result<void> node_transport::start(correlation_id id, net::raw_request& request,
   if (const auto failed = failed_brokers_.find(p.to); failed != failed_brokers_.end()) return failed->second;
   p.version = *version;
   p.may_change = traits->may_change;
-  const auto read_timeout = traits->max_wait + (p.to == self_ ? local_timeout : remote_timeout);
+  const auto read_timeout = traits->max_wait + (p.to == self_ ? local_timeout : options_.remote_timeout);
   p.due = p.may_change ? options_.deadline : clock::now() + read_timeout;
   post(id, {options_.caller, p.to, std::move(*frame)});
   return {};
 }
 
 void node_transport::post(correlation_id id, broker::delegated_request delegated) {
-  host_.run_at(shard_, [&shard = node_.at(shard_), id, request = std::move(delegated), weak = std::weak_ptr(mailbox_)] {
-    if (weak.expired()) return;
-    auto done = [id, weak](outcome response) {
-      const auto box = weak.lock();
-      if (!box) return;
-      const std::lock_guard lock(box->mutex);
-      box->outcomes.emplace_back(id, std::move(response));
-      box->filled.notify_one();
-    };
-    shard.ask(request, std::move(done), net::system_now());
+  delegate_(std::move(delegated), [id, weak = std::weak_ptr(mailbox_)](outcome response) {
+    const auto box = weak.lock();
+    if (!box) return;
+    const std::lock_guard lock(box->mutex);
+    box->outcomes.emplace_back(id, std::move(response));
+    box->filled.notify_one();
   });
 }
 
@@ -205,13 +195,26 @@ result<net::raw_reply> node_transport::reply_for(const pending_request& p) {
 }  // namespace
 
 net::client make_node_client(broker::node& node, broker::node_host& host, node_transport_options options) {
+  auto delegate = [&node, &host, alive = std::make_shared<char>()](broker::delegated_request delegated,
+                                                                   broker::delegated_sink sink) {
+    auto& shard = node.at(broker::shard_for_delegated(node.info(), net::system_now().steady));
+    host.run_at(shard.id(), [&shard, weak = std::weak_ptr(alive), request = std::move(delegated),
+                             done = std::move(sink)]() mutable {
+      // A shard that was stalled must not start a change that its caller has abandoned.
+      if (!weak.expired()) shard.ask(request, std::move(done), net::system_now());
+    });
+  };
+  return make_node_client(node.info().config.node_id, std::move(delegate), std::move(options));
+}
+
+net::client make_node_client(broker_id self, delegate_function delegate, node_transport_options options) {
   net::client_options settings;
   settings.client_id = events::console_client_id;
-  settings.software_version = node.info().version;
+
   const auto remaining = options.deadline - std::chrono::steady_clock::now();
   settings.request_timeout =
       std::max(std::chrono::ceil<std::chrono::milliseconds>(remaining), std::chrono::milliseconds(1));
-  return {std::move(settings), std::make_unique<node_transport>(node, host, std::move(options))};
+  return {std::move(settings), std::make_unique<node_transport>(self, std::move(delegate), std::move(options))};
 }
 
 }  // namespace jackdaw::console

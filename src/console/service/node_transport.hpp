@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "jackdaw/base/unique_function.hpp"
-#include "jackdaw/broker/shard.hpp"
+#include "jackdaw/broker/delegated_request.hpp"
 #include "jackdaw/net/client.hpp"
 
 namespace jackdaw::broker {
@@ -26,9 +26,15 @@ struct node_transport_options {
   const std::atomic<bool>* stop = nullptr;
   // Called on the client's thread with the size of each response other than Fetch. False fails the request.
   unique_function<bool(std::size_t bytes)> charge = {};
+  // For reads from another broker. Allows for a new connection with TLS and SCRAM at 300 ms per round trip.
+  std::chrono::milliseconds remote_timeout{3000};
 };
 
 // For one thread that is not a shard's. The client must be destroyed before the node stops.
 net::client make_node_client(broker::node& node, broker::node_host& host, node_transport_options options);
+
+// The same with a function in place of the node. It passes the request to shard::ask; any thread may call the sink.
+using delegate_function = unique_function<void(broker::delegated_request, broker::delegated_sink)>;
+net::client make_node_client(broker_id self, delegate_function delegate, node_transport_options options);
 
 }  // namespace jackdaw::console
