@@ -82,6 +82,7 @@ jackdaw_library(net_client net/client net LINKS jackdaw_net ASIO)  # apart, so t
 jackdaw_module(http        LINKS jackdaw_net Threads::Threads spdlog::spdlog OpenSSL::SSL PkgConfig::ZLIB ASIO)
 jackdaw_module(admin       LINKS jackdaw_net jackdaw_placement jackdaw_events jackdaw_security jackdaw_schema Boost::json)
 jackdaw_module(console     LINKS jackdaw_admin jackdaw_http Boost::json)
+include(cmake/console.cmake)
 jackdaw_module(app         LINKS jackdaw_console jackdaw_http jackdaw_metrics jackdaw_net jackdaw_disk jackdaw_broker spdlog::spdlog)
 jackdaw_module(cli         LINKS jackdaw_admin jackdaw_net_client jackdaw_placement jackdaw_events jackdaw_net jackdaw_disk jackdaw_security jackdaw_schema jackdaw_protocol CLI11::CLI11 Boost::json PkgConfig::RE2)
 jackdaw_tools()
