@@ -9,8 +9,10 @@
 #include <limits>
 #include <random>
 
+#include "console_host.hpp"
 #include "heap_trimmer.hpp"
 #include "http_admission.hpp"
+#include "http_listeners.hpp"
 #include "http_service.hpp"
 #include "image_start.hpp"
 #include "jackdaw/base/counted.hpp"
@@ -19,7 +21,6 @@
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/broker/node.hpp"
 #include "jackdaw/broker/shard_options.hpp"
-#include "jackdaw/broker/sync_workers.hpp"
 #include "jackdaw/disk/posix_disk.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/disk/worker_pool.hpp"
@@ -33,6 +34,7 @@
 #include "registry_service.hpp"
 #include "secure_listeners.hpp"
 #include "shard_handler.hpp"
+#include "worker_threads.hpp"
 
 namespace jackdaw::app {
 
@@ -98,37 +100,6 @@ net::server_options network_options(const broker_config& config, std::uint32_t s
   return o;
 }
 
-std::size_t disk_threads(const broker_config& config) {
-  if (config.disk_threads > 0) return static_cast<std::size_t>(config.disk_threads);
-  return std::clamp<std::size_t>(usable_cores() * 2, 4, 16);
-}
-
-// The worker pools, by class (broker::work_class).
-std::vector<disk::worker_pool::options> worker_threads(const broker_config& config) {
-  constexpr int behind_others = 10;
-  const std::size_t all = disk_threads(config);
-  const std::size_t half = std::max<std::size_t>(1, all / 2);
-  std::vector<disk::worker_pool::options> pools{
-      {1},                                                            // quorum
-      {broker::sync_threads(config)},                                 // sync
-      {half},                                                         // read
-      {half},                                                         // bulk
-      {half, behind_others},                                          // upkeep
-      {1, behind_others},                                             // checks
-      {half},                                                         // removal
-      {std::max<std::size_t>(1, usable_cores() / 2), behind_others},  // logins
-      {2, behind_others},                                             // schemas
-      {8}};                                                           // dns
-  for (auto& pool : pools) pool.on_thread_refused = tell_of_thread_limit;
-  return pools;
-}
-
-// The threads that a node starts with beside its shards: a worker of each class, HTTP's, and those that watch keys.
-std::size_t threads_beside_shards(const broker_config& config) {
-  constexpr std::size_t for_http_and_keys = 3;
-  return worker_threads(config).size() + for_http_and_keys;
-}
-
 // Whether other nodes have to reach this one before it can be ready.
 bool needs_others(const broker_config& config) { return !begins_alone(config) || !config.is_broker; }
 
@@ -143,6 +114,7 @@ struct broker_process::parts final : broker::node_host {
         issuers(policies),
         http_listeners(std::move(secured.http)),
         registry_listeners(std::move(secured.registry)),
+        console_listeners(std::move(secured.console)),
         keys(config, std::move(secured.keys)),
         workers(worker_threads(config)),
         http_callers(std::move(secured.who_over_http), *this),
@@ -166,6 +138,7 @@ struct broker_process::parts final : broker::node_host {
   key_fetcher issuers;
   std::vector<http::listener_options> http_listeners;  // until their service takes them
   std::vector<http::listener_options> registry_listeners;
+  std::vector<http::listener_options> console_listeners;
   key_watch keys;
   disk::posix_disk disk;
   disk::worker_pools workers;
@@ -175,6 +148,7 @@ struct broker_process::parts final : broker::node_host {
   std::vector<std::unique_ptr<shard_handler>> handlers;
   registry_service registry{*this, http_callers};
   std::unique_ptr<http_service> http;
+  std::unique_ptr<console_host> console;  // null if it is disabled
   bool are_listeners_open = false;
 };
 
@@ -185,9 +159,12 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
     l.answer = registry.answers();
     http_listeners.push_back(std::move(l));
   }
-  http = std::make_unique<http_service>(std::move(http_listeners), config, *this, http_callers);
+  auto options = options_of(std::move(config), build, std::move(loggers));
+  for (auto* listeners : {&http_listeners, &console_listeners})
+    *listeners = with_node_names(std::move(*listeners), options.advertised_listeners, options.quorum_endpoint);
+  http = std::make_unique<http_service>(std::move(http_listeners), options.config, *this, http_callers);
   http->start();
-  auto opened = broker::node::open(options_of(std::move(config), build, std::move(loggers)), disk, *this);
+  auto opened = broker::node::open(std::move(options), disk, *this);
   if (!opened) return opened.error();
   node = std::move(*opened);
   record_image_rules(node->info().storage->metadata_directory());
@@ -197,6 +174,8 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
     all.push_back(handlers.back().get());
   }
   server.start(all, [this](auto stopped) { node->stop(std::move(stopped)); });
+  if (!console_listeners.empty())
+    console = std::make_unique<console_host>(std::move(console_listeners), *node, *this, http_callers);
   // A node that needs other nodes has to be reachable first; clients that connect meanwhile wait in their shards. A
   // node that is alone opens its listeners later, when the limits from before the restart are known.
   if (needs_others(node->info().config)) {
@@ -249,6 +228,7 @@ result<void> broker_process::parts::start_node() {
     if (came) {
       http_callers.serves(*node);
       registry.serves(*node);
+      if (console) console->service().set_ready();
     }
     ready->set_value(std::move(came));
   });
@@ -288,6 +268,7 @@ void broker_process::parts::log_start(const build_info& build, time_point starte
   for (const auto& warning : {warning_of_open_listeners(made.config), warning_of_readable_passwords(made.config)}) {
     if (!warning.empty()) net::server_log().warn("{}", warning);
   }
+  if (console) console->log_urls();
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(net::system_now().steady - started_at);
   const auto clients = listener_list(with_bound_ports(made.config, made.config.listeners, server));
   net::server_log().info("Kafka Server started: {}{}, ready after {} ms",
@@ -335,6 +316,7 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
 void broker_process::stop() {
   if (parts_->http) parts_->http->stops();
   if (parts_->node) parts_->hand_over();
+  if (parts_->console) parts_->console->service().stop();
   parts_->http_callers.stops();
   if (parts_->http) parts_->http->stop();
   parts_->server.stop();

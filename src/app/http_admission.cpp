@@ -29,6 +29,10 @@ void http_admission::serves(broker::node& node) {
   node_ = &node;
 }
 
+void http_admission::with_logins(unique_function<void(http_logins&)> task) const {
+  host_.run_at(shard_id_, [this, task = std::move(task)]() mutable { task(*logins_); });
+}
+
 http::handler http_admission::for_callers(caller_handler answer) const {
   return [this, answer = std::move(answer)](http::request asked, http::responder respond) {
     if (node_.load() == nullptr) return respond(not_serving());
@@ -44,7 +48,7 @@ http::handler http_admission::for_callers(caller_handler answer) const {
                      [answer = std::move(answer), asked = std::move(asked),
                       respond = std::move(respond)](http_logins::outcome outcome) mutable {
                        if (auto* refusal = std::get_if<http::response>(&outcome)) return respond(std::move(*refusal));
-                       answer(std::get<broker::outside_caller>(outcome), std::move(asked), std::move(respond));
+                       answer(std::get<http_logins::login>(outcome).caller, std::move(asked), std::move(respond));
                      });
     });
   };

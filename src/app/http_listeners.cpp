@@ -1,5 +1,8 @@
 #include "http_listeners.hpp"
 
+#include <unistd.h>
+
+#include <array>
 #include <memory>
 #include <utility>
 
@@ -35,6 +38,19 @@ result<std::vector<http::listener_options>> open_http_listeners(const broker_con
     made.tls = tls;
   }
   return all;
+}
+
+std::vector<http::listener_options> with_node_names(std::vector<http::listener_options> listeners,
+                                                    const std::vector<listener_config>& advertised,
+                                                    const endpoint_config& quorum_endpoint) {
+  std::vector<std::string> names{quorum_endpoint.host};
+  std::array<char, 256> machine{};
+  if (::gethostname(machine.data(), machine.size() - 1) == 0) names.emplace_back(machine.data());
+  for (const auto& l : advertised) names.push_back(l.host);
+  for (const auto& l : listeners) names.push_back(l.host);
+  std::erase_if(names, [](const auto& name) { return name.empty() || name.find(':') != std::string::npos; });
+  for (auto& l : listeners) l.node_names = names;
+  return listeners;
 }
 
 }  // namespace jackdaw::app

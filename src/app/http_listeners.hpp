@@ -16,4 +16,9 @@ result<std::vector<http::listener_options>> open_http_listeners(const broker_con
                                                                 const std::vector<listener_config>& listeners,
                                                                 std::vector<keys_in_use>& shown);
 
+// Lets the listeners accept this machine's host name, their own hosts and the advertised ones in the Host header.
+std::vector<http::listener_options> with_node_names(std::vector<http::listener_options> listeners,
+                                                    const std::vector<listener_config>& advertised,
+                                                    const endpoint_config& quorum_endpoint);
+
 }  // namespace jackdaw::app

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "http_rules.hpp"
@@ -23,9 +24,9 @@ struct http_logins::asker {
   outcome_function done;
   bool is_counted = false;  // among the wrong passwords of its address, until the password proves right
 
-  void let_in(broker::outside_caller requester) {
+  void let_in(broker::outside_caller requester, std::optional<timestamp_ms> expires = {}) {
     requester.address = std::move(address);
-    done(std::move(requester));
+    done(login{std::move(requester), expires});
   }
 };
 
@@ -37,16 +38,21 @@ struct http_logins::attempt {
   std::string digest;
   // Set by the worker:
   std::optional<broker::outside_caller> caller;
+  std::optional<timestamp_ms> expires;
   std::string reason;  // of a refusal, for the log
 };
-
-namespace {
 
 broker::outside_caller user_named(std::string name, std::string proof) {
   broker::outside_caller requester;
   requester.name = std::move(name);
   requester.proof = std::move(proof);
   return requester;
+}
+
+namespace {
+
+bool verifies_signatures(const security::login_policy* policy) noexcept {
+  return policy->serves(security::oauth_mechanism) && !policy->tokens.keys_url.empty();
 }
 
 http::response busy(int status, duration wait, std::string_view why) {
@@ -74,6 +80,10 @@ std::string at_host(std::string digest, std::string_view host) { return digest.a
 
 }  // namespace
 
+bool verifies_bearer_tokens(const broker::server_info& server) {
+  return std::ranges::any_of(policies_of_clients(server), verifies_signatures);
+}
+
 http_logins::http_logins(const broker::server_info& server, broker::shard& shard, broker::environment& env)
     : policies_(policies_of_clients(server)),
       refusals_take_(duration_of_ms(server.config.failed_authentication_delay_ms)),
@@ -81,6 +91,17 @@ http_logins::http_logins(const broker::server_info& server, broker::shard& shard
       env_(env),
       right_(server.login_secret),
       refused_(server.login_secret) {}
+
+std::string http_logins::credential_of(const std::string& user) const {
+  std::set<std::string_view> passwords;  // independent of this node's number and order of listeners
+  for (const auto* p : policies_) {
+    const auto found = p->users.find(user);
+    if (found != p->users.end() && p->serves(security::plain_mechanism)) passwords.insert(found->second);
+  }
+  auto credential = security::digest_of_stored(broker::passwords_of(shard_, user));
+  for (const auto password : passwords) credential.append(password).push_back('\0');
+  return credential;
+}
 
 bool http_logins::is_busy() const noexcept { return being_checked_ >= checks_waiting_max; }
 
@@ -125,7 +146,7 @@ void http_logins::let_in(const attempt& a, asker& one) {
     right_.add(at_host(a.digest, host_of(one.address)), env_.read_clock());
     wrong_.was_right(host_of(one.address), a.given.user);
   }
-  one.let_in(*a.caller);
+  one.let_in(*a.caller, a.expires);
 }
 
 void http_logins::check_on_worker(std::unique_ptr<attempt> a, asker from) {
@@ -147,9 +168,12 @@ void http_logins::check_on_worker(std::unique_ptr<attempt> a, asker from) {
 std::optional<broker::outside_caller> http_logins::caller_by_token(attempt& a) const {
   a.reason = "no listener is configured to verify signed tokens";
   for (const auto* p : policies_) {
-    if (!p->serves(security::oauth_mechanism) || p->tokens.keys_url.empty()) continue;
+    if (!verifies_signatures(p)) continue;
     const auto token = security::verify_token(a.given.secret, p->tokens, net::system_now().wall);
-    if (token) return user_named(token->subject, "a token");
+    if (token) {
+      a.expires = token->expires;
+      return user_named(token->subject, "a token");
+    }
     a.reason = "invalid token: " + token.error().detail;
   }
   return std::nullopt;

@@ -20,16 +20,28 @@
 
 namespace jackdaw::app {
 
+broker::outside_caller user_named(std::string name, std::string proof);
+// Whether a client listener accepts signed OAUTHBEARER tokens.
+bool verifies_bearer_tokens(const broker::server_info& server);
+
 // Runs on the thread of one shard. A worker makes the slow checks.
 class http_logins {
  public:
   // All outlive this object. It runs on the thread of the shard `shard`, and `env` is that shard's.
   http_logins(const broker::server_info& server, broker::shard& shard, broker::environment& env);
 
+  struct login {
+    broker::outside_caller caller;
+    std::optional<timestamp_ms> expires;  // of a bearer token
+  };
   // The caller, or the refusal.
-  using outcome = std::variant<broker::outside_caller, http::response>;
+  using outcome = std::variant<login, http::response>;
   using outcome_function = unique_function<void(outcome)>;
   void check(security::http_credentials given, std::string address, outcome_function done);
+
+  // Secret. Changes with any of the user's passwords, and is empty for an unknown user.
+  std::string credential_of(const std::string& user) const;
+  broker::shard& shard() const noexcept { return shard_; }
 
  private:
   struct asker;

@@ -17,6 +17,7 @@ bool asks_for_login(const broker_config& config, const listener_config& l) {
 std::vector<listener_config> all_http_listeners(const broker_config& config) {
   auto all = config.http_listeners;
   all.insert(all.end(), config.registry_listeners.begin(), config.registry_listeners.end());
+  all.insert(all.end(), config.console_listeners.begin(), config.console_listeners.end());
   return all;
 }
 
@@ -40,10 +41,17 @@ result<http_rules> http_rules_of(const broker_config& config) {
   return rules;
 }
 
+bool console_requires_authentication(const broker_config& config) {
+  return do_clients_log_in(config) || std::ranges::any_of(config.listeners, [&config](const auto& l) {
+           // Mutual TLS between brokers gives users no credentials.
+           return l.name == config.inter_broker_listener ? has_sasl(l.security) : asks_for_login(config, l);
+         });
+}
+
 std::string warning_of_readable_passwords(const broker_config& config) {
-  if (!do_clients_log_in(config)) return {};
+  if (!console_requires_authentication(config)) return {};
   std::string open;
-  for (const auto& l : all_http_listeners(config)) {
+  for (const auto& l : do_clients_log_in(config) ? all_http_listeners(config) : config.console_listeners) {
     if (!has_tls(l.security) && !is_loopback(l.host)) open += (open.empty() ? "" : ", ") + url_of(l);
   }
   if (open.empty()) return {};

@@ -24,6 +24,9 @@ struct http_rules {
 // Errors name the setting.
 result<http_rules> http_rules_of(const broker_config& config);
 
+// Stricter than `has_logins`: one authenticating client listener suffices, because the others may be firewalled.
+bool console_requires_authentication(const broker_config& config);
+
 // A warning about listeners to which passwords are sent in plain text; empty if there are none.
 std::string warning_of_readable_passwords(const broker_config& config);
 

@@ -96,6 +96,8 @@ void fit_memory_budgets(broker_config& config, std::size_t shards) {
   if (!lowered.empty()) fit("jackdaw.memory.connection.bytes", config.memory_connection_bytes, of_requests / 4);
   fit("jackdaw.memory.fetch.sessions.bytes", config.memory_fetch_sessions_bytes, std::max(all / 8, 16 * mib));
   fit("jackdaw.memory.replica.fetch.bytes", config.memory_replica_fetch_bytes, std::max(all / 8, 16 * mib));
+  if (!config.console_listeners.empty())
+    fit("jackdaw.memory.console.bytes", config.memory_console_bytes, std::max(all / 4, 32 * mib));
   if (!lowered.empty())
     net::server_log().info("Memory defaults reduced to fit a limit of {} MiB: {}", all / mib, fmt::join(lowered, ", "));
 }

@@ -6,10 +6,10 @@
 #include <string>
 #include <utility>
 
-#include "jackdaw/broker/registry_inquiry.hpp"
 #include "jackdaw/net/server.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/call_schema_registry.hpp"
+#include "jackdaw/protocol/registry_inquiry.hpp"
 #include "jackdaw/registry/headers.hpp"
 #include "jackdaw/registry/rest_interface.hpp"
 
@@ -44,7 +44,7 @@ struct registry_service::call {
   broker::outside_caller requester;
   http::request asked;
   http::responder respond;
-  broker::registry_inquiry inquiry;
+  protocol::registry_inquiry inquiry;
 };
 
 http::handler registry_service::answers() {
@@ -52,7 +52,7 @@ http::handler registry_service::answers() {
       [this](const broker::outside_caller& requester, http::request asked, http::responder respond) {
         constexpr auto name = registry::accepts_all_fields;
         if (const auto* value = asked.header(name)) asked.query.emplace_back(name, *value);
-        const broker::registry_inquiry inquiry(asked.method);
+        const protocol::registry_inquiry inquiry(asked.method);
         ask(std::make_shared<call>(call{requester, std::move(asked), std::move(respond), inquiry}));
       });
 }
@@ -76,7 +76,7 @@ void registry_service::answered(const call_ptr& c, const broker::reply& came) {
   const auto answer = protocol::decode_response<call_schema_registry_response>(frame, 0);
   if (!answer) return c->respond(refusal(500, 50001, to_string(answer.error())));
   const auto& given = answer->body;
-  using step = broker::registry_inquiry::step;
+  using step = protocol::registry_inquiry::step;
   switch (c->inquiry.after(given)) {
     case step::tell: return c->respond(response_of(c->asked, given));
     case step::ask_again: return ask(c);

@@ -169,7 +169,8 @@ result<secure_listeners> open_secure_listeners(const broker_config& config, std:
   for (const auto& [url, mapping] : rules->certificates) warn_of_re2_rules(url, mapping);
   out.who_over_http = std::move(*rules);
   for (const auto& [listeners, to] :
-       {std::pair(&config.http_listeners, &out.http), std::pair(&config.registry_listeners, &out.registry)}) {
+       {std::pair(&config.http_listeners, &out.http), std::pair(&config.registry_listeners, &out.registry),
+        std::pair(&config.console_listeners, &out.console)}) {
     auto made = open_http_listeners(config, *listeners, out.keys);
     if (!made) return made.error();
     *to = std::move(*made);

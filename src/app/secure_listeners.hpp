@@ -23,9 +23,10 @@ struct secure_listeners {
   // of those names, whether or not it listens there itself.
   net::peer_security to_brokers;
   net::peer_security to_controllers;
-  // Without handlers: health checks and metrics, and the schema registry.
+  // Without handlers: health checks and metrics, the schema registry and the console.
   std::vector<http::listener_options> http;
   std::vector<http::listener_options> registry;
+  std::vector<http::listener_options> console;
   http_rules who_over_http;
   std::vector<keys_in_use> keys;  // the keys of all these listeners
 };

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <pthread.h>
 
+#include <sys/resource.h>
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -51,6 +52,12 @@ std::thread start_essential_thread(std::string_view purpose, const std::function
     }
     std::this_thread::sleep_for(pause);
   }
+}
+
+void make_background_thread(const char* name) noexcept {
+  constexpr int niceness = 10;
+  ::pthread_setname_np(::pthread_self(), name);
+  static_cast<void>(::setpriority(PRIO_PROCESS, 0, niceness));  // on Linux, this affects only the thread
 }
 
 }  // namespace jackdaw::disk

@@ -94,4 +94,10 @@ answer_text write_answer(response answer, const answer_terms& terms, bool stays_
   return out;
 }
 
+void compress(response& answer) {
+  if (!is_worth_packing(answer)) return;
+  answer.body = gzip().pack(answer.body);
+  answer.headers.insert(answer.headers.end(), {{"Vary", "Accept-Encoding"}, {"Content-Encoding", "gzip"}});
+}
+
 }  // namespace jackdaw::http

@@ -34,15 +34,45 @@ bool is_from_browser(const request& asked) {
   return agent != nullptr && agent->starts_with("Mozilla/");
 }
 
+// Stricter than is_from_browser: PowerShell's user agent starts with Mozilla, and Node.js sends "Accept-Language: *".
+// Browsers send Origin with every request that can change something.
+bool is_certainly_from_browser(const request& asked) {
+  const auto* agent = asked.header("user-agent");
+  return asked.header("origin") != nullptr ||
+         (agent != nullptr && agent->starts_with("Mozilla/") && asked.header("accept-language") != nullptr);
+}
+
+bool is_listed(const std::vector<std::string>& names, std::string_view host) {
+  return std::ranges::any_of(
+      names, [host](const auto& name) { return equal_ignoring_case(without_port(name), without_port(host)); });
+}
+
+// DNS rebinding needs a name, so every IP address is safe.
+bool is_known_host(const browser_rules& rules, std::string_view host) {
+  boost::system::error_code invalid;
+  boost::asio::ip::make_address(std::string(without_port(host)), invalid);
+  return !invalid || is_listed(rules.node_names, host) || is_listed(rules.own_hosts, host);
+}
+
+// Names of containers and Kubernetes services, which cannot be registered on the internet.
+bool is_private_name(std::string_view name) noexcept {
+  return name.find('.') == std::string_view::npos || ends_ignoring_case(name, ".local") ||
+         ends_ignoring_case(name, ".internal") || ends_ignoring_case(name, ".svc");
+}
+
 bool is_own_host(const browser_rules& rules, const std::string& host, const request& asked) {
-  if (!rules.is_loopback || is_loopback_host(host)) return true;
+  if (is_loopback_host(host)) return true;
+  if (!rules.is_loopback && !rules.requires_known_host) {
+    // With TLS, the browser has checked the name against the certificate.
+    return rules.has_tls || !is_certainly_from_browser(asked) || is_private_name(without_port(host)) ||
+           is_known_host(rules, host);
+  }
   // HTTP/1.0 may leave the host out, as HAProxy's health checks do. No browser does.
   if (host.empty()) return asked.header("host") == nullptr;
+  if (rules.requires_known_host) return is_known_host(rules, host);
   // Until the operator lists names, any may be a proxy's. Only a browser can be led here by a name that isn't.
   if (rules.own_hosts.empty()) return !is_from_browser(asked);
-  return std::any_of(rules.own_hosts.begin(), rules.own_hosts.end(), [&](const std::string& own) {
-    return equal_ignoring_case(without_port(own), without_port(host));
-  });
+  return is_listed(rules.own_hosts, host);
 }
 
 }  // namespace
@@ -58,9 +88,9 @@ bool is_loopback_host(std::string_view host) {
 
 std::optional<response> refuse_origin(const browser_rules& rules, const std::string& host, const request& asked) {
   if (!is_own_host(rules, host, asked))
-    return error_response(421,
-                          "Host not allowed: this listener accepts only local host names, not '" + host +
-                              "'. Use localhost or 127.0.0.1, or add the proxy's host name to jackdaw.http.host.names");
+    return error_response(421, "Host not allowed: '" + host +
+                                   "' is not a known name of this listener. Use the listener's IP address, or add the "
+                                   "name to jackdaw.http.host.names");
   const auto* origin = asked.header("origin");
   if (origin == nullptr || is_own_origin(rules, host, *origin)) return std::nullopt;
   return error_response(403, "Cross-origin request denied: " + *origin +

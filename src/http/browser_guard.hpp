@@ -17,6 +17,8 @@ struct browser_rules {
   bool is_loopback = false;  // it can be reached only from this machine
   bool has_tls = false;
   std::vector<std::string> own_hosts = {};  // see listener_options
+  std::vector<std::string> node_names = {};
+  bool requires_known_host = false;
 };
 
 // `host` is that of the request, with its port if it has one.

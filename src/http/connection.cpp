@@ -83,7 +83,9 @@ void connection::parse_request() {
 // False: it is refused.
 bool connection::hold_body(std::size_t bytes) {
   if (table_.count_body(bytes, std::exchange(body_bytes_, bytes))) return true;
-  send_answer(error_response(503, "Server busy: too much request data is in flight. Retry later"), false);
+  send_answer(
+      error_response(table_.limits().busy_status, "Server busy: too much request data is in flight. Retry later"),
+      false);
   return false;
 }
 
@@ -164,10 +166,13 @@ void connection::send_answer(response answer, bool stays_open) {
   stays_open_ = stays_open && !table_.is_stopping();
   set_deadline(table_.limits().send_time);
   const auto now = std::chrono::system_clock::now();
+  if (rules_.finish != nullptr) rules_.finish(answer);
+  outgoing_lease_ = std::move(answer.lease);
   outgoing_ = write_answer(std::move(answer), head_.terms, stays_open_, now, table_.packer());
   if (!hold_outgoing()) {
     auto refusal = error_response(503, "Server busy: too much response data is waiting for other clients. Retry later");
     let_go_of_outgoing();
+    if (rules_.finish != nullptr) rules_.finish(refusal);
     outgoing_ = write_answer(std::move(refusal), head_.terms, stays_open_, now, table_.packer());
   }
   stream_->write({boost::asio::buffer(outgoing_.head), boost::asio::buffer(outgoing_.body)},
@@ -186,6 +191,7 @@ bool connection::hold_outgoing() {
 
 void connection::let_go_of_outgoing() {
   std::string().swap(outgoing_.body);  // assigning a short text would keep the long one's memory
+  outgoing_lease_.reset();
   table_.forget_answer(std::exchange(answer_bytes_, 0));
 }
 

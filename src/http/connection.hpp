@@ -26,6 +26,7 @@ struct listener_rules {
   handler answer;
   browser_rules browsers;
   std::shared_ptr<const net::tls_context> tls;
+  void (*finish)(response&) = nullptr;
 };
 
 // greeting -> idle -> reading (-> inviting -> reading) -> answering -> sending -> idle
@@ -93,6 +94,7 @@ class connection : public std::enable_shared_from_this<connection>, public net::
   checked_head head_;
   std::chrono::steady_clock::time_point requested_at_;
   answer_text outgoing_;
+  std::shared_ptr<void> outgoing_lease_;
   std::size_t answer_bytes_ = 0;  // that the table counts
   std::chrono::steady_clock::time_point answered_at_;
   bool stays_open_ = false;

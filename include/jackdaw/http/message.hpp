@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -32,6 +33,11 @@ struct request {
 // Whether the request's client takes an answer packed by gzip: for handlers that pack it before the server would.
 bool takes_gzip(const request& asked) noexcept;
 
+// All Cookie headers, joined.
+std::string cookies_of(const request& asked);
+// The value of the first cookie with this name; empty if there is none.
+std::string_view find_cookie(std::string_view cookies, std::string_view name) noexcept;
+
 struct response {
   int status = 200;
   std::string content_type = "application/json";
@@ -42,7 +48,14 @@ struct response {
   // The answer leaves no sooner than so long after its request was complete: whoever guesses waits for each try, and
   // the time that it took tells him nothing.
   duration held_for = {};
+  std::string error_message = {};    // set by error_response, for listeners that have another error format
+  std::shared_ptr<void> lease = {};  // released once the response has been sent or dropped
 };
+
+// Compresses the body with gzip if it is large enough, so that the server's thread does not have to.
+void compress(response& answer);
+// For trusted data only: it must be valid, and its size is not limited.
+std::string gunzip(std::string_view compressed);
 
 // {"error_code":404,"message":"..."}: how the server tells what is wrong, and handlers, too.
 response error_response(int status, std::string_view message);

@@ -20,7 +20,8 @@ namespace jackdaw::http {
 
 // A listener on a loopback address answers browsers only if their Host header names such an address, "localhost" or one
 // of `own_hosts` (else 421): a page whose name was pointed there later gets nothing. With `own_hosts` that holds for
-// all clients. Web pages of other servers get nothing from any listener (403).
+// all clients. Other plaintext listeners reject browsers that use an unknown public DNS name. Web pages of other
+// servers get nothing from any listener (403).
 struct listener_options {
   std::string name;                                  // as errors and request::listener have it
   std::string host;                                  // name, IPv4 or IPv6 address; empty: all interfaces
@@ -28,13 +29,18 @@ struct listener_options {
   std::shared_ptr<const net::tls_context> tls = {};  // as a Kafka listener's; null: plain text
   handler answer = {};                               // who answers the requests that come in here
   std::vector<std::string> own_hosts = {};           // "schemas.example.com", "ui.example.com:8443": names at a proxy
+  std::vector<std::string> node_names = {};          // this node's host names
+  // Replaces the Host rules above: every client must use an IP address, localhost, `node_names` or `own_hosts`.
+  bool requires_known_host = false;
+  void (*finish)(response&) = nullptr;  // edits every response, including the server's own errors
 };
 
 // What one connection may take. A client that reaches a limit is told by a status (408, 413, 431) and cut off.
 struct connection_limits {
   std::size_t header_bytes_max = 16 * 1024;
   std::size_t body_bytes_max = 16 * 1024 * 1024;    // as it is sent, and unpacked
-  std::size_t bodies_bytes_max = 64 * 1024 * 1024;  // of all requests, until they are answered; then 503
+  std::size_t bodies_bytes_max = 64 * 1024 * 1024;  // of all requests, until they are answered
+  int busy_status = 503;                            // beyond bodies_bytes_max
   // Bytes of all large answers that clients haven't taken yet; a single answer may be larger. At this limit a client
   // whose answer has waited for `send_time_when_short` is cut off; if room is still short, a new answer becomes 503.
   std::size_t answers_bytes_max = 64 * 1024 * 1024;

@@ -1,0 +1,27 @@
+// The console as a part of this process. It exists only on a broker with jackdaw.console.listeners.
+#pragma once
+
+#include <vector>
+
+#include "console_authenticator.hpp"
+#include "jackdaw/console/service.hpp"
+
+namespace jackdaw::app {
+
+class console_host {
+ public:
+  // Opens the listeners. One that fails is logged and does not fail startup. The references outlive this object.
+  console_host(std::vector<http::listener_options> listeners, broker::node& node, broker::node_host& host,
+               const http_admission& admission);
+
+  console::service& service() noexcept { return service_; }
+  void log_urls() const;
+
+ private:
+  const broker_config& config_;
+  console_authenticator users_;
+  console::service service_;
+  std::vector<listener_config> open_listeners_;  // with the bound ports
+};
+
+}  // namespace jackdaw::app

@@ -1,0 +1,177 @@
+// A request moves from the console's HTTP thread (guards, assets, routing) to the authenticator, and then to a worker.
+#include "jackdaw/console/service.hpp"
+
+#include <atomic>
+
+#include "browser_policy.hpp"
+#include "call_budget.hpp"
+#include "jackdaw/broker/node.hpp"
+#include "jackdaw/net/log.hpp"
+#include "node_transport.hpp"
+#include "request_workers.hpp"
+#include "routes/routes.hpp"
+#include "session_routes.hpp"
+
+namespace jackdaw::console {
+namespace {
+
+constexpr duration api_call_timeout = std::chrono::seconds(10);
+
+// Bodies arrive before their senders are authenticated, so they have a fixed part of the budget.
+std::size_t request_body_budget(const broker_config& config) noexcept {
+  return static_cast<std::size_t>(config.memory_console_bytes) / 8;
+}
+
+std::size_t handler_budget(const broker_config& config) noexcept {
+  return static_cast<std::size_t>(config.memory_console_bytes) - request_body_budget(config);
+}
+
+std::string caller_host(const broker::outside_caller& caller) {
+  auto host = caller.address.substr(0, caller.address.rfind(':'));
+  std::erase_if(host, [](char c) { return c == '[' || c == ']'; });
+  return host;
+}
+
+// The unit of fairness for threads and memory. Searches and tails count separately from their user's other requests.
+std::string budget_owner(const identity& user, const route& entry) {
+  const bool reads_records =
+      entry.effect == route_effect::read && entry.path.find("/records") != std::string_view::npos;
+  return (reads_records ? "records " : "other ") +
+         (user.method ? caller_principal(user.caller) : caller_host(user.caller));
+}
+
+api_error node_not_serving() { return {503, "This node is starting or shutting down. Retry, or use another node"}; }
+api_error workers_busy() { return {429, "Console busy: too many requests are in progress. Retry later"}; }
+
+}  // namespace
+
+class service::state {
+ public:
+  state(std::vector<http::listener_options> listeners, broker::node& node, broker::node_host& host,
+        authenticator& users)
+      : node_(node),
+        host_(host),
+        users_(users),
+        memory_(std::make_shared<console_memory>(handler_budget(config()))),
+        server_(server_options(std::move(listeners))) {}
+
+ private:
+  friend class service;
+
+  struct pending_call {
+    route_match match;
+    http::request request;
+    http::responder respond;
+    std::chrono::steady_clock::time_point received = std::chrono::steady_clock::now();
+    broker::outside_caller caller = {};
+    std::string owner = {};
+  };
+
+  const broker_config& config() const noexcept { return node_.info().config; }
+  http::server_options server_options(std::vector<http::listener_options> listeners);
+  void dispatch(http::request request, http::responder& respond);
+  void enqueue(const std::shared_ptr<pending_call>& call, authenticator::outcome outcome);
+  http::response run(const pending_call& call);
+  http::response run_handler(const pending_call& call, call_budget& budget);
+
+  broker::node& node_;
+  broker::node_host& host_;
+  authenticator& users_;
+  std::atomic<bool> is_ready_ = false;
+  std::atomic<bool> is_stopping_ = false;
+  const std::shared_ptr<console_memory> memory_;
+  request_workers workers_;
+  http::server server_;  // last, because its thread uses the other members
+};
+
+http::server_options service::state::server_options(std::vector<http::listener_options> listeners) {
+  http::server_options options{.listeners = std::move(listeners), .stop_time = std::chrono::milliseconds(250)};
+  options.limits.body_bytes_max = options.limits.bodies_bytes_max = request_body_budget(config());
+  options.limits.answers_bytes_max = SIZE_MAX;  // responses hold a lease on the budget instead
+  options.limits.busy_status = 429;
+  for (auto& listener : options.listeners) {
+    listener.requires_known_host = true;
+    listener.finish = finish_response;
+    listener.answer = [this](http::request request, http::responder respond) {
+      try {
+        dispatch(std::move(request), respond);
+      } catch (const api_error& rejection) {
+        respond(to_response(rejection));
+      }
+    };
+  }
+  return options;
+}
+
+// Throws api_error before it takes `respond`.
+void service::state::dispatch(http::request request, http::responder& respond) {
+  if (request.segments.empty() || request.segments.front() != "api") return respond(asset_response(request));
+  auto match = api_routes().find(request);
+  require_json_body(request);
+  if (!is_ready_ || is_stopping_) throw node_not_serving();
+  if (!match.found->run) return serve_session(node_.info(), users_, request, respond);
+  const auto call =
+      std::make_shared<pending_call>(pending_call{std::move(match), std::move(request), std::move(respond)});
+  users_.authenticate(call->request,
+                      [this, call](authenticator::outcome outcome) { enqueue(call, std::move(outcome)); });
+}
+
+void service::state::enqueue(const std::shared_ptr<pending_call>& call, authenticator::outcome outcome) {
+  if (auto* rejection = std::get_if<http::response>(&outcome)) return call->respond(std::move(*rejection));
+  auto& user = std::get<authenticated>(outcome).user;
+  call->owner = budget_owner(user, *call->match.found);
+  call->caller = std::move(user.caller);
+  call->caller.client_id = "jackdaw-console";
+  if (!workers_.try_run(call->owner, [this, call] { call->respond(run(*call)); }))
+    call->respond(to_response(is_stopping_ ? node_not_serving() : workers_busy()));
+}
+
+http::response service::state::run(const pending_call& call) {
+  if (is_stopping_) return to_response(node_not_serving());
+  // The caller has probably given up, and would not expect a change to be applied so late.
+  if (std::chrono::steady_clock::now() > call.received + api_call_timeout) return to_response(workers_busy());
+  try {
+    call_budget budget(memory_, call.owner, call.match.found->effect);
+    auto response = run_handler(call, budget);
+    if (response.status == 500)
+      net::log_of(net::log_component::http).error("Console request failed: {}", response.body);
+    if (http::takes_gzip(call.request)) http::compress(response);
+    return budget.finish(std::move(response));
+  } catch (const std::exception& unexpected) {
+    return to_response({500, unexpected.what()});
+  }
+}
+
+http::response service::state::run_handler(const pending_call& call, call_budget& budget) {
+  auto client = make_node_client(node_, host_,
+                                 {.caller = call.caller,
+                                  .is_read_only = call.match.found->effect == route_effect::read,
+                                  .deadline = std::chrono::steady_clock::now() + api_call_timeout,
+                                  .stop = &is_stopping_,
+                                  .charge = [&budget](std::size_t bytes) { return budget.charge_response(bytes); }});
+  api_call context{.client = client,
+                   .reserve = [&budget](std::size_t bytes) { budget.reserve(bytes); },
+                   .principal = caller_principal(call.caller),
+                   .address = caller_host(call.caller),
+                   .is_read_only = config().is_console_read_only,
+                   .memory_limit = budget.limit()};
+  return execute(call.match, call.request.body, context);
+}
+
+service::service(std::vector<http::listener_options> listeners, broker::node& node, broker::node_host& host,
+                 authenticator& users)
+    : state_(std::make_unique<state>(std::move(listeners), node, host, users)) {}
+
+service::~service() = default;
+
+std::vector<result<std::uint16_t>> service::start() { return state_->server_.start(); }
+
+void service::set_ready() noexcept { state_->is_ready_ = true; }
+
+void service::stop() {
+  state_->is_stopping_ = true;
+  state_->workers_.stop();
+  state_->server_.stop();
+}
+
+}  // namespace jackdaw::console
