@@ -16,6 +16,7 @@ request
 
 response
   error_code: int16 as error_code
+  release: string
   cluster_id: string
   controller_id: int32 as broker_id
   may_describe_cluster: boolean
