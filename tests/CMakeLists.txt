@@ -61,7 +61,7 @@ set_source_files_properties(unit/base/config_table_test.cpp unit/base/config_loa
   unit/metrics/table_test.cpp unit/broker/log_component_test.cpp unit/admin/node_health_test.cpp
   PROPERTIES COMPILE_DEFINITIONS JACKDAW_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
-foreach(dir golden fuzz system compatibility sim tidy)
+foreach(dir golden fuzz system console compatibility sim tidy)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${dir}/CMakeLists.txt)
     add_subdirectory(${dir})
   endif()

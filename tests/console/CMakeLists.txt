@@ -1,0 +1,3 @@
+# The `console` stage of .ci/full runs the rest.
+add_test(NAME console_browser COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --project secured --grep-invert @full)
+set_tests_properties(console_browser PROPERTIES LABELS console TIMEOUT 900 ENVIRONMENT JACKDAW_BIN=${CMAKE_BINARY_DIR}/bin)
