@@ -9,49 +9,20 @@ namespace jackdaw::cli {
 
 namespace {
 
-struct load {
-  std::int64_t leads = 0;
-  std::int64_t holds = 0;
-};
-
-struct totals {
-  std::uint64_t brokers = 0;  // that serve
-  std::int64_t topics = 0;
-  std::int64_t partitions = 0;
-  std::int64_t under_replicated = 0;
-  std::int64_t without_leader = 0;
-  std::map<std::int32_t, load> by_broker;
-};
-
-totals count(const net::cluster_metadata& metadata) {
-  totals out;
-  for (const auto& [name, topic] : metadata.topics()) {
-    ++out.topics;
-    for (const auto& p : topic.partitions) {
-      ++out.partitions;
-      if (p.in_sync.size() < p.replicas.size()) ++out.under_replicated;
-      if (p.leader.value() < 0) ++out.without_leader;
-      ++out.by_broker[p.leader.value()].leads;
-      for (const auto& replica : p.replicas) ++out.by_broker[replica.value()].holds;
-    }
-  }
-  return out;
-}
-
 // Fenced brokers are known to DescribeCluster only, which old brokers don't offer.
-void add_fenced_brokers(net::client& client, table& rows, const totals& t) {
+void add_fenced_brokers(net::client& client, table& rows, const partition_totals& t) {
   const auto listed = attempt([&] { return list_nodes(client, node_kind::broker, true); });
   if (!listed) return;
   for (const auto& b : listed->nodes) {
     if (!b.is_fenced) continue;
-    const auto l = t.by_broker.find(b.id.value());
     rows.add({std::int64_t{b.id.value()}, b.at.host, std::int64_t{b.at.port}, b.rack.value_or(""),
-              std::string("fenced"), std::int64_t{0}, l == t.by_broker.end() ? 0 : l->second.holds});
+              std::string("fenced"), std::int64_t{0}, t.load_of(b.id).replicas});
   }
 }
 
-void print_people(context& ctx, const net::cluster_metadata& metadata, const totals& t, const table& rows) {
-  std::string text = "cluster " + metadata.cluster_id() + ", " + counted(t.brokers, "broker") + ", " +
+void print_people(context& ctx, std::size_t live_brokers, const net::cluster_metadata& metadata,
+                  const partition_totals& t, const table& rows) {
+  std::string text = "cluster " + metadata.cluster_id() + ", " + counted(live_brokers, "broker") + ", " +
                      counted(static_cast<std::uint64_t>(t.topics), "topic") + ", " +
                      counted(static_cast<std::uint64_t>(t.partitions), "partition");
   if (t.under_replicated != 0) text += ", " + std::to_string(t.under_replicated) + " under-replicated";
@@ -60,7 +31,7 @@ void print_people(context& ctx, const net::cluster_metadata& metadata, const tot
   ctx.print(rows);
 }
 
-void print_json(const net::cluster_metadata& metadata, const totals& t, const table& rows) {
+void print_json(const net::cluster_metadata& metadata, const partition_totals& t, const table& rows) {
   protocol::json_printer json;
   const auto number = [&](std::string_view key, std::int64_t value) {
     json.key(key);
@@ -86,22 +57,20 @@ void describe(context& ctx, const no_options&) {
   auto& client = ctx.client();
   need(client.refresh_metadata(std::nullopt));
   const auto& metadata = client.metadata();
-  totals t = count(metadata);
+  const auto t = count_partitions(metadata);
   const auto up = brokers_up(client);
-  t.brokers = up.size();
   table rows({{"id"}, {"host"}, {"port"}, {"rack"}, {"state"}, {"leads"}, {"holds"}});
   for (const auto& b : metadata.brokers()) {
     if (!up.contains(b.id)) continue;
-    const auto l = t.by_broker.find(b.id.value());
-    const load of = l == t.by_broker.end() ? load{} : l->second;
+    const auto of = t.load_of(b.id);
     rows.add({std::int64_t{b.id.value()}, b.at.host, std::int64_t{b.at.port}, b.rack,
-              std::string(b.id == metadata.controller() ? "controller" : "up"), of.leads, of.holds});
+              std::string(b.id == metadata.controller() ? "controller" : "up"), of.leaders, of.replicas});
   }
   add_fenced_brokers(client, rows, t);
   if (ctx.is_json()) {
     print_json(metadata, t, rows);
   } else {
-    print_people(ctx, metadata, t, rows);
+    print_people(ctx, up.size(), metadata, t, rows);
   }
 }
 

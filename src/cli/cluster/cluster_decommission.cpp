@@ -3,12 +3,12 @@
 
 #include "cluster.hpp"
 #include "decommission_run.hpp"
-#include "decommission_survey.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/cordon.hpp"
+#include "jackdaw/admin/decommission_survey.hpp"
+#include "jackdaw/admin/replication_throttle.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "replicas/reassign.hpp"
-#include "replicas/replication_throttle.hpp"
 
 namespace jackdaw::cli {
 namespace {
@@ -94,7 +94,7 @@ void cancel_decommission(context& ctx, decommission_goal goal, const decommissio
     if (goal.includes_any(m.removing)) reverted.push_back({m.partition.first, m.partition.second, {}, {}});
   }
   const auto rejected = reverted.empty() ? std::vector<refused_move>() : ask_for_moves(client, reverted, true);
-  drain_throttle{goal.nodes}.remove(ctx);
+  for (const auto& note : drain_throttle{goal.nodes}.remove(ctx.client())) ctx.note(note);
   for (const auto& r : rejected) {
     if (r.why.code != protocol::error_code::no_reassignment_in_progress) throw failure(r.why);
   }

@@ -2,10 +2,10 @@
 #include <algorithm>
 
 #include "cluster.hpp"
+#include "jackdaw/admin/reassignments.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/terminal.hpp"
 #include "replicas/reassign.hpp"
-#include "replicas/reassignments.hpp"
 
 namespace jackdaw::cli {
 

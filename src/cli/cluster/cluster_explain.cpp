@@ -2,10 +2,8 @@
 #include <utility>
 
 #include "cluster.hpp"
-#include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/node_problems.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "node_problems.hpp"
-#include "replicas/reassignments.hpp"
 
 namespace jackdaw::cli {
 
@@ -41,34 +39,20 @@ void print_findings(const context& ctx, const std::vector<partition_finding>& al
 namespace {
 
 void explain_cluster(context& ctx, const explain_cluster_options& o) {
-  auto selection = parse_selection(o.topics);
-  auto& client = ctx.client();
-  const auto no_controller = controller_problem(client);
-  // Only the active controller can list reassignments.
-  auto moves = no_controller ? std::vector<ongoing_move>() : list_moves(client);
-  auto partitions = partition_states(client, selection, moves);
-  const auto found = explain(partitions, brokers_up(client));
-  std::vector<node_problem> of_nodes;
-  if (no_controller) {
-    // Stale metadata lists stopped and restarting brokers as running, and each check would time out on them.
-    of_nodes.push_back(*no_controller);
-  } else if (o.topics.empty()) {
-    for (auto& problem : node_problems(client)) {
-      if (problem.is_hint) {
-        ctx.note(problem.found.what + ": " + problem.found.way_out);
-      } else {
-        of_nodes.push_back(std::move(problem));
-      }
-    }
+  const auto selection = parse_selection(o.topics);
+  auto [has_controller, count, found, of_nodes] = diagnose_cluster(ctx.client(), selection);
+  for (const auto& problem : of_nodes) {
+    if (problem.is_hint) ctx.note(problem.found.what + ": " + problem.found.way_out);
   }
+  std::erase_if(of_nodes, [](const auto& problem) { return problem.is_hint; });
   if (ctx.is_json()) {
     auto rows = rows_of(found);
     for (const auto& n : of_nodes) rows.add({std::string(n.name), {}, {}, n.found.what, n.found.way_out});
     ctx.print(rows);
     return;
   }
-  if (found.empty() && !no_controller) {
-    ctx.note(counted(partitions.size(), "partition") + (partitions.size() == 1 ? " is" : " are") +
+  if (found.empty() && has_controller) {
+    ctx.note(counted(count, "partition") + (count == 1 ? " is" : " are") +
              " healthy: led by the preferred replica, with all replicas in sync");
   } else {
     print_findings(ctx, found);

@@ -1,13 +1,13 @@
 #include "decommission_run.hpp"
 
-#include "decommission_survey.hpp"
 #include "jackdaw/admin/cordon.hpp"
+#include "jackdaw/admin/decommission_survey.hpp"
+#include "jackdaw/admin/replication_throttle.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/terminal.hpp"
 #include "nodes.hpp"
 #include "quorum.hpp"
 #include "replicas/reassign.hpp"
-#include "replicas/replication_throttle.hpp"
 
 namespace jackdaw::cli {
 namespace {
@@ -128,7 +128,7 @@ class decommission_runner {
     for (const auto& p : cluster_.partitions) {
       if (goal_.is_being_vacated(p)) moves.push_back({p.topic, p.id, p.original(), p.target()});
     }
-    throttle_.apply(ctx_, moves);
+    for (const auto& note : throttle_.apply(client_, moves)) ctx_.note(note);
     has_applied_rate_ = true;
   }
 
@@ -136,7 +136,9 @@ class decommission_runner {
     // A resumed run applies its rate to the reassignments of the earlier one.
     if (!has_applied_rate_) apply_throttle({});
     // Before the shutdown, because only a live broker accepts changes to its configuration.
-    if (step.is_drained() && !was_drained_) throttle_.remove(ctx_);
+    if (step.is_drained() && !was_drained_) {
+      for (const auto& note : throttle_.remove(client_)) ctx_.note(note);
+    }
     was_drained_ = step.is_drained();
   }
 

@@ -1,7 +1,7 @@
 // Executes the steps of decommission_plan.hpp and reports progress on standard error.
 #pragma once
 
-#include "decommission_plan.hpp"
+#include "jackdaw/admin/decommission_plan.hpp"
 #include "kit/context.hpp"
 
 namespace jackdaw::cli {

@@ -1,8 +1,8 @@
 // The verbs of `reassign` that have a file of their own, and what they share.
 #pragma once
 
+#include "jackdaw/admin/reassignments.hpp"
 #include "kit/verbs.hpp"
-#include "reassignments.hpp"
 
 namespace jackdaw::cli {
 
@@ -43,5 +43,15 @@ void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>
 // The same for reassignments that remove replicas from these brokers. A plan omits those that were already in progress.
 void wait_for_removal(context& ctx, const std::vector<std::int32_t>& brokers);
 copied_bytes progress_of(const std::vector<ongoing_move>& moves, const replica_sizes& sizes, const net::client& client);
+
+// Starts these moves. Where `to` is empty the move that is under way is taken back. One refusal: the failure names it,
+// the others go on.
+void start_moves(context& ctx, const std::vector<partition_move>& moves);
+
+// A pause between two looks; false when the user wants to end.
+bool pause(net::client& client);
+
+// The value of --throttle in bytes per second; 0 if it is empty.
+std::uint64_t parse_throttle(const std::string& text);
 
 }  // namespace jackdaw::cli

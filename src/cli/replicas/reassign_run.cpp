@@ -1,9 +1,9 @@
 // jackdaw reassign run|cancel
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/replication_throttle.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/terminal.hpp"
 #include "reassign.hpp"
-#include "replication_throttle.hpp"
 
 namespace jackdaw::cli {
 
@@ -39,7 +39,7 @@ void check_arrival(context& ctx, const std::vector<partition_move>& moves) {
 
 void remove_idle_throttle(context& ctx) {
   if (!list_moves(ctx.client()).empty()) return;
-  if (const auto set = find_throttle(ctx); set.is_set()) remove_throttle(ctx, set);
+  if (const auto set = find_throttle(ctx.client()); set.is_set()) remove_throttle(ctx.client(), set);
 }
 
 void run(context& ctx, const run_options& o) {
@@ -52,7 +52,7 @@ void run(context& ctx, const run_options& o) {
   }
   ctx.note(summary_of(ctx, moves));
   try {
-    if (rate != 0) throttle_moves(ctx, moves, rate);
+    if (rate != 0) throttle_moves(ctx.client(), moves, rate);
     start_moves(ctx, moves);
   } catch (const failure&) {
     attempt([&] { remove_idle_throttle(ctx); });
@@ -88,8 +88,8 @@ void cancel(context& ctx, const cancel_options& o) {
   } else
     start_moves(ctx, back);
   if (back.size() == all.size()) {
-    auto set = find_throttle(ctx);
-    remove_throttle(ctx, set);
+    auto set = find_throttle(ctx.client());
+    remove_throttle(ctx.client(), set);
   }
   if (!back.empty()) ctx.note(counted(back.size(), "partition") + " reverted to the original replicas");
 }
@@ -115,6 +115,20 @@ void add_reassign_cancel(command noun, context& ctx) {
         verb.add_option("topics", o.topics, "Topics or partitions: topic or topic:0,2-4 (default: all)");
       },
       cancel);
+}
+
+void start_moves(context& ctx, const std::vector<partition_move>& moves) {
+  const auto refusals = ask_for_moves(ctx.client(), moves, true);
+  if (refusals.empty()) return;
+  for (std::size_t i = 0; i + 1 < refusals.size(); ++i) ctx.note(refusals[i].why.text);
+  throw refusals.back().why;
+}
+
+std::uint64_t parse_throttle(const std::string& text) {
+  if (text.empty()) return 0;
+  const std::uint64_t bytes = need(parse_bytes(text));
+  if (bytes == 0) throw usage("--throttle must be greater than 0; omit it for no limit");
+  return bytes;
 }
 
 }  // namespace jackdaw::cli

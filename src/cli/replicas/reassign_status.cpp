@@ -2,10 +2,10 @@
 #include <algorithm>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/replication_throttle.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/terminal.hpp"
 #include "reassign.hpp"
-#include "replication_throttle.hpp"
 
 namespace jackdaw::cli {
 
@@ -62,7 +62,7 @@ void status(context& ctx, const status_options& o) {
   if (o.wait) return wait_for_moves(ctx, std::nullopt);
   auto& client = ctx.client();
   auto moves = list_moves(client);
-  auto limit = find_throttle(ctx);
+  auto limit = find_throttle(ctx.client());
   if (moves.empty()) {
     ctx.note("no reassignments in progress");
     if (limit.is_set()) ctx.note("a replication throttle is still set; remove it with: jackdaw reassign status --wait");
@@ -101,8 +101,8 @@ void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>
     if (left.empty()) {
       shown.clear();
       if (!all.empty()) return;  // others still need the throttle
-      auto set = find_throttle(ctx);
-      return remove_throttle(ctx, set);
+      auto set = find_throttle(ctx.client());
+      return remove_throttle(ctx.client(), set);
     }
     if (shown.is_due()) {
       need(client.refresh_metadata(std::nullopt));
@@ -136,6 +136,15 @@ void add_reassign_status(command noun, context& ctx) {
         verb.add_flag("-w,--wait", o.wait, "Wait for all reassignments to complete, then remove throttles");
       },
       status);
+}
+
+bool pause(net::client& client) {
+  constexpr std::chrono::milliseconds between_looks{200};
+  const auto until = net::client::clock::now() + between_looks;
+  for (auto now = net::client::clock::now(); now < until && !interrupted(); now = net::client::clock::now()) {
+    client.poll(std::chrono::ceil<std::chrono::milliseconds>(until - now));
+  }
+  return !interrupted();
 }
 
 }  // namespace jackdaw::cli

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "cluster/cluster_features.hpp"
 #include "cluster/releases.hpp"
+#include "jackdaw/admin/features.hpp"
 #include "node_flags.hpp"
 
 namespace jackdaw::cli::kafka_features {

@@ -4,9 +4,9 @@
 #include <boost/algorithm/string/case_conv.hpp>
 
 #include "given_flags.hpp"
+#include "jackdaw/admin/reassignments.hpp"
 #include "json_file.hpp"
 #include "kit/text_input.hpp"
-#include "replicas/reassignments.hpp"
 
 namespace jackdaw::cli::kafka_leader_election {
 namespace {

@@ -5,13 +5,13 @@
 #include <thread>
 
 #include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/directory_moves.hpp"
 #include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/admin/replication_throttle.hpp"
 #include "json_file.hpp"
 #include "kit/text_input.hpp"
 #include "node_flags.hpp"
-#include "replicas/directory_moves.hpp"
 #include "replicas/reassign.hpp"
-#include "replicas/replication_throttle.hpp"
 
 namespace jackdaw::cli::kafka_reassign_partitions {
 namespace {
@@ -100,13 +100,13 @@ void set_throttles(context& ctx, const plan& moves, std::int64_t between_brokers
   say("Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is "
       "removed.");
   if (between_brokers >= 0) {
-    throttle_beside_ongoing(ctx, moves, static_cast<std::uint64_t>(between_brokers));
+    throttle_beside_ongoing(ctx.client(), moves, static_cast<std::uint64_t>(between_brokers));
     say(fmt::format("The inter-broker throttle limit was set to {} B/s", between_brokers));
   }
   if (between_directories < 0) return;
   std::set<broker_id> brokers;
   for (const auto& [replica, directory] : directories_in(moves)) brokers.insert(replica.second);
-  for (const broker_id id : brokers) limit_copying(ctx, id, copying::between_directories, between_directories);
+  for (const broker_id id : brokers) limit_copying(ctx.client(), id, copying::between_directories, between_directories);
   say(fmt::format("The replica-alter-dir throttle limit was set to {} B/s", between_directories));
 }
 
@@ -116,9 +116,9 @@ void clear_throttles(context& ctx, const given_flags& given, const plan& moves) 
   std::set<std::string> topics;
   for (const auto& m : moves) topics.insert(m.topic);
   say(fmt::format("Clearing broker-level throttles on broker{} {}", plural(up.size()), listed({up.begin(), up.end()})));
-  for (const broker_id id : up) limit_copying(ctx, id, copying::both, std::nullopt);
+  for (const broker_id id : up) limit_copying(ctx.client(), id, copying::both, std::nullopt);
   say(fmt::format("Clearing topic-level throttles on topic{} {}", plural(topics.size()), fmt::join(topics, ",")));
-  remove_throttle(ctx, {{}, {topics.begin(), topics.end()}});
+  remove_throttle(ctx.client(), {{}, {topics.begin(), topics.end()}});
 }
 
 // Starts moves, or takes them back. Returns the partitions' names.

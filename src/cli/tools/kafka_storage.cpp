@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <cctype>
 
-#include "cluster/cluster_features.hpp"
 #include "cluster/releases.hpp"
 #include "cluster/storage.hpp"
 #include "cluster/storage_format.hpp"
+#include "jackdaw/admin/features.hpp"
 #include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/disk/posix_disk.hpp"
 #include "node_flags.hpp"

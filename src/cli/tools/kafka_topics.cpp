@@ -8,9 +8,9 @@
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/eligible_replicas.hpp"
+#include "jackdaw/admin/reassignments.hpp"
 #include "jackdaw/admin/topic_requests.hpp"
 #include "java_forms.hpp"
-#include "replicas/reassignments.hpp"
 #include "topic_arguments.hpp"
 
 namespace jackdaw::cli::kafka_topics {

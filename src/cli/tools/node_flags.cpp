@@ -8,9 +8,9 @@
 #include <map>
 #include <thread>
 
-#include "cluster/cluster_features.hpp"
 #include "cluster/releases.hpp"
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/features.hpp"
 
 namespace jackdaw::cli {
 namespace {

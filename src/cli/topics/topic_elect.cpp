@@ -1,8 +1,8 @@
 // jackdaw topic elect
 #include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/admin/reassignments.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/terminal.hpp"
-#include "replicas/reassignments.hpp"
 #include "topic.hpp"
 
 namespace jackdaw::cli {

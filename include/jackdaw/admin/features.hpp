@@ -1,14 +1,9 @@
-// A cluster's feature levels: what they are, and changing them.
+// Reads and changes a cluster's feature levels.
 #pragma once
 
-#include <map>
-#include <optional>
-#include <string>
-#include <vector>
+#include "jackdaw/admin/nodes.hpp"
 
-#include "nodes.hpp"
-
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 struct known_feature {
   std::optional<std::int16_t> level;
@@ -27,4 +22,4 @@ feature_level parse_feature_level(std::string_view text);
 std::map<std::string, failure> change_levels(net::client& client, const std::vector<feature_level>& levels,
                                              level_change how, bool dry_run);
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

@@ -1,4 +1,4 @@
-// What the verbs that move replicas and leaders ask a cluster.
+// Requests for reassignments and leader elections.
 #pragma once
 
 #include <map>
@@ -9,9 +9,9 @@
 #include "jackdaw/admin/groups.hpp"
 #include "jackdaw/admin/partition_health.hpp"
 #include "jackdaw/admin/reassignment.hpp"
-#include "kit/context.hpp"
+#include "jackdaw/admin/requests.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 // A partition that is under way to other brokers.
 struct ongoing_move {
@@ -28,11 +28,8 @@ std::map<topic_partition, ongoing_move> refresh_with_moves(net::client& client);
 // Refreshes the metadata and returns every partition with the replicas that it will have after its reassignment, if
 // any.
 std::vector<plan_partition> partitions_to_plan(net::client& client);
-// Starts these moves. Where `to` is empty the move that is under way is taken back. One refusal: the failure names it,
-// the others go on.
-void start_moves(context& ctx, const std::vector<partition_move>& moves);
-// The same, for a caller that tells of refusals itself. Without `may_change_factor` a move keeps the number of
-// replicas.
+// Starts moves; an empty `to` cancels the one in progress. Returns the rejected moves. Without `may_change_factor`, a
+// move must keep the number of replicas.
 struct refused_move {
   topic_partition partition;
   failure why;
@@ -64,10 +61,4 @@ using topic_settings = std::map<std::string, std::map<std::string, std::string>>
 topic_settings settings_of(net::client& client, const std::vector<std::string>& topics,
                            const std::vector<std::string>& keys, bool with_defaults);
 
-// For people: a paragraph each; for scripts: a row for each partition.
-void print_findings(const context& ctx, const std::vector<partition_finding>& all);
-
-// A pause between two looks; false when the user wants to end.
-bool pause(net::client& client);
-
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

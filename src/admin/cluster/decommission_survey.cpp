@@ -1,15 +1,15 @@
-#include "decommission_survey.hpp"
+#include "jackdaw/admin/decommission_survey.hpp"
 
 #include <charconv>
 
 #include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/admin/data_directories.hpp"
+#include "jackdaw/admin/nodes.hpp"
+#include "jackdaw/admin/quorum.hpp"
+#include "jackdaw/admin/reassignments.hpp"
 #include "jackdaw/protocol/messages/metadata.hpp"
-#include "nodes.hpp"
-#include "quorum.hpp"
-#include "replicas/reassignments.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 namespace {
 
 // Several quorum heartbeats, even with slow disks and long round trips.
@@ -110,4 +110,4 @@ broker_ids brokers_from(net::client& client, broker_id first) {
   return {all.lower_bound(first), all.end()};
 }
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

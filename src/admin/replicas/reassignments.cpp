@@ -1,26 +1,23 @@
-#include "reassignments.hpp"
+#include "jackdaw/admin/reassignments.hpp"
 
 #include <algorithm>
 #include <charconv>
 
-#include "directory_moves.hpp"
 #include "jackdaw/admin/configs.hpp"
+#include "jackdaw/admin/directory_moves.hpp"
 #include "jackdaw/admin/eligible_replicas.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/protocol/messages/alter_partition_reassignments.hpp"
 #include "jackdaw/protocol/messages/elect_leaders.hpp"
 #include "jackdaw/protocol/messages/list_partition_reassignments.hpp"
-#include "kit/terminal.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 using protocol::error_code;
 
 namespace {
 
-constexpr std::chrono::milliseconds between_looks{200};
-
-std::string named(std::string_view topic, partition_id id) {
+std::string partition_label(std::string_view topic, partition_id id) {
   return "partition " + std::string(topic) + ":" + std::to_string(id.value());
 }
 
@@ -110,17 +107,10 @@ std::vector<refused_move> ask_for_moves(net::client& client, const std::vector<p
     for (const auto& p : t.partitions) {
       if (p.error_code == error_code::none) continue;
       out.push_back({{std::string(t.name), p.partition_index},
-                     refused(named(t.name, p.partition_index), p.error_code, p.error_message)});
+                     refused(partition_label(t.name, p.partition_index), p.error_code, p.error_message)});
     }
   }
   return out;
-}
-
-void start_moves(context& ctx, const std::vector<partition_move>& moves) {
-  const auto refusals = ask_for_moves(ctx.client(), moves, true);
-  if (refusals.empty()) return;
-  for (std::size_t i = 0; i + 1 < refusals.size(); ++i) ctx.note(refusals[i].why.text);
-  throw refusals.back().why;
 }
 
 std::vector<election_result> elect(net::client& client, election kind,
@@ -203,12 +193,4 @@ std::vector<partition_state> partition_states(net::client& client, const partiti
   return out;
 }
 
-bool pause(net::client& client) {
-  const auto until = net::client::clock::now() + between_looks;
-  for (auto now = net::client::clock::now(); now < until && !interrupted(); now = net::client::clock::now()) {
-    client.poll(std::chrono::ceil<std::chrono::milliseconds>(until - now));
-  }
-  return !interrupted();
-}
-
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

@@ -1,4 +1,4 @@
-#include "decommission_plan.hpp"
+#include "jackdaw/admin/decommission_plan.hpp"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 #include "jackdaw/admin/partition_health.hpp"
 #include "jackdaw/base/counted.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 namespace {
 
 class decommission_planner {
@@ -205,4 +205,4 @@ std::string format_nodes(std::string_view noun, const broker_ids& ids) {
   return fmt::format("{}{} {}", noun, ids.size() == 1 ? "" : "s", fmt::join(numbers(ids), ", "));
 }
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

@@ -1,4 +1,4 @@
-#include "replication_throttle.hpp"
+#include "jackdaw/admin/replication_throttle.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -10,18 +10,19 @@
 #include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 using protocol::error_code;
 
 namespace {
 
-constexpr const char* rates[] = {"leader.replication.throttled.rate", "follower.replication.throttled.rate"};
-constexpr const char* leaders = "leader.replication.throttled.replicas";
-constexpr const char* followers = "follower.replication.throttled.replicas";
+constexpr const char* throttle_rate_keys[] = {"leader.replication.throttled.rate",
+                                              "follower.replication.throttled.rate"};
+constexpr const char* leader_list_key = "leader.replication.throttled.replicas";
+constexpr const char* follower_list_key = "follower.replication.throttled.replicas";
 constexpr std::int8_t source_of_one_broker = 2;
 
-void append(std::string& list, partition_id partition, const std::vector<broker_id>& brokers) {
+void append_replicas(std::string& list, partition_id partition, const std::vector<broker_id>& brokers) {
   for (const broker_id b : brokers) {
     if (!list.empty()) list += ',';
     list += std::to_string(partition.value()) + ':' + std::to_string(b.value());
@@ -42,7 +43,8 @@ void change_topics(net::client& client, const topic_settings& all, config_operat
       if (!value.empty()) config.value = value;
     }
   }
-  if (asked.resources.empty()) return;
+  if (asked.resources.empty()) return {};
+  std::vector<std::string> notes;
   auto answered = need(client.call<protocol::incremental_alter_configs_response>(asked));
   for (const auto& r : answered.body.responses) {
     const bool is_gone = r.error_code == error_code::unknown_topic_or_partition;  // deleted meanwhile
@@ -56,8 +58,8 @@ topic_settings throttled_replicas(const std::vector<partition_move>& moves) {
   topic_settings topics;
   for (const auto& m : moves) {
     if (m.added().empty()) continue;
-    append(topics[m.topic][leaders], m.id, m.from);
-    append(topics[m.topic][followers], m.id, m.added());
+    append_replicas(topics[m.topic][leader_list_key], m.id, m.from);
+    append_replicas(topics[m.topic][follower_list_key], m.id, m.added());
   }
   return topics;
 }
@@ -92,9 +94,9 @@ struct other_throttled_replicas {
 
 other_throttled_replicas find_other_replicas(net::client& client, const throttle& found, const broker_ids& sources) {
   other_throttled_replicas out;
-  out.lists = settings_of(client, found.topics, {leaders, followers}, false);
+  out.lists = settings_of(client, found.topics, {leader_list_key, follower_list_key}, false);
   for (auto& [topic, lists] : out.lists) {
-    const auto partitions = throttled_partitions_on(lists[leaders], sources);
+    const auto partitions = throttled_partitions_on(lists[leader_list_key], sources);
     for (auto& [key, list] : lists) {
       list = without_throttled_partitions(list, partitions);
       out.exist = out.exist || !list.empty();
@@ -104,35 +106,29 @@ other_throttled_replicas find_other_replicas(net::client& client, const throttle
   return out;
 }
 
-void note_kept_rate(const context& ctx, broker_id id, std::int64_t bytes_per_second) {
-  ctx.note("broker " + std::to_string(id.value()) + " keeps its replication throttle of " +
-           format_bytes(static_cast<double>(bytes_per_second)) + " per second, which applies to other replicas too");
+std::string kept_rate_note(broker_id id, std::int64_t bytes_per_second) {
+  return "broker " + std::to_string(id.value()) + " keeps its replication throttle of " +
+         format_bytes(static_cast<double>(bytes_per_second)) + " per second, which applies to other replicas too";
 }
 
 }  // namespace
 
-std::uint64_t parse_throttle(const std::string& text) {
-  if (text.empty()) return 0;
-  const std::uint64_t bytes = need(parse_bytes(text));
-  if (bytes == 0) throw usage("--throttle must be greater than 0; omit it for no limit");
-  return bytes;
-}
-
-void limit_copying(context& ctx, broker_id id, copying what, std::optional<std::uint64_t> bytes_per_second) {
+void limit_copying(net::client& client, broker_id id, copying what, std::optional<std::uint64_t> bytes_per_second) {
   std::vector<config_change> changes;
   const auto add = [&](const char* key) {
     changes.push_back({key, bytes_per_second ? config_operation::set : config_operation::remove,
                        std::to_string(bytes_per_second.value_or(0))});
   };
-  if (what != copying::between_directories) std::ranges::for_each(rates, add);
+  if (what != copying::between_directories) std::ranges::for_each(throttle_rate_keys, add);
   if (what != copying::between_brokers) add("replica.alter.log.dirs.io.max.bytes.per.second");
-  change_configs(ctx.client(), {resource_type::broker, std::to_string(id.value())}, changes, false);
+  change_configs(client, {resource_type::broker, std::to_string(id.value())}, changes, false);
 }
 
-void throttle_beside_ongoing(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second) {
+void throttle_beside_ongoing(net::client& client, const std::vector<partition_move>& moves,
+                             std::uint64_t bytes_per_second) {
   std::map<topic_partition, partition_move> by_partition;
   for (const auto& m : moves) by_partition[{m.topic, m.id}] = m;
-  for (const auto& o : list_moves(ctx.client())) {
+  for (const auto& o : list_moves(client)) {
     auto& m =
         by_partition.try_emplace(o.partition, partition_move{o.partition.first, o.partition.second, {}, o.replicas})
             .first->second;
@@ -141,29 +137,28 @@ void throttle_beside_ongoing(context& ctx, const std::vector<partition_move>& mo
   }
   std::vector<partition_move> all;
   for (const auto& [partition, m] : by_partition) all.push_back(m);
-  change_topics(ctx.client(), throttled_replicas(all), config_operation::set);
-  for (const broker_id id : brokers_up(ctx.client())) {
+  change_topics(client, throttled_replicas(all), config_operation::set);
+  for (const broker_id id : brokers_up(client)) {
     if (std::ranges::any_of(all, [id](const auto& m) { return contains(m.from, id) || contains(m.to, id); }))
-      limit_copying(ctx, id, copying::between_brokers, bytes_per_second);
+      limit_copying(client, id, copying::between_brokers, bytes_per_second);
   }
 }
 
-void throttle_moves(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second) {
-  auto& client = ctx.client();
+void throttle_moves(net::client& client, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second) {
   const auto topics = throttled_replicas(moves);
   if (topics.empty()) return;
-  for (const broker_id id : brokers_up(client)) limit_copying(ctx, id, copying::between_brokers, bytes_per_second);
+  for (const broker_id id : brokers_up(client)) limit_copying(client, id, copying::between_brokers, bytes_per_second);
   change_topics(client, topics, config_operation::append);
 }
 
-throttle find_throttle(context& ctx) {
-  auto& client = ctx.client();
+throttle find_throttle(net::client& client) {
   need(client.refresh_metadata(std::nullopt));
   throttle out;
   for (const broker_id id : brokers_up(client)) {
-    auto answered = describe_configs(ctx.client(), {resource_type::broker, std::to_string(id.value())}, false);
+    auto answered = describe_configs(client, {resource_type::broker, std::to_string(id.value())}, false);
     for (const auto& c : answered.body.results.front().configs) {
-      const bool is_rate = std::find(std::begin(rates), std::end(rates), c.name) != std::end(rates);
+      const bool is_rate = std::find(std::begin(throttle_rate_keys), std::end(throttle_rate_keys), c.name) !=
+                           std::end(throttle_rate_keys);
       if (!is_rate || c.config_source != source_of_one_broker || !c.value) continue;
       std::int64_t bytes_per_second = 0;
       std::from_chars(c.value->data(), c.value->data() + c.value->size(), bytes_per_second);
@@ -174,55 +169,56 @@ throttle find_throttle(context& ctx) {
   }
   std::vector<std::string> names;
   for (const auto& [name, topic] : client.metadata().topics()) names.push_back(name);
-  auto settings = settings_of(client, names, {leaders, followers}, false);
+  auto settings = settings_of(client, names, {leader_list_key, follower_list_key}, false);
   for (const auto& [topic, values] : settings) out.topics.push_back(topic);
   return out;
 }
 
-void remove_throttle(context& ctx, const throttle& found) {
-  auto& client = ctx.client();
+void remove_throttle(net::client& client, const throttle& found) {
   topic_settings topics;
-  for (const auto& topic : found.topics) topics[topic] = {{leaders, ""}, {followers, ""}};
+  for (const auto& topic : found.topics) topics[topic] = {{leader_list_key, ""}, {follower_list_key, ""}};
   change_topics(client, topics, config_operation::remove);
-  for (const broker_id id : found.brokers) limit_copying(ctx, id, copying::between_brokers, std::nullopt);
+  for (const broker_id id : found.brokers) limit_copying(client, id, copying::between_brokers, std::nullopt);
 }
 
-void drain_throttle::apply(context& ctx, const std::vector<partition_move>& moves) const {
-  if (bytes_per_second == 0 || moves.empty()) return;
-  auto& client = ctx.client();
-  const auto found = find_throttle(ctx);
+std::vector<std::string> drain_throttle::apply(net::client& client, const std::vector<partition_move>& moves) const {
+  if (bytes_per_second == 0 || moves.empty()) return {};
+  std::vector<std::string> notes;
+  const auto found = find_throttle(client);
   auto others = find_other_replicas(client, found, sources);
   for (const auto& m : moves) {
     auto& lists = others.changed.try_emplace(m.topic, others.lists[m.topic]).first->second;
-    if (lists[leaders] == "*") continue;
-    append(lists[leaders], m.id, m.from);
-    if (lists[followers] != "*") append(lists[followers], m.id, m.added());
+    if (lists[leader_list_key] == "*") continue;
+    append_replicas(lists[leader_list_key], m.id, m.from);
+    if (lists[follower_list_key] != "*") append_replicas(lists[follower_list_key], m.id, m.added());
   }
   // The lists are set first and removed last, because they identify the throttle of an interrupted command.
   change_topics(client, others.changed, config_operation::set);
   for (const broker_id id : brokers_up(client)) {
     const auto current = found.by_broker.find(id);
     if (current == found.by_broker.end() || !others.exist) {
-      limit_copying(ctx, id, copying::between_brokers, bytes_per_second);
+      limit_copying(client, id, copying::between_brokers, bytes_per_second);
     } else if (std::cmp_not_equal(current->second, bytes_per_second)) {
-      note_kept_rate(ctx, id, current->second);
+      notes.push_back(kept_rate_note(id, current->second));
     }
   }
+  return notes;
 }
 
-void drain_throttle::remove(context& ctx) const {
+std::vector<std::string> drain_throttle::remove(net::client& client) const {
   if (sources.empty()) return;
-  const auto found = find_throttle(ctx);
-  const auto others = find_other_replicas(ctx.client(), found, sources);
+  const auto found = find_throttle(client);
+  const auto others = find_other_replicas(client, found, sources);
   const bool was_set = !others.changed.empty();
   for (const auto& [id, current] : found.by_broker) {
     if ((was_set && !others.exist) || std::cmp_equal(current, bytes_per_second)) {
-      limit_copying(ctx, id, copying::between_brokers, std::nullopt);
+      limit_copying(client, id, copying::between_brokers, std::nullopt);
     } else if (was_set) {
-      note_kept_rate(ctx, id, current);
+      notes.push_back(kept_rate_note(id, current));
     }
   }
-  change_topics(ctx.client(), others.changed, config_operation::set);
+  change_topics(client, others.changed, config_operation::set);
+  return notes;
 }
 
 std::string describe_balancing_throttle(net::client& client, const std::vector<ongoing_move>& moves) {
@@ -235,4 +231,4 @@ std::string describe_balancing_throttle(net::client& client, const std::vector<o
   return "moves started by automatic balancing are also limited by " + key + "=" + (*settings)[key];
 }
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

@@ -1,23 +1,21 @@
 // A limit to what moving replicas takes of the network: Kafka's settings for it, on brokers and on topics.
 #pragma once
 
-#include "reassignments.hpp"
+#include "jackdaw/admin/reassignments.hpp"
 
-namespace jackdaw::cli {
-
-// The value of --throttle in bytes per second; 0 if it is empty.
-std::uint64_t parse_throttle(const std::string& text);
+namespace jackdaw::admin {
 
 // Replicas that leave and replicas that come, each broker at most so many bytes per second each way.
-void throttle_moves(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second);
+void throttle_moves(net::client& client, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second);
 
 // The same as Kafka's tool does it: for these moves and those that are under way, on the brokers that take part. The
 // topics' lists name no other replicas afterwards.
-void throttle_beside_ongoing(context& ctx, const std::vector<partition_move>& moves, std::uint64_t bytes_per_second);
+void throttle_beside_ongoing(net::client& client, const std::vector<partition_move>& moves,
+                             std::uint64_t bytes_per_second);
 
 enum class copying { between_brokers, between_directories, both };
 // Nothing takes the limit away.
-void limit_copying(context& ctx, broker_id id, copying what, std::optional<std::uint64_t> bytes_per_second);
+void limit_copying(net::client& client, broker_id id, copying what, std::optional<std::uint64_t> bytes_per_second);
 
 struct throttle {
   std::vector<broker_id> brokers;
@@ -26,8 +24,8 @@ struct throttle {
   std::map<broker_id, std::int64_t> by_broker = {};
   bool is_set() const noexcept { return !brokers.empty() || !topics.empty(); }
 };
-throttle find_throttle(context& ctx);
-void remove_throttle(context& ctx, const throttle& found);
+throttle find_throttle(net::client& client);
+void remove_throttle(net::client& client, const throttle& found);
 
 // The throttle for emptying the brokers `sources`. Its partitions are recognized by a source in their leader list, so
 // any process can take it over. A broker has only one rate, which is kept if other throttled replicas depend on it.
@@ -35,12 +33,12 @@ struct drain_throttle {
   broker_ids sources;
   std::uint64_t bytes_per_second = 0;  // 0: sets no throttle
 
-  // Replaces its partitions with those of `moves`.
-  void apply(context& ctx, const std::vector<partition_move>& moves) const;
-  void remove(context& ctx) const;
+  // Replaces its partitions with those of `moves`. Both return a note for each rate that is kept.
+  std::vector<std::string> apply(net::client& client, const std::vector<partition_move>& moves) const;
+  std::vector<std::string> remove(net::client& client) const;
 };
 
 // A sentence about automatic balancing's own throttle if it can apply to these moves, or an empty string.
 std::string describe_balancing_throttle(net::client& client, const std::vector<ongoing_move>& moves);
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

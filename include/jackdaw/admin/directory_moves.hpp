@@ -5,9 +5,9 @@
 #include <set>
 #include <string>
 
-#include "reassignments.hpp"
+#include "jackdaw/admin/reassignments.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 using replica_on_broker = std::pair<topic_partition, broker_id>;
 
@@ -24,4 +24,4 @@ std::map<replica_on_broker, replica_place> places_of_replicas(net::client& clien
 // False: the broker doesn't have the replica yet. The client must know the broker.
 bool start_directory_move(net::client& client, const replica_on_broker& replica, const std::string& directory);
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

@@ -1,8 +1,8 @@
-#include "cluster/decommission_plan.hpp"
+#include "jackdaw/admin/decommission_plan.hpp"
 
 #include <gtest/gtest.h>
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 namespace {
 
 // Five live brokers, of which 1 to 3 are voters.
@@ -143,4 +143,4 @@ TEST_F(decommission_plan, removes_running_voters_if_their_shutdown_would_lose_th
 }
 
 }  // namespace
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

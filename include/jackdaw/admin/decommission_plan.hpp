@@ -12,9 +12,8 @@
 #include <vector>
 
 #include "jackdaw/admin/reassignment.hpp"
-#include "kit/admin_names.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 struct observed_node {
   bool is_registered = false;   // as a broker
@@ -85,4 +84,4 @@ decommission_step next_decommission_step(const observed_cluster& cluster, const 
 // "broker 3", "nodes 4, 5".
 std::string format_nodes(std::string_view noun, const broker_ids& ids);
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

@@ -1,4 +1,4 @@
-#include "directory_moves.hpp"
+#include "jackdaw/admin/directory_moves.hpp"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include "jackdaw/admin/data_directories.hpp"
 #include "jackdaw/protocol/messages/alter_replica_log_dirs.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 std::map<replica_on_broker, replica_place> places_of_replicas(net::client& client,
                                                               const std::set<topic_partition>& partitions,
@@ -44,4 +44,4 @@ bool start_directory_move(net::client& client, const replica_on_broker& replica,
   return false;
 }
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin
