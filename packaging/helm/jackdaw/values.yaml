@@ -90,6 +90,12 @@ rack:
 topologySpread:
   kubernetes.io/hostname: ScheduleAnyway
 
+# The web console and the admin API, on port 9680. Without `auth`, anyone who can reach it has full access.
+console:
+  enabled: false
+  readOnly: false
+  hostNames: []  # of an Ingress or a proxy, such as kafka.example.com
+
 # These objects require the Prometheus Operator.
 metrics:
   labels: {}  # for the selectors of your Prometheus
@@ -107,6 +113,7 @@ networkPolicy:
   clients: []  # ports 9092 and 8081
   external: []  # port 9094
   metrics: []  # port 9644
+  console: []  # port 9680; if empty, the same sources as `clients`
 
 # Broker and controller pods
 podLabels: {}

@@ -121,6 +121,14 @@ therefore affects only the first updated pod, even if the containers of the othe
 {{- else if $v.rack.podLabel }}
   {{- $_ := set $config "broker.rack" "${directory:/etc/jackdaw/pod:rack-label}" }}
 {{- end }}
+{{- if and ($v.console).enabled (eq .pool.component "broker") }}
+  {{- $name := include "jackdaw.name" .root }}
+  {{- $qualified := print $name "." .root.Release.Namespace }}
+  {{- $hosts := list $name $qualified (print $qualified ".svc") (include "jackdaw.host" .root) (get $config "jackdaw.http.host.names") }}
+  {{- $_ := set $config "jackdaw.http.host.names" (concat $hosts ($v.console.hostNames | default list) | compact | join ",") }}
+  {{- $_ := set $config "jackdaw.console.listeners" (print (include "jackdaw.scheme" .root) "://:9680") }}
+  {{- if $v.console.readOnly }}{{ $_ := set $config "jackdaw.console.read.only" "true" }}{{ end }}
+{{- end }}
 {{- if and $v.auth.existingSecret $v.auth.authorization }}
   {{- $admins := print "User:" (join ";User:" $v.auth.admins) }}
   {{- $_ := set $config "super.users" (list $admins (get $config "super.users") | compact | join ";") }}

@@ -18,4 +18,10 @@ spec:
       from: {{ toJson . }}
       {{- end }}
     {{- end }}
+    {{- if (.Values.console).enabled }}
+    - ports: [{port: 9680}]
+      {{- with .Values.networkPolicy.console | default .Values.networkPolicy.clients }}
+      from: {{ toJson . }}
+      {{- end }}
+    {{- end }}
 {{- end }}

@@ -11,6 +11,9 @@ spec:
   ports:
     - {name: tcp-client, port: 9092}
     - {name: registry, port: 8081}
+    {{- if (.Values.console).enabled }}
+    - {name: console, port: 9680}
+    {{- end }}
 {{- range $pool := include "jackdaw.pools" . | fromYamlArray }}
 {{- $isBroker := eq .component "broker" }}
 ---

@@ -72,6 +72,9 @@ spec:
             {{- if $isBroker }}
             - {name: client, containerPort: 9092}
             - {name: registry, containerPort: 8081}
+            {{- if ($.Values.console).enabled }}
+            - {name: console, containerPort: 9680}
+            {{- end }}
             {{- end }}
           readinessProbe:
             httpGet: {path: /readyz/in-sync, port: metrics, scheme: {{ $scheme }}}
