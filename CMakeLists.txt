@@ -72,10 +72,11 @@ jackdaw_folder(broker quorum     LINKS jackdaw_broker_events jackdaw_broker_cont
 jackdaw_folder(broker shares     LINKS jackdaw_broker_partitions jackdaw_broker_context jackdaw_log jackdaw_metadata jackdaw_protocol)
 jackdaw_folder(broker views      LINKS jackdaw_registry jackdaw_broker_partitions jackdaw_broker_context jackdaw_coordinator jackdaw_log jackdaw_metadata jackdaw_protocol fmt::fmt)
 jackdaw_folder(broker entry      LINKS jackdaw_broker_quorum jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
-jackdaw_folder(broker handlers   LINKS jackdaw_registry jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_shares jackdaw_broker_views jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
+jackdaw_folder(broker handlers   LINKS jackdaw_broker_statistics jackdaw_registry jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_shares jackdaw_broker_views jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
 jackdaw_folder(broker metrics    LINKS jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context)
+jackdaw_folder(broker statistics LINKS jackdaw_broker_metrics)
 jackdaw_folder(broker node       LINKS jackdaw_broker_metrics jackdaw_broker_handlers jackdaw_broker_entry jackdaw_broker_quorum jackdaw_broker_partitions jackdaw_broker_clients jackdaw_broker_context fmt::fmt)
-jackdaw_divided_module(broker context partitions clients events quorum shares views entry handlers metrics node)
+jackdaw_divided_module(broker context partitions clients events quorum shares views entry handlers metrics statistics node)
 jackdaw_module(disk        LINKS jackdaw_log Threads::Threads)
 jackdaw_module(net         LINKS jackdaw_broker jackdaw_disk Threads::Threads spdlog::spdlog OpenSSL::SSL WITHOUT client)
 jackdaw_library(net_client net/client net LINKS jackdaw_net ASIO)  # apart, so that jackdawd is built without it

@@ -19,7 +19,6 @@
 
 namespace jackdaw::broker {
 
-class end_gaps;
 class node;
 class sync_check;
 
@@ -98,7 +97,6 @@ class node {
 
   node_host& host_;
   std::shared_ptr<const server_info> info_;
-  std::vector<end_gaps> end_gaps_;  // for metrics; each belongs to one shard's thread
   std::unique_ptr<sync_check> sync_check_;
   std::vector<std::unique_ptr<shard>> shards_;
   std::uint32_t stopped_ = 0;  // shards besides shard 0; for its thread

@@ -85,6 +85,7 @@ class request_times {
     time_point arrived;
     time_point begun;
     time_point resumed;  // `arrived` if that was the same batch
+    duration waited{};   // at the client's request, as in a long poll
   };
 
   void answered(std::size_t row, std::int16_t version, const error_counts& errors, const moments& m) {
@@ -103,7 +104,10 @@ class request_times {
     if (untimed_.empty()) return;
     begins(now);
     const auto minute = metrics::minute_of(now);
-    for (const auto& one : untimed_) time(one, now, minute);
+    for (const auto& one : untimed_) {
+      time(one, now, minute);
+      if (sampled_) sample(one, now, minute);
+    }
     untimed_.clear();
     unfinished_ = 0;
   }
@@ -129,6 +133,13 @@ class request_times {
     };
     return count(static_cast<std::size_t>(api_key)) + (api_key == fetch ? count(followers_fetch) : 0);
   }
+  // Latencies of clients' Produce and Fetch requests, by API key, since the previous call. The first call starts the
+  // measurement.
+  using latency_sample = std::array<metrics::time_distribution, 2>;
+  latency_sample take_sample() {
+    const auto taken = std::exchange(sampled_, std::make_unique<latency_histograms>());
+    return taken ? latency_sample{taken->front().read_all(), taken->back().read_all()} : latency_sample{};
+  }
   // Null if no such request was answered.
   const api* find(std::size_t row) const noexcept { return all_[row].get(); }
 
@@ -138,6 +149,14 @@ class request_times {
     moments at;
     time_point finished;
   };
+
+  using latency_histograms = std::array<metrics::time_histogram, 2>;
+  void sample(const untimed& one, time_point ended, metrics::clock_minute minute) {
+    for (std::size_t key = 0; key < sampled_->size(); ++key) {
+      if (one.of == all_[key].get())
+        (*sampled_)[key].add(metrics::counted_us(ended - one.at.arrived - one.at.waited), minute);
+    }
+  }
 
   static void time(const untimed& one, time_point ended, metrics::clock_minute minute) {
     using metrics::counted_us;
@@ -155,6 +174,7 @@ class request_times {
   }
 
   std::array<std::unique_ptr<api>, rows> all_;
+  std::unique_ptr<latency_histograms> sampled_;
   std::vector<untimed> untimed_;  // answered in this batch
   std::size_t unfinished_ = 0;    // of those, the first whose work isn't known to have ended
 };

@@ -73,7 +73,7 @@ void request::note_answer(const broker::connection& from, reply& r) {
   const now_t& now = shard_->now;
   if (shard_->env.is_logged(log_level::debug, log_component::requests)) log_answer(from, r);
   r.about = {arrived_, is_of_follower_ ? request_times::followers_fetch : static_cast<std::uint16_t>(header_.api_key)};
-  shard_->activity.times.answered(r.about.row, version(), errors_, {arrived_, begun_, now.steady});
+  shard_->activity.times.answered(r.about.row, version(), errors_, {arrived_, begun_, now.steady, waited_});
   const duration since = now.steady - arrived_;
   const duration took = since - std::min(waited_, since);
   if (!shard_->activity.slowest.wants(took, now.steady)) return;

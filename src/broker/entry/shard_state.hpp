@@ -34,6 +34,7 @@ namespace jackdaw::broker {
 class active_coordinator;
 class cluster_member;
 class directory_watch;
+class end_gaps;
 class fetch_operation;
 class forwarding;
 class internal_topics;
@@ -43,6 +44,7 @@ class share_groups;
 class transaction_markers;
 class unreplicated_writes;
 struct api_entry;
+struct node_statistics;
 
 // Producer ids that the controller gave to this shard and that no producer has yet: next to end - 1.
 struct producer_id_block {
@@ -118,6 +120,9 @@ class shard_state final : public shard_context, private partition_events {
   std::set<std::int32_t> cleaner_turns;           // on shard 0: those of log.cleaner.threads that are under way
   std::unique_ptr<transaction_markers> markers;   // on shard 0
   std::unique_ptr<metadata_publisher> publisher;  // on shard 0
+  // Created on first use.
+  std::shared_ptr<end_gaps> gaps;
+  std::shared_ptr<node_statistics> statistics;  // on shard 0
   // On shard 0: the raft node and the controller's decisions. Null elsewhere.
   std::unique_ptr<cluster_member> metadata;
 

@@ -117,6 +117,10 @@ void handle_describe_acls(request_ptr r);
 void handle_create_acls(request_ptr r);
 void handle_delete_acls(request_ptr r);
 
+// statistics for the console
+void handle_describe_statistics(request_ptr r);
+bool asks_for_local_statistics(const request& r);
+
 // metrics of clients
 task<> handle_get_telemetry_subscriptions(request_ptr r);
 task<> handle_push_telemetry(request_ptr r);

@@ -298,7 +298,9 @@ void share_fetch::add_row(const partition_key& key, row& found) {
   if (!found.ack_message.empty()) to.acknowledge_error_message = r_->keep(std::move(found.ack_message));
   for (const auto& a : found.acquired) to.acquired_records.push_back({a.first, a.last, a.delivery_count, {}});
   to.records = protocol::records_view::external(found.records.size);
-  r_->home().partitions.count_sent(key.topic_id, found.records.size);
+  std::int64_t acquired = 0;
+  for (const auto& a : found.acquired) acquired += a.last - a.first + 1;
+  r_->home().partitions.count_sent(key.topic_id, found.records.size, acquired);
   if (found.records.size != 0) slices_.push_back(std::move(found.records));
   const auto* from = r_->client();
   if (from != nullptr && (is_about_leader(found.error) || is_about_leader(found.ack_error)))

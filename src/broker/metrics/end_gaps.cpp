@@ -15,6 +15,11 @@ struct end_gaps::lookup {
   log::end_gap found{};  // a log that can't be read has no gap: its lag is that of the offsets
 };
 
+end_gaps& end_gaps::on(shard_state& shard) {
+  if (!shard.gaps) shard.gaps = std::make_shared<end_gaps>();
+  return *shard.gaps;
+}
+
 end_gaps::log_version end_gaps::version_of(const hosted_partition& p) {
   return {p.high_watermark(), p.log->size_bytes(), p.epoch};
 }

@@ -18,9 +18,12 @@ namespace jackdaw::broker {
 struct hosted_partition;
 class shard_state;
 
-// Used on one shard's thread, and outlives the shard.
+// Used on one shard's thread.
 class end_gaps {
  public:
+  // Created on first use.
+  static end_gaps& on(shard_state& shard);
+
   // The gap that was found last; later records may lie behind it.
   log::end_gap of(const hosted_partition& p);
   // Called at the end of a scrape that asked for the gaps of `led` partitions.

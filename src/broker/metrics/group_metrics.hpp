@@ -7,25 +7,13 @@
 #include <vector>
 
 #include "chosen_samples.hpp"
-#include "context/partition_key.hpp"
 #include "jackdaw/coordinator/group_table.hpp"
-#include "jackdaw/log/end_gap.hpp"
 #include "jackdaw/metadata/image.hpp"
 #include "jackdaw/metrics/consumer_rates.hpp"
-#include "partitions/offset_trail.hpp"
+#include "partition_lag.hpp"
 #include "quorum/active_coordinator.hpp"
 
 namespace jackdaw::broker {
-
-// The end of a partition that this shard leads.
-struct partition_end {
-  partition_key partition;
-  offset high_watermark;
-  offset log_start;
-  log::end_gap gap;
-  offset_trail::view trail;
-};
-using partition_ends = std::vector<partition_end>;
 
 // Runs on shard 0 of the node that coordinates the groups.
 class group_metrics {

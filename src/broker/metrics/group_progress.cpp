@@ -2,18 +2,11 @@
 #include <unordered_map>
 
 #include "group_metrics.hpp"
-#include "jackdaw/coordinator/runtime/stored_kinds.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
 using end_map = std::unordered_map<partition_key, const partition_end*, partition_key_hash>;
-
-// How far a group has read of a partition.
-struct progress {
-  offset next;
-  std::int64_t done_beyond = 0;  // records from `next` on that are done with
-};
 
 // Goes through the offsets of one group after the other; those of a topic come together.
 class progress_writer {
@@ -23,7 +16,7 @@ class progress_writer {
 
   void begin(std::string_view group) { group_ = group; }
 
-  void add(const metadata::topic& topic, partition_id partition, const progress& at) {
+  void add(const metadata::topic& topic, partition_id partition, const read_progress& at) {
     const auto leader = topic.partition(partition).leader;
     if (leader != all_.self && !(all_.is_controller && leader.value() < 0)) return;
     if (topic_ != &topic) end_topic();
@@ -36,20 +29,13 @@ class progress_writer {
     if (is_reported && topic.partition(partition).is_unallocated) out_.add(metric::lag, 0, labels);
     const auto end = ends_.find({topic.id(), partition});
     if (end == ends_.end()) return;
-    // A commit may be newer than the high watermark that is known here.
-    const auto lag = std::max<std::int64_t>(end->second->high_watermark - at.next - at.done_beyond, 0);
+    const auto [lag, oldest_ms] = lag_at(*end->second, at, all_.now.wall);
     if (is_reported) out_.add(metric::lag, lag, labels);
     lag_ += lag;
     position_.offsets += at.next.value();
-    const auto unread = end->second->gap.skip(std::max(at.next, end->second->log_start));
-    const bool is_behind = lag > 0 && unread < end->second->high_watermark;
-    position_.ends += at.next.value() + (is_behind ? lag : 0);
+    position_.ends += at.next.value() + (oldest_ms > 0 ? lag : 0);
     position_.partitions += (static_cast<std::uint64_t>(partition.value()) + 1) * 0x9e3779b97f4a7c15ULL;
-    if (!is_behind) return;
-    auto since = end->second->trail.time_of(unread);
-    if (since.value < 0) since = end->second->gap.last_record_at;  // the log has had no append since the start
-    oldest_ms_ = std::max<std::int64_t>(oldest_ms_, 1);            // 0 means that no record waits, also to the alerts
-    if (since.value >= 0) oldest_ms_ = std::max(oldest_ms_, all_.now.wall.value - since.value);
+    oldest_ms_ = std::max(oldest_ms_, oldest_ms);
   }
 
   void end_topic() {
@@ -102,21 +88,7 @@ void group_progress::add_to(chosen_samples& out, const partition_ends& ends, met
   progress_writer writer(*this, end_of, paces, out);
   for (auto group = groups.groups().begin(); group != groups.groups().end(); ++group) {
     writer.begin(group.key());
-    const auto& offsets = group.value()->offsets();
-    for (auto at = offsets.begin(); at != offsets.end(); ++at) {
-      const auto* topic = image->find_topic(at.key().topic);
-      if (topic != nullptr && topic->has(at.key().partition))
-        writer.add(*topic, at.key().partition, {at.value().offset});
-    }
-    // Share groups commit no offsets: their progress is in their own state.
-    if (const auto* share = coordinator::stored_as<coordinator::stored_share_group>(group.value().get())) {
-      for (auto at = share->partitions().begin(); at != share->partitions().end(); ++at) {
-        const auto* topic = image->find_topic(at.key().topic);
-        const auto& state = *at.value();
-        if (topic != nullptr && topic->has(at.key().partition) && state.start.value() >= 0)
-          writer.add(*topic, at.key().partition, {state.start, state.complete_count});
-      }
-    }
+    for_each_progress(*group.value(), *image, [&writer](const auto&... row) { writer.add(row...); });
     writer.end_topic();
   }
   writer.add_totals();

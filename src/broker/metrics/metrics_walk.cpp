@@ -1,40 +1,23 @@
 #include "metrics_walk.hpp"
 
-#include <chrono>
 #include <utility>
 
-#include "context/waits.hpp"
 #include "group_metrics.hpp"
 #include "pushed_metrics.hpp"
 #include "shard_metrics.hpp"
+#include "walk_stretch.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
-constexpr auto walk_at_a_stretch = std::chrono::microseconds(500);
 constexpr std::int32_t partitions_at_a_time = 32;  // between two looks at the clock
-
-// The time that the walk has until the shard's other work gets a turn.
-class walk_stretch {
- public:
-  explicit walk_stretch(shard_context& shard) : shard_(shard), ends_(shard.env.read_clock() + walk_at_a_stretch) {}
-  bool is_over() const { return shard_.env.read_clock() >= ends_; }
-  task<> begin_next() {
-    co_await next_turn(shard_);
-    ends_ = shard_.env.read_clock() + walk_at_a_stretch;
-  }
-
- private:
-  shard_context& shard_;
-  time_point ends_;
-};
 
 }  // namespace
 
-task<shard_metrics> walk_metrics(shard_state& shard, end_gaps* gaps, chosen_metrics chosen,
+task<shard_metrics> walk_metrics(shard_state& shard, chosen_metrics chosen,
                                  std::shared_ptr<shared_budget> pushed_series) {
   chosen_samples out(std::move(chosen));
-  partition_metrics partitions(shard, *gaps, out);
+  partition_metrics partitions(shard, end_gaps::on(shard), out);
   const auto image = shard.image;
   add_shard_metrics(shard, out);
   if (shard.id() == control_shard_id) add_cluster_metrics(shard, out);

@@ -15,7 +15,7 @@ struct shard_metrics {
   std::optional<double> least_fetches_per_second;  // nothing: no follower here fetches
 };
 
-task<shard_metrics> walk_metrics(shard_state& shard, end_gaps* gaps, chosen_metrics chosen,
+task<shard_metrics> walk_metrics(shard_state& shard, chosen_metrics chosen,
                                  std::shared_ptr<shared_budget> pushed_series);
 
 }  // namespace jackdaw::broker

@@ -59,12 +59,11 @@ group_progress progress_of_groups(shard_state& control_shard) {
   return p;
 }
 
-task<finish_metrics> walk_all_shards(shard_state& control_shard, end_gaps* gaps, chosen_metrics chosen) {
+task<finish_metrics> walk_all_shards(shard_state& control_shard, chosen_metrics chosen) {
   gathered_node all{chosen, {}, progress_of_groups(control_shard)};
   const auto series = std::make_shared<shared_budget>(pushed_metrics::series_max);
-  auto walks = gather_from_shards(control_shard, [gaps, chosen, series](shard_state& there) {
-    return walk_metrics(there, &gaps[there.id().value()], chosen, series);
-  });
+  auto walks = gather_from_shards(control_shard,
+                                  [chosen, series](shard_state& there) { return walk_metrics(there, chosen, series); });
   auto parts = co_await std::move(walks);
   for (auto& part : parts) {
     if (part) all.shards.push_back(std::move(*part));
@@ -76,9 +75,9 @@ task<finish_metrics> walk_all_shards(shard_state& control_shard, end_gaps* gaps,
 
 }  // namespace
 
-void gather_node_metrics(shard_state& control_shard, std::span<end_gaps> gaps, chosen_metrics chosen,
+void gather_node_metrics(shard_state& control_shard, chosen_metrics chosen,
                          unique_function<void(finish_metrics)> done) {
-  control_shard.tasks.spawn(then_call(walk_all_shards(control_shard, gaps.data(), std::move(chosen)), std::move(done)));
+  control_shard.tasks.spawn(then_call(walk_all_shards(control_shard, std::move(chosen)), std::move(done)));
 }
 
 }  // namespace jackdaw::broker

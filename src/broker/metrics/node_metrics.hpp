@@ -1,10 +1,7 @@
 // The metrics of all shards of a node.
 #pragma once
 
-#include <span>
-
 #include "chosen_samples.hpp"
-#include "end_gaps.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/metrics/consumer_rates.hpp"
@@ -13,8 +10,7 @@ namespace jackdaw::broker {
 
 using finish_metrics = unique_function<metrics::samples(metrics::consumer_rates&)>;
 
-// As node::gather_metrics says; on shard 0's thread. `gaps` has an element for each shard.
-void gather_node_metrics(shard_state& control_shard, std::span<end_gaps> gaps, chosen_metrics chosen,
-                         unique_function<void(finish_metrics)> done);
+// As node::gather_metrics says; on shard 0's thread.
+void gather_node_metrics(shard_state& control_shard, chosen_metrics chosen, unique_function<void(finish_metrics)> done);
 
 }  // namespace jackdaw::broker

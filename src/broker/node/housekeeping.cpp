@@ -18,6 +18,7 @@
 #include "quorum/active_coordinator.hpp"
 #include "quorum/cluster_member.hpp"
 #include "stall_watch.hpp"
+#include "statistics/history.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -165,6 +166,7 @@ void start_housekeeping(shard_state& s) {
   repeat(s, orphans_looked_for_every, orphans_looked_for_every,
          [](shard_state& control_shard) { control_shard.tasks.spawn(remove_old_orphans(control_shard)); });
   s.tasks.spawn(elect_longest_logs(s));
+  if (c.is_broker && !c.console_listeners.empty()) start_history(s);
   repeat_log_task(s, c.log_flush_offset_checkpoint_interval_ms, write_recovery_points);
   repeat_log_task(s, c.log_flush_offset_checkpoint_interval_ms, write_cleaned);
   if (c.log_cleaner_enable) repeat(s, cleaners_counted_every, cleaners_counted_every, begin_cleaner_turns);

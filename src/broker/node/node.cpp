@@ -51,8 +51,7 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
   return made;
 }
 
-node::node(node_host& host, std::shared_ptr<const server_info> info)
-    : host_(host), info_(std::move(info)), end_gaps_(info_->shard_count) {}
+node::node(node_host& host, std::shared_ptr<const server_info> info) : host_(host), info_(std::move(info)) {}
 
 // No task goes on while the shards are taken apart, whichever callback a destructor drops or calls.
 node::~node() {
@@ -81,7 +80,7 @@ void node::check_sync(unique_function<void(sync_status)> done) {
 void node::gather_metrics(metrics::name_choice chosen, unique_function<void(finish_metrics)> done) {
   auto shared = std::make_shared<const metrics::name_choice>(chosen);
   host_.run_at(shard_id{0}, [this, shared = std::move(shared), done = std::move(done)]() mutable {
-    gather_node_metrics(shards_[0]->state(), end_gaps_, std::move(shared), std::move(done));
+    gather_node_metrics(shards_[0]->state(), std::move(shared), std::move(done));
   });
 }
 

@@ -3,14 +3,20 @@
 
 #include <memory>
 #include <unordered_map>
+#include <utility>
+#include <vector>
 
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/metrics/counters.hpp"
 #include "jackdaw/metrics/time_histogram.hpp"
+#include "traffic_meter.hpp"
 
 namespace jackdaw::broker {
 
-using topic_counters_ptr = std::shared_ptr<metrics::topic_counters>;
+struct metered_topic : metrics::topic_counters {
+  traffic_meter meter;
+};
+using topic_counters_ptr = std::shared_ptr<metered_topic>;
 
 // What is written to topics and read from them, as far as this shard has a part in it.
 class topic_traffic {
@@ -18,7 +24,7 @@ class topic_traffic {
   // The topic's counters, made if this shard had none yet. Callers that count often keep them.
   const topic_counters_ptr& of(const uuid& topic) {
     auto& found = topics_[topic];
-    if (!found) found = std::make_shared<metrics::topic_counters>();
+    if (!found) found = std::make_shared<metered_topic>();
     return found;
   }
   // Null if this shard has no counters of the topic.
@@ -38,9 +44,28 @@ class topic_traffic {
     return all;
   }
 
+  void count(metered_topic& topic, const traffic_counts& more, time_point now) noexcept {
+    topic.add<metrics::metric::messages_in>(more.records_in);
+    topic.add<metrics::metric::bytes_in>(more.bytes_in);
+    topic.add<metrics::metric::bytes_out>(more.bytes_out);
+    topic.meter.add(more, now);
+    unsampled_ += more;
+  }
+  // The topics that had traffic within traffic_meter::covered().
+  std::vector<std::pair<uuid, traffic_counts>> recent(time_point now) const {
+    std::vector<std::pair<uuid, traffic_counts>> active;
+    for (const auto& [id, topic] : topics_) {
+      if (const auto counts = topic->meter.recent(now); counts != traffic_counts{}) active.emplace_back(id, counts);
+    }
+    return active;
+  }
+  // The traffic of all topics since the previous call.
+  traffic_counts take_sample() noexcept { return std::exchange(unsampled_, {}); }
+
  private:
   std::unordered_map<uuid, topic_counters_ptr> topics_;
   metrics::topic_counters deleted_;
+  traffic_counts unsampled_;
 };
 
 struct partition_activity {

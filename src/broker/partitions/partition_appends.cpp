@@ -321,8 +321,9 @@ void partition_appends::record_outcome(hosted_partition& p, append_item& item, c
   item.log_start_offset = outcome.log_start_offset;
   p.traffic->add<metric::produce_requests>();
   if (!outcome.duplicate) {
-    p.traffic->add<metric::messages_in>(static_cast<std::uint64_t>(outcome.records));
-    p.traffic->add<metric::bytes_in>(static_cast<std::uint64_t>(size));
+    const traffic_counts appended{.bytes_in = static_cast<std::uint64_t>(size),
+                                  .records_in = static_cast<std::uint64_t>(outcome.records)};
+    table_.activity().topics.count(*p.traffic, appended, shard_.now.steady);
     JD_ASSERT(outcome.last_offset + 1 == p.log->log_end_offset(), outcome.last_offset.value());
     flushes_.on_appended(p, outcome.records);
     progress_.appended(p, size, p.must_sync_to == offset{0});

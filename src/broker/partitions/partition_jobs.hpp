@@ -97,6 +97,7 @@ struct read_item {
   leader_epoch diverging_epoch;
   offset diverging_end_offset{-1};
   file_slice records;                             // size 0: nothing to read
+  offset records_end{-1};                         // as log::read_slice::end
   std::vector<log::aborted_transaction> aborted;  // that a reader of committed records must leave out of them
   // The bytes that the limits would let through, if batches could be cut: counts for min.bytes, as in Kafka. At least
   // what `records` has; more when a limit keeps the next batch out.

@@ -106,6 +106,7 @@ file_slice to_file_slice(log::read_slice&& s) { return {std::move(s.file), s.pos
 void take_slice(read_item& item, log::read_slice&& s, std::int64_t limit) {
   item.available_bytes = s.more ? std::max<std::int64_t>(s.size_bytes, limit) : s.size_bytes;
   item.is_deferred = s.more && s.empty();
+  item.records_end = s.end;
   item.records = to_file_slice(std::move(s));
 }
 

@@ -57,9 +57,12 @@ void partition_store::with_open(const partition_key& key, opened_function then) 
 }
 
 // Another shard may own the partition that was read. Nothing is kept of a topic that was deleted meanwhile.
-void partition_store::count_sent(const uuid& topic, std::uint64_t bytes) {
+void partition_store::count_sent(const uuid& topic, std::uint64_t bytes, std::int64_t records) {
   if (bytes == 0 || shard_.image->find_topic(topic) == nullptr) return;
-  table_.activity().topics.of(topic)->add<metrics::metric::bytes_out>(bytes);
+  auto& topics = table_.activity().topics;
+  topics.count(*topics.of(topic),
+               {.bytes_out = bytes, .records_out = static_cast<std::uint64_t>(std::max<std::int64_t>(records, 0))},
+               shard_.now.steady);
 }
 
 void partition_store::isr_refused(const partition_key& key, leader_epoch epoch, std::uint64_t number) {

@@ -67,6 +67,7 @@ class partition_store {
   void with_held(const partition_key& key, opened_function then) { opener_.with_held(key, std::move(then)); }
   // Null unless the partition's log is open, whether this broker leads it or not.
   hosted_partition* find_open(const partition_key& key) const noexcept { return table_.find(key); }
+  std::size_t open_count() const noexcept { return table_.size(); }
   // The same, or the placeholder of an unallocated partition, which is valid until the next call.
   hosted_partition* find_readable(const partition_key& key) {
     auto* p = table_.find(key);
@@ -78,7 +79,8 @@ class partition_store {
   std::optional<double> least_fetches_per_second(time_point now) { return steps_.least_requests_per_second(now); }
   replica_fetchers& fetchers() noexcept { return steps_.fetchers(); }
   // So many bytes of a topic were sent to a client.
-  void count_sent(const uuid& topic, std::uint64_t bytes);
+  void count_sent(const uuid& topic, std::uint64_t bytes, std::int64_t records);
+  traffic_counts take_traffic_sample() noexcept { return table_.activity().topics.take_sample(); }
   std::int32_t min_insync_replicas(const metadata::topic& topic) {
     return configs_.of_leaders(topic).min_insync_replicas;
   }
