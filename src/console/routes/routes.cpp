@@ -21,6 +21,7 @@ const route_table& api_routes() {
     route_table routes;
     add_session_routes(routes);
     add_overview_routes(routes);
+    add_event_routes(routes);
     add_topic_routes(routes);
     add_record_routes(routes);
     add_group_routes(routes);
