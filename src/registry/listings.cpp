@@ -143,6 +143,18 @@ std::vector<listed_version> versions_on_page(const inquiry& q) {
   return shown;
 }
 
+// The latest version without its schema, so that the console can list all subjects in a small response.
+boost::json::value subject_summary(const registry_table& table, const found_subject& subject) {
+  const auto& [name, entry] = subject;
+  const auto found =
+      find_version(table, parse_subject(*name), entry->latest > 0 ? entry->latest : entry->highest, true);
+  if (!found) return boost::json::string(*name);
+  return boost::json::object{{"subject", *name},
+                             {"version", found->version},
+                             {"id", found->stored->schema_id},
+                             {"schemaType", found->schema->type}};
+}
+
 std::size_t bytes_of_names(const boost::json::array& names) {
   std::size_t bytes = 0;
   for (const auto& name : names) bytes += name.get_string().size();
@@ -161,7 +173,9 @@ refusable<rest_decision> list_subjects(const inquiry& q) {
   });
   const auto [first, end] = page_of(q, subjects.size(), names_per_answer);
   boost::json::array names;
-  for (std::size_t i = first; i < end; ++i) names.emplace_back(*subjects[i].first);
+  const bool is_summary = q.is_set("jackdaw.summary");
+  for (std::size_t i = first; i < end; ++i)
+    names.push_back(is_summary ? subject_summary(q.table, subjects[i]) : boost::json::value(*subjects[i].first));
   return answer_json(std::move(names));
 }
 

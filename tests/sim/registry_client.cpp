@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "jackdaw/broker/registry_inquiry.hpp"
 #include "jackdaw/protocol/frames.hpp"
+#include "jackdaw/protocol/registry_inquiry.hpp"
 
 namespace jackdaw::sim {
 namespace {
@@ -18,7 +18,7 @@ constexpr auto registry_answer_max = std::chrono::seconds(20);
 struct registry_client::pending_call {
   broker_id to;
   registry::rest_call asked;
-  broker::registry_inquiry inquiry;
+  protocol::registry_inquiry inquiry;
   answer_function done;  // null once it has run
 
   void end(const answer* told) {
@@ -27,7 +27,7 @@ struct registry_client::pending_call {
 };
 
 void registry_client::call(broker_id to, registry::rest_call asked, answer_function done) {
-  const broker::registry_inquiry inquiry(asked.method);
+  const protocol::registry_inquiry inquiry(asked.method);
   const auto c = std::make_shared<pending_call>(pending_call{to, std::move(asked), inquiry, std::move(done)});
   world_.time().after(way(), [this, c, alive = std::weak_ptr(alive_)] {
     if (alive.expired()) return;
@@ -60,7 +60,7 @@ void registry_client::answered(const call_ptr& c, const broker::reply& came) {
   if (!decoded) return world_.violated("the registry's answers can be read", to_string(decoded.error()));
   const auto& given = decoded->body;
   const int node = c->inquiry.is_for_newest() ? 0 : c->to.value();
-  using step = broker::registry_inquiry::step;
+  using step = protocol::registry_inquiry::step;
   switch (c->inquiry.after(given)) {
     case step::tell: return tell(c, {node, given.status, std::string(as_text(given.body))});
     case step::ask_again: return ask(c);

@@ -1,4 +1,4 @@
-// The requests about quotas that `jackdaw quota` and kafka-configs share. Refusals are thrown.
+// The requests about quotas that all front ends share. Refusals are thrown.
 #pragma once
 
 #include <optional>
@@ -26,6 +26,25 @@ std::string quota_entity_named(const std::vector<quota_entity_part>& parts);
 net::answer<protocol::describe_client_quotas_response> describe_quotas(net::client& client,
                                                                        const std::vector<quota_entity_part>& parts,
                                                                        bool is_strict);
+
+// Each part has a name, is the default of its type, or is absent. Names are never empty.
+struct quota_entity {
+  std::string user;
+  std::string client_id;
+  std::string ip;
+  bool user_default = false;
+  bool client_id_default = false;
+  bool ip_default = false;
+};
+// Rejects invalid combinations. The result has views of `entity`.
+std::vector<quota_entity_part> quota_entity_parts(const quota_entity& entity);
+
+struct client_quota : quota_entity {
+  std::string key;
+  double value = 0;
+};
+// The quotas of all entities that have these parts.
+std::vector<client_quota> list_client_quotas(net::client& client, const std::vector<quota_entity_part>& parts);
 
 struct quota_change {
   std::string key;

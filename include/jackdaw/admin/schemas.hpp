@@ -31,13 +31,14 @@ struct subject_version {
   std::string schema;
   std::vector<schema_reference> references;
 };
+subject_version read_subject_version(const boost::json::value& response);
 // `version` is a number, which can be soft-deleted, or "latest".
 subject_version fetch_version(registry_client& registry, const std::string& subject, const std::string& version);
 // In ascending order.
 std::vector<std::int32_t> list_version_numbers(registry_client& registry, const std::string& subject,
                                                bool with_deleted = false);
 
-// The optional members describe the latest version. Jackdaw 0.1.0 and other registries do not report them.
+// The optional members describe the latest version. Jackdaw 0.1.0 does not report them.
 struct subject_summary {
   std::string subject;
   std::optional<std::int32_t> version = {};

@@ -1,4 +1,4 @@
-// The requests about SCRAM credentials that `jackdaw user` and kafka-configs share. Refusals are thrown.
+// The requests about SCRAM credentials that all front ends share. Refusals are thrown.
 #pragma once
 
 #include <optional>
@@ -15,6 +15,16 @@ namespace jackdaw::admin {
 // Of all users.
 net::answer<protocol::describe_user_scram_credentials_response> describe_credentials(net::client& client);
 
+struct scram_credential_info {
+  metadata::scram_mechanism mechanism = metadata::scram_mechanism::sha_512;
+  std::int32_t iterations = 0;
+};
+struct scram_user {
+  std::string name;
+  std::vector<scram_credential_info> credentials = {};
+};
+std::vector<scram_user> list_scram_users(net::client& client);
+
 struct credential_change {
   metadata::scram_mechanism mechanism;
   std::optional<std::string> password = {};  // nothing: the credential is deleted
@@ -22,5 +32,10 @@ struct credential_change {
 };
 
 void change_credentials(net::client& client, const std::string& user, const std::vector<credential_change>& changes);
+
+// Fails if the user exists, instead of replacing a password that is in use.
+void create_scram_user(net::client& client, const std::string& user, const credential_change& credential);
+// Applies to all mechanisms of an existing user, so that the old password stops working. Null deletes the user.
+void replace_scram_password(net::client& client, const std::string& user, const std::optional<std::string>& password);
 
 }  // namespace jackdaw::admin

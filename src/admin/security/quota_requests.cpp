@@ -56,4 +56,40 @@ void change_quotas(net::client& client, const std::vector<quota_entity_part>& pa
   }
 }
 
+std::vector<quota_entity_part> quota_entity_parts(const quota_entity& entity) {
+  std::vector<quota_entity_part> out;
+  const auto add = [&](std::string_view type, const std::string& name, bool is_default) {
+    if (is_default) out.push_back({type, std::nullopt});
+    if (!name.empty()) out.push_back({type, name});
+    return !is_default || name.empty();
+  };
+  const bool is_once = add("user", entity.user, entity.user_default) &&
+                       add("client-id", entity.client_id, entity.client_id_default) &&
+                       add("ip", entity.ip, entity.ip_default);
+  if (!is_once) throw usage("a user, client ID or IP address cannot be combined with its default option");
+  if (out.size() > 1 && out.back().type == "ip") throw usage("an IP quota cannot be combined with a user or client ID");
+  return out;
+}
+
+std::vector<client_quota> list_client_quotas(net::client& client, const std::vector<quota_entity_part>& parts) {
+  const auto response = describe_quotas(client, parts, false);
+  std::vector<client_quota> quotas;
+  if (!response.body.entries) return quotas;
+  for (const auto& entry : *response.body.entries) {
+    quota_entity entity;
+    for (const auto& part : entry.entity) {
+      const auto take = [&part](std::string_view type, std::string& name, bool& is_default) {
+        if (part.entity_type != type) return;
+        name = part.entity_name.value_or("");
+        is_default = !part.entity_name;
+      };
+      take("user", entity.user, entity.user_default);
+      take("client-id", entity.client_id, entity.client_id_default);
+      take("ip", entity.ip, entity.ip_default);
+    }
+    for (const auto& v : entry.values) quotas.push_back({entity, std::string(v.key), v.value});
+  }
+  return quotas;
+}
+
 }  // namespace jackdaw::admin

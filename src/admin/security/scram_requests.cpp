@@ -2,6 +2,7 @@
 
 #include <deque>
 
+#include <algorithm>
 #include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/protocol/messages/alter_user_scram_credentials.hpp"
 
@@ -36,6 +37,31 @@ void change_credentials(net::client& client, const std::string& user, const std:
     if (r.error_code != error_code::none)
       throw refused("user '" + std::string(r.user) + "'", r.error_code, r.error_message);
   }
+}
+
+std::vector<scram_user> list_scram_users(net::client& client) {
+  const auto response = describe_credentials(client);
+  std::vector<scram_user> users;
+  for (const auto& entry : response.body.results) {
+    users.push_back({std::string(entry.user)});
+    for (const auto& c : entry.credential_infos)
+      users.back().credentials.push_back({static_cast<metadata::scram_mechanism>(c.mechanism), c.iterations});
+  }
+  return users;
+}
+
+void create_scram_user(net::client& client, const std::string& user, const credential_change& credential) {
+  if (std::ranges::count(list_scram_users(client), user, &scram_user::name) != 0)
+    throw failure(failure_kind::already_exists, "user '" + user + "' already exists");
+  change_credentials(client, user, {credential});
+}
+
+void replace_scram_password(net::client& client, const std::string& user, const std::optional<std::string>& password) {
+  const auto users = list_scram_users(client);
+  const auto found = std::ranges::find(users, user, &scram_user::name);
+  if (found == users.end()) throw failure(failure_kind::not_found, "user '" + user + "' has no SCRAM credentials");
+  // A request can change only one credential of a user.
+  for (const auto& c : found->credentials) change_credentials(client, user, {{c.mechanism, password, c.iterations}});
 }
 
 }  // namespace jackdaw::admin

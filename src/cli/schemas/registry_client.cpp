@@ -1,9 +1,9 @@
 #include "registry_client.hpp"
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/net/http_client.hpp"
 #include "kit/client_properties.hpp"
 
 namespace jackdaw::cli {
@@ -52,23 +52,6 @@ std::string url_of(const net::web_address& server) {
          (server.path == "/" ? "" : server.path);
 }
 
-const char* advice_for(const registry_answer& answer) {
-  switch (answer.error_code) {
-    case subject_is_unknown: return "see: jackdaw schema list";
-    case 40402: return "list its versions with: jackdaw schema list SUBJECT";
-    case 409: return "for details, run: jackdaw schema check SUBJECT FILE";
-    case 42206: return "first delete the schemas that reference it";
-    default: break;
-  }
-  if (answer.status == 401) {
-    return "provide credentials with --registry https://user:password@host, or basic.auth.user.info in the --config "
-           "file";
-  }
-  return answer.status == 403 ? "permission denied; contact the registry's administrator. Jackdaw's registry uses the "
-                                "topic's ACLs; see: jackdaw acl explain --help"
-                              : nullptr;
-}
-
 std::vector<net::web_address> parse_urls(const std::string& urls) {
   std::vector<net::web_address> servers;
   for (const auto& url : split_list(urls)) {
@@ -93,90 +76,55 @@ std::vector<net::web_address> beside_brokers(const std::string& bootstrap, const
   return servers;
 }
 
+// The servers belong to one registry; one that does not respond is skipped.
+class http_registry final : public registry_transport {
+ public:
+  http_registry(std::vector<net::web_address> servers, const net::http_client_options& options) {
+    for (auto& server : servers) servers_.emplace_back(std::move(server), options);
+  }
+
+  std::string url() const override { return url_of(servers_[current_].server()); }
+
+  response send(const registry_question& request) override {
+    net::http_question sent{.method = request.method, .headers = {{"Accept", content_type}}};
+    if (!request.body.is_null()) {
+      sent.headers.emplace_back("Content-Type", content_type);
+      sent.body = json::serialize(request.body);
+    }
+    std::optional<failure> first_failure;
+    for (std::size_t tries = 0; tries < servers_.size(); ++tries) {
+      auto& server = servers_[current_];
+      sent.target = target_of(request, server.server().path);
+      auto answer = server.ask(sent);
+      if (answer) return {answer->status, std::move(answer->body)};
+      if (!first_failure) first_failure = unreachable(answer.error());
+      current_ = (current_ + 1) % servers_.size();
+    }
+    throw *first_failure;
+  }
+
+ private:
+  failure unreachable(const error& why) const {
+    const bool is_distrust = why.detail.find("certificate") != std::string::npos;
+    return {exit_status::unreachable, "cannot reach the schema registry at " + url() + " (" + why.detail + ')',
+            is_distrust ? "to trust its CA, set schema.registry.ssl.truststore.location in the --config file"
+                        : "specify it with --registry URL or JACKDAW_REGISTRY"};
+  }
+
+  std::vector<net::http_client> servers_;
+  std::size_t current_ = 0;
+};
+
 registry_client connect(const context& ctx, std::vector<net::web_address> servers, const registry_properties& known) {
   const auto timeout_ms = need(parse_duration_ms(ctx.timeout));
   net::http_client_options options;
   options.patience = std::chrono::milliseconds(timeout_ms);
   options.body_bytes_max = answer_bytes_max;
   options.tls = known.tls;
-  return registry_client(std::move(servers), std::move(options));
+  return registry_client(std::make_unique<http_registry>(std::move(servers), options));
 }
 
 }  // namespace
-
-std::string text_at(const json::value& object, std::string_view name) {
-  const auto* found = object.is_object() ? object.get_object().if_contains(name) : nullptr;
-  return found != nullptr && found->is_string() ? std::string(found->get_string()) : std::string();
-}
-
-std::int32_t number_at(const json::value& object, std::string_view name) {
-  const auto* found = object.is_object() ? object.get_object().if_contains(name) : nullptr;
-  boost::system::error_code bad;
-  const auto number = found == nullptr ? 0 : found->to_number<std::int32_t>(bad);
-  return bad ? 0 : number;
-}
-
-failure refused(const registry_answer& answer) {
-  std::string text = answer.message;
-  while (text.ends_with('.')) text.pop_back();
-  if (const char* next = advice_for(answer)) text += std::string("; ") + next;
-  return {answer.status == 404 ? exit_status::not_found : exit_status::failed, std::move(text)};
-}
-
-registry_client::registry_client(std::vector<net::web_address> servers, net::http_client_options options) {
-  for (auto& server : servers) servers_.emplace_back(std::move(server), options);
-}
-
-std::string registry_client::url() const { return url_of(servers_[current_].server()); }
-
-failure registry_client::unreachable(const error& why) const {
-  const bool is_distrust = why.detail.find("certificate") != std::string::npos;
-  return {exit_status::unreachable,
-          "cannot reach the schema registry at " + url() + " (" + why.detail + "); " +
-              (is_distrust ? "to trust its CA, set schema.registry.ssl.truststore.location in the --config file"
-                           : "specify it with --registry URL or JACKDAW_REGISTRY")};
-}
-
-registry_answer registry_client::ask(const registry_question& question) {
-  net::http_question sent{.method = question.method, .headers = {{"Accept", content_type}}};
-  if (!question.body.is_null()) {
-    sent.headers.emplace_back("Content-Type", content_type);
-    sent.body = json::serialize(question.body);
-  }
-  std::optional<failure> first_failure;
-  for (std::size_t tries = 0; tries < servers_.size(); ++tries) {
-    auto& server = servers_[current_];
-    sent.target = target_of(question, server.server().path);
-    auto answer = server.ask(sent);
-    if (answer) return read(*answer);
-    if (!first_failure) first_failure = unreachable(answer.error());
-    current_ = (current_ + 1) % servers_.size();
-  }
-  throw *first_failure;
-}
-
-registry_answer registry_client::read(const net::http_answer& answer) const {
-  registry_answer out{.status = answer.status};
-  boost::system::error_code bad;
-  if (!answer.body.empty()) out.body = json::parse(answer.body, bad);
-  const bool is_done = answer.status / 100 == 2;
-  if (is_done && !bad) return out;
-  out.error_code = number_at(out.body, "error_code");
-  out.message = text_at(out.body, "message");
-  if (!is_done && out.error_code != 0) return out;
-  // Whoever stands in front of a registry refuses in its own words.
-  const bool is_before_registry = answer.status == 401 || answer.status == 403 || answer.status >= 500;
-  const std::string said = url() + " returned HTTP status " + std::to_string(answer.status);
-  if (is_before_registry) return registry_answer{.status = answer.status, .error_code = answer.status, .message = said};
-  throw failure{exit_status::failed,
-                said + " and does not appear to be a schema registry; specify one with --registry URL"};
-}
-
-json::value registry_client::get(const registry_question& question) {
-  auto answer = ask(question);
-  if (answer.is_refusal()) throw refused(answer);
-  return std::move(answer.body);
-}
 
 registry_client connect_registry(const context& ctx) {
   registry_properties known;

@@ -5,7 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "registry_contents.hpp"
+#include "jackdaw/admin/registry_contents.hpp"
+#include "kit/admin_names.hpp"
 
 namespace jackdaw::cli {
 

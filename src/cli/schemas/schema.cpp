@@ -3,11 +3,11 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "jackdaw/admin/registry_listing.hpp"
+#include "jackdaw/admin/schema_text.hpp"
 #include "kit/terminal.hpp"
 #include "registry_client.hpp"
-#include "registry_listing.hpp"
 #include "schema_files.hpp"
-#include "schema_text.hpp"
 
 namespace jackdaw::cli {
 
@@ -79,27 +79,11 @@ void may_forget(const delete_schema_options& o) {
   if (!*answer) throw failure{exit_status::failed, "cancelled; nothing was deleted"};
 }
 
-// What is deleted for good has to be deleted in the other way first; it may be already.
-bool is_deleted_already(const registry_answer& answer) {
-  return answer.error_code == 40404 || answer.error_code == 40406;
-}
-
 void delete_schema(context& ctx, const delete_schema_options& o) {
   may_forget(o);
   auto registry = connect_registry(ctx);
-  registry_question question{.method = "DELETE", .path = {"subjects", o.subject}};
-  if (!o.version.empty()) question.path.insert(question.path.end(), {"versions", o.version});
-  auto done = registry.ask(question);
-  if (done.is_refusal() && !(o.permanent && is_deleted_already(done))) throw refused(done);
-  // The answer is the version's number: `latest` is another one by now.
-  if (!o.version.empty() && done.body.is_number()) question.path.back() = json::serialize(done.body);
-  if (o.permanent) {
-    question.query.emplace_back("permanent", "true");
-    done = registry.ask(question);
-
-    if (done.is_refusal()) throw refused(done);
-  }
-  const std::string what = o.version.empty() ? o.subject : "version " + question.path.back() + " of " + o.subject;
+  const auto version = delete_versions(registry, o.subject, o.version, o.permanent);
+  const std::string what = o.version.empty() ? o.subject : "version " + version + " of " + o.subject;
   ctx.note(what + (o.permanent ? " permanently deleted" : " soft-deleted; its schemas remain readable by ID"));
 }
 
@@ -110,10 +94,9 @@ struct register_schema_options {
 
 void register_new(context& ctx, const register_schema_options& o) {
   auto registry = connect_registry(ctx);
-  const auto version = register_schema(registry, o.subject, o.file);
+  const auto version = register_schema(registry, o.subject, read_schema(o.file));
   table rows({{"subject"}, {"version"}, {"id"}});
-  rows.add({text_at(version, "subject"), std::int64_t{number_at(version, "version")},
-            std::int64_t{number_at(version, "id")}});
+  rows.add({version.subject, std::int64_t{version.version}, std::int64_t{version.id}});
   ctx.print(rows);
 }
 

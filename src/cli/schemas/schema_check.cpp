@@ -1,8 +1,8 @@
 // jackdaw schema check|diff
+#include "jackdaw/admin/schema_text.hpp"
 #include "registry_client.hpp"
 #include "schema.hpp"
 #include "schema_files.hpp"
-#include "schema_text.hpp"
 
 namespace jackdaw::cli {
 
@@ -34,9 +34,9 @@ void print_verdict(const schema_verdict& verdict) {
 }
 
 void check(context& ctx, const check_schema_options& o) {
-  const auto body = read_schema(o.file);
+  const auto candidate = read_schema(o.file);
   auto registry = connect_registry(ctx);
-  const auto verdict = check_schema(registry, o.subject, o.version, o.file, body);
+  const auto verdict = check_schema(registry, o.subject, o.version, candidate);
   if (ctx.is_json()) {
     print_verdict(verdict);
   } else {
@@ -56,14 +56,9 @@ struct diff_options {
 std::pair<std::string, std::string> versions_to_compare(registry_client& registry, const diff_options& o) {
   if (!o.to.empty()) return std::pair(o.from, o.to);
   if (!o.from.empty()) return std::pair(o.from, std::string("latest"));
-  const auto known = registry.get({.path = {"subjects", o.subject, "versions"}});
-  const std::size_t count = known.is_array() ? known.get_array().size() : 0;
-  if (count < 2) throw failure{exit_status::failed, o.subject + " has only one version"};
-  const auto number = [&](std::size_t index) {
-    boost::system::error_code bad;
-    return std::to_string(known.get_array()[index].to_number<std::int32_t>(bad));
-  };
-  return std::pair(number(count - 2), number(count - 1));
+  const auto known = list_version_numbers(registry, o.subject);
+  if (known.size() < 2) throw failure{exit_status::failed, o.subject + " has only one version"};
+  return std::pair(std::to_string(known[known.size() - 2]), std::to_string(known.back()));
 }
 
 void diff(context& ctx, const diff_options& o) {
@@ -73,11 +68,9 @@ void diff(context& ctx, const diff_options& o) {
   std::string names[2];
   const std::string wanted[2] = {versions.first, versions.second};
   for (std::size_t i = 0; i < 2; ++i) {
-    registry_question question{.path = {"subjects", o.subject, "versions", wanted[i]}};
-    if (wanted[i] != "latest") question.query.emplace_back("deleted", "true");
-    const auto version = registry.get(question);
-    texts[i] = laid_out(text_at(version, "schema"));
-    names[i] = o.subject + " version " + std::to_string(number_at(version, "version"));
+    const auto version = fetch_version(registry, o.subject, wanted[i]);
+    texts[i] = laid_out(version.schema);
+    names[i] = o.subject + " version " + std::to_string(version.version);
   }
   const auto text = differences(texts[0], texts[1], names[0], names[1]);
   if (ctx.is_json()) {

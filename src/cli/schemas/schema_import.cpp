@@ -2,12 +2,13 @@
 #include <algorithm>
 #include <set>
 
+#include "jackdaw/admin/schema_references.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "kit/terminal.hpp"
+#include "registry_client.hpp"
 #include "registry_import.hpp"
 #include "schema.hpp"
-#include "schema_references.hpp"
 
 namespace jackdaw::cli {
 

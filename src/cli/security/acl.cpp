@@ -2,23 +2,15 @@
 #include "acl.hpp"
 
 #include <algorithm>
-#include <set>
 
 #include "jackdaw/base/shell_words.hpp"
-#include "jackdaw/security/access.hpp"
 #include "jackdaw/security/acl_words.hpp"
-#include "jackdaw/security/needed_rights.hpp"
 
 namespace jackdaw::cli {
 
 using metadata::acl;
-using metadata::acl_operation;
 using metadata::acl_permission;
 using metadata::pattern_type;
-
-std::string principal_named(const std::string& user) {
-  return user.find(':') == std::string::npos ? "User:" + user : user;
-}
 
 void add_names(command verb, resource_options& o) {
   verb.add_option("-t,--topic", o.topic, "Topic name, or * for all");
@@ -26,12 +18,13 @@ void add_names(command verb, resource_options& o) {
   verb.add_option("--transactional-id", o.transactional_id, "Transactional ID, or * for all");
 }
 
-std::vector<named_resource> resources_of(const resource_options& o) {
-  std::vector<named_resource> all;
+std::vector<resource_pattern> resources_of(const resource_options& o) {
+  std::vector<resource_pattern> all;
   if (!o.topic.empty()) all.push_back({metadata::resource_type::topic, o.topic});
   if (!o.group.empty()) all.push_back({metadata::resource_type::group, o.group});
   if (!o.transactional_id.empty()) all.push_back({metadata::resource_type::transactional_id, o.transactional_id});
   if (o.cluster) all.push_back({metadata::resource_type::cluster, std::string(metadata::cluster_resource)});
+  for (auto& r : all) r.pattern = o.is_prefix ? pattern_type::prefixed : pattern_type::literal;
   return all;
 }
 
@@ -60,7 +53,7 @@ struct list_options {
 };
 
 void list(context& ctx, const list_options& o) {
-  auto found = fetch_acls(ctx);
+  auto found = fetch_acls(ctx.client());
   const auto wanted = resources_of(o.of);
   std::erase_if(found, [&](const acl& e) {
     const bool is_theirs = o.user.empty() || e.principal == principal_named(o.user);
@@ -88,26 +81,7 @@ struct change_options {
 std::vector<acl> entries_of(const change_options& o) {
   const auto on = resources_of(o.of);
   if (on.empty()) throw usage("specify a resource: --topic, --group, --transactional-id or --cluster");
-  std::set<acl> all;
-  for (const auto& word : o.operations) {
-    const auto role = operations_of_role(word);
-    const auto single = role.empty() ? security::operation_named(word) : std::nullopt;
-    if (role.empty() && (!single || *single == acl_operation::any))
-      throw usage("'" + word +
-                  "' is not a valid operation; expected read, write, create, delete, alter, describe, all, " +
-                  "another Kafka operation, or the role produce or consume");
-    for (const auto& r : on) {
-      const auto add = [&](acl_operation what) {
-        all.insert({r.type, o.of.is_prefix ? pattern_type::prefixed : pattern_type::literal, r.name,
-                    principal_named(o.user), o.is_denied ? acl_permission::deny : acl_permission::allow, what, o.host});
-      };
-      if (single && security::is_done_with(*single, r.type)) add(*single);
-      for (const auto& needed : role)
-        if (needed.on == r.type) add(needed.what);
-    }
-  }
-  if (all.empty()) throw usage("none of these operations applies to the specified resources");
-  return std::vector<acl>(all.begin(), all.end());
+  return acls_of({o.user, o.operations, on, o.host, o.is_denied ? acl_permission::deny : acl_permission::allow});
 }
 
 void add_change(command verb, change_options& o) {
@@ -122,8 +96,8 @@ void add_change(command verb, change_options& o) {
 // The entry is added all the same, as by Kafka's tool: scripts go on, and a group may have a star in its name.
 void warn_of_stars(const context& ctx, const resource_options& o) {
   for (const auto& r : resources_of(o)) {
+    if (!r.has_literal_star()) continue;
     const auto star = r.name.find('*');
-    if (star == std::string::npos || (r.name == metadata::any_name && !o.is_prefix)) continue;
     const bool is_topic = r.type == metadata::resource_type::topic;
     const std::string option = is_topic                                   ? "--topic "
                                : r.type == metadata::resource_type::group ? "--group "
@@ -139,10 +113,9 @@ void warn_of_stars(const context& ctx, const resource_options& o) {
 
 void add(context& ctx, const change_options& o) {
   auto entries = entries_of(o);
-  if (!security::is_host(o.host))
-    throw usage("'" + o.host + "' is not an IP address or a CIDR range such as 10.0.0.0/8");
+  check_acl_host(o.host);
   warn_of_stars(ctx, o.of);
-  create_acls(ctx, entries);
+  create_acls(ctx.client(), entries);
   if (!ctx.is_json()) ctx.note("added:");
   print_acls(ctx, entries);
 }
@@ -150,7 +123,7 @@ void add(context& ctx, const change_options& o) {
 void remove(context& ctx, const change_options& o) {
   std::vector<acl_filter> filters;
   for (const auto& e : entries_of(o)) filters.push_back(filter_for(e));
-  const auto removed = delete_acls(ctx, filters);
+  const auto removed = delete_acls(ctx.client(), filters);
   if (removed.empty()) throw failure(exit_status::not_found, "no matching ACLs; see: jackdaw acl list");
   if (!ctx.is_json()) ctx.note("removed:");
   print_acls(ctx, removed);

@@ -3,18 +3,14 @@
 #include <boost/algorithm/string/case_conv.hpp>
 
 #include "acl.hpp"
-#include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/finding.hpp"
-#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/base/shell_words.hpp"
-#include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "jackdaw/security/needed_rights.hpp"
 
 namespace jackdaw::cli {
 namespace {
 
-using metadata::acl_operation;
 using security::needed_right;
 using security::used_resource;
 using resource_kind = metadata::resource_type;
@@ -26,39 +22,6 @@ struct explain_options {
   resource_options with;
   std::string host;
 };
-
-// The settings of one broker: all have the same, or an administrator has something to mend.
-struct access_settings {
-  security::access_policy policy;
-  bool makes_topics = true;  // when a client writes to one that isn't there
-};
-
-access_settings fetch_settings(context& ctx) {
-  auto& client = ctx.client();
-  auto cluster = need(client.call<protocol::describe_cluster_response>(protocol::describe_cluster_request()));
-  if (cluster.body.brokers.empty()) throw failure(exit_status::unreachable, "no broker is available");
-  const resource broker{resource_type::broker, std::to_string(cluster.body.brokers.front().broker_id.value())};
-  auto response = describe_configs(ctx.client(), broker, false);
-  access_settings out;
-  for (const auto& c : response.body.results.front().configs) {
-    const auto value = c.value.value_or("");
-    if (c.name == "authorizer.class.name") out.policy.is_enforced = !value.empty();
-    if (c.name == "super.users") out.policy.super_users = security::parse_super_users(value);
-    if (c.name == "allow.everyone.if.no.acl.found") out.policy.is_open_without_acls = value == "true";
-    if (c.name == "auto.create.topics.enable") out.makes_topics = value != "false";
-  }
-  return out;
-}
-
-acl_operation operation_of(const std::string& word) {
-  if (word == "produce") return acl_operation::write;
-  if (word == "consume") return acl_operation::read;
-  const auto named = security::operation_named(word);
-  if (!named || *named == acl_operation::any || *named == acl_operation::all)
-    throw usage("'" + word +
-                "' is not a valid operation; expected one such as read or write, or the role produce or consume");
-  return *named;
-}
 
 std::vector<used_resource> resources_in(const explain_options& o) {
   std::vector<used_resource> all;
@@ -102,85 +65,38 @@ std::string command_for(const std::string& user, const std::vector<needed_right>
   return "jackdaw acl add " + word_for_shell(user) + operations + options;
 }
 
-std::string sentence_of(const security::ruling& r, const std::string& principal) {
-  using enum security::ruling::reason;
-  switch (r.why) {
-    case not_enforced: return "ACLs are not enforced: authorizer.class.name is not set";
-    case super_user: return principal + " is a super user";
-    case allowed: return "allowed by this ACL:";
-    case denied: return "denied by this ACL, which overrides any allow ACL; remove it if unintended:";
-    case no_entries:
-      if (r.is_allowed) return "the resource has no ACLs, and allow.everyone.if.no.acl.found is true";
-      [[fallthrough]];
-    case no_entry: break;
-  }
-  return "no ACL allows it";
-}
-
-// "read orders", "read group billing", "write any topic"
-std::string deed_of(const needed_right& right) {
-  const auto type = boost::algorithm::to_lower_copy(std::string(security::word_of(right.on)));
-  const auto deed = boost::algorithm::to_lower_copy(std::string(security::word_of(right.what))) + ' ';
-  if (right.name.empty()) return deed + "any " + type + ", which this client also requires";
-  return deed + (right.on == resource_kind::topic ? right.name : type + ' ' + right.name);
-}
-
-struct judged_right {
-  needed_right right;
-  security::ruling ruling;
-};
-
-void tell_rights(const context& ctx, const explain_options& o, const std::vector<judged_right>& all) {
+void tell_rights(const context& ctx, const explain_options& o, const std::vector<access_decision>& all) {
   const auto principal = principal_named(o.user);
   std::vector<needed_right> missing;
-  for (const auto& [right, ruling] : all) {
-    if (!ruling.is_allowed && ruling.entry == nullptr) missing.push_back(right);
+  for (const auto& d : all) {
+    if (d.is_missing()) missing.push_back(d.permission);
   }
   const auto advice = missing.empty() ? std::string() : "to allow it: " + command_for(o.user, missing);
   table rows({{"principal"}, {"operation"}, {"type"}, {"name"}, {"is_allowed"}, {"why"}});
-  for (const auto& [right, ruling] : all) {
+  for (const auto& d : all) {
     // People get one way out for all findings, at the end.
-    const finding found{
-        principal + (ruling.is_allowed ? " is authorized to " : " is not authorized to ") + deed_of(right),
-        sentence_of(ruling, principal), ""};
+    const finding found{d.summary, d.why, ""};
+    const auto& right = d.permission;
     if (ctx.is_json()) {
-      const auto why = !ruling.is_allowed && ruling.entry == nullptr ? found.why + "; " + advice : found.why;
+      const auto why = d.is_missing() ? found.why + "; " + advice : found.why;
       rows.add({principal, std::string(security::word_of(right.what)), std::string(security::word_of(right.on)),
-                right.name, ruling.is_allowed, why});
+                right.name, d.is_allowed, why});
       continue;
     }
     ctx.print(found.paragraph());
-    if (ruling.entry != nullptr) print_acls(ctx, {*ruling.entry});
+    if (d.deciding_acl) print_acls(ctx, {*d.deciding_acl});
   }
   if (ctx.is_json()) return ctx.print(rows);
   if (!advice.empty()) ctx.print(advice + '\n');
 }
 
 void explain(context& ctx, const explain_options& o) {
-  const auto what = operation_of(o.operation);
-  auto with = resources_in(o);
-  const auto settings = fetch_settings(ctx);
-  std::vector<metadata::acl> entries;
-  if (settings.policy.is_enforced) {
-    entries = fetch_acls(ctx);
-  }
-  for (auto& r : with) {
-    if (r.type != resource_kind::topic || !settings.makes_topics || what != acl_operation::write) continue;
-    const auto topic = attempt([&] { return find_topic(ctx.client(), r.name); });
-    r.is_to_be_made = !topic && topic.error().status == exit_status::not_found;
-  }
-  const auto needed = security::rights_needed(what, with);
-  if (needed.empty()) throw usage("operation " + o.operation + " does not apply to the specified resources");
-  const auto image = security::image_with(entries);
-  const auto principal = principal_named(o.user);
-  std::vector<judged_right> all;
-  for (const auto& right : needed) {
-    const auto ruling = security::decide(*image, settings.policy, {principal, o.host}, right);
-    // What comes along is only worth a word where it is missing.
-    const bool is_asked_for = right.what == what && !right.name.empty();
-    if (is_asked_for || !ruling.is_allowed || needed.size() == 1) all.push_back({right, ruling});
-  }
-  tell_rights(ctx, o, all);
+  parse_client_operation(o.operation);  // reports a usage error without connecting
+  auto resources = resources_in(o);
+  const auto rules = fetch_access_rules(ctx.client());
+  tell_rights(
+      ctx, o,
+      explain_access(ctx.client(), rules, {principal_named(o.user), o.host}, o.operation, std::move(resources)));
 }
 
 }  // namespace

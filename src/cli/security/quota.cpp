@@ -10,32 +10,6 @@ namespace jackdaw::cli {
 
 namespace {
 
-constexpr std::string_view entity_types[] = {"user", "client-id", "ip"};
-
-// Whom a quota is for, as on the command line.
-struct entity_options {
-  std::string user;
-  std::string client_id;
-  std::string ip;
-  bool user_default = false;
-  bool client_id_default = false;
-  bool ip_default = false;
-};
-
-std::vector<quota_entity_part> parts_of(const entity_options& o) {
-  std::vector<quota_entity_part> out;
-  const auto add = [&](std::string_view type, const std::string& name, bool is_default) {
-    if (is_default) out.push_back({type, std::nullopt});
-    if (!name.empty()) out.push_back({type, name});
-    return !is_default || name.empty();
-  };
-  const bool is_once = add("user", o.user, o.user_default) && add("client-id", o.client_id, o.client_id_default) &&
-                       add("ip", o.ip, o.ip_default);
-  if (!is_once) throw usage("a user, client ID or IP address cannot be combined with its default option");
-  if (out.size() > 1 && out.back().type == "ip") throw usage("an IP quota cannot be combined with a user or client ID");
-  return out;
-}
-
 // Whole numbers print without a point.
 cell number(double value) {
   constexpr double exact_max = 9007199254740992;  // 2^53
@@ -44,29 +18,18 @@ cell number(double value) {
 }
 
 struct describe_options {
-  entity_options entity;
+  quota_entity entity;
 };
 
 void show_quotas(context& ctx, const describe_options& o) {
-  auto parts = parts_of(o.entity);
-  const auto answered = describe_quotas(ctx.client(), parts, false);
-  const auto& body = answered.body;
+  auto parts = quota_entity_parts(o.entity);
+  const auto shown = [](const std::string& name, bool is_default) {
+    return is_default ? std::string(default_entity_name) : name;
+  };
   std::map<std::vector<std::string>, double> sorted;
-  if (body.entries) {
-    for (const auto& entry : *body.entries) {
-      std::vector<std::string> row(std::size(entity_types));
-      for (const auto& e : entry.entity) {
-        const auto at = std::find(std::begin(entity_types), std::end(entity_types), e.entity_type);
-        if (at == std::end(entity_types)) continue;
-        row[static_cast<std::size_t>(at - std::begin(entity_types))] = e.entity_name.value_or(default_entity_name);
-      }
-      row.emplace_back();
-      for (const auto& value : entry.values) {
-        row.back() = value.key;
-        sorted[row] = value.value;
-      }
-    }
-  }
+  for (const auto& q : list_client_quotas(ctx.client(), parts))
+    sorted[{shown(q.user, q.user_default), shown(q.client_id, q.client_id_default), shown(q.ip, q.ip_default), q.key}] =
+        q.value;
   table rows({{"user"}, {"client_id"}, {"ip"}, {"quota"}, {"value"}});
   const auto known = [](const std::string& text) { return text.empty() ? cell{} : cell{text}; };
   for (const auto& [row, value] : sorted) {
@@ -77,7 +40,7 @@ void show_quotas(context& ctx, const describe_options& o) {
 }
 
 struct change_quota_options {
-  entity_options entity;
+  quota_entity entity;
   std::vector<std::string> items;
   bool validate_only = false;
 };
@@ -95,7 +58,7 @@ quota_change parse_set(const std::string& text) {
 }
 
 void change(context& ctx, const change_quota_options& o, bool is_unset) {
-  auto parts = parts_of(o.entity);
+  auto parts = quota_entity_parts(o.entity);
   if (parts.empty()) throw usage("specify a quota entity: --user, --client-id, --ip or one of their -default options");
   std::vector<quota_change> changes;
   for (const auto& item : o.items) {
@@ -105,7 +68,7 @@ void change(context& ctx, const change_quota_options& o, bool is_unset) {
   ctx.note(quota_entity_named(parts) + (o.validate_only ? ": can be changed (dry run)" : ": changed"));
 }
 
-void add_entity(command verb, entity_options& o) {
+void add_entity(command verb, quota_entity& o) {
   verb.add_option("-u,--user", o.user, "User name");
   verb.add_flag("--user-default", o.user_default, "Default quota for users");
   verb.add_option("-c,--client-id", o.client_id, "Client ID; can be combined with a user");

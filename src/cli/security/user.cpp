@@ -17,13 +17,10 @@ constexpr const char* mechanisms_known = "expected SCRAM-SHA-256 or SCRAM-SHA-51
 struct list_users_options {};
 
 void list_users(context& ctx, const list_users_options&) {
-  const auto answered = describe_credentials(ctx.client());
   table rows({{"user"}, {"mechanism"}, {"iterations"}});
-  for (const auto& user : answered.body.results) {
-    for (const auto& c : user.credential_infos) {
-      rows.add({std::string(user.user),
-                std::string(security::name_of(static_cast<metadata::scram_mechanism>(c.mechanism))),
-                std::int64_t{c.iterations}});
+  for (const auto& user : list_scram_users(ctx.client())) {
+    for (const auto& c : user.credentials) {
+      rows.add({user.name, std::string(security::name_of(c.mechanism)), std::int64_t{c.iterations}});
     }
   }
   if (rows.empty()) ctx.note("no SCRAM users found; see: jackdaw user add --help");

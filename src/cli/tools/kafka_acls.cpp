@@ -10,9 +10,9 @@
 #include "cluster/nodes.hpp"
 #include "given_flags.hpp"
 #include "group_tools.hpp"
+#include "jackdaw/admin/acl_requests.hpp"
 #include "jackdaw/security/acl_words.hpp"
 #include "jackdaw/security/needed_rights.hpp"
-#include "security/acl_requests.hpp"
 
 namespace jackdaw::cli::kafka_acls {
 namespace {
@@ -161,13 +161,13 @@ void add(context& ctx, const given_flags& given) {
   auto all = entries_of(given);
   if (!has_principal(given)) throw misuse("--add requires --allow-principal or --deny-principal");
   for (auto& [on, entries] : all) {
-    for (const auto& e : fetch_acls(ctx, on.filter())) {
+    for (const auto& e : fetch_acls(ctx.client(), on.filter())) {
       if (entries.erase(e) != 0)
         context::print(fmt::format("Acl (pattern={}, entry={}) already exists.\n", on.text(), text_of(e)));
     }
     if (entries.empty()) continue;
     context::print(fmt::format("Adding ACLs for resource `{}`: \n {}\n", on.text(), lines_of(entries)));
-    create_acls(ctx, {entries.begin(), entries.end()});
+    create_acls(ctx.client(), {entries.begin(), entries.end()});
   }
 }
 
@@ -201,7 +201,7 @@ void remove(context& ctx, const given_flags& given) {
     std::vector<acl_filter> filters;
     for (const auto& e : entries) filters.push_back(filter_for(e));
     if (entries.empty()) filters.push_back(on.filter());
-    delete_acls(ctx, filters);
+    delete_acls(ctx.client(), filters);
   }
 }
 
@@ -217,8 +217,8 @@ void print_entries(const std::vector<acl>& found, const std::optional<std::strin
 void list(context& ctx, const given_flags& given) {
   const auto patterns = patterns_of(given);
   const auto principals = principals_of(given, "--principal");
-  auto found = patterns.empty() ? fetch_acls(ctx) : std::vector<acl>();
-  for (const auto& on : patterns) std::ranges::move(fetch_acls(ctx, on.filter()), std::back_inserter(found));
+  auto found = patterns.empty() ? fetch_acls(ctx.client()) : std::vector<acl>();
+  for (const auto& on : patterns) std::ranges::move(fetch_acls(ctx.client(), on.filter()), std::back_inserter(found));
   if (principals.empty()) print_entries(found, std::nullopt);
   for (const auto& principal : principals) {
     context::print(fmt::format("ACLs for principal `{}`\n", principal));

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "jackdaw/broker/registry_inquiry.hpp"
 #include "jackdaw/broker/shard.hpp"
 #include "jackdaw/protocol/frames.hpp"
+#include "jackdaw/protocol/registry_inquiry.hpp"
 #include "jackdaw/registry/rest.hpp"
 
 namespace jackdaw::testing {
@@ -32,7 +32,7 @@ struct registry_outcome {
 using outcome_ptr = std::shared_ptr<std::optional<registry_outcome>>;
 
 // One question and its answer. What is returned gets it, now or later.
-inline outcome_ptr ask_registry(broker::shard& at, const broker::registry_inquiry& inquiry,
+inline outcome_ptr ask_registry(broker::shard& at, const protocol::registry_inquiry& inquiry,
                                 const registry::rest_call& asked, now_t now) {
   auto outcome = std::make_shared<std::optional<registry_outcome>>();
   const auto message = inquiry.message_of(asked);

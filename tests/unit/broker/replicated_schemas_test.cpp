@@ -6,7 +6,7 @@
 namespace jackdaw::testing {
 namespace {
 
-using broker::registry_inquiry;
+using protocol::registry_inquiry;
 
 class registry_nodes : protected forwarding_nodes {
  protected:

@@ -1,5 +1,6 @@
 // What an import has to do, and what it finds different afterwards.
-#include "schemas/registry_contents.hpp"
+#include "jackdaw/admin/registry_contents.hpp"
+#include "kit/admin_names.hpp"
 
 #include <gtest/gtest.h>
 

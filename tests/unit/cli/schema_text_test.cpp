@@ -1,4 +1,5 @@
-#include "schemas/schema_text.hpp"
+#include "jackdaw/admin/schema_text.hpp"
+#include "kit/admin_names.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,11 @@
-#include "registry_listing.hpp"
+#include "jackdaw/admin/registry_listing.hpp"
 
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <set>
 #include <tuple>
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 namespace {
 
@@ -18,11 +18,6 @@ listed_version listed(json::value answer) {
   listed_version v{text_at(answer, "subject"), number_at(answer, "version"), number_at(answer, "id")};
   v.body = std::move(answer);
   return v;
-}
-
-const json::array& elements_of(const json::value& answer) {
-  static const json::array none;
-  return answer.is_array() ? answer.get_array() : none;
 }
 
 // Registries limit their answers, each to a length of its own, so the end is where one is empty, or says the same again
@@ -63,7 +58,7 @@ void add_versions_of(registry_client& registry, const std::string& subject, cons
     auto version = attempt([&] {
       return registry.get({.path = {"subjects", subject, "versions", number}, .query = more});
     });
-    if (!version && version.error().status == exit_status::not_found && !is_last_only) continue;  // deleted meanwhile
+    if (!version && version.error().status == failure_kind::not_found && !is_last_only) continue;  // deleted meanwhile
     if (!version) throw failure(version.error());
     all.push_back(listed(std::move(*version)));
   }
@@ -89,7 +84,7 @@ version_list with_missing_subjects(registry_client& registry, const listing_opti
   for (const auto& version : all) missing.erase(version.subject);
   for (const auto& subject : missing) {
     const auto done = attempt([&] { return add_versions_of(registry, subject, more, o.is_last_only, all); });
-    if (!done && done.error().status != exit_status::not_found) throw failure(done.error());  // else deleted meanwhile
+    if (!done && done.error().status != failure_kind::not_found) throw failure(done.error());  // else deleted meanwhile
     if (o.on_progress) o.on_progress(all.size());
   }
   return all;
@@ -108,7 +103,7 @@ version_list read_versions(registry_client& registry, const listing_options& o, 
   if (with_deleted) of_pages.emplace_back("aliases", "true");  // for an import: no other list names them
   if (o.is_last_only) of_pages.emplace_back("latestOnly", "true");
   auto pages = attempt([&] { return read_pages(registry, o, of_pages); });
-  if (!pages && pages.error().status == exit_status::unreachable) throw failure(pages.error());
+  if (!pages && pages.error().status == failure_kind::unreachable) throw failure(pages.error());
   return with_missing_subjects(registry, o, more, pages ? std::move(*pages) : version_list());
 }
 
@@ -124,7 +119,7 @@ version_list list_versions(registry_client& registry, const listing_options& opt
   if (!options.with_deleted) return all;
   // Not every registry marks what is deleted, but each leaves it out where nobody asks for it.
   auto live = attempt([&] { return read_versions(registry, options, false); });
-  const bool is_nothing_live = !live && !options.subject.empty() && live.error().status == exit_status::not_found;
+  const bool is_nothing_live = !live && !options.subject.empty() && live.error().status == failure_kind::not_found;
   if (!live && !is_nothing_live) throw failure(live.error());
   std::set<std::pair<std::string, std::int32_t>> there;
   if (live) {
@@ -134,4 +129,4 @@ version_list list_versions(registry_client& registry, const listing_options& opt
   return all;
 }
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

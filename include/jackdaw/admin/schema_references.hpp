@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
+#include "jackdaw/admin/failure.hpp"
 #include "jackdaw/schema/schema.hpp"
-#include "kit/failure.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 struct schema_reference {
   std::string name;  // that the text has for it
@@ -28,4 +28,4 @@ using version_lookup = std::function<boost::json::value(const schema_reference& 
 std::vector<schema::dependency> dependencies_of(const std::vector<schema_reference>& references,
                                                 const version_lookup& look_up);
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "registry_listing.hpp"
+#include "jackdaw/admin/registry_listing.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 // A subject and a version of it.
 using version_key = std::pair<std::string, std::int32_t>;
@@ -50,4 +50,4 @@ struct contents_difference {
 // What `to` lacks of `from`, or has otherwise. What only `to` has is no difference.
 std::vector<contents_difference> compare(const registry_contents& from, const registry_contents& to);
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

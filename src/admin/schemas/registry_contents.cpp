@@ -1,13 +1,13 @@
-#include "registry_contents.hpp"
+#include "jackdaw/admin/registry_contents.hpp"
 
 #include <algorithm>
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 #include <set>
 
-#include "schema_references.hpp"
+#include "jackdaw/admin/schema_references.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 namespace {
 
@@ -44,7 +44,7 @@ schema::schema_ptr parse_version(const registry_contents& all, const listed_vers
   const auto type = schema::type_named(type_name_of(version));
   const auto look_up = [&](const schema_reference& reference) -> json::value {
     const auto found = all.versions.find(target_of(reference, version.subject));
-    if (found == all.versions.end()) throw failure{exit_status::not_found, reference.subject};
+    if (found == all.versions.end()) throw failure{failure_kind::not_found, reference.subject};
     return found->second.body;
   };
   const auto dependencies = attempt([&] { return dependencies_of(references_in(version.body), look_up); });
@@ -142,4 +142,4 @@ std::vector<contents_difference> compare(const registry_contents& from, const re
   return out;
 }
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

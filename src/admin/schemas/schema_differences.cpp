@@ -4,16 +4,18 @@
 #include <dtl/dtl.hpp>
 #include <sstream>
 
-#include "schema_text.hpp"
+#include "jackdaw/admin/schema_text.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 namespace {
 
 namespace json = boost::json;
 
-std::vector<std::string> lines_of(std::string_view text) {
-  std::vector<std::string> lines;
+using schema_lines = std::vector<std::string_view>;
+
+schema_lines schema_lines_of(std::string_view text) {
+  schema_lines lines;
   while (!text.empty()) {
     const auto end = std::min(text.find('\n'), text.size());
     lines.emplace_back(text.substr(0, end));
@@ -21,6 +23,17 @@ std::vector<std::string> lines_of(std::string_view text) {
   }
   return lines;
 }
+
+// dtl cannot be interrupted, but it finishes immediately once all lines appear equal.
+struct counting_comparator {
+  std::size_t* remaining = nullptr;
+
+  bool impl(std::string_view a, std::string_view b) const {
+    if (*remaining == 0) return true;
+    --*remaining;
+    return a == b;
+  }
+};
 
 // Of "{errorType:'X', description:'...', additionalInfo:'...'}" the text behind a name: up to the quote with which the
 // next name or the end follows. Some registries write ' there and some ".
@@ -80,16 +93,25 @@ std::string in_words(std::string_view message, const json::value& now, const jso
 }  // namespace
 
 std::string differences(std::string_view from, std::string_view to, const std::string& name_from,
-                        const std::string& name_to) {
+                        const std::string& name_to, std::size_t comparisons_max) {
   if (from == to) return {};
-  dtl::Diff<std::string> compared(lines_of(from), lines_of(to));
-  compared.onHuge();
+  const auto before = schema_lines_of(from);
+  const auto after = schema_lines_of(to);
+  std::size_t remaining = comparisons_max;
+  dtl::Diff<std::string_view, schema_lines, counting_comparator> compared(before, after,
+                                                                          counting_comparator{&remaining});
   compared.compose();
-  compared.composeUnifiedHunks();
   std::ostringstream out;
   out << "--- " << name_from << "\n+++ " << name_to << '\n';
-  compared.printUnifiedFormat(out);
-  return out.str();
+  if (remaining == 0) {
+    out << "@@ -1," << before.size() << " +1," << after.size() << " @@\n";
+    for (const auto line : before) out << '-' << line << '\n';
+    for (const auto line : after) out << '+' << line << '\n';
+  } else {
+    compared.composeUnifiedHunks();
+    compared.printUnifiedFormat(out);
+  }
+  return std::move(out).str();
 }
 
 incompatibility read_messages(const std::vector<std::string>& messages, std::string_view text) {
@@ -121,4 +143,4 @@ std::string_view meaning_of(std::string_view level) noexcept {
   return "";
 }
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

@@ -1,10 +1,10 @@
-#include "acl_requests.hpp"
+#include "jackdaw/admin/acl_requests.hpp"
 
 #include "jackdaw/protocol/messages/create_acls.hpp"
 #include "jackdaw/protocol/messages/delete_acls.hpp"
 #include "jackdaw/protocol/messages/describe_acls.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 using protocol::error_code;
 
@@ -47,9 +47,9 @@ acl_filter filter_for(const acl& e) {
   return {e.type, e.pattern, e.name, e.principal, e.permission, e.operation, e.host};
 }
 
-std::vector<acl> fetch_acls(context& ctx, const acl_filter& filter) {
+std::vector<acl> fetch_acls(net::client& client, const acl_filter& filter) {
   const auto answered =
-      need(ctx.client().call<protocol::describe_acls_response>(acl_row_of<protocol::describe_acls_request>(filter)));
+      need(client.call<protocol::describe_acls_response>(acl_row_of<protocol::describe_acls_request>(filter)));
   check_acl_result(answered.body);
   std::vector<acl> found;
   for (const auto& r : answered.body.resources) {
@@ -58,18 +58,18 @@ std::vector<acl> fetch_acls(context& ctx, const acl_filter& filter) {
   return found;
 }
 
-void create_acls(context& ctx, const std::vector<acl>& entries) {
+void create_acls(net::client& client, const std::vector<acl>& entries) {
   protocol::create_acls_request request;
   for (const auto& e : entries) request.creations.push_back(acl_row_of<protocol::create_acls_request::acl_creation>(e));
-  const auto answered = need(ctx.client().call<protocol::create_acls_response>(request));
+  const auto answered = need(client.call<protocol::create_acls_response>(request));
   for (const auto& r : answered.body.results) check_acl_result(r);
 }
 
-std::vector<acl> delete_acls(context& ctx, const std::vector<acl_filter>& filters) {
+std::vector<acl> delete_acls(net::client& client, const std::vector<acl_filter>& filters) {
   protocol::delete_acls_request request;
   for (const auto& f : filters)
     request.filters.push_back(acl_row_of<protocol::delete_acls_request::delete_acls_filter>(f));
-  const auto answered = need(ctx.client().call<protocol::delete_acls_response>(request));
+  const auto answered = need(client.call<protocol::delete_acls_response>(request));
   std::vector<acl> deleted;
   for (const auto& r : answered.body.filter_results) {
     check_acl_result(r);
@@ -94,4 +94,4 @@ std::vector<operation_on> operations_of_role(std::string_view role) {
   return {};
 }
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

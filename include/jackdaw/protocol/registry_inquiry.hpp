@@ -1,6 +1,6 @@
 // How a call of the schema registry gets its answer through one broker. The broker may not know the newest schemas, and
-// another controller may have become the active one: for both the call is made again, and this class says when. HTTP
-// uses it, and tests that call as HTTP does.
+// another controller may have become the active one: for both the call is made again, and this class says when. The
+// registry listener and the console use it.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 #include "jackdaw/base/bytes.hpp"
 #include "jackdaw/protocol/messages/call_schema_registry.hpp"
 
-namespace jackdaw::broker {
+namespace jackdaw::protocol {
 
 class registry_inquiry {
  public:
@@ -17,8 +17,8 @@ class registry_inquiry {
 
   // What to ask next. `Call` has method, segments, query and body, as registry::rest_call has; its texts stay there.
   template <class Call>
-  protocol::call_schema_registry_request message_of(const Call& asked) const {
-    protocol::call_schema_registry_request m;
+  call_schema_registry_request message_of(const Call& asked) const {
+    call_schema_registry_request m;
     m.method = asked.method;
     m.segments.assign(asked.segments.begin(), asked.segments.end());
     for (const auto& [name, value] : asked.query) {
@@ -36,16 +36,16 @@ class registry_inquiry {
     ask_again,  // the same broker
     give_up,    // no controller answered; the call may have been executed, or may still be
   };
-  step after(const protocol::call_schema_registry_response& given) noexcept {
+  step after(const call_schema_registry_response& given) noexcept {
     constexpr int not_found = 404;
     ++times_asked_;
-    if (given.error_code == protocol::error_code::none) {
+    if (given.error_code == error_code::none) {
       // Another client may have registered the schema at another broker a moment ago.
       const bool may_be_behind = given.status == not_found && !given.is_newest && !is_for_newest_;
       if (may_be_behind) is_for_newest_ = true;
       return may_be_behind ? step::ask_again : step::tell;
     }
-    const bool is_worth_it = given.error_code == protocol::error_code::not_controller && times_asked_ < asked_at_most;
+    const bool is_worth_it = given.error_code == error_code::not_controller && times_asked_ < asked_at_most;
     return is_worth_it && is_repeatable_ ? step::ask_again : step::give_up;
   }
   // From now on the active controller answers, whatever is asked.
@@ -61,4 +61,4 @@ class registry_inquiry {
   int times_asked_ = 0;
 };
 
-}  // namespace jackdaw::broker
+}  // namespace jackdaw::protocol

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "registry_client.hpp"
+#include "jackdaw/admin/registry_client.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 struct listed_version {
   std::string subject;
@@ -29,4 +29,4 @@ struct listing_options {
 // In the order of subjects and versions. Fails where the subject has none.
 std::vector<listed_version> list_versions(registry_client& registry, const listing_options& options);
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

@@ -1,13 +1,14 @@
 // Texts of schemas, as people write and read them.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "jackdaw/schema/schema.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 // JSON with a field on each line, so that versions can be held against each other; other texts as they are. What it
 // says stays the same.
@@ -17,8 +18,9 @@ std::string laid_out(std::string_view schema);
 schema::schema_type guess_type(std::string_view path, std::string_view text);
 
 // What is different, as `diff -u` shows it; empty: nothing is. Both end with a line end, or neither does.
+// Time and memory grow with the number of line comparisons. At `comparisons_max`, all lines are reported as changed.
 std::string differences(std::string_view from, std::string_view to, const std::string& name_from,
-                        const std::string& name_to);
+                        const std::string& name_to, std::size_t comparisons_max = SIZE_MAX);
 
 // What a registry says when a schema doesn't fit an earlier one.
 struct incompatibility {
@@ -32,4 +34,4 @@ incompatibility read_messages(const std::vector<std::string>& messages, std::str
 // What a compatibility level asks for, in words.
 std::string_view meaning_of(std::string_view level) noexcept;
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

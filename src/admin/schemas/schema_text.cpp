@@ -1,9 +1,9 @@
-#include "schema_text.hpp"
+#include "jackdaw/admin/schema_text.hpp"
 
 #include <algorithm>
 #include <boost/json/parse.hpp>
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 namespace {
 
@@ -129,4 +129,4 @@ schema::schema_type guess_type(std::string_view path, std::string_view text) {
   return is_json_schema(parsed) ? schema::schema_type::json : schema::schema_type::avro;
 }
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

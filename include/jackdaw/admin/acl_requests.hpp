@@ -1,4 +1,4 @@
-// The requests about ACLs that `jackdaw acl` and kafka-acls share. Refusals are thrown.
+// The requests about ACLs that all front ends share. Refusals are thrown.
 #pragma once
 
 #include <optional>
@@ -6,10 +6,10 @@
 #include <string_view>
 #include <vector>
 
+#include "jackdaw/admin/requests.hpp"
 #include "jackdaw/security/acl_words.hpp"
-#include "kit/context.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 // A field that is left as it is matches all entries.
 struct acl_filter {
@@ -24,10 +24,10 @@ struct acl_filter {
 
 acl_filter filter_for(const metadata::acl& entry);
 
-std::vector<metadata::acl> fetch_acls(context& ctx, const acl_filter& filter = {});
-void create_acls(context& ctx, const std::vector<metadata::acl>& entries);
+std::vector<metadata::acl> fetch_acls(net::client& client, const acl_filter& filter = {});
+void create_acls(net::client& client, const std::vector<metadata::acl>& entries);
 // Returns the entries that are deleted.
-std::vector<metadata::acl> delete_acls(context& ctx, const std::vector<acl_filter>& filters);
+std::vector<metadata::acl> delete_acls(net::client& client, const std::vector<acl_filter>& filters);
 
 struct operation_on {
   metadata::acl_operation what = metadata::acl_operation::any;
@@ -37,4 +37,4 @@ struct operation_on {
 // What clients need to "produce" or to "consume"; empty for any other word.
 std::vector<operation_on> operations_of_role(std::string_view role);
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin
