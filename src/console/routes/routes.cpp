@@ -26,7 +26,9 @@ const route_table& api_routes() {
     add_record_routes(routes);
     add_group_routes(routes);
     add_schema_routes(routes);
-    add_security_routes(routes);
+    add_user_routes(routes);
+    add_acl_routes(routes);
+    add_quota_routes(routes);
     add_cluster_routes(routes);
     add_transaction_routes(routes);
     add_openapi_route(routes);

@@ -16,7 +16,9 @@ void add_topic_routes(route_table& routes);
 void add_record_routes(route_table& routes);
 void add_group_routes(route_table& routes);
 void add_schema_routes(route_table& routes);
-void add_security_routes(route_table& routes);
+void add_user_routes(route_table& routes);
+void add_acl_routes(route_table& routes);
+void add_quota_routes(route_table& routes);
 void add_cluster_routes(route_table& routes);
 void add_transaction_routes(route_table& routes);
 
