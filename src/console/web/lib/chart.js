@@ -81,7 +81,6 @@ function dataset(times, { label, values }, color) {
     // A sample between two gaps has no line.
     pointRadius: values.map((_, index) => (values[index - 1] == null && values[index + 1] == null ? 2 : 0)),
     backgroundColor: color.replace(')', ', 0.07)'),
-    fill: true,
   };
 }
 
@@ -104,7 +103,8 @@ export function lineChart({ label, format = formats.compact }) {
     const options = chartOptions(times, series, format, getComputedStyle(plot));
     chart ??= new Library(canvas, { type: 'line', data: { datasets: [] }, options });
     chart.options = options;
-    chart.data.datasets = series.map((one, i) => dataset(times, one, getComputedStyle(legend.children[i]).color));
+    chart.data.datasets = series.map((one, i) => (
+      { ...dataset(times, one, getComputedStyle(legend.children[i]).color), fill: i === 0 }));
     chart.update();
   }
 
