@@ -155,7 +155,7 @@ json_type describe(tag<T>) {
     type.for_each = [](const void* p, const json_visitor& visit) {
       for (const auto& value : *static_cast<const T*>(p)) visit({}, &value);
     };
-    if constexpr (requires(T list) { list.back(); })
+    if constexpr (requires(T list) { list.back(); } && std::default_initializable<typename T::value_type>)
       type.add = [](void* p, std::string_view) -> void* { return &static_cast<T*>(p)->emplace_back(); };
   }
   return type;
