@@ -19,6 +19,7 @@ struct node_problem {
   const char* name;  // "broker_down": for scripts
   finding found;
   bool is_hint = false;  // goes to standard error only: scripts expect no findings from a healthy cluster
+  broker_id broker{};    // of a disk or certificate
 };
 
 // From this share of its size on a disk is nearly full.

@@ -15,9 +15,10 @@
 namespace jackdaw::admin {
 
 struct statistics_query {
-  bool topics = false;  // fills statistics::topics
-  bool groups = false;  // fills statistics::groups
-  bool health = false;  // fills statistics::degraded
+  bool topics = false;    // fills statistics::topics
+  bool groups = false;    // fills statistics::groups
+  bool health = false;    // fills statistics::degraded
+  bool versions = false;  // fills cluster_summary::versions, as `topics` and `groups` do
   // Only this topic, and the groups that have offsets in it. With `topics`, also fills statistics::partitions.
   std::optional<std::string> topic = {};
   // Only this group. With `groups`, also fills statistics::offsets.
@@ -33,6 +34,14 @@ struct traffic_rates {
   double bytes_out = 0;
   double records_in = 0;
   double records_out = 0;
+
+  template <class Rates>
+  void add(const Rates& more, double weight = 1) noexcept {
+    bytes_in += more.bytes_in * weight;
+    bytes_out += more.bytes_out * weight;
+    records_in += more.records_in * weight;
+    records_out += more.records_out * weight;
+  }
 };
 
 struct consumer_lag {
@@ -98,9 +107,10 @@ struct cluster_summary {
   std::string id;
   broker_id controller;  // -1: this node knows no active controller
   std::set<broker_id> up;
-  std::set<broker_id> down;          // fenced
-  std::set<broker_id> unresponsive;  // a subset of `up`
-  bool may_describe = false;         // the caller has DESCRIBE on the cluster
+  std::set<broker_id> down;                        // fenced
+  std::set<broker_id> unresponsive;                // a subset of `up`
+  bool may_describe = false;                       // the caller has DESCRIBE on the cluster
+  std::map<broker_id, std::string> versions = {};  // the release of each broker that responded
 };
 
 // All lists are sorted. A resource that does not exist, or that the caller may not describe, is absent.

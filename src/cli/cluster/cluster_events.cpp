@@ -1,13 +1,10 @@
 // jackdaw cluster events
 #include <chrono>
 #include <iostream>
-#include <map>
 
 #include "cluster.hpp"
 #include "jackdaw/admin/arguments.hpp"
-#include "jackdaw/admin/brokers_up.hpp"
-#include "jackdaw/events/codec.hpp"
-#include "jackdaw/protocol/messages/describe_cluster.hpp"
+#include "jackdaw/admin/cluster_events.hpp"
 #include "kit/terminal.hpp"
 
 namespace jackdaw::cli {
@@ -28,39 +25,6 @@ timestamp_ms parse_since(const std::string& text) {
   if (const auto at = parse_time_ms(text, now.value)) return {*at};
   throw usage("Invalid value \"" + text +
               "\" for --since: expected a duration such as 1h, or a time such as 2024-05-01T10:20:00Z");
-}
-
-result<events::event_list> events_in_response(result<net::raw_reply> reply) {
-  if (!reply) return reply.error();
-  const auto response = net::decode_answer<protocol::describe_cluster_response>(std::move(*reply));
-  if (!response) return response.error();
-  const auto* tag = response->body.unknown_tags.find(events::describe_cluster_tag);
-  if (tag == nullptr) return fail(errc::unsupported, "cluster events require Jackdaw 0.2.0 or later");
-  return events::decode_events(tag->value);
-}
-
-using events_by_broker = std::map<broker_id, result<events::event_list>>;
-
-// Queries every broker, because each has local events, and a restarted one has fewer replicated events.
-events_by_broker fetch_events(net::client& client, const events::query& wanted) {
-  need(client.refresh_metadata(std::vector<std::string>{}));
-  const auto brokers = brokers_up(client);
-  const auto responses = std::make_shared<events_by_broker>();  // requests outlive an interrupted call
-  for (const broker_id broker : brokers) {
-    net::raw_request raw;
-    raw.key = protocol::api_key::describe_cluster;
-    raw.encode = [&client, query = events::encode(wanted)](std::int16_t version, correlation_id id) {
-      protocol::describe_cluster_request request;
-      request.unknown_tags.add({events::describe_cluster_tag, query});
-      return client.encode_frame(request, version, id);
-    };
-    raw.done = [responses, broker](result<net::raw_reply> reply) {
-      responses->emplace(broker, events_in_response(std::move(reply)));
-    };
-    client.send(std::move(raw), broker);
-  }
-  while (responses->size() < brokers.size() && !interrupted()) client.poll(std::chrono::milliseconds(250));
-  return std::move(*responses);
 }
 
 void print_events_as_json(const events::event_list& list) {
@@ -97,19 +61,12 @@ void list_events(context& ctx, const events_options& o) {
   events::query wanted{.limit = o.limit};
   if (!o.since.empty()) wanted.since = parse_since(o.since);
   if (!o.topic.empty()) wanted.topic = o.topic;
-  if (!o.group.empty()) wanted.group = events::truncated(o.group);
-  events::event_list all;
-  bool has_response = false;
-  for (auto& [broker, found] : fetch_events(ctx.client(), wanted)) {
-    if (found) {
-      has_response = true;
-      std::move(found->begin(), found->end(), std::back_inserter(all));
-    } else {
-      std::cerr << "Failed to read the events of broker " << broker.value() << ": " << found.error().detail << '\n';
-    }
-  }
-  if (!has_response) throw failure(exit_status::failed, "No broker returned its events");
-  events::merge(all, static_cast<std::size_t>(o.limit));
+  if (!o.group.empty()) wanted.group = o.group;
+  omissions omitted;
+  const auto found = attempt([&] { return read_events(ctx.client(), wanted, omitted); });
+  for (const auto& [broker, reason] : omitted)
+    std::cerr << "Failed to read the events of broker " << broker.value() << ": " << reason << '\n';
+  const auto& all = found.value();
   if (ctx.is_json()) return print_events_as_json(all);
   print_events_as_lines(all);
   if (all.empty())

@@ -1,11 +1,11 @@
 // jackdaw top
 #include <algorithm>
 
+#include "jackdaw/admin/activity.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/groups.hpp"
 #include "kit/terminal.hpp"
 #include "kit/verbs.hpp"
-#include "top_activity.hpp"
 #include "top_view.hpp"
 
 namespace jackdaw::cli {
@@ -26,71 +26,11 @@ struct top_options {
   bool once = false;
 };
 
-void add_brokers(const net::cluster_metadata& metadata, top_sample& out) {
-  out.cluster_id = metadata.cluster_id();
-  for (const auto& b : metadata.brokers()) {
-    out.brokers.push_back({b.id, to_string(b.at), b.id == metadata.controller()});
-  }
-}
+struct sampler {
+  coordinators directory;
+  sample_scope scope;
 
-std::set<topic_partition> partitions_of(const net::cluster_metadata& metadata, const top_options& o,
-                                        const partition_selection& selection, top_sample& out) {
-  std::set<topic_partition> partitions;
-  for (const auto& [name, topic] : metadata.topics()) {
-    for (const auto& p : topic.partitions) {
-      if (p.in_sync.size() < p.replicas.size()) ++out.under_replicated;
-      if (p.leader.value() < 0) ++out.without_leader;
-      if (topic.is_internal && !o.internal) continue;
-      if (is_selected(selection, {name, p.id})) partitions.insert({name, p.id});
-    }
-  }
-  return partitions;
-}
-
-class sampler {
- public:
-  sampler(net::client& client, const top_options& o, partition_selection selection)
-      : client_(client), directory_(client), o_(o), selection_(std::move(selection)) {}
-
-  top_sample sample() {
-    top_sample out;
-    need(client_.refresh_metadata(std::nullopt));
-    add_brokers(client_.metadata(), out);
-    ask_activity(client_, out);
-    const auto partitions = partitions_of(client_.metadata(), o_, selection_, out);
-    // Commits first: then no lag is below what it was.
-    add_groups(out);
-    auto ends = log_ends_of_known(client_, partitions);
-    out.at_ms = std::chrono::duration_cast<milliseconds>(clock::now().time_since_epoch()).count();
-    for (const auto& [tp, end] : ends) {
-      const auto* known = client_.metadata().partition(tp.first, tp.second);
-      out.partitions[tp] = {end.value(), known != nullptr ? known->leader : broker_id{}};
-    }
-    return out;
-  }
-
- private:
-  void add_groups(top_sample& out) {
-    auto listed = list_groups(client_, {}, {});
-    std::vector<std::string> names;
-    for (const auto& g : listed) {
-      const bool is_wanted =
-          o_.groups.empty() || std::find(o_.groups.begin(), o_.groups.end(), g.name) != o_.groups.end();
-      // Other groups keep no offsets of their own here.
-      const bool has_offsets = g.type.empty() || g.type == "classic" || g.type == "consumer" || g.type == "streams";
-      if (!is_wanted || !has_offsets) continue;
-      out.groups[g.name].state = g.state;
-      names.push_back(g.name);
-    }
-    if (names.empty()) return;
-    auto committed = fetch_committed(directory_, names);
-    for (auto& [name, offsets] : committed) out.groups[name].committed = std::move(offsets);
-  }
-
-  net::client& client_;
-  coordinators directory_;
-  const top_options& o_;
-  partition_selection selection_;
+  top_sample sample() { return sample_cluster(directory, scope); }
 };
 
 void wait(net::client& client, milliseconds time, int keys, screen* shown, bool& is_over) {
@@ -156,7 +96,7 @@ void top(context& ctx, const top_options& o) {
   auto selection = parse_selection(o.topics);
   auto& client = ctx.client();
   catch_interrupts();
-  sampler samples(client, o, std::move(selection));
+  sampler samples{coordinators(client), {std::move(selection), o.groups, o.internal}};
   const milliseconds pause{interval};
   return o.once ? show_once(ctx, client, samples, o, pause) : show_live(ctx, client, samples, o, pause);
 }

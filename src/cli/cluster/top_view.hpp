@@ -8,68 +8,13 @@
 #include <utility>
 #include <vector>
 
-#include "jackdaw/base/ids.hpp"
+#include "jackdaw/admin/activity.hpp"
+#include "kit/admin_names.hpp"
 #include "kit/table.hpp"
 
 namespace jackdaw::cli {
 
 using partition_key = std::pair<std::string, partition_id>;
-
-// What a broker tells of itself, since its start: a Jackdaw does, others don't.
-struct broker_activity {
-  struct budget {
-    std::string kind;
-    std::int64_t used_bytes = 0;
-    std::int64_t limit_bytes = 0;
-    std::int64_t refused = 0;
-  };
-  struct slow_request {
-    std::int64_t began_ms = 0;  // since 1970
-    std::int64_t took_us = 0;
-    std::int16_t api_key = 0;
-    std::int16_t api_version = 0;
-    std::string client_id;
-    std::string peer_address;
-    std::int64_t request_bytes = 0;
-    std::int64_t answer_bytes = 0;
-  };
-
-  std::int64_t at_ms = 0;  // of the same clock as the look's
-  std::int64_t connections = 0;
-  std::int64_t accepted = 0;
-  std::int64_t received_bytes = 0;
-  std::int64_t sent_bytes = 0;
-  std::map<std::int16_t, std::int64_t> answered;  // requests, by api key
-  std::vector<budget> memory;
-  std::vector<slow_request> slowest;
-  std::map<std::string, std::int64_t> certificates;  // by listener: when it ends, in ms since 1970
-};
-
-// One look. Times are milliseconds of any steady clock.
-struct top_sample {
-  struct partition {
-    std::int64_t end = 0;
-    broker_id leader;
-  };
-  struct group {
-    std::string state;
-    std::map<partition_key, offset> committed;
-  };
-  struct broker {
-    broker_id id;
-    std::string address;
-    bool is_controller = false;
-    std::optional<broker_activity> activity{};
-  };
-
-  std::int64_t at_ms = 0;
-  std::string cluster_id;
-  std::vector<broker> brokers;
-  std::int64_t under_replicated = 0;
-  std::int64_t without_leader = 0;
-  std::map<partition_key, partition> partitions;
-  std::map<std::string, group> groups;
-};
 
 // Records (or requests, or bytes) per second; nothing where only one look is known.
 using rate = std::optional<double>;

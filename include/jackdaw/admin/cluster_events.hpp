@@ -1,0 +1,12 @@
+// Reads cluster events.
+#pragma once
+
+#include "jackdaw/admin/requests.hpp"
+#include "jackdaw/events/query.hpp"
+
+namespace jackdaw::admin {
+
+// The events that the caller may see, oldest first. Throws if no broker responds.
+events::event_list read_events(net::client& client, events::query wanted, omissions& omitted);
+
+}  // namespace jackdaw::admin

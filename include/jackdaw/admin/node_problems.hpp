@@ -1,0 +1,34 @@
+// Health checks that query the brokers.
+#pragma once
+
+#include <vector>
+
+#include "jackdaw/admin/groups.hpp"
+#include "jackdaw/admin/node_health.hpp"
+#include "jackdaw/admin/partition_health.hpp"
+#include "jackdaw/admin/requests.hpp"
+
+namespace jackdaw::admin {
+
+// Throws unless the connected node serves requests. `name` identifies the node in the message.
+void check_serving(net::client& client, std::string_view name);
+
+// Nothing if every broker that responds has an active controller.
+std::optional<node_problem> controller_problem(net::client& client, const std::vector<broker_id>& brokers,
+                                               omissions& omitted);
+
+// Failed and nearly full disks, and expiring certificates. Requires DESCRIBE on the cluster.
+std::vector<node_problem> disk_and_certificate_problems(net::client& client, const std::vector<broker_id>& brokers,
+                                                        omissions& omitted);
+
+struct cluster_explanation {
+  bool has_controller = true;
+  std::size_t partition_count = 0;
+  std::vector<partition_finding> partitions;
+  std::vector<node_problem> nodes;
+};
+// Lists every affected partition, and works with any Kafka cluster. Brokers are checked only if `selection` is empty.
+// Checks that fail or are denied are skipped.
+cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection);
+
+}  // namespace jackdaw::admin

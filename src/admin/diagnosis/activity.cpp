@@ -1,0 +1,119 @@
+#include "jackdaw/admin/activity.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "jackdaw/admin/requests.hpp"
+#include "jackdaw/protocol/messages/broker_activity.hpp"
+#include "jackdaw/protocol/messages/describe_cluster.hpp"
+
+namespace jackdaw::admin {
+
+namespace {
+
+std::int64_t sample_clock_ms() {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(net::client::clock::now().time_since_epoch()).count();
+}
+
+// docs/development/formats/activity.md
+constexpr std::uint32_t activity_tag = 10000;
+
+broker_activity to_sample(const protocol::broker_activity& m) {
+  broker_activity a;
+  a.at_ms = sample_clock_ms();
+  a.connections = m.connections;
+  a.accepted = m.accepted;
+  a.received_bytes = m.received_bytes;
+  a.sent_bytes = m.sent_bytes;
+  for (const auto& api : m.apis) a.answered[api.api_key] = api.answered;
+  for (const auto& use : m.memory) {
+    a.memory.push_back({std::string(use.kind), use.used_bytes, use.limit_bytes, use.refused});
+  }
+  for (const auto& r : m.slowest) {
+    a.slowest.push_back({r.began_ms, r.took_us, r.api_key, r.api_version, std::string(r.client_id),
+                         std::string(r.peer_address), r.request_bytes, r.answer_bytes});
+  }
+  for (const auto& c : m.certificates) a.certificates.emplace(c.listener, c.until_ms);
+  return a;
+}
+
+void sample_brokers(const net::cluster_metadata& metadata, top_sample& out) {
+  out.cluster_id = metadata.cluster_id();
+  for (const auto& b : metadata.brokers()) {
+    out.brokers.push_back({b.id, to_string(b.at), b.id == metadata.controller()});
+  }
+}
+
+std::set<topic_partition> sample_partitions(const net::cluster_metadata& metadata, const sample_scope& scope,
+                                            top_sample& out) {
+  std::set<topic_partition> partitions;
+  for (const auto& [name, topic] : metadata.topics()) {
+    for (const auto& p : topic.partitions) {
+      if (p.in_sync.size() < p.replicas.size()) ++out.under_replicated;
+      if (p.leader.value() < 0) ++out.without_leader;
+      if (topic.is_internal && !scope.internal) continue;
+      if (is_selected(scope.partitions, {name, p.id})) partitions.insert({name, p.id});
+    }
+  }
+  return partitions;
+}
+
+void sample_groups(coordinators& directory, const sample_scope& scope, top_sample& out) {
+  auto listed = list_groups(directory.client(), {}, {});
+  std::vector<std::string> names;
+  for (const auto& g : listed) {
+    const bool is_wanted =
+        scope.groups.empty() || std::find(scope.groups.begin(), scope.groups.end(), g.name) != scope.groups.end();
+    // Other groups keep no offsets of their own here.
+    const bool has_offsets = g.type.empty() || g.type == "classic" || g.type == "consumer" || g.type == "streams";
+    if (!is_wanted || !has_offsets) continue;
+    out.groups[g.name].state = g.state;
+    names.push_back(g.name);
+  }
+  if (names.empty()) return;
+  auto committed = fetch_committed(directory, names);
+  for (auto& [name, offsets] : committed) out.groups[name].committed = std::move(offsets);
+}
+
+}  // namespace
+
+std::map<broker_id, broker_activity> read_activity(net::client& client, const std::vector<broker_id>& brokers,
+                                                   omissions& omitted) {
+  protocol::describe_cluster_request request;
+  request.unknown_tags.add({activity_tag, {}});
+  const auto make = [&request](broker_id, std::int16_t) { return request; };
+  std::map<broker_id, broker_activity> out;
+  for (const auto& [broker, response] : fan_out<protocol::describe_cluster_response>(client, brokers, make, omitted)) {
+    const auto* tag = response.body.unknown_tags.find(activity_tag);
+    if (tag == nullptr) continue;
+    if (const auto message = protocol::decode_message<protocol::broker_activity>(tag->value, 0))
+      out.emplace(broker, to_sample(*message));
+  }
+  return out;
+}
+
+top_sample sample_cluster(coordinators& directory, const sample_scope& scope) {
+  auto& client = directory.client();
+  top_sample out;
+  need(client.refresh_metadata(std::nullopt));
+  sample_brokers(client.metadata(), out);
+  std::vector<broker_id> ids;
+  for (const auto& b : out.brokers) ids.push_back(b.id);
+  omissions ignored;
+  auto activity = read_activity(client, ids, ignored);
+  for (auto& b : out.brokers) {
+    if (auto found = activity.extract(b.id)) b.activity = std::move(found.mapped());
+  }
+  const auto partitions = sample_partitions(client.metadata(), scope, out);
+  // Commits are read first, so that lag is never underestimated.
+  sample_groups(directory, scope, out);
+  const auto ends = log_ends_of_known(client, partitions);
+  out.at_ms = sample_clock_ms();
+  for (const auto& [tp, end] : ends) {
+    const auto* known = client.metadata().partition(tp.first, tp.second);
+    out.partitions[tp] = {end.value(), known != nullptr ? known->leader : broker_id{}};
+  }
+  return out;
+}
+
+}  // namespace jackdaw::admin

@@ -1,0 +1,153 @@
+#include "jackdaw/admin/node_problems.hpp"
+
+#include <map>
+#include <string>
+#include <utility>
+
+#include "jackdaw/admin/activity.hpp"
+#include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/cordon.hpp"
+#include "jackdaw/admin/reassignments.hpp"
+#include "jackdaw/base/config.hpp"
+#include "jackdaw/protocol/controller_status.hpp"
+#include "jackdaw/protocol/messages/describe_cluster.hpp"
+#include "jackdaw/protocol/messages/describe_configs.hpp"
+#include "jackdaw/protocol/messages/describe_log_dirs.hpp"
+
+namespace jackdaw::admin {
+
+namespace {
+
+// Returns those that serve.
+std::vector<broker_id> find_brokers_down(net::client& client, std::vector<node_problem>& out) {
+  std::vector<broker_id> up;
+  protocol::describe_cluster_request request;
+  request.include_fenced_brokers = true;
+  const auto answered = client.call<protocol::describe_cluster_response>(request);
+  if (!answered) return up;
+  for (const auto& b : answered->body.brokers) {
+    if (b.is_fenced) {
+      out.push_back(broker_down(b.broker_id));
+    } else {
+      up.push_back(b.broker_id);
+    }
+  }
+  return up;
+}
+
+// A broker's own values, of the keys that groups and transactions depend on.
+void look_at_settings(net::client& client, broker_id broker,
+                      std::map<std::string, std::map<broker_id, std::string>>& out) {
+  protocol::describe_configs_request request;
+  const auto number = std::to_string(broker.value());
+  auto& resource = request.resources.emplace_back();
+  resource.resource_type = 4;  // a broker
+  resource.resource_name = number;
+  const auto answered = client.call<protocol::describe_configs_response>(request, broker);
+  if (!answered || answered->body.results.size() != 1) return;
+  for (const auto& c : answered->body.results.front().configs) {
+    const auto* key = find_key(config_scope::broker, c.name);
+    if (key != nullptr && is_for_coordinator(*key)) out[std::string(c.name)][broker] = c.value.value_or("");
+  }
+}
+
+void check_placement(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out) {
+  std::map<broker_id, std::size_t> replicas;
+  for (const broker_id id : brokers) replicas[id] = 0;
+  for (const auto& [name, topic] : client.metadata().topics()) {
+    for (const auto& p : topic.partitions) {
+      for (const broker_id id : p.replicas) {
+        if (replicas.contains(id)) ++replicas[id];
+      }
+    }
+  }
+  for (auto& problem : placement_problems(replicas, cordoned_brokers(client))) out.push_back(std::move(problem));
+}
+
+void compare_settings(net::client& client, const std::vector<broker_id>& brokers, std::vector<node_problem>& out) {
+  std::map<std::string, std::map<broker_id, std::string>> all;
+  for (const broker_id b : brokers) look_at_settings(client, b, all);
+  for (const auto& [key, by_broker] : all) {
+    if (auto differ = settings_differ(key, by_broker)) out.push_back(std::move(*differ));
+  }
+}
+
+}  // namespace
+
+// A node that has just started holds this request until it has joined its cluster.
+void check_serving(net::client& client, std::string_view name) {
+  constexpr std::int8_t controller_endpoint = 2;
+  protocol::describe_cluster_request request;
+  const auto send = [&] { return need(client.call<protocol::describe_cluster_response>(request)).body.error_code; };
+  auto code = send();
+  if (code == protocol::error_code::mismatched_endpoint_type) {
+    request.endpoint_type = controller_endpoint;
+    code = send();
+  }
+  if (code != protocol::error_code::none) throw refused(name, code);
+}
+
+std::optional<node_problem> controller_problem(net::client& client, const std::vector<broker_id>& brokers,
+                                               omissions& omitted) {
+  std::set<broker_id> without_controller;
+  bool has_controller = false;
+  const auto make = [](broker_id, std::int16_t) { return protocol::controller_status_request(); };
+  for (const auto& [id, response] : fan_out<protocol::api_versions_response>(client, brokers, make, omitted)) {
+    const auto status = protocol::controller_status_of(response.body);
+    if (status == protocol::controller_status::known) {
+      has_controller = true;
+    } else if (status) {
+      without_controller.insert(id);
+    }
+  }
+  if (without_controller.empty()) return std::nullopt;
+  return no_active_controller(without_controller, has_controller);
+}
+
+std::vector<node_problem> disk_and_certificate_problems(net::client& client, const std::vector<broker_id>& brokers,
+                                                        omissions& omitted) {
+  std::vector<node_problem> out;
+  const auto add = [&out](broker_id broker, std::optional<node_problem> problem) {
+    if (problem) out.emplace_back(std::move(*problem)).broker = broker;
+  };
+  protocol::describe_log_dirs_request request;
+  request.topics.emplace();  // none: only the directories
+  const auto make = [&request](broker_id, std::int16_t) { return request; };
+  for (const auto& [id, response] : fan_out<protocol::describe_log_dirs_response>(client, brokers, make, omitted)) {
+    if (response.body.error_code != protocol::error_code::none)
+      omitted.push_back({id, std::string(refused("log directories", response.body.error_code).reason())});
+    for (const auto& d : response.body.results) {
+      const std::string path(d.log_dir);
+      const bool has_failed = d.error_code != protocol::error_code::none;
+      add(id, has_failed ? directory_failed(id, path) : disk_nearly_full(id, path, d.total_bytes, d.usable_bytes));
+    }
+  }
+  for (const auto& [id, activity] : read_activity(client, brokers, omitted)) {
+    for (const auto& [listener, until_ms] : activity.certificates)
+      add(id, certificate_ends(id, listener, timestamp_ms{until_ms}, timestamp_ms{wall_clock_ms()}));
+  }
+  return out;
+}
+
+cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection) {
+  omissions ignored;
+  need(client.refresh_metadata(std::vector<std::string>()));
+  const auto serving = brokers_up(client);
+  const auto no_controller = controller_problem(client, {serving.begin(), serving.end()}, ignored);
+  // Only the active controller can list reassignments.
+  const auto moves = no_controller ? std::vector<ongoing_move>() : list_moves(client);
+  const auto partitions = partition_states(client, selection, moves);
+  cluster_explanation out{!no_controller, partitions.size(), explain(partitions, brokers_up(client)), {}};
+  if (no_controller) {
+    // Stale metadata lists stopped and restarting brokers as running, and each check would time out on them.
+    out.nodes.push_back(*no_controller);
+  } else if (selection.empty()) {
+    const auto up = find_brokers_down(client, out.nodes);
+    for (auto& problem : disk_and_certificate_problems(client, up, ignored)) out.nodes.push_back(std::move(problem));
+    compare_settings(client, up, out.nodes);
+    check_placement(client, up, out.nodes);
+  }
+  return out;
+}
+
+}  // namespace jackdaw::admin

@@ -1,0 +1,107 @@
+#include "jackdaw/admin/overview.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <tuple>
+
+#include "jackdaw/admin/node_problems.hpp"
+#include "jackdaw/admin/nodes.hpp"
+#include "jackdaw/admin/quorum.hpp"
+
+namespace jackdaw::admin {
+namespace {
+
+overview_totals overview_totals_of(const statistics& measured) {
+  overview_totals sum;
+  sum.topics = std::ssize(measured.topics);
+  sum.groups = std::ssize(measured.groups);
+  for (const auto& topic : measured.topics) {
+    sum.partitions += topic.partitions;
+    if (!topic.usage) continue;
+    sum.size_bytes += topic.usage->size_bytes;
+    sum.records += topic.usage->records;
+    sum.rates.add(topic.usage->rates);
+    sum.lag.records += topic.usage->lag.records;
+    sum.lag.seconds = std::max(sum.lag.seconds, topic.usage->lag.seconds);
+  }
+  return sum;
+}
+
+// Ties are sorted by name.
+template <class Row, class Rank>
+std::vector<Row> overview_top(std::vector<Row> rows, const Rank& rank) {
+  const auto end = rows.begin() + std::min<std::ptrdiff_t>(std::ssize(rows), 5);
+  std::partial_sort(rows.begin(), end, rows.end(), [&rank](const Row& a, const Row& b) {
+    return rank(a) != rank(b) ? rank(a) > rank(b) : a.name < b.name;
+  });
+  return {rows.begin(), end};
+}
+
+// A dedicated controller that is down shows up nowhere else.
+void add_voter_findings(net::client& client, const cluster_summary& cluster, health_findings& out, omissions& omitted) {
+  constexpr std::int64_t behind_after_ms = 5'000;
+  const auto quorum = attempt([&client] { return read_quorum(client); });
+  if (!quorum) return omitted.push_back({broker_id{}, std::string(quorum.error().reason())});
+  for (const auto& member : quorum->members) {
+    if (member.role != "voter" || cluster.down.contains(member.id) || cluster.unresponsive.contains(member.id))
+      continue;
+    if (member.caught_up_ms_ago && *member.caught_up_ms_ago < behind_after_ms) continue;
+    const finding found{fmt::format("Controller {} is down or behind", member.id.value()),
+                        "it is not replicating the metadata log, so the quorum tolerates one failure less",
+                        "check its server log and its connection to the active controller"};
+    out.push_back({"voter_behind", finding_severity::warning, found, affected_type::quorum, {}});
+  }
+}
+
+health_findings node_findings(net::client& client, const cluster_summary& cluster, omissions& omitted) {
+  auto out = broker_findings(cluster);
+  std::vector<broker_id> responding;
+  std::ranges::set_difference(cluster.up, cluster.unresponsive, std::back_inserter(responding));
+  const auto no_controller = controller_problem(client, responding, omitted);
+  if (no_controller) out.push_back(finding_from(*no_controller));
+  // Each refresh would otherwise log authorization failures.
+  if (!cluster.may_describe) return out;
+  for (const auto& problem : disk_and_certificate_problems(client, responding, omitted))
+    out.push_back(finding_from(problem));
+  if (!no_controller && cluster.controller != broker_id{}) add_voter_findings(client, cluster, out, omitted);
+  return out;
+}
+
+health_status overview_status(const health_findings& sorted, bool is_complete) {
+  const auto worst = sorted.empty() ? finding_severity::info : sorted.front().severity;
+  if (worst == finding_severity::critical) return health_status::critical;
+  if (worst == finding_severity::warning) return health_status::warning;
+  return is_complete ? health_status::healthy : health_status::unknown;
+}
+
+}  // namespace
+
+cluster_overview read_overview(net::client& client, std::chrono::seconds stuck_after, omissions& omitted) {
+  cluster_overview out;
+  for (const auto& node : list_nodes(client, node_kind::broker).nodes)
+    out.bootstrap_servers.push_back(to_string(node.at));
+  auto measured =
+      read_statistics(client, {.topics = true, .groups = true, .health = true, .stuck_after = stuck_after}, omitted);
+  out.cluster = measured.cluster;
+  out.findings = node_findings(client, out.cluster, omitted);
+  for (const auto& some : {degraded_findings(measured), client_findings(measured)})
+    out.findings.insert(out.findings.end(), some.begin(), some.end());
+  std::ranges::stable_sort(out.findings, {}, &health_finding::severity);
+  out.status = overview_status(out.findings, omitted.empty() && out.cluster.may_describe);
+
+  std::erase_if(measured.topics, [](const auto& topic) { return topic.is_internal; });
+  out.totals = overview_totals_of(measured);
+  out.busiest_topics = overview_top(std::move(measured.topics), [](const topic_statistics& topic) {
+    const auto usage = topic.usage.value_or(topic_usage{});
+    return std::pair(usage.rates.bytes_in + usage.rates.bytes_out, usage.size_bytes);
+  });
+  out.lagging_groups = overview_top(std::move(measured.groups), [](const group_statistics& group) {
+    const auto lag = group.lag.value_or(consumer_lag{});
+    return std::tuple(lag.stuck_partitions > 0 && group.members > 0, lag.seconds, lag.records);
+  });
+  return out;
+}
+
+}  // namespace jackdaw::admin

@@ -1,0 +1,195 @@
+#include "jackdaw/admin/statistics.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "jackdaw/protocol/messages/describe_statistics.hpp"
+#include "jackdaw/protocol/statistics_parts.hpp"
+
+namespace jackdaw::admin {
+namespace {
+
+using statistics_message = protocol::describe_statistics_response;
+
+protocol::describe_statistics_request statistics_request_for(const statistics_query& query,
+                                                             protocol::statistics_part part) {
+  protocol::describe_statistics_request request;
+  request.part = static_cast<std::int8_t>(part);
+  request.include_topics = query.topics;
+  request.include_groups = query.groups;
+  request.include_health = query.health;
+  request.topic = query.topic;
+  request.group = query.group;
+  request.stuck_after_ms = std::chrono::milliseconds(query.stuck_after).count();
+  return request;
+}
+
+double seconds_from_ms(std::int64_t ms) { return static_cast<double>(ms) / 1000; }
+
+template <class Row>
+consumer_lag lag_with(const consumer_lag& sum, const Row& row) {
+  return {sum.records + row.lag, std::max(sum.seconds, seconds_from_ms(row.lag_ms)), sum.stuck_partitions + row.stuck};
+}
+
+void add_topic_usage(topic_usage& sum, const statistics_message::topic_usage& row) {
+  sum.size_bytes += row.size_bytes;
+  sum.records += row.records;
+  sum.rates.add(row);
+  sum.lag = lag_with(sum.lag, row);
+  sum.open_transaction_seconds = std::max(sum.open_transaction_seconds, seconds_from_ms(row.open_transaction_ms));
+}
+
+// Adds the responses of the brokers and the coordinator to the catalog.
+class statistics_merger {
+ public:
+  explicit statistics_merger(const statistics_message& catalog) {
+    out_.cluster = {std::string(catalog.cluster_id),
+                    catalog.controller_id,
+                    {catalog.live_brokers.begin(), catalog.live_brokers.end()},
+                    {catalog.fenced_brokers.begin(), catalog.fenced_brokers.end()},
+                    {},
+                    catalog.may_describe_cluster};
+    out_.topics.reserve(catalog.topics.size());
+    for (const auto& t : catalog.topics) {
+      out_.topics.push_back({std::string(t.name), t.topic_id, t.is_internal, t.partitions, t.replication_factor,
+                             t.under_replicated, t.offline, t.groups, topic_usage{}});
+      unmeasured_logs_.push_back(t.allocated);
+    }
+    out_.groups.reserve(catalog.groups.size());
+    for (const auto& g : catalog.groups) {
+      out_.groups.push_back(group_from(g));
+      unmeasured_offsets_.push_back(g.allocated);
+    }
+    for (const auto& d : catalog.degraded) {
+      partition_state example{std::string(d.topic), d.partition,           d.leader, d.replicas,   d.in_sync, d.offline,
+                              d.eligible,           d.last_known_eligible, d.adding, d.min_in_sync};
+      out_.degraded.push_back({std::move(example), d.count});
+    }
+  }
+
+  cluster_summary& cluster() noexcept { return out_.cluster; }
+
+  void add_usage(const statistics_message& broker) {
+    for (const auto& row : broker.topic_usages) {
+      const auto index = index_of(out_.topics, row.name);
+      if (!index) continue;
+      unmeasured_logs_[*index] -= row.measured;
+      if (auto& usage = out_.topics[*index].usage) add_topic_usage(*usage, row);
+    }
+    for (const auto& row : broker.group_lags) {
+      const auto index = index_of(out_.groups, row.name);
+      if (!index) continue;
+      unmeasured_offsets_[*index] -= row.measured;
+      if (auto& lag = out_.groups[*index].lag) lag = lag_with(*lag, row);
+    }
+    for (const auto& p : broker.partitions)
+      out_.partitions.push_back({p.partition, p.size_bytes, p.log_start, p.high_watermark, lag_with({}, p)});
+    for (const auto& o : broker.offsets) {
+      out_.offsets.push_back({std::string(o.topic), o.partition, o.committed, o.high_watermark, lag_with({}, o),
+                              seconds_from_ms(o.stalled_ms)});
+    }
+  }
+
+  // The coordinator leaves out Empty groups. It also knows groups in their first rebalance, which have no offsets.
+  void add_states(const statistics_message& coordinator, bool include_new) {
+    for (auto& group : out_.groups) {
+      group.state = "Empty";
+      group.members = 0;
+    }
+    for (const auto& row : coordinator.groups) {
+      const auto index = index_of(out_.groups, row.name);
+      if (!index && !include_new) continue;
+      auto& group = index ? out_.groups[*index] : new_groups_.emplace_back(group_from(row));
+      group.type = row.type;
+      group.protocol_type = row.protocol_type;
+      group.state = row.state;
+      group.members = row.members;
+    }
+  }
+
+  statistics take(omissions& omitted) {
+    const bool lacks_usage = clear_incomplete(out_.topics, &topic_statistics::usage, unmeasured_logs_);
+    const bool lacks_lag = clear_incomplete(out_.groups, &group_statistics::lag, unmeasured_offsets_);
+    if ((lacks_usage || lacks_lag) && omitted.empty())
+      omitted.push_back({broker_id{}, "some partitions are offline, loading or changing their leader"});
+    out_.groups.insert(out_.groups.end(), new_groups_.begin(), new_groups_.end());
+    if (!new_groups_.empty()) std::ranges::sort(out_.groups, {}, &group_statistics::name);
+    sort_unique(out_.partitions, [](const auto& p) { return p.id; });
+    sort_unique(out_.offsets, [](const auto& o) { return std::tie(o.topic, o.partition); });
+    return std::move(out_);
+  }
+
+ private:
+  static group_statistics group_from(const statistics_message::group_entry& g) {
+    return {std::string(g.name), std::string(g.type), std::string(g.protocol_type), {}, g.members, g.topics,
+            consumer_lag{}};
+  }
+  template <class Row>
+  static std::optional<std::size_t> index_of(const std::vector<Row>& rows, std::string_view name) {
+    const auto found = std::ranges::lower_bound(rows, name, {}, &Row::name);
+    if (found == rows.end() || found->name != name) return std::nullopt;
+    return static_cast<std::size_t>(found - rows.begin());
+  }
+  template <class Row, class Value>
+  static bool clear_incomplete(std::vector<Row>& rows, Value Row::*value, const std::vector<std::int64_t>& unmeasured) {
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      if (unmeasured[i] > 0) (rows[i].*value).reset();
+    }
+    return std::ranges::any_of(unmeasured, [](std::int64_t count) { return count > 0; });
+  }
+  // During a leader change, two brokers can report the same partition.
+  template <class Row, class Key>
+  static void sort_unique(std::vector<Row>& rows, const Key& key) {
+    std::ranges::sort(rows, {}, key);
+    rows.erase(std::ranges::unique(rows, {}, key).begin(), rows.end());
+  }
+
+  statistics out_;
+  std::vector<std::int64_t> unmeasured_logs_;     // by topic
+  std::vector<std::int64_t> unmeasured_offsets_;  // by group
+  std::vector<group_statistics> new_groups_;
+};
+
+statistics_merger read_catalog(net::client& client, const statistics_query& query) {
+  const auto catalog =
+      need(client.call<statistics_message>(statistics_request_for(query, protocol::statistics_part::catalog)));
+  if (catalog.body.error_code != protocol::error_code::none) throw refused("statistics", catalog.body.error_code);
+  return statistics_merger(catalog.body);
+}
+
+}  // namespace
+
+statistics read_statistics(net::client& client, const statistics_query& query, omissions& omitted) {
+  auto merged = read_catalog(client, query);
+  auto& cluster = merged.cluster();
+  for (const broker_id id : cluster.down) omitted.push_back({id, "broker " + std::to_string(id.value()) + " is down"});
+  if (!query.topics && !query.groups && !query.versions) return merged.take(omitted);
+
+  // This node forwards the request to the coordinator.
+  static constexpr broker_id coordinator = net::client::any_broker;
+  auto targets = cluster.up;
+  if (cluster.controller == broker_id{}) {
+    omitted.push_back({broker_id{}, "there is no active controller, so the metadata may be stale"});
+  } else if (query.groups) {
+    targets.insert(coordinator);
+  }
+  const auto make = [&](broker_id to, std::int16_t) {
+    return statistics_request_for(
+        query, to == coordinator ? protocol::statistics_part::group_states : protocol::statistics_part::usage);
+  };
+  cluster.unresponsive = cluster.up;
+  for (const auto& [from, response] : fan_out<statistics_message>(client, targets, make, omitted)) {
+    if (response.body.error_code != protocol::error_code::none) {
+      omitted.push_back({from, std::string(refused("statistics", response.body.error_code).reason())});
+    } else if (from == coordinator) {
+      merged.add_states(response.body, !query.topic);
+    } else {
+      merged.add_usage(response.body);
+      cluster.unresponsive.erase(from);
+      cluster.versions[from] = response.body.release;
+    }
+  }
+  return merged.take(omitted);
+}
+
+}  // namespace jackdaw::admin
