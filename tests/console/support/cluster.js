@@ -9,7 +9,7 @@ export const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 export async function startCluster({ secured = false, args = [] } = {}) {
   const server = spawn('python3', [`${root}tests/system/console.py`, 'serve', ...(secured ? ['--secured'] : []),
-    '--set', 'group.initial.rebalance.delay.ms=0', ...args], { stdio: ['pipe', 'pipe', 'inherit'] });
+    ...args], { stdio: ['pipe', 'pipe', 'inherit'] });
   const exited = once(server, 'exit');
   const lines = createInterface(server.stdout)[Symbol.asyncIterator]();
   const clients = [];
@@ -28,6 +28,9 @@ export async function startCluster({ secured = false, args = [] } = {}) {
 
   const info = await receive();
   const [program, ...connection] = info.cli;
+  const registry = new URL(info.registry);
+  if (secured) Object.assign(registry, { username: 'admin', password: info.users.admin });
+  connection.push('--registry', registry.href);
   const argv = (words) => [...connection, ...(Array.isArray(words) ? words : words.split(' '))];
   const authorization = secured && { Authorization: `Basic ${btoa(`admin:${info.users.admin}`)}` };
   return {
