@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <string>
 
-#include "jackdaw/protocol/json_printer.hpp"
 #include "jackdaw/protocol/messages/group_history.hpp"
 
 namespace jackdaw::admin {
@@ -15,6 +14,7 @@ std::string format_duration(std::int64_t ms);
 enum class rebalance_style { together, each_alone };
 // Several lines: when and to what, why, how long it took, who was slow or dropped, what moved.
 std::string tell(const protocol::group_history::rebalance& r, rebalance_style style = rebalance_style::together);
-void print(protocol::json_printer& out, const protocol::group_history::rebalance& r);
+// "joined", "changed its subscription".
+std::string rebalance_cause_text(std::string_view kind);
 
 }  // namespace jackdaw::admin

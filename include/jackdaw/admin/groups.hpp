@@ -21,6 +21,9 @@ class coordinators {
   static constexpr int tries_max = 100;
 
   explicit coordinators(net::client& client, coordinated what = coordinated::groups) : client_(client), what_(what) {}
+  // For a client inside a node, which routes coordinator requests itself: `of` returns client::any_broker. Retries only
+  // briefly, so that a quorum outage does not hold the thread.
+  static coordinators in_node(net::client& client, coordinated what = coordinated::groups);
 
   // One request for all of them where the broker can.
   void find(const std::vector<std::string>& groups);
@@ -31,10 +34,12 @@ class coordinators {
   std::string named(std::string_view name) const;
   // Between two tries.
   void pause();
+  int attempts_max() const noexcept { return is_in_node_ ? 10 : tries_max; }
 
  private:
   net::client& client_;
   coordinated what_;
+  bool is_in_node_ = false;
   std::map<std::string, broker_id> known_;
 };
 
@@ -55,7 +60,7 @@ net::answer<Response> ask_coordinator(coordinators& directory, const std::string
     const bool is_gone = !answered && answered.error().code == errc::closed;
     if (!is_gone && !answered) throw failure(answered.error());
     if (!is_gone && !is_moving(code_of(answered->body))) return std::move(*answered);
-    if (tries == coordinators::tries_max) {
+    if (tries == directory.attempts_max()) {
       throw is_gone ? failure(answered.error()) : refused(directory.named(group), code_of(answered->body));
     }
     directory.forget(group);
@@ -119,6 +124,10 @@ group_description describe_group_or_none(coordinators& directory, const std::str
 
 using topic_partition = std::pair<std::string, partition_id>;
 using committed_offsets = std::map<topic_partition, offset>;
+struct partition_failure {
+  topic_partition partition;
+  failure cause;
+};
 // All that the group has committed.
 committed_offsets fetch_committed(coordinators& directory, const std::string& group);
 struct commit_with_epoch {
@@ -138,8 +147,20 @@ using partition_selection = std::map<std::string, std::optional<std::vector<part
 partition_selection parse_selection(const std::vector<std::string>& texts);
 bool is_selected(const partition_selection& selection, const topic_partition& tp);
 
+// Fetches the metadata of the selected topics that the client does not know yet, with one request.
+void load_topics(net::client& client, const partition_selection& selection);
+// The same, but throws the error code of a topic that is missing or not authorized.
+void require_topics(net::client& client, const partition_selection& selection);
+// Like find_topic, but sends no request for a loaded topic.
+const net::topic_metadata* loaded_topic(net::client& client, const std::string& name);
+
+// Sends one ListOffsets request to each leader of these loaded partitions. Partitions with an error are left out. A
+// leader that does not respond is a failure unless `omitted` is set.
+committed_offsets leader_offsets(net::client& client, const std::set<topic_partition>& partitions,
+                                 std::int64_t timestamp, omissions* omitted);
 // By partition: the end of its log. Partitions that can't be asked now, or are gone, are left out.
-committed_offsets log_ends(net::client& client, const std::set<topic_partition>& partitions);
+committed_offsets log_ends(net::client& client, const std::set<topic_partition>& partitions,
+                           omissions* omitted = nullptr);
 // The same where the client's metadata are new.
 committed_offsets log_ends_of_known(net::client& client, const std::set<topic_partition>& partitions);
 

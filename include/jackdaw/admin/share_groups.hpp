@@ -19,8 +19,9 @@ struct share_progress {
   leader_epoch epoch{-1};
 };
 std::map<topic_partition, share_progress> fetch_share_progress(coordinators& directory, const std::string& group);
-// Sets where the group goes on; it must have no members.
-void alter_share_offsets(coordinators& directory, const std::string& group, const committed_offsets& to);
+// Sets where the group goes on; it must have no members. Returns the partitions that were rejected.
+[[nodiscard]] std::vector<partition_failure> alter_share_offsets(coordinators& directory, const std::string& group,
+                                                                 const committed_offsets& to);
 // All that is known of these topics. Returns the topics that were refused.
 [[nodiscard]] std::map<std::string, failure> delete_share_offsets(coordinators& directory, const std::string& group,
                                                                   const std::vector<std::string>& topics);

@@ -2,6 +2,7 @@
 
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/admin/share_groups.hpp"
+#include "jackdaw/base/counted.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/protocol/messages/delete_groups.hpp"
 #include "jackdaw/protocol/messages/offset_commit.hpp"
@@ -15,6 +16,43 @@ namespace {
 
 constexpr std::int16_t last_commit_with_names = 9;  // OffsetCommit: afterwards topics have ids
 
+// Takes one round trip for all topics, unless a leader has moved.
+committed_offsets offsets_for_reset(net::client& client, const std::set<topic_partition>& partitions,
+                                    std::int64_t timestamp) {
+  omissions retried;
+  auto found = leader_offsets(client, partitions, timestamp, &retried);
+  std::map<std::string, std::vector<partition_id>> missing;
+  for (const auto& tp : partitions)
+    if (!found.contains(tp)) missing[tp.first].push_back(tp.second);
+  for (const auto& [topic, ids] : missing) {
+    for (const auto& [id, at] : list_offsets(client, topic, ids, timestamp)) found[{topic, id}] = at;
+  }
+  return found;
+}
+
+failure commit_rejection(const std::string& group, error_code code) {
+  if (code != error_code::unknown_member_id && code != error_code::illegal_generation)
+    return refused(group_named(group), code);
+  return {failure_kind::failed,
+          group_named(group) + " became active, so no offsets were changed; stop its members first",
+          "see: jackdaw group describe " + word_for_shell(group)};
+}
+
+std::size_t delete_share_topics(coordinators& directory, const std::string& name,
+                                const partition_selection& selection) {
+  std::vector<std::string> topics;
+  for (const auto& [topic, partitions] : selection) {
+    if (partitions) {
+      throw failure{failure_kind::usage, "share group offsets can only be deleted for a whole topic",
+                    "use --topic " + topic + " without partitions"};
+    }
+    topics.push_back(topic);
+  }
+  const auto rejected = delete_share_offsets(directory, name, topics);
+  if (!rejected.empty()) throw failure(rejected.begin()->second);
+  return topics.size();
+}
+
 }  // namespace
 
 committed_offsets fetch_positions(coordinators& directory, const std::string& group, bool is_share) {
@@ -25,28 +63,55 @@ committed_offsets fetch_positions(coordinators& directory, const std::string& gr
   return out;
 }
 
+failure group_is_active(const group_description& group) {
+  failure why{failure_kind::failed,
+              group_named(group.name) + " is " + group.state + " with " + counted(group.members.size(), "member") +
+                  "; only an empty group can be reset; stop its members first",
+              "see: jackdaw group describe " + word_for_shell(group.name)};
+  why.code = error_code::non_empty_group;
+  return why;
+}
+
+moved_offsets partitions_to_reset(net::client& client, const committed_offsets& current,
+                                  const partition_selection& selection) {
+  load_topics(client, selection);
+  moved_offsets all;
+  for (const auto& [topic, partitions] : selection) {
+    for (const partition_id p : partitions ? *partitions : all_partitions(*loaded_topic(client, topic)))
+      all[{topic, p}];
+  }
+  for (const auto& [tp, at] : current) {
+    if (!selection.empty() && !all.contains(tp)) continue;
+    all[tp].in.current = at.value() < 0 ? std::nullopt : std::optional(at);
+  }
+  return all;
+}
+
 void plan_moves(net::client& client, const reset_target& target, const partition_selection& selection,
                 moved_offsets& all) {
-  std::map<std::string, std::vector<partition_id>> by_topic;
-  for (const auto& [tp, m] : all) by_topic[tp.first].push_back(tp.second);
-  for (const auto& [topic, partitions] : by_topic) {
-    auto found = attempt([&] { return find_topic(client, topic); });
-    const bool is_gone = !found && found.error().status == failure_kind::not_found;
-    if (is_gone && !selection.contains(topic)) continue;  // what is committed for a deleted topic stays as it is
-    if (!found) throw failure(found.error());
-    auto starts = list_offsets(client, topic, partitions, earliest_offset);
-    auto ends = list_offsets(client, topic, partitions, latest_offset);
-    std::map<partition_id, offset> timed;
-    if (target.to == reset_target::kind::time) {
-      timed = list_offsets(client, topic, partitions, target.value);
-    }
-    for (const partition_id p : partitions) {
-      auto& m = all[{topic, p}];
-      m.in.log_start = starts[p];
-      m.in.log_end = ends[p];
-      if (const auto at = timed.find(p); at != timed.end() && at->second.value() >= 0) m.in.at_time = at->second;
-      m.plan = plan_reset(target, m.in);
-    }
+  partition_selection topics;
+  for (const auto& [tp, m] : all) topics[tp.first];
+  load_topics(client, topics);
+  std::erase_if(topics, [&](const auto& topic) {
+    const auto found = attempt([&] { return loaded_topic(client, topic.first); });
+    if (found) return false;
+    if (found.error().status != failure_kind::not_found || selection.contains(topic.first))
+      throw failure(found.error());
+    return true;  // what is committed for a deleted topic stays as it is
+  });
+  std::set<topic_partition> partitions;
+  for (const auto& [tp, m] : all)
+    if (topics.contains(tp.first)) partitions.insert(tp);
+  auto starts = offsets_for_reset(client, partitions, earliest_offset);
+  auto ends = offsets_for_reset(client, partitions, latest_offset);
+  committed_offsets timed;
+  if (target.to == reset_target::kind::time) timed = offsets_for_reset(client, partitions, target.value);
+  for (const auto& tp : partitions) {
+    auto& m = all[tp];
+    m.in.log_start = starts[tp];
+    m.in.log_end = ends[tp];
+    if (const auto at = timed.find(tp); at != timed.end() && at->second.value() >= 0) m.in.at_time = at->second;
+    m.plan = plan_reset(target, m.in);
   }
 }
 
@@ -58,15 +123,20 @@ committed_offsets planned_offsets(const moved_offsets& all) {
 }
 
 void move_offsets(coordinators& directory, const std::string& group, bool is_share, const moved_offsets& all) {
-  if (is_share) return alter_share_offsets(directory, group, planned_offsets(all));
+  const auto rejected = write_positions(directory, group, is_share, planned_offsets(all));
+  if (!rejected.empty()) throw failure(rejected.front().cause);
+}
+
+std::vector<partition_failure> write_positions(coordinators& directory, const std::string& group, bool is_share,
+                                               const committed_offsets& to) {
+  if (is_share) return alter_share_offsets(directory, group, to);
   protocol::offset_commit_request request;
   request.group_id = group;
-  for (const auto& [tp, m] : all) {
-    if (!m.plan) continue;
+  for (const auto& [tp, at] : to) {
     if (request.topics.empty() || request.topics.back().name != tp.first) request.topics.emplace_back().name = tp.first;
     auto& p = request.topics.back().partitions.emplace_back();
     p.partition_index = tp.second;
-    p.committed_offset = m.plan->to;
+    p.committed_offset = at;
     p.committed_metadata = "";
   }
   const auto first_error = [](const protocol::offset_commit_response& body) {
@@ -78,15 +148,14 @@ void move_offsets(coordinators& directory, const std::string& group, bool is_sha
   };
   auto answered = ask_coordinator<protocol::offset_commit_response>(
       directory, group, [&](std::int16_t) -> const auto& { return request; }, first_error, last_commit_with_names);
-  const error_code code = first_error(answered.body);
-  if (code == error_code::unknown_member_id || code == error_code::illegal_generation) {
-    throw failure{
-        failure_kind::failed,
-        group_named(group) +
-            " became active, so no offsets were changed; stop its members first; see: jackdaw group describe " +
-            word_for_shell(group)};
+  std::vector<partition_failure> rejected;
+  for (const auto& t : answered.body.topics) {
+    for (const auto& p : t.partitions) {
+      if (p.error_code == error_code::none) continue;
+      rejected.push_back({{std::string(t.name), p.partition_index}, commit_rejection(group, p.error_code)});
+    }
   }
-  if (code != error_code::none) throw refused(group_named(group), code);
+  return rejected;
 }
 
 void delete_group(coordinators& directory, const std::string& name) {
@@ -124,6 +193,23 @@ std::map<topic_partition, failure> delete_commits(coordinators& directory, const
     }
   }
   return refusals;
+}
+
+std::size_t delete_positions(coordinators& directory, const group_description& group,
+                             const partition_selection& selection) {
+  const auto& name = group.name;
+  if (group.type == "share") return delete_share_topics(directory, name, selection);
+  std::set<topic_partition> partitions;
+  for (const auto& [tp, at] : fetch_committed(directory, name))
+    if (is_selected(selection, tp)) partitions.insert(tp);
+  if (partitions.empty()) {
+    throw failure{failure_kind::not_found, group_named(name) + " has no matching offsets",
+                  "see: jackdaw group offsets " + word_for_shell(name)};
+  }
+  const auto rejected = attempt([&] { return delete_commits(directory, name, partitions); });
+  if (!rejected) throw rejected.error().code == error_code::group_id_not_found ? no_such_group(name) : rejected.error();
+  if (!rejected->empty()) throw failure(rejected->begin()->second);
+  return partitions.size();
 }
 
 }  // namespace jackdaw::admin

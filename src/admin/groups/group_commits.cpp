@@ -1,6 +1,7 @@
 // What groups have committed, and how far that is from the logs' ends.
 #include <algorithm>
 
+#include "common/partial_results.hpp"
 #include "jackdaw/admin/groups.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
@@ -101,17 +102,22 @@ std::map<std::string, committed_offsets> fetch_committed(coordinators& directory
   return out;
 }
 
-committed_offsets log_ends(net::client& client, const std::set<topic_partition>& partitions) {
+committed_offsets log_ends(net::client& client, const std::set<topic_partition>& partitions, omissions* omitted) {
   std::vector<std::string> topics;
   for (const auto& [topic, p] : partitions) {
     if (topics.empty() || topics.back() != topic) topics.push_back(topic);
   }
   if (topics.empty()) return committed_offsets{};
   need(client.refresh_metadata(topics));
-  return log_ends_of_known(client, partitions);
+  return leader_offsets(client, partitions, latest_offset, omitted);
 }
 
 committed_offsets log_ends_of_known(net::client& client, const std::set<topic_partition>& partitions) {
+  return leader_offsets(client, partitions, latest_offset, nullptr);
+}
+
+committed_offsets leader_offsets(net::client& client, const std::set<topic_partition>& partitions,
+                                 std::int64_t timestamp, omissions* omitted) {
   std::map<broker_id, protocol::list_offsets_request> by_leader;
   for (const auto& [topic, p] : partitions) {
     const auto* known = client.metadata().partition(topic, p);
@@ -119,11 +125,10 @@ committed_offsets log_ends_of_known(net::client& client, const std::set<topic_pa
     auto& request = by_leader[known->leader];
     request.replica_id = broker_id{-1};
     if (request.topics.empty() || request.topics.back().name != topic) request.topics.emplace_back().name = topic;
-    request.topics.back().partitions.push_back({p, {}, latest_offset, {}});
+    request.topics.back().partitions.push_back({p, {}, timestamp, {}});
   }
   committed_offsets out;
-  for (const auto& [leader, request] : by_leader) {
-    auto answered = need(client.call<protocol::list_offsets_response>(request, leader));
+  for (const auto& answered : send_to_each<protocol::list_offsets_response>(client, by_leader, omitted)) {
     for (const auto& t : answered.body.topics) {
       for (const auto& p : t.partitions) {
         if (p.error_code == error_code::none) out[{std::string(t.name), p.partition_index}] = p.offset;

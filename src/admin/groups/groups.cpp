@@ -5,6 +5,7 @@
 
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/protocol/messages/find_coordinator.hpp"
 #include "jackdaw/protocol/messages/list_groups.hpp"
 
@@ -71,7 +72,13 @@ bool is_moving(error_code code) noexcept {
 std::string group_named(std::string_view name) { return "group '" + std::string(name) + "'"; }
 
 failure no_such_group(std::string_view name) {
-  return {failure_kind::not_found, group_named(name) + " does not exist; see: jackdaw group list"};
+  return {failure_kind::not_found, group_named(name) + " does not exist", "see: jackdaw group list"};
+}
+
+coordinators coordinators::in_node(net::client& client, coordinated what) {
+  coordinators directory(client, what);
+  directory.is_in_node_ = true;
+  return directory;
 }
 
 std::string coordinators::named(std::string_view name) const {
@@ -80,12 +87,13 @@ std::string coordinators::named(std::string_view name) const {
 
 void coordinators::pause() {
   const auto until = net::client::clock::now() + retry_pause;
-  for (auto now = net::client::clock::now(); now < until; now = net::client::clock::now()) {
+  for (auto now = net::client::clock::now(); now < until && !client_.has_expired(); now = net::client::clock::now()) {
     client_.poll(std::chrono::ceil<std::chrono::milliseconds>(until - now));
   }
 }
 
 void coordinators::find(const std::vector<std::string>& groups) {
+  if (is_in_node_) return;
   std::vector<std::string> left;
   for (const auto& g : groups)
     if (!known_.contains(g)) left.push_back(g);
@@ -117,6 +125,7 @@ void coordinators::find(const std::vector<std::string>& groups) {
 }
 
 broker_id coordinators::of(const std::string& group) {
+  if (is_in_node_) return net::client::any_broker;
   find({group});
   return known_[group];
 }
@@ -194,6 +203,27 @@ bool is_selected(const partition_selection& selection, const topic_partition& tp
   const auto at = selection.find(tp.first);
   if (at == selection.end()) return false;
   return !at->second || std::find(at->second->begin(), at->second->end(), tp.second) != at->second->end();
+}
+
+void load_topics(net::client& client, const partition_selection& selection) {
+  std::vector<std::string> missing;
+  for (const auto& [name, partitions] : selection)
+    if (client.metadata().topic(name) == nullptr) missing.push_back(name);
+  if (!missing.empty()) need(client.refresh_metadata(missing));
+}
+
+void require_topics(net::client& client, const partition_selection& selection) {
+  load_topics(client, selection);
+  for (const auto& [name, partitions] : selection) {
+    const auto* topic = client.metadata().topic(name);
+    const auto code = topic != nullptr ? topic->error : error_code::unknown_topic_or_partition;
+    if (code != error_code::none) throw refused("topic '" + name + "'", code);
+  }
+}
+
+const net::topic_metadata* loaded_topic(net::client& client, const std::string& name) {
+  const auto* topic = client.metadata().topic(name);
+  return topic != nullptr && topic->error == error_code::none ? topic : find_topic(client, name);
 }
 
 }  // namespace jackdaw::admin

@@ -47,7 +47,8 @@ std::map<topic_partition, share_progress> fetch_share_progress(coordinators& dir
   return out;
 }
 
-void alter_share_offsets(coordinators& directory, const std::string& group, const committed_offsets& to) {
+std::vector<partition_failure> alter_share_offsets(coordinators& directory, const std::string& group,
+                                                   const committed_offsets& to) {
   protocol::alter_share_group_offsets_request request;
   request.group_id = group;
   for (const auto& [tp, at] : to) {
@@ -60,14 +61,16 @@ void alter_share_offsets(coordinators& directory, const std::string& group, cons
       [](const auto& body) { return body.error_code; });
   const auto& body = answered.body;
   if (body.error_code != error_code::none) throw refused(group_named(group), body.error_code, body.error_message);
+  std::vector<partition_failure> rejected;
   for (const auto& t : body.responses) {
+    const std::string topic(t.topic_name);
     for (const auto& p : t.partitions) {
-      if (p.error_code != error_code::none)
-        throw refused(
-            group_named(group) + " at " + std::string(t.topic_name) + ":" + std::to_string(p.partition_index.value()),
-            p.error_code, p.error_message);
+      if (p.error_code == error_code::none) continue;
+      const auto what = group_named(group) + " at " + topic + ":" + std::to_string(p.partition_index.value());
+      rejected.push_back({{topic, p.partition_index}, refused(what, p.error_code, p.error_message)});
     }
   }
+  return rejected;
 }
 
 std::map<std::string, failure> delete_share_offsets(coordinators& directory, const std::string& group,

@@ -10,21 +10,30 @@ namespace jackdaw::admin {
 namespace {
 
 using described_streams = protocol::streams_group_describe_response::described_group;
+using subtopology_sources = std::multimap<std::string_view, std::string_view>;
+
+subtopology_sources sources_by_subtopology(const described_streams& g) {
+  subtopology_sources sources;
+  if (!g.topology || !g.topology->subtopologies) return sources;
+  for (const auto& s : *g.topology->subtopologies) {
+    std::set<std::string_view> topics(s.source_topics.begin(), s.source_topics.end());
+    for (const auto& topic : s.repartition_source_topics) topics.insert(topic.name);
+    for (const auto topic : topics) sources.emplace(s.subtopology_id, topic);
+  }
+  return sources;
+}
 
 // What a task reads: its partition of each topic of its subtopology. Standbys and warm-ups read nothing of them.
-void add_partitions(const described_streams& g, const protocol::streams_group_describe_response::task_ids& tasks,
-                    net::assigned_partitions& to) {
-  if (!g.topology || !g.topology->subtopologies) return;
-  for (const auto& s : *g.topology->subtopologies) {
-    if (s.subtopology_id != tasks.subtopology_id) continue;
-    const auto add = [&](std::string_view topic) {
-      auto& partitions = to[std::string(topic)];
-      partitions.insert(partitions.end(), tasks.partitions.begin(), tasks.partitions.end());
-      std::sort(partitions.begin(), partitions.end());
-    };
-    for (const auto topic : s.source_topics) add(topic);
-    for (const auto& topic : s.repartition_source_topics) add(topic.name);
+net::assigned_partitions task_partitions(const subtopology_sources& sources, const net::assigned_partitions& tasks) {
+  net::assigned_partitions out;
+  for (const auto& [subtopology, ids] : tasks) {
+    for (auto [source, end] = sources.equal_range(subtopology); source != end; ++source) {
+      auto& partitions = out[std::string(source->second)];
+      partitions.insert(partitions.end(), ids.begin(), ids.end());
+    }
   }
+  for (auto& [topic, partitions] : out) std::ranges::sort(partitions);
+  return out;
 }
 
 streams_tasks tasks_of(const protocol::streams_group_describe_response::assignment_entry& assignment) {
@@ -72,17 +81,18 @@ bool describe_streams(coordinators& directory, const std::string& name, group_de
         out.epoch = g.group_epoch;
         out.target_epoch = g.assignment_epoch;
         take_topology_topics(g, out);
+        const auto sources = sources_by_subtopology(g);
         for (const auto& m : g.members) {
           auto& member = out.members.emplace_back(group_member_description{std::string(m.member_id),
                                                                            std::string(m.instance_id.value_or("")),
                                                                            std::string(m.client_id),
                                                                            host_of(m.client_host),
                                                                            {}});
-          for (const auto& tasks : m.assignment.active_tasks) add_partitions(g, tasks, member.assigned);
           member.epoch = m.member_epoch;
           member.is_classic = m.is_classic;
           member.process_id = m.process_id;
           member.tasks = tasks_of(m.assignment);
+          member.assigned = task_partitions(sources, member.tasks.active);
           member.target_tasks = tasks_of(m.target_assignment);
         }
       });

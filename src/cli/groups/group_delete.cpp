@@ -1,9 +1,7 @@
 // jackdaw group delete
 #include "group.hpp"
 #include "jackdaw/admin/group_changes.hpp"
-#include "jackdaw/admin/share_groups.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/base/shell_words.hpp"
 
 namespace jackdaw::cli {
 
@@ -25,44 +23,12 @@ void delete_whole(context& ctx, coordinators& directory, const std::string& name
   ctx.note(group_named(name) + " does not exist");
 }
 
-// The selected partitions for which the group has committed an offset.
-std::set<topic_partition> offsets_to_delete(coordinators& directory, const std::string& name,
-                                            const partition_selection& selection) {
-  std::set<topic_partition> out;
-  auto committed = fetch_committed(directory, name);
-  for (const auto& [tp, at] : committed)
-    if (is_selected(selection, tp)) out.insert(tp);
-  return out;
-}
-
-// Of a share group whole topics go.
-void delete_share_topics(context& ctx, coordinators& directory, const std::string& name,
-                         const partition_selection& selection) {
-  std::vector<std::string> topics;
-  for (const auto& [topic, partitions] : selection) {
-    if (partitions)
-      throw usage("share group offsets can only be deleted for a whole topic; use --topic " + topic +
-                  " without partitions");
-    topics.push_back(topic);
-  }
-  const auto refusals = delete_share_offsets(directory, name, topics);
-  if (!refusals.empty()) throw failure(refusals.begin()->second);
-  ctx.note(group_named(name) + ": offsets of " + counted(topics.size(), "topic") + " deleted");
-}
-
 void delete_offsets(context& ctx, coordinators& directory, const std::string& name,
                     const partition_selection& selection) {
   auto group = describe_group_or_none(directory, name);
-  if (group.type == "share") return delete_share_topics(ctx, directory, name, selection);
-  auto partitions = offsets_to_delete(directory, name, selection);
-  if (partitions.empty()) {
-    throw failure{exit_status::not_found,
-                  group_named(name) + " has no matching offsets; see: jackdaw group offsets " + word_for_shell(name)};
-  }
-  const auto refusals = attempt([&] { return delete_commits(directory, name, partitions); });
-  if (!refusals) throw refusals.error().code == error_code::group_id_not_found ? no_such_group(name) : refusals.error();
-  if (!refusals->empty()) throw failure(refusals->begin()->second);
-  ctx.note(group_named(name) + ": " + counted(partitions.size(), "offset") + " deleted");
+  const auto count = delete_positions(directory, group, selection);
+  ctx.note(group_named(name) + ": " +
+           (group.type == "share" ? "offsets of " + counted(count, "topic") : counted(count, "offset")) + " deleted");
 }
 
 void remove(context& ctx, const delete_groups_options& o) {

@@ -1,7 +1,6 @@
 // jackdaw group offsets
 #include "group.hpp"
-#include "jackdaw/admin/groups.hpp"
-#include "jackdaw/admin/share_groups.hpp"
+#include "jackdaw/admin/group_positions.hpp"
 
 namespace jackdaw::cli {
 
@@ -11,60 +10,6 @@ struct offsets_options {
   std::string name;
   std::vector<std::string> topics;
 };
-
-struct row {
-  std::optional<offset> current;
-  std::optional<offset> end;
-  const group_member_description* member = nullptr;
-  std::optional<std::int64_t> reported_lag{};  // of share groups: not all behind the start is left to do
-
-  std::optional<std::int64_t> lag() const {
-    if (reported_lag) return reported_lag;
-    if (!current || !end) return std::nullopt;
-    return std::max<std::int64_t>(0, *end - *current);
-  }
-};
-using rows_by_partition = std::map<topic_partition, row>;
-
-rows_by_partition share_rows(coordinators& directory, const group_description& group,
-                             const partition_selection& selection) {
-  auto progress = fetch_share_progress(directory, group.name);
-  rows_by_partition rows;
-  for (const auto& [tp, p] : progress) {
-    if (!is_selected(selection, tp) || p.start.value() < 0) continue;
-    rows[tp].current = p.start;
-    if (p.lag >= 0) rows[tp].reported_lag = p.lag;
-  }
-  return rows;
-}
-
-rows_by_partition committed_rows(coordinators& directory, const group_description& group,
-                                 const partition_selection& selection) {
-  auto committed = fetch_committed(directory, group.name);
-  rows_by_partition rows;
-  for (const auto& [tp, at] : committed)
-    if (is_selected(selection, tp)) rows[tp].current = at;
-  return rows;
-}
-
-// What is committed, and what is assigned without a commit yet.
-rows_by_partition gather(coordinators& directory, const group_description& group,
-                         const partition_selection& selection) {
-  auto rows =
-      group.type == "share" ? share_rows(directory, group, selection) : committed_rows(directory, group, selection);
-  for (const auto& m : group.members) {
-    for (const auto& [topic, partitions] : m.assigned) {
-      for (const partition_id p : partitions) {
-        if (is_selected(selection, {topic, p})) rows[{topic, p}].member = &m;
-      }
-    }
-  }
-  std::set<topic_partition> partitions;
-  for (const auto& [tp, r] : rows) partitions.insert(tp);
-  auto ends = log_ends(directory.client(), partitions);
-  for (const auto& [tp, end] : ends) rows[tp].end = end;
-  return rows;
-}
 
 template <class T>
 cell number(const std::optional<T>& value) {
@@ -81,7 +26,8 @@ void show_offsets(context& ctx, const offsets_options& o) {
   auto& client = ctx.client();
   coordinators directory(client);
   auto group = describe_group(directory, o.name);
-  auto rows = gather(directory, group, selection);
+  auto rows = read_positions(directory, group, selection);
+  add_log_ends(client, rows);
   table out({{"topic"}, {"partition"}, {"current"}, {"log_end"}, {"lag"}, {"client"}, {"host"}, {"member"}});
   std::int64_t total = 0;
   for (const auto& [tp, r] : rows) {

@@ -3,9 +3,6 @@
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/group_changes.hpp"
 #include "jackdaw/admin/offset_reset.hpp"
-#include "jackdaw/admin/offsets.hpp"
-#include "jackdaw/base/counted.hpp"
-#include "jackdaw/base/shell_words.hpp"
 #include "kit/terminal.hpp"
 #include "kit/text_input.hpp"
 
@@ -64,19 +61,12 @@ file_offsets read_file(const reset_options& o) {
 moved_offsets partitions_to_move(coordinators& directory, const reset_options& o, bool is_share,
                                  const partition_selection& selection, const file_offsets& file) {
   auto committed = fetch_positions(directory, o.name, is_share);
+  if (o.from_file.empty()) return partitions_to_reset(directory.client(), committed, selection);
   moved_offsets out;
   for (const auto& [tp, at] : file)
     if (is_selected(selection, tp)) out[tp].in.in_file = at;
-  if (o.from_file.empty()) {
-    for (const auto& [topic, partitions] : selection) {
-      auto found = find_topic(directory.client(), topic);
-      for (const partition_id p : partitions ? *partitions : all_partitions(*found)) out[{topic, p}];
-    }
-  }
-  for (const auto& [tp, at] : committed) {
-    const bool is_meant = selection.empty() && o.from_file.empty();
-    if (is_meant || out.contains(tp)) out[tp].in.current = at;
-  }
+  for (const auto& [tp, at] : committed)
+    if (out.contains(tp)) out[tp].in.current = at;
   return out;
 }
 
@@ -100,11 +90,8 @@ bool check_members(context& ctx, coordinators& directory, const reset_options& o
   auto group = describe_group_or_none(directory, o.name);
   const bool is_share = group.type == "share";
   if (group.is_inactive()) return is_share;
-  const std::string why = group_named(o.name) + " is " + group.state + " with " +
-                          counted(group.members.size(), "member") + "; only an empty group can be reset; " +
-                          "stop its members first; see: jackdaw group describe " + word_for_shell(o.name);
-  if (o.execute) throw failure{exit_status::failed, why};
-  ctx.note(why);
+  if (o.execute) throw group_is_active(group);
+  ctx.note(group_is_active(group).text);
   return is_share;
 }
 

@@ -8,7 +8,6 @@
 #include "group_tools.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/group_changes.hpp"
-#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/admin/share_groups.hpp"
 #include "kit/terminal.hpp"
 #include "kit/text_input.hpp"
@@ -74,18 +73,16 @@ reset_order given_order(const given_flags& given, const group_kind& kind) {
 
 moved_offsets meant_partitions(net::client& client, const reset_order& order, const group_description& group,
                                const committed_offsets& positions) {
+  if (!order.selection.empty()) return partitions_to_reset(client, positions, order.selection);
   moved_offsets all;
   if (order.target.to == reset_target::kind::file) {
     const auto file = parse_offsets_file(order.file_text, group.name, order.file_groups);
     if (!file) throw failure{exit_status::failed, order.file_name + ": " + file.error().detail};
     if (file->empty()) print_error(fmt::format("No reset plan for group {} found.", group.name));
     for (const auto& [tp, at] : *file) all[tp].in.in_file = at;
-  } else if (order.selection.empty()) {
+  } else {
     for (const auto& [tp, at] : input_offsets(positions, group))
       if (at.value() >= 0 || order.target.to != reset_target::kind::current) all[tp];
-  }
-  for (const auto& [topic, partitions] : order.selection) {
-    for (const partition_id p : partitions ? *partitions : all_partitions(*find_topic(client, topic))) all[{topic, p}];
   }
   for (auto& [tp, m] : all) {
     if (const auto at = positions.find(tp); at != positions.end() && at->second.value() >= 0) m.in.current = at->second;

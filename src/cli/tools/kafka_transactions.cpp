@@ -5,9 +5,9 @@
 
 #include "given_flags.hpp"
 #include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/admin/transaction_diagnosis.hpp"
 #include "kit/terminal.hpp"
 #include "padded_rows.hpp"
-#include "transactions/transactions.hpp"
 
 namespace jackdaw::cli::kafka_transactions {
 namespace {

@@ -1,7 +1,8 @@
 // jackdaw txn list|describe
+#include "txn.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/partition_health.hpp"
-#include "transactions.hpp"
+#include "jackdaw/admin/transactions.hpp"
 
 namespace jackdaw::cli {
 

@@ -1,9 +1,8 @@
 // jackdaw txn explain
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/finding.hpp"
-#include "jackdaw/admin/offsets.hpp"
-#include "jackdaw/protocol/messages/list_offsets.hpp"
-#include "transactions.hpp"
+#include "jackdaw/admin/transaction_diagnosis.hpp"
+#include "txn.hpp"
 
 namespace jackdaw::cli {
 
@@ -29,8 +28,7 @@ void explain_txn(context& ctx, const explain_txn_options& o) {
   auto selection = parse_selection(o.partitions);
   auto& client = ctx.client();
   auto open = open_transactions(client, selection);
-  auto known = transactions_of(client, open);
-  auto left = hanging(client, open);
+  std::vector<open_transaction> left;
   table rows({{"partition"},
               {"waits_at"},
               {"producer_id"},
@@ -39,19 +37,12 @@ void explain_txn(context& ctx, const explain_txn_options& o) {
               {"since"},
               {"times_out"},
               {"last_write"}});
-  for (const auto& t : open) {
-    const bool is_left = std::any_of(left.begin(), left.end(), [&](const auto& h) {
-      return h.topic == t.topic && h.partition == t.partition && h.key() == t.key();
-    });
-    const auto at = known.find(t.producer);
-    const auto* by = at == known.end() ? nullptr : &at->second;
-    const bool is_its = by != nullptr && !is_left;
-    rows.add({name_of(t), t.start.value(), t.producer.value(), by != nullptr ? cell{by->transactional_id} : cell{},
-              is_left  ? std::string("hanging")
-              : is_its ? by->state
-                       : std::string("ended"),
-              time_of(is_its ? std::optional(by->started_ms) : std::nullopt),
-              time_of(is_its ? by->times_out_ms() : std::nullopt), time_of(t.last_write_ms)});
+  for (const auto& t : diagnose_transactions(client, open)) {
+    const bool is_left = t.verdict == transaction_verdict::hanging;
+    if (is_left) left.push_back(t.open);
+    rows.add({name_of(t.open), t.open.start.value(), t.open.producer.value(),
+              t.transactional_id ? cell{*t.transactional_id} : cell{}, t.state.value_or(is_left ? "hanging" : "ended"),
+              time_of(t.started_ms), time_of(t.times_out_ms), time_of(t.open.last_write_ms)});
   }
   if (rows.empty()) ctx.note("no open transactions on these partitions; read_committed consumers are not blocked");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);

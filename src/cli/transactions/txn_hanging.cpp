@@ -1,8 +1,9 @@
 // jackdaw txn find-hanging|abort
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/transaction_diagnosis.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/terminal.hpp"
-#include "transactions.hpp"
+#include "txn.hpp"
 
 namespace jackdaw::cli {
 

@@ -78,17 +78,6 @@ TEST(group_story, many_causes_are_counted) {
   EXPECT_NE(text.find("  and     1 more something_new\n"), std::string::npos) << text;
 }
 
-TEST(group_story, scripts_get_everything) {
-  protocol::json_printer json;
-  print(json, sample_rebalance());
-  EXPECT_EQ(json.text(),
-            R"({"began":"2024-05-01T10:20:30.123Z","generation":7,"causes":[{"kind":"left","member":"app-1-x",)"
-            R"("client":"app-1","host":"10.0.0.7","reason":"the consumer is being closed"},{"kind":"session_over",)"
-            R"("member":"app-2-y","client":null,"host":null,"reason":null}],"joined_after_ms":340,)"
-            R"("assigned_after_ms":3120,"slowest_member":"app-3-z","dropped_members":["app-4-w"],"members":2,)"
-            R"("partitions_moved":3,"partitions_assigned":12})");
-}
-
 TEST(group_story, durations_read_well) {
   EXPECT_EQ(format_duration(999), "999 ms");
   EXPECT_EQ(format_duration(1000), "1.0 s");

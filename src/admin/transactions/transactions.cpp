@@ -1,10 +1,10 @@
-#include "transactions.hpp"
+#include "jackdaw/admin/transactions.hpp"
 
 #include <algorithm>
 #include <cctype>
-#include <set>
 #include <tuple>
 
+#include "common/partial_results.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/protocol/messages/describe_producers.hpp"
@@ -13,7 +13,7 @@
 #include "jackdaw/protocol/messages/list_transactions.hpp"
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 using protocol::error_code;
 
@@ -23,20 +23,20 @@ constexpr std::int16_t first_with_duration = 1;  // ListTransactions (KIP-994)
 constexpr std::int16_t first_with_pattern = 2;   // the same (KIP-1152)
 
 // Kafka takes them by their exact names only.
-constexpr std::string_view states[] = {"Empty",        "Ongoing",        "PrepareCommit",
-                                       "PrepareAbort", "CompleteCommit", "CompleteAbort"};
+constexpr std::string_view transaction_states[] = {"Empty",        "Ongoing",        "PrepareCommit",
+                                                   "PrepareAbort", "CompleteCommit", "CompleteAbort"};
 
-bool is_same(std::string_view a, std::string_view b) {
+bool is_same_state(std::string_view a, std::string_view b) {
   const auto lower = [](char c) { return std::tolower(static_cast<unsigned char>(c)); };
   return std::equal(a.begin(), a.end(), b.begin(), b.end(), [&](char x, char y) { return lower(x) == lower(y); });
 }
 
-std::vector<std::string_view> exact(const std::vector<std::string>& wanted) {
+std::vector<std::string_view> exact_states(const std::vector<std::string>& wanted) {
   std::vector<std::string_view> out;
   for (const auto& text : wanted) {
-    const auto* const known =
-        std::find_if(std::begin(states), std::end(states), [&](auto name) { return is_same(name, text); });
-    if (known == std::end(states)) {
+    const auto* const known = std::find_if(std::begin(transaction_states), std::end(transaction_states),
+                                           [&](auto name) { return is_same_state(name, text); });
+    if (known == std::end(transaction_states)) {
       throw usage("'" + text +
                   "' is not a valid transaction state; expected empty, ongoing, preparecommit, prepareabort, "
                   "completecommit or completeabort");
@@ -46,18 +46,30 @@ std::vector<std::string_view> exact(const std::vector<std::string>& wanted) {
   return out;
 }
 
-void ask_for_producers(net::client& client, broker_id broker, const std::string& topic,
-                       const std::vector<partition_id>& partitions, std::vector<active_producer>& out) {
-  protocol::describe_producers_request request;
-  auto& asked = request.topics.emplace_back();
-  asked.name = topic;
-  asked.partition_indexes = partitions;
-  auto answered = need(client.call<protocol::describe_producers_response>(request, broker));
-  for (const auto& t : answered.body.topics) {
+coordinated_transaction to_transaction(const protocol::describe_transactions_response::transaction_state_entry& t) {
+  coordinated_transaction out;
+  out.transactional_id = t.transactional_id;
+  out.producer = t.producer_id;
+  out.producer_epoch = t.producer_epoch.value();
+  out.state = t.transaction_state;
+  out.started_ms = t.transaction_start_time_ms;
+  out.timeout_ms = t.transaction_timeout_ms;
+  for (const auto& topic : t.topics) {
+    auto& partitions = out.partitions[std::string(topic.topic)];
+    partitions = topic.partitions;
+    std::sort(partitions.begin(), partitions.end());
+  }
+  return out;
+}
+
+void collect_producers(const protocol::describe_producers_response& response, std::vector<active_producer>& out,
+                       omissions* omitted) {
+  for (const auto& t : response.topics) {
+    const std::string topic(t.name);
     for (const auto& p : t.partitions) {
       if (p.error_code != error_code::none) {
-        throw refused("topic '" + topic + "' partition " + std::to_string(p.partition_index.value()), p.error_code,
-                      p.error_message);
+        const auto what = "topic '" + topic + "' partition " + std::to_string(p.partition_index.value());
+        omit_or_throw(omitted, broker_id{-1}, refused(what, p.error_code, p.error_message));
       }
       for (const auto& active : p.active_producers) {
         out.push_back({{topic, p.partition_index, active.producer_id, active.producer_epoch, active.coordinator_epoch,
@@ -70,8 +82,9 @@ void ask_for_producers(net::client& client, broker_id broker, const std::string&
 
 }  // namespace
 
-std::vector<transaction_listing> list_transactions(net::client& client, const transaction_filter& filter) {
-  auto wanted = exact(filter.states);
+std::vector<transaction_listing> list_transactions(net::client& client, const transaction_filter& filter,
+                                                   omissions* omitted) {
+  auto wanted = exact_states(filter.states);
   need(client.refresh_metadata(std::vector<std::string>{}));
   const auto make = [&](std::int16_t version) {
     protocol::list_transactions_request request;
@@ -82,20 +95,24 @@ std::vector<transaction_listing> list_transactions(net::client& client, const tr
     return request;
   };
   std::map<std::string, transaction_listing> found;
-  for (const broker_id broker : brokers_up(client)) {
-    for (int tries = 1;; ++tries) {
-      auto answered = need(client.call_as<protocol::list_transactions_response>(make, broker));
-      if (is_moving(answered.body.error_code) && tries < coordinators::tries_max) {
-        coordinators(client).pause();
-        continue;
-      }
-      if (answered.body.error_code != error_code::none)
-        throw refused("broker " + std::to_string(broker.value()), answered.body.error_code);
-      for (const auto& t : answered.body.transaction_states) {
-        found[std::string(t.transactional_id)] = {std::string(t.transactional_id), t.producer_id,
-                                                  std::string(t.transaction_state), broker};
-      }
-      break;
+  const auto brokers = brokers_up(client);
+  omissions retried;
+  auto responses = fan_out<protocol::list_transactions_response>(
+      client, brokers, [&](broker_id, std::int16_t version) { return make(version); },
+      omitted != nullptr ? *omitted : retried);
+  for (const broker_id broker : brokers) {
+    // Only a complete result is worth waiting for.
+    for (int tries = 1; omitted == nullptr && tries < coordinators::tries_max; ++tries) {
+      if (responses.contains(broker) && !is_moving(responses[broker].body.error_code)) break;
+      coordinators(client).pause();
+      responses[broker] = need(client.call_as<protocol::list_transactions_response>(make, broker));
+    }
+    const auto& body = responses[broker].body;
+    if (body.error_code != error_code::none)
+      omit_or_throw(omitted, broker, refused("broker " + std::to_string(broker.value()), body.error_code));
+    for (const auto& t : body.transaction_states) {
+      found[std::string(t.transactional_id)] = {std::string(t.transactional_id), t.producer_id,
+                                                std::string(t.transaction_state), broker};
     }
   }
   std::vector<transaction_listing> out;
@@ -116,95 +133,71 @@ coordinated_transaction describe_transaction(coordinators& directory, const std:
     throw refused(directory.named(transactional_id), error_code::unknown_server_error);
   const auto& t = answered.body.transaction_states.front();
   if (t.error_code == error_code::transactional_id_not_found) {
-    throw failure{exit_status::not_found, directory.named(transactional_id) + " not found; see: jackdaw txn list"};
+    throw failure{failure_kind::not_found, directory.named(transactional_id) + " not found", "see: jackdaw txn list"};
   }
   if (t.error_code != error_code::none) throw refused(directory.named(transactional_id), t.error_code);
-  coordinated_transaction out;
-  out.transactional_id = transactional_id;
-  out.producer = t.producer_id;
-  out.producer_epoch = t.producer_epoch.value();
-  out.state = t.transaction_state;
-  out.started_ms = t.transaction_start_time_ms;
-  out.timeout_ms = t.transaction_timeout_ms;
-  for (const auto& topic : t.topics) {
-    auto& partitions = out.partitions[std::string(topic.topic)];
-    partitions = topic.partitions;
-    std::sort(partitions.begin(), partitions.end());
+  return to_transaction(t);
+}
+
+std::vector<coordinated_transaction> describe_transactions(coordinators& directory, const transaction_filter& filter,
+                                                           omissions* omitted) {
+  const auto listed = list_transactions(directory.client(), filter, omitted);
+  std::map<broker_id, protocol::describe_transactions_request> requests;
+  for (const auto& t : listed) requests[t.coordinator].transactional_ids.emplace_back(t.transactional_id);
+  std::vector<coordinated_transaction> out;
+  for (const auto& response :
+       send_to_each<protocol::describe_transactions_response>(directory.client(), requests, omitted)) {
+    for (const auto& t : response.body.transaction_states) {
+      auto described = attempt([&] {
+        return t.error_code == error_code::none ? to_transaction(t)
+                                                : describe_transaction(directory, std::string(t.transactional_id));
+      });
+      if (described) {
+        out.push_back(std::move(*described));
+      } else if (described.error().status != failure_kind::not_found) {
+        omit_or_throw(omitted, broker_id{-1}, described.error());
+      }
+    }
   }
   return out;
 }
 
 std::vector<active_producer> describe_producers(net::client& client, const partition_selection& selection,
-                                                std::optional<broker_id> replica) {
-  std::vector<active_producer> out;
+                                                std::optional<broker_id> replica, omissions* omitted) {
+  load_topics(client, selection);
+  std::map<broker_id, protocol::describe_producers_request> requests;
   for (const auto& [name, partitions] : selection) {
-    auto topic = find_topic(client, name);
-    std::map<broker_id, std::vector<partition_id>> by_broker;
+    const auto* topic = loaded_topic(client, name);
     for (const auto p : partitions ? *partitions : all_partitions(*topic)) {
       const auto* known = client.metadata().partition(name, p);
       if (known == nullptr) throw usage("topic '" + name + "' has no partition " + std::to_string(p.value()));
       if (!replica && known->leader.value() < 0) {
-        throw failure{exit_status::failed, "topic '" + name + "' partition " + std::to_string(p.value()) +
-                                               " has no leader; see: jackdaw cluster explain " + name};
+        omit_or_throw(
+            omitted, known->leader,
+            {failure_kind::failed, "topic '" + name + "' partition " + std::to_string(p.value()) + " has no leader",
+             "see: jackdaw cluster explain " + name});
+        continue;
       }
-      by_broker[replica.value_or(known->leader)].push_back(p);
+      auto& topics = requests[replica.value_or(known->leader)].topics;
+      if (topics.empty() || topics.back().name != name) topics.emplace_back().name = name;
+      topics.back().partition_indexes.push_back(p);
     }
-    for (const auto& [broker, share] : by_broker) ask_for_producers(client, broker, name, share, out);
   }
+  std::vector<active_producer> out;
+  for (const auto& response : send_to_each<protocol::describe_producers_response>(client, requests, omitted))
+    collect_producers(response.body, out, omitted);
   return out;
 }
 
-std::vector<open_transaction> open_transactions(net::client& client, const partition_selection& selection) {
+std::vector<open_transaction> open_transactions(net::client& client, const partition_selection& selection,
+                                                omissions* omitted) {
   std::vector<open_transaction> out;
-  for (auto& producer : describe_producers(client, selection))
+  for (auto& producer : describe_producers(client, selection, {}, omitted))
     if (producer.state.start.value() >= 0) out.push_back(std::move(producer.state));
   std::sort(out.begin(), out.end(), [](const auto& a, const auto& b) {
     return std::tie(a.topic, a.partition, a.start) < std::tie(b.topic, b.partition, b.start);
   });
   return out;
-}
-
-std::map<producer_id, coordinated_transaction> transactions_of(net::client& client,
-                                                               const std::vector<open_transaction>& open) {
-  std::map<producer_id, coordinated_transaction> out;
-  if (open.empty()) return out;
-  std::set<std::int64_t> producers;
-  for (const auto& o : open) producers.insert(o.producer.value());
-  transaction_filter filter;
-  filter.producers.assign(producers.begin(), producers.end());
-  auto listed = list_transactions(client, filter);
-  coordinators directory(client, coordinators::coordinated::transactions);
-  for (const auto& l : listed) {
-    auto described = attempt([&] { return describe_transaction(directory, l.transactional_id); });
-    if (described) {
-      out[l.producer] = std::move(*described);
-    } else if (described.error().status != exit_status::not_found) {
-      throw failure(described.error());
-    }
-  }
-  return out;
-}
-
-std::vector<open_transaction> hanging(net::client& client, const std::vector<open_transaction>& open) {
-  auto known = transactions_of(client, open);
-  std::vector<open_transaction> suspects;
-  partition_selection again;
-  for (const auto& o : open) {
-    const auto at = known.find(o.producer);
-    if (!is_hanging(o, at == known.end() ? nullptr : &at->second)) continue;
-    suspects.push_back(o);
-    auto& partitions = again[o.topic];
-    if (!partitions) partitions.emplace();
-    if (partitions->empty() || partitions->back() != o.partition) partitions->push_back(o.partition);
-  }
-  if (suspects.empty()) return suspects;
-  auto still = open_transactions(client, again);
-  std::erase_if(suspects, [&](const auto& s) {
-    return std::none_of(still.begin(), still.end(), [&](const auto& o) {
-      return o.topic == s.topic && o.partition == s.partition && o.key() == s.key();
-    });
-  });
-  return suspects;
 }
 
 void fence_producer(coordinators& directory, const std::string& transactional_id, std::int32_t timeout_ms) {
@@ -245,4 +238,4 @@ void write_abort_marker(net::client& client, const open_transaction& t) {
   }
 }
 
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

@@ -1,4 +1,5 @@
-// What the verbs of `txn` ask coordinators and partitions' leaders.
+// Requests to transaction coordinators and partition leaders. With `omitted`, a read returns a partial result instead
+// of failing when a broker or a partition is unavailable.
 #pragma once
 
 #include <map>
@@ -7,9 +8,8 @@
 
 #include "jackdaw/admin/groups.hpp"
 #include "jackdaw/admin/open_transactions.hpp"
-#include "kit/verbs.hpp"
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 
 struct transaction_filter {
   std::vector<std::string> states;  // in any case; empty: all
@@ -24,10 +24,14 @@ struct transaction_listing {
   broker_id coordinator;
 };
 // Of every coordinator, by transactional id.
-std::vector<transaction_listing> list_transactions(net::client& client, const transaction_filter& filter);
+std::vector<transaction_listing> list_transactions(net::client& client, const transaction_filter& filter,
+                                                   omissions* omitted = nullptr);
 
 // "Not found" for a transactional id that no coordinator knows.
 coordinated_transaction describe_transaction(coordinators& directory, const std::string& transactional_id);
+// Lists the matching transactions and describes them, with one request per coordinator.
+std::vector<coordinated_transaction> describe_transactions(coordinators& directory, const transaction_filter& filter,
+                                                           omissions* omitted = nullptr);
 
 struct active_producer {
   open_transaction state;  // its start is -1 when the producer has no transaction open
@@ -35,16 +39,10 @@ struct active_producer {
 };
 // The selection names topics. Without `replica` the leaders are asked.
 std::vector<active_producer> describe_producers(net::client& client, const partition_selection& selection,
-                                                std::optional<broker_id> replica = {});
+                                                std::optional<broker_id> replica = {}, omissions* omitted = nullptr);
 // The transactions that are open in the selected partitions now, by partition and first offset.
-std::vector<open_transaction> open_transactions(net::client& client, const partition_selection& selection);
-
-// What coordinators know of these producers; those that no transactional id has are left out.
-std::map<producer_id, coordinated_transaction> transactions_of(net::client& client,
-                                                               const std::vector<open_transaction>& open);
-
-// Those of `open` that nobody will end. One that was ended while it was looked at isn't among them.
-std::vector<open_transaction> hanging(net::client& client, const std::vector<open_transaction>& open);
+std::vector<open_transaction> open_transactions(net::client& client, const partition_selection& selection,
+                                                omissions* omitted = nullptr);
 
 // As a new producer of the id would: the coordinator ends what the old producer had open, everywhere, and lets it write
 // no more.
@@ -52,8 +50,4 @@ void fence_producer(coordinators& directory, const std::string& transactional_id
 // Aborts the transaction in its partition only, past the coordinator. The client must know the topic.
 void write_abort_marker(net::client& client, const open_transaction& t);
 
-void add_txn_hanging(command noun, context& ctx);
-void add_txn_abort(command noun, context& ctx);
-void add_txn_explain(command noun, context& ctx);
-
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin
