@@ -1,0 +1,157 @@
+// Lists and deletes a group's offsets.
+#include <algorithm>
+
+#include "groups.hpp"
+#include "jackdaw/admin/group_changes.hpp"
+#include "jackdaw/admin/group_positions.hpp"
+
+namespace jackdaw::console {
+
+struct group_offset_filter {
+  std::string group;
+  std::optional<std::string> topic;
+  std::int64_t stuck_after = default_stuck_after_seconds;
+};
+
+struct group_offset_row {
+  std::string topic;
+  partition_id partition;
+  std::optional<offset> current;
+  std::optional<offset> log_end;
+  std::optional<std::int64_t> lag;
+  std::optional<double> lag_seconds = {};
+  std::optional<double> stalled_seconds = {};
+  bool is_stuck = false;
+  std::optional<std::string> member = {};
+  std::optional<std::string> client = {};
+  std::optional<std::string> host = {};
+};
+
+struct group_offset_deletion {
+  std::string group;
+  std::string topic;
+  std::vector<partition_id> partitions;
+};
+
+inline json_type describe(tag<group_offset_filter>) {
+  using T = group_offset_filter;
+  return object_type({}, {field("group", &T::group).example("billing"), field("topic", &T::topic).range(1, 249),
+                          stuck_after_field<T>()});
+}
+
+inline json_type describe(tag<group_offset_row>) {
+  using T = group_offset_row;
+  return object_type("GroupOffset",
+                     {field("topic", &T::topic).searchable(), field("partition", &T::partition),
+                      field("current", &T::current, "The committed offset, or a share group's start offset"),
+                      field("log_end", &T::log_end), field("lag", &T::lag),
+                      field("lag_seconds", &T::lag_seconds, "The age of the oldest unconsumed record"),
+                      field("stalled_seconds", &T::stalled_seconds, "How long records have waited at the same offset"),
+                      field("stuck", &T::is_stuck),
+                      field("member", &T::member, "Null in share groups, whose members share partitions"),
+                      field("client", &T::client).searchable(), field("host", &T::host).searchable()});
+}
+
+inline json_type describe(tag<group_offset_deletion>) {
+  using T = group_offset_deletion;
+  return object_type(
+      {}, {field("group", &T::group).example("billing"),
+           field("topic", &T::topic).required().range(1, 249).example("orders"),
+           field("partition", &T::partitions, "Default: all. Not supported for share groups").range(0, 1000)});
+}
+
+namespace {
+
+// Fills `group`, which the result points into.
+admin::group_positions positions_from_coordinator(api_call& call, const std::string& name,
+                                                  admin::group_description& group) {
+  auto directory = admin::coordinators::in_node(call.client);
+  group = admin::describe_group(directory, name);
+  // Clients choose these strings and a classic group's assignment, so the rows can be far larger than the response.
+  std::size_t bytes = 0;
+  for (const auto& m : group.members) {
+    for (const auto& [topic, partitions] : m.assigned)
+      bytes += partitions.size() * (group_partition_bytes(topic) + m.id.size() + m.client_id.size());
+  }
+  call.reserve(bytes);
+  return admin::read_positions(directory, group, {});
+}
+
+group_offset_row to_group_offset_row(const admin::topic_partition& tp, const admin::group_position& position,
+                                     const admin::offset_statistics* measured) {
+  group_offset_row row{tp.first, tp.second, position.current, position.end, position.lag()};
+  if (measured != nullptr) {
+    row.lag_seconds = measured->lag.seconds;
+    // The leader can be one commit behind the coordinator.
+    const bool has_moved = position.current != measured->committed;
+    row.stalled_seconds = has_moved ? 0 : measured->stalled_seconds;
+    row.is_stuck = !has_moved && measured->lag.stuck_partitions != 0;
+  }
+  if (position.member != nullptr) {
+    row.member = position.member->id;
+    row.client = position.member->client_id;
+    row.host = position.member->host;
+  }
+  return row;
+}
+
+page<group_offset_row> get_group_offsets(api_call& call, const group_offset_filter& filter) {
+  const auto statistics = read_group_statistics(call, filter.group, filter.stuck_after);
+  const bool have_leaders_responded = call.omitted.empty();
+  std::size_t bytes = 0;
+  for (const auto& o : statistics.offsets) bytes += group_partition_bytes(o.topic);
+  call.reserve(bytes);
+  admin::group_description group;
+  auto coordinated = admin::attempt([&] {
+    if (!statistics.groups.front().state)
+      throw admin::failure(admin::failure_kind::unreachable, "no active controller");
+    return positions_from_coordinator(call, filter.group, group);
+  });
+  admin::group_positions positions;
+  if (coordinated) {
+    positions = std::move(*coordinated);
+  } else {
+    call.omitted.push_back(
+        {broker_id{-1}, "Assignments are unavailable: " + std::string(coordinated.error().reason())});
+    for (const auto& o : statistics.offsets) positions[{o.topic, o.partition}].current = o.committed;
+  }
+  if (filter.topic)
+    std::erase_if(positions, [&filter](const auto& entry) { return entry.first.first != *filter.topic; });
+  std::map<const admin::group_position*, const admin::offset_statistics*> measured;
+  for (const auto& o : statistics.offsets) {
+    const auto found = positions.find({o.topic, o.partition});
+    if (found == positions.end() || !found->second.current) continue;
+    found->second.end = o.high_watermark;
+    measured[&found->second] = &o;
+  }
+  if (have_leaders_responded) admin::add_log_ends(call.client, positions, &call.omitted);
+  std::vector<group_offset_row> rows;
+  for (auto& [tp, position] : positions) {
+    if (group.type == "share") position.member = nullptr;
+    rows.push_back(to_group_offset_row(tp, position, measured[&position]));
+  }
+  std::ranges::stable_partition(rows, &group_offset_row::is_stuck);
+  return paginate(call.list, std::move(rows));
+}
+
+nothing remove_group_offsets(api_call& call, const group_offset_deletion& deletion) {
+  auto directory = admin::coordinators::in_node(call.client);
+  const auto partitions = deletion.partitions.empty() ? std::nullopt : std::optional(deletion.partitions);
+  admin::delete_positions(directory, admin::describe_group(directory, deletion.group), {{deletion.topic, partitions}});
+  return {};
+}
+
+}  // namespace
+
+void add_group_offset_routes(route_table& routes) {
+  routes.get("/groups/{group}/offsets",
+             {"listGroupOffsets", "List a group's offsets and lag by partition",
+              "Includes assigned partitions without a committed offset. Stuck partitions come first."},
+             get_group_offsets);
+  routes.change(
+      "DELETE", "/groups/{group}/offsets",
+      {"deleteGroupOffsets", "Delete a group's offsets in a topic", "No member may be subscribed to the topic."},
+      remove_group_offsets);
+}
+
+}  // namespace jackdaw::console
