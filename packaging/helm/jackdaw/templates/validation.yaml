@@ -95,7 +95,7 @@
   {{- fail "rack.podLabel and rack.names cannot be combined" }}
 {{- end }}
 {{- with $v.networkPolicy }}
-  {{- if and (or .clients .external .metrics) (not .enabled) }}
+  {{- if and (or .clients .console .external .metrics) (not .enabled) }}
     {{- fail "networkPolicy lists peers, which have no effect without networkPolicy.enabled=true" }}
   {{- end }}
 {{- end }}
