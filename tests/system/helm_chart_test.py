@@ -21,6 +21,7 @@ EVERYTHING = {
     'external': {'type': 'NodePort'}, 'rack': {'names': ['a', 'b']}, 'topics': TOPICS, 'networkPolicy': {'enabled': True},
     'users': [{'name': 'alice', 'acls': [{'operations': ['consume'], 'topic': 'ord', 'group': "it's $1", 'prefix': True},
                                          {'operations': ['write'], 'transactionalId': '*', 'prefix': False}]}],
+    'console': {'enabled': True, 'readOnly': True, 'hostNames': ['kafka.example.com']},
     'metrics': {'labels': {'a': 'b'}, 'serviceMonitor': {'enabled': True, 'user': 'alice'}, 'prometheusRule': {'enabled': True}}}
 INVALID = {
     'replicaCount=3': 'replicaCount',
@@ -116,6 +117,14 @@ class Rendering(unittest.TestCase):
         for setting in 'log.retention.bytes=1000000000000', 'jackdaw.auto.balance.enable=false', 'a=x\\y\n$$(Z)':
             self.assertIn(f'--override={setting}', container(objects['StatefulSet/jackdaw'])['args'])
         self.assertEqual(objects['ConfigMap/jackdaw'], render({})['ConfigMap/jackdaw'])
+
+    def test_console_is_opt_in_and_restricted_like_clients(self):
+        self.assertNotIn('9680', template({'networkPolicy': {'enabled': True}}))
+        peers = [{'podSelector': {'matchLabels': {'a': 'b'}}}]
+        objects = render(EVERYTHING | {'networkPolicy': {'enabled': True, 'clients': peers}})
+        self.assertIn({'ports': [{'port': 9680}], 'from': peers}, objects['NetworkPolicy/jackdaw']['spec']['ingress'])
+        self.assertRegex(' '.join(container(objects['StatefulSet/jackdaw'])['args']),
+                         r'console.listeners=https://:9680 .*read.only=true .*host.names=jackdaw,\S+,kafka.example.com')
 
     def test_each_load_balancer_has_its_own_host(self):
         objects = render({'external': {'type': 'LoadBalancer', 'host': 'k{id}.example.com', 'annotations': {'a': 'k{id}'}},
@@ -217,7 +226,7 @@ class LocalProcesses(unittest.TestCase):
         self.assertRaises(CommandFailed, self.jackdaw, '--config', alice, 'topic', 'delete', 'orders')
         for (pod, port), local in self.ports.items():
             with self.subTest(pod=pod, port=port):
-                if path := {9644: '/metrics', 8081: '/subjects'}.get(port):
+                if path := {9644: '/metrics', 8081: '/subjects', 9680: '/api/v1/topics'}.get(port):
                     self.assertEqual(self.http_status(local, path), 401)
                     self.assertEqual(self.http_status(local, path, b'alice:alice-secret'), 200)
                 elif pod.endswith('-0') and port in range(9091, 9095):

@@ -46,6 +46,8 @@ class HttpLogin(unittest.TestCase):
         settings = settings.replace('https://:8081', f'https://localhost:{self.registry}')
         settings += f'listener.name.http.ssl.client.auth=requested\n{oauth}=file://{self.public_keys()}\n'
         settings += 'sasl.oauthbearer.expected.audience=kafka\nsasl.oauthbearer.expected.issuer=issuer\n'
+        self.console = free_port()
+        settings += f'jackdaw.console.listeners=https://localhost:{self.console}\nlistener.name.console.ssl.client.auth=requested\n'
         self.broker = Broker((), properties=settings)
         self.addCleanup(self.broker.__exit__)
         self.broker.launch()
@@ -124,6 +126,7 @@ class HttpLogin(unittest.TestCase):
             old = set(programs.map(lambda _: self.get('/metrics', known)[0], range(60)))
         self.assertEqual(old, {401}, 'programs with an old password are no guessers')
         self.other_proofs()
+        self.console_accepts_tokens_and_certificates()
         self.assertEqual(self.broker.stop(), 0)
         told = [line for line in self.broker.output().splitlines() if 'Authentication failed: ' in line and '(user=guessed ' in line]
         self.assertEqual(len(told), 1, 'each trouble is told once, then counted')
@@ -155,6 +158,20 @@ class HttpLogin(unittest.TestCase):
         # If the wait happens to end just now, the right password gets in, and the next guess is looked at, too.
         self.assertNotEqual((from_elsewhere(known), from_elsewhere(next(guesses))), (200, 429))
         self.assertEqual(self.get('/metrics', known)[0], 200, 'at its own address the password is remembered')
+
+    def console_accepts_tokens_and_certificates(self):
+        session = json.loads(self.get('/api/v1/session', certificate='scraper.pem', port=self.console)[2])
+        self.assertEqual((session['principal'], session['methods']), ('User:CN=scraper', ['password', 'token', 'certificate']))
+        self.assertEqual(self.get('/api/v1/topics', 'Bearer ' + self.token('carol'), port=self.console)[0], 200)
+        context = ssl.create_default_context(cafile=self.keys / 'ca.pem')
+        browser = urllib.request.build_opener(urllib.request.HTTPSHandler(context=context), urllib.request.HTTPCookieProcessor())
+        url, body = f'https://localhost:{self.console}/api/v1/session', json.dumps({'token': self.token('carol', 600)}).encode()
+        with browser.open(urllib.request.Request(url, body, {'Content-Type': 'application/json'})) as response:
+            self.assertIn('; Secure', response.headers['Set-Cookie'])
+        with browser.open(url) as response:
+            session = json.load(response)
+        self.assertEqual((session['principal'], session['authenticated_by']), ('User:carol', 'token'))
+        self.assertLessEqual(session['expires_at_ms'] / 1000, time.time() + 600)
 
     def other_proofs(self):
         admins = (self.keys / 'node-1.properties').read_text().split('user_admin="')[1].split('"')[0]

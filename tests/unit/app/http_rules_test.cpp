@@ -96,5 +96,24 @@ TEST(http_rules, passwords_that_others_can_read_are_warned_of) {
   EXPECT_NE(warning({authorizer, "jackdaw.http.listeners=http://:9644"}).find("http://:9644"), std::string::npos);
 }
 
+TEST(console_rules, one_authenticating_client_listener_requires_sign_in) {
+  const auto is_required = [](const std::string& protocols) {
+    return console_requires_authentication(
+        config_of({"listeners=CLIENTS://:9092,NODES://:9093", "inter.broker.listener.name=NODES",
+                   "ssl.client.auth=required", "listener.security.protocol.map=" + protocols}));
+  };
+  EXPECT_TRUE(is_required("CLIENTS:SASL_SSL,NODES:PLAINTEXT"));
+  EXPECT_TRUE(is_required("CLIENTS:SSL,NODES:PLAINTEXT"));
+  EXPECT_FALSE(is_required("CLIENTS:PLAINTEXT,NODES:SSL"));
+}
+
+TEST(console_rules, is_off_by_default_and_on_dedicated_controllers) {
+  EXPECT_TRUE(config_of({}).console_listeners.empty());
+  EXPECT_TRUE(config_of({"jackdaw.console.listeners=http://:9680", "process.roles=controller", "node.id=1",
+                         "listeners=CONTROLLER://:9093", "controller.listener.names=CONTROLLER",
+                         "controller.quorum.voters=1@localhost:9093"})
+                  .console_listeners.empty());
+}
+
 }  // namespace
 }  // namespace jackdaw::app

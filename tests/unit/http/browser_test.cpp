@@ -42,6 +42,29 @@ TEST(http_browsers, other_listeners_have_any_name) {
   EXPECT_TRUE(refuse_origin(rules, "broker.example", with_header("referer", "")));
 }
 
+TEST(http_browsers, other_listeners_reject_only_browsers_with_unknown_public_names) {
+  browser_rules rules{.own_hosts = {"proxy.example"}, .node_names = {"node.example"}};
+  auto browser = with_header("user-agent", "Mozilla/5.0");
+  EXPECT_FALSE(refuse_origin(rules, "other.example", browser)) << "PowerShell";
+  EXPECT_FALSE(refuse_origin(rules, "other.example", with_header("accept-language", "*"))) << "Node.js";
+  browser.headers.emplace_back("accept-language", "en");
+  for (const char* host : {"proxy.example", "node.example:8081", "10.0.0.1", "kafka:8081", "a.b.svc.cluster.local"})
+    EXPECT_FALSE(refuse_origin(rules, host, browser)) << host;
+  EXPECT_TRUE(refuse_origin(rules, "other.example", browser));
+  EXPECT_TRUE(refuse_origin(rules, "other.example", with_header("origin", "http://other.example")));
+  rules.has_tls = true;
+  EXPECT_FALSE(refuse_origin(rules, "other.example", browser));
+}
+
+TEST(http_browsers, a_strict_listener_checks_every_client_on_any_address) {
+  const browser_rules rules{.node_names = {"node.example"}, .requires_known_host = true};
+  for (const char* host : {"localhost:9680", "node.example", "10.0.0.1", "[::2]:1"})
+    EXPECT_FALSE(refuse_origin(rules, host, request{})) << host;
+  for (const char* host : {"other.example", "other", "10.0.0.1.other.example"})
+    EXPECT_TRUE(refuse_origin(rules, host, request{})) << host;
+  EXPECT_TRUE(refuse_origin(rules, "node.example:9680", with_header("origin", "http://node.example")));
+}
+
 TEST(http_browsers, programs_behind_a_proxy_have_any_name_and_browsers_do_not) {
   const browser_rules rules{.is_loopback = true};
   EXPECT_FALSE(refuse_origin(rules, "schemas.example", with_header("user-agent", "Java/21")));
