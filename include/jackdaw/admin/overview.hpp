@@ -8,7 +8,7 @@ namespace jackdaw::admin {
 // Unknown: no problem was found, but a check failed or the caller may not run it.
 enum class health_status { healthy, warning, critical, unknown };
 
-// Without internal topics. Unknown sizes, rates and lags are left out of the sums.
+// Without internal topics.
 struct overview_totals {
   std::int64_t topics = 0;
   std::int64_t partitions = 0;
@@ -17,6 +17,7 @@ struct overview_totals {
   std::int64_t records = 0;
   traffic_rates rates;
   consumer_lag lag;
+  bool is_complete = true;  // otherwise, the size, rates and lag of some topics are missing
 };
 
 struct cluster_overview {

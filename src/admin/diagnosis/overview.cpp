@@ -19,7 +19,10 @@ overview_totals overview_totals_of(const statistics& measured) {
   sum.groups = std::ssize(measured.groups);
   for (const auto& topic : measured.topics) {
     sum.partitions += topic.partitions;
-    if (!topic.usage) continue;
+    if (!topic.usage) {
+      sum.is_complete = false;
+      continue;
+    }
     sum.size_bytes += topic.usage->size_bytes;
     sum.records += topic.usage->records;
     sum.rates.add(topic.usage->rates);

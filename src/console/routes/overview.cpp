@@ -119,15 +119,16 @@ inline json_type describe(tag<admin::health_finding>) {
 
 inline json_type describe(tag<admin::overview_totals>) {
   using T = admin::overview_totals;
-  return object_type(
-      "OverviewTotals",
-      with_rate_fields<T>({field("topics", &T::topics), field("partitions", &T::partitions),
-                           field("groups", &T::groups), field("size_bytes", &T::size_bytes, "Before replication"),
-                           field("records", &T::records, "Estimated from offsets"),
-                           computed(
-                               "lag", +[](const T& t) { return t.lag.records; }, "In records, over all groups"),
-                           computed(
-                               "lag_seconds", +[](const T& t) { return t.lag.seconds; }, "The maximum of any group")}));
+  return object_type("OverviewTotals",
+                     with_rate_fields<T>(
+                         {field("topics", &T::topics), field("partitions", &T::partitions), field("groups", &T::groups),
+                          field("complete", &T::is_complete, "If false, sizes, rates and lag are lower bounds"),
+                          field("size_bytes", &T::size_bytes, "Before replication"),
+                          field("records", &T::records, "Estimated from offsets"),
+                          computed(
+                              "lag", +[](const T& t) { return t.lag.records; }, "In records, over all groups"),
+                          computed(
+                              "lag_seconds", +[](const T& t) { return t.lag.seconds; }, "The maximum of any group")}));
 }
 
 inline json_type describe(tag<overview_topic>) {
@@ -160,8 +161,7 @@ inline json_type describe(tag<admin::cluster_overview>) {
        computed("brokers", brokers, "Registered brokers"), computed("brokers_up", responding, "Brokers that responded"),
        field("status", &T::status, "unknown: no problem was found, but some checks could not run"),
        computed("can_describe_cluster", may_describe, "If false, disks, certificates and voters were not checked"),
-       field("findings", &T::findings, "The most severe first"),
-       field("totals", &T::totals, "Without internal topics. In a partial response, sums are lower bounds."),
+       field("findings", &T::findings, "The most severe first"), field("totals", &T::totals, "Without internal topics"),
        computed("busiest_topics", overview_topics), computed("lagging_groups", overview_groups)});
 }
 
