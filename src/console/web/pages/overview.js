@@ -1,0 +1,112 @@
+// #/
+import {
+  api, badge, card, copyButton, format, grid, href, link, load, mono, notFound, pageHeader, row, stat, stats, table,
+} from '../lib/kit.js';
+import { eventColumns, eventKey } from './events/columns.js';
+import { charts } from './overview/charts.js';
+import { gettingStarted } from './overview/getting-started.js';
+import { health, statusBadge } from './overview/health.js';
+
+const groupsByLag = href(['groups'], { sort: 'lag', order: 'desc' });
+const topicsBy = (/** @type {string} */ sort) => href(['topics'], { sort, order: 'desc' });
+
+/** @param {any} overview */
+function tiles({ totals, brokers, brokers_up: up, controller }) {
+  const atLeast = totals.complete ? '' : '≥ ';
+  return stats(
+    stat({
+      label: 'Brokers', value: `${up} of ${brokers}`, tone: up < brokers ? 'warning' : undefined,
+      hint: controller == null ? 'No active controller' : `Controller: node ${controller}`,
+      href: href(['cluster', 'brokers']),
+    }),
+    stat({
+      label: 'Topics', value: format.number(totals.topics), hint: format.count(totals.partitions, 'partition'),
+      href: href(['topics']),
+    }),
+    stat({
+      label: 'Stored', value: atLeast + format.bytes(totals.size_bytes), hint: 'Before replication',
+      href: topicsBy('size_bytes'),
+    }),
+    [['Produced', 'in'], ['Consumed', 'out']].map(([label, direction]) => stat({
+      label, value: atLeast + format.byteRate(totals[`bytes_${direction}_per_second`]),
+      hint: `${format.compact(totals[`records_${direction}_per_second`])} records/s`,
+      href: topicsBy(`bytes_${direction}_per_second`),
+    })),
+    stat({
+      label: 'Consumer lag', value: atLeast + format.compact(totals.lag), hint: format.count(totals.groups, 'group'),
+      href: groupsByLag,
+    }));
+}
+
+/** @param {any[]} rows */
+function busiestTopics(rows) {
+  const title = 'Busiest topics';
+  return card({ title, actions: link(topicsBy('bytes_in_per_second'), 'All topics') }, table({
+    label: title, rows, key: ({ name }) => name,
+    empty: { icon: 'topics', title: 'No topics', text: 'Topics that you may describe appear here.' },
+    columns: [
+      { title: 'Topic', type: 'truncate', cell: ({ name }) => link(href(['topics', name]), name) },
+      { title: 'In', type: 'number', cell: (topic) => format.byteRate(topic.bytes_in_per_second) },
+      { title: 'Out', type: 'number', cell: (topic) => format.byteRate(topic.bytes_out_per_second) },
+      { title: 'Size', type: 'number', optional: true, cell: (topic) => format.bytes(topic.size_bytes) },
+    ],
+  }));
+}
+
+/** @param {{ state: string | null, stuck_partitions: number | null }} group */
+function groupState({ state, stuck_partitions: stuck }) {
+  if (!state || state === 'Empty') return state && badge(state);
+  return stuck ? badge('Stuck', 'warning') : badge(format.label(state), state === 'Stable' ? 'ok' : 'info');
+}
+
+/** @param {any[]} rows */
+function laggingGroups(rows) {
+  const title = 'Groups with the most lag';
+  return card({ title, actions: link(groupsByLag, 'All groups') }, table({
+    label: title, rows, key: ({ name }) => name,
+    empty: { icon: 'groups', title: 'No groups', text: 'A group appears when its first consumer joins.' },
+    columns: [
+      { title: 'Group', type: 'truncate', cell: ({ name }) => link(href(['groups', name]), name) },
+      { title: 'State', optional: true, cell: groupState },
+      { title: 'Lag', type: 'number', cell: (group) => format.number(group.lag) },
+      { title: 'Time lag', type: 'number', cell: (group) => format.seconds(group.lag_seconds) },
+    ],
+  }));
+}
+
+function recentEvents() {
+  const title = 'Recent events';
+  /** @param {import('../lib/kit.js').Child} content */
+  const frame = (content) => card({ title, actions: link(href(['events']), 'All events') }, content);
+  return load((signal) => api.get('events', { max_events: 5 }, signal), ({ items }) => frame(table({
+    label: title, rows: items, key: eventKey, columns: eventColumns({ brief: true }),
+    empty: { icon: 'events', title: 'No events' },
+  })), { fallback: frame });
+}
+
+/** @param {string[]} servers */
+const address = (servers) => servers.length > 0 && row(mono(servers[0]), servers.length > 1
+  && `and ${servers.length - 1} more`, copyButton(servers.join(','), 'Copy the bootstrap servers'));
+
+/** @param {import('../lib/kit.js').Page} page */
+export default function overviewPage({ path, query }) {
+  if (path.length) return notFound();
+  const title = 'Overview';
+  const events = recentEvents();
+  /** Created only if the caller may read the history. @type {ReturnType<typeof charts> | undefined} */
+  let history;
+  return load((signal) => api.get('overview', {}, signal), (overview) => {
+    const { totals, status, bootstrap_servers: servers, busiest_topics: topics } = overview;
+    const isNew = overview.can_describe_cluster && !overview.partial && !totals.size_bytes && !totals.groups;
+    if (overview.can_describe_cluster) history ??= charts(query);
+    return [
+      pageHeader({ title, badges: statusBadge(status), description: address(servers), actions: history?.range }),
+      health(overview),
+      isNew && gettingStarted(servers, topics[0]?.name),
+      tiles(overview),
+      history?.body,
+      !isNew && grid(busiestTopics(topics), laggingGroups(overview.lagging_groups)),
+      events,
+    ];
+  }, { fallback: (state) => [pageHeader({ title }), state] });
+}

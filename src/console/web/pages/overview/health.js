@@ -1,0 +1,52 @@
+// The cluster's status and findings.
+import { badge, disclosure, finding, format, h, href, link, notice, row } from '../../lib/kit.js';
+
+/**
+ * @typedef {object} Finding
+ * @property {keyof typeof tones} severity
+ * @property {string} what
+ * @property {string} why
+ * @property {string} fix
+ * @property {string} resource_type
+ * @property {string[]} resources
+ */
+
+const tones = /** @type {const} */ ({
+  healthy: 'ok', critical: 'danger', warning: 'warning', info: 'info', unknown: 'neutral',
+});
+const expandedFindings = 4;
+
+/** @param {keyof typeof tones} status */
+export const statusBadge = (status) => status !== 'unknown' && badge(format.label(status), tones[status]);
+
+/** @param {Finding} problem */
+function links({ resource_type: type, resources }) {
+  const section = type === 'quorum' ? type : `${type}s`;
+  const each = (/** @type {string} */ list) => resources.map((name) => link(href([list, name]), name));
+  if (type === 'topic' || type === 'group') return each(section);
+  return [link(href(['cluster', section]), `View ${section}`), type === 'transaction' && each('topics')];
+}
+
+/** @param {Finding} problem */
+const show = (problem) => finding({ ...problem, tone: tones[problem.severity] }, row(links(problem)));
+
+/** @param {any} overview */
+function summary({ status, can_describe_cluster: canDescribe, partial }) {
+  if (status === 'healthy') {
+    return notice('ok', h('strong', null, 'No problems found'),
+      ' in brokers, quorum, partitions, disks, certificates and active consumers.');
+  }
+  return status === 'unknown' && notice('neutral', h('strong', null, 'Health was only partly checked. '),
+    canDescribe || partial ? 'No problems were found in the available data.'
+      : 'No problems were found in your topics and groups. The other checks and the charts require DESCRIBE on the '
+        + 'cluster.');
+}
+
+/** @param {{ findings: Finding[] }} overview */
+export function health(overview) {
+  const expanded = overview.findings.filter(({ severity }) => severity !== 'info').slice(0, expandedFindings);
+  const others = overview.findings.slice(expanded.length);
+  return [summary(overview), expanded.map(show), others.length > 0 && disclosure(
+    [others.slice(0, 2).map(({ what }) => what).join(' · '), others.length > 2 && ` · ${others.length - 2} more`],
+    others.map(show))];
+}
