@@ -6,7 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include <set>
 #include "jackdaw/admin/requests.hpp"
+#include "jackdaw/base/config.hpp"
 #include "jackdaw/protocol/messages/describe_configs.hpp"
 
 namespace jackdaw::admin {
@@ -58,5 +60,12 @@ void change_configs(net::client& client, const resource& of, const std::vector<c
 
 // "key=value" texts as changes; "key+=item" and "key-=item" change a list.
 std::vector<config_change> parse_changes(const std::vector<std::string>& set, const std::vector<std::string>& unset);
+
+// These two send their requests concurrently. For the first, the client must know the brokers.
+using config_values = std::map<std::string, effective_value>;
+std::map<broker_id, outcome<config_values>> read_broker_configs(net::client& client, const std::set<broker_id>& brokers,
+                                                                const std::vector<std::string_view>& keys);
+void change_broker_configs(net::client& client, const std::set<broker_id>& brokers,
+                           const std::vector<config_change>& changes);
 
 }  // namespace jackdaw::admin

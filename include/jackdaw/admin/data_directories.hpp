@@ -35,6 +35,10 @@ std::vector<broker_id> brokers_to_ask(net::client& client, const std::vector<std
 // With all replicas where `partitions` is nothing. The client must know the broker.
 std::vector<data_directory> directories_of_broker(net::client& client, broker_id broker,
                                                   const std::optional<std::set<topic_partition>>& partitions);
+// The same for several brokers, concurrently.
+using directories_by_broker = std::map<broker_id, outcome<std::vector<data_directory>>>;
+directories_by_broker read_directories(net::client& client, const std::set<broker_id>& brokers,
+                                       const std::optional<std::set<topic_partition>>& partitions);
 // With the selected replicas.
 std::vector<data_directory> directories_of_brokers(net::client& client, const std::vector<broker_id>& brokers,
                                                    const partition_selection& selection);

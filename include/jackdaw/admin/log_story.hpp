@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "jackdaw/protocol/json_printer.hpp"
+#include "jackdaw/admin/requests.hpp"
 #include "jackdaw/protocol/messages/log_outlook.hpp"
 
 namespace jackdaw::admin {
@@ -13,6 +13,15 @@ namespace jackdaw::admin {
 std::string format_long_duration(std::int64_t ms);
 // Several lines: how large the log is, what is deleted when, what is compacted when, and what holds either back.
 std::string tell(std::string_view partition, const protocol::log_outlook& o);
-void print(protocol::json_printer& out, const protocol::log_outlook& o);
+
+// The same without the first line.
+std::vector<std::string> retention_sentences(const protocol::log_outlook& o);
+double dirty_ratio(const protocol::log_outlook& o);
+
+// Throws if the partition does not exist or is offline.
+broker_id find_leader(net::client& client, const std::string& topic, partition_id partition);
+// Of one replica. The client must know the broker.
+net::answer<protocol::log_outlook> read_log_outlook(net::client& client, const std::string& topic,
+                                                    partition_id partition, broker_id broker);
 
 }  // namespace jackdaw::admin

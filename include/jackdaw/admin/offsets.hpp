@@ -18,12 +18,14 @@ inline constexpr std::int64_t earliest_offset = -2;
 std::map<partition_id, offset> list_offsets(net::client& client, std::string_view topic,
                                             const std::vector<partition_id>& partitions, std::int64_t timestamp);
 
-// Deletes the records before an offset (-1: all that can be read), and returns the partition's new first offset.
-offset delete_records(net::client& client, const std::string& topic, partition_id partition, offset before);
-
 std::vector<partition_id> all_partitions(const net::topic_metadata& topic);
 
 // The topic, or a failure that names it; "not found" says how to see what there is.
 const net::topic_metadata* find_topic(net::client& client, std::string_view name);
+
+// A broker that died is missed after 9 s (broker.session.timeout.ms). Then others lead its partitions.
+inline constexpr std::chrono::seconds succession_time{12};
+
+failure no_leader(std::string_view topic, partition_id p);
 
 }  // namespace jackdaw::admin

@@ -25,7 +25,12 @@ struct throttle {
   bool is_set() const noexcept { return !brokers.empty() || !topics.empty(); }
 };
 throttle find_throttle(net::client& client);
+// Leaves `topics` empty, and so reads no topic's configuration. The client must know the brokers.
+// With `omitted`, tolerates brokers that do not respond.
+throttle find_throttle_rates(net::client& client, omissions* omitted = nullptr);
 void remove_throttle(net::client& client, const throttle& found);
+// Returns false, and keeps the throttle, while a reassignment is in progress.
+bool remove_idle_throttle(net::client& client);
 
 // The throttle for emptying the brokers `sources`. Its partitions are recognized by a source in their leader list, so
 // any process can take it over. A broker has only one rate, which is kept if other throttled replicas depend on it.

@@ -35,18 +35,27 @@ using frame_encoder = std::function<result<std::vector<std::byte>>(broker_id, st
 std::map<broker_id, result<net::raw_reply>> fan_out_frames(net::client& client, const std::vector<broker_id>& brokers,
                                                            protocol::api_key key, const frame_encoder& encode);
 
-// Sends `make(broker, version)` to all brokers concurrently. A broker that does not respond is added to `omitted`
-// instead of the result. The caller checks the error codes in the responses.
+// Sends `make(broker, version)` to all brokers concurrently.
 template <class Response, class Brokers, class Make>
-std::map<broker_id, net::answer<Response>> fan_out(net::client& client, const Brokers& brokers, const Make& make,
-                                                   omissions& omitted) {
+std::map<broker_id, result<net::answer<Response>>> call_each(net::client& client, const Brokers& brokers,
+                                                             const Make& make) {
   const auto encode = [&](broker_id to, std::int16_t version, correlation_id id) {
     return client.encode_frame(make(to, version), version, id);
   };
   const auto key = static_cast<protocol::api_key>(Response::api_key);
+  std::map<broker_id, result<net::answer<Response>>> responses;
+  for (auto& [broker, frame] : fan_out_frames(client, {brokers.begin(), brokers.end()}, key, encode))
+    responses.emplace(broker, frame ? net::decode_answer<Response>(std::move(*frame)) : frame.error());
+  return responses;
+}
+
+// The same for a partial result. A broker that does not respond is added to `omitted`
+// instead of the result. The caller checks the error codes in the responses.
+template <class Response, class Brokers, class Make>
+std::map<broker_id, net::answer<Response>> fan_out(net::client& client, const Brokers& brokers, const Make& make,
+                                                   omissions& omitted) {
   std::map<broker_id, net::answer<Response>> responses;
-  for (auto& [broker, frame] : fan_out_frames(client, {brokers.begin(), brokers.end()}, key, encode)) {
-    auto response = frame ? net::decode_answer<Response>(std::move(*frame)) : frame.error();
+  for (auto& [broker, response] : call_each<Response>(client, brokers, make)) {
     if (response) {
       responses.emplace(broker, std::move(*response));
     } else {

@@ -27,6 +27,11 @@ net::answer<protocol::create_topics_response> create_topics(net::client& client,
                                                             const topic_layout& layout, bool validate_only);
 net::answer<protocol::delete_topics_response> delete_topics(net::client& client, const std::vector<std::string>& names);
 
+// Refreshes the topic's metadata. Throws if the topic does not have the expected ID, that is, if it was recreated.
+const net::topic_metadata& expect_topic(net::client& client, const std::string& name, const std::optional<uuid>& id);
+// Deletes by ID, so that a topic that is recreated concurrently survives.
+void delete_topic(net::client& client, const net::topic_metadata& topic);
+
 struct topic_growth {
   std::string name;
   std::int32_t total = 0;

@@ -7,6 +7,27 @@ namespace jackdaw::admin {
 
 using protocol::error_code;
 
+namespace {
+
+std::vector<data_directory> directories_in(broker_id broker, const protocol::describe_log_dirs_response& response) {
+  if (response.error_code != error_code::none)
+    throw refused("broker " + std::to_string(broker.value()), response.error_code);
+  std::vector<data_directory> out;
+  for (const auto& d : response.results) {
+    out.push_back(
+        {broker.value(), std::string(d.log_dir), d.error_code, d.total_bytes, d.usable_bytes, {}, d.is_cordoned});
+    for (const auto& t : d.topics) {
+      for (const auto& p : t.partitions) {
+        out.back().replicas.push_back(
+            {std::string(t.name), p.partition_index.value(), p.partition_size, p.offset_lag, p.is_future_key});
+      }
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
 std::int64_t data_directory::size_bytes() const {
   std::int64_t sum = 0;
   for (const auto& r : replicas) sum += r.size_bytes;
@@ -30,8 +51,8 @@ std::vector<broker_id> brokers_to_ask(net::client& client, const std::vector<std
   return out;
 }
 
-std::vector<data_directory> directories_of_broker(net::client& client, broker_id broker,
-                                                  const std::optional<std::set<topic_partition>>& partitions) {
+directories_by_broker read_directories(net::client& client, const std::set<broker_id>& brokers,
+                                       const std::optional<std::set<topic_partition>>& partitions) {
   protocol::describe_log_dirs_request asked{std::nullopt, {}};
   if (partitions) {
     auto& topics = asked.topics.emplace();
@@ -40,21 +61,18 @@ std::vector<data_directory> directories_of_broker(net::client& client, broker_id
       topics.back().partitions.push_back(id);
     }
   }
-  const auto answered = need(client.call<protocol::describe_log_dirs_response>(asked, broker));
-  if (answered.body.error_code != error_code::none)
-    throw refused("broker " + std::to_string(broker.value()), answered.body.error_code);
-  std::vector<data_directory> out;
-  for (const auto& d : answered.body.results) {
-    out.push_back(
-        {broker.value(), std::string(d.log_dir), d.error_code, d.total_bytes, d.usable_bytes, {}, d.is_cordoned});
-    for (const auto& t : d.topics) {
-      for (const auto& p : t.partitions) {
-        out.back().replicas.push_back(
-            {std::string(t.name), p.partition_index.value(), p.partition_size, p.offset_lag, p.is_future_key});
-      }
-    }
-  }
+  directories_by_broker out;
+  for (auto& entry :
+       call_each<protocol::describe_log_dirs_response>(client, brokers, [&](broker_id, std::int16_t) { return asked; }))
+    out.emplace(entry.first, attempt([&] { return directories_in(entry.first, need(std::move(entry.second)).body); }));
   return out;
+}
+
+std::vector<data_directory> directories_of_broker(net::client& client, broker_id broker,
+                                                  const std::optional<std::set<topic_partition>>& partitions) {
+  auto found = std::move(read_directories(client, {broker}, partitions).at(broker));
+  if (!found) throw found.error();
+  return std::move(*found);
 }
 
 std::vector<data_directory> directories_of_brokers(net::client& client, const std::vector<broker_id>& brokers,

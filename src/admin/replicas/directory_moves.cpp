@@ -12,8 +12,7 @@ std::map<replica_on_broker, replica_place> places_of_replicas(net::client& clien
                                                               const std::set<topic_partition>& partitions,
                                                               bool is_strict) {
   std::map<replica_on_broker, replica_place> out;
-  for (const broker_id broker : brokers_up(client)) {
-    const auto directories = attempt([&] { return directories_of_broker(client, broker, partitions); });
+  for (const auto& [broker, directories] : read_directories(client, brokers_up(client), partitions)) {
     if (!directories && is_strict) throw directories.error();
     if (!directories) continue;
     for (const auto& d : *directories) {

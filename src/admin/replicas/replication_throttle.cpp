@@ -20,7 +20,6 @@ constexpr const char* throttle_rate_keys[] = {"leader.replication.throttled.rate
                                               "follower.replication.throttled.rate"};
 constexpr const char* leader_list_key = "leader.replication.throttled.replicas";
 constexpr const char* follower_list_key = "follower.replication.throttled.replicas";
-constexpr std::int8_t source_of_one_broker = 2;
 
 void append_replicas(std::string& list, partition_id partition, const std::vector<broker_id>& brokers) {
   for (const broker_id b : brokers) {
@@ -43,8 +42,7 @@ void change_topics(net::client& client, const topic_settings& all, config_operat
       if (!value.empty()) config.value = value;
     }
   }
-  if (asked.resources.empty()) return {};
-  std::vector<std::string> notes;
+  if (asked.resources.empty()) return;
   auto answered = need(client.call<protocol::incremental_alter_configs_response>(asked));
   for (const auto& r : answered.body.responses) {
     const bool is_gone = r.error_code == error_code::unknown_topic_or_partition;  // deleted meanwhile
@@ -151,22 +149,30 @@ void throttle_moves(net::client& client, const std::vector<partition_move>& move
   change_topics(client, topics, config_operation::append);
 }
 
-throttle find_throttle(net::client& client) {
-  need(client.refresh_metadata(std::nullopt));
+throttle find_throttle_rates(net::client& client, omissions* omitted) {
   throttle out;
-  for (const broker_id id : brokers_up(client)) {
-    auto answered = describe_configs(client, {resource_type::broker, std::to_string(id.value())}, false);
-    for (const auto& c : answered.body.results.front().configs) {
-      const bool is_rate = std::find(std::begin(throttle_rate_keys), std::end(throttle_rate_keys), c.name) !=
-                           std::end(throttle_rate_keys);
-      if (!is_rate || c.config_source != source_of_one_broker || !c.value) continue;
+  for (const auto& [id, values] : read_broker_configs(client, brokers_up(client),
+                                                      {std::begin(throttle_rate_keys), std::end(throttle_rate_keys)})) {
+    if (!values) {
+      if (omitted == nullptr || values.error().code != error_code::none) throw values.error();
+      omitted->push_back({id, std::string(values.error().reason())});
+      continue;
+    }
+    for (const auto& [name, value] : *values) {
+      if (value.source != config_source::dynamic_broker || !value.text) continue;
       std::int64_t bytes_per_second = 0;
-      std::from_chars(c.value->data(), c.value->data() + c.value->size(), bytes_per_second);
+      std::from_chars(value.text->data(), value.text->data() + value.text->size(), bytes_per_second);
       out.bytes_per_second = out.brokers.empty() ? bytes_per_second : std::min(out.bytes_per_second, bytes_per_second);
       out.by_broker[id] = bytes_per_second;
       if (out.brokers.empty() || out.brokers.back() != id) out.brokers.push_back(id);
     }
   }
+  return out;
+}
+
+throttle find_throttle(net::client& client) {
+  need(client.refresh_metadata(std::nullopt));
+  auto out = find_throttle_rates(client);
   std::vector<std::string> names;
   for (const auto& [name, topic] : client.metadata().topics()) names.push_back(name);
   auto settings = settings_of(client, names, {leader_list_key, follower_list_key}, false);
@@ -178,7 +184,15 @@ void remove_throttle(net::client& client, const throttle& found) {
   topic_settings topics;
   for (const auto& topic : found.topics) topics[topic] = {{leader_list_key, ""}, {follower_list_key, ""}};
   change_topics(client, topics, config_operation::remove);
-  for (const broker_id id : found.brokers) limit_copying(client, id, copying::between_brokers, std::nullopt);
+  std::vector<config_change> changes;
+  for (const char* key : throttle_rate_keys) changes.push_back({key, config_operation::remove, {}});
+  change_broker_configs(client, {found.brokers.begin(), found.brokers.end()}, changes);
+}
+
+bool remove_idle_throttle(net::client& client) {
+  if (!list_moves(client).empty()) return false;
+  remove_throttle(client, find_throttle(client));
+  return true;
 }
 
 std::vector<std::string> drain_throttle::apply(net::client& client, const std::vector<partition_move>& moves) const {
@@ -206,7 +220,8 @@ std::vector<std::string> drain_throttle::apply(net::client& client, const std::v
 }
 
 std::vector<std::string> drain_throttle::remove(net::client& client) const {
-  if (sources.empty()) return;
+  if (sources.empty()) return {};
+  std::vector<std::string> notes;
   const auto found = find_throttle(client);
   const auto others = find_other_replicas(client, found, sources);
   const bool was_set = !others.changed.empty();

@@ -32,9 +32,38 @@ broker_id broker_for(net::client& client, const resource& of) {
   std::int32_t id = -1;
   std::from_chars(of.name.data(), of.name.data() + of.name.size(), id);
   if (client.metadata().broker(broker_id{id}) == nullptr) {
-    throw failure{failure_kind::not_found, "unknown broker " + of.name + "; see: jackdaw cluster describe"};
+    throw failure{failure_kind::not_found, "unknown broker " + of.name, "see: jackdaw cluster describe"};
   }
   return broker_id{id};
+}
+
+protocol::incremental_alter_configs_request config_change_request(const resource& of,
+                                                                  const std::vector<config_change>& changes,
+                                                                  bool validate_only) {
+  protocol::incremental_alter_configs_request request;
+  request.validate_only = validate_only;
+  auto& changed = request.resources.emplace_back();
+  changed.resource_type = static_cast<std::int8_t>(of.type);
+  changed.resource_name = of.name;
+  for (const auto& c : changes) {
+    auto& config = changed.configs.emplace_back();
+    config.name = c.name;
+    config.config_operation = static_cast<std::int8_t>(c.operation);
+    config.value = c.operation == config_operation::remove ? std::nullopt : std::optional<std::string_view>(c.value);
+  }
+  return request;
+}
+
+void check_config_change(const resource& of, const protocol::incremental_alter_configs_response& response) {
+  for (const auto& r : response.responses) {
+    if (r.error_code != error_code::none) throw refused(of.describe(), r.error_code, r.error_message);
+  }
+}
+
+std::map<broker_id, resource> broker_resources(const std::set<broker_id>& brokers) {
+  std::map<broker_id, resource> out;
+  for (const broker_id id : brokers) out[id] = {resource_type::broker, std::to_string(id.value())};
+  return out;
 }
 
 }  // namespace
@@ -128,21 +157,8 @@ std::vector<std::string> list_config_resources(net::client& client, resource_typ
 void change_configs(net::client& client, const resource& of, const std::vector<config_change>& changes,
                     bool validate_only) {
   auto to = broker_for(client, of);
-  protocol::incremental_alter_configs_request request;
-  request.validate_only = validate_only;
-  auto& changed = request.resources.emplace_back();
-  changed.resource_type = static_cast<std::int8_t>(of.type);
-  changed.resource_name = of.name;
-  for (const auto& c : changes) {
-    auto& config = changed.configs.emplace_back();
-    config.name = c.name;
-    config.config_operation = static_cast<std::int8_t>(c.operation);
-    config.value = c.operation == config_operation::remove ? std::nullopt : std::optional<std::string_view>(c.value);
-  }
-  auto answered = need(client.call<protocol::incremental_alter_configs_response>(request, to));
-  for (const auto& r : answered.body.responses) {
-    if (r.error_code != error_code::none) throw refused(of.describe(), r.error_code, r.error_message);
-  }
+  const auto request = config_change_request(of, changes, validate_only);
+  check_config_change(of, need(client.call<protocol::incremental_alter_configs_response>(request, to)).body);
 }
 
 std::vector<config_change> parse_changes(const std::vector<std::string>& set, const std::vector<std::string>& unset) {
@@ -159,6 +175,41 @@ std::vector<config_change> parse_changes(const std::vector<std::string>& set, co
   for (const auto& name : unset) out.push_back({name, config_operation::remove, {}});
   if (out.empty()) throw usage("nothing to change; specify key=value to set, or a key to unset");
   return out;
+}
+
+std::map<broker_id, outcome<config_values>> read_broker_configs(net::client& client, const std::set<broker_id>& brokers,
+                                                                const std::vector<std::string_view>& keys) {
+  const auto resources = broker_resources(brokers);
+  const auto make = [&](broker_id to, std::int16_t) {
+    protocol::describe_configs_request request;
+    request.resources.push_back({static_cast<std::int8_t>(resource_type::broker), resources.at(to).name, keys, {}});
+    return request;
+  };
+  const auto values_of = [](const resource& broker, const protocol::describe_configs_response& response) {
+    config_values values;
+    for (const auto& r : response.results) {
+      if (r.error_code != error_code::none) throw refused(broker.describe(), r.error_code, r.error_message);
+      for (const auto& c : r.configs)
+        values[std::string(c.name)] = {std::optional<std::string>(c.value),
+                                       static_cast<config_source>(c.config_source)};
+    }
+    return values;
+  };
+  std::map<broker_id, outcome<config_values>> out;
+  for (auto& entry : call_each<protocol::describe_configs_response>(client, brokers, make))
+    out.emplace(entry.first,
+                attempt([&] { return values_of(resources.at(entry.first), need(std::move(entry.second)).body); }));
+  return out;
+}
+
+void change_broker_configs(net::client& client, const std::set<broker_id>& brokers,
+                           const std::vector<config_change>& changes) {
+  if (brokers.empty()) return;
+  need(client.refresh_metadata(std::vector<std::string>{}));
+  const auto resources = broker_resources(brokers);
+  const auto make = [&](broker_id to, std::int16_t) { return config_change_request(resources.at(to), changes, false); };
+  for (auto& [id, response] : call_each<protocol::incremental_alter_configs_response>(client, brokers, make))
+    check_config_change(resources.at(id), need(std::move(response)).body);
 }
 
 }  // namespace jackdaw::admin

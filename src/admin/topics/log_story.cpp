@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include <sstream>
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/base/counted.hpp"
 
@@ -25,11 +26,6 @@ std::string ratio(double value) {
   char text[32];
   std::snprintf(text, sizeof text, "%.2f", value);
   return text;
-}
-
-double dirty_ratio(const outlook& o) {
-  const auto all = static_cast<double>(o.clean_bytes + o.dirty_bytes);
-  return all == 0 ? 0 : static_cast<double>(o.dirty_bytes) / all;
 }
 
 std::string tell_active(const outlook& o) {
@@ -129,69 +125,16 @@ std::string tell(std::string_view partition, const outlook& o) {
          ", " + bytes(o.size_bytes) + '\n' + tell_active(o) + tell_deletion(o) + tell_compaction(o);
 }
 
-namespace {
-
-void print_number(protocol::json_printer& out, std::string_view key, std::int64_t value) {
-  out.key(key);
-  out.value(value);
+double dirty_ratio(const outlook& o) {
+  const auto all = static_cast<double>(o.clean_bytes + o.dirty_bytes);
+  return all == 0 ? 0 : static_cast<double>(o.dirty_bytes) / all;
 }
 
-void print_time(protocol::json_printer& out, std::string_view key, std::int64_t at_ms) {
-  out.key(key);
-  at_ms < 0 ? out.null() : out.value(std::string_view(format_time(at_ms)));
-}
-
-void print_transactions(protocol::json_printer& out, const outlook& o) {
-  out.key("open_transactions");
-  out.begin_array();
-  for (const auto& t : o.transactions) {
-    out.begin_object();
-    print_number(out, "producer", t.producer_id);
-    print_number(out, "epoch", t.producer_epoch);
-    print_number(out, "from", t.first_offset);
-    print_time(out, "last_write", t.last_write_ms);
-    out.end_object();
-  }
-  out.end_array();
-}
-
-}  // namespace
-
-void print(protocol::json_printer& out, const outlook& o) {
-  const auto number = [&](std::string_view key, std::int64_t value) { print_number(out, key, value); };
-  const auto time = [&](std::string_view key, std::int64_t at_ms) { print_time(out, key, at_ms); };
-  const auto flag = [&](std::string_view key, bool value) {
-    out.key(key);
-    out.value(value);
-  };
-  flag("is_leader", o.is_leader);
-  number("log_start", o.log_start_offset);
-  number("log_end", o.log_end_offset);
-  number("high_watermark", o.high_watermark);
-  number("last_stable", o.last_stable_offset);
-  number("size_bytes", o.size_bytes);
-  number("segments", o.segment_count);
-  number("last_segment_from", o.active_base_offset);
-  time("last_segment_closes", o.active_rolls_at_ms);
-  flag("deletes", o.deletes);
-  number("oldest_segment_to", o.oldest_end_offset);
-  number("oldest_segment_bytes", o.oldest_size_bytes);
-  time("oldest_segment_goes", o.deletes ? o.oldest_goes_at_ms : -1);
-  flag("compacts", o.compacts);
-  number("compacted_to", o.cleaned_to);
-  number("may_be_compacted_to", o.cleanable_to);
-  out.key("held_back_by");
-  out.value(o.held_by);
-  number("clean_bytes", o.clean_bytes);
-  number("dirty_bytes", o.dirty_bytes);
-  out.key("dirty_ratio");
-  out.value(dirty_ratio(o));
-  flag("is_due", o.is_due);
-  time("due", o.due_at_ms);
-  flag("is_being_compacted", o.is_running);
-  out.key("cannot_be_compacted");
-  o.uncleanable_because.empty() ? out.null() : out.value(o.uncleanable_because);
-  print_transactions(out, o);
+std::vector<std::string> retention_sentences(const outlook& o) {
+  std::istringstream text(tell_active(o) + tell_deletion(o) + tell_compaction(o));
+  std::vector<std::string> out;
+  for (std::string line; std::getline(text >> std::ws, line);) out.push_back(line);
+  return out;
 }
 
 }  // namespace jackdaw::admin

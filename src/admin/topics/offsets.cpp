@@ -1,7 +1,6 @@
 #include "jackdaw/admin/offsets.hpp"
 
 #include "jackdaw/admin/requests.hpp"
-#include "jackdaw/protocol/messages/delete_records.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 
 namespace jackdaw::admin {
@@ -12,8 +11,6 @@ using clock = std::chrono::steady_clock;
 namespace {
 
 constexpr int tries_max = 20;
-// A broker that died is missed after 9 s (broker.session.timeout.ms). Then others lead its partitions.
-constexpr std::chrono::seconds succession_time{12};
 
 // What has to be asked for again, and why, where a leader can't be reached.
 struct open_questions {
@@ -21,21 +18,20 @@ struct open_questions {
   std::optional<failure> silence;
 };
 
-failure no_leader(std::string_view topic, partition_id p) {
-  return {failure_kind::failed, "topic '" + std::string(topic) + "' partition " + std::to_string(p.value()) +
-                                    " has no leader; see: jackdaw topic describe " + std::string(topic)};
-}
-
-// One leader's share.
-void ask_leader(net::client& client, broker_id leader, std::string_view topic,
-                const std::vector<partition_id>& partitions, std::int64_t timestamp,
-                std::map<partition_id, offset>& found, open_questions& again) {
+protocol::list_offsets_request offsets_request(std::string_view topic, const std::vector<partition_id>& partitions,
+                                               std::int64_t timestamp) {
   protocol::list_offsets_request request;
   request.replica_id = broker_id{-1};
   auto& asked = request.topics.emplace_back();
   asked.name = topic;
   for (const partition_id p : partitions) asked.partitions.push_back({p, {}, timestamp, {}});
-  auto answered = client.call<protocol::list_offsets_response>(request, leader);
+  return request;
+}
+
+// One leader's share.
+void collect_offsets(const result<net::answer<protocol::list_offsets_response>>& answered, std::string_view topic,
+                     const std::vector<partition_id>& partitions, std::map<partition_id, offset>& found,
+                     open_questions& again) {
   if (!answered && answered.error().code == errc::closed) {
     // It may be stopping: then another one leads, or will.
     again.partitions.insert(again.partitions.end(), partitions.begin(), partitions.end());
@@ -71,54 +67,15 @@ void ask_leaders(net::client& client, std::string_view topic, const std::vector<
       by_leader[known->leader].push_back(p);
     }
   }
-  for (const auto& [leader, share] : by_leader) {
-    ask_leader(client, leader, topic, share, timestamp, found, again);
-  }
-}
-
-// Nothing: the leader has moved or is gone, and `why` says which.
-std::optional<offset> delete_at_leader(net::client& client, const std::string& topic, partition_id partition,
-                                       offset before, failure& why) {
-  const auto what = "topic '" + topic + "' partition " + std::to_string(partition.value());
-  const auto* known_topic = client.metadata().topic(topic);
-  if (known_topic != nullptr && known_topic->error != error_code::none) throw refused(what, known_topic->error);
-  const auto* known = client.metadata().partition(topic, partition);
-  if (known == nullptr) throw refused(what, error_code::unknown_topic_or_partition);
-  why = no_leader(topic, partition);
-  if (known->leader.value() < 0) return std::nullopt;
-  protocol::delete_records_request request;
-  request.timeout_ms = timeout_of(client);
-  request.topics.emplace_back().name = topic;
-  request.topics.back().partitions.push_back({partition, before, {}});
-  const auto answered = client.call<protocol::delete_records_response>(request, known->leader);
-  if (!answered) {
-    why = failure(answered.error());
-    if (answered.error().code != errc::closed) throw failure(why);
-    return std::nullopt;
-  }
-  for (const auto& t : answered->body.topics) {
-    for (const auto& p : t.partitions) {
-      if (p.error_code == error_code::none) return offset{p.low_watermark};
-      why = refused(what, p.error_code);
-      if (!wants_metadata_refresh(p.error_code)) throw failure(why);
-    }
-  }
-  return std::nullopt;
+  std::vector<broker_id> brokers;
+  brokers.reserve(by_leader.size());
+  for (const auto& [leader, share] : by_leader) brokers.push_back(leader);
+  const auto make = [&](broker_id to, std::int16_t) { return offsets_request(topic, by_leader.at(to), timestamp); };
+  for (const auto& [leader, response] : call_each<protocol::list_offsets_response>(client, brokers, make))
+    collect_offsets(response, topic, by_leader.at(leader), found, again);
 }
 
 }  // namespace
-
-offset delete_records(net::client& client, const std::string& topic, partition_id partition, offset before) {
-  const auto until = clock::now() + succession_time;
-  if (client.metadata().topic(topic) == nullptr) need(client.refresh_metadata(std::vector{topic}));
-  for (failure why;;) {
-    if (const auto start = delete_at_leader(client, topic, partition, before, why)) return *start;
-    if (clock::now() >= until) throw failure(why);
-    client.poll(retry_pause);
-    const auto fresh = client.refresh_metadata(std::vector{topic});
-    if (!fresh && fresh.error().code != errc::closed) throw failure(fresh.error());
-  }
-}
 
 std::map<partition_id, offset> list_offsets(net::client& client, std::string_view topic,
                                             const std::vector<partition_id>& partitions, std::int64_t timestamp) {
@@ -149,8 +106,15 @@ const net::topic_metadata* find_topic(net::client& client, std::string_view name
   auto found = client.topic(name, std::chrono::milliseconds(0));
   if (found) return *found;
   failure f(found.error());
-  if (f.status == failure_kind::not_found) f.text += "; see: jackdaw topic list";
+  if (f.status == failure_kind::not_found) f = {f.status, f.text, "see: jackdaw topic list"};
+  if (const auto* known = client.metadata().topic(name)) f.code = known->error;
   throw f;
+}
+
+failure no_leader(std::string_view topic, partition_id p) {
+  return {failure_kind::failed,
+          "topic '" + std::string(topic) + "' partition " + std::to_string(p.value()) + " has no leader",
+          "see: jackdaw topic describe " + std::string(topic)};
 }
 
 }  // namespace jackdaw::admin

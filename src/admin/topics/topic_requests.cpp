@@ -1,5 +1,6 @@
 #include "jackdaw/admin/topic_requests.hpp"
 
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/protocol/messages/create_partitions.hpp"
 
 namespace jackdaw::admin {
@@ -32,6 +33,24 @@ net::answer<protocol::delete_topics_response> delete_topics(net::client& client,
   request.timeout_ms = timeout_of(client);
   for (const auto& name : names) request.topic_names.emplace_back(name);
   return need(client.call<protocol::delete_topics_response>(request, net::client::any_broker, by_name_max));
+}
+
+const net::topic_metadata& expect_topic(net::client& client, const std::string& name, const std::optional<uuid>& id) {
+  const auto& topic = *find_topic(client, name);
+  if (!id || topic.id == *id) return topic;
+  throw failure{failure_kind::failed, topic_named(name) + " was deleted and created again: its ID is " +
+                                          to_string(topic.id) + ", not " + to_string(*id)};
+}
+
+void delete_topic(net::client& client, const net::topic_metadata& topic) {
+  protocol::delete_topics_request request;
+  request.timeout_ms = timeout_of(client);
+  request.topics.emplace_back().topic_id = topic.id;
+  const auto name = topic_named(topic.name);
+  const auto response = need(client.call<protocol::delete_topics_response>(request));
+  for (const auto& r : response.body.responses) {
+    if (r.error_code != protocol::error_code::none) throw refused(name, r.error_code, r.error_message);
+  }
 }
 
 void create_partitions(net::client& client, const std::vector<topic_growth>& topics, bool validate_only) {

@@ -19,32 +19,6 @@ struct drain_options {
 
 std::string named(broker_id id) { return "broker " + std::to_string(id.value()); }
 
-// Other replicas come first in the partitions that it is the preferred leader of: this copies nothing.
-std::vector<partition_move> plan_leaders(net::client& client, broker_id resting) {
-  const auto partitions = partitions_to_plan(client);
-  std::map<broker_id, plan_broker> brokers;
-  for (const auto& b : client.metadata().brokers()) brokers[b.id] = {b.id, b.rack};
-  for (const auto& p : partitions) {
-    for (const broker_id id : p.replicas) brokers.try_emplace(id, plan_broker{id, {}, plan_broker::state::down});
-  }
-  brokers[resting].id = resting;
-  brokers[resting].is = plan_broker::state::resting;
-  std::vector<plan_broker> list;
-  for (auto& [id, b] : brokers) list.push_back(std::move(b));
-  auto moves = plan_moves(list, partitions, {});
-  if (!moves) throw failure{exit_status::failed, moves.error().detail};
-  // The planner does not see a leader that is being removed. Its successor must already be in sync.
-  for (const auto& p : partitions) {
-    if (contains(p.replicas, resting) || client.metadata().partition(p.topic, p.id)->leader != resting) continue;
-    auto to = p.replicas;
-    const auto successor = std::ranges::find_first_of(to, p.in_sync);
-    if (successor == to.begin() || successor == to.end()) continue;
-    std::rotate(to.begin(), successor, successor + 1);
-    moves->push_back({p.topic, p.id, p.replicas, std::move(to)});
-  }
-  return std::move(*moves);
-}
-
 void move_leaders(context& ctx, net::client& client, broker_id from) {
   auto moves = plan_leaders(client, from);
   if (!moves.empty()) start_moves(ctx, moves);

@@ -2,19 +2,14 @@
 #include "reassign.hpp"
 
 #include <algorithm>
-#include <iterator>
 
 #include "jackdaw/admin/arguments.hpp"
-#include "jackdaw/admin/cordon.hpp"
-#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/text_input.hpp"
 
 namespace jackdaw::cli {
 
 namespace {
-
-using state = plan_broker::state;
 
 bool is_forced(const plan_options& o) { return !o.remove.empty() || o.replicas != 0; }
 
@@ -36,28 +31,6 @@ std::vector<partition_move> read_plan(net::client& client, const std::string& fi
   std::sort(out.begin(), out.end(),
             [](const auto& a, const auto& b) { return std::tie(a.topic, a.id) < std::tie(b.topic, b.id); });
   return out;
-}
-
-// Every broker that serves or holds a replica.
-std::map<broker_id, plan_broker> all_brokers(const net::cluster_metadata& metadata) {
-  std::map<broker_id, plan_broker> out;
-  for (const auto& b : metadata.brokers()) out[b.id] = {b.id, b.rack};
-  for (const auto& [name, topic] : metadata.topics()) {
-    for (const auto& p : topic.partitions) {
-      for (const broker_id id : p.replicas) out.try_emplace(id, plan_broker{id, {}, state::down});
-    }
-  }
-  return out;
-}
-
-void check_topics(net::client& client, const partition_selection& selection) {
-  for (const auto& [topic, partitions] : selection) {
-    find_topic(client, topic);
-    for (const partition_id id : partitions.value_or(std::vector<partition_id>{})) {
-      if (client.metadata().partition(topic, id) != nullptr) continue;
-      throw failure{exit_status::not_found, "topic '" + topic + "' has no partition " + std::to_string(id.value())};
-    }
-  }
 }
 
 void plan(context& ctx, const plan_options& o) {
@@ -95,59 +68,7 @@ std::vector<partition_move> make_plan(context& ctx, const plan_options& o) {
   auto selection = parse_selection(o.topics);
   auto& client = ctx.client();
   if (!o.file.empty()) return read_plan(client, o.file);
-  check_topics(client, selection);
-  const auto all = partitions_to_plan(client);
-  auto brokers = all_brokers(client.metadata());
-  for (const broker_id id : cordoned_brokers(client)) brokers.at(id).is = state::cordoned;
-  for (const std::int32_t id : o.remove) {
-    const auto at = brokers.find(broker_id{id});
-    if (at == brokers.end()) {
-      throw failure{exit_status::not_found,
-                    "unknown broker " + std::to_string(id) +
-                        ": it is not live and holds no replicas; see: jackdaw cluster describe"};
-    }
-    at->second.is = state::leaving;
-  }
-  std::vector<plan_partition> partitions;
-  for (const auto& p : all) {
-    for (const broker_id id : p.replicas) brokers.try_emplace(id, plan_broker{id, {}, state::down});
-    if (is_selected(selection, {p.topic, p.id})) {
-      partitions.push_back(p);
-    } else if (!o.is_even) {  // topics that are named get spread among themselves
-      for (const broker_id id : p.replicas) ++brokers[id].other_replicas;
-      ++brokers[p.replicas.front()].other_leaderships;
-    }
-  }
-  std::vector<plan_broker> list;
-  for (auto& [id, b] : brokers) list.push_back(std::move(b));
-  auto moves = plan_moves(list, partitions, {o.replicas == 0 ? std::nullopt : std::optional(o.replicas), o.is_even});
-  if (!moves) throw failure{exit_status::failed, moves.error().detail};
-  return std::move(*moves);
-}
-
-std::vector<partition_move> spread_topics(const net::cluster_metadata& metadata, const std::vector<std::string>& topics,
-                                          const broker_ids& over, bool by_racks) {
-  std::vector<plan_broker> brokers;
-  std::set<bool> has_rack;
-  for (const auto& [id, b] : all_brokers(metadata)) {
-    brokers.push_back({id, by_racks ? b.rack : "", contains(over, id) ? state::serves : state::leaving});
-    if (contains(over, id)) has_rack.insert(!brokers.back().rack.empty());
-  }
-  if (has_rack.size() > 1) throw usage("only some brokers have a rack; use --disable-rack-aware to ignore racks");
-  std::vector<plan_partition> partitions;
-  std::map<topic_partition, partition_move> all;
-  for (const auto& [name, topic] : metadata.topics()) {
-    if (std::ranges::count(topics, name) == 0) continue;
-    for (const auto& p : topic.partitions) {
-      if (p.replicas.empty()) continue;
-      partitions.push_back({name, p.id, p.replicas, p.in_sync});
-      all[{name, p.id}] = {name, p.id, p.replicas, p.replicas};
-    }
-  }
-  for (const auto& m : need(plan_moves(brokers, partitions, {std::nullopt, true}))) all[{m.topic, m.id}] = m;
-  std::vector<partition_move> out;
-  for (auto& [partition, m] : all) out.push_back(std::move(m));
-  return out;
+  return plan_reassignment(client, selection, o);
 }
 
 table plan_table(const std::vector<partition_move>& moves) {
@@ -160,23 +81,11 @@ table plan_table(const std::vector<partition_move>& moves) {
 }
 
 std::string summary_of(context& ctx, const std::vector<partition_move>& moves) {
-  std::set<topic_partition> copied;
-  std::size_t replicas = 0;
-  for (const auto& m : moves) {
-    if (m.added().empty()) continue;
-    copied.insert({m.topic, m.id});
-    replicas += m.added().size();
-  }
-  std::string text = counted(moves.size(), "partition") + (moves.size() == 1 ? " changes" : " change");
-  if (copied.empty()) return text + ", no data to copy";
-  const replica_sizes sizes = sizes_in_bytes(ctx.client(), copied);
-  double bytes = 0;
-  for (const auto& m : moves) {
-    const auto* now = ctx.client().metadata().partition(m.topic, m.id);
-    const auto size = now == nullptr ? sizes.end() : sizes.find({{m.topic, m.id}, now->leader});
-    if (size != sizes.end()) bytes += static_cast<double>(size->second) * static_cast<double>(m.added().size());
-  }
-  return text + ", " + counted(replicas, "replica") + " with " + format_bytes(bytes) + " to copy";
+  const auto copy = estimate_copy(ctx.client(), moves);
+  const auto text = counted(moves.size(), "partition") + (moves.size() == 1 ? " changes" : " change");
+  if (copy.replicas == 0) return text + ", no data to copy";
+  return text + ", " + counted(copy.replicas, "replica") + " with " + format_bytes(static_cast<double>(copy.bytes)) +
+         " to copy";
 }
 
 void add_reassign(command app, context& ctx) {

@@ -1,7 +1,8 @@
 // The verbs of `reassign` that have a file of their own, and what they share.
 #pragma once
 
-#include "jackdaw/admin/reassignments.hpp"
+#include "jackdaw/admin/reassignment_plans.hpp"
+#include "jackdaw/admin/reassignment_progress.hpp"
 #include "kit/verbs.hpp"
 
 namespace jackdaw::cli {
@@ -11,38 +12,22 @@ void add_reassign_status(command noun, context& ctx);
 void add_reassign_cancel(command noun, context& ctx);
 
 // What shall be moved: the same words for `plan` and `run`.
-struct plan_options {
+struct plan_options : reassignment_goal {
   std::vector<std::string> topics;
-  std::vector<std::int32_t> remove;
-  std::int32_t replicas = 0;
-  bool is_even = false;
   std::string file;
 };
 void declare_plan(command verb, plan_options& o);
 std::vector<partition_move> make_plan(context& ctx, const plan_options& o);
-// Each partition of these topics, also one that stays, spread evenly over these brokers and no others. `metadata` knows
-// all of them.
-std::vector<partition_move> spread_topics(const net::cluster_metadata& metadata, const std::vector<std::string>& topics,
-                                          const broker_ids& over, bool by_racks);
 
 table plan_table(const std::vector<partition_move>& moves);
 // How much has to be copied, and who leads elsewhere: "2 partitions change: 3 replicas to copy, 1.2 GiB".
 std::string summary_of(context& ctx, const std::vector<partition_move>& moves);
-
-// How far moves are, together.
-struct copied_bytes {
-  std::int64_t done = 0;
-  std::int64_t of = 0;
-
-  std::string describe() const;  // "1.2 GiB of 3.4 GiB copied (35 %)"
-};
 
 // Waits until nothing is under way of `these`, or of all where that is nothing, and tells how far it is meanwhile.
 // Then, if nobody else's moves are under way, takes throttles away.
 void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these);
 // The same for reassignments that remove replicas from these brokers. A plan omits those that were already in progress.
 void wait_for_removal(context& ctx, const std::vector<std::int32_t>& brokers);
-copied_bytes progress_of(const std::vector<ongoing_move>& moves, const replica_sizes& sizes, const net::client& client);
 
 // Starts these moves. Where `to` is empty the move that is under way is taken back. One refusal: the failure names it,
 // the others go on.

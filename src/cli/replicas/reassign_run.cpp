@@ -37,11 +37,6 @@ void check_arrival(context& ctx, const std::vector<partition_move>& moves) {
   }
 }
 
-void remove_idle_throttle(context& ctx) {
-  if (!list_moves(ctx.client()).empty()) return;
-  if (const auto set = find_throttle(ctx.client()); set.is_set()) remove_throttle(ctx.client(), set);
-}
-
 void run(context& ctx, const run_options& o) {
   const auto rate = parse_throttle(o.throttle);
   auto moves = make_plan(ctx, o.plan);
@@ -55,7 +50,7 @@ void run(context& ctx, const run_options& o) {
     if (rate != 0) throttle_moves(ctx.client(), moves, rate);
     start_moves(ctx, moves);
   } catch (const failure&) {
-    attempt([&] { remove_idle_throttle(ctx); });
+    attempt([&] { remove_idle_throttle(ctx.client()); });
     throw;
   }
   if (o.no_wait) {
@@ -78,19 +73,12 @@ struct cancel_options {
 void cancel(context& ctx, const cancel_options& o) {
   auto selection = parse_selection(o.topics);
   auto& client = ctx.client();
-  auto all = list_moves(client);
-  std::vector<partition_move> back;
-  for (const auto& m : all) {
-    if (is_selected(selection, m.partition)) back.push_back({m.partition.first, m.partition.second, {}, {}});
-  }
+  const auto back = plan_cancellation(client, selection);
   if (back.empty()) {
     ctx.note("no reassignments in progress" + std::string(o.topics.empty() ? "" : " for these partitions"));
   } else
     start_moves(ctx, back);
-  if (back.size() == all.size()) {
-    auto set = find_throttle(ctx.client());
-    remove_throttle(ctx.client(), set);
-  }
+  remove_idle_throttle(client);
   if (!back.empty()) ctx.note(counted(back.size(), "partition") + " reverted to the original replicas");
 }
 

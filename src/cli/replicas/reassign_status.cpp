@@ -15,25 +15,6 @@ struct status_options {
   bool wait = false;
 };
 
-copied_bytes progress_of(const ongoing_move& m, const replica_sizes& sizes, const net::client& client) {
-  copied_bytes out;
-  const auto* now = client.metadata().partition(m.partition.first, m.partition.second);
-  const auto whole = now == nullptr ? sizes.end() : sizes.find({m.partition, now->leader});
-  if (whole == sizes.end()) return out;
-  for (const broker_id b : m.adding) {
-    const auto part = sizes.find({m.partition, b});
-    out.of += whole->second;
-    if (part != sizes.end()) out.done += std::min(part->second, whole->second);
-  }
-  return out;
-}
-
-std::set<topic_partition> partitions_of(const std::vector<ongoing_move>& moves) {
-  std::set<topic_partition> out;
-  for (const auto& m : moves) out.insert(m.partition);
-  return out;
-}
-
 cell size_cell(const context& ctx, std::int64_t bytes) {
   return ctx.is_json() ? cell{bytes} : cell{format_bytes(static_cast<double>(bytes))};
 }
@@ -51,7 +32,7 @@ void print_moves(context& ctx, net::client& client, const std::vector<ongoing_mo
   }
   table rows({{"topic"}, {"partition"}, {"replicas"}, {"copy_to"}, {"delete_from"}, {"copied", true}, {"of", true}});
   for (const auto& m : moves) {
-    const copied_bytes bytes = progress_of(m, sizes, client);
+    const copied_bytes bytes = progress_of(m, sizes, client).value_or(copied_bytes{});
     rows.add({m.partition.first, std::int64_t{m.partition.second.value()}, numbers(m.replicas), numbers(m.adding),
               numbers(m.removing), size_cell(ctx, bytes.done), size_cell(ctx, bytes.of)});
   }
@@ -71,23 +52,6 @@ void status(context& ctx, const status_options& o) {
 }
 
 }  // namespace
-
-std::string copied_bytes::describe() const {
-  const std::int64_t percent = of == 0 ? 100 : done * 100 / of;
-  return format_bytes(static_cast<double>(done)) + " of " + format_bytes(static_cast<double>(of)) + " copied (" +
-         std::to_string(percent) + " %)";
-}
-
-copied_bytes progress_of(const std::vector<ongoing_move>& moves, const replica_sizes& sizes,
-                         const net::client& client) {
-  copied_bytes out;
-  for (const auto& m : moves) {
-    const copied_bytes one = progress_of(m, sizes, client);
-    out.done += one.done;
-    out.of += one.of;
-  }
-  return out;
-}
 
 void wait_for_moves(context& ctx, const std::optional<std::set<topic_partition>>& these) {
   auto& client = ctx.client();

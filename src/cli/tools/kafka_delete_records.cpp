@@ -3,7 +3,7 @@
 
 #include "group_tools.hpp"
 #include "jackdaw/admin/json_input.hpp"
-#include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/admin/record_deletion.hpp"
 #include "json_file.hpp"
 #include "kit/text_input.hpp"
 
@@ -50,7 +50,7 @@ void remove(context& ctx, const given_flags& given) {
   auto& client = ctx.client();
   context::print("Executing records delete operation\nRecords delete operation completed:\n");
   for (const auto& [tp, before] : offsets) {
-    const auto start = attempt([&] { return delete_records(client, tp.first, tp.second, before); });
+    const auto start = delete_records(client, tp.first, {{tp.second, before}}).at(tp.second);
     context::print(fmt::format("partition: {}-{}\t{}\n", tp.first, tp.second.value(),
                                start ? fmt::format("low_watermark: {}", start->value())
                                      : "error: " + group_tools::sentence_of(start.error())));

@@ -1,6 +1,5 @@
 // jackdaw topic elect
-#include "jackdaw/admin/offsets.hpp"
-#include "jackdaw/admin/reassignments.hpp"
+#include "jackdaw/admin/reassignment_plans.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "kit/terminal.hpp"
 #include "topic.hpp"
@@ -16,18 +15,6 @@ struct elect_options {
   bool unclean = false;
   bool yes = false;
 };
-
-// Nothing: all partitions of the cluster.
-std::optional<std::vector<topic_partition>> partitions_to_elect(net::client& client,
-                                                                const partition_selection& selection) {
-  if (selection.empty()) return std::optional<std::vector<topic_partition>>{};
-  std::vector<topic_partition> out;
-  for (const auto& [name, partitions] : selection) {
-    auto topic = find_topic(client, name);
-    for (const partition_id id : partitions ? *partitions : all_partitions(*topic)) out.emplace_back(name, id);
-  }
-  return std::optional(std::move(out));
-}
 
 void may_lose_records(const elect_options& o) {
   if (o.topics.empty()) throw usage("--unclean requires explicit partitions: topic or topic:0,2-4");

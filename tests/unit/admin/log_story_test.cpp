@@ -92,16 +92,5 @@ TEST(log_story, says_what_is_compacted_and_what_waits_for_what) {
   EXPECT_TRUE(says(o, "newer than min.compaction.lag.ms, 1 min 30 s"));
 }
 
-TEST(log_story, scripts_get_everything) {
-  protocol::json_printer json;
-  json.begin_object();
-  print(json, compacted_log());
-  json.end_object();
-  EXPECT_NE(json.text().find(R"("compacted_to":300,"may_be_compacted_to":700,"held_back_by":"active_segment")"),
-            std::string::npos)
-      << json.text();
-  EXPECT_NE(json.text().find(R"("cannot_be_compacted":null,"open_transactions":[])"), std::string::npos);
-}
-
 }  // namespace
 }  // namespace jackdaw::admin

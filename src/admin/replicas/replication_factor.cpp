@@ -1,0 +1,94 @@
+#include "jackdaw/admin/replication_factor.hpp"
+#include <fmt/format.h>
+#include <charconv>
+#include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/reassignment_plans.hpp"
+#include "jackdaw/admin/topic_requests.hpp"
+#include "jackdaw/base/counted.hpp"
+
+namespace jackdaw::admin {
+
+namespace {
+
+std::optional<std::size_t> read_min_in_sync(net::client& client, const std::string& topic) {
+  constexpr const char* key = "min.insync.replicas";
+  const auto text = settings_of(client, {topic}, {key}, true)[topic][key];
+  std::size_t value = 0;
+  if (std::from_chars(text.data(), text.data() + text.size(), value).ec != std::errc()) return std::nullopt;
+  return value;
+}
+
+const net::partition_metadata& moved_partition(const net::topic_metadata& topic, const partition_move& move) {
+  const auto index = static_cast<std::size_t>(move.id.value());
+  if (index >= topic.partitions.size())
+    throw usage(fmt::format("{} has no partition {}", topic_named(topic.name), move.id.value()));
+  return topic.partitions[index];
+}
+
+std::string min_in_sync_warning(std::size_t before, std::size_t after, std::optional<std::size_t> min_in_sync) {
+  if (!min_in_sync) return "min.insync.replicas could not be checked, which requires DESCRIBE_CONFIGS on the topic.";
+  if (after < *min_in_sync && after < before)
+    return fmt::format(
+        "The replication factor is below min.insync.replicas ({}): writes with acks=all will be acknowledged by only "
+        "{}.",
+        *min_in_sync, counted(after, "replica"));
+  if (after <= *min_in_sync && after > 1)
+    return fmt::format(
+        "min.insync.replicas is {}: writes with acks=all will be rejected whenever one replica is offline{}.",
+        *min_in_sync, after > before ? ", and can be rejected until the new replicas are in sync" : "");
+  if (before < *min_in_sync && after > before)
+    return fmt::format(
+        "min.insync.replicas is {}: writes with acks=all can be rejected until the new replicas are in sync.",
+        *min_in_sync);
+  return {};
+}
+
+}  // namespace
+
+std::vector<std::string> replication_warnings(const net::topic_metadata& topic,
+                                              const std::vector<partition_move>& moves,
+                                              std::optional<std::size_t> min_in_sync) {
+  std::set<std::string> out;
+  for (const auto& m : moves) {
+    const auto& p = moved_partition(topic, m);
+    if (std::ranges::any_of(m.to, [&](broker_id id) { return contains(m.from, id) && !contains(p.in_sync, id); }))
+      out.emplace("The plan keeps replicas that are not in sync. The reassignment may not complete until they are.");
+    if (m.to.size() == m.from.size()) continue;
+    if (m.to.size() == 1)
+      out.emplace(
+          "With one replica, a broker restart takes partitions offline, and a disk failure loses their records.");
+    out.insert(min_in_sync_warning(m.from.size(), m.to.size(), min_in_sync));
+  }
+  out.erase("");
+  return {out.begin(), out.end()};
+}
+
+std::vector<std::string> check_moves(net::client& client, const net::topic_metadata& topic,
+                                     const std::vector<partition_move>& moves) {
+  if (std::ranges::any_of(list_moves(client), [&](const auto& m) { return m.partition.first == topic.name; }))
+    throw refused(topic_named(topic.name), protocol::error_code::reassignment_in_progress,
+                  "wait for it to complete, or cancel it");
+  const auto live = brokers_up(client);
+  std::set<partition_id> seen;
+  for (const auto& m : moves) {
+    const auto name = fmt::format("partition {}", m.id.value());
+    if (!seen.insert(m.id).second) throw usage(name + " is listed twice");
+    if (moved_partition(topic, m).replicas != m.from)
+      throw failure{failure_kind::failed, "the replicas of " + name + " have changed since the preview"};
+    if (m.to.empty() || std::set(m.to.begin(), m.to.end()).size() != m.to.size())
+      throw usage(name + " requires one or more replicas, each on a different broker");
+    for (const broker_id id : m.added()) {
+      if (!live.contains(id)) throw failure{failure_kind::failed, fmt::format("broker {} is not online", id.value())};
+    }
+  }
+  return replication_warnings(topic, moves, read_min_in_sync(client, topic.name));
+}
+
+replication_plan plan_replication_factor(net::client& client, const std::string& topic, std::int32_t factor) {
+  const auto id = expect_topic(client, topic, std::nullopt).id;
+  auto moves = plan_reassignment(client, {{topic, std::nullopt}}, {.replicas = factor});
+  auto warnings = check_moves(client, expect_topic(client, topic, id), moves);
+  return {id, std::move(moves), std::move(warnings)};
+}
+
+}  // namespace jackdaw::admin

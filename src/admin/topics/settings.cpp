@@ -1,0 +1,134 @@
+#include "jackdaw/admin/settings.hpp"
+#include <algorithm>
+#include "jackdaw/admin/brokers_up.hpp"
+
+namespace jackdaw::admin {
+
+namespace {
+
+using settings_by_source = std::map<config_source, config_map>;
+
+// As in Kafka, a topic's synonyms omit broker keys in coarser units, such as log.retention.hours.
+bool add_coarse_synonyms(net::client& client, const std::vector<setting>& settings, settings_by_source& layers) {
+  std::vector<std::string_view> keys;
+  for (const auto& s : settings) {
+    if (!s.is_override || s.key == nullptr) continue;
+    for (const auto& rule : synonyms_of(*s.key)) {
+      if (rule.times != 1) keys.push_back(rule.name);
+    }
+  }
+  if (keys.empty()) return true;
+  need(client.refresh_metadata(std::vector<std::string>{}));
+  for (const auto& [id, values] : read_broker_configs(client, brokers_up(client), keys)) {
+    if (!values) continue;
+    for (const auto& [name, value] : *values) {
+      if (value.text) layers[value.source][name] = *value.text;
+    }
+    return true;
+  }
+  return false;
+}
+
+config_scope setting_scope(const resource& of) {
+  return of.type == resource_type::topic ? config_scope::topic : config_scope::broker;
+}
+
+void add_inherited_values(net::client& client, const resource& of, settings_by_source by_source,
+                          std::vector<setting>& settings) {
+  const bool has_coarse_keys = of.type != resource_type::topic || add_coarse_synonyms(client, settings, by_source);
+  const config_layers layers{nullptr, &by_source[config_source::dynamic_broker],
+                             &by_source[config_source::dynamic_default_broker],
+                             &by_source[config_source::static_broker]};
+  for (auto& s : settings) {
+    if (!s.is_override) s.inherited = s.value;
+    if (!s.is_override || s.is_sensitive || s.key == nullptr) continue;
+    auto inherited = effective(setting_scope(of), *s.key, layers);
+    const bool needs_coarse_keys =
+        inherited.source == config_source::default_config && synonyms_of(*s.key).back().times != 1;
+    if (has_coarse_keys || !needs_coarse_keys) s.inherited = std::move(inherited.text);
+  }
+}
+
+// Whether the topic key, or a broker key that supplies its default, has this name.
+bool is_named_by(const config_key& key, std::string_view name) {
+  return key.name == name || std::ranges::count(synonyms_of(key), name, &config_synonym_rule::name) != 0;
+}
+
+bool increases_data_loss(const config_key& key, const setting_change& change) {
+  const auto parsed = [&key](const std::optional<std::string>& text) {
+    if (!text) return config_value();
+    const auto value = parse(key, *text);
+    return value ? *value : config_value();
+  };
+  const auto before = parsed(change.before);
+  const auto after = parsed(change.after);
+  if (after.is_null()) return true;
+  if (key.type == config_type::boolean) return after.boolean() && before != after;
+  if (key.type == config_type::list)
+    return std::ranges::any_of(after.list(), [&](const auto& policy) {
+      return before.is_null() || std::ranges::count(before.list(), policy) == 0;
+    });
+  // A negative limit means no limit.
+  return after.integer() >= 0 && (before.is_null() || before.integer() < 0 || after.integer() < before.integer());
+}
+
+}  // namespace
+
+std::vector<setting> read_settings(net::client& client, const resource& of) {
+  const auto response = describe_configs(client, of, true);
+  std::vector<setting> out;
+  settings_by_source inherited;
+  for (const auto& c : response.body.results.front().configs) {
+    out.push_back({.name = std::string(c.name),
+                   .value = std::optional<std::string>(c.value),
+                   .source = static_cast<config_source>(c.config_source),
+                   .is_override = c.config_source == of.own_source(),
+                   .is_sensitive = c.is_sensitive,
+                   .is_read_only = c.read_only,
+                   .help = std::string(c.documentation.value_or("")),
+                   .key = find_key(setting_scope(of), c.name)});
+    for (const auto& s : c.synonyms) {
+      if (s.value && s.source != of.own_source())
+        inherited[static_cast<config_source>(s.source)][std::string(s.name)] = *s.value;
+    }
+  }
+  // Without a cluster-wide default, each broker uses its own file.
+  if (!of.name.empty()) add_inherited_values(client, of, std::move(inherited), out);
+  std::ranges::sort(out, {}, &setting::name);
+  return out;
+}
+
+std::string data_loss_warning(const setting_change& change) {
+  constexpr std::pair<std::string_view, std::string_view> effects[] = {
+      {"retention.ms", "records older than the new limit will be permanently deleted."},
+      {"retention.bytes", "partitions larger than the new limit will permanently lose their oldest records."},
+      {"cleanup.policy",
+       "the new policy also applies to existing records. \"delete\" permanently deletes records beyond the retention "
+       "limits, and \"compact\" keeps only the latest record of each key."},
+      {"delete.retention.ms", "compaction will remove tombstones sooner, so lagging consumers can miss deletions."},
+      {"min.compaction.lag.ms", "compaction will remove overwritten records sooner."},
+      {"unclean.leader.election.enable",
+       "an out-of-sync replica can become leader, which loses acknowledged records."}};
+  for (const auto& [name, effect] : effects) {
+    const auto* key = find_key(config_scope::topic, name);
+    if (key != nullptr && is_named_by(*key, change.name) && increases_data_loss(*key, change))
+      return change.name + ": " + std::string(effect);
+  }
+  return {};
+}
+
+settings_plan plan_settings(net::client& client, const resource& of, const std::vector<config_change>& changes) {
+  change_configs(client, of, changes, true);
+  const auto current = read_settings(client, of);
+  settings_plan plan;
+  for (const auto& c : changes) {
+    const auto found = std::ranges::find(current, c.name, &setting::name);
+    const setting now = found == current.end() ? setting{} : *found;
+    plan.changes.push_back({c.name, now.value, c.operation == config_operation::remove ? now.inherited : c.value});
+    if (auto warning = data_loss_warning(plan.changes.back()); !warning.empty())
+      plan.warnings.push_back(std::move(warning));
+  }
+  return plan;
+}
+
+}  // namespace jackdaw::admin

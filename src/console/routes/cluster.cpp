@@ -1,0 +1,129 @@
+// Brokers, log directories and the metadata quorum.
+#include "jackdaw/admin/data_directories.hpp"
+#include "jackdaw/admin/nodes.hpp"
+#include "jackdaw/admin/quorum.hpp"
+#include "jackdaw/admin/statistics.hpp"
+#include "topics.hpp"
+
+namespace jackdaw::console {
+
+struct broker_row {
+  broker_id id;
+  std::string host;
+  std::int32_t port = 0;
+  std::optional<std::string> rack;
+  std::string state;
+  bool active_controller = false;
+  std::optional<std::string> version = {};
+  std::optional<std::int64_t> leaders = {};
+  std::optional<std::int64_t> replicas = {};
+};
+
+inline json_type describe(tag<broker_row>) {
+  using T = broker_row;
+  return object_type("Broker",
+                     {field("id", &T::id), field("host", &T::host).searchable(), field("port", &T::port),
+                      field("rack", &T::rack).searchable(), field("state", &T::state, "up, fenced or unresponsive"),
+                      field("active_controller", &T::active_controller), field("version", &T::version),
+                      field("leaders", &T::leaders, "Counts only topics that the caller may describe"),
+                      field("replicas", &T::replicas, "Counts only topics that the caller may describe")});
+}
+
+struct disk_row {
+  std::int32_t broker = 0;
+  std::string directory;
+  std::string state;
+  std::optional<std::int64_t> replicas = {};
+  std::optional<std::int64_t> size_bytes = {};
+  std::optional<std::int64_t> free_bytes = {};
+  std::optional<std::int64_t> volume_bytes = {};
+};
+
+inline json_type describe(tag<disk_row>) {
+  using T = disk_row;
+  return object_type("Disk", {field("broker", &T::broker), field("directory", &T::directory).searchable(),
+                              field("state", &T::state, "online, cordoned or offline"), field("replicas", &T::replicas),
+                              field("size_bytes", &T::size_bytes, "Of the replicas"),
+                              field("free_bytes", &T::free_bytes), field("volume_bytes", &T::volume_bytes)});
+}
+
+inline json_type describe(tag<admin::quorum_member>) {
+  using T = admin::quorum_member;
+  const auto end = +[](const T& m) { return m.log_end.value() < 0 ? std::nullopt : std::optional(m.log_end); };
+  const auto lag = +[](const T& m) { return m.log_end.value() < 0 ? std::nullopt : std::optional(m.lag); };
+  return object_type("QuorumMember", {field("id", &T::id), field("role", &T::role, "leader, voter or observer"),
+                                      computed("end", end, "The end offset of its metadata log"), computed("lag", lag),
+                                      field("caught_up_ms_ago", &T::caught_up_ms_ago),
+                                      field("directory_id", &T::directory), field("endpoints", &T::endpoints)});
+}
+
+inline json_type describe(tag<admin::quorum_status>) {
+  using T = admin::quorum_status;
+  return object_type("Quorum", {field("leader", &T::leader), field("epoch", &T::epoch),
+                                field("high_watermark", &T::high_watermark), field("members", &T::members)});
+}
+
+namespace {
+
+page<broker_row> list_brokers(api_call& call, const nothing&) {
+  const auto cluster = admin::read_statistics(call.client, {.versions = true}, call.omitted).cluster;
+  const auto listed = admin::list_nodes(call.client, admin::node_kind::broker, true);
+  const auto has_topics = call.client.refresh_metadata(std::nullopt);
+  if (!has_topics) call.omitted.push_back({broker_id{-1}, "partition counts: " + has_topics.error().detail});
+  const auto totals = admin::count_partitions(call.client.metadata());
+  std::vector<broker_row> rows;
+  for (const auto& b : listed.nodes) {
+    broker_row row{b.id, b.at.host, b.at.port, b.rack, "up", b.id == cluster.controller};
+    if (cluster.unresponsive.contains(b.id)) row.state = "unresponsive";
+    if (b.is_fenced) row.state = "fenced";
+    if (const auto found = cluster.versions.find(b.id); found != cluster.versions.end()) row.version = found->second;
+    if (has_topics) {
+      row.leaders = totals.load_of(b.id).leaders;
+      row.replicas = totals.load_of(b.id).replicas;
+    }
+    rows.push_back(std::move(row));
+  }
+  std::ranges::sort(rows, {}, &broker_row::id);
+  return paginate(call.list, std::move(rows));
+}
+
+disk_row disk_row_of(const admin::data_directory& d) {
+  if (d.error != protocol::error_code::none) return {d.broker, d.path, "offline"};
+  const auto known = [](std::int64_t bytes) { return bytes < 0 ? std::nullopt : std::optional(bytes); };
+  return {d.broker,
+          d.path,
+          d.is_cordoned ? "cordoned" : "online",
+          std::ssize(d.replicas),
+          d.size_bytes(),
+          known(d.usable_bytes),
+          known(d.total_bytes)};
+}
+
+page<disk_row> list_disks(api_call& call, const nothing&) {
+  std::set<broker_id> brokers;
+  for (const auto& b : admin::list_nodes(call.client, admin::node_kind::broker, true).nodes) brokers.insert(b.id);
+  std::vector<disk_row> rows;
+  for (const auto& [id, directories] : admin::read_directories(call.client, brokers, std::nullopt)) {
+    if (directories) {
+      for (const auto& d : *directories) rows.push_back(disk_row_of(d));
+    } else if (directories.error().code == protocol::error_code::cluster_authorization_failed) {
+      throw directories.error();
+    } else {
+      call.omitted.push_back({id, std::string(directories.error().reason())});
+    }
+  }
+  return paginate(call.list, std::move(rows));
+}
+
+admin::quorum_status get_quorum(api_call& call, const nothing&) { return admin::read_quorum(call.client); }
+
+}  // namespace
+
+void add_cluster_routes(route_table& routes) {
+  routes.get("/brokers", {"listBrokers", "List brokers, including fenced ones"}, list_brokers);
+  routes.get("/disks", {"listDisks", "List log directories"}, list_disks);
+  routes.get("/quorum", {"getQuorum", "Describe the metadata quorum"}, get_quorum);
+  add_reassignment_routes(routes);
+}
+
+}  // namespace jackdaw::console

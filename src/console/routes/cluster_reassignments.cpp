@@ -1,0 +1,205 @@
+// Reassignments, replication factor changes and preferred leader elections.
+#include "jackdaw/admin/reassignment_plans.hpp"
+#include "jackdaw/admin/replication_factor.hpp"
+#include "jackdaw/admin/replication_throttle.hpp"
+#include "jackdaw/admin/topic_requests.hpp"
+#include "topics.hpp"
+
+namespace jackdaw::console {
+
+struct reassignment_row {
+  std::string topic;
+  partition_id partition;
+  admin::broker_ids replicas;
+  admin::broker_ids adding;
+  admin::broker_ids removing;
+  admin::broker_ids offline = {};
+  std::optional<std::int64_t> copied_bytes = {};
+  std::optional<std::int64_t> total_bytes = {};
+};
+
+inline json_type describe(tag<reassignment_row>) {
+  using T = reassignment_row;
+  return object_type("Reassignment",
+                     {field("topic", &T::topic).searchable(), field("partition", &T::partition),
+                      field("replicas", &T::replicas, "Includes those being added and removed"),
+                      field("adding", &T::adding), field("removing", &T::removing), field("offline", &T::offline),
+                      field("copied_bytes", &T::copied_bytes), field("total_bytes", &T::total_bytes)});
+}
+
+struct throttle_report {
+  admin::broker_ids brokers;
+  std::optional<std::int64_t> bytes_per_second;
+};
+
+inline json_type describe(tag<throttle_report>) {
+  using T = throttle_report;
+  return object_type("ReplicationThrottle",
+                     {field("brokers", &T::brokers),
+                      field("bytes_per_second", &T::bytes_per_second, "The lowest rate; null without a throttle")});
+}
+
+struct partition_scope {
+  std::optional<std::string> topic;
+  std::optional<partition_id> partition;
+};
+
+inline json_type describe(tag<partition_scope>) {
+  using T = partition_scope;
+  return object_type("PartitionScope", {field("topic", &T::topic, "Default: all").range(1, 249).example("orders"),
+                                        field("partition", &T::partition, "Default: all").range(0, INT32_MAX)});
+}
+
+struct replication_goal {
+  std::int32_t replication_factor = 0;
+};
+
+inline json_type describe(tag<replication_goal>) {
+  using T = replication_goal;
+  return object_type("ReplicationGoal",
+                     {field("replication_factor", &T::replication_factor).required().range(1, INT16_MAX).example("1")});
+}
+
+inline json_type describe(tag<admin::partition_move>) {
+  using T = admin::partition_move;
+  return object_type("PartitionMove",
+                     {field("partition", &T::id).required(),
+                      field("replicas", &T::from, "Must match the current replicas").required().range(1, 1000),
+                      field("new_replicas", &T::to).required().range(1, 1000)});
+}
+
+struct replication_preview {
+  uuid topic_id;
+  std::vector<admin::partition_move> partitions;
+  std::vector<std::string> warnings;
+  std::optional<std::int64_t> copy_bytes;
+};
+
+inline json_type describe(tag<replication_preview>) {
+  using T = replication_preview;
+  return object_type("ReassignmentPlan", {field("topic_id", &T::topic_id), field("partitions", &T::partitions),
+                                          field("warnings", &T::warnings), field("copy_bytes", &T::copy_bytes)});
+}
+
+struct reassignment_start {
+  std::optional<uuid> topic_id;
+  std::vector<admin::partition_move> partitions;
+  bool confirm = false;
+};
+
+inline json_type describe(tag<reassignment_start>) {
+  using T = reassignment_start;
+  return object_type(
+      "NewReassignment",
+      {field("topic_id", &T::topic_id, "Fails with 409 if the topic has another ID"),
+       field("partitions", &T::partitions)
+           .required()
+           .range(1, INT32_MAX)
+           .example(R"([{"partition":0,"replicas":[1],"new_replicas":[1,2]}])"),
+       field("confirm", &T::confirm, "Accepts the warnings of the preview. Otherwise, a warning causes a 409.")});
+}
+
+namespace {
+
+admin::partition_selection selection_of_scope(const partition_scope& scope) {
+  if (scope.partition && !scope.topic) throw api_error(400, "partition requires topic");
+  if (!scope.topic) return {};
+  return {{*scope.topic, scope.partition ? std::optional(std::vector{*scope.partition}) : std::nullopt}};
+}
+
+page<reassignment_row> list_reassignments(api_call& call, const nothing&) {
+  const auto moves = admin::list_moves(call.client);
+  std::vector<reassignment_row> rows;
+  if (moves.empty()) return paginate(call.list, std::move(rows));
+  std::set<std::string> topics;
+  for (const auto& m : moves) topics.insert(m.partition.first);
+  admin::need(call.client.refresh_metadata(std::vector(topics.begin(), topics.end())));
+  const auto sizes = admin::sizes_in_bytes(call.client, admin::partitions_of(moves));
+  for (const auto& m : moves) {
+    rows.push_back({m.partition.first, m.partition.second, m.replicas, m.adding, m.removing});
+    if (const auto* p = call.client.metadata().partition(m.partition.first, m.partition.second))
+      rows.back().offline = p->offline;
+    const auto progress = admin::progress_of(m, sizes, call.client);
+    if (!progress) continue;
+
+    rows.back().copied_bytes = progress->done;
+    rows.back().total_bytes = progress->of;
+  }
+  return paginate(call.list, std::move(rows));
+}
+
+replication_preview preview_replication_factor(api_call& call, const topic_path& path, const replication_goal& goal) {
+  auto plan = admin::plan_replication_factor(call.client, path.topic, goal.replication_factor);
+  const auto copy = admin::estimate_copy(call.client, plan.moves);
+  return {plan.topic_id, std::move(plan.moves), std::move(plan.warnings),
+          copy.is_complete ? std::optional(copy.bytes) : std::nullopt};
+}
+
+partition_changes start_reassignment(api_call& call, const topic_path& path, const reassignment_start& body) {
+  auto moves = body.partitions;
+  const auto& topic = admin::expect_topic(call.client, path.topic, body.topic_id);
+  require_confirmation(admin::check_moves(call.client, topic, moves), body.confirm);
+  for (auto& m : moves) m.topic = path.topic;
+  return summarize_changes(moves.size(), admin::ask_for_moves(call.client, moves, true));
+}
+
+partition_changes cancel_reassignments(api_call& call, const partition_scope& scope) {
+  const auto moves = admin::plan_cancellation(call.client, selection_of_scope(scope));
+  auto out = summarize_changes(moves.size(), admin::ask_for_moves(call.client, moves, true));
+  if (moves.empty()) return out;
+  const auto removed = admin::attempt([&] { admin::remove_idle_throttle(call.client); });
+  if (!removed)
+    call.omitted.push_back(
+        {broker_id{-1}, "a replication throttle may remain: " + std::string(removed.error().reason())});
+  return out;
+}
+
+throttle_report get_replication_throttle(api_call& call, const nothing&) {
+  const auto found = admin::find_throttle_rates(call.client, &call.omitted);
+  return {found.brokers, found.is_set() ? std::optional(found.bytes_per_second) : std::nullopt};
+}
+
+nothing remove_replication_throttle(api_call& call, const nothing&) {
+  if (!admin::remove_idle_throttle(call.client))
+    throw api_error(409, "A reassignment is in progress, and may need the throttle", "REASSIGNMENT_IN_PROGRESS");
+  return {};
+}
+
+partition_changes elect_preferred_leaders(api_call& call, const nothing&, const partition_scope& scope) {
+  const auto selection = selection_of_scope(scope);
+  admin::check_selection(call.client, selection);
+  partition_changes out;
+  for (const auto& r :
+       admin::elect(call.client, admin::election::preferred, admin::partitions_to_elect(call.client, selection))) {
+    if (r.error == protocol::error_code::none) {
+      ++out.changed;
+    } else if (r.error != protocol::error_code::election_not_needed) {
+      out.failed.push_back(
+          {r.partition.first, r.partition.second, r.message.empty() ? std::string(name_of(r.error)) : r.message});
+    }
+  }
+  return out;
+}
+
+}  // namespace
+
+void add_reassignment_routes(route_table& routes) {
+  routes.query("/topics/{topic}/reassignments/preview",
+               {"previewReplicationFactor", "Plan a change of the replication factor"}, preview_replication_factor);
+  routes.change("POST", "/topics/{topic}/reassignments",
+                {"startReassignment", "Start a reassignment", "Sets no replication throttle."}, start_reassignment);
+  routes.get("/reassignments", {"listReassignments", "List reassignments in progress"}, list_reassignments);
+  routes.change(
+      "DELETE", "/reassignments",
+      {"cancelReassignments", "Cancel reassignments", "Cancelling the last one also removes replication throttles."},
+      cancel_reassignments);
+  routes.get("/reassignments/throttle", {"getReplicationThrottle", "Get the replication throttle"},
+             get_replication_throttle);
+  routes.change("DELETE", "/reassignments/throttle",
+                {"removeReplicationThrottle", "Remove replication throttles from all brokers and topics"},
+                remove_replication_throttle);
+  routes.change("POST", "/leader-elections", {"electPreferredLeaders", "Elect preferred leaders"},
+                elect_preferred_leaders);
+}
+
+}  // namespace jackdaw::console
