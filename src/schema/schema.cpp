@@ -57,4 +57,9 @@ std::optional<registered_value> read_registered(bytes_view bytes) noexcept {
   return registered_value{load_be<std::int32_t>(bytes.data() + 1), bytes.subspan(header_bytes)};
 }
 
+result<std::string> parsed_schema::to_json_within(bytes_view value, std::size_t memory_bytes) const {
+  if (value.size() > memory_bytes) return fail(errc::too_large, "the value is too large");
+  return std::string(as_text(value));
+}
+
 }  // namespace jackdaw::schema

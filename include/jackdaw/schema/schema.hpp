@@ -73,6 +73,9 @@ class parsed_schema {
   virtual result<void> check_value(bytes_view value) const = 0;
   // errc::corrupt as above.
   virtual result<std::string> to_json(bytes_view value) const = 0;
+  // For untrusted values inside a node, where a few bytes can expand to gigabytes: errc::too_large if the conversion
+  // needs more than about `memory_bytes`. The default suits a value that is JSON already: it is copied unchecked.
+  virtual result<std::string> to_json_within(bytes_view value, std::size_t memory_bytes) const;
   // errc::invalid_argument names the field that doesn't fit.
   virtual result<std::vector<std::byte>> from_json(std::string_view json) const = 0;
 };

@@ -45,6 +45,11 @@ class avro_schema final : public parsed_schema {
 
   result<void> check_value(bytes_view value) const override { return avro::check_value(root_, value); }
   result<std::string> to_json(bytes_view value) const override { return avro::read_value(root_, value); }
+  result<std::string> to_json_within(bytes_view value, std::size_t memory_bytes) const override {
+    // A growing string briefly takes three times its size, and one byte can become a six-character escape.
+    if (value.size() > memory_bytes / 16) return fail(errc::too_large, "the value is too large");
+    return avro::read_value(root_, value, memory_bytes / 4);
+  }
   result<std::vector<std::byte>> from_json(std::string_view json) const override {
     // A value within a union is in an object of its own.
     const auto value = read_json(json, 2 * avro::value_depth_max);

@@ -24,13 +24,16 @@ constexpr std::int64_t parts_per_byte = 16;
 template <bool makes_json>
 class value_reader {
  public:
-  explicit value_reader(bytes_view value)
-      : rest_(value), parts_left_(parts_min + parts_per_byte * static_cast<std::int64_t>(value.size())) {}
+  explicit value_reader(bytes_view value, std::size_t json_bytes_max = SIZE_MAX)
+      : rest_(value),
+        json_bytes_max_(json_bytes_max),
+        parts_left_(parts_min + parts_per_byte * static_cast<std::int64_t>(value.size())) {}
 
   bool read_whole(const type& of) {
     return read(of) && (rest_.empty() || fault_.note(fmt::format("{} trailing bytes after the value", rest_.size())));
   }
   const value_fault& fault() const noexcept { return fault_; }
+  bool is_too_large() const noexcept { return makes_json && json_.size() > json_bytes_max_; }
   std::string take_json() { return std::move(json_); }
 
  private:
@@ -52,6 +55,7 @@ class value_reader {
   }
 
   bool read(const type& of) {
+    if (is_too_large()) return fault_.note("the decoded value is too large");
     if (--parts_left_ < 0) return fault_.note("too many zero-length values");
     if (depth_ >= value_depth_max)
       return fault_.note(fmt::format("values are nested deeper than {} levels", value_depth_max));
@@ -218,6 +222,7 @@ class value_reader {
   }
 
   bytes_view rest_;
+  std::size_t json_bytes_max_;
   std::int64_t parts_left_;
   int depth_ = 0;
   std::string json_;
@@ -232,10 +237,10 @@ result<void> check_value(const type& of, bytes_view value) {
   return reader.fault().as_error(errc::corrupt);
 }
 
-result<std::string> read_value(const type& of, bytes_view value) {
-  value_reader<true> reader(value);
+result<std::string> read_value(const type& of, bytes_view value, std::size_t json_bytes_max) {
+  value_reader<true> reader(value, json_bytes_max);
   if (reader.read_whole(of)) return reader.take_json();
-  return reader.fault().as_error(errc::corrupt);
+  return reader.fault().as_error(reader.is_too_large() ? errc::too_large : errc::corrupt);
 }
 
 }  // namespace jackdaw::schema::avro

@@ -63,6 +63,12 @@ class protobuf_schema final : public parsed_schema {
 
   result<void> check_value(bytes_view value) const override;
   result<std::string> to_json(bytes_view value) const override;
+  result<std::string> to_json_within(bytes_view value, std::size_t memory_bytes) const override {
+    const result<record_value> read = read_indexes(value, messages_);
+    if (read && !converts_within(*read, memory_bytes))
+      return fail(errc::too_large, "the decoded value is too large or nested too deeply");
+    return to_json(value);
+  }
   result<std::vector<std::byte>> from_json(std::string_view json) const override;
 
  private:

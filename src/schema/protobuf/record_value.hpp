@@ -28,4 +28,7 @@ void add_required(const pb::FileDescriptor& file, required_fields& required);
 // errc::corrupt names the first field that doesn't fit. Fields that the type hasn't are no mistake: a newer one may.
 result<void> check_message(const record_value& value, const required_fields& required);
 
+// Whether the library can convert the value to JSON in about `memory_bytes`, and with a bounded stack.
+bool converts_within(const record_value& value, std::size_t memory_bytes);
+
 }  // namespace jackdaw::schema::proto
