@@ -19,6 +19,7 @@ set(JACKDAW_HOT_broker_handlers
   init_producer_id transactions transaction_markers transaction_verification
   share_fetch share_acknowledge share_groups share_members share_state)
 set(JACKDAW_HOT_controller alter_partition broker_states brokers partition_change partition_steps silent_brokers walks)
+set(JACKDAW_HOT_admin batch_search json_scan page_builder record_requests)
 set(JACKDAW_HOT_registry schemas_by_id)
 
 set(JACKDAW_COLD_base "config/.*")

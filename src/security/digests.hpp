@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "jackdaw/metadata/credential_records.hpp"
+#include "jackdaw/security/base64.hpp"
 
 namespace jackdaw::security {
 
@@ -14,9 +15,6 @@ namespace jackdaw::security {
 std::string hash_of(metadata::scram_mechanism mechanism, std::string_view text);
 std::string hmac_of(metadata::scram_mechanism mechanism, std::string_view key, std::string_view text);
 
-std::string to_base64(std::string_view bytes);
-// Nothing: it isn't base64, padding included.
-std::optional<std::string> from_base64(std::string_view text);
 // Of web tokens and their keys: without padding, and with - and _ (RFC 4648, 5).
 std::optional<std::string> from_base64url(std::string_view text);
 

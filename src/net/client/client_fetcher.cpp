@@ -1,8 +1,8 @@
 #include "jackdaw/net/client_fetcher.hpp"
 
 #include <algorithm>
-#include <set>
 
+#include "jackdaw/protocol/batch_filter.hpp"
 #include "lasting_errors.hpp"
 
 namespace jackdaw::net {
@@ -38,9 +38,7 @@ struct client_fetcher::fetched {
   source* from = nullptr;
   std::shared_ptr<buffer> frame;
   protocol::batch_iterator batches;
-  std::vector<protocol::fetch_response::aborted_transaction> aborted;  // by first offset
-  std::size_t aborted_passed = 0;
-  std::set<std::int64_t> aborting;  // producers inside a transaction that was aborted
+  protocol::batch_filter visible;
   std::optional<protocol::batch_view> current;
 };
 
@@ -223,10 +221,11 @@ void client_fetcher::add_partition_data(source& from, const protocol::fetch_resp
     return;
   }
   from.next = next;
-  fetched ready{&from, frame, protocol::batch_iterator(bytes), {}, 0, {}, {}};
-  if (options_.is_read_committed && data.aborted_transactions) ready.aborted = *data.aborted_transactions;
-  std::sort(ready.aborted.begin(), ready.aborted.end(),
-            [](const auto& a, const auto& b) { return a.first_offset < b.first_offset; });
+  fetched ready{&from,
+                frame,
+                protocol::batch_iterator(bytes),
+                options_.is_read_committed ? protocol::batch_filter(data) : protocol::batch_filter(),
+                {}};
   ready_bytes_ += bytes.size();
   ready_.push_back(std::move(ready));
 }
@@ -267,13 +266,7 @@ result<bool> client_fetcher::hand_out(fetched& data, on_record& handler, std::si
 result<bool> client_fetcher::hand_out_batch(fetched& data, const protocol::batch_view& batch, on_record& handler,
                                             std::size_t& count) {
   source& from = *data.from;
-  while (data.aborted_passed < data.aborted.size() &&
-         data.aborted[data.aborted_passed].first_offset <= batch.last_offset()) {
-    data.aborting.insert(data.aborted[data.aborted_passed++].producer_id.value());
-  }
-  const bool is_aborted = batch.is_transactional() && data.aborting.contains(batch.producer_id().value());
-  if (batch.is_control()) data.aborting.erase(batch.producer_id().value());
-  if (batch.last_offset() >= from.handed_out && !batch.is_control() && !is_aborted) {
+  if (data.visible.accepts(batch) && batch.last_offset() >= from.handed_out) {
     if (auto opened = reader_.open(batch); !opened) return opened.error();
     protocol::record_view record;
     while (true) {

@@ -1,0 +1,137 @@
+// Reads and searches a topic in bounded steps. All state between steps is in the cursor, so any node can continue.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "jackdaw/admin/record_memory.hpp"
+#include "jackdaw/admin/requests.hpp"
+#include "jackdaw/protocol/record_reader.hpp"
+
+namespace jackdaw::admin {
+
+enum class requested_format { automatic, text, json, registry, hex };
+enum class content_format { text, json, avro, protobuf, json_schema, hex };
+
+struct record_formats {
+  requested_format key = requested_format::automatic;
+  requested_format value = requested_format::automatic;
+  std::size_t text_bytes_max = 0;  // for each of the key, the value and all headers
+};
+
+// A key or value that is not null.
+struct record_content {
+  std::string text;
+  content_format format = content_format::text;
+  std::size_t size = 0;  // of the original bytes
+  bool is_truncated = false;
+  std::optional<std::int32_t> schema_id{};
+  std::optional<std::string> fallback_reason{};
+};
+
+struct formatted_header {
+  std::string key;
+  std::optional<record_content> value;
+};
+
+enum class dead_letter_kind { share_group, schema_validation, connect, streams, spring };
+
+// What a dead-letter record's headers claim. Any producer can write such headers.
+struct dead_letter_source {
+  dead_letter_kind kind{};
+  std::string topic;
+  std::optional<partition_id> partition{};
+  std::optional<offset> at{};
+  std::optional<std::string> reason{};
+  bool has_copy = true;  // of the key and the value
+};
+std::optional<dead_letter_source> find_dead_letter_source(const protocol::record_view& record);
+bool is_dead_letter_header(std::string_view key) noexcept;
+
+struct formatted_record {
+  partition_id partition;
+  offset at;
+  std::int64_t timestamp = 0;
+  std::optional<record_content> key{};
+  std::optional<record_content> value{};
+  std::vector<formatted_header> headers{};
+  std::size_t header_count = 0;
+  std::optional<dead_letter_source> dead_letter{};
+};
+
+// A record must meet all conditions. They are case-sensitive, and apply to decoded keys and values.
+struct record_filter {
+  std::optional<std::string> text{};  // occurs in the key, the value or a header
+  std::optional<std::string> key{};   // equals the key
+  std::optional<std::string> header{};
+  std::optional<std::string> header_value{};
+  std::optional<std::string> field{};  // a path in the JSON value: "customer.id"
+  std::optional<std::string> field_value{};
+
+  bool is_empty() const noexcept { return !text && !key && !header && !header_value && !field; }
+};
+
+enum class record_order { newest_first, oldest_first };
+
+struct scan_start {
+  record_order order = record_order::newest_first;
+  std::optional<std::int64_t> at{};  // an offset, inclusive
+  std::optional<std::int64_t> timestamp{};
+  bool is_read_committed = true;
+};
+
+struct scan_request {
+  std::string topic;
+  std::string cursor{};  // overrides `start` and `partitions`
+  scan_start start{};
+  std::vector<partition_id> partitions{};  // empty: all
+  record_filter filter{};
+  record_formats formats{};
+  std::size_t limit = 0;
+};
+
+// Offsets that were deleted before the scan reached them, or that cannot be read.
+struct skipped_records {
+  partition_id partition;
+  offset first;
+  offset last;
+  std::string reason;
+};
+
+struct scan_page {
+  std::vector<formatted_record> records;
+  std::vector<skipped_records> skipped;
+  std::vector<partition_id> unavailable;  // these stay in the cursor
+  std::optional<std::string> next_cursor;
+  std::optional<std::string> tail_cursor;  // on the first page: follows the records that are produced later
+  bool has_more = false;                   // in available partitions
+  bool is_ordered = true;                  // false: time ran out before all partitions were compared
+  std::size_t partition_count = 0;
+  std::int64_t scanned_records = 0;
+  std::int64_t scanned_bytes = 0;  // uncompressed
+  std::int64_t scanned_offsets = 0;
+  std::int64_t remaining_offsets = 0;
+  std::int64_t unstable_offsets = 0;  // on the first page: between the last stable offsets and the high watermarks
+  std::int64_t undecoded_values = 0;  // have a schema ID, but were searched as bytes
+  std::optional<std::string> undecoded_reason;
+};
+
+// Pages return each matching record once, in offset order within a partition, and merge partitions by timestamp.
+// Throws failure_kind::already_exists if the topic was recreated after the cursor was issued.
+scan_page scan_records(net::client& client, const scan_request& request, record_memory& memory, omissions& omitted);
+
+struct record_address {
+  std::string topic;
+  partition_id partition;
+  offset at;
+};
+
+// Calls `use` once, or throws. Also finds the records of open and aborted transactions.
+void with_record(net::client& client, const record_address& address, record_memory& memory,
+                 const std::function<void(const protocol::record_view&, protocol::codec)>& use);
+formatted_record read_record(net::client& client, const record_address& address, const record_formats& formats,
+                             record_memory& memory);
+
+}  // namespace jackdaw::admin
