@@ -91,7 +91,7 @@ class usage_builder {
     sum.records += std::max<std::int64_t>(one.end.high_watermark - one.end.log_start, 0);
     if (one.last_stable < one.end.high_watermark) {
       const auto blocked = lag_at(one.end, {one.last_stable}, now_);
-      sum.open_transaction_ms = std::max(sum.open_transaction_ms, blocked.oldest_ms);
+      sum.open_transaction_ms = std::max<std::int64_t>({sum.open_transaction_ms, blocked.oldest_ms, 1});
     }
     if (out_.partitions.empty()) return;
     auto& row = partition_row(one.end.partition.partition);
