@@ -1,5 +1,6 @@
 // /events.
 #include "jackdaw/admin/cluster_events.hpp"
+#include "jackdaw/admin/statistics.hpp"
 #include "routes.hpp"
 
 namespace jackdaw::console {
@@ -59,6 +60,7 @@ inline json_type describe(tag<events::event>) {
 namespace {
 
 page<events::event> list_cluster_events(api_call& call, const event_filter& filter) {
+  admin::read_statistics(call.client, {}, call.omitted);  // reports fenced brokers, whose local events are missing
   auto found = admin::read_events(
       call.client, {timestamp_ms{filter.since_ms}, filter.topic, filter.group, filter.max_events}, call.omitted);
   std::erase_if(found, [&filter](const events::event& e) {
