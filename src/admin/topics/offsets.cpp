@@ -108,6 +108,7 @@ const net::topic_metadata* find_topic(net::client& client, std::string_view name
   failure f(found.error());
   if (f.status == failure_kind::not_found) f = {f.status, f.text, "see: jackdaw topic list"};
   if (const auto* known = client.metadata().topic(name)) f.code = known->error;
+  f.message = f.text;  // the kafka-* tools would otherwise print a generic sentence for the code
   throw f;
 }
 
