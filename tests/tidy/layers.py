@@ -86,12 +86,12 @@ def own_private(tree, path, module, name):
 def check_library(path, line, module, name, table):
     if name.endswith(('.pb.h', '.inc')) and path.endswith('.hpp'):
         yield path, line, 'Protobuf headers belong into .cpp files'
-    for prefix, modules, sources_only in table.libraries:
-        if name == prefix or (name.startswith(prefix) and (prefix.endswith('/') or name[len(prefix)] in '/.')):
-            if module not in modules:
-                yield path, line, f"'{module}' may not include <{name}>: only {' '.join(sorted(modules))} may"
-            elif sources_only and path.startswith('include/'):
-                yield path, line, f'<{name}> does not belong into a public header'
+    allowed = {user: sources_only for prefix, modules, sources_only in table.libraries for user in modules
+               if name == prefix or (name.startswith(prefix) and (prefix.endswith('/') or name[len(prefix)] in '/.'))}
+    if allowed and module not in allowed:
+        yield path, line, f"'{module}' may not include <{name}>: only {' '.join(sorted(allowed))} may"
+    elif allowed.get(module) and path.startswith('include/'):
+        yield path, line, f'<{name}> does not belong into a public header'
 
 
 def check_links(tree, table):

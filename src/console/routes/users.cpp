@@ -63,8 +63,6 @@ page<admin::scram_user> get_users(api_call& call, const nothing&) {
 }
 
 nothing post_user(api_call& call, const nothing&, const new_user_body& body) {
-  // HTTP clients remove these path segments, so the user could not be deleted again.
-  if (body.user == "." || body.user == "..") throw api_error(400, "Invalid user name " + quoted_input(body.user));
   admin::create_scram_user(call.client, body.user, {body.mechanism, body.password, body.iterations});
   return {};
 }
