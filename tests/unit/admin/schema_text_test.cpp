@@ -1,9 +1,8 @@
 #include "jackdaw/admin/schema_text.hpp"
-#include "kit/admin_names.hpp"
 
 #include <gtest/gtest.h>
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 namespace {
 
 TEST(schema_text, has_a_line_for_each_field) {
@@ -54,6 +53,10 @@ TEST(schema_text, differences_are_those_of_lines) {
   EXPECT_EQ(text, "--- orders version 1\n+++ orders version 2\n@@ -1,3 +1,3 @@\n a\n-b\n+B\n c\n");
 }
 
+TEST(schema_text, diff_replaces_all_lines_at_the_comparison_limit) {
+  EXPECT_EQ(differences("a\nb", "a\nB\nc", "1", "2", 2), "--- 1\n+++ 2\n@@ -1,2 +1,3 @@\n-a\n-b\n+a\n+B\n+c\n");
+}
+
 TEST(schema_text, reasons_are_sentences_with_names) {
   const std::string now = R"({"type":"record","name":"Order","fields":[{"name":"id","type":"string"}]})";
   const auto why = read_messages(
@@ -88,4 +91,4 @@ TEST(schema_text, what_no_message_looks_like_is_told_as_it_came) {
 }
 
 }  // namespace
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin

@@ -1,12 +1,11 @@
 // What an import has to do, and what it finds different afterwards.
 #include "jackdaw/admin/registry_contents.hpp"
-#include "kit/admin_names.hpp"
 
 #include <gtest/gtest.h>
 
 #include <boost/json/parse.hpp>
 
-namespace jackdaw::cli {
+namespace jackdaw::admin {
 namespace {
 
 void add(registry_contents& to, const std::string& subject, std::int32_t version, std::int32_t id,
@@ -82,4 +81,4 @@ TEST(registry_contents, levels_and_modes_count) {
 }
 
 }  // namespace
-}  // namespace jackdaw::cli
+}  // namespace jackdaw::admin
