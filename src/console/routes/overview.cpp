@@ -103,7 +103,7 @@ inline json_type describe(tag<admin::affected_type>) {
                        {"transaction", T::transaction}});
 }
 
-inline json_type describe(tag<admin::health_finding>) {
+json_type describe(tag<admin::health_finding>) {
   using T = admin::health_finding;
   return object_type("HealthFinding",
                      {field("problem", &T::problem).example("broker_down"), field("severity", &T::severity),

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "api/route.hpp"
-#include "jackdaw/admin/finding.hpp"
+#include "jackdaw/admin/health_findings.hpp"
 
 namespace jackdaw::console {
 
@@ -27,5 +27,6 @@ struct topic_path {
 };
 json_type describe(tag<topic_path>);
 json_type describe(tag<admin::finding>);
+json_type describe(tag<admin::health_finding>);
 
 }  // namespace jackdaw::console

@@ -44,7 +44,7 @@ inline json_type describe(tag<topic_row>) {
 }
 
 struct topic_details : topic_row {
-  std::vector<admin::finding> findings;
+  admin::health_findings findings;
 };
 
 inline json_type describe(tag<topic_details>) {
@@ -138,9 +138,7 @@ topic_details get_topic(api_call& call, const topic_path& path) {
     admin::find_topic(call.client, path.topic);  // distinguishes 403 from 404
     throw admin::refused(admin::topic_named(path.topic), protocol::error_code::unknown_topic_or_partition);
   }
-  topic_details out{topic_row_of(measured.topics.front()), {}};
-  for (const auto& f : admin::degraded_findings(measured)) out.findings.push_back(f.found);
-  return out;
+  return {topic_row_of(measured.topics.front()), admin::degraded_findings(measured)};
 }
 
 created_topic create_topic(api_call& call, const nothing&, const topic_creation& body) {
