@@ -4,7 +4,7 @@ const views = ['', 'topics', 'topics/shop.orders', 'topics/shop.orders/records',
   'topics/shop.orders/settings', 'topics/shop.orders.dlq/records', 'groups', 'groups/shop-billing',
   'groups/shop-analytics', 'schemas', 'schemas/shop.payments-value', 'security/users', 'security/acls',
   'security/explain', 'security/quotas', 'cluster/brokers', 'cluster/disks', 'cluster/quorum', 'cluster/reassignments',
-  'cluster/transactions', 'events'];
+  'cluster/brokers/1', 'cluster/transactions', 'events'];
 
 const nameOf = (view) => view.replaceAll('/', '-') || 'overview';
 

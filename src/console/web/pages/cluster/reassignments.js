@@ -1,0 +1,50 @@
+// Reassignments in progress, and the replication throttle.
+import {
+  actionButton, api, confirmDialog, format, href, link, load, notice, pagedTable, progress, row, toast,
+} from '../../lib/kit.js';
+import { brokerList, reportChanges } from './replicas.js';
+
+/** @param {{ topic?: string, partition?: number }} scope */
+function cancel({ topic, partition }) {
+  confirmDialog({
+    title: topic ? `Cancel the reassignment of ${topic}-${partition}?` : 'Cancel all reassignments?',
+    submit: 'Revert replicas',
+    onSubmit: async () => reportChanges('Reverted', await api.delete('reassignments', { topic, partition })),
+  }, 'The original replicas are kept, and the new copies are deleted.',
+  'If no reassignment remains, replication throttles are removed.');
+}
+
+const removeThrottle = () => confirmDialog({
+  title: 'Remove the replication throttle?', submit: 'Remove',
+  onSubmit: () => api.delete('reassignments/throttle').then(() => toast('Removed the replication throttle')),
+}, 'This resets the throttled rates of all brokers and the throttled replicas of all topics.');
+
+/** @param {{ copied_bytes: number, total_bytes: number | null }} move */
+const copied = ({ copied_bytes: done, total_bytes: total }) => (total
+  ? progress({ label: 'Copied', value: done / total, text: `${format.bytes(done)} of ${format.bytes(total)}` })
+  : 'Waiting for replicas');
+
+export const reassignments = () => [
+  load((signal) => api.get('reassignments/throttle', {}, signal), ({ bytes_per_second: rate }) => rate !== null
+    && notice('info', row(`Replication is throttled to ${format.byteRate(rate)} per broker.`,
+      actionButton('Remove throttle', removeThrottle))), { fallback: () => null }),
+  pagedTable({
+    label: 'Reassignments', path: 'reassignments', search: 'Search topics', poll: 2000,
+    key: (m) => `${m.topic}-${m.partition}`,
+    empty: { icon: 'ok', title: 'No reassignments', text: 'Partitions appear here while their replicas are moving.' },
+    summary: ({ total }) => total > 0
+      && row(`${format.count(total, 'partition')} remaining`, actionButton('Cancel all', () => cancel({}))),
+    columns: [
+      { title: 'Partition', sort: 'topic', cell: (m) => link(href(['topics', m.topic]), `${m.topic}-${m.partition}`) },
+      { title: 'Replicas', optional: true, cell: (m) => brokerList(m.replicas, m.offline) },
+      { title: 'Adding', optional: true, cell: (m) => brokerList(m.adding) },
+      { title: 'Removing', optional: true, cell: (m) => brokerList(m.removing) },
+      { title: 'Progress', sort: 'total_bytes', cell: copied },
+      {
+        title: 'Actions', type: 'actions',
+        cell: (m) => actionButton(`Cancel ${m.topic}-${m.partition}`, () => cancel(m),
+          { kind: 'quiet', icon: 'close', iconOnly: true }),
+      },
+    ],
+  }),
+];

@@ -1,0 +1,78 @@
+// The overview tab of a topic.
+import {
+  api, badge, button, dialog, finding, format, h, href, keyValues, link, load, mono, muted, pagedTable, setQuery, stat,
+  stats,
+} from '../../lib/kit.js';
+import { brokerLink, brokerList } from '../cluster/replicas.js';
+
+/** @type {Record<string, Parameters<typeof badge>>} */
+const states = {
+  healthy: ['Healthy', 'ok'],
+  not_preferred: ['Not preferred leader', 'info'],
+  under_replicated: ['Under-replicated', 'warning'],
+  offline: ['Offline', 'danger'],
+};
+
+/** @param {string} topic @param {string | number} partition */
+function showRetention(topic, partition) {
+  setQuery({ retention: partition });
+  dialog({ title: `Retention of partition ${partition}`, onClose: () => setQuery({ retention: null }) },
+    load((signal) => api.get('topics/{topic}/partitions/{partition}/retention', { topic, partition }, signal),
+      (log) => [
+        keyValues([['Leader', brokerLink(log.broker)], ['Size', format.bytes(log.size_bytes)],
+          ['Segments', format.number(log.segments)]]),
+        log.explanation.map((/** @type {string} */ line) => h('p', null, `${format.sentence(line)}.`)),
+        link(href(['topics', topic, 'settings'], { q: 'retention' }), 'Retention settings'),
+      ]));
+}
+
+/** @param {string} topic */
+const partitionTable = (topic) => pagedTable({
+  label: 'Partitions', path: 'topics/{topic}/partitions', params: { topic }, search: false, sort: 'partition',
+  key: (p) => p.partition,
+  columns: [
+    {
+      title: 'Partition', sort: 'partition',
+      cell: ({ partition }) => link(href(['topics', topic, 'records'], { partition }), partition),
+    },
+    { title: 'State', sort: 'state', cell: (p) => badge(...states[p.state]) },
+    { title: 'Leader', sort: 'leader', optional: true, cell: (p) => (p.leader === null ? null : brokerLink(p.leader)) },
+    { title: 'Replicas', optional: true, cell: (p) => brokerList(p.replicas, p.offline) },
+    { title: 'ISR', hint: 'In-sync replicas', cell: (p) => brokerList(p.in_sync) },
+    { title: 'First offset', sort: 'first', type: 'number', optional: true, cell: (p) => p.first },
+    { title: 'End offset', sort: 'end', type: 'number', optional: true, cell: (p) => p.end },
+    { title: 'Records', sort: 'records', type: 'number', optional: true, cell: (p) => format.number(p.records) },
+    { title: 'Size', sort: 'size_bytes', type: 'number', optional: true, cell: (p) => format.bytes(p.size_bytes) },
+    {
+      title: 'Details', type: 'actions',
+      cell: ({ partition }) => button('Retention', () => showRetention(topic, partition),
+        { kind: 'quiet', name: `Retention of partition ${partition}` }),
+    },
+  ],
+});
+
+/** @param {string} topic @param {import('../../lib/kit.js').Page} page */
+export function partitions(topic, { query }) {
+  const list = partitionTable(topic);
+  const selected = query.get('retention');
+  if (selected) showRetention(topic, selected);
+  return load((signal) => api.get('topics/{topic}', { topic }, signal), (t) => [
+    t.findings.map((/** @type {any} */ f) => finding({ ...f, tone: f.severity.replace('critical', 'danger') })),
+    stats(
+      stat({
+        label: 'Partitions', value: format.number(t.partitions), hint: `Replication factor ${t.replication_factor}`,
+      }),
+      stat({ label: 'Size', value: format.bytes(t.size_bytes), hint: format.count(t.records, 'record') }),
+      stat({
+        label: 'Produced', value: format.byteRate(t.bytes_in_per_second),
+        hint: `${format.compact(t.records_in_per_second)} records/s`,
+      }),
+      stat({ label: 'Consumed', value: format.byteRate(t.bytes_out_per_second) }),
+      stat({
+        label: 'Lag', value: format.number(t.groups ? t.lag : null), href: href(['topics', topic, 'groups']),
+        hint: [format.count(t.groups, 'group'), t.lag > 0 && `, up to ${format.seconds(t.lag_seconds)} behind`],
+      })),
+    list,
+    muted('Topic ID ', mono(t.id), ' · ', link(href(['events'], { topic }), 'Events of this topic')),
+  ]);
+}
