@@ -1,0 +1,56 @@
+// #/groups and #/groups/GROUP[/members|/rebalances]
+import {
+  actionButton, api, format, href, load, menu, notFound, pageHeader, stat, stats, tabs,
+} from '../lib/kit.js';
+import { deleteGroup, deleteOffsets } from './groups/delete.js';
+import { groupTable } from './groups/list.js';
+import { memberTable, rebalanceTable } from './groups/members.js';
+import { offsetTable } from './groups/offsets.js';
+import { resetOffsets } from './groups/reset.js';
+import { recentResets } from './groups/undo.js';
+
+const views = [
+  { label: 'Offsets', path: [], show: offsetTable },
+  { label: 'Members', path: ['members'], show: memberTable },
+  { label: 'Rebalances', path: ['rebalances'], show: rebalanceTable },
+];
+
+/** @param {import('./groups/list.js').Group} group */
+function summary({ type, state, members, topics, lag, lag_seconds: seconds, stuck_partitions: stuck }) {
+  return stats(
+    stat({ label: 'State', value: format.label(state), hint: `${format.label(type)} group` }),
+    stat({ label: 'Members', value: format.number(members) }),
+    stat({ label: 'Lag', value: format.number(lag), hint: `records in ${format.count(topics, 'topic')}` }),
+    stat({
+      label: 'Time lag', value: format.seconds(seconds), tone: stuck ? 'warning' : undefined,
+      hint: stuck ? format.count(stuck, 'stuck partition') : 'age of the oldest unconsumed record',
+    }));
+}
+
+/** @param {import('../lib/kit.js').Page} page */
+export default function groups({ path, query }) {
+  if (!path.length) return [pageHeader({ title: 'Groups' }), groupTable()];
+  const [group, tab] = path;
+  const view = views.find((each) => each.path[0] === tab);
+  if (!view || path.length > 2) return notFound();
+  const params = { group, stuck_after_seconds: query.get('stuck_after_seconds') };
+  const content = view.show(params);
+  return [
+    pageHeader({
+      title: group || '(empty ID)',
+      breadcrumbs: [{ label: 'Groups', href: href(['groups']) }],
+      actions: [
+        actionButton('Reset offsets', () => resetOffsets(group), { kind: 'primary' }),
+        menu('More',
+          actionButton('Delete offsets', () => deleteOffsets(group), { kind: 'danger' }),
+          actionButton('Delete group', () => deleteGroup(group), { kind: 'danger' })),
+      ],
+    }),
+    load((signal) => api.get('groups/{group}', params, signal), (data) => [
+      summary(data),
+      recentResets(group),
+      tabs(views.map((each) => ({ ...each, href: href(['groups', group, ...each.path]), current: each === view }))),
+      content,
+    ]),
+  ];
+}

@@ -1,0 +1,53 @@
+// A group's offsets and lag by partition.
+import { actionButton, badge, button, finding, format, muted, pagedTable, row } from '../../lib/kit.js';
+import { lagColumns } from './list.js';
+import { partitionColumns, topicLink } from './partitions.js';
+import { skipRecord, viewRecord } from './skip.js';
+
+/**
+ * @typedef {{ topic: string, partition: number, current: number | bigint | null, log_end: number | bigint | null,
+ *   lag: number | null, lag_seconds: number | null, stalled_seconds: number | null, stuck: boolean,
+ *   client: string | null }} Position
+ */
+
+/** @param {string} group @param {Position} position @param {'quiet'} [kind] */
+function recordButtons(group, position, kind) {
+  const disabled = (position.lag ?? position.log_end) === 0 && 'No records are waiting.';
+  return row(button('View record', () => viewRecord(position), { kind, disabled }),
+    actionButton('Skip record', () => skipRecord(group, position), { kind, disabled }));
+}
+
+/** @param {string} group @param {Position[]} positions */
+function stuckFinding(group, positions) {
+  const [first, ...others] = positions.filter(({ stuck }) => stuck);
+  if (!first) return null;
+  return finding({
+    what: `Partition ${first.partition} of ${first.topic} is stuck at offset ${first.current}`
+      + (others.length ? `, and ${format.count(others.length, 'other is', 'others are')} stuck too` : ''),
+    why: `Records are waiting, but the offset has not moved for ${format.seconds(first.stalled_seconds)}.`,
+    fix: 'Check that the consumer is running. If it fails on the next record, skip that record and resend it later.',
+  }, recordButtons(group, first));
+}
+
+/** @param {{ group: string }} params */
+export function offsetTable(params) {
+  const [topic, partition] = partitionColumns;
+  return pagedTable({
+    label: 'Offsets', path: 'groups/{group}/offsets', params, search: 'Search topics and clients',
+    key: (/** @type {Position} */ p) => `${p.topic} ${p.partition}`,
+    summary: ({ items }) => stuckFinding(params.group, items),
+    empty: { title: 'No offsets', text: 'The group has no committed offsets or assigned partitions.' },
+    columns: [
+      { ...topic, cell: (p) => row(topicLink(p.topic), p.stuck && badge('Stuck', 'warning')) },
+      partition,
+      {
+        title: 'Offset', sort: 'current', type: 'number', optional: true,
+        hint: 'The committed offset, where the group resumes', cell: (p) => p.current ?? muted('None'),
+      },
+      { title: 'Log end', sort: 'log_end', type: 'number', optional: true, cell: (p) => p.log_end },
+      ...lagColumns,
+      { title: 'Client', sort: 'client', optional: true, cell: (p) => p.client },
+      { title: 'Actions', type: 'actions', cell: (p) => recordButtons(params.group, p, 'quiet') },
+    ],
+  });
+}
