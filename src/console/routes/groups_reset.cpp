@@ -144,10 +144,16 @@ reset_preview preview_group_reset(api_call& call, const group_path& path, const 
 admin::offset_change_result execute_group_reset(api_call& call, const group_path& path, const reset_request& request) {
   call.reserve(request.changes.size() * group_partition_bytes(path.group));  // each failure names the group
   auto directory = admin::coordinators::in_node(call.client);
+  const auto group = admin::describe_group(directory, path.group);
   try {
-    return admin::apply_offset_changes(directory, admin::describe_group(directory, path.group), request.changes);
+    return admin::apply_offset_changes(directory, group, request.changes);
   } catch (const admin::offsets_moved& moved) {
     throw api_error(409, moved.text, "OFFSETS_MOVED");
+  } catch (const admin::failure& failure) {
+    const api_error cause(failure);
+    if (cause.status != 503) throw;
+    throw api_error(504, "The reset may or may not have been applied (" + cause.message + "). Check the offsets.",
+                    "OUTCOME_UNKNOWN");
   }
 }
 
