@@ -39,7 +39,8 @@ export async function startCluster({ secured = false, args = [] } = {}) {
     down,
     /** Runs `jackdaw` as the super user and returns its output. */
     async cli(words, input) {
-      const run = promisify(execFile)(program, argv(words));
+      // Node.js connects a child's input to a socket, which cannot be opened as /dev/stdin. `cat` makes it a pipe.
+      const run = promisify(execFile)('sh', ['-c', 'cat | "$0" "$@"', program, ...argv(words)]);
       run.child.stdin.end(input);
       return (await run).stdout;
     },
