@@ -130,6 +130,7 @@ constexpr docs_section docs_sections[] = {
      "jackdaw.shards,jackdaw.disk.,jackdaw.memory.,jackdaw.connection.,background.,num.io.,num.network.,queued.,fetch.,"
      "max.incremental.,max.request.,producer.purgatory.,delete.records."},
     {"Logging and metrics", "jackdaw.log.,jackdaw.metrics.,metric,kafka.metrics.,telemetry."},
+    {"Web console", "jackdaw.console."},
     {"Topic settings", "", config_scope::topic},
     {"Group settings", "", config_scope::group},
     {"Client metrics subscriptions", "", config_scope::client_metrics},
