@@ -33,11 +33,12 @@ class stall_tracker {
   }
 
   void expire(timestamp_ms now) {
-    static constexpr std::int64_t retention_ms = 300'000;
     std::erase_if(entries_, [now](const auto& e) { return now.value - e.second.seen.value > retention_ms; });
   }
 
  private:
+  static constexpr std::int64_t retention_ms = 300'000;
+
   struct entry {
     offset next;
     std::int64_t done_beyond = 0;

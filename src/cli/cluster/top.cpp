@@ -58,7 +58,7 @@ void show_once(context& ctx, net::client& client, sampler& samples, const top_op
   bool is_over = false;
   wait(client, interval, -1, nullptr, is_over);
   auto now = samples.sample();
-  const top_view view = admin::look(&before, now);
+  const top_view view = cli::look(&before, now);
   if (ctx.is_json()) {
     print_json(view);
   } else {
@@ -76,7 +76,7 @@ void show_live(context& ctx, net::client& client, sampler& samples, const top_op
   std::string trouble;
   bool is_over = false;
   while (!is_over && !interrupted()) {
-    const top_view view = admin::look(before ? &*before : nullptr, now);
+    const top_view view = cli::look(before ? &*before : nullptr, now);
     const std::string title = trouble.empty() ? format_time(wall_clock_ms()).substr(11, 8) + "Z" : trouble;
     if (shown) shown->show(text_of(view, o, title));
     if (!shown && before) print_json(view);
