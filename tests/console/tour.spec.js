@@ -2,6 +2,7 @@ import { expect, phone, test } from './harness.js';
 
 const views = ['', 'topics', 'topics/shop.orders', 'topics/shop.orders/records', 'topics/shop.orders/groups',
   'topics/shop.orders/settings', 'topics/shop.orders.dlq/records', 'groups', 'groups/shop-billing',
+  'groups/shop-billing/members', 'groups/shop-billing/rebalances',
   'groups/shop-analytics', 'schemas', 'schemas/shop.payments-value', 'security/users', 'security/acls',
   'security/explain', 'security/quotas', 'cluster/brokers', 'cluster/disks', 'cluster/quorum', 'cluster/reassignments',
   'cluster/brokers/1', 'cluster/transactions', 'events'];

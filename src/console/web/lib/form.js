@@ -159,7 +159,8 @@ export function dialog({ title, size, onClose }, ...children) {
       signal.removeEventListener('abort', close);
       if (!signal.aborted) onClose?.();
     },
-  }, h('header', null, h('h2', null, title), button('Close', close, { kind: 'quiet', icon: 'close', iconOnly: true })),
+  }, h('header', { role: 'none' }, h('h2', null, title),
+    button('Close', close, { kind: 'quiet', icon: 'close', iconOnly: true })),
   stack(children));
   signal.addEventListener('abort', close);
   document.body.appendChild(element).showModal();
