@@ -29,7 +29,4 @@ net::answer<protocol::describe_delegation_token_response> fetch_tokens(net::clie
 std::int64_t extend_token(net::client& client, std::string_view hmac, std::int64_t period_ms);
 std::int64_t expire_token(net::client& client, std::string_view hmac, std::int64_t period_ms);
 
-// The reverse of security::password_of_token; nothing for a text that is no base64.
-std::optional<std::string> hmac_of_password(std::string_view password);
-
 }  // namespace jackdaw::admin

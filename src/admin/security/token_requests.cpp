@@ -1,7 +1,5 @@
 #include "jackdaw/admin/token_requests.hpp"
 
-#include <boost/beast/core/detail/base64.hpp>
-
 #include "jackdaw/protocol/messages/expire_delegation_token.hpp"
 #include "jackdaw/protocol/messages/renew_delegation_token.hpp"
 
@@ -65,14 +63,6 @@ std::int64_t expire_token(net::client& client, std::string_view hmac, std::int64
   request.hmac = as_bytes(hmac);
   request.expiry_time_period_ms = period_ms;
   return call_about_tokens(client, request).body.expiry_timestamp_ms;
-}
-
-std::optional<std::string> hmac_of_password(std::string_view password) {
-  std::string hmac(password.size(), '\0');
-  const auto [written, read] = boost::beast::detail::base64::decode(hmac.data(), password.data(), password.size());
-  if (written == 0 || password.find_first_not_of('=', read) != std::string_view::npos) return std::nullopt;
-  hmac.resize(written);
-  return hmac;
 }
 
 }  // namespace jackdaw::admin
