@@ -23,7 +23,7 @@ void fetch_operation::start(request_ptr r) {
 }
 
 void fetch_operation::begin() {
-  if (is_replica()) r_->be_of_follower();
+  if (!is_consumer()) r_->be_of_follower();
   if (!open_session()) return;
   // The console has reserved only max_bytes. It learns the size of a larger batch from the batch's header.
   if (r_->is_delegated()) truncate_at_ = static_cast<std::uint32_t>(std::max(request_.max_bytes, 0));
@@ -48,6 +48,7 @@ reader_identity reader_of(const protocol::fetch_request& asked, std::int16_t ver
 
 }  // namespace
 
+bool fetch_operation::is_consumer() const { return !reader_of(request_, r_->version()).sees_all(); }
 bool fetch_operation::is_replica() const { return reader_of(request_, r_->version()).is_replica(); }
 
 // Asked for each read, so that a session stops reading a topic when its client loses the right. An unknown topic id has

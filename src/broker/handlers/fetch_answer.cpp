@@ -65,7 +65,7 @@ void fetch_operation::add_row(read_item& item) {
   row.records = protocol::records_view::external(item.records.size);
   if (item.records.size == 0) return;
   // A search in the console is not consumer traffic.
-  if (!is_replica() && !r_->is_delegated())
+  if (is_consumer() && !r_->is_delegated())
     r_->home().partitions.count_sent(item.target.topic_id, item.records.size,
                                      item.records_end - item.target.fetch_offset);
   slices_.push_back(std::move(item.records));

@@ -42,6 +42,7 @@ class fetch_operation {
   bool update_session(fetch_session& session);
   void follow_on(fetch_session& session);
   bool is_replica() const;
+  bool is_consumer() const;  // neither a follower nor a replica comparison
   bool may_read(std::string_view topic) const;
   protocol::error_code why_not_read(const metadata::topic* topic, const fetch_target& target, bool wants_id);
   void collect_targets();

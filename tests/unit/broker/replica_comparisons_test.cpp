@@ -57,6 +57,15 @@ TEST_P(replica_comparisons, find_other_records_in_a_replica_and_have_them_copied
   EXPECT_TRUE(leads(n1));
 }
 
+TEST_P(replica_comparisons, are_not_counted_as_consumer_traffic) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  const auto& traffic = *at(n3)->traffic;
+  ASSERT_NO_FATAL_FAILURE(replace_last(n2, "x"));
+  ASSERT_TRUE(cluster.run_until([this] { return content_at(n2) == content_at(n1); }, minutes(10)));
+  EXPECT_GT(traffic.of<metrics::metric::fetch_requests>(), 0U);
+  for (const auto id : cluster.ids()) EXPECT_EQ(at(id)->traffic->of<metrics::metric::bytes_out>(), 0U);
+}
+
 TEST_P(replica_comparisons, let_another_replica_lead_if_the_leader_is_alone_with_its_records) {
   ASSERT_NO_FATAL_FAILURE(begin());
   ASSERT_NO_FATAL_FAILURE(replace_last(n1, "x"));
