@@ -9,16 +9,17 @@
 #include <string>
 #include <vector>
 
+#include "jackdaw/admin/nodes.hpp"
 #include "jackdaw/admin/partition_health.hpp"
 #include "jackdaw/admin/requests.hpp"
 
 namespace jackdaw::admin {
 
 struct statistics_query {
-  bool topics = false;    // fills statistics::topics
-  bool groups = false;    // fills statistics::groups
-  bool health = false;    // fills statistics::degraded
-  bool versions = false;  // fills cluster_summary::versions, as `topics` and `groups` do
+  bool topics = false;   // fills statistics::topics
+  bool groups = false;   // fills statistics::groups
+  bool health = false;   // fills statistics::degraded
+  bool brokers = false;  // fills cluster_summary::versions and loads
   // Only this topic, and the groups that have offsets in it. With `topics`, also fills statistics::partitions.
   std::optional<std::string> topic = {};
   // Only this group. With `groups`, also fills statistics::offsets.
@@ -101,6 +102,7 @@ struct offset_statistics {
 struct degraded_partitions {
   partition_state example;
   std::int64_t count = 0;
+  std::vector<std::string> other_topics = {};  // up to four
 };
 
 struct cluster_summary {
@@ -111,6 +113,7 @@ struct cluster_summary {
   std::set<broker_id> unresponsive;                // a subset of `up`
   bool may_describe = false;                       // the caller has DESCRIBE on the cluster
   std::map<broker_id, std::string> versions = {};  // the release of each broker that responded
+  std::map<broker_id, broker_load> loads = {};
 };
 
 // All lists are sorted. A resource that does not exist, or that the caller may not describe, is absent.

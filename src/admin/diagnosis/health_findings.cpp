@@ -29,7 +29,10 @@ struct partition_tally {
   void add(const partition_finding& found, const degraded_partitions& partitions) {
     count += partitions.count;
     causes[{found.why, found.way_out}] += partitions.count;
-    const auto& topic = partitions.example.topic;
+    add_topic(partitions.example.topic);
+    for (const auto& topic : partitions.other_topics) add_topic(topic);
+  }
+  void add_topic(const std::string& topic) {
     if (topics.size() < finding_resources_max && std::ranges::count(topics, topic) == 0) topics.push_back(topic);
   }
   finding summary(partition_finding::kind kind) const {
@@ -99,8 +102,15 @@ void add_group_findings(const std::vector<group_statistics>& groups, health_find
 
 health_finding finding_from(const node_problem& problem) {
   const std::string name = problem.name;
-  if (problem.broker == broker_id{})
-    return {name, finding_severity::critical, problem.found, affected_type::quorum, {}};
+  if (problem.broker == broker_id{}) {
+    // The first sentence becomes the title.
+    auto found = problem.found;
+    if (const auto end = found.what.find(". "); end != std::string::npos) {
+      found.why = found.what.substr(end + 2);
+      found.what.resize(end);
+    }
+    return {name, finding_severity::critical, std::move(found), affected_type::quorum, {}};
+  }
   const bool is_disk = name == "directory_failed" || name == "disk_nearly_full";
   return {name,
           finding_severity::warning,

@@ -18,6 +18,7 @@ protocol::describe_statistics_request statistics_request_for(const statistics_qu
   request.include_topics = query.topics;
   request.include_groups = query.groups;
   request.include_health = query.health;
+  request.include_loads = query.brokers;
   request.topic = query.topic;
   request.group = query.group;
   request.stuck_after_ms = std::chrono::milliseconds(query.stuck_after).count();
@@ -49,6 +50,7 @@ class statistics_merger {
                     {catalog.fenced_brokers.begin(), catalog.fenced_brokers.end()},
                     {},
                     catalog.may_describe_cluster};
+    for (const auto& load : catalog.loads) out_.cluster.loads[load.broker] = {load.leaders, load.replicas};
     out_.topics.reserve(catalog.topics.size());
     for (const auto& t : catalog.topics) {
       out_.topics.push_back({std::string(t.name), t.topic_id, t.is_internal, t.partitions, t.replication_factor,
@@ -63,7 +65,7 @@ class statistics_merger {
     for (const auto& d : catalog.degraded) {
       partition_state example{std::string(d.topic), d.partition,           d.leader, d.replicas,   d.in_sync, d.offline,
                               d.eligible,           d.last_known_eligible, d.adding, d.min_in_sync};
-      out_.degraded.push_back({std::move(example), d.count});
+      out_.degraded.push_back({std::move(example), d.count, {d.other_topics.begin(), d.other_topics.end()}});
     }
   }
 
@@ -163,7 +165,7 @@ statistics read_statistics(net::client& client, const statistics_query& query, o
   auto merged = read_catalog(client, query);
   auto& cluster = merged.cluster();
   for (const broker_id id : cluster.down) omitted.push_back({id, "broker " + std::to_string(id.value()) + " is down"});
-  if (!query.topics && !query.groups && !query.versions) return merged.take(omitted);
+  if (!query.topics && !query.groups && !query.brokers) return merged.take(omitted);
 
   // This node forwards the request to the coordinator.
   static constexpr broker_id coordinator = net::client::any_broker;

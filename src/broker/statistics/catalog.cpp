@@ -56,6 +56,21 @@ void add_to_catalog(const statistics_view& view, const statistics_view::group& g
   out.groups.push_back(std::move(row));
 }
 
+void add_broker_loads(const statistics_view& view, statistics_response& out) {
+  std::map<broker_id, statistics_response::broker_load> loads;
+  for (const auto* topic : view.topics) {
+    for (std::int32_t i = 0; i < topic->partition_count(); ++i) {
+      const auto& p = topic->partition(partition_id{i});
+      for (const broker_id id : p.replicas) {
+        auto& load = loads[id];
+        ++load.replicas;
+        if (id == p.leader) ++load.leaders;
+      }
+    }
+  }
+  for (const auto& [id, load] : loads) out.loads.emplace_back(load).broker = id;
+}
+
 // Counts unhealthy partitions by symptom, and keeps one example of each.
 class degraded_counter {
  public:
@@ -73,11 +88,15 @@ class degraded_counter {
       if (is_new) add_example(topic, partition_id{i}, min_isr);
       auto& row = out_.degraded[known->second];
       ++row.count;
+      auto& others = row.other_topics;
+      if (others.size() < other_topics_max && (others.empty() ? row.topic : others.back()) != topic.name())
+        others.emplace_back(topic.name());
     }
   }
 
  private:
   static constexpr std::size_t detailed_symptoms_max = 1000;
+  static constexpr std::size_t other_topics_max = 4;
 
   std::int32_t min_isr_of(std::string_view topic) const {
     return setting<std::int32_t>(*view_.image, view_.server->config, topic, "min.insync.replicas");
@@ -130,6 +149,7 @@ void add_catalog(const statistics_view& view, statistics_response& out) {
     for (const auto* topic : view.topics) out.topics.push_back(catalog_entry(*topic));
   }
   for (const auto& group : view.groups) add_to_catalog(view, group, out);
+  if (view.query.include_loads) add_broker_loads(view, out);
   if (!view.query.include_health) return;
   degraded_counter degraded(view, out);
   // Application topics make better examples than internal ones.

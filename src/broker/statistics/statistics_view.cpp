@@ -21,7 +21,7 @@ statistics_view::statistics_view(shard_state& control_shard, statistics_request 
 }
 
 void statistics_view::select() {
-  if (!query.include_topics && !query.include_groups && !query.include_health) return;
+  if (!query.include_topics && !query.include_groups && !query.include_health && !query.include_loads) return;
   if (query.topic) {
     add_topic(image->find_topic(*query.topic));
   } else {

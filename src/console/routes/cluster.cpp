@@ -66,21 +66,16 @@ inline json_type describe(tag<admin::quorum_status>) {
 namespace {
 
 page<broker_row> list_brokers(api_call& call, const nothing&) {
-  const auto cluster = admin::read_statistics(call.client, {.versions = true}, call.omitted).cluster;
+  auto cluster = admin::read_statistics(call.client, {.brokers = true}, call.omitted).cluster;
   const auto listed = admin::list_nodes(call.client, admin::node_kind::broker, true);
-  const auto has_topics = call.client.refresh_metadata(std::nullopt);
-  if (!has_topics) call.omitted.push_back({broker_id{-1}, "partition counts: " + has_topics.error().detail});
-  const auto totals = admin::count_partitions(call.client.metadata());
   std::vector<broker_row> rows;
   for (const auto& b : listed.nodes) {
     broker_row row{b.id, b.at.host, b.at.port, b.rack, "up", b.id == cluster.controller};
     if (cluster.unresponsive.contains(b.id)) row.state = "unresponsive";
     if (b.is_fenced) row.state = "fenced";
     if (const auto found = cluster.versions.find(b.id); found != cluster.versions.end()) row.version = found->second;
-    if (has_topics) {
-      row.leaders = totals.load_of(b.id).leaders;
-      row.replicas = totals.load_of(b.id).replicas;
-    }
+    row.leaders = cluster.loads[b.id].leaders;
+    row.replicas = cluster.loads[b.id].replicas;
     rows.push_back(std::move(row));
   }
   std::ranges::sort(rows, {}, &broker_row::id);

@@ -9,6 +9,7 @@ request
   include_topics: boolean
   include_groups: boolean
   include_health: boolean
+  include_loads: boolean
   topic: string ? = null
   group: string ? = null
   stuck_after_ms: int64
@@ -22,6 +23,10 @@ response
   may_describe_cluster: boolean
   live_brokers: [int32] as broker_id
   fenced_brokers: [int32] as broker_id
+  loads: [broker_load]
+    broker: int32 as broker_id
+    leaders: int64
+    replicas: int64
   topics: [topic_entry]
     name: string
     topic_id: uuid
@@ -43,6 +48,7 @@ response
   degraded: [degraded_entry]
     count: int64
     topic: string
+    other_topics: [string]
     partition: int32 as partition_id
     leader: int32 as broker_id
     min_in_sync: int32
@@ -57,14 +63,14 @@ response
     measured: int32
     size_bytes: int64
     records: int64
-    bytes_in: float64
-    bytes_out: float64
-    records_in: float64
-    records_out: float64
-    lag: int64
-    lag_ms: int64
-    stuck: int32
-    open_transaction_ms: int64
+    bytes_in: float64 tag 0
+    bytes_out: float64 tag 1
+    records_in: float64 tag 2
+    records_out: float64 tag 3
+    lag: int64 tag 4
+    lag_ms: int64 tag 5
+    stuck: int32 tag 6
+    open_transaction_ms: int64 tag 7
   group_lags: [group_lag]
     name: string
     measured: int32
