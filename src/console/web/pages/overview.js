@@ -98,7 +98,7 @@ export default function overviewPage({ path, query }) {
   return load((signal) => api.get('overview', {}, signal), (overview) => {
     const { totals, status, bootstrap_servers: servers, busiest_topics: topics } = overview;
     const isNew = overview.can_describe_cluster && !overview.partial && !totals.size_bytes && !totals.groups;
-    if (overview.can_describe_cluster) history ??= charts(query);
+    if (overview.can_describe_cluster && !isNew) history ??= charts(query);
     return [
       pageHeader({ title, badges: statusBadge(status), description: address(servers), actions: history?.range }),
       health(overview),

@@ -1,5 +1,5 @@
 // The columns of a table of cluster events.
-import { badge, format, h, href, link, muted, row, timeAgo } from '../../lib/kit.js';
+import { badge, format, h, href, link, muted, timeAgo } from '../../lib/kit.js';
 
 /**
  * @typedef {object} ClusterEvent
@@ -24,13 +24,14 @@ function details({ event, message, fields }, brief) {
   const position = (/** @type {string} */ name) => (name in sections ? -2 : message.indexOf(` ${name}=`));
   const names = Object.keys(fields)
     .filter((name) => !clientFields.includes(name) && !(brief && verboseFields.test(name)))
+    .filter((name) => name !== 'partition_count' || !fields.partitions)
     .sort((a, b) => position(a) - position(b));
-  return h('div', { class: 'pairs' }, names.slice(0, brief ? 4 : undefined).map((name) => {
+  return names.slice(0, brief ? 4 : undefined).map((name) => {
     const value = fields[name];
     const isLink = name in sections && event !== `${name}_deleted`;
     return h('span', null, muted(name.replaceAll('_', ' ')), ' ',
       isLink ? link(href([sections[name], value]), value) : value);
-  }));
+  });
 }
 
 /** @param {ClusterEvent} event */
@@ -43,10 +44,9 @@ function client({ fields }) {
 export function eventColumns({ brief = false } = {}) {
   return [
     { title: 'Time', cell: ({ time_ms: time }) => muted(brief ? timeAgo(time)
-      : format.time(time).split(' ').map((part) => [h('span', { class: 'nowrap' }, part), ' '])) },
-    { title: 'Event', cell: (event) => [
-      row(h('strong', null, event.title), event.level === 'warning' && badge('Warning', 'warning')),
-      details(event, brief)] },
+      : h('span', { class: 'nowrap', title: format.preciseTime(time) }, format.time(time).slice(5))) },
+    { title: 'Event', cell: (event) => h('div', { class: 'pairs' }, h('strong', null, event.title),
+      event.level === 'warning' && badge('Warning', 'warning'), details(event, brief)) },
     { title: 'By', optional: true, cell: client },
   ];
 }

@@ -17,5 +17,5 @@ export function gettingStarted(servers, existing) {
         ['Use the topic’s ', existing ? link(href(['topics', topic, 'records']), 'Records tab') : 'Records tab',
           ', or run:'], `echo hello | ${cli} produce ${topic}`),
       step('3. Connect your application', 'Use any Kafka client with this setting:',
-        `bootstrap.servers=${servers.slice(0, 3).join(',')}`)));
+        `bootstrap.servers=${servers[0]}`)));
 }

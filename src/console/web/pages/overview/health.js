@@ -15,6 +15,7 @@ const tones = /** @type {const} */ ({
   healthy: 'ok', critical: 'danger', warning: 'warning', info: 'info', unknown: 'neutral',
 });
 const expandedFindings = 4;
+const listedResources = 5;
 
 /** @param {keyof typeof tones} status */
 export const statusBadge = (status) => status !== 'unknown' && badge(format.label(status), tones[status]);
@@ -22,8 +23,10 @@ export const statusBadge = (status) => status !== 'unknown' && badge(format.labe
 /** @param {Finding} problem */
 function links({ resource_type: type, resources }) {
   const section = type === 'quorum' ? type : `${type}s`;
-  const each = (/** @type {string} */ list) => resources.map((name) => link(href([list, name]), name));
-  if (type === 'topic' || type === 'group') return each(section);
+  /** @param {string} list */
+  const each = (list) => resources.map((name) => link(href([list, name]), name));
+  const label = h('strong', null, resources.length < listedResources ? 'Affected:' : 'Examples:');
+  if (type === 'topic' || type === 'group') return [label, each(section)];
   return [link(href(['cluster', section]), `View ${section}`), type === 'transaction' && each('topics')];
 }
 
