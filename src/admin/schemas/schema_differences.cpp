@@ -12,6 +12,10 @@ namespace {
 
 namespace json = boost::json;
 
+// Field names only decorate a reason, so they are omitted where they would cost much time or memory.
+constexpr std::size_t reason_name_bytes_max = 512;
+constexpr std::size_t reason_schema_bytes_max = 1 << 20;
+
 using schema_lines = std::vector<std::string_view>;
 
 schema_lines schema_lines_of(std::string_view text) {
@@ -58,7 +62,9 @@ std::string names_on(std::string_view path, const json::value& schema) {
     if (at->is_array()) {
       at = at->get_array().if_contains(index);
       const auto* name = at != nullptr && at->is_object() ? at->get_object().if_contains("name") : nullptr;
-      if (name != nullptr && name->is_string()) names += (names.empty() ? "" : ".") + std::string(name->get_string());
+      if (name == nullptr || !name->is_string()) continue;
+      if (names.size() + name->get_string().size() > reason_name_bytes_max) return {};
+      names += (names.empty() ? "" : ".") + std::string(name->get_string());
     } else {
       at = at->is_object() ? at->get_object().if_contains(step) : nullptr;
     }
@@ -75,6 +81,7 @@ std::string name_in(std::string_view description, const json::value& now, const 
 }
 
 json::value parsed_or_null(std::string_view text) {
+  if (text.size() > reason_schema_bytes_max) return {};
   boost::system::error_code bad;
   auto value = json::parse(text, bad);
   return bad ? json::value() : value;
@@ -86,7 +93,8 @@ std::string in_words(std::string_view message, const json::value& now, const jso
   const auto name = name_in(text, now, before);
   const auto detail = quoted_after(message, "additionalInfo:");
   if (!name.empty() && text.find('\'' + name + '\'') == std::string::npos) text = name + ": " + text;
-  if (!detail.empty() && text.find(detail) == std::string::npos) text += " (" + detail + ')';
+  if (!detail.empty() && text.find(detail.substr(0, reason_name_bytes_max)) == std::string::npos)
+    text += " (" + detail + ')';
   return text;
 }
 

@@ -84,6 +84,12 @@ TEST(schema_text, names_of_fields_come_from_the_schema_that_reads) {
   EXPECT_TRUE(why.reasons[0].starts_with("old: ")) << why.reasons[0];
 }
 
+TEST(schema_text, huge_field_names_are_not_repeated_in_each_reason) {
+  const auto why =
+      read_messages({"{description:'See '/0' in the new schema'}"}, R"([{"name":")" + std::string(1000, 'a') + "\"}]");
+  EXPECT_EQ(why.reasons, std::vector<std::string>{"See '/0' in the new schema"});
+}
+
 TEST(schema_text, what_no_message_looks_like_is_told_as_it_came) {
   const auto why = read_messages({"Incompatible because of different schema type"}, "");
   EXPECT_EQ(why.reasons, std::vector<std::string>{"Incompatible because of different schema type"});

@@ -67,7 +67,7 @@ export function registerSchema(subject, base) {
       fill(verdict);
       const added = await api.post('subjects/{subject}/versions', { subject: values.subject }, candidateOf(values));
       navigate(href(['schemas', added.subject], { version: added.version }));
-      toast(`The schema is version ${added.version} of ${added.subject}`);
+      toast(`Registered as version ${added.version} of ${added.subject}`);
     },
   },
   grid(field({

@@ -126,8 +126,10 @@ const noAuthorizer = () => emptyState({
   icon: 'security',
   title: 'Authorization is not enabled',
   text: 'Every client can perform every operation. To use ACLs, set up authentication, list the nodes and '
-    + 'administrators in super.users, and then restart each node with this setting:',
-  action: codeBlock('authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'),
+    + 'administrators in super.users, and restart each node with these settings. '
+    + 'Remove the second one when all clients have ACLs.',
+  action: codeBlock('authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n'
+    + 'allow.everyone.if.no.acl.found=true'),
 });
 
 /** @param {URLSearchParams} query */

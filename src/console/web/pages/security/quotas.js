@@ -1,7 +1,7 @@
 // Client quotas.
 import {
-  actionButton, api, badge, confirmDialog, field, format, formDialog, grid, keyValues, muted, pagedTable, row, toast,
-  when,
+  actionButton, api, badge, confirmDialog, field, format, formDialog, grid, h, keyValues, muted, pagedTable, row,
+  toast, when,
 } from '../../lib/kit.js';
 
 /** @import { Column, Values } from '../../lib/kit.js' */
@@ -32,9 +32,14 @@ const columns = [
     cell: (quota) => row(parts.map(([key, label]) => (quota[key] || quota[`${key}_default`])
       && [muted(label), quota[key] ?? badge('Default', 'info')])),
   },
-  { title: 'Quota', sort: 'quota', cell: ({ quota }) => quota },
   {
-    title: 'Limit per broker',
+    title: 'Quota',
+    sort: 'quota',
+    cell: ({ quota }) => String(quota).split(/(?<=_)/).map((word) => [word, h('wbr')]),
+  },
+  {
+    title: 'Limit',
+    hint: 'On each broker',
     type: 'number',
     sort: 'value',
     cell: ({ quota, value }) => (isByteRate(quota) ? format.byteRate(value) : `${value} ${units[quota] ?? ''}`),
