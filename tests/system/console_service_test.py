@@ -57,7 +57,7 @@ class Listener(unittest.TestCase):
         self.assert_error(rebound, 421)
         self.assertIn('jackdaw.http.host.names', rebound.body['message'])
         for origin in 'http://other.example', 'http://127.0.0.1:1', 'null':
-            self.assert_error(self.api.request('POST', '/topics', {'name': 'a'}, {'Origin': origin}), 403)
+            self.assert_error(self.api.request('POST', '/topics', {'topic': 'a'}, {'Origin': origin}), 403)
 
     def test_all_errors_have_one_shape(self):
         self.assert_error(self.api.fetch('GET', '/missing.js'), 404)
@@ -65,7 +65,7 @@ class Listener(unittest.TestCase):
         self.assert_error(self.api.fetch('POST', '/'), 405)
         self.assert_error(self.api.request('OPTIONS', '/topics'), 405)
         self.assert_error(self.api.request('GET', '/topics', headers={'X-Large': 'x' * 20_000}), 431)
-        self.assert_error(self.api.request('POST', '/topics', {'name': 'a'}, {'Content-Type': 'text/plain'}), 415)
+        self.assert_error(self.api.request('POST', '/topics', {'topic': 'a'}, {'Content-Type': 'text/plain'}), 415)
         self.assert_error(self.api.request('POST', '/session', b'{'), 400)
 
     def test_memory_budget(self):
@@ -119,7 +119,7 @@ class Sessions(unittest.TestCase):
 
     def test_sign_out_revokes_only_that_session(self):
         first, second = (Api(self.anonymous.port, {'Cookie': sign_in(self.cluster, 'alice')}) for _ in range(2))
-        first.post('/topics', {'name': 'denied'}, status=403)
+        first.post('/topics', {'topic': 'denied'}, status=403)
         self.assertIn('=; Max-Age=0;', first.request('DELETE', '/session').headers['Set-Cookie'])
         first.get('/topics', status=401)
         second.get('/topics')
