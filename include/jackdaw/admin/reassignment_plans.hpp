@@ -8,6 +8,9 @@ namespace jackdaw::admin {
 // Refreshes the metadata of the selected topics. Throws if a topic or partition does not exist.
 void check_selection(net::client& client, const partition_selection& selection);
 
+// The brokers in the client's metadata, with their racks and whether they accept replicas.
+std::map<broker_id, plan_broker> survey_brokers(net::client& client);
+
 struct reassignment_goal {
   std::vector<std::int32_t> remove = {};  // brokers to empty
   std::int32_t replicas = 0;              // the new replication factor; 0 keeps it

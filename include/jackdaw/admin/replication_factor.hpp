@@ -11,6 +11,8 @@ struct replication_plan {
   std::vector<std::string> warnings;
 };
 
+// Takes the load of the brokers from statistics, because the metadata of all topics may not fit in memory. Only a
+// transport inside a node supports that.
 replication_plan plan_replication_factor(net::client& client, const std::string& topic, std::int32_t factor);
 
 // Returns the warnings for these moves of one topic. Throws if a move is invalid, or if the replicas have changed since

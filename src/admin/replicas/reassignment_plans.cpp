@@ -1,5 +1,6 @@
 #include "jackdaw/admin/reassignment_plans.hpp"
 #include <algorithm>
+#include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/admin/offsets.hpp"
 
@@ -31,13 +32,24 @@ void check_selection(net::client& client, const partition_selection& selection) 
   }
 }
 
+std::map<broker_id, plan_broker> survey_brokers(net::client& client) {
+  auto brokers = brokers_to_plan(client.metadata());
+  // Metadata lists a crashed broker until its session would have expired.
+  const auto live = brokers_up(client);
+  for (auto& [id, b] : brokers) {
+    if (!live.contains(id)) b.is = plan_broker::state::down;
+  }
+  for (const broker_id id : cordoned_brokers(client))
+    brokers.try_emplace(id, plan_broker{id}).first->second.is = plan_broker::state::cordoned;
+  return brokers;
+}
+
 std::vector<partition_move> plan_reassignment(net::client& client, const partition_selection& selection,
                                               const reassignment_goal& goal) {
   check_selection(client, selection);
   const auto all = partitions_to_plan(client);
-  auto brokers = brokers_to_plan(client.metadata());
-  for (const broker_id id : cordoned_brokers(client))
-    brokers.try_emplace(id, plan_broker{id}).first->second.is = plan_broker::state::cordoned;
+  auto brokers = survey_brokers(client);
+
   for (const std::int32_t id : goal.remove) {
     const auto at = brokers.find(broker_id{id});
     if (at == brokers.end()) {

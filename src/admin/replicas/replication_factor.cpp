@@ -3,6 +3,7 @@
 #include <charconv>
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/reassignment_plans.hpp"
+#include "jackdaw/admin/statistics.hpp"
 #include "jackdaw/admin/topic_requests.hpp"
 #include "jackdaw/base/counted.hpp"
 
@@ -85,10 +86,23 @@ std::vector<std::string> check_moves(net::client& client, const net::topic_metad
 }
 
 replication_plan plan_replication_factor(net::client& client, const std::string& topic, std::int32_t factor) {
-  const auto id = expect_topic(client, topic, std::nullopt).id;
-  auto moves = plan_reassignment(client, {{topic, std::nullopt}}, {.replicas = factor});
-  auto warnings = check_moves(client, expect_topic(client, topic, id), moves);
-  return {id, std::move(moves), std::move(warnings)};
+  omissions ignored;
+  auto loads = read_statistics(client, {.brokers = true}, ignored).cluster.loads;
+  const auto& current = expect_topic(client, topic, std::nullopt);
+  std::vector<plan_partition> partitions;
+  for (const auto& p : current.partitions) {
+    if (p.replicas.empty()) continue;
+    partitions.push_back({topic, p.id, p.replicas, p.in_sync});
+    for (const broker_id id : p.replicas) --loads[id].replicas;
+    --loads[p.leader].leaders;
+  }
+  std::vector<plan_broker> brokers;
+  for (const auto& [id, b] : survey_brokers(client))
+    brokers.push_back({id, b.rack, b.is, loads[id].replicas, loads[id].leaders});
+  auto moves = plan_moves(brokers, partitions, {factor});
+  if (!moves) throw failure{failure_kind::failed, moves.error().detail};
+  auto warnings = check_moves(client, current, *moves);
+  return {current.id, std::move(*moves), std::move(warnings)};
 }
 
 }  // namespace jackdaw::admin
