@@ -90,6 +90,7 @@ std::map<partition_id, offset> list_offsets(net::client& client, std::string_vie
     if (left.silence && clock::now() >= until) throw *left.silence;
     if (!left.silence && ++tries == tries_max) throw no_leader(topic, left.partitions.front());
     client.poll(retry_pause);
+    if (left.silence && client.has_expired()) throw *left.silence;
     const auto fresh = client.refresh_metadata(std::vector{std::string(topic)});
     if (!fresh && fresh.error().code != errc::closed) throw failure(fresh.error());
   }

@@ -41,10 +41,11 @@ struct disk_row {
 
 inline json_type describe(tag<disk_row>) {
   using T = disk_row;
-  return object_type("Disk", {field("broker", &T::broker), field("directory", &T::directory).searchable(),
-                              field("state", &T::state, "online, cordoned or offline"), field("replicas", &T::replicas),
-                              field("size_bytes", &T::size_bytes, "Of the replicas"),
-                              field("free_bytes", &T::free_bytes), field("volume_bytes", &T::volume_bytes)});
+  return object_type("Disk",
+                     {field("broker", &T::broker), field("directory", &T::directory).searchable(),
+                      field("state", &T::state, "online, cordoned or offline"), field("replicas", &T::replicas),
+                      field("size_bytes", &T::size_bytes, "Of the replicas; null in clusters with more than 100,000"),
+                      field("free_bytes", &T::free_bytes), field("volume_bytes", &T::volume_bytes)});
 }
 
 inline json_type describe(tag<admin::quorum_member>) {
@@ -82,25 +83,30 @@ page<broker_row> list_brokers(api_call& call, const nothing&) {
   return paginate(call.list, std::move(rows));
 }
 
-disk_row disk_row_of(const admin::data_directory& d) {
+disk_row disk_row_of(const admin::data_directory& d, bool has_replicas) {
   if (d.error != protocol::error_code::none) return {d.broker, d.path, "offline"};
-  const auto known = [](std::int64_t bytes) { return bytes < 0 ? std::nullopt : std::optional(bytes); };
-  return {d.broker,
-          d.path,
-          d.is_cordoned ? "cordoned" : "online",
-          std::ssize(d.replicas),
-          d.size_bytes(),
-          known(d.usable_bytes),
-          known(d.total_bytes)};
+  disk_row row{d.broker, d.path, d.is_cordoned ? "cordoned" : "online"};
+  if (d.usable_bytes >= 0) row.free_bytes = d.usable_bytes;
+  if (d.total_bytes >= 0) row.volume_bytes = d.total_bytes;
+  if (has_replicas) {
+    row.replicas = std::ssize(d.replicas);
+    row.size_bytes = d.size_bytes();
+  }
+  return row;
 }
 
 page<disk_row> list_disks(api_call& call, const nothing&) {
-  std::set<broker_id> brokers;
-  for (const auto& b : admin::list_nodes(call.client, admin::node_kind::broker, true).nodes) brokers.insert(b.id);
+  const auto cluster = admin::read_statistics(call.client, {.brokers = true}, call.omitted).cluster;
+  std::int64_t replicas = 0;
+  for (const auto& [id, load] : cluster.loads) replicas += load.replicas;
+  // DescribeLogDirs lists every replica, which in a large cluster would exceed the memory budget.
+  constexpr std::int64_t listed_replicas_max = 100'000;
+  std::optional<std::set<admin::topic_partition>> selected;
+  if (replicas > listed_replicas_max) selected.emplace();
   std::vector<disk_row> rows;
-  for (const auto& [id, directories] : admin::read_directories(call.client, brokers, std::nullopt)) {
+  for (const auto& [id, directories] : admin::read_directories(call.client, cluster.up, selected)) {
     if (directories) {
-      for (const auto& d : *directories) rows.push_back(disk_row_of(d));
+      for (const auto& d : *directories) rows.push_back(disk_row_of(d, !selected));
     } else if (directories.error().code == protocol::error_code::cluster_authorization_failed) {
       throw directories.error();
     } else {
@@ -110,7 +116,15 @@ page<disk_row> list_disks(api_call& call, const nothing&) {
   return paginate(call.list, std::move(rows));
 }
 
-admin::quorum_status get_quorum(api_call& call, const nothing&) { return admin::read_quorum(call.client); }
+admin::quorum_status get_quorum(api_call& call, const nothing&) {
+  auto quorum = admin::attempt([&] { return admin::read_quorum(call.client); });
+  if (quorum) return std::move(*quorum);
+  if (quorum.error().code != protocol::error_code::not_leader_or_follower) throw quorum.error();
+  throw api_error(503,
+                  "The quorum has no leader. If this persists, check that a majority of the voters are running and can "
+                  "reach each other.",
+                  "NOT_CONTROLLER");
+}
 
 }  // namespace
 

@@ -85,7 +85,9 @@ namespace {
 
 admin::resource settings_resource(const topic_path& path) { return {admin::resource_type::topic, path.topic}; }
 admin::resource settings_resource(const broker_settings_path& path) {
-  return admin::parse_resource("broker", path.broker);
+  auto of = admin::parse_resource("broker", path.broker);
+  if (!of.name.empty()) of.name = std::to_string(std::stoll(of.name));  // "01" would name another resource
+  return of;
 }
 
 // A broker's free-form values include addresses, file names and secrets, which no route may accept.
@@ -93,6 +95,15 @@ bool is_editable_setting(const admin::resource& of, const config_key* key) {
   if (of.type == admin::resource_type::topic) return true;
   if (key == nullptr || key->type == config_type::password || key->type == config_type::class_name) return false;
   return (key->type != config_type::string && key->type != config_type::list) || !key->check.values.empty();
+}
+
+// Explicit values come first, then the settings that operators change most often.
+int display_rank(const setting_row& row) {
+  constexpr std::string_view common[] = {"cleanup.policy", "max.message.bytes", "min.insync.replicas",
+                                         "retention.bytes", "retention.ms"};
+  if (row.overridden) return 0;
+  if (row.source != config_source::default_config || std::ranges::count(common, row.name) != 0) return 1;
+  return row.ignored ? 3 : 2;
 }
 
 page<setting_row> settings_page(api_call& call, const admin::resource& of) {
@@ -105,9 +116,7 @@ page<setting_row> settings_page(api_call& call, const admin::resource& of) {
     rows.back().unit = unit_of(*s.key);
     rows.back().ignored = s.key->effect == config_effect::ignored;
   }
-  std::ranges::stable_sort(rows, {}, [](const setting_row& r) {
-    return std::tuple(!r.overridden, r.source == config_source::default_config, r.ignored);
-  });
+  std::ranges::stable_sort(rows, {}, display_rank);
   return paginate(call.list, std::move(rows));
 }
 

@@ -15,8 +15,7 @@ const tones = { up: 'ok', online: 'ok', leader: 'info', unresponsive: 'warning',
 const stateBadge = (/** @type {string} */ state) => badge(format.label(state), tones[state]);
 
 const brokers = () => pagedTable({
-  // The counts need the metadata of all partitions.
-  label: 'Brokers', path: 'brokers', search: 'Search hosts and racks', sort: 'id', poll: 15_000, key: (b) => b.id,
+  label: 'Brokers', path: 'brokers', search: 'Search hosts and racks', sort: 'id', key: (b) => b.id,
   actions: [link(href(['cluster', 'brokers', 'default']), 'Cluster-wide settings'),
     actionButton('Elect preferred leaders', () => electLeaders())],
   columns: [
@@ -36,7 +35,7 @@ const brokers = () => pagedTable({
   ],
 });
 
-/** @param {{ free_bytes: number | null, volume_bytes: number | null }} disk */
+/** @param {any} disk */
 function usage({ free_bytes: free, volume_bytes: volume }) {
   if (!volume || free === null) return null;
   const value = 1 - Number(free) / Number(volume);

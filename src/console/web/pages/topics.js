@@ -1,6 +1,6 @@
 // #/topics and #/topics/TOPIC/TAB.
 import {
-  actionButton, api, badge, format, href, link, menu, notFound, pagedTable, pageHeader, row, tabs,
+  actionButton, api, badge, format, href, link, menu, notFound, pagedTable, pageHeader, tabs,
 } from '../lib/kit.js';
 import { electLeaders } from './cluster/replicas.js';
 import { groupTable } from './groups/list.js';
@@ -35,7 +35,7 @@ const topicList = () => [
     columns: [
       {
         title: 'Topic', sort: 'topic',
-        cell: (t) => row(link(href(['topics', t.topic]), t.topic), t.internal && badge('Internal')),
+        cell: (t) => [link(href(['topics', t.topic]), t.topic), t.internal && [' ', badge('Internal')]],
       },
       { title: 'Health', cell: health },
       metric('Partitions', 'partitions', format.number),

@@ -1,6 +1,6 @@
 // Reassignments in progress, and the replication throttle.
 import {
-  actionButton, api, confirmDialog, format, href, link, load, notice, pagedTable, progress, row, toast,
+  actionButton, api, confirmDialog, format, href, link, load, notice, pagedTable, progress, row, stack, toast,
 } from '../../lib/kit.js';
 import { brokerList, reportChanges } from './replicas.js';
 
@@ -24,10 +24,16 @@ const copied = ({ copied_bytes: done, total_bytes: total }) => (total
   ? progress({ label: 'Copied', value: done / total, text: `${format.bytes(done)} of ${format.bytes(total)}` })
   : 'Waiting for replicas');
 
+/** @param {AbortSignal} signal */
+async function readThrottle(signal) {
+  const { bytes_per_second: rate } = await api.get('reassignments/throttle', {}, signal);
+  return { rate, isUnused: rate !== null && !(await api.get('reassignments', { limit: 1 }, signal)).total };
+}
+
 export const reassignments = () => [
-  load((signal) => api.get('reassignments/throttle', {}, signal), ({ bytes_per_second: rate }) => rate !== null
-    && notice('info', row(`Replication is throttled to ${format.byteRate(rate)} per broker.`,
-      actionButton('Remove throttle', removeThrottle))), { fallback: () => null }),
+  load(readThrottle, ({ rate, isUnused }) => rate !== null && notice(isUnused ? 'warning' : 'info', stack(
+    `Replication is ${isUnused ? 'still ' : ''}throttled to ${format.byteRate(rate)} per broker.`,
+    isUnused && row(actionButton('Remove throttle', removeThrottle)))), { fallback: () => null }),
   pagedTable({
     label: 'Reassignments', path: 'reassignments', search: 'Search topics', poll: 2000,
     key: (m) => `${m.topic}-${m.partition}`,

@@ -13,6 +13,10 @@ const states = {
   offline: ['Offline', 'danger'],
 };
 
+/** Shows the times in a sentence in local time, as all pages do. @param {string} line */
+const paragraph = (line) => h('p', null, format.sentence(line).split(/(\d{4}-[\d-]+T[\d:.]+Z)/)
+  .map((part, index) => (index % 2 ? h('span', { class: 'nowrap' }, format.time(Date.parse(part))) : part)), '.');
+
 /** @param {string} topic @param {string | number} partition */
 function showRetention(topic, partition) {
   setQuery({ retention: partition });
@@ -21,7 +25,7 @@ function showRetention(topic, partition) {
       (log) => [
         keyValues([['Leader', brokerLink(log.broker)], ['Size', format.bytes(log.size_bytes)],
           ['Segments', format.number(log.segments)]]),
-        log.explanation.map((/** @type {string} */ line) => h('p', null, `${format.sentence(line)}.`)),
+        log.explanation.map(paragraph),
         link(href(['topics', topic, 'settings'], { q: 'retention' }), 'Retention settings'),
       ]));
 }
@@ -57,7 +61,8 @@ export function partitions(topic, { query }) {
   const selected = query.get('retention');
   if (selected) showRetention(topic, selected);
   return load((signal) => api.get('topics/{topic}', { topic }, signal), (t) => [
-    t.findings.map((/** @type {any} */ f) => finding({ ...f, tone: f.severity.replace('critical', 'danger') })),
+    t.findings.map((/** @type {any} */ f) =>
+      finding({ ...f, fix: f.fix.replace('TOPIC', topic), tone: f.severity.replace('critical', 'danger') })),
     stats(
       stat({
         label: 'Partitions', value: format.number(t.partitions), hint: `Replication factor ${t.replication_factor}`,

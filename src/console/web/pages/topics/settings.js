@@ -1,7 +1,7 @@
 // The settings of a topic or a broker.
 import {
   actionButton, api, badge, confirmDialog, field, format, formDialog, h, keyValues, mono, muted, notice, pagedTable,
-  row, toast,
+  prose, toast,
 } from '../../lib/kit.js';
 
 /** @typedef {{ path: string, params: Record<string, string> }} Target */
@@ -43,7 +43,7 @@ function edit(target, setting) {
     title: `Edit ${name}`, submit: 'Save',
     onSubmit: (values) =>
       change(values.broker ? { ...target, params: { broker: values.broker } } : target, setting, values.value),
-  }, h('p', null, help),
+  }, h('p', null, prose(help)),
   field({
     name: 'value', label: 'Value', value, options: /^(true|false)$/.test(value) ? ['true', 'false'] : undefined,
     hint: allowed && `${format.sentence(allowed)}.${unitHints[unit] ?? ''}`,
@@ -63,12 +63,12 @@ export function settings(type, name) {
     columns: [
       {
         title: 'Setting', sort: 'name',
-        cell: (s) => [row(mono(s.name), s.ignored && badge('No effect in Jackdaw')),
-          h('small', { class: 'muted optional' }, s.help)],
+        cell: (s) => [h('div', { class: 'pairs' }, mono(s.name), s.ignored && badge('No effect in Jackdaw')),
+          h('small', { class: 'muted optional' }, prose(s.help))],
       },
       {
         title: 'Value',
-        cell: (s) => [h('div', null, show(s, s.value)), s.overridden && s.default_value !== null
+        cell: (s) => [h('div', { class: 'pairs' }, show(s, s.value)), s.overridden && s.default_value !== null
           && h('small', { class: 'muted' }, 'Default: ', show(s, s.default_value))],
       },
       {
