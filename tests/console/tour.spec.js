@@ -15,11 +15,17 @@ async function visit({ page, ui }, view, options) {
     .not.toMatch(/Failed to load|Page not found|undefined|NaN|\[object /);
 }
 
-test('every page fits a phone', async ({ page, ui }) => {
+test('every page fits a phone', async ({ page, ui, cluster }) => {
+  const longName = 'warehouse.fulfillment.europe_west.inventory_reservations.repartitioned_by_customer.v2';
+  await cluster.cli(`topic create ${longName}`);
+  await cluster.cli(`group reset ${longName} -t ${longName} --to-earliest --execute`);
   await page.setViewportSize(phone);
-  for (const view of views) {
+  for (const view of [...views, `topics/${longName}`, `groups/${longName}`]) {
     await visit({ page, ui }, view);
     expect.soft(await page.evaluate(() => document.documentElement.scrollWidth), view).toBeLessThanOrEqual(phone.width);
+    const overlapping = await page.locator('td:not(.truncate)').evaluateAll((cells) => cells
+      .filter((cell) => cell.scrollWidth > cell.clientWidth + 1).map((cell) => cell.textContent));
+    expect.soft(overlapping, view).toEqual([]);
   }
 });
 

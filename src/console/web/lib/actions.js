@@ -75,15 +75,18 @@ export function menu(label, ...buttons) {
     h('div', { id, class: 'menu', popover: true, onclick: (event) => event.currentTarget.hidePopover() }, buttons)];
 }
 
-const toasts = h('div', { class: 'toasts', 'aria-live': 'polite' });
+/** The page and each dialog have one, because everything behind a dialog is inert. */
+export const toastArea = () => h('div', { class: 'toasts', 'aria-live': 'polite' });
 
-/** Moves the toasts into the topmost dialog, because everything behind it is inert. */
-export function raiseToasts() {
-  ([...document.querySelectorAll('dialog[open]')].at(-1) ?? document.body).append(toasts);
+/** @param {Iterable<Element>} elements */
+export function showToasts(elements) {
+  const area = [...document.querySelectorAll(':is(body, dialog[open]) > .toasts')].at(-1);
+  area?.append(...elements);
+  while (area && area.childElementCount > 3) area.firstChild?.remove();
 }
 
 /**
- * A toast with an error or an action stays until it is dismissed or displaced by newer ones.
+ * An error stays until it is dismissed or displaced by newer toasts.
  * @param {Child} message
  * @param {{ tone?: import('./layout.js').Tone, action?: { label: string, run: () => unknown } }} [options]
  */
@@ -96,12 +99,12 @@ export function toast(message, { tone = 'ok', action } = {}) {
       dismiss();
       refresh();
     }));
-  } else if (tone !== 'danger') {
-    setTimeout(dismiss, 5000);
   }
+  /** @returns {unknown} */
+  const expire = () => (element.matches(':hover, :focus-within') ? setTimeout(expire, 2000) : dismiss());
+  if (tone !== 'danger') setTimeout(expire, action ? 30_000 : 5000);
   element.append(button('Dismiss', dismiss, { kind: 'quiet', icon: 'close', iconOnly: true }));
-  if (toasts.childElementCount >= 3) toasts.firstChild?.remove();
-  toasts.append(element);
+  showToasts([element]);
 }
 
 /** @param {string} text */

@@ -34,6 +34,8 @@ function valueStep(peak, format) {
 
 /** @param {Series} series */
 const peakOf = ({ values }) => Math.max(0, ...values.map(Number));
+/** @param {Series} series */
+const hasNoData = ({ values }) => values.every((value) => value == null);
 
 /**
  * @param {number[]} times @param {Series[]} series @param {Format} format @param {CSSStyleDeclaration} style
@@ -114,10 +116,11 @@ export function lineChart({ label, format = formats.compact }) {
     /** Returns the chart. @param {number[]} times Epoch milliseconds. @param {Series[]} series */
     update(times, series) {
       data = { times, series };
-      const latest = series.map(({ values }) => values.findLast((value) => value != null));
+      // An older sample would pass for the current value.
+      const latest = series.map(({ values }) => values.slice(-3).findLast((value) => value != null));
       patch(legend, () => series.map((one, i) => h('span', null, muted(one.label), h('b', null, format(latest[i])))));
-      plot.classList.toggle('no-data', latest.every((value) => value == null));
-      canvas.ariaLabel = [label, ...series.map((one, i) => (latest[i] == null ? `${one.label}: no data`
+      plot.classList.toggle('no-data', series.every(hasNoData));
+      canvas.ariaLabel = [label, ...series.map((one, i) => (hasNoData(one) ? `${one.label}: no data`
         : `${one.label}: latest ${format(latest[i])}, maximum ${format(peakOf(one))}`))].join('. ');
       draw();
       return element;

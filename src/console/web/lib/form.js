@@ -1,5 +1,5 @@
 // Fields, forms and dialogs.
-import { button, raiseToasts, readOnlyReason, refresh, toast, whileBusy } from './actions.js';
+import { button, readOnlyReason, refresh, showToasts, toast, toastArea, whileBusy } from './actions.js';
 import { isAbort, messageOf } from './api.js';
 import { fill, h, stateful, uniqueId } from './dom.js';
 import { stack } from './layout.js';
@@ -121,7 +121,8 @@ export function form({ submit, onSubmit, preview, buttons, danger, changes, inli
 
   const element = h('form', {
     class: inline ? 'toolbar' : 'stack',
-    // The second click of a double click must not confirm the preview that the first one requested.
+    // A double click or a held Enter key must not confirm the preview that it requested.
+    onkeydown: (event) => preview && event.repeat && event.key === 'Enter' && event.preventDefault(),
     onclick: (event) => event.target === submitButton && event.detail > 1 && event.preventDefault(),
     onsubmit(event) {
       event.preventDefault();
@@ -146,25 +147,26 @@ export function form({ submit, onSubmit, preview, buttons, danger, changes, inli
  */
 export function dialog({ title, size, onClose }, ...children) {
   const { signal } = currentPage;
+  const toasts = toastArea();
   const close = () => element.close();
   // Closing the menu first makes the focus return to its button afterwards.
   /** @type {HTMLElement | null} */ (document.querySelector(':popover-open'))?.hidePopover();
   /** @type {HTMLDialogElement} */
   const element = h('dialog', {
     class: size,
+    closedby: size === 'drawer' && 'any',
     'aria-label': title,
     onclose() {
-      raiseToasts();
+      showToasts(toasts.children);
       element.remove();
       signal.removeEventListener('abort', close);
       if (!signal.aborted) onClose?.();
     },
   }, h('header', { role: 'none' }, h('h2', null, title),
     button('Close', close, { kind: 'quiet', icon: 'close', iconOnly: true })),
-  stack(children));
+  stack(children), toasts);
   signal.addEventListener('abort', close);
   document.body.appendChild(element).showModal();
-  raiseToasts();
   /** @type {HTMLElement | null} */ (element.querySelector('form .field > :enabled:not([readonly])'))?.focus();
   return element;
 }

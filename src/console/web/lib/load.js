@@ -7,6 +7,8 @@ import { currentPage, href } from './route.js';
 
 /** @import { Child } from './dom.js' */
 
+const defaultPollMs = 5000;
+
 export const loading = () => h('div', { class: 'loading', role: 'status', 'aria-label': 'Loading' });
 
 /** @param {unknown} error */
@@ -40,7 +42,7 @@ const isTransient = (error) => error instanceof ApiError && (!error.status || er
  * @param {{ poll?: number, fallback?: (state: Child) => Child }} [options] `fallback` wraps the loading and error
  *   states, for example to add the page header.
  */
-export function load(read, render, { poll = 5000, fallback = (state) => state } = {}) {
+export function load(read, render, { poll = defaultPollMs, fallback = (state) => state } = {}) {
   const element = h('div', { class: 'stack' });
   const pageSignal = currentPage.signal;
   let controller = new AbortController();
@@ -61,6 +63,7 @@ export function load(read, render, { poll = 5000, fallback = (state) => state } 
     } catch (error) {
       if (signal.aborted || isAbort(error)) return;
       showFailure(error);
+      if (isTransient(error)) return schedule();
       // Each denied request is written to the server log.
       if (error instanceof ApiError && error.status === 403) return;
     }
@@ -77,7 +80,7 @@ export function load(read, render, { poll = 5000, fallback = (state) => state } 
   }
 
   function schedule() {
-    timer = setTimeout(() => pageSignal.aborted || updateIfVisible() || schedule(), poll);
+    timer = setTimeout(() => pageSignal.aborted || updateIfVisible() || schedule(), poll || defaultPollMs);
   }
 
   const updateIfVisible = () => element.isConnected && !document.hidden && update();

@@ -10,6 +10,12 @@ const maxReasons = 3;
 
 export const banners = h('div', { class: 'stack banners', role: 'status' });
 
+/** @param {import('../lib/api.js').Omission} omission */
+function describe({ node, reason }) {
+  const isComplete = node == null || node < 0 || new RegExp(`(broker|node) ${node}\\b`, 'i').test(reason);
+  return (isComplete ? format.sentence(reason) : `Node ${node}: ${reason}`).replace(/\.?$/, '.');
+}
+
 function render() {
   for (const view of failures.keys()) if (!view.isConnected) failures.delete(view);
   const [failure] = failures.values();
@@ -17,10 +23,10 @@ function render() {
     return notice('danger', h('strong', null, `Showing stale data from ${format.time(failure.since)}. `),
       failure.message);
   }
-  const reasons = [...new Map([...omissions.values()].flat().map(({ node, reason }) => (
-    node == null || node < 0 ? [reason, format.sentence(reason)] : [`${node}`, `Node ${node}: ${reason}`]))).values()];
+  const byNode = new Map([...omissions.values()].flat().map((each) => [each.node ?? each.reason, describe(each)]));
+  const reasons = [...new Set(byNode.values())];
   return reasons.length > 0 && notice('warning', h('strong', null, 'Partial results. '),
-    reasons.slice(0, maxReasons).join('; '), reasons.length > maxReasons && `; ${reasons.length - maxReasons} more`);
+    reasons.slice(0, maxReasons).join(' '), reasons.length > maxReasons && ` (${reasons.length - maxReasons} more)`);
 }
 
 export function clearBanners() {

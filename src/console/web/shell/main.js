@@ -1,5 +1,5 @@
 // Starts the console and renders the page that the URL selects.
-import { raiseToasts } from '../lib/actions.js';
+import { toastArea } from '../lib/actions.js';
 import { hooks, request } from '../lib/api.js';
 import { ApiError, errorState, fill, h, loading, notFound, pageHeader, session, sleep } from '../lib/kit.js';
 import { enterPage } from '../lib/route.js';
@@ -62,8 +62,7 @@ const skipLink = h('a', {
     main.focus();
   },
 }, 'Skip to content');
-fill(document.body, skipLink, h('div', { class: 'shell' }, sidebar, main));
-raiseToasts();
+fill(document.body, skipLink, h('div', { class: 'shell' }, sidebar, main), toastArea());
 addEventListener('hashchange', render);
 addEventListener('keydown', (event) => {
   /** @type {HTMLElement | null} */

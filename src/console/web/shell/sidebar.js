@@ -54,8 +54,9 @@ function render() {
     session.read_only && badge('Read-only', 'warning', 'This console rejects all changes.'),
     h('button', { class: 'button square', 'aria-label': 'Menu', 'aria-expanded': expanded, onclick: toggleMenu },
       icon('menu')),
-    h('nav', { 'aria-label': 'Main' }, sections.map(({ name, label, path }) => (
-      h('a', { href: `#/${path}`, 'aria-current': path === current ? 'page' : null }, icon(name), label)))),
+    h('nav', { 'aria-label': 'Main', onclick: () => expanded && toggleMenu() },
+      sections.map(({ name, label, path }) => (
+        h('a', { href: `#/${path}`, 'aria-current': path === current ? 'page' : null }, icon(name), label)))),
     footer(),
   ];
 }

@@ -46,7 +46,7 @@ export function eventColumns({ brief = false } = {}) {
     { title: 'Time', cell: ({ time_ms: time }) => muted(brief ? timeAgo(time)
       : h('span', { class: 'nowrap', title: format.preciseTime(time) }, format.time(time).slice(5))) },
     { title: 'Event', cell: (event) => h('div', { class: 'pairs' }, h('strong', null, event.title),
-      event.level === 'warning' && badge('Warning', 'warning'), details(event, brief)) },
+      h('div', { class: 'pairs' }, event.level === 'warning' && badge('Warning', 'warning'), details(event, brief))) },
     { title: 'By', optional: true, cell: client },
   ];
 }
