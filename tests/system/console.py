@@ -25,6 +25,11 @@ from three_nodes import CLUSTER_ID
 
 USERS = {'admin': 'admin-secret', 'alice': 'alice-secret'}   # admin is a super user; alice has no ACLs
 MECHANISM = 'SCRAM-SHA-256'
+# librdkafka before 2.6.1 sends an invalid SCRAM nonce. These broker and client settings give it a PLAIN super user.
+PLAIN_BROKER = ['super.users=User:admin;User:node;User:app', 'sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512,PLAIN',
+                ('listener.name.clients.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule '
+                 'required user_app="app-secret";')]
+PLAIN_CLIENT = {'security.protocol': 'SASL_PLAINTEXT', 'sasl.mechanism': 'PLAIN', 'sasl.username': 'app', 'sasl.password': 'app-secret'}
 
 Response = collections.namedtuple('Response', 'status headers body')   # a JSON body is parsed
 
@@ -212,9 +217,11 @@ def serve():
     parser.add_argument('--set', action='append', default=[], metavar='KEY=VALUE')
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())   # so that the nodes are stopped
-    with Consoles(options.nodes, options.secured, options.read_only, options.set) as cluster:
+    settings = PLAIN_BROKER + options.set if options.secured else options.set
+    with Consoles(options.nodes, options.secured, options.read_only, settings) as cluster:
         print(json.dumps({'urls': {node: cluster.url(node) for node in cluster.nodes}, 'bootstrap': cluster.servers(),
                           'registry': cluster.registry(), 'users': USERS if cluster.secured else {},
+                          'librdkafka': PLAIN_CLIENT if cluster.secured else {},
                           'client_config': cluster.client_config(), 'cli': cluster.cli()}), flush=True)
         for line in sys.stdin:
             command, node = line.split()
