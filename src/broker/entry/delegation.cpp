@@ -8,6 +8,7 @@
 #include "delegation_rules.hpp"
 #include "dispatch.hpp"
 #include "envelope.hpp"
+#include "forwarding.hpp"
 #include "jackdaw/base/node_listeners.hpp"
 #include "own_requests.hpp"
 
@@ -37,6 +38,11 @@ std::string delegation_rejection(const shard_state& shard, const principal& iden
   // The broker may have lost its leaderships. Stale reads are still useful for diagnosis.
   if (traits->may_change && shard.held.is_holding())
     return "the broker is waiting for current metadata from the active controller; try again";
+  // Kafka's error would not tell the user that nothing was changed.
+  const auto outage = shard.forwarding->outage().since();
+  const bool needs_controller = shard.find_api(load_be<std::int16_t>(encoded.data()))->by != answerer::this_broker;
+  if (traits->may_change && needs_controller && outage && shard.now.steady >= *outage + delegated_wait_max)
+    return "the cluster has no active controller";
   return {};
 }
 

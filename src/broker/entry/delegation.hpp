@@ -6,6 +6,9 @@
 
 namespace jackdaw::broker {
 
+// For an active controller, from the start of the outage. A console page sends several requests, and must still load.
+inline constexpr duration delegated_wait_max = std::chrono::seconds(2);
+
 // As shard::ask.
 void route_delegated(shard_state& shard, const delegated_request& delegated, delegated_sink done);
 

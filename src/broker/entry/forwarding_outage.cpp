@@ -3,6 +3,7 @@
 #include <chrono>
 #include <vector>
 
+#include "delegation.hpp"
 #include "forwarding.hpp"
 
 namespace jackdaw::broker {
@@ -13,7 +14,6 @@ constexpr duration local_heartbeats_after = std::chrono::seconds(2);
 // Limits the rate of members that retry a rejected heartbeat without backoff.
 constexpr duration heartbeat_wait_min = std::chrono::milliseconds(100);
 constexpr duration startup_heartbeat_wait = std::chrono::milliseconds(500);
-constexpr duration delegated_wait_max = std::chrono::seconds(2);
 
 // These clients send only changed fields, and receive only changed assignments, until a heartbeat fails.
 bool is_incremental_heartbeat(protocol::api_key key) {
@@ -30,7 +30,7 @@ bool is_group_heartbeat(protocol::api_key key) {
 time_point forwarding::deadline_of(const passed& p) const {
   const auto since = outage_.since();
   if (!since) return p.give_up;
-  // A console page sends several requests, and must load during an outage.
+
   if (p.r->is_delegated()) return std::min(p.give_up, *since + delegated_wait_max);
   if (is_group_heartbeat(p.entry->key))
     return std::min(p.give_up, std::max(*since + local_heartbeats_after, shard_.now.steady + heartbeat_wait_min));

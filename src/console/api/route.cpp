@@ -53,6 +53,16 @@ http::response run_route(const route_match& match, std::string_view body, api_ca
   return response;
 }
 
+// These errors do not tell whether the change was appended to a log, where it can still commit.
+api_error with_outcome(const api_error& failed, const api_call& call) {
+  constexpr std::string_view ambiguous[] = {
+      "UNAVAILABLE",     "REQUEST_TIMED_OUT",         "NOT_CONTROLLER",
+      "NOT_COORDINATOR", "COORDINATOR_NOT_AVAILABLE", "COORDINATOR_LOAD_IN_PROGRESS"};
+  const bool has_sent = call.sent_changes != nullptr && *call.sent_changes != 0;
+  if (!has_sent || std::ranges::count(ambiguous, failed.name) == 0) return failed;
+  return {504, failed.message + ". The change may still take effect; check before you retry", "OUTCOME_UNKNOWN"};
+}
+
 }  // namespace
 
 json_type describe(tag<nothing>) { return object_type({}, {}); }
@@ -114,9 +124,9 @@ http::response execute(const route_match& match, std::string_view body, api_call
   try {
     return run_route(match, body, call);
   } catch (const api_error& rejection) {
-    return to_response(rejection);
+    return to_response(with_outcome(rejection, call));
   } catch (const admin::failure& failure) {
-    return to_response(api_error(failure));
+    return to_response(with_outcome(api_error(failure), call));
   } catch (const std::exception& unexpected) {
     return to_response({500, fmt::format("Internal error in {}: {}", match.found->doc.id, unexpected.what())});
   }

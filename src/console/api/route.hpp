@@ -24,7 +24,8 @@ struct api_call {
   std::string principal = {};  // "User:alice"
   std::string address = {};    // the caller's IP address
   bool is_read_only = false;
-  std::size_t memory_limit = 0;  // the most that one call can reserve when the console is otherwise idle
+  std::size_t memory_limit = 0;               // the most that one call can reserve when the console is otherwise idle
+  const std::size_t* sent_changes = nullptr;  // by `client`
   list_query list = {};
   admin::omissions omitted = {};  // marks the response as partial
 };
@@ -63,7 +64,8 @@ struct route {
   const json_type* response = nullptr;  // null: a download
   const json_type* row = nullptr;       // set for lists: `call.list` applies to this type
   int status = 200;
-  bool is_public = false;  // needs no authentication
+  bool is_public = false;      // needs no authentication
+  bool reads_records = false;  // has its own share of threads and memory
   // Empty if the service handles the route itself.
   std::function<http::response(api_call&, const http::header_list& parameters, std::string_view body)> run = {};
 };

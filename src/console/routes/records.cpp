@@ -147,20 +147,28 @@ inline json_type describe(tag<record_download_parameters>) {
 }
 
 void add_record_routes(route_table& routes) {
-  routes.get("/topics/{topic}/records",
-             {"listRecords", "Read or search records",
-              "Each request does a bounded amount of work. Continue with next_cursor, on any node, while has_more is "
-              "true. Filters are case-sensitive, and a record must match all of them."},
-             list_records);
-  routes.query(
-      "/topics/{topic}/records/search",
-      {"searchRecords", "Read or search records with a request body",
-       "Equivalent to listRecords. Use it for topics with hundreds of partitions, whose cursors do not fit in a URL."},
-      search_records);
-  routes.get("/topics/{topic}/records/{partition}/{offset}",
-             {"getRecord", "Read one record", "Includes records of open and aborted transactions."}, get_record);
-  routes.get("/topics/{topic}/records/{partition}/{offset}/download",
-             {"downloadRecord", "Download the original bytes of a key or value"}, download_record);
+  routes
+      .get("/topics/{topic}/records",
+           {"listRecords", "Read or search records",
+            "Each request does a bounded amount of work. Continue with next_cursor, on any node, while has_more is "
+            "true. Filters are case-sensitive, and a record must match all of them."},
+           list_records)
+      .reads_records = true;
+  routes
+      .query("/topics/{topic}/records/search",
+             {"searchRecords", "Read or search records with a request body",
+              "Equivalent to listRecords. Use it for topics with hundreds of partitions, whose cursors do not fit in a "
+              "URL."},
+             search_records)
+      .reads_records = true;
+  routes
+      .get("/topics/{topic}/records/{partition}/{offset}",
+           {"getRecord", "Read one record", "Includes records of open and aborted transactions."}, get_record)
+      .reads_records = true;
+  routes
+      .get("/topics/{topic}/records/{partition}/{offset}/download",
+           {"downloadRecord", "Download the original bytes of a key or value"}, download_record)
+      .reads_records = true;
   add_record_write_routes(routes);
 }
 

@@ -121,6 +121,7 @@ result<void> node_transport::start(correlation_id id, net::raw_request& request,
   p.may_change = traits->may_change;
   const auto read_timeout = traits->max_wait + (p.to == self_ ? local_timeout : options_.remote_timeout);
   p.due = p.may_change ? options_.deadline : clock::now() + read_timeout;
+  if (p.may_change && options_.sent_changes != nullptr) ++*options_.sent_changes;
   post(id, {options_.caller, p.to, std::move(*frame)});
   return {};
 }
@@ -157,6 +158,9 @@ void node_transport::receive(clock::time_point until) {
     p.due = clock::now();
     // A throttled Fetch has no records. Without the delay, the caller would repeat it immediately.
     if (response && p.is_fetch) p.due += std::min<duration>(response->throttle, throttle_max);
+    // A broker that is starting, or is too old, is as unavailable as one that is down.
+    if (!response && response.error().code == errc::unsupported)
+      response = fail(errc::unreachable, response.error().detail);
     p.received = std::move(response);
   }
 }
@@ -188,8 +192,10 @@ result<net::raw_reply> node_transport::reply_for(const pending_request& p) {
   // For a client, errc::unreachable means a certificate problem.
   if (problem.code == errc::unreachable) problem.code = errc::closed;
   if (p.to != self_) failed_brokers_.emplace(p.to, problem);
-  if (!is_lost || !p.may_change) return problem;
-  return lost_change_.emplace(fail(errc::timed_out, problem.detail + "; the change may have been applied"));
+  if (!p.may_change) return problem;
+  if (is_lost) return lost_change_.emplace(fail(errc::timed_out, problem.detail));
+  if (options_.sent_changes != nullptr) --*options_.sent_changes;
+  return problem;
 }
 
 }  // namespace

@@ -26,6 +26,8 @@ struct node_transport_options {
   const std::atomic<bool>* stop = nullptr;
   // Called on the client's thread with the size of each response other than Fetch. False fails the request.
   unique_function<bool(std::size_t bytes)> charge = {};
+  // Outlives the client. Counts the changes that may have reached a broker.
+  std::size_t* sent_changes = nullptr;
   // For reads from another broker. Allows for a new connection with TLS and SCRAM at 300 ms per round trip.
   std::chrono::milliseconds remote_timeout{3000};
 };

@@ -34,9 +34,7 @@ std::string caller_host(const broker::outside_caller& caller) {
 
 // The unit of fairness for threads and memory. Searches and tails count separately from their user's other requests.
 std::string budget_owner(const identity& user, const route& entry) {
-  const bool reads_records =
-      entry.effect == route_effect::read && entry.path.find("/records") != std::string_view::npos;
-  return (reads_records ? "records " : "other ") +
+  return (entry.reads_records ? "records " : "other ") +
          (user.method ? caller_principal(user.caller) : caller_host(user.caller));
 }
 
@@ -121,7 +119,7 @@ void service::state::enqueue(const std::shared_ptr<pending_call>& call, authenti
   auto& user = std::get<authenticated>(outcome).user;
   call->owner = budget_owner(user, *call->match.found);
   call->caller = std::move(user.caller);
-  call->caller.client_id = "jackdaw-console";
+
   if (!workers_.try_run(call->owner, [this, call] { call->respond(run(*call)); }))
     call->respond(to_response(is_stopping_ ? node_not_serving() : workers_busy()));
 }
@@ -143,18 +141,21 @@ http::response service::state::run(const pending_call& call) {
 }
 
 http::response service::state::run_handler(const pending_call& call, call_budget& budget) {
+  std::size_t sent_changes = 0;
   auto client = make_node_client(node_, host_,
                                  {.caller = call.caller,
                                   .is_read_only = call.match.found->effect == route_effect::read,
                                   .deadline = std::chrono::steady_clock::now() + api_call_timeout,
                                   .stop = &is_stopping_,
-                                  .charge = [&budget](std::size_t bytes) { return budget.charge_response(bytes); }});
+                                  .charge = [&budget](std::size_t bytes) { return budget.charge_response(bytes); },
+                                  .sent_changes = &sent_changes});
   api_call context{.client = client,
                    .reserve = [&budget](std::size_t bytes) { budget.reserve(bytes); },
                    .principal = caller_principal(call.caller),
                    .address = caller_host(call.caller),
                    .is_read_only = config().is_console_read_only,
-                   .memory_limit = budget.limit()};
+                   .memory_limit = budget.limit(),
+                   .sent_changes = &sent_changes};
   return execute(call.match, call.request.body, context);
 }
 

@@ -83,13 +83,16 @@ TEST_F(node_client, hung_broker_delays_a_call_once) {
 }
 
 TEST_F(node_client, change_is_retried_only_if_it_was_not_sent) {
+  std::size_t sent = 0;
+  options.sent_changes = &sent;
   auto client = make();
   const protocol::delete_records_request change;
   outcome = fail(errc::unreachable, "connection refused");
   EXPECT_EQ(error_of(client, change, other).code, errc::closed);
+  EXPECT_EQ(sent, 0U);
   outcome = fail(errc::closed, "connection reset");
-  for (const auto to : {third, third, self})
-    EXPECT_EQ(error_of(client, change, to).detail, "connection reset; the change may have been applied");
+  for (const auto to : {third, third, self}) EXPECT_EQ(error_of(client, change, to).code, errc::timed_out);
+  EXPECT_EQ(sent, 1U);
   EXPECT_THAT(destinations, ::testing::ElementsAre(other, third));
 }
 
