@@ -97,7 +97,6 @@ group_offset_row to_group_offset_row(const admin::topic_partition& tp, const adm
 
 page<group_offset_row> get_group_offsets(api_call& call, const group_offset_filter& filter) {
   const auto statistics = read_group_statistics(call, filter.group, filter.stuck_after);
-  const bool have_leaders_responded = call.omitted.empty();
   std::size_t bytes = 0;
   for (const auto& o : statistics.offsets) bytes += group_partition_bytes(o.topic);
   call.reserve(bytes);
@@ -124,7 +123,7 @@ page<group_offset_row> get_group_offsets(api_call& call, const group_offset_filt
     found->second.end = o.high_watermark;
     measured[&found->second] = &o;
   }
-  if (have_leaders_responded) admin::add_log_ends(call.client, positions, &call.omitted);
+  admin::add_log_ends(call.client, positions, &call.omitted);
   std::vector<group_offset_row> rows;
   for (auto& [tp, position] : positions) {
     if (group.type == "share") position.member = nullptr;

@@ -20,10 +20,10 @@ function summary({ type, state, members, topics, lag, lag_seconds: seconds, stuc
   return stats(
     stat({ label: 'State', value: format.label(state), hint: `${format.label(type)} group` }),
     stat({ label: 'Members', value: format.number(members) }),
-    stat({ label: 'Lag', value: format.number(lag), hint: `records in ${format.count(topics, 'topic')}` }),
+    stat({ label: 'Lag', value: format.number(lag), hint: `Records in ${format.count(topics, 'topic')}` }),
     stat({
       label: 'Time lag', value: format.seconds(seconds), tone: stuck ? 'warning' : undefined,
-      hint: stuck ? format.count(stuck, 'stuck partition') : 'age of the oldest unconsumed record',
+      hint: stuck ? format.count(stuck, 'stuck partition') : 'Age of the oldest unconsumed record',
     }));
 }
 
@@ -40,10 +40,10 @@ export default function groups({ path, query }) {
       title: group || '(empty ID)',
       breadcrumbs: [{ label: 'Groups', href: href(['groups']) }],
       actions: [
-        actionButton('Reset offsets', () => resetOffsets(group), { kind: 'primary' }),
-        menu('More',
+        menu('Actions',
           actionButton('Delete offsets', () => deleteOffsets(group), { kind: 'danger' }),
           actionButton('Delete group', () => deleteGroup(group), { kind: 'danger' })),
+        actionButton('Reset offsets', () => resetOffsets(group), { kind: 'primary' }),
       ],
     }),
     load((signal) => api.get('groups/{group}', params, signal), (data) => [

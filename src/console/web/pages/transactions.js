@@ -4,6 +4,11 @@ import {
 } from '../lib/kit.js';
 import { partitionColumns, partitionList, recordHref } from './groups/partitions.js';
 
+/**
+ * @typedef {{ topic: string, partition: number, producer_id: number, start_offset: number, status: string,
+ *   transactional_id: string | null, last_write_at_ms: number | null }} Blocker
+ */
+
 /** @param {{ transactional_id: string, started_at_ms: number }} transaction */
 function abort({ transactional_id, started_at_ms }) {
   confirmDialog({
@@ -15,7 +20,7 @@ function abort({ transactional_id, started_at_ms }) {
   }, 'Its records will never be visible to read_committed consumers. The producer is fenced and must be restarted.');
 }
 
-/** @param {{ topic: string, partition: number, producer_id: number, start_offset: number }} transaction */
+/** @param {Blocker} transaction */
 function abortHanging({ topic, partition, producer_id, start_offset }) {
   confirmDialog({
     title: 'Abort hanging transaction', submit: 'Abort transaction', name: topic,
@@ -46,7 +51,7 @@ function openTransactions() {
   });
 }
 
-/** @param {{ items: { status: string }[] }} list */
+/** @param {{ items: Blocker[] }} list */
 function findings({ items }) {
   const statuses = new Set(items.map(({ status }) => status));
   return [
@@ -64,7 +69,8 @@ function findings({ items }) {
 function blockedPartitions() {
   return pagedTable({
     label: 'Blocked partitions', path: 'transactions/partitions', search: 'Search topics', limit: 20, poll: 10_000,
-    prefix: 'partitions_', summary: findings, key: (t) => `${t.topic} ${t.partition} ${t.producer_id}`,
+    prefix: 'partitions_', summary: findings,
+    key: (/** @type {Blocker} */ t) => `${t.topic} ${t.partition} ${t.producer_id}`,
     empty: { icon: 'ok', title: 'No blocked partitions' },
     columns: [
       ...partitionColumns,

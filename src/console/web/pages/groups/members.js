@@ -47,8 +47,8 @@ export function membersToStop(group) {
     ({ items, total }) => (total
       ? notice('warning', h('strong', null, `Stop ${format.count(total, 'consumer')} first`),
         items.map((member) => line(identify(member))), total > items.length && line(`and ${total - items.length} more`),
-        h('p', null, 'Only an empty group can be changed. This message updates when they have left. A killed or ',
-          'static member remains until its session times out.'))
+        h('p', null, 'Only an empty group can be changed. This list updates automatically. A killed or static member ',
+          'remains until its session times out.'))
       : notice('ok', 'The group is empty, so it can be changed.')),
     { poll: 1000 }));
 }

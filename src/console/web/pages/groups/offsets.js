@@ -19,11 +19,10 @@ function recordButtons(group, position, kind) {
 
 /** @param {string} group @param {Position[]} positions */
 function stuckFinding(group, positions) {
-  const [first, ...others] = positions.filter(({ stuck }) => stuck);
+  const first = positions.find(({ stuck }) => stuck);
   if (!first) return null;
   return finding({
-    what: `Partition ${first.partition} of ${first.topic} is stuck at offset ${first.current}`
-      + (others.length ? `, and ${format.count(others.length, 'other is', 'others are')} stuck too` : ''),
+    what: `Partition ${first.partition} of ${first.topic} is stuck at offset ${first.current}`,
     why: `Records are waiting, but the offset has not moved for ${format.seconds(first.stalled_seconds)}.`,
     fix: 'Check that the consumer is running. If it fails on the next record, skip that record and resend it later.',
   }, recordButtons(group, first));

@@ -29,7 +29,7 @@ export const topicLink = (topic) => link(href(['topics', topic]), topic);
 export function partitionList(byTopic) {
   const entries = Object.entries(byTopic);
   if (!entries.length) return muted('None');
-  return [entries.slice(0, shownMax).map(([topic, ids]) => h('div', null, topicLink(topic), ' ', formatRanges(ids))),
+  return [entries.slice(0, shownMax).map(([topic, ids]) => h('div', null, topicLink(topic), ': ', formatRanges(ids))),
     entries.length > shownMax && muted(format.count(entries.length - shownMax, 'more topic'))];
 }
 

@@ -1,7 +1,5 @@
 // Views or skips the record that a group consumes next.
-import {
-  api, codeBlock, field, format, formDialog, h, keyValues, load, mono, muted, navigate, notice,
-} from '../../lib/kit.js';
+import { api, field, format, formDialog, h, keyValues, load, mono, muted, navigate, notice } from '../../lib/kit.js';
 import { membersToStop } from './members.js';
 import { recordHref } from './partitions.js';
 import { applyReset } from './undo.js';
@@ -29,11 +27,8 @@ export async function viewRecord(position) {
   navigate(recordHref({ ...position, offset: await nextOffset(position) }));
 }
 
-/** @param {{ timestamp: number, key: string | null, value: string | null }} record */
-function excerpt({ timestamp, key, value }) {
-  return keyValues([['Timestamp', format.time(timestamp)], ['Key', key === null ? muted('null') : mono(key)],
-    ['Value', value === null ? muted('null') : codeBlock(value)]]);
-}
+/** @param {string | null} text @param {{ truncated: boolean }} info */
+const excerpt = (text, info) => (text ? mono(text, info.truncated && '…') : muted(text === null ? 'null' : 'empty'));
 
 /** @param {string} group @param {Position} position */
 export async function skipRecord(group, position) {
@@ -46,7 +41,10 @@ export async function skipRecord(group, position) {
     (signal) => api.get('topics/{topic}/records/{partition}/{offset}', { ...address, max_bytes: 300 }, signal),
     (record) => {
       shown = record.offset;
-      return [excerpt(record),
+      return [
+        keyValues([['Timestamp', format.time(record.timestamp)], ['Key', excerpt(record.key, record.key_info)],
+          ['Value', excerpt(record.value, record.value_info)]]),
+        current === null && notice('warning', 'Nothing is committed yet, so the group will consume all later records.'),
         record.offset > next && notice('warning', `This skips all records from offset ${next} to ${shown}.`),
         h('p', null, `The group will resume at offset ${BigInt(record.offset) + 1n}. The record stays in the topic, `,
           'so you can resend it later.')];
