@@ -37,7 +37,9 @@ test('produces and tails; markup stays text and numbers stay exact', async ({ pa
   await click(page, 'Live tail');
   await click(page, 'Produce');
   await click(dialog, 'Add header');
-  for (const label of ['Key', 'Header key', 'Header value']) await dialog.getByLabel(label, { exact: true }).fill(markup);
+  for (const label of ['Key', 'Header key', 'Header value']) {
+    await dialog.getByLabel(label, { exact: true }).fill(markup);
+  }
   await dialog.getByLabel('Value', { exact: true }).fill(`{"id":9007199254740993,"tags":["${markup}",null],"more":{}}`);
   await ui.screenshot('records-produce');
   await click(dialog, 'Produce');

@@ -147,7 +147,8 @@ class Records(unittest.TestCase):
         for kind, prefix in (('connect', '__connect.errors.'), ('streams', '__streams.errors.'), ('spring', 'kafka_dlt-original-'),
                              ('share_group', '__dlq.errors.')):
             position = {'value': f'{7:016x}', 'value_format': 'hex'} if kind == 'spring' else {'value': '7'}
-            headers = [{'key': 'own', 'value': 'kept'}, {'key': f'{prefix}topic', 'value': 'source'}, {'key': f'{prefix}offset', **position}]
+            headers = [{'key': 'own', 'value': 'kept'}, {'key': f'{prefix}topic', 'value': 'source'},
+                       {'key': f'{prefix}offset', **position}]
             record = f'{path}/0/{self.api.post(path, {"value": kind, "headers": headers})["offset"]}'
             letter = self.api.get(record)['dead_letter']
             self.assertEqual((letter['kind'], letter['topic'], letter['offset']), (kind, 'source', 7))

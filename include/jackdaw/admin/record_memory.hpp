@@ -1,7 +1,6 @@
 // Reserves the memory that reading records needs, before it is allocated.
 #pragma once
 
-#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <functional>
@@ -9,7 +8,7 @@
 
 namespace jackdaw::admin {
 
-// Each purpose reuses its memory, so only its peak is reserved.
+// A reservation lasts until the call ends, so only the peak of the total is reserved.
 class record_memory {
  public:
   enum purpose : std::size_t { positions, fetching, decompressing, schemas, decoding, results, purpose_count };
@@ -24,8 +23,12 @@ class record_memory {
 
   void hold(purpose use, std::size_t bytes) {
     if (bytes <= held_[use]) return;
-    reserve_(bytes - held_[use]);
     total_ += bytes - std::exchange(held_[use], bytes);
+    if (total_ > reserved_) reserve_(total_ - std::exchange(reserved_, total_));
+  }
+  // Makes the rest available to other purposes.
+  void shrink(purpose use, std::size_t bytes) noexcept {
+    if (bytes < held_[use]) total_ -= std::exchange(held_[use], bytes) - bytes;
   }
   // False if waiting for other callers would not help. Leaves a quarter of the capacity for results and the response.
   bool try_hold(purpose use, std::size_t bytes) {
@@ -42,6 +45,7 @@ class record_memory {
   std::size_t capacity_;
   std::array<std::size_t, purpose_count> held_{};
   std::size_t total_ = 0;
+  std::size_t reserved_ = 0;
   bool is_exhausted_ = false;
 };
 

@@ -77,10 +77,11 @@ std::optional<std::string> bytes_from_hex(std::string_view text) {
   return boost::algorithm::unhex(digits);
 }
 
-record_formatter::record_formatter(registry_client registry, const record_formats& formats, record_memory& memory)
-    : formats_(formats),
+record_formatter::record_formatter(net::client& client, const record_formats& formats, record_memory& memory)
+    : client_(client),
+      formats_(formats),
       memory_(memory),
-      decoder_(std::move(registry), std::bind_front(&record_formatter::convert, this)) {}
+      decoder_(cluster_registry(client), std::bind_front(&record_formatter::convert, this)) {}
 
 result<std::string> record_formatter::convert(const schema::parsed_schema& with, bytes_view value) {
   constexpr std::size_t parsed_schema_factor = 16;
@@ -96,6 +97,7 @@ std::optional<decoded_value> record_formatter::decode(protocol::record_part part
   if (wanted != requested_format::automatic && wanted != requested_format::registry) return std::nullopt;
   const auto use = protocol::find_schema(part, bytes, headers);
   if (wanted == requested_format::automatic && (!use || use->schema == protocol::schema_id{})) return std::nullopt;
+  if (client_.has_expired()) return decoded_value{.why = "was not decoded, because the request timed out"};
   const bool needs_lookup = use && !decoder_.is_cached(use->schema);
   auto& failed = failed_lookups_[static_cast<std::size_t>(part)];
   if (needs_lookup && failed == failed_lookups_max)

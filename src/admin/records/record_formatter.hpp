@@ -15,7 +15,7 @@ std::optional<std::string> bytes_from_hex(std::string_view text);
 
 class record_formatter {
  public:
-  record_formatter(registry_client registry, const record_formats& formats, record_memory& memory);
+  record_formatter(net::client& client, const record_formats& formats, record_memory& memory);
   record_formatter(const record_formatter&) = delete;
   record_formatter& operator=(const record_formatter&) = delete;
 
@@ -32,6 +32,7 @@ class record_formatter {
 
   result<std::string> convert(const schema::parsed_schema& with, bytes_view value);
 
+  const net::client& client_;
   record_formats formats_;
   record_memory& memory_;
   std::set<const schema::parsed_schema*> charged_schemas_;

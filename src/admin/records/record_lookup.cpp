@@ -25,6 +25,7 @@ fetched_windows fetch_record_batch(net::client& client, const record_address& ad
     if (!memory.try_hold(record_memory::fetching, fetch_memory(window.bytes)))
       throw unreadable_record(address, oversized_batch_reason(window.bytes));
     auto fetched = fetch_windows(client, topic, {window}, false);
+    memory.shrink(record_memory::fetching, static_cast<std::size_t>(window.bytes));
     const auto& got = fetched.windows.front();
     if (got.error == code::topic_authorization_failed) throw refused("topic '" + address.topic + "'", got.error);
     if (got.error == code::offset_out_of_range || got.first > address.at) return fetched;
@@ -64,7 +65,7 @@ formatted_record read_record(net::client& client, const record_address& address,
   formatted_record out;
   with_record(client, address, memory, [&](const protocol::record_view& record, protocol::codec) {
     memory.hold(record_memory::results, 3 * formats.text_bytes_max);
-    out = record_formatter(cluster_registry(client), formats, memory).format(address.partition, record);
+    out = record_formatter(client, formats, memory).format(address.partition, record);
   });
   return out;
 }

@@ -20,7 +20,7 @@ class scan_step {
         request_(request),
         memory_(memory),
         cursor_(request.cursor.empty() ? scan_cursor{{}, request.start} : decode_cursor(request.cursor)),
-        formatter_(cluster_registry(client), request.formats, memory),
+        formatter_(client, request.formats, memory),
         builder_(request, cursor_.is_forward(), formatter_, memory, page_) {}
 
   scan_page run(omissions& omitted);
@@ -190,14 +190,14 @@ bool scan_step::fetch_round(const lane_list& lanes) {
     if (!memory_.try_hold(record_memory::fetching, fetch_memory(total + window.bytes))) {
       if (!windows.empty()) break;
       if (builder_.has_progress()) return false;
-      // Fetches at least the header of the next batch, which is enough to skip it.
-      window.bytes = std::min(lane->batch_bytes + 1024, window.bytes);
-      if (!memory_.try_hold(record_memory::fetching, fetch_memory(window.bytes))) window.bytes = 1024;
+      window.bytes = lane->batch_bytes + window_bytes_min;
+      if (!memory_.try_hold(record_memory::fetching, fetch_memory(window.bytes))) window.bytes = window_bytes_min;
     }
     total += window.bytes;
     windows.push_back(window);
   }
   auto fetched = fetch_windows(client_, *topic_, windows, cursor_.start.is_read_committed);
+  memory_.shrink(record_memory::fetching, static_cast<std::size_t>(total));
   for (std::size_t i = 0; i < windows.size(); ++i) {
     if (!consume(*lanes[i], windows[i], fetched.windows[i])) return false;
   }
@@ -210,7 +210,6 @@ bool scan_step::consume(scan_lane& lane, const fetch_window& window, fetched_win
     return net::client::clock::now() < until_;
   }
   if (got.error == protocol::error_code::none && got.is_crowded_out) {
-    constexpr std::int64_t usual_batch_bytes_max = 1 << 20;
     lane.batch_bytes = std::max(lane.batch_bytes, std::min(4 * window.bytes, usual_batch_bytes_max));
     return true;
   }
@@ -222,7 +221,7 @@ bool scan_step::consume(scan_lane& lane, const fetch_window& window, fetched_win
   if (lane.is_closed || !learn_from_window(lane, window, got, cursor_.is_forward())) return true;
   if (got.first >= lane.high) return builder_.scan(lane, got.batches, {window.from, lane.high}, until_);
   if (!got.is_truncated) return builder_.scan(lane, got.batches, {std::min(window.from, got.first), got.end}, until_);
-  if (memory_.try_hold(record_memory::fetching, fetch_memory(got.largest_batch_bytes + 1024))) return true;
+  if (memory_.try_hold(record_memory::fetching, fetch_memory(got.largest_batch_bytes + window_bytes_min))) return true;
   if (builder_.has_progress()) return false;
   builder_.skip(lane, {got.first, got.end}, oversized_batch_reason(std::exchange(lane.batch_bytes, 0)));
   return true;

@@ -6,6 +6,11 @@
 
 namespace jackdaw::admin {
 
+// Holds at least the header of a batch, which is enough to skip the batch.
+inline constexpr std::int64_t window_bytes_min = 1024;
+// Windows make room for a larger batch only when it is known to be next.
+inline constexpr std::int64_t usual_batch_bytes_max = 1 << 20;
+
 struct scan_lane : partition_cursor {
   offset log_start{0};
   bool needs_offsets = false;

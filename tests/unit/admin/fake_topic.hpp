@@ -51,6 +51,8 @@ class fake_topic_transport final : public net::client_transport {
   explicit fake_topic_transport(fake_topic& topic) : topic_(topic) {}
   bool poll(std::chrono::milliseconds, int) override { return false; }
   bool is_idle() const noexcept override { return true; }
+  // Makes a scan that does not advance fail instead of hang.
+  bool has_expired() const noexcept override { return topic_.fetches > 5000; }
 
   void send(net::raw_request request, broker_id to) override {
     topic_.before_request();

@@ -101,7 +101,7 @@ TEST(record_scan, returns_each_record_once_despite_gaps_transactions_and_leader_
 TEST(record_scan, merges_thousands_of_partitions_by_timestamp_in_few_fetches) {
   scanned_topic topic(2000, record_order::newest_first, 2);
   topic.logs[1500].append("newest");
-  if (!topic.step().is_ordered) GTEST_SKIP() << "the step ran out of time";
+  ASSERT_TRUE(topic.step().is_ordered);
   EXPECT_EQ(topic.timestamps, (std::vector<std::int64_t>{2, 1, 1, 1, 1, 1, 1, 1, 1, 1}));
   EXPECT_LE(topic.fetches, 3);
 }

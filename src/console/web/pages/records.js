@@ -142,7 +142,7 @@ class RecordsView {
       : button('Resume', () => void scan.run(), { icon: 'play' });
     return row(live ? pause : button('Refresh', this.restart, { icon: 'refresh' }),
       button(live ? 'Stop tail' : 'Live tail', toggleLive, { icon: live ? 'close' : 'play' }),
-      actionButton('Produce', () => produceDialog(this.topic, this.onProduced), { icon: 'plus' }));
+      actionButton('Produce', () => produceDialog(this.topic, scan.rows, this.onProduced), { icon: 'plus' }));
   }
 
   /** @param {Scan} scan */

@@ -1,6 +1,7 @@
 // The drawer that shows one record.
 import {
   actionButton, api, card, dialog, field, format, h, href, icon, keyValues, link, load, mono, notice, row, table,
+  toolbar,
 } from '../../lib/kit.js';
 import { contentBlock, formatNames, formatOptions, preview } from './content.js';
 import { recordHref, resendDialog } from './produce.js';
@@ -62,10 +63,10 @@ export function recordDrawer(address, formats, { onClose, onProduced }) {
     },
   }));
   const body = load((signal) => api.get(path, { ...address, ...formats }, signal), (record) => [
-    keyValues([['Topic', address.topic], ['Timestamp', record.timestamp < 0
+    toolbar(keyValues([['Topic', address.topic], ['Timestamp', record.timestamp < 0
       ? null : `${format.preciseTime(record.timestamp)} (${format.ago(record.timestamp)})`]]),
+    row(actionButton('Resend', () => resendDialog(address, record.dead_letter, onProduced), { icon: 'send' }))),
     record.dead_letter && deadLetterNotice(record.dead_letter),
-    row(actionButton('Resend', () => resendDialog(address, record.dead_letter, onProduced), { icon: 'send' })),
     contentCard(address, record, 'key', keyFormat), contentCard(address, record, 'value', valueFormat),
     headersCard(record),
   ], { poll: 0 });

@@ -32,13 +32,15 @@ function encoded(values, name, as = name) {
 /** @param {string} name */
 const hasContent = (name) => (/** @type {Values} */ values) => !['null', 'empty'].includes(values[`${name}_format`]);
 
-/** @param {string} topic @param {'key' | 'value'} name @param {string} label */
-function contentFields(topic, name, label) {
+/** @param {string} topic @param {'key' | 'value'} name @param {string} label @param {any[]} rows */
+function contentFields(topic, name, label, rows) {
+  // Plain text would break the consumers of a topic that uses schemas.
+  const value = rows.some((record) => record[`${name}_info`]?.schema_id) ? 'registry' : 'text';
   const options = [...encodings, ['empty', 'Empty'], registry];
   const schema = when((values) => values[`${name}_format`] === 'registry', field({
     name: `${name}_schema_id`, label: `${label} schema ID`, type: 'integer', placeholder: `Latest ${topic}-${name}`,
   }));
-  return [field({ name: `${name}_format`, label: `${label} format`, options }), schema];
+  return [field({ name: `${name}_format`, label: `${label} format`, options, value }), schema];
 }
 
 /** @param {number} id @param {() => void} onRemove */
@@ -55,8 +57,8 @@ function headerFields(id, onRemove) {
   return element;
 }
 
-/** @param {string} topic @param {() => void} onProduced */
-export function produceDialog(topic, onProduced) {
+/** @param {string} topic @param {any[]} rows The displayed records. @param {() => void} onProduced */
+export function produceDialog(topic, rows, onProduced) {
   const headers = stack();
   let lastId = 0;
   /** @type {HTMLElement} */
@@ -84,7 +86,7 @@ export function produceDialog(topic, onProduced) {
   when(hasContent('value'), field({ name: 'value', label: 'Value', type: 'textarea', attributes: { rows: 8 } })),
   when((values) => values.value_format === 'null',
     notice('warning', 'A null value is a tombstone. In a compacted topic, it deletes the key.')),
-  grid(contentFields(topic, 'key', 'Key'), contentFields(topic, 'value', 'Value'),
+  grid(contentFields(topic, 'key', 'Key', rows), contentFields(topic, 'value', 'Value', rows),
     field({ name: 'partition', label: 'Partition', type: 'integer', placeholder: 'By key' })),
   headers, add);
 }
