@@ -2,6 +2,7 @@
 import { button } from './actions.js';
 import { ApiError, hooks, isAbort, messageOf, session } from './api.js';
 import { h, patch } from './dom.js';
+import { sentence } from './format.js';
 import { emptyState, link, notice, prose } from './layout.js';
 import { currentPage, href } from './route.js';
 
@@ -25,7 +26,7 @@ export const errorNotice = (error) => notice('danger', prose(messageOf(error)), 
 /** An error in place of a view. @param {unknown} error @param {() => unknown} [retry] */
 export function errorState(error, retry) {
   const status = error instanceof ApiError && error.status;
-  const text = prose(messageOf(error));
+  const text = prose(sentence(messageOf(error)));
   if (status === 403) return emptyState({ icon: 'lock', title: 'Permission denied', text, action: explainLink(error) });
   if (status === 404) return emptyState({ icon: 'search', title: 'Not found', text });
   return emptyState({ icon: 'warning', title: 'Failed to load', text, action: retry && button('Retry', retry) });
