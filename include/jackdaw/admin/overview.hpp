@@ -12,6 +12,7 @@ enum class health_status { healthy, warning, critical, unknown };
 struct overview_totals {
   std::int64_t topics = 0;
   std::int64_t partitions = 0;
+  std::int64_t internal_partitions = 0;
   std::int64_t groups = 0;
   std::int64_t size_bytes = 0;
   std::int64_t records = 0;

@@ -78,7 +78,7 @@ void add_group_findings(const std::vector<group_statistics>& groups, health_find
     if (g.lag->stuck_partitions > 0) {
       (g.members > 0 ? stuck : inactive).add(g.name, g.lag->seconds);
     } else if (g.lag->seconds > lagging_after_seconds) {
-      lagging.add(g.name, g.lag->seconds);
+      (g.members > 0 ? lagging : inactive).add(g.name, g.lag->seconds);
     }
   }
   const auto report = [&out](affected_resources& some, const char* problem, finding_severity severity, finding found) {
@@ -94,7 +94,7 @@ void add_group_findings(const std::vector<group_statistics>& groups, health_find
           "if the lag keeps growing, add consumers or speed up processing"});
   // Batch jobs and abandoned groups look the same as a consumer that has crashed.
   report(inactive, "group_inactive", finding_severity::info,
-         {" with lag and no members", "no consumer is running",
+         {" with lag and no members", "no consumer is subscribed",
           "start the consumers, or delete the group if it is no longer used"});
 }
 

@@ -15,10 +15,11 @@ namespace {
 
 overview_totals overview_totals_of(const statistics& measured) {
   overview_totals sum;
-  sum.topics = std::ssize(measured.topics);
   sum.groups = std::ssize(measured.groups);
   for (const auto& topic : measured.topics) {
-    sum.partitions += topic.partitions;
+    (topic.is_internal ? sum.internal_partitions : sum.partitions) += topic.partitions;
+    if (topic.is_internal) continue;
+    ++sum.topics;
     if (!topic.usage) {
       sum.is_complete = false;
       continue;
@@ -94,8 +95,8 @@ cluster_overview read_overview(net::client& client, std::chrono::seconds stuck_a
   std::ranges::stable_sort(out.findings, {}, &health_finding::severity);
   out.status = overview_status(out.findings, omitted.empty() && out.cluster.may_describe);
 
-  std::erase_if(measured.topics, [](const auto& topic) { return topic.is_internal; });
   out.totals = overview_totals_of(measured);
+  std::erase_if(measured.topics, [](const auto& topic) { return topic.is_internal; });
   out.busiest_topics = overview_top(std::move(measured.topics), [](const topic_statistics& topic) {
     const auto usage = topic.usage.value_or(topic_usage{});
     return std::pair(usage.rates.bytes_in + usage.rates.bytes_out, usage.size_bytes);

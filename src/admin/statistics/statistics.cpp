@@ -18,7 +18,7 @@ protocol::describe_statistics_request statistics_request_for(const statistics_qu
   request.include_topics = query.topics;
   request.include_groups = query.groups;
   request.include_health = query.health;
-  request.include_loads = query.brokers;
+  request.include_loads = query.brokers && part == protocol::statistics_part::catalog;
   request.topic = query.topic;
   request.group = query.group;
   request.stuck_after_ms = std::chrono::milliseconds(query.stuck_after).count();

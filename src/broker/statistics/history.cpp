@@ -1,7 +1,7 @@
 #include "history.hpp"
 
 #include <algorithm>
-#include <chrono>
+#include <tuple>
 
 #include "entry/shard_calls.hpp"
 #include "jackdaw/protocol/statistics_parts.hpp"
@@ -17,17 +17,20 @@ using protocol::history_interval_ms;
 struct interval_activity {
   traffic_counts traffic;
   request_times::latency_sample latencies;
+  std::size_t open_logs = 0;
 };
 
 task<interval_activity> take_activity(shard_state& control_shard) {
   auto calls = gather_from_shards(control_shard, [](shard_state& there) {
-    return interval_activity{there.partitions.take_traffic_sample(), there.activity.times.take_sample()};
+    return interval_activity{there.partitions.take_traffic_sample(), there.activity.times.take_sample(),
+                             there.partitions.open_count()};
   });
   const auto parts = co_await std::move(calls);
   interval_activity sum;
   for (const auto& part : parts) {
     if (!part) continue;
     sum.traffic += part->traffic;
+    sum.open_logs += part->open_logs;
     for (std::size_t i = 0; i < sum.latencies.size(); ++i) sum.latencies[i].add(part->latencies[i]);
   }
   co_return sum;
@@ -59,7 +62,8 @@ void append_sample(std::deque<history_sample>& history, history_sample sample) {
 // Lag is the only part of a sample whose cost grows with the cluster, so the last measurement is reused while nothing
 // changes, and for some intervals if there are many topics and offsets.
 struct sampled_lag {
-  static constexpr std::size_t age_max = 12;
+  static constexpr std::size_t busy_age_max = 12;
+  static constexpr std::size_t idle_age_max = 48;  // within the retention of stall_tracker
   static constexpr std::size_t rows_per_interval = 10'000;
 
   std::int64_t records = -1;
@@ -74,7 +78,8 @@ struct sampled_lag {
   bool begin_measurement(bool has_changed) {
     ++age;
     if (has_changed) due_measurements = 2;
-    if (is_measuring || (age < age_max && (due_measurements == 0 || age <= rows / rows_per_interval))) return false;
+    const auto age_max = due_measurements == 0 ? idle_age_max : std::min(1 + rows / rows_per_interval, busy_age_max);
+    if (is_measuring || age < age_max) return false;
     due_measurements = std::max(due_measurements - 1, 0);
     age = 0;
     is_measuring = true;
@@ -117,7 +122,7 @@ task<> measure_lag(shard_state& shard, std::shared_ptr<sampled_lag> lag) {
 task<> sample_history(shard_state& shard) {
   auto& history = shard.statistics->history;
   const auto lag = std::make_shared<sampled_lag>();
-  std::pair<raft_index, std::uint64_t> version;
+  std::tuple<raft_index, std::uint64_t, std::size_t> version;
   const auto before = co_await take_activity(shard);
   // A node that has had no traffic knows the previous interval too, so its charts never start empty.
   if (before.traffic == traffic_counts{})
@@ -131,7 +136,8 @@ task<> sample_history(shard_state& shard) {
     const auto elapsed = now.steady - std::exchange(previous, now.steady);
     append_sample(history, sample_of(activity, now.wall.value / history_interval_ms * history_interval_ms, elapsed));
     if (!shard.is_in_service || !shard.metadata) continue;
-    const std::pair newest(shard.image->position().index, shard.metadata->state().groups().replays());
+    const std::tuple newest(shard.image->position().index, shard.metadata->state().groups().replays(),
+                            activity.open_logs);
     const bool is_due =
         lag->begin_measurement(std::exchange(version, newest) != newest || activity.traffic.bytes_in != 0);
     lag->copy_to(history.back(), now.wall);

@@ -119,16 +119,17 @@ json_type describe(tag<admin::health_finding>) {
 
 inline json_type describe(tag<admin::overview_totals>) {
   using T = admin::overview_totals;
-  return object_type("OverviewTotals",
-                     with_rate_fields<T>(
-                         {field("topics", &T::topics), field("partitions", &T::partitions), field("groups", &T::groups),
-                          field("complete", &T::is_complete, "If false, sizes, rates and lag are lower bounds"),
-                          field("size_bytes", &T::size_bytes, "Before replication"),
-                          field("records", &T::records, "Estimated from offsets"),
-                          computed(
-                              "lag", +[](const T& t) { return t.lag.records; }, "In records, over all groups"),
-                          computed(
-                              "lag_seconds", +[](const T& t) { return t.lag.seconds; }, "The maximum of any group")}));
+  return object_type(
+      "OverviewTotals",
+      with_rate_fields<T>({field("topics", &T::topics), field("partitions", &T::partitions),
+                           field("internal_partitions", &T::internal_partitions), field("groups", &T::groups),
+                           field("complete", &T::is_complete, "If false, sizes, rates and lag are lower bounds"),
+                           field("size_bytes", &T::size_bytes, "Before replication"),
+                           field("records", &T::records, "Estimated from offsets"),
+                           computed(
+                               "lag", +[](const T& t) { return t.lag.records; }, "In records, over all groups"),
+                           computed(
+                               "lag_seconds", +[](const T& t) { return t.lag.seconds; }, "The maximum of any group")}));
 }
 
 inline json_type describe(tag<overview_topic>) {

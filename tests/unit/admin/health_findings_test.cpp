@@ -34,6 +34,7 @@ TEST(health_findings, distinguishes_stuck_lagging_and_inactive_groups) {
   for (int i = 1; i <= 7; ++i) add(std::to_string(i), 1, consumer_lag{1, 600.0 * i, 1});
   add("slow", 1, consumer_lag{1, 400, 0});
   add("stopped", 0, consumer_lag{1, 400, 1});
+  add("reset", 0, consumer_lag{1, 350, 0});
   add("busy", 1, consumer_lag{1'000'000, 4, 0});
   add("unknown", 1, std::nullopt);
   const auto found = client_findings(measured);
@@ -42,7 +43,7 @@ TEST(health_findings, distinguishes_stuck_lagging_and_inactive_groups) {
   EXPECT_TRUE(found[0].found.why.ends_with("70 minutes"));
   EXPECT_EQ(found[0].resources, (std::vector<std::string>{"7", "6", "5", "4", "3"}));
   EXPECT_EQ(found[1].resources, std::vector<std::string>{"slow"});
-  EXPECT_EQ(found[2].resources, std::vector<std::string>{"stopped"});
+  EXPECT_EQ(found[2].resources, (std::vector<std::string>{"stopped", "reset"}));
   EXPECT_EQ(found[2].severity, finding_severity::info);
 }
 

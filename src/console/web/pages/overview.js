@@ -20,8 +20,9 @@ function tiles({ totals, brokers, brokers_up: up, controller }) {
       href: href(['cluster', 'brokers']),
     }),
     stat({
-      label: 'Topics', value: format.number(totals.topics), hint: format.count(totals.partitions, 'partition'),
-      href: href(['topics']),
+      label: 'Topics', value: format.number(totals.topics), href: href(['topics']),
+      hint: [format.count(totals.partitions, 'partition'),
+        totals.internal_partitions > 0 && ` + ${format.number(totals.internal_partitions)} internal`],
     }),
     stat({
       label: 'Stored', value: atLeast + format.bytes(totals.size_bytes), hint: 'Before replication',
