@@ -12,7 +12,7 @@ const cluster = await startCluster({ secured: true });
 let browser, traffic;
 try {
   await seed(cluster);
-  cluster.spawn('consume shop.orders shop.clicks -g shop-analytics --commit-interval 3s');
+  cluster.spawn('consume shop.orders shop.clicks -g shop-analytics');
   const producers = ['orders', 'clicks'].map((topic) => cluster.spawn(`produce shop.${topic} -k |`));
   let tick = 0;
   traffic = setInterval(() => {
@@ -22,7 +22,7 @@ try {
   await sleep(minutes * 60_000);
 
   browser = await chromium.launch(config.use.launchOptions);
-  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  const page = await browser.newPage({ viewport: { width: 1280, height: 760 } });
   await serveWorkTree(page.context(), cluster.urls[1]);
   await driver(page, cluster).open('#/');
   await page.locator('canvas[width]').first().waitFor();
