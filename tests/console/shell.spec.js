@@ -98,7 +98,8 @@ test('works under a path prefix', async ({ page, cluster }) => {
     expect(outside).toEqual([]);
   } finally {
     await page.close();
-    proxy.close().closeAllConnections();
+    proxy.close();
+    proxy.closeAllConnections();
   }
 });
 

@@ -68,7 +68,7 @@ function laggingGroups(rows) {
     empty: { icon: 'groups', title: 'No groups', text: 'A group appears when its first consumer joins.' },
     columns: [
       { title: 'Group', type: 'truncate', cell: ({ name }) => link(href(['groups', name]), name) },
-      { title: 'State', optional: true, cell: groupState },
+      { title: 'State', optional: true, cell: (group) => groupState(group) },
       { title: 'Lag', type: 'number', cell: (group) => format.number(group.lag) },
       { title: 'Time lag', type: 'number', cell: (group) => format.seconds(group.lag_seconds) },
     ],
