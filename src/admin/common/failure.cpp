@@ -1,7 +1,5 @@
 #include "jackdaw/admin/failure.hpp"
 
-#include "jackdaw/base/assert.hpp"
-
 namespace jackdaw::admin {
 
 using protocol::error_code;
@@ -31,26 +29,32 @@ failure_kind status_of(error_code code) {
   }
 }
 
-const char* advice(error_code code) {
+struct error_advice {
+  std::string_view general = {};
+  std::string_view cli = {};
+};
+
+error_advice advice(error_code code) {
   switch (code) {
-    case error_code::unknown_topic_or_partition: return "see: jackdaw topic list";
-    case error_code::topic_already_exists: return "use another name, or --if-not-exists";
+    case error_code::unknown_topic_or_partition: return {.cli = "see: jackdaw topic list"};
+    case error_code::topic_already_exists: return {.cli = "use another name, or --if-not-exists"};
     case error_code::invalid_replication_factor:
-      return "the replication factor cannot exceed the number of live brokers; see: jackdaw cluster describe";
-    case error_code::invalid_config: return "docs/reference/configuration.md lists the keys and their allowed values";
+      return {"the replication factor cannot exceed the number of live brokers", "see: jackdaw cluster describe"};
+    case error_code::invalid_config:
+      return {.cli = "docs/reference/configuration.md lists the keys and their allowed values"};
     case error_code::topic_authorization_failed:
     case error_code::cluster_authorization_failed:
-    case error_code::group_authorization_failed: return "permission denied";
-    case error_code::group_id_not_found: return "see: jackdaw group list";
+    case error_code::group_authorization_failed: return {"permission denied"};
+    case error_code::group_id_not_found: return {.cli = "see: jackdaw group list"};
     case error_code::non_empty_group:
-    case error_code::group_subscribed_to_topic: return "stop its members first; see: jackdaw group describe";
+    case error_code::group_subscribed_to_topic: return {"stop its members first", "see: jackdaw group describe"};
     case error_code::not_coordinator:
     case error_code::coordinator_not_available:
-    case error_code::coordinator_load_in_progress: return "the coordinator is not ready; try again";
-    case error_code::policy_violation: return "rejected by a cluster policy";
+    case error_code::coordinator_load_in_progress: return {"the coordinator is not ready; try again"};
+    case error_code::policy_violation: return {"rejected by a cluster policy"};
     case error_code::not_controller:
-    case error_code::request_timed_out: return "the cluster is busy or has no active controller; try again";
-    default: return "";
+    case error_code::request_timed_out: return {"the cluster is busy or has no active controller; try again"};
+    default: return {};
   }
 }
 
@@ -79,9 +83,7 @@ std::string_view failure::reason() const noexcept {
   return cause;
 }
 
-void throw_exception_from_error(const failure& f, const boost::source_location& where) {
-  assertion_failed("outcome has a value", where.file_name(), static_cast<int>(where.line()), {f.text});
-}
+void throw_exception_from_error(const failure& f, const boost::source_location&) { throw f; }
 
 failure refused(std::string_view what, error_code code, std::optional<std::string_view> message) {
   std::string text(what);
@@ -93,7 +95,9 @@ failure refused(std::string_view what, error_code code, std::optional<std::strin
     text += ", ";
     text += said;
   }
-  failure why{status_of(code), std::move(text), advice(code)};
+  const auto next = advice(code);
+  if (!next.general.empty()) text.append("; ").append(next.general);
+  failure why{status_of(code), std::move(text), next.cli};
   why.code = code;
   why.message = message.value_or("");
   return why;

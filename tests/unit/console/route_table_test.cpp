@@ -141,6 +141,8 @@ TEST(api_errors, omit_advice_about_cli_flags) {
   const api_error error(admin::refused("topic 'a'", protocol::error_code::topic_already_exists));
   EXPECT_EQ(to_response(error).body,
             R"({"error_code":409,"error":"TOPIC_ALREADY_EXISTS","message":"topic 'a': TOPIC_ALREADY_EXISTS"})");
+  EXPECT_EQ(api_error(admin::refused("group 'g'", protocol::error_code::non_empty_group)).message,
+            "group 'g': NON_EMPTY_GROUP; stop its members first");
 }
 
 TEST(openapi, describes_every_route_and_path_parameter) {
