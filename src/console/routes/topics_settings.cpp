@@ -65,7 +65,7 @@ inline json_type describe(tag<settings_update>) {
       {field("configs", &T::configs, "Null resets a key. Sizes and durations can have units: 50G, 7d.")
            .required()
            .range(1, 100)
-           .example(R"({"min.insync.replicas":"1"})"),
+           .example(R"({"compression.type":"lz4"})"),
        field("confirm", &T::confirm, "Accepts the warnings of the preview. Otherwise, a warning causes a 409.")});
 }
 

@@ -1,0 +1,173 @@
+#!/usr/bin/env python3
+"""Access control on every route of the OpenAPI document. Node 1 leads the partitions, node 2 receives the requests, and
+node 3 is read-only. Each request must also succeed for a super user, which proves that only access control rejected it."""
+import json
+import struct
+import unittest
+
+import kafka
+import rdkafka
+from console import PLAIN_BROKER, PLAIN_CLIENT, Consoles, wait_until
+from console_examples import RECORD_VALUE, commit_example_offset, create_examples, create_topic_on, set_replicas
+
+PUBLIC = {'getSession', 'signIn', 'signOut'}
+# These respond to a user without permissions, with only what Kafka's APIs show that user.
+FILTERED = {'getOpenApi', 'getOverview', 'listEvents', 'listTopics', 'listGroups', 'listSubjects', 'listBrokers', 'listTransactions',
+            'listPartitionTransactions'}
+SECRETS = ('orders', 'billing', 'payments', 'ledger', 'User:admin', RECORD_VALUE)
+# They delete what other routes need.
+LAST = ['deleteRecords', 'deleteGroupOffsets', 'deleteGroup', 'deleteSchema', 'deleteSubject', 'deleteTopic']
+STATE = {'/topics': ('topic', 'partitions'), '/topics/orders/partitions': ('records', 'end', 'replicas', 'leader'),
+         '/topics/orders/configs': ('value',), '/groups/billing/offsets': ('current',), '/reassignments': ('topic',),
+         '/transactions/partitions': ('producer_id',), '/subjects': (), '/users': (), '/acls': (), '/quotas': ()}
+
+
+def examples(fields):
+    return {name: schema['examples'][0] for name, schema in fields.items() if 'examples' in schema}
+
+
+class Route:
+    def __init__(self, method, path, operation):
+        self.method, self.path, self.name = method.upper(), path, operation['operationId']
+        self.is_change = operation['x-jackdaw-effect'] == 'change'
+        self.is_public = operation.get('security') == []
+        self.parameters = examples({p['name']: p['schema'] for p in operation['parameters']})
+        body = operation.get('requestBody')
+        self.body = examples(body['content']['application/json']['schema']['properties']) if body else None
+
+    def call(self, api, **overrides):
+        values = {name: overrides.get(name, value) for name, value in self.parameters.items()}
+        body = None if self.body is None else {name: overrides.get(name, value) for name, value in self.body.items()}
+        query = {name: value for name, value in values.items() if f'{{{name}}}' not in self.path}
+        return api.request(self.method, self.path.format(**values), body, **query)
+
+
+class EveryRoute(unittest.TestCase):
+    maxDiff = None
+
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = Consoles(secured=True, settings=[*PLAIN_BROKER, 'auto.leader.rebalance.enable=false',
+                                                       'offsets.topic.num.partitions=1', 'transaction.state.log.num.partitions=1'])
+        cls.cluster.brokers[3].arguments += ['--override', 'jackdaw.console.read.only=true']
+        cls.enterClassContext(cls.cluster)
+        cls.admin, cls.alice, cls.anonymous = (cls.cluster.api(2, user) for user in ('admin', 'alice', None))
+        cls.read_only = cls.cluster.api(3)
+        cls.routes = [Route(method, path, operation) for path, methods in cls.admin.get('/openapi.json')['paths'].items()
+                      for method, operation in methods.items()]
+        cls.create_hanging_transaction()
+        cls.begin_transaction()
+        create_examples(cls.cluster)
+
+    @classmethod
+    def create_hanging_transaction(cls):
+        create_topic_on(cls.admin, 'ledger', 1)
+        cls.admin.post('/topics/ledger/records', {'value': 'first'})
+        cls.cluster.kill(1)
+        segment, = cls.cluster.brokers[1].folder.glob('data/ledger-0/*.log')
+        stored = segment.read_bytes()
+        end = 12 + struct.unpack_from('>i', stored, 8)[0]
+        orphan = kafka.record_batch([b'orphan'], 777_777, 0, 0, attributes=0x10)
+        segment.write_bytes(stored[:end] + struct.pack('>q', 1) + orphan[8:12] + stored[12:16] + orphan[16:])
+        cls.cluster.start(1)
+
+    @classmethod
+    def begin_transaction(cls):
+        settings = {'transactional.id': 'payments', 'transaction.timeout.ms': '600000', **PLAIN_CLIENT}
+        producer = rdkafka.TransactionalProducer(cls.cluster.servers(), 'ledger', settings, lambda *_: None)
+        cls.addClassCleanup(producer.close)
+        producer.init()
+        producer.begin()
+        producer.produce(0, 1, b'pending')
+        producer.flush(30_000)
+
+    def prepare(self, name):
+        """Makes the change possible and effective. Returns the arguments that differ from the examples."""
+        match name:
+            case 'createTopic':
+                return {'topic': 'new'}
+            case 'createUser':
+                return {'user': 'new'}
+            case 'createAcls':
+                return {'operations': ['WRITE']}
+            case 'addPartitions':
+                create_topic_on(self.admin, 'growing', 1)
+                return {'topic': 'growing', 'partitions': 2}
+            case 'deleteRecords':
+                return {'partitions': [{'partition': 0, 'before': 1}]}
+            case 'deleteGroup':
+                commit_example_offset(self.cluster)
+            case 'cancelReassignments':
+                create_topic_on(self.admin, 'moving', 1)
+                for _ in range(4):
+                    self.admin.post('/topics/moving/records', {'value': 'x' * 900_000})
+                self.cluster.jackdaw('reassign', 'run', 'moving', '--replicas', 2, '--throttle', '1k', '--no-wait', node=2)
+                return {'topic': 'moving'}
+            case 'removeReplicationThrottle':
+                self.admin.patch('/brokers/1/configs', {'configs': {'leader.replication.throttled.rate': '1000000'}})
+            case 'electPreferredLeaders':
+                set_replicas(self.admin, 'orders', [3, 1])
+            case 'abortHangingTransaction':
+                return {'topic': 'ledger', 'producer_id': 777_777, 'start_offset': 1}
+        return {}
+
+    def audited_events(self):
+        return [event['message'] for event in self.admin.get('/events', q='principal=', limit=1000)['items']]
+
+    def state(self):
+        def rows(path, names):
+            items = self.admin.request('GET', path, limit=1000).body.get('items', [])
+            return [[row[name] for name in names] if names else row for row in items]
+        return self.audited_events(), {path: rows(path, names) for path, names in STATE.items()}
+
+    def check_status(self, response, *statuses):
+        self.assertIn(response.status, statuses, response.body)
+
+    def check_read(self, route):
+        self.check_status(route.call(self.anonymous), 401)
+        self.check_status(route.call(self.read_only), 200)
+        self.check_status(route.call(self.admin), 200)
+        self.check_status(route.call(self.admin, topic='absent'), 200, 404)
+        response = route.call(self.alice)
+        self.check_status(response, 200 if route.name in FILTERED else 403)
+        if route.name not in FILTERED:
+            # The status must not reveal which objects exist.
+            self.check_status(route.call(self.alice, topic='absent', group='absent', subject='absent-value'), 403)
+        elif route.name != 'getOpenApi':
+            self.assertEqual([secret for secret in SECRETS if secret in json.dumps(response.body)], [])
+            self.assertFalse(route.name != 'listBrokers' and response.body.get('total'))
+            self.assertFalse(any(response.body.get('totals', {}).get(name) for name in ('topics', 'groups', 'size_bytes', 'records')))
+
+    def check_change(self, route):
+        self.assertNotEqual(route.method, 'GET')
+        wait_until(lambda: not self.admin.get('/reassignments')['items'], 'reassignments to complete')
+        arguments = self.prepare(route.name)
+        before = self.state()
+        self.check_status(route.call(self.anonymous, **arguments), 401)
+        self.check_status(route.call(self.alice, **arguments), 403)
+        self.check_status(route.call(self.read_only, **arguments), 403)
+        self.assertEqual(self.state(), before)
+        self.check_status(route.call(self.admin, **arguments), 200, 201)
+        wait_until(lambda: len(self.audited_events()) > len(before[0]), 'an event with a principal', 10)
+        self.assertIn('principal=User:admin client=127.0.0.1 client_id=jackdaw-console', self.audited_events()[0])
+
+    def test_only_session_routes_are_public(self):
+        self.assertEqual({route.name for route in self.routes if route.is_public}, PUBLIC)
+
+    def test_reads_and_then_changes(self):
+        before = self.state()
+        for route in self.routes:
+            if not route.is_change and route.name not in PUBLIC:
+                with self.subTest(route.name):
+                    self.check_read(route)
+        self.assertEqual(self.state(), before)
+        internal = {row['topic'] for row in self.admin.get('/topics', internal=True)['items']}
+        self.assertEqual(internal - {'orders', 'ledger'}, {'__transaction_state', '__consumer_offsets'})   # but not _schemas
+        for route in sorted(self.routes, key=lambda route: LAST.index(route.name) if route.name in LAST else -1):
+            if route.is_change:
+                with self.subTest(route.name):
+                    self.check_change(route)
+
+
+if __name__ == '__main__':
+    unittest.main(warnings='ignore')
