@@ -1,6 +1,6 @@
 // #/cluster/TAB and #/cluster/brokers/ID.
 import {
-  actionButton, api, badge, format, href, link, load, mono, notFound, pagedTable, pageHeader, progress, row, stat,
+  actionButton, api, badge, format, h, href, link, load, mono, notFound, pagedTable, pageHeader, progress, row, stat,
   stats, table, tabs,
 } from '../lib/kit.js';
 import { reassignments } from './cluster/reassignments.js';
@@ -16,7 +16,7 @@ const stateBadge = (/** @type {string} */ state) => badge(format.label(state), t
 
 const brokers = () => pagedTable({
   label: 'Brokers', path: 'brokers', search: 'Search hosts and racks', sort: 'id', key: (b) => b.id,
-  actions: [link(href(['cluster', 'brokers', 'default']), 'Cluster-wide settings'),
+  actions: [h('a', { class: 'button', href: '#/cluster/brokers/default' }, 'Cluster-wide settings'),
     actionButton('Elect preferred leaders', () => electLeaders())],
   columns: [
     {

@@ -28,7 +28,7 @@ const topicList = () => [
   pagedTable({
     label: 'Topics', path: 'topics', search: 'Search topics', sort: 'topic', key: (t) => t.topic,
     filters: [
-      { name: 'unhealthy', type: 'checkbox', label: 'Only unhealthy' },
+      { name: 'unhealthy', type: 'checkbox', label: 'Unhealthy only' },
       { name: 'internal', type: 'checkbox', label: 'Show internal' },
     ],
     empty: { icon: 'topics', title: 'No topics', text: 'Create a topic, or request access to an existing one.' },

@@ -1,9 +1,10 @@
 // The overview tab of a topic.
 import {
-  api, badge, button, dialog, finding, format, h, href, keyValues, link, load, mono, muted, pagedTable, setQuery, stat,
-  stats,
+  actionButton, api, badge, button, dialog, finding, format, h, href, keyValues, link, load, mono, muted, pagedTable,
+  row, setQuery, stat, stats,
 } from '../../lib/kit.js';
-import { brokerLink, brokerList } from '../cluster/replicas.js';
+import { brokerLink, brokerList, electLeaders } from '../cluster/replicas.js';
+import { changeReplicationFactor } from './dialogs.js';
 
 /** @type {Record<string, Parameters<typeof badge>>} */
 const states = {
@@ -28,6 +29,18 @@ function showRetention(topic, partition) {
         log.explanation.map(paragraph),
         link(href(['topics', topic, 'settings'], { q: 'retention' }), 'Retention settings'),
       ]));
+}
+
+/** @param {any} described @param {{ what: string, fix: string, problem: string, severity: any }} found */
+function showFinding(described, found) {
+  const { topic } = described;
+  const tone = found.severity.replace('critical', 'danger');
+  const shown = { ...found, tone, fix: found.fix.replace('TOPIC', topic) };
+  if (found.fix.includes('--replicas')) {
+    return finding(shown, row(actionButton('Add replicas', () => changeReplicationFactor(described))));
+  }
+  if (found.problem !== 'not_preferred') return finding(shown);
+  return finding(shown, row(actionButton('Elect leaders', () => electLeaders(topic))));
 }
 
 /** @param {string} topic */
@@ -61,8 +74,7 @@ export function partitions(topic, { query }) {
   const selected = query.get('retention');
   if (selected) showRetention(topic, selected);
   return load((signal) => api.get('topics/{topic}', { topic }, signal), (t) => [
-    t.findings.map((/** @type {any} */ f) =>
-      finding({ ...f, fix: f.fix.replace('TOPIC', topic), tone: f.severity.replace('critical', 'danger') })),
+    t.findings.map((/** @type {any} */ f) => showFinding(t, f)),
     stats(
       stat({
         label: 'Partitions', value: format.number(t.partitions), hint: `Replication factor ${t.replication_factor}`,
