@@ -17,11 +17,16 @@ error too_large(std::string_view what, std::size_t bytes) {
                                            what, bytes, text_bytes_max));
 }
 
-result<schema_ptr> parse_as(schema_type type, std::string_view text, std::span<const dependency> dependencies) {
+result<schema_ptr> parse_as(schema_type type, std::string_view text, std::span<const dependency> dependencies,
+                            const memory_charge& charge) {
+  std::size_t text_bytes = text.size();
+  for (const dependency& needed : dependencies) text_bytes += needed.text.size();
+  const std::size_t expansion = type == schema_type::avro ? 40 : 100;
+  if (const auto charged = charge(expansion * text_bytes); !charged) return charged.error();
   switch (type) {
-    case schema_type::avro: return parse_avro(text, dependencies);
-    case schema_type::json: return parse_json(text, dependencies);
-    case schema_type::protobuf: return parse_protobuf(text, dependencies);
+    case schema_type::avro: return parse_avro(text, dependencies, charge);
+    case schema_type::json: return parse_json(text, dependencies, charge);
+    case schema_type::protobuf: return parse_protobuf(text, dependencies, charge);
   }
   return fail(errc::unsupported, "the schema type must be AVRO, JSON or PROTOBUF");
 }
@@ -41,11 +46,11 @@ std::optional<schema_type> type_named(std::string_view name) noexcept {
 }
 
 result<schema_ptr> parse(schema_type type, std::string_view text, std::span<const dependency> dependencies,
-                         schema_age age) {
+                         schema_age age, const memory_charge& charge) {
   if (text.size() > text_bytes_max) return too_large("the schema", text.size());
   for (const dependency& needed : dependencies)
     if (needed.text.size() > text_bytes_max) return too_large("schema " + needed.name, needed.text.size());
-  auto parsed = parse_as(type, text, dependencies);
+  auto parsed = parse_as(type, text, dependencies, charge);
   if (!parsed || age == schema_age::old) return parsed;
   if (auto fault = (*parsed)->fault_if_new()) return std::move(*fault);
   return parsed;

@@ -119,6 +119,18 @@ class Records(unittest.TestCase):
             self.append('expanding', raw_batch(struct.pack('>bi', 0, self.register(f'wide-{kind}', kind, schema)) + payload))
             self.assertIn('too large', self.api.get(path, limit=1)['items'][0]['value_info']['fallback_reason'])
 
+    def test_schemas_that_expand_and_deep_json_are_rejected(self):
+        path = self.create('costly')
+        fields = [{'name': f'f{n}', 'type': {'type': 'fixed', 'name': f'x{n}', 'size': 0}} for n in range(200)]
+        avro = json.dumps({'type': 'record', 'name': 'r', 'namespace': 'n' * 60_000, 'fields': fields})
+        protobuf = f'syntax = "proto3"; message {"M" * 60_000} {{ {" ".join(f"int32 f{n} = {n};" for n in range(1, 200))} }}'
+        for kind, schema in (('AVRO', avro), ('PROTOBUF', protobuf)):
+            body = {'value_format': 'registry', 'value_schema_id': self.register(f'costly-{kind}', kind, schema)}
+            self.append('costly', raw_batch(struct.pack('>bib', 0, body['value_schema_id'], 0)))
+            self.assertIn('memory limit', self.api.get(path, limit=1)['items'][0]['value_info']['fallback_reason'])
+            self.assertIn('memory limit', self.api.post(path, {'value': '{}', **body}, status=409)['message'])
+        self.assertIn('64 levels', self.api.post(path, {'value': '[' * 65 + ']' * 65, **body}, status=400)['message'])
+
     def test_reads_past_a_decompression_bomb_and_a_million_headers(self):
         path = self.create('bomb')
         for batch in (raw_batch(b'first', 1_000_000, True), raw_batch(bytes(20 << 20), compress=True), raw_batch(b'last')):

@@ -18,6 +18,7 @@ class record_memory {
       : reserve_(std::move(reserve)), capacity_(capacity) {}
 
   std::size_t capacity() const noexcept { return capacity_; }
+  std::size_t held(purpose use) const noexcept { return held_[use]; }
   // Whether try_hold has failed.
   bool is_exhausted() const noexcept { return is_exhausted_; }
 

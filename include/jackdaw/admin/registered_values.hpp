@@ -28,11 +28,13 @@ class registered_decoder {
   using converter = std::function<result<std::string>(const schema::parsed_schema&, bytes_view)>;
 
   // `convert` replaces parsed_schema::to_json.
-  explicit registered_decoder(registry_client registry, converter convert = {})
-      : registry_(std::move(registry)), convert_(std::move(convert)) {}
+  explicit registered_decoder(registry_client registry, converter convert = {},
+                              schema::memory_charge charge = schema::no_charge)
+      : registry_(std::move(registry)), convert_(std::move(convert)), charge_(std::move(charge)) {}
 
   decoded_value decode(protocol::record_part part, bytes_view bytes, const protocol::record_headers& headers);
   bool is_cached(const protocol::schema_id& id) const { return schemas_.contains(id); }
+  void clear_cache() noexcept { schemas_.clear(); }
 
  private:
   struct known_schema {
@@ -45,6 +47,7 @@ class registered_decoder {
 
   registry_client registry_;
   converter convert_;
+  schema::memory_charge charge_;
   std::map<protocol::schema_id, known_schema> schemas_;
 };
 

@@ -19,7 +19,8 @@ struct registered_schema {
   schema::schema_ptr schema;
 };
 // Fetches and parses a schema and everything that it references.
-registered_schema find_schema(registry_client& registry, std::int32_t id);
+registered_schema find_schema(registry_client& registry, std::int32_t id,
+                              const schema::memory_charge& charge = schema::no_charge);
 // The ID in the default context, which is the one that records use. Only a GUID costs a request.
 std::int32_t find_schema_id(registry_client& registry, const protocol::schema_id& named);
 

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -81,15 +82,23 @@ class parsed_schema {
 };
 using schema_ptr = std::shared_ptr<const parsed_schema>;
 
+// Called with an estimate before parsing allocates more memory. An error stops the parse. Names and patterns expand,
+// so the size of the text alone does not bound the memory.
+using memory_charge = std::function<result<void>(std::size_t bytes)>;
+inline result<void> no_charge(std::size_t) { return {}; }
+
 // `dependencies`: everything that `text` refers to, directly or not; what others refer to comes first.
 // errc::invalid_argument says what is wrong, and where.
 result<schema_ptr> parse(schema_type type, std::string_view text, std::span<const dependency> dependencies = {},
-                         schema_age age = schema_age::is_new);
+                         schema_age age = schema_age::is_new, const memory_charge& charge = no_charge);
 
 // Each is implemented in a folder of its own, and takes old ones.
-result<schema_ptr> parse_avro(std::string_view text, std::span<const dependency> dependencies);
-result<schema_ptr> parse_json(std::string_view text, std::span<const dependency> dependencies);
-result<schema_ptr> parse_protobuf(std::string_view text, std::span<const dependency> dependencies);
+result<schema_ptr> parse_avro(std::string_view text, std::span<const dependency> dependencies,
+                              const memory_charge& charge = no_charge);
+result<schema_ptr> parse_json(std::string_view text, std::span<const dependency> dependencies,
+                              const memory_charge& charge = no_charge);
+result<schema_ptr> parse_protobuf(std::string_view text, std::span<const dependency> dependencies,
+                                  const memory_charge& charge = no_charge);
 
 // A key or value as Confluent's serializers write it: a 0, the schema's id, and what the schema is about.
 struct registered_value {

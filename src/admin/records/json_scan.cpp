@@ -16,6 +16,7 @@ class json_walker {
   json_walker(std::string_view text, const field_condition& wanted) : rest_(text), wanted_(wanted) {}
 
   bool is_complete() { return peek() == '\0' && rest_.empty() && is_valid_; }
+  bool has_skipped() const noexcept { return has_skipped_; }
 
   bool walk(path left, int depth) {
     const char first = peek();
@@ -26,7 +27,8 @@ class json_walker {
       return matches || (is_target && unquote(quoted) == wanted_.value);
     }
     if (first != '{' && first != '[') return (take_literal() == wanted_.value && is_target) || matches;
-    if (depth == depth_max) {
+    if (depth == json_depth_max) {
+      has_skipped_ = true;
       skip_container();
     } else {
       rest_.remove_prefix(1);
@@ -36,8 +38,6 @@ class json_walker {
   }
 
  private:
-  static constexpr int depth_max = 128;
-
   static path descend(std::string_view left, std::string_view name) {
     if (left.empty() || !left.starts_with(name)) return std::nullopt;
     if (left.size() == name.size()) return std::string_view();
@@ -142,6 +142,7 @@ class json_walker {
   field_condition wanted_;
   boost::json::value unescaped_;
   bool is_valid_ = true;
+  bool has_skipped_ = false;
 };
 
 }  // namespace
@@ -150,6 +151,12 @@ bool is_json_text(std::string_view text) {
   json_walker walker(text, {});
   walker.walk(std::nullopt, 0);
   return walker.is_complete();
+}
+
+bool is_shallow_json(std::string_view text) {
+  json_walker walker(text, {});
+  walker.walk(std::nullopt, 0);
+  return walker.is_complete() && !walker.has_skipped();
 }
 
 bool has_json_field(std::string_view json, const field_condition& condition) {

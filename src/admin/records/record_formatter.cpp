@@ -77,17 +77,23 @@ std::optional<std::string> bytes_from_hex(std::string_view text) {
   return boost::algorithm::unhex(digits);
 }
 
+schema::memory_charge schema_charge(record_memory& memory) {
+  return [&memory](std::size_t bytes) -> result<void> {
+    if (memory.try_hold(record_memory::schemas, memory.held(record_memory::schemas) + bytes)) return {};
+    return fail(errc::too_large, "the schema is too large for the memory limit");
+  };
+}
+
 record_formatter::record_formatter(net::client& client, const record_formats& formats, record_memory& memory)
     : client_(client),
       formats_(formats),
       memory_(memory),
-      decoder_(cluster_registry(client), std::bind_front(&record_formatter::convert, this)) {}
-
-result<std::string> record_formatter::convert(const schema::parsed_schema& with, bytes_view value) {
-  constexpr std::size_t parsed_schema_factor = 16;
-  if (charged_schemas_.insert(&with).second) schema_bytes_ += parsed_schema_factor * with.canonical().size();
-  return convert_within_budget(with, value, memory_);
-}
+      decoder_(
+          cluster_registry(client),
+          [&memory](const schema::parsed_schema& with, bytes_view value) {
+            return convert_within_budget(with, value, memory);
+          },
+          schema_charge(memory)) {}
 
 std::optional<decoded_value> record_formatter::decode(protocol::record_part part, bytes_view bytes,
                                                       const protocol::record_headers& headers) {
@@ -102,8 +108,10 @@ std::optional<decoded_value> record_formatter::decode(protocol::record_part part
   auto& failed = failed_lookups_[static_cast<std::size_t>(part)];
   if (needs_lookup && failed == failed_lookups_max)
     return decoded_value{.why = "was not decoded, because too many other schema IDs could not be resolved"};
-  if (needs_lookup && !memory_.try_hold(record_memory::schemas, schema_bytes_))
-    return decoded_value{.why = "was not decoded, because the schemas exceed the memory limit"};
+  if (needs_lookup && memory_.held(record_memory::schemas) > memory_.capacity() / 4) {
+    decoder_.clear_cache();
+    memory_.shrink(record_memory::schemas, 0);
+  }
   auto decoded = decoder_.decode(part, bytes, headers);
   if (needs_lookup && !decoded.json) ++failed;
   return decoded;

@@ -1,8 +1,6 @@
 // Converts records to text of a bounded size.
 #pragma once
 
-#include <set>
-
 #include "jackdaw/admin/records.hpp"
 #include "jackdaw/admin/registered_values.hpp"
 
@@ -13,11 +11,12 @@ bool is_printable_text(std::string_view bytes) noexcept;
 // Ignores whitespace. Nothing if `text` is not pairs of hexadecimal digits.
 std::optional<std::string> bytes_from_hex(std::string_view text);
 
+// Reserves the memory of schemas while they are parsed.
+schema::memory_charge schema_charge(record_memory& memory);
+
 class record_formatter {
  public:
   record_formatter(net::client& client, const record_formats& formats, record_memory& memory);
-  record_formatter(const record_formatter&) = delete;
-  record_formatter& operator=(const record_formatter&) = delete;
 
   formatted_record format(partition_id partition, const protocol::record_view& record);
   // Nothing if the format or the bytes do not call for the registry.
@@ -30,13 +29,10 @@ class record_formatter {
  private:
   record_content format_part(protocol::record_part part, bytes_view bytes, const protocol::record_headers& headers);
 
-  result<std::string> convert(const schema::parsed_schema& with, bytes_view value);
-
   const net::client& client_;
   record_formats formats_;
   record_memory& memory_;
-  std::set<const schema::parsed_schema*> charged_schemas_;
-  std::size_t schema_bytes_ = 0;
+
   registered_decoder decoder_;
   std::array<std::size_t, 2> failed_lookups_{};  // by record_part
 };

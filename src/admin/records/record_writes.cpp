@@ -5,6 +5,7 @@
 #include "jackdaw/protocol/murmur2.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
 #include "jackdaw/security/base64.hpp"
+#include "json_scan.hpp"
 #include "record_formatter.hpp"
 #include "record_requests.hpp"
 
@@ -30,9 +31,12 @@ std::optional<std::string> encode_record_part(net::client& client, const std::st
   if (!input.text || !has_schema) return encode_record_input(input, part);
   if (!memory.try_hold(record_memory::decoding, json_tree_factor * input.text->size()))
     throw usage("The " + part + " is too large to encode within the memory limit");
+  // Protobuf's parser does not limit the depth of arrays, and takes time that grows with the depth for each value.
+  if (!is_shallow_json(*input.text))
+    throw usage("Invalid " + part + ": expected JSON with at most " + std::to_string(json_depth_max) + " levels");
   auto registry = cluster_registry(client);
   const auto id = input.schema_id ? *input.schema_id : fetch_version(registry, topic + '-' + part, "latest").id;
-  const auto bytes = encode_registered(find_schema(registry, id), *input.text);
+  const auto bytes = encode_registered(find_schema(registry, id, schema_charge(memory)), *input.text);
   if (!bytes)
     throw usage("The " + part + " is not valid against schema " + std::to_string(id) + ": " + bytes.error().detail);
   return std::string(as_text(*bytes));

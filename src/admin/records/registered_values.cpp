@@ -12,7 +12,7 @@ const registered_decoder::known_schema& registered_decoder::find(const protocol:
   const auto at = schemas_.find(named);
   if (at != schemas_.end() && now() < at->second.retry_at) return at->second;
   if (schemas_.size() >= cached_max) schemas_.clear();
-  auto found = attempt([&] { return find_schema(registry_, find_schema_id(registry_, named)); });
+  auto found = attempt([&] { return find_schema(registry_, find_schema_id(registry_, named), charge_); });
   known_schema known;
   if (found) {
     known.found = std::move(*found);

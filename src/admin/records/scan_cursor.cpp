@@ -36,7 +36,7 @@ std::string encode_cursor(const scan_cursor& cursor) {
             cursor.start.is_read_committed, static_cast<std::int64_t>(cursor.extent), std::ssize(cursor.partitions)});
   for (const auto& p : cursor.partitions) {
     append_cursor_numbers(out, {p.id.value(), p.low.value(), p.high - p.low, p.rank == unknown_rank ? 0 : p.rank,
-                                p.offsets_per_mib, p.batch_bytes});
+                                p.offsets_per_mib, p.batch_bytes, p.gap_span, p.gap_floor.value()});
   }
   // Detects a cursor that was truncated in its last number.
   return out + '_';
@@ -67,6 +67,8 @@ scan_cursor decode_cursor(std::string_view text) {
     if (const auto rank = take_cursor_number(text, unknown_rank); rank != 0) p.rank = rank;
     p.offsets_per_mib = take_cursor_number(text, 0, offset_max);
     p.batch_bytes = take_cursor_number(text, 0, INT32_MAX);
+    p.gap_span = take_cursor_number(text, 0, offset_max);
+    p.gap_floor = offset{take_cursor_number(text, 0, offset_max)};
     cursor.partitions.push_back(p);
   }
   if (text != "_") throw invalid_cursor();

@@ -20,9 +20,11 @@ struct partition_cursor {
   scan_rank rank = unknown_rank;
   std::int64_t offsets_per_mib = 0;  // 0: unknown
   std::int64_t batch_bytes = 0;
+  // While a backward scan crosses a compaction gap: the span of the next window, and the end of a batch below the gap.
+  std::int64_t gap_span = 0;
+  offset gap_floor{0};
 
   bool is_resolved() const noexcept { return low != no_offset; }
-  bool operator==(const partition_cursor&) const = default;
 };
 
 enum class scan_extent { snapshot, tail_of_listed_partitions, tail_of_all_partitions };

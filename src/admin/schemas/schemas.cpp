@@ -26,14 +26,14 @@ subject_version read_subject_version(const boost::json::value& response) {
           type.empty() ? "AVRO" : type, text_at(response, "schema"),    references_in(response)};
 }
 
-registered_schema find_schema(registry_client& registry, std::int32_t id) {
+registered_schema find_schema(registry_client& registry, std::int32_t id, const schema::memory_charge& charge) {
   const auto found = read_subject_version(registry.get({.path = {"schemas", "ids", std::to_string(id)}}));
   const auto dependencies = dependencies_of(found.references, [&registry](const schema_reference& r) {
     return fetch_version_json(registry, r.subject, std::to_string(r.version));
   });
   const auto type = schema::type_named(found.type);
   if (!type) throw failure{failure_kind::failed, "schemas of type " + found.type + " are not supported"};
-  auto parsed = schema::parse(*type, found.schema, dependencies, schema::schema_age::old);
+  auto parsed = schema::parse(*type, found.schema, dependencies, schema::schema_age::old, charge);
   if (!parsed) throw failure{failure_kind::failed, parsed.error().detail};
   return {id, std::move(*parsed)};
 }

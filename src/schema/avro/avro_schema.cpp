@@ -66,8 +66,10 @@ class avro_schema final : public parsed_schema {
 
 }  // namespace
 
-result<schema_ptr> parse_avro(std::string_view text, std::span<const dependency> dependencies) {
+result<schema_ptr> parse_avro(std::string_view text, std::span<const dependency> dependencies,
+                              const memory_charge& charge) {
   avro::definitions known;
+  known.charge = charge;
   std::vector<std::string> defined_elsewhere;
   for (const dependency& needed : dependencies) {
     const auto root = avro::read_schema(needed.text, known);
@@ -79,6 +81,7 @@ result<schema_ptr> parse_avro(std::string_view text, std::span<const dependency>
   auto canonical = avro::write_schema(**root, defined_elsewhere, text_form::canonical);
   if (!canonical) return canonical.error();
   known.by_name.clear();  // only texts name types
+  known.charge = no_charge;
   return std::make_shared<const avro_schema>(std::move(known), **root, std::move(defined_elsewhere),
                                              std::move(*canonical));
 }

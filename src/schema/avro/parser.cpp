@@ -70,7 +70,8 @@ class schema_reader {
   // Before a name is put together. errc::too_large beyond the limit.
   result<void> count_name(std::string_view name, std::string_view space) const {
     known_.name_bytes += name.size() + space.size();
-    if (known_.name_bytes <= name_bytes_max) return {};
+    constexpr std::size_t copies = 4;
+    if (known_.name_bytes <= name_bytes_max) return known_.charge(copies * (name.size() + space.size()));
     return fail(
         errc::too_large,
         fmt::format("the schema's fully qualified names exceed {} bytes: shorten the namespaces", name_bytes_max));

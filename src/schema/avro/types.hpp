@@ -14,6 +14,7 @@
 
 #include "avro/name_index.hpp"
 #include "jackdaw/base/result.hpp"
+#include "jackdaw/schema/schema.hpp"
 
 namespace jackdaw::schema::avro {
 
@@ -104,6 +105,7 @@ struct definitions {
   std::deque<type> types;
   std::unordered_map<std::string, const type*> by_name;
   std::size_t name_bytes = 0;         // of all names that were read, in full
+  memory_charge charge = no_charge;   // only while parsing
   std::optional<error> fault_if_new;  // the first one
 
   void note_fault(error fault) {

@@ -28,8 +28,8 @@ class parsed_json_schema final : public parsed_schema {
   parsed_json_schema(const json_value& text, std::string title)
       : title_(std::move(title)), canonical_(write_json_text(text, member_order::as_written)) {}
 
-  result<void> load(const documents& texts, const resource& outermost) {
-    loader nodes(texts, nodes_);
+  result<void> load(const documents& texts, const resource& outermost, const memory_charge& charge) {
+    loader nodes(texts, nodes_, charge);
     const auto loaded = nodes.load({outermost.schema, &outermost});
     if (!loaded) return loaded.error();
     root_ = *loaded;
@@ -113,7 +113,8 @@ std::vector<difference> why_unreadable_leniently(const parsed_schema& reader, co
 
 }  // namespace json_schema
 
-result<schema_ptr> parse_json(std::string_view text, std::span<const dependency> dependencies) {
+result<schema_ptr> parse_json(std::string_view text, std::span<const dependency> dependencies,
+                              const memory_charge& charge) {
   auto document = json_schema::read_json_document(text);
   if (!document) return document.error();
   const json_schema::json_value& schema = (*document)->root();
@@ -126,7 +127,7 @@ result<schema_ptr> parse_json(std::string_view text, std::span<const dependency>
     if (!other) return fail(other.error().code, fmt::format("reference {}: {}", needed.name, other.error().detail));
     texts.add(needed.name, std::move(*other));
   }
-  if (const auto loaded = parsed->load(texts, outermost); !loaded) return loaded.error();
+  if (const auto loaded = parsed->load(texts, outermost, charge); !loaded) return loaded.error();
   return schema_ptr(std::move(parsed));
 }
 

@@ -15,7 +15,8 @@ namespace jackdaw::schema::json_schema {
 class loader {
  public:
   // Both outlive the loader; the nodes don't need `texts` afterwards.
-  loader(const documents& texts, std::deque<schema_node>& nodes) : texts_(texts), nodes_(nodes) {}
+  loader(const documents& texts, std::deque<schema_node>& nodes, const memory_charge& charge)
+      : texts_(texts), nodes_(nodes), patterns_(charge) {}
 
   // errc::invalid_argument names the place in the text, the keyword and what it must be.
   result<node_ptr> load(const location& root);

@@ -67,7 +67,10 @@ result<pattern_ptr> pattern_compiler::compile(const std::string& text) {
   if (const auto known = known_.find(text); known != known_.end()) return known->second;
   auto program = std::make_unique<const re2::RE2>(in_syntax_of_re2(text), pattern_options());
   if (program->ok()) {
-    instructions_ += static_cast<std::size_t>(program->ProgramSize());
+    constexpr std::size_t instruction_bytes = 64;  // including the work queues of a match
+    const auto size = static_cast<std::size_t>(program->ProgramSize());
+    if (const auto charged = charge_(instruction_bytes * size); !charged) return charged.error();
+    instructions_ += size;
     if (instructions_ > pattern_instructions_max)
       return fail(
           errc::too_large,

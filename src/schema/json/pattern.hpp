@@ -10,6 +10,7 @@
 #include <unordered_map>
 
 #include "jackdaw/base/result.hpp"
+#include "jackdaw/schema/schema.hpp"
 
 namespace re2 {
 class RE2;
@@ -39,6 +40,8 @@ using pattern_ptr = std::shared_ptr<const pattern>;
 // Compiles each text once. All programs of a schema together are limited.
 class pattern_compiler {
  public:
+  explicit pattern_compiler(memory_charge charge = no_charge) : charge_(std::move(charge)) {}
+
   // errc::invalid_argument says why no dialect takes `text`; errc::too_large, that the schema has too many or too large
   // ones.
   result<pattern_ptr> compile(const std::string& text);
@@ -46,6 +49,7 @@ class pattern_compiler {
  private:
   std::unordered_map<std::string, pattern_ptr> known_;
   std::size_t instructions_ = 0;
+  memory_charge charge_;
 };
 
 }  // namespace jackdaw::schema::json_schema

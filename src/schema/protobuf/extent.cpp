@@ -98,6 +98,8 @@ result<text_extent> measure(std::string_view text) {
   return found;
 }
 
+std::size_t full_name_bytes(const pb::FileDescriptorProto& file) { return sum_names(file, 1); }
+
 result<void> check_declarations(const pb::FileDescriptorProto& file) {
   const std::string& package = file.package();
   const auto parts = 1 + std::count(package.begin(), package.end(), '.');

@@ -28,6 +28,9 @@ struct text_extent {
 // in lines: deep levels cost indentation, and the library as much.
 result<text_extent> measure(std::string_view text);
 
+// The sum that `name_bytes_max` limits, with the package counted as one part.
+std::size_t full_name_bytes(const google::protobuf::FileDescriptorProto& file);
+
 // errc::too_large beyond the limits above.
 result<void> check_declarations(const google::protobuf::FileDescriptorProto& file);
 

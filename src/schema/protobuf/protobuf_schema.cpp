@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "jackdaw/schema/schema.hpp"
+#include "protobuf/extent.hpp"
 #include "protobuf/file_comparison.hpp"
 #include "protobuf/options.hpp"
 #include "protobuf/printer.hpp"
@@ -174,7 +175,8 @@ result<built_file> build_leniently(declared_types& types, std::string_view text,
 
 // `read` is made of `text`.
 result<built_file> add_file(declared_types& types, std::string_view text, source& read, const std::string& name,
-                            std::string_view shown_name) {
+                            std::string_view shown_name, const memory_charge& charge) {
+  if (const auto charged = charge(2 * full_name_bytes(*read.file)); !charged) return charged.error();
   const auto as_written = build_file(*types.pool, read, name, shown_name);
   auto built = as_written ? built_file{*as_written} : build_leniently(types, text, name, shown_name);
   if (built) add_required(*built->file, types.required);
@@ -189,7 +191,8 @@ bool add_second_name(pb::DescriptorPool& pool, const std::string& name, const st
   return build_file(pool, read, name, name).has_value();
 }
 
-result<void> add_dependencies(declared_types& types, std::span<const dependency> dependencies) {
+result<void> add_dependencies(declared_types& types, std::span<const dependency> dependencies,
+                              const memory_charge& charge) {
   std::unordered_map<std::string_view, const std::string*> names_by_text;
   for (const dependency& given : dependencies) {
     const pb::FileDescriptor* same_name = types.pool->FindFileByName(given.name);
@@ -199,7 +202,8 @@ result<void> add_dependencies(declared_types& types, std::span<const dependency>
     const std::string shown_name = fmt::format("The referenced Protobuf schema \"{}\"", given.name);
     const auto read = read_source(given.text, shown_name);
     if (!read) return read.error();
-    if (const auto built = add_file(types, given.text, **read, given.name, shown_name); !built) return built.error();
+    if (const auto built = add_file(types, given.text, **read, given.name, shown_name, charge); !built)
+      return built.error();
   }
   return {};
 }
@@ -207,16 +211,17 @@ result<void> add_dependencies(declared_types& types, std::span<const dependency>
 }  // namespace
 }  // namespace proto
 
-result<schema_ptr> parse_protobuf(std::string_view text, std::span<const dependency> dependencies) {
+result<schema_ptr> parse_protobuf(std::string_view text, std::span<const dependency> dependencies,
+                                  const memory_charge& charge) {
   static constexpr std::string_view shown_name = "The Protobuf schema";
   proto::declared_types types;
-  if (const result<void> added = proto::add_dependencies(types, dependencies); !added) return added.error();
+  if (const result<void> added = proto::add_dependencies(types, dependencies, charge); !added) return added.error();
   const auto read = proto::read_source(text, shown_name);
   if (!read) return read.error();
   result<std::string> canonical = proto::print_as_written(*(*read)->file, (*read)->continued);
   if (!canonical) return canonical.error();
   proto::pb::FileDescriptorProto written = *(*read)->file;
-  const auto built = proto::add_file(types, text, **read, proto::own_file, shown_name);
+  const auto built = proto::add_file(types, text, **read, proto::own_file, shown_name, charge);
   if (!built) return built.error();
   types.file = built->file;
   types.fault_if_new = built->fault_if_new;

@@ -106,6 +106,16 @@ TEST(record_scan, merges_thousands_of_partitions_by_timestamp_in_few_fetches) {
   EXPECT_LE(topic.fetches, 3);
 }
 
+TEST(record_scan, crosses_a_gap_backward_in_a_logarithmic_number_of_fetches) {
+  scanned_topic topic(1, record_order::newest_first, 1);
+  topic.logs[0].batches.back().ends_segment = true;
+  topic.logs[0].end = offset{1 << 30};
+  topic.logs[0].append("after the gap");
+  topic.read_all();
+  EXPECT_EQ(topic.found[0], (std::vector<std::int64_t>{0, 1 << 30}));
+  EXPECT_LE(topic.fetches, 40);
+}
+
 TEST(record_scan, reports_records_that_retention_deleted_ahead_of_the_cursor) {
   for (const auto order : both_record_orders) {
     scanned_topic topic(1, order, 50);
