@@ -30,8 +30,7 @@ class DedicatedControllers(unittest.TestCase):
             controller.process.send_signal(signal.SIGSTOP)
         unanswered = self.enterContext(ThreadPoolExecutor()).submit(api.post, '/topics', {'topic': 'lost'}, status=504)
         cluster.brokers[3].process.send_signal(signal.SIGSTOP)   # no controller can fence it
-        omission, = api.get('/disks')['omitted']
-        self.assertIn('the request to broker 3 timed out', str(omission))
+        self.assertIn({'node': 3, 'reason': 'the request to broker 3 timed out'}, api.get('/disks')['omitted'])
 
         for process in (cluster.brokers[3], *cluster.controllers.values()):
             process.kill()
