@@ -29,7 +29,8 @@ class Overview(unittest.TestCase):
 
     def test_1_every_node_reports_the_whole_cluster(self):
         for node in self.cluster.nodes:
-            overview = self.overview_when(lambda o: o['totals']['lag'] == 309 and not o['partial'] and not findings(o), self.cluster.api(node))
+            overview = self.overview_when(lambda o: o['totals']['lag'] == 309 and not o['partial'] and not findings(o),
+                                          self.cluster.api(node))
             self.assertEqual(overview['status'], 'warning' if overview['findings'] else 'healthy')
             self.assertEqual(','.join(overview['bootstrap_servers']), self.cluster.servers())
             self.assertEqual([overview['totals'][name] for name in ('topics', 'partitions', 'groups', 'records')], [2, 6, 2, 330])
@@ -77,7 +78,8 @@ class Overview(unittest.TestCase):
     def test_7_a_broker_is_down(self):
         self.cluster.kill(3)
         self.assertNotEqual(self.api.get('/overview')['status'], 'healthy')
-        overview = self.overview_when(lambda o: {'broker_down', 'offline', 'at_min_in_sync'} <= findings(o).keys() and o['totals']['lag'] == 309)
+        expected = {'broker_down', 'offline', 'at_min_in_sync'}
+        overview = self.overview_when(lambda o: expected <= findings(o).keys() and o['totals']['lag'] == 309)
         self.assertEqual((overview['status'], overview['brokers_up'], overview['totals']['complete']), ('critical', 2, False))
         self.assertEqual(findings(overview)['offline']['resources'], ['single'])
         self.assertEqual(findings(overview)['at_min_in_sync']['resources'][:2], ['orders', 'secret'])
