@@ -21,10 +21,11 @@ test('creates, configures, empties and deletes a topic', async ({ page, ui, clus
   await page.getByRole('link', { name: 'Settings' }).click();
   await press(page, 'Edit retention.ms');
   await page.getByLabel('Value', { exact: true }).fill('1d');
-  await press(page, 'Save');
-  await expect(page.getByText('will be permanently deleted')).toBeVisible();
+  await press(page, 'Preview');
+  await expect(page.getByText('older than 1 d will be permanently deleted')).toBeVisible();
   await ui.screenshot('topics-confirm');
-  await press(page, 'Change');
+  await page.getByLabel('I accept this risk').check();
+  await press(page, 'Save');
   await expect(page.getByRole('row', { name: /^retention\.ms/ })).toContainText('86400000 (1 d)');
   await ui.screenshot('topics-settings');
 
@@ -81,6 +82,7 @@ test('sets and resets a broker setting @full', async ({ page, ui }) => {
   const setting = page.getByRole('row', { name: /^message\.max\.bytes/ });
   await press(page, 'Edit message.max.bytes');
   await page.getByLabel('Value', { exact: true }).fill('2M');
+  await press(page, 'Preview');
   await ui.expectAccessible();
   await press(page, 'Save');
   await expect(setting).toContainText('2 MiB');

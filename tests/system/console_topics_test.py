@@ -73,6 +73,15 @@ class Topics(unittest.TestCase):
         self.api.patch('/topics/kept/configs', {**reset, 'confirm': True})
         self.assertEqual(self.setting('/topics/kept', 'retention.ms')['value'], '7200000')
 
+    def test_units_and_warnings(self):
+        self.create('units')
+        path = '/topics/units/configs/preview'
+        for key, value, warning in (('retention.ms', '30', 'older than 30 ms'), ('retention.ms', ' 5 min', 'older than 5 min'),
+                                    ('retention.bytes', '10 GiB', 'larger than 10.0 GiB'), ('min.insync.replicas', '1', 'fewer')):
+            self.assertIn(warning, self.api.post(path, {'configs': {key: value}})['warnings'][0])
+        for value in ('1w', '1.5h', '1 2'):
+            self.assertIn('ms, s, min, h or d', self.api.post(path, {'configs': {'retention.ms': value}}, status=400)['message'])
+
     def test_broker_settings(self):
         self.assertNotIn('not-for-display', json.dumps(self.api.get('/brokers/2/configs', limit=1000)))
         self.assertTrue(self.setting('/brokers/2', 'ssl.key.password')['sensitive'])

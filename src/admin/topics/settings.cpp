@@ -1,6 +1,9 @@
 #include "jackdaw/admin/settings.hpp"
+#include <fmt/format.h>
 #include <algorithm>
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/admin/log_story.hpp"
 
 namespace jackdaw::admin {
 
@@ -72,6 +75,13 @@ bool increases_data_loss(const config_key& key, const setting_change& change) {
   return after.integer() >= 0 && (before.is_null() || before.integer() < 0 || after.integer() < before.integer());
 }
 
+std::string describe_new_limit(const config_key& key, const setting_change& change) {
+  const auto limit = parse(key, change.after.value_or(""));
+  if (!limit || key.type != config_type::int64) return "the new limit";
+  return unit_of(key) == "ms" ? format_long_duration(limit->integer())
+                              : format_bytes(static_cast<double>(limit->integer()));
+}
+
 }  // namespace
 
 std::vector<setting> read_settings(net::client& client, const resource& of) {
@@ -100,19 +110,21 @@ std::vector<setting> read_settings(net::client& client, const resource& of) {
 
 std::string data_loss_warning(const setting_change& change) {
   constexpr std::pair<std::string_view, std::string_view> effects[] = {
-      {"retention.ms", "records older than the new limit will be permanently deleted."},
-      {"retention.bytes", "partitions larger than the new limit will permanently lose their oldest records."},
+      {"retention.ms", "records older than {} will be permanently deleted."},
+      {"retention.bytes", "partitions larger than {} will permanently lose their oldest records."},
       {"cleanup.policy",
        "the new policy also applies to existing records. \"delete\" permanently deletes records beyond the retention "
        "limits, and \"compact\" keeps only the latest record of each key."},
       {"delete.retention.ms", "compaction will remove tombstones sooner, so lagging consumers can miss deletions."},
       {"min.compaction.lag.ms", "compaction will remove overwritten records sooner."},
+      {"min.insync.replicas",
+       "writes with acks=all can be acknowledged by fewer replicas, and so survive fewer failures."},
       {"unclean.leader.election.enable",
        "an out-of-sync replica can become leader, which loses acknowledged records."}};
   for (const auto& [name, effect] : effects) {
     const auto* key = find_key(config_scope::topic, name);
     if (key != nullptr && is_named_by(*key, change.name) && increases_data_loss(*key, change))
-      return change.name + ": " + std::string(effect);
+      return change.name + ": " + fmt::format(fmt::runtime(effect), describe_new_limit(*key, change));
   }
   return {};
 }

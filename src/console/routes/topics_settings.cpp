@@ -1,4 +1,5 @@
 // The settings of topics and brokers.
+#include <boost/algorithm/string/trim.hpp>
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/settings.hpp"
 #include "topics.hpp"
@@ -157,8 +158,21 @@ admin::settings_plan update_settings(api_call& call, const Path& path, const set
 }  // namespace
 
 std::string setting_in_base_unit(const std::string& name, const std::string& value) {
-  const auto parsed = admin::parse_setting(name + '=' + value);
-  return parsed && parsed->first == name ? parsed->second : value;
+  const auto* key = find_key(config_scope::topic, name);
+  if (key == nullptr) key = find_key(config_scope::broker, name);
+  const bool is_duration = name.ends_with(".ms");
+  if (key == nullptr || value.empty() || (!is_duration && name.find(".bytes") == std::string::npos)) return value;
+  // The pages display "7 d" and "5 min".
+  auto text = boost::trim_copy(value);
+  const auto unit = std::min(text.find_first_not_of("0123456789 "), text.size());
+  text = boost::trim_copy(text.substr(0, unit)) + (is_duration && text.substr(unit) == "min" ? "m" : text.substr(unit));
+  text = admin::need(admin::parse_setting(name + '=' + text)).second;
+  if (parse(*key, text) || text.find_first_not_of("-0123456789") == std::string::npos) return text;
+  throw api_error(
+      400,
+      "Invalid value " + quoted_input(value) + " for " + name +
+          ": expected an integer with an optional unit: " + (is_duration ? "ms, s, min, h or d" : "KiB, MiB or GiB"),
+      "INVALID_CONFIG");
 }
 
 void add_setting_routes(route_table& routes) {

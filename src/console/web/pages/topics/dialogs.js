@@ -51,7 +51,7 @@ export function createTopic() {
   }), field({
     name: 'retention.ms', label: 'Retention time', placeholder, hint: 'Such as 12h or 30d; -1 is unlimited',
     // A bare "7" would be seven milliseconds.
-    attributes: { pattern: '-1|\\d+(ms|s|m|h|d)' },
+    attributes: { pattern: '-1|\\d+ ?(ms|s|m|min|h|d)' },
   })),
   disclosure('More settings', field({
     name: 'other', label: 'One key=value per line', type: 'textarea', placeholder: 'retention.bytes=50G',

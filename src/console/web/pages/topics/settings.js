@@ -1,6 +1,6 @@
 // The settings of a topic or a broker.
 import {
-  actionButton, api, badge, confirmDialog, field, format, formDialog, h, keyValues, mono, muted, notice, pagedTable,
+  actionButton, api, badge, field, format, formDialog, h, keyValues, mono, muted, notice, pagedTable,
   prose, toast,
 } from '../../lib/kit.js';
 
@@ -16,33 +16,46 @@ function show({ sensitive, unit }, value, missing = 'Not set') {
   if (sensitive) return muted('Hidden');
   if (!value) return muted(value === null ? missing : 'Empty');
   const amount = Number(value);
-  return [mono(value), amount >= 1000 && Number.isSafeInteger(amount) && units[unit]
+  return [mono(value), amount > 0 && Number.isSafeInteger(amount) && units[unit]
     && [' ', h('span', { class: 'muted nowrap' }, `(${units[unit](amount)})`)]];
 }
 
-/** Confirms a reset, and a change that can lose records.
- * @param {Target} target @param {any} setting @param {string | null} value */
-async function change({ path, params }, setting, value) {
+/** @param {Target} target @param {any} setting @param {string | null} value Null resets the setting. */
+async function plan({ path, params }, setting, value) {
   const configs = { [setting.name]: value };
   const { changes: [planned], warnings } = await api.query(`${path}/preview`, params, { configs });
   const confirm = warnings.length > 0;
-  const apply = () => api.patch(path, params, { configs, confirm }).then(() => toast(`Updated ${setting.name}`));
-  if (!confirm && value !== null) return apply();
-  const verb = value === null ? 'Reset' : 'Change';
-  confirmDialog({ title: `${verb} ${setting.name}?`, submit: verb, danger: confirm, onSubmit: apply },
-    keyValues([['Current value', show(setting, planned.value)],
-      ['New value', show(setting, planned.new_value, 'The broker’s default')]]),
-    warnings.map((/** @type {string} */ text) => notice('warning', text)));
+  return {
+    apply: () => api.patch(path, params, { configs, confirm }).then(() => toast(`Updated ${setting.name}`)),
+    preview: [
+      keyValues([['Current value', show(setting, planned.value)],
+        ['New value', show(setting, planned.new_value, 'The broker’s default')]]),
+      warnings.map((/** @type {string} */ text) => notice('warning', text)),
+      confirm && field({ name: 'confirm', label: 'I accept this risk', type: 'checkbox', required: true }),
+    ],
+  };
+}
+
+/** @param {Target} target @param {any} setting */
+async function reset(target, setting) {
+  const { apply, preview } = await plan(target, setting, null);
+  formDialog({ title: `Reset ${setting.name}?`, submit: 'Reset', onSubmit: apply }, preview);
 }
 
 /** @param {Target} target @param {any} setting */
 function edit(target, setting) {
   const { name, value, help, allowed, unit } = setting;
   const { broker } = target.params;
+  /** @type {Awaited<ReturnType<typeof plan>>} */
+  let planned;
   formDialog({
     title: `Edit ${name}`, submit: 'Save',
-    onSubmit: (values) =>
-      change(values.broker ? { ...target, params: { broker: values.broker } } : target, setting, values.value),
+    async preview(values) {
+      const params = values.broker ? { broker: values.broker } : target.params;
+      planned = await plan({ ...target, params }, setting, values.value);
+      return planned.preview;
+    },
+    onSubmit: () => planned.apply(),
   }, h('p', null, prose(help)),
   field({
     name: 'value', label: 'Value', value, options: /^(true|false)$/.test(value) ? ['true', 'false'] : undefined,
@@ -79,7 +92,7 @@ export function settings(type, name) {
       {
         title: 'Actions', type: 'actions',
         cell: (s) => !s.read_only && [
-          s.overridden && actionButton(`Reset ${s.name}`, () => change(target, s, null),
+          s.overridden && actionButton(`Reset ${s.name}`, () => reset(target, s),
             { kind: 'quiet', icon: 'refresh', iconOnly: true }),
           actionButton(`Edit ${s.name}`, () => edit(target, s), { kind: 'quiet', icon: 'edit', iconOnly: true }),
         ],
