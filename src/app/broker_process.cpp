@@ -160,8 +160,11 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
     http_listeners.push_back(std::move(l));
   }
   auto options = options_of(std::move(config), build, std::move(loggers));
-  for (auto* listeners : {&http_listeners, &console_listeners})
-    *listeners = with_node_names(std::move(*listeners), options.advertised_listeners, options.quorum_endpoint);
+  // Only with the console, so that an upgrade does not change which hosts the other listeners accept.
+  if (!console_listeners.empty()) {
+    for (auto* listeners : {&http_listeners, &console_listeners})
+      *listeners = with_node_names(std::move(*listeners), options.advertised_listeners, options.quorum_endpoint);
+  }
   http = std::make_unique<http_service>(std::move(http_listeners), options.config, *this, http_callers);
   http->start();
   auto opened = broker::node::open(std::move(options), disk, *this);
@@ -316,13 +319,18 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
 void broker_process::stop() {
   if (parts_->http) parts_->http->stops();
   if (parts_->node) parts_->hand_over();
-  if (parts_->console) parts_->console->service().stop();
+  const bool has_stuck_handler = parts_->console && !parts_->console->service().stop();
   parts_->http_callers.stops();
   if (parts_->http) parts_->http->stop();
   parts_->server.stop();
   parts_->server.join();
   parts_->workers.stop();
   if (parts_->node) parts_->close_node();
+  if (!has_stuck_handler) return;
+  // The logs are closed, and destructors would wait for the handler or free memory that it uses.
+  net::server_log().warn("Stopped without waiting for a console request");
+  end_logging();
+  std::_Exit(0);
 }
 
 }  // namespace jackdaw::app

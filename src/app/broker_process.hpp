@@ -29,7 +29,7 @@ class broker_process {
                                                        time_point started_at, stop_question is_stop_wanted = nullptr);
   ~broker_process();
 
-  // Stops cleanly and waits for it. Failed writes are in the log.
+  // Stops cleanly and waits for it. Failed writes are in the log. Exits the process if a console request is stuck.
   void stop();
 
  private:

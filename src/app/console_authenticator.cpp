@@ -13,16 +13,13 @@ namespace {
 using console::authentication_method;
 using security::session_origin;
 
-std::vector<authentication_method> console_methods(const broker::server_info& server) {
-  const auto& config = server.config;
-  if (!console_requires_authentication(config)) return {};
-  std::vector methods{authentication_method::password};
-  if (verifies_bearer_tokens(server)) methods.push_back(authentication_method::token);
-  const auto requests_certificate = [&config](const listener_config& l) {
-    return has_tls(l.security) && value_of_listener(config, l.name, "ssl.client.auth").text() != "none";
-  };
-  if (std::ranges::any_of(config.console_listeners, requests_certificate))
-    methods.push_back(authentication_method::certificate);
+constexpr shard_id session_shard{0};  // other shards can stall on a data disk
+
+std::vector<authentication_method> console_methods(const console_access& access, const accepted_credentials& accepted) {
+  std::vector<authentication_method> methods;
+  if (accepted.has_passwords()) methods.push_back(authentication_method::password);
+  if (accepted.has_bearer_tokens()) methods.push_back(authentication_method::token);
+  if (access.accepts_certificates) methods.push_back(authentication_method::certificate);
   return methods;
 }
 
@@ -49,25 +46,29 @@ void check_credentials(http_logins& logins, security::http_credentials credentia
 
 }  // namespace
 
-console_authenticator::console_authenticator(const broker::server_info& server, const http_admission& admission)
-    : admission_(admission),
+console_authenticator::console_authenticator(broker::node& node, broker::node_host& host, const http_rules& rules)
+    : host_(host),
+      access_(console_access_of(node.info().config)),
+      logins_(node.info(), credentials_of_listeners(node.info(), access_.sasl_listeners), node.at(session_shard),
+              host.environment_of(session_shard)),
       // jackdaw.http.allow.anonymous is meant for metrics and the registry, and must not open the console.
-      rules_{.has_logins = console_requires_authentication(server.config),
+      rules_{.has_logins = access_.requires_authentication,
              .allows_anonymous = false,
-             .certificates = admission.rules().certificates},
-      methods_(console_methods(server)),
-      session_timeout_ms_(server.config.console_session_timeout_ms),
-      session_secret_(setting<std::string>(server.config, "jackdaw.console.session.secret")) {}
+             .certificates = rules.certificates,
+             .accepts_certificates = access_.accepts_certificates},
+      methods_(console_methods(access_, logins_.accepted())),
+      session_timeout_ms_(node.info().config.console_session_timeout_ms),
+      session_secret_(setting<std::string>(node.info().config, "jackdaw.console.session.secret")) {}
 
 void console_authenticator::authenticate(const http::request& request, callback done) {
   auto greeting = greet(rules_, request);
   if (!rules_.has_logins) return done(outcome_without_credentials(std::move(greeting)));
   auto cookies = request.header("authorization") == nullptr ? http::cookies_of(request) : std::string();
-  admission_.with_logins([this, greeting = std::move(greeting), cookies = std::move(cookies),
-                          address = request.peer_address, done = std::move(done)](http_logins& logins) mutable {
+  host_.run_at(session_shard, [this, greeting = std::move(greeting), cookies = std::move(cookies),
+                               address = request.peer_address, done = std::move(done)]() mutable {
     if (auto* credentials = std::get_if<security::http_credentials>(&greeting))
-      return check_credentials(logins, std::move(*credentials), std::move(address), std::move(done));
-    auto found = find_session(logins, cookies);
+      return check_credentials(logins_, std::move(*credentials), std::move(address), std::move(done));
+    auto found = find_session(cookies);
     if (!found) return done(outcome_without_credentials(std::move(greeting)));
     found->user.caller.address = std::move(address);
     done(console::authenticated{std::move(found->user)});
@@ -78,79 +79,76 @@ void console_authenticator::sign_in(security::http_credentials credentials, std:
   constexpr std::size_t id_bytes = 12;
   security::session_claims claims{is_bearer(credentials) ? session_origin::bearer_token : session_origin::password,
                                   credentials.user, random_secret().substr(0, id_bytes)};
-  admission_.with_logins([this, claims = std::move(claims), credentials = std::move(credentials),
-                          address = std::move(address), done = std::move(done)](http_logins& logins) mutable {
-    if (broker::holder_of_token(logins.shard(), credentials.user, credentials.secret))
+  host_.run_at(session_shard, [this, claims = std::move(claims), credentials = std::move(credentials),
+                               address = std::move(address), done = std::move(done)]() mutable {
+    if (broker::holder_of_token(logins_.shard(), credentials.user, credentials.secret))
       claims.origin = session_origin::delegation_token;
     // Read before the check: if the password changes meanwhile, the session must belong to the old one.
-    auto stored = claims.origin == session_origin::password ? logins.credential_of(claims.subject) : std::string();
-    logins.check(std::move(credentials), std::move(address),
-                 [this, &logins, claims = std::move(claims), stored = std::move(stored),
-                  done = std::move(done)](http_logins::outcome checked) mutable {
-                   if (auto* refusal = std::get_if<http::response>(&checked)) return done(std::move(*refusal));
-                   done(start_session(logins, std::move(claims), stored, std::get<http_logins::login>(checked)));
-                 });
+    auto stored = claims.origin == session_origin::password ? logins_.credential_of(claims.subject) : std::string();
+    logins_.check(std::move(credentials), std::move(address),
+                  [this, claims = std::move(claims), stored = std::move(stored),
+                   done = std::move(done)](http_logins::outcome checked) mutable {
+                    if (auto* refusal = std::get_if<http::response>(&checked)) return done(std::move(*refusal));
+                    done(start_session(std::move(claims), stored, std::get<http_logins::login>(checked)));
+                  });
   });
 }
 
 void console_authenticator::sign_out(const http::request& request, callback done) {
-  admission_.with_logins(
-      [this, cookies = http::cookies_of(request), done = std::move(done)](http_logins& logins) mutable {
-        if (const auto found = find_session(logins, cookies)) revoked_.add(found->claims, net::system_now().wall);
-        done(console::authenticated{{}, console::session_cookie{signer(logins).cookie_name()}});
-      });
+  host_.run_at(session_shard, [this, cookies = http::cookies_of(request), done = std::move(done)]() mutable {
+    if (const auto found = find_session(cookies)) revoked_.add(found->claims, net::system_now().wall);
+    done(console::authenticated{{}, console::session_cookie{signer().cookie_name()}});
+  });
 }
 
-security::session_signer console_authenticator::signer(http_logins& logins) const {
-  return {broker::session_key_of(logins.shard()), session_secret_};
+security::session_signer console_authenticator::signer() const {
+  return {broker::session_key_of(logins_.shard()), session_secret_};
 }
 
-console::authenticator::outcome console_authenticator::start_session(http_logins& logins,
-                                                                     security::session_claims claims,
+console::authenticator::outcome console_authenticator::start_session(security::session_claims claims,
                                                                      std::string_view credential,
                                                                      const http_logins::login& login) const {
   if (claims.origin == session_origin::bearer_token) claims.subject = login.caller.name;
   claims.issued = net::system_now().wall;
   claims.expires = timestamp_ms{claims.issued.value + session_timeout_ms_};
   if (login.expires) claims.expires = std::min(claims.expires, *login.expires);
-  auto user = user_of(logins, claims);
+  auto user = user_of(claims);
   if (!user || claims.expires <= claims.issued) return login_refusal("Authentication failed: the token has expired");
   user->session_expires = claims.expires;
-  const auto key = signer(logins);
+  const auto key = signer();
   return console::authenticated{std::move(*user),
                                 console::session_cookie{key.cookie_name(), key.sign(claims, credential),
                                                         duration_of_ms(claims.expires.value - claims.issued.value)}};
 }
 
-std::optional<console_authenticator::session> console_authenticator::find_session(http_logins& logins,
-                                                                                  std::string_view cookies) const {
+std::optional<console_authenticator::session> console_authenticator::find_session(std::string_view cookies) const {
   if (cookies.empty()) return std::nullopt;
-  const auto key = signer(logins);
+  const auto key = signer();
   const auto cookie = http::find_cookie(cookies, key.cookie_name());
   auto claims = security::parse_session(cookie);
   if (!claims) return std::nullopt;
   const bool has_password = claims->origin == session_origin::password;
-  const auto credential = has_password ? logins.credential_of(claims->subject) : std::string();
+  const auto credential = has_password ? logins_.credential_of(claims->subject) : std::string();
   if (!key.verify(cookie, *claims, credential) || (has_password && credential.empty()) || revoked_.contains(*claims))
     return std::nullopt;
   // A shorter timeout also applies to sessions that already exist.
   const auto expires = std::min(claims->expires, timestamp_ms{claims->issued.value + session_timeout_ms_});
-  auto user = user_of(logins, *claims);
+  auto user = user_of(*claims);
   if (!user || expires <= net::system_now().wall) return std::nullopt;
   user->session_expires = expires;
   return session{std::move(*claims), std::move(*user)};
 }
 
-std::optional<console::identity> console_authenticator::user_of(http_logins& logins,
-                                                                const security::session_claims& claims) const {
+std::optional<console::identity> console_authenticator::user_of(const security::session_claims& claims) const {
   switch (claims.origin) {
     case session_origin::password:
       return console::identity{user_named(claims.subject, "a password"), authentication_method::password};
     case session_origin::bearer_token:
-      if (std::ranges::count(methods_, authentication_method::token) == 0) break;
+      if (!logins_.accepted().has_bearer_tokens()) break;
       return console::identity{user_named(claims.subject, "a token"), authentication_method::token};
     case session_origin::delegation_token:
-      if (auto owner = broker::owner_of_token(logins.shard(), claims.subject))
+      if (logins_.accepted().scram.empty()) break;
+      if (auto owner = broker::owner_of_token(logins_.shard(), claims.subject))
         return console::identity{std::move(*owner), authentication_method::password};
       break;
   }

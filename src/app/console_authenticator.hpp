@@ -1,4 +1,4 @@
-// Authenticates console requests with the credentials and rate limits of the other HTTP listeners, and adds sessions.
+// Authenticates console requests with the credentials of Kafka clients, and manages sessions.
 #pragma once
 
 #include <optional>
@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "console_access.hpp"
 #include "http_admission.hpp"
 #include "jackdaw/console/authenticator.hpp"
 #include "jackdaw/security/session.hpp"
@@ -14,9 +15,10 @@ namespace jackdaw::app {
 
 class console_authenticator final : public console::authenticator {
  public:
-  // Both outlive this object.
-  console_authenticator(const broker::server_info& server, const http_admission& admission);
+  // The node and its host outlive this object.
+  console_authenticator(broker::node& node, broker::node_host& host, const http_rules& rules);
 
+  bool is_required() const noexcept override { return access_.requires_authentication; }
   const std::vector<console::authentication_method>& methods() const noexcept override { return methods_; }
   void authenticate(const http::request& request, callback done) override;
   void sign_in(security::http_credentials credentials, std::string address, callback done) override;
@@ -28,14 +30,16 @@ class console_authenticator final : public console::authenticator {
     console::identity user;
   };
 
-  // These run on the thread of `logins`.
-  security::session_signer signer(http_logins& logins) const;
-  std::optional<session> find_session(http_logins& logins, std::string_view cookies) const;
-  std::optional<console::identity> user_of(http_logins& logins, const security::session_claims& claims) const;
-  outcome start_session(http_logins& logins, security::session_claims claims, std::string_view credential,
+  // These, logins_ and revoked_ belong to shard 0.
+  security::session_signer signer() const;
+  std::optional<session> find_session(std::string_view cookies) const;
+  std::optional<console::identity> user_of(const security::session_claims& claims) const;
+  outcome start_session(security::session_claims claims, std::string_view credential,
                         const http_logins::login& login) const;
 
-  const http_admission& admission_;
+  broker::node_host& host_;
+  const console_access access_;
+  http_logins logins_;
   const http_rules rules_;
   const std::vector<console::authentication_method> methods_;
   const std::int64_t session_timeout_ms_;

@@ -25,12 +25,9 @@ http::response not_allowed(const broker::outside_caller& requester, metadata::ac
 }  // namespace
 
 void http_admission::serves(broker::node& node) {
-  logins_ = std::make_unique<http_logins>(node.info(), node.at(shard_id_), host_.environment_of(shard_id_));
+  logins_ = std::make_unique<http_logins>(node.info(), all_credentials(node.info()), node.at(shard_id_),
+                                          host_.environment_of(shard_id_));
   node_ = &node;
-}
-
-void http_admission::with_logins(unique_function<void(http_logins&)> task) const {
-  host_.run_at(shard_id_, [this, task = std::move(task)]() mutable { task(*logins_); });
 }
 
 http::handler http_admission::for_callers(caller_handler answer) const {

@@ -30,8 +30,6 @@ class http_admission {
   http::handler for_callers_who_may(metadata::acl_operation what, caller_handler answer) const;
 
   const http_rules& rules() const noexcept { return rules_; }
-  // Runs `task` on the shard that authenticates requests. Only after serves().
-  void with_logins(unique_function<void(http_logins&)> task) const;
 
   // Called when clients are served: from then on callers can log in, until stops(). The shards end before this object.
   void serves(broker::node& node);

@@ -80,25 +80,52 @@ std::string at_host(std::string digest, std::string_view host) { return digest.a
 
 }  // namespace
 
-bool verifies_bearer_tokens(const broker::server_info& server) {
-  return std::ranges::any_of(policies_of_clients(server), verifies_signatures);
+bool accepted_credentials::has_passwords() const {
+  return !scram.empty() ||
+         std::ranges::any_of(policies, [](const auto* p) { return p->serves(security::plain_mechanism); });
 }
 
-http_logins::http_logins(const broker::server_info& server, broker::shard& shard, broker::environment& env)
-    : policies_(policies_of_clients(server)),
+bool accepted_credentials::has_bearer_tokens() const { return std::ranges::any_of(policies, verifies_signatures); }
+
+accepted_credentials all_credentials(const broker::server_info& server) {
+  return {policies_of_clients(server), {metadata::scram_mechanism::sha_256, metadata::scram_mechanism::sha_512}};
+}
+
+accepted_credentials credentials_of_listeners(const broker::server_info& server,
+                                              const std::vector<std::string>& listeners) {
+  accepted_credentials accepted;
+  for (const auto& policy : server.login_policies) {
+    if (std::ranges::count(listeners, policy.listener) == 0) continue;
+    accepted.policies.push_back(&policy);
+    for (const auto& name : policy.mechanisms) {
+      if (const auto scram = security::scram_mechanism_named(name)) accepted.scram.insert(*scram);
+    }
+  }
+  return accepted;
+}
+
+http_logins::http_logins(const broker::server_info& server, accepted_credentials accepted, broker::shard& shard,
+                         broker::environment& env)
+    : accepted_(std::move(accepted)),
       refusals_take_(duration_of_ms(server.config.failed_authentication_delay_ms)),
       shard_(shard),
       env_(env),
       right_(server.login_secret),
       refused_(server.login_secret) {}
 
+security::stored_passwords http_logins::stored_passwords_of(const std::string& user) const {
+  auto stored = broker::passwords_of(shard_, user);
+  std::erase_if(stored, [this](const auto& entry) { return !accepted_.scram.contains(entry.first); });
+  return stored;
+}
+
 std::string http_logins::credential_of(const std::string& user) const {
   std::set<std::string_view> passwords;  // independent of this node's number and order of listeners
-  for (const auto* p : policies_) {
+  for (const auto* p : accepted_.policies) {
     const auto found = p->users.find(user);
     if (found != p->users.end() && p->serves(security::plain_mechanism)) passwords.insert(found->second);
   }
-  auto credential = security::digest_of_stored(broker::passwords_of(shard_, user));
+  auto credential = security::digest_of_stored(stored_passwords_of(user));
   for (const auto password : passwords) credential.append(password).push_back('\0');
   return credential;
 }
@@ -111,9 +138,10 @@ void http_logins::check(security::http_credentials given, std::string address, o
   a->given = std::move(given);
   const auto& [by, user, password] = a->given;
   if (by == security::http_credentials::scheme::token) return check_on_worker(std::move(a), std::move(from));
-  if (auto holder = broker::holder_of_token(shard_, user, password)) return from.let_in(std::move(*holder));
+  if (auto holder = broker::holder_of_token(shard_, user, password); holder && !accepted_.scram.empty())
+    return from.let_in(std::move(*holder));
   const auto now = env_.read_clock();
-  a->stored = broker::passwords_of(shard_, user);
+  a->stored = stored_passwords_of(user);
   a->digest = right_.digest_of(user, password, security::digest_of_stored(a->stored));
   // Only what its own address has sent spares an asker the wait: else a guesser who is told to wait would still learn
   // which guess is right.
@@ -167,7 +195,7 @@ void http_logins::check_on_worker(std::unique_ptr<attempt> a, asker from) {
 
 std::optional<broker::outside_caller> http_logins::caller_by_token(attempt& a) const {
   a.reason = "no listener is configured to verify signed tokens";
-  for (const auto* p : policies_) {
+  for (const auto* p : accepted_.policies) {
     if (!verifies_signatures(p)) continue;
     const auto token = security::verify_token(a.given.secret, p->tokens, net::system_now().wall);
     if (token) {
@@ -182,7 +210,7 @@ std::optional<broker::outside_caller> http_logins::caller_by_token(attempt& a) c
 std::optional<broker::outside_caller> http_logins::caller_by_password(attempt& a) const {
   const auto& [by, user, password] = a.given;
   const std::string message = '\0' + user + '\0' + password;
-  for (const auto* p : policies_) {
+  for (const auto* p : accepted_.policies) {
     if (p->serves(security::plain_mechanism) &&
         security::make_plain_exchange(p->users)->step(message).what == security::sasl_outcome::state::done)
       return user_named(user, "a password");

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <variant>
@@ -21,14 +22,26 @@
 namespace jackdaw::app {
 
 broker::outside_caller user_named(std::string name, std::string proof);
-// Whether a client listener accepts signed OAUTHBEARER tokens.
-bool verifies_bearer_tokens(const broker::server_info& server);
+
+struct accepted_credentials {
+  std::vector<const security::login_policy*> policies;  // for PLAIN users and bearer tokens
+  std::set<metadata::scram_mechanism> scram;            // for SCRAM users and delegation tokens
+
+  bool has_passwords() const;
+  bool has_bearer_tokens() const;
+};
+// For metrics and the registry: those of all broker listeners, and all SCRAM users.
+accepted_credentials all_credentials(const broker::server_info& server);
+// Only what one of these listeners accepts.
+accepted_credentials credentials_of_listeners(const broker::server_info& server,
+                                              const std::vector<std::string>& listeners);
 
 // Runs on the thread of one shard. A worker makes the slow checks.
 class http_logins {
  public:
   // All outlive this object. It runs on the thread of the shard `shard`, and `env` is that shard's.
-  http_logins(const broker::server_info& server, broker::shard& shard, broker::environment& env);
+  http_logins(const broker::server_info& server, accepted_credentials accepted, broker::shard& shard,
+              broker::environment& env);
 
   struct login {
     broker::outside_caller caller;
@@ -41,12 +54,14 @@ class http_logins {
 
   // Secret. Changes with any of the user's passwords, and is empty for an unknown user.
   std::string credential_of(const std::string& user) const;
+  const accepted_credentials& accepted() const noexcept { return accepted_; }
   broker::shard& shard() const noexcept { return shard_; }
 
  private:
   struct asker;
   struct attempt;
 
+  security::stored_passwords stored_passwords_of(const std::string& user) const;
   bool is_busy() const noexcept;
   void check_on_worker(std::unique_ptr<attempt> a, asker from);
   void finish_login(attempt& a);
@@ -56,7 +71,7 @@ class http_logins {
   std::optional<broker::outside_caller> caller_by_token(attempt& a) const;
   std::optional<broker::outside_caller> caller_by_password(attempt& a) const;
 
-  const std::vector<const security::login_policy*> policies_;  // of the listeners for clients
+  const accepted_credentials accepted_;
   const duration refusals_take_;
   broker::shard& shard_;
   broker::environment& env_;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "console_access.hpp"
 #include "listener_addresses.hpp"
 
 namespace jackdaw::app {
@@ -41,15 +42,8 @@ result<http_rules> http_rules_of(const broker_config& config) {
   return rules;
 }
 
-bool console_requires_authentication(const broker_config& config) {
-  return do_clients_log_in(config) || std::ranges::any_of(config.listeners, [&config](const auto& l) {
-           // Mutual TLS between brokers gives users no credentials.
-           return l.name == config.inter_broker_listener ? has_sasl(l.security) : asks_for_login(config, l);
-         });
-}
-
 std::string warning_of_readable_passwords(const broker_config& config) {
-  if (!console_requires_authentication(config)) return {};
+  if (!do_clients_log_in(config) && !console_access_of(config).requires_authentication) return {};
   std::string open;
   for (const auto& l : do_clients_log_in(config) ? all_http_listeners(config) : config.console_listeners) {
     if (!has_tls(l.security) && !is_loopback(l.host)) open += (open.empty() ? "" : ", ") + url_of(l);
@@ -75,7 +69,7 @@ http_greeting greet(const http_rules& rules, const http::request& asked) {
   }
   broker::outside_caller requester;
   requester.address = asked.peer_address;
-  if (!asked.certificate_subject.empty()) {
+  if (rules.accepts_certificates && !asked.certificate_subject.empty()) {
     const auto names = rules.certificates.find(asked.listener);
     const auto user = names == rules.certificates.end() ? asked.certificate_subject
                                                         : names->second.user_of(asked.certificate_subject);

@@ -20,12 +20,10 @@ struct http_rules {
   bool allows_anonymous = false;  // requests without a login are let in all the same
   // How the users of client certificates are named, by listener.
   std::map<std::string, security::principal_mapping, std::less<>> certificates = {};
+  bool accepts_certificates = true;
 };
 // Errors name the setting.
 result<http_rules> http_rules_of(const broker_config& config);
-
-// Stricter than `has_logins`: one authenticating client listener suffices, because the others may be firewalled.
-bool console_requires_authentication(const broker_config& config);
 
 // A warning about listeners to which passwords are sent in plain text; empty if there are none.
 std::string warning_of_readable_passwords(const broker_config& config);

@@ -64,8 +64,8 @@ bool is_own_host(const browser_rules& rules, const std::string& host, const requ
   if (is_loopback_host(host)) return true;
   if (!rules.is_loopback && !rules.requires_known_host) {
     // With TLS, the browser has checked the name against the certificate.
-    return rules.has_tls || !is_certainly_from_browser(asked) || is_private_name(without_port(host)) ||
-           is_known_host(rules, host);
+    return rules.node_names.empty() || rules.has_tls || !is_certainly_from_browser(asked) ||
+           is_private_name(without_port(host)) || is_known_host(rules, host);
   }
   // HTTP/1.0 may leave the host out, as HAProxy's health checks do. No browser does.
   if (host.empty()) return asked.header("host") == nullptr;

@@ -82,16 +82,18 @@ void connection::parse_request() {
 
 // False: it is refused.
 bool connection::hold_body(std::size_t bytes) {
-  if (table_.count_body(bytes, std::exchange(body_bytes_, bytes))) return true;
+  if (bytes <= table_.limits().exempt_body_bytes) bytes = 0;
+  if (table_.count_body(*this, bytes, std::exchange(body_bytes_, bytes))) return true;
   send_answer(
       error_response(table_.limits().busy_status, "Server busy: too much request data is in flight. Retry later"),
       false);
   return false;
 }
 
-void connection::let_go_of_body() { table_.count_body(0, std::exchange(body_bytes_, 0)); }
+void connection::let_go_of_body() { table_.forget_body(std::exchange(body_bytes_, 0)); }
 
 void connection::take_head() {
+  head_read_at_ = std::chrono::steady_clock::now();
   head_ = check_head(std::move(parser_->head()), rules_.browsers);
   const bool expects_body = parser_->expects_body();
   // After a refusal nobody knows what of the body still comes.

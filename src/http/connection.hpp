@@ -46,6 +46,9 @@ class connection : public std::enable_shared_from_this<connection>, public net::
   void close();
 
   std::uint64_t id() const noexcept { return id_; }
+  bool is_uploading_since(std::chrono::steady_clock::time_point when) const noexcept {
+    return phase_ == phase::reading && body_bytes_ != 0 && head_read_at_ <= when;
+  }
   // Whether its client hasn't taken a large answer that was there by this time.
   bool holds_answer_since(std::chrono::steady_clock::time_point when) const noexcept {
     return answer_bytes_ != 0 && answered_at_ <= when;
@@ -92,6 +95,7 @@ class connection : public std::enable_shared_from_this<connection>, public net::
   std::optional<request_parser> parser_;
   std::size_t body_bytes_ = 0;  // that the table counts
   checked_head head_;
+  std::chrono::steady_clock::time_point head_read_at_;
   std::chrono::steady_clock::time_point requested_at_;
   answer_text outgoing_;
   std::shared_ptr<void> outgoing_lease_;

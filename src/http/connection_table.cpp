@@ -57,6 +57,17 @@ void connection_table::for_all(Action action) {
   for (const auto& one : all) action(*one);
 }
 
+bool connection_table::count_body(const connection& sender, std::size_t bytes, std::size_t before) {
+  body_bytes_ += bytes - before;
+  const auto fits = [this] { return body_bytes_ <= limits_.bodies_bytes_max; };
+  if (fits()) return true;
+  const auto cutoff = std::chrono::steady_clock::now() - limits_.body_time_when_short;
+  for_all([&](connection& one) {
+    if (!fits() && &one != &sender && one.is_uploading_since(cutoff)) one.close();
+  });
+  return fits();
+}
+
 bool connection_table::count_answer(std::size_t bytes) {
   const auto fits = [&] { return answer_bytes_ == 0 || answer_bytes_ + bytes <= limits_.answers_bytes_max; };
   if (!fits()) {

@@ -35,10 +35,8 @@ class connection_table {
   bool is_stopping() const noexcept { return is_stopping_; }
   gzip& packer() noexcept { return packer_; }
   // What a request's body takes now, and took before; false: it and all others are too much together.
-  bool count_body(std::size_t bytes, std::size_t before) noexcept {
-    body_bytes_ += bytes - before;
-    return body_bytes_ <= limits_.bodies_bytes_max;
-  }
+  bool count_body(const connection& sender, std::size_t bytes, std::size_t before);
+  void forget_body(std::size_t bytes) noexcept { body_bytes_ -= bytes; }
   // Whether an answer of this size may be sent now; if so it counts until forget_answer().
   bool count_answer(std::size_t bytes);
   void forget_answer(std::size_t bytes) noexcept { answer_bytes_ -= bytes; }

@@ -76,13 +76,18 @@ class Listener(unittest.TestCase):
 
         def upload():
             return self.api.request('POST', '/topics', b' ' * 520_000)
+        started = time.monotonic()
         with socket.create_connection(('127.0.0.1', self.api.port)) as slow:
-            slow.sendall(b'POST /api/v1/topics HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9000\r\n\r\n' + b' ' * 8000)
-            busy = wait_until(lambda: response if (response := upload()).status == 429 else None)
-            self.assert_error(busy, 429)
-            self.assertEqual(busy.headers['Retry-After'], '1')
-            self.api.get('/topics')
-        wait_until(lambda: upload().status != 429)
+            slow.sendall(b'POST /api/v1/topics HTTP/1.1\r\nHost: localhost\r\nContent-Length: 524288\r\n\r\n' + b' ' * 520_000)
+            for _ in range(80):   # each response means that the server has also read a part of the slow body
+                self.api.get('/session')
+            busy = upload()
+            if time.monotonic() < started + 2:   # afterwards, the slow upload is closed instead
+                self.assert_error(busy, 429)
+                self.assertEqual(busy.headers['Retry-After'], '1')
+            self.api.post('/topics', b' ' * 16_000, status=400)
+            wait_until(lambda: upload().status != 429)
+            self.assertEqual(slow.recv(1), b'')
 
 
 def sign_in(cluster, user, password=None, node=1):
@@ -111,6 +116,16 @@ class Sessions(unittest.TestCase):
                          self.anonymous.request('POST', '/session', {'username': 'alice', 'password': 'wrong'})):
             self.assertEqual((response.status, response.body['error']), (401, 'AUTHENTICATION_REQUIRED'))
             self.assertEqual(response.headers.get_all('WWW-Authenticate'), ['Bearer realm="jackdaw"'])
+
+    def test_rejects_users_of_the_inter_broker_listener(self):
+        node = self.cluster.api(user='node', password='node-secret')
+        self.assertEqual(Api(self.cluster.http_ports[1], node.headers).fetch('GET', '/metrics').status, 200)
+        node.get('/topics', status=401)
+
+    def test_rejects_users_of_a_disabled_mechanism(self):
+        with Consoles(nodes=1, secured=True, settings=[f'sasl.enabled.mechanisms={MECHANISM}']) as other:
+            other.jackdaw('user', 'add', 'bob', '--password', 'secret', '--mechanism', 'SCRAM-SHA-512')
+            other.api(user='bob', password='secret').get('/topics', status=401)
 
     def test_cookie_attributes(self):
         for headers, secure in ({}, ''), ({'X-Forwarded-Proto': 'https'}, '; Secure'):

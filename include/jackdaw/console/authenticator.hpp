@@ -40,7 +40,7 @@ class authenticator {
 
   virtual ~authenticator() = default;
 
-  // Empty if the cluster does not authenticate its clients.
+  virtual bool is_required() const noexcept = 0;
   virtual const std::vector<authentication_method>& methods() const noexcept = 0;
   // By the Authorization header, the session cookie or the client certificate, in this order.
   virtual void authenticate(const http::request& request, callback done) = 0;

@@ -27,8 +27,9 @@ class service {
   std::vector<result<std::uint16_t>> start();
   // Any thread.
   void set_ready() noexcept;
-  // Aborts the requests in progress and waits for all threads. Call it before the shards stop.
-  void stop();
+  // Aborts the requests in progress. Call it before the shards stop. False: a handler was still running after a second.
+  // It can send no more requests, but the destructor would wait for it.
+  bool stop();
 
  private:
   class state;

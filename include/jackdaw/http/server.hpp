@@ -20,8 +20,8 @@ namespace jackdaw::http {
 
 // A listener on a loopback address answers browsers only if their Host header names such an address, "localhost" or one
 // of `own_hosts` (else 421): a page whose name was pointed there later gets nothing. With `own_hosts` that holds for
-// all clients. Other plaintext listeners reject browsers that use an unknown public DNS name. Web pages of other
-// servers get nothing from any listener (403).
+// all clients. With `node_names`, other plaintext listeners reject browsers that use an unknown public DNS name. Web
+// pages of other servers get nothing from any listener (403).
 struct listener_options {
   std::string name;                                  // as errors and request::listener have it
   std::string host;                                  // name, IPv4 or IPv6 address; empty: all interfaces
@@ -41,6 +41,9 @@ struct connection_limits {
   std::size_t body_bytes_max = 16 * 1024 * 1024;    // as it is sent, and unpacked
   std::size_t bodies_bytes_max = 64 * 1024 * 1024;  // of all requests, until they are answered
   int busy_status = 503;                            // beyond bodies_bytes_max
+  std::size_t exempt_body_bytes = 0;                // bodies up to this size are limited only by connections_max
+  // At bodies_bytes_max, uploads that have taken this long are closed.
+  duration body_time_when_short = std::chrono::seconds(30);
   // Bytes of all large answers that clients haven't taken yet; a single answer may be larger. At this limit a client
   // whose answer has waited for `send_time_when_short` is cut off; if room is still short, a new answer becomes 503.
   std::size_t answers_bytes_max = 64 * 1024 * 1024;

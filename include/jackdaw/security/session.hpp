@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -44,16 +45,22 @@ class session_signer {
   std::string key_;
 };
 
-// Sessions that were signed out before they expired. When full, it drops those that expire first.
+// Sessions that were signed out before they expired.
 class revoked_sessions {
  public:
-  static constexpr std::size_t capacity = 16384;
+  // Beyond this, a user's older sessions are all revoked, so that none becomes valid again.
+  static constexpr std::size_t per_user_max = 64;
 
   void add(const session_claims& session, timestamp_ms now);
-  bool contains(const session_claims& session) const { return sessions_.contains({session.expires, session.id}); }
+  bool contains(const session_claims& session) const;
 
  private:
-  std::set<std::pair<timestamp_ms, std::string>> sessions_;
+  struct user_sessions {
+    std::set<std::pair<timestamp_ms, std::string>> revoked;  // issue time and ID
+    timestamp_ms revoked_through{-1};
+    timestamp_ms last_expiry{};
+  };
+  std::map<std::string, user_sessions> users_;
 };
 
 }  // namespace jackdaw::security

@@ -70,10 +70,16 @@ void request_workers::run_thread(std::list<std::thread>::iterator self) {
   if (previous.joinable()) previous.join();
 }
 
-void request_workers::stop() {
+bool request_workers::drain(duration timeout) {
   std::unique_lock lock(mutex_);
   is_stopping_ = true;
   has_work_.notify_all();
+  return has_exited_.wait_for(lock, timeout, [this] { return threads_.empty(); });
+}
+
+void request_workers::stop() {
+  drain({});
+  std::unique_lock lock(mutex_);
   has_exited_.wait(lock, [this] { return threads_.empty(); });
   if (last_exited_.joinable()) last_exited_.join();
 }

@@ -30,6 +30,8 @@ class request_workers {
 
   // Any thread. `work` must not throw. False: it was dropped, because of a limit or after stop().
   bool try_run(std::string owner, unique_function<void()> work);
+  // Rejects new work. Returns whether the remaining work completed within the timeout.
+  bool drain(duration timeout);
   // Runs the remaining work and joins the threads.
   void stop();
   std::size_t thread_count() const;

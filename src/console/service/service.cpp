@@ -87,6 +87,8 @@ http::server_options service::state::server_options(std::vector<http::listener_o
   options.limits.body_bytes_max = options.limits.bodies_bytes_max = request_body_budget(config());
   options.limits.answers_bytes_max = SIZE_MAX;  // responses hold a lease on the budget instead
   options.limits.busy_status = 429;
+  options.limits.exempt_body_bytes = 16 * 1024;
+  options.limits.body_time_when_short = std::chrono::seconds(2);
   for (auto& listener : options.listeners) {
     listener.requires_known_host = true;
     listener.finish = finish_response;
@@ -169,10 +171,11 @@ std::vector<result<std::uint16_t>> service::start() { return state_->server_.sta
 
 void service::set_ready() noexcept { state_->is_ready_ = true; }
 
-void service::stop() {
+bool service::stop() {
   state_->is_stopping_ = true;
-  state_->workers_.stop();
+  const bool is_drained = state_->workers_.drain(std::chrono::seconds(1));
   state_->server_.stop();
+  return is_drained;
 }
 
 }  // namespace jackdaw::console

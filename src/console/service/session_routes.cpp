@@ -57,7 +57,7 @@ namespace {
 http::response session_response(const broker::server_info& server, const authenticator& users, const identity* user) {
   session_status status;
   status.methods = users.methods();
-  status.authentication_required = !status.methods.empty();
+  status.authentication_required = users.is_required();
   if (user != nullptr) {
     status.signed_in = user->method.has_value();
     status.principal = caller_principal(user->caller);
@@ -76,7 +76,7 @@ security::http_credentials sign_in_credentials(const authenticator& users, std::
   if (text.size() > body_bytes_max) throw api_error(413, "A sign-in request must not exceed 64 KiB");
   sign_in_body body;
   read_json(text, type_of<sign_in_body>(), &body);
-  if (users.methods().empty()) throw api_error(409, "Cannot sign in: this cluster does not authenticate its clients");
+  if (!users.is_required()) throw api_error(409, "Cannot sign in: this cluster does not authenticate its clients");
   using scheme = security::http_credentials::scheme;
   if (!body.token.empty() && body.username.empty() && body.password.empty()) return {scheme::token, {}, body.token};
   if (!body.token.empty() || body.username.empty() || body.password.empty())

@@ -68,9 +68,20 @@ bool session_signer::verify(std::string_view cookie, const session_claims& claim
 }
 
 void revoked_sessions::add(const session_claims& session, timestamp_ms now) {
-  while (!sessions_.empty() && (sessions_.size() >= capacity || sessions_.begin()->first <= now))
-    sessions_.erase(sessions_.begin());
-  sessions_.emplace(session.expires, session.id);
+  if (!users_.contains(session.subject))
+    std::erase_if(users_, [now](const auto& entry) { return entry.second.last_expiry <= now; });
+  auto& user = users_[session.subject];
+  user.last_expiry = std::max(user.last_expiry, session.expires);
+  user.revoked.emplace(session.issued, session.id);
+  if (user.revoked.size() <= per_user_max) return;
+  user.revoked_through = std::max(user.revoked_through, user.revoked.begin()->first);
+  user.revoked.erase(user.revoked.begin());
+}
+
+bool revoked_sessions::contains(const session_claims& session) const {
+  const auto found = users_.find(session.subject);
+  return found != users_.end() && (session.issued <= found->second.revoked_through ||
+                                   found->second.revoked.contains({session.issued, session.id}));
 }
 
 }  // namespace jackdaw::security

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "console_access.hpp"
+
 namespace jackdaw::app {
 namespace {
 
@@ -96,15 +98,31 @@ TEST(http_rules, passwords_that_others_can_read_are_warned_of) {
   EXPECT_NE(warning({authorizer, "jackdaw.http.listeners=http://:9644"}).find("http://:9644"), std::string::npos);
 }
 
+console_access access_with(const std::string& protocols, std::vector<std::string> more = {}) {
+  more.insert(more.begin(), {"listeners=CLIENTS://:9092,NODES://:9093", "inter.broker.listener.name=NODES",
+                             "ssl.client.auth=required", "jackdaw.console.listeners=http://:9680",
+                             "listener.security.protocol.map=" + protocols});
+  return console_access_of(config_of(std::move(more)));
+}
+
 TEST(console_rules, one_authenticating_client_listener_requires_sign_in) {
-  const auto is_required = [](const std::string& protocols) {
-    return console_requires_authentication(
-        config_of({"listeners=CLIENTS://:9092,NODES://:9093", "inter.broker.listener.name=NODES",
-                   "ssl.client.auth=required", "listener.security.protocol.map=" + protocols}));
-  };
-  EXPECT_TRUE(is_required("CLIENTS:SASL_SSL,NODES:PLAINTEXT"));
-  EXPECT_TRUE(is_required("CLIENTS:SSL,NODES:PLAINTEXT"));
-  EXPECT_FALSE(is_required("CLIENTS:PLAINTEXT,NODES:SSL"));
+  EXPECT_TRUE(access_with("CLIENTS:SASL_SSL,NODES:PLAINTEXT").requires_authentication);
+  EXPECT_TRUE(access_with("CLIENTS:SSL,NODES:PLAINTEXT").requires_authentication);
+  EXPECT_FALSE(access_with("CLIENTS:PLAINTEXT,NODES:SSL").requires_authentication);
+  EXPECT_TRUE(access_with("CLIENTS:PLAINTEXT,NODES:SSL", {"listeners=CLIENTS://localhost:9092,NODES://:9093"})
+                  .requires_authentication);
+}
+
+TEST(console_rules, accepts_only_what_a_client_listener_accepts) {
+  const std::string https = "jackdaw.console.listeners=https://:9680";
+  const auto mtls = access_with("CLIENTS:SSL,NODES:SSL", {https});
+  EXPECT_TRUE(mtls.accepts_certificates && mtls.sasl_listeners.empty());
+  const std::string sasl = "CLIENTS:SASL_SSL,NODES:SSL";
+  EXPECT_FALSE(access_with(sasl, {https}).accepts_certificates);
+  const std::string two_factors = "listener.name.clients.ssl.client.auth=required";
+  EXPECT_TRUE(access_with(sasl, {two_factors}).sasl_listeners.empty());
+  const auto both = access_with(sasl, {two_factors, https, "listener.name.console.ssl.client.auth=required"});
+  EXPECT_TRUE(!both.accepts_certificates && both.sasl_listeners.size() == 1);
 }
 
 TEST(console_rules, is_off_by_default_and_on_dedicated_controllers) {

@@ -86,6 +86,7 @@ TEST(console_workers, a_busy_owner_is_queued_then_rejected_and_blocks_no_other) 
   EXPECT_EQ(workers.thread_count(), 2U);
   EXPECT_TRUE(workers.try_run("b", [&] { other_has_run.count_down(); }));
   other_has_run.wait();
+  EXPECT_FALSE(workers.drain(std::chrono::milliseconds(1)));
   release.count_down();
   workers.stop();
   EXPECT_EQ(completed, accepted);

@@ -51,6 +51,7 @@ TEST(http_browsers, other_listeners_reject_only_browsers_with_unknown_public_nam
   for (const char* host : {"proxy.example", "node.example:8081", "10.0.0.1", "kafka:8081", "a.b.svc.cluster.local"})
     EXPECT_FALSE(refuse_origin(rules, host, browser)) << host;
   EXPECT_TRUE(refuse_origin(rules, "other.example", browser));
+  EXPECT_FALSE(refuse_origin({}, "other.example", browser)) << "a node without a console";
   EXPECT_TRUE(refuse_origin(rules, "other.example", with_header("origin", "http://other.example")));
   rules.has_tls = true;
   EXPECT_FALSE(refuse_origin(rules, "other.example", browser));

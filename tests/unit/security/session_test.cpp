@@ -5,8 +5,8 @@
 namespace jackdaw::security {
 namespace {
 
-session_claims sample_session(std::int64_t expires = 2000) {
-  return {session_origin::password, "a.b; \xc3\xa4\r\n", "\xff\xfe", timestamp_ms{1000}, timestamp_ms{expires}};
+session_claims sample_session() {
+  return {session_origin::password, "a.b; \xc3\xa4\r\n", "\xff\xfe", timestamp_ms{1000}, timestamp_ms{2000}};
 }
 
 bool accepts_cookie(const session_signer& signer, std::string_view cookie, std::string_view credential = "stored") {
@@ -38,15 +38,19 @@ TEST(console_session, rejects_every_modification) {
   }
 }
 
-TEST(console_session, revocations_are_bounded_and_expire) {
+TEST(console_session, many_sign_outs_restore_no_session) {
+  const auto session = [](std::string user, std::int64_t issued) {
+    return session_claims{session_origin::password, std::move(user), "id", timestamp_ms{issued}, timestamp_ms{9000}};
+  };
   revoked_sessions revoked;
-  for (std::int64_t i = 0; i <= std::int64_t{revoked_sessions::capacity}; ++i)
-    revoked.add(sample_session(2000 + i), timestamp_ms{1000});
-  EXPECT_FALSE(revoked.contains(sample_session(2000)));
-  EXPECT_TRUE(revoked.contains(sample_session(2001)));
-  revoked.add(sample_session(99000), timestamp_ms{3000});
-  EXPECT_FALSE(revoked.contains(sample_session(3000)));
-  EXPECT_TRUE(revoked.contains(sample_session(3001)));
+  revoked.add(session("a", 2), timestamp_ms{2});
+  for (std::int64_t i = 3; i < 500; ++i) revoked.add(session("b", i), timestamp_ms{i});
+  for (std::int64_t i = 3; i < 500; ++i) EXPECT_TRUE(revoked.contains(session("b", i)));
+  EXPECT_FALSE(revoked.contains(session("b", 500)));
+  EXPECT_TRUE(revoked.contains(session("a", 2)));
+  EXPECT_FALSE(revoked.contains(session("a", 1)));
+  revoked.add(session("c", 1), timestamp_ms{9000});
+  EXPECT_FALSE(revoked.contains(session("a", 2))) << "expired entries are dropped";
 }
 
 }  // namespace
