@@ -110,7 +110,7 @@ test('previews a reset, undoes it after a reload and deletes the group', async (
   await expect(offsets()).rejects.toThrow('does not exist');
 });
 
-test('aborts a transaction, and skips the record after its marker', async ({ page, ui, cluster, application }) => {
+test('aborts a transaction, and skips within a batch', async ({ page, ui, cluster, application }) => {
   await cluster.cli('topic create transfers -p 1');
   await application('transaction', 'transfers', 'transactional.id=transfer-service').readLine();
   await ui.open('#/cluster/transactions');
@@ -122,15 +122,27 @@ test('aborts a transaction, and skips the record after its marker', async ({ pag
   await click(dialog, 'Abort transaction');
   await expect(dialog).toBeHidden();
 
-  await cluster.cli('produce transfers', 'first\nsecond\nthird\n');
+  await cluster.cli('produce transfers', '{}\n{}\n{}\n{"id":\n{}\n');
   await cluster.cli('group reset .. -t transfers --to-earliest --execute');
   await ui.open('#/groups/..');
   await click(page, 'Skip record');
-  await expect(dialog.getByLabel('Offset in')).toHaveValue('2');
-  await dialog.getByLabel('Offset in').fill('3');
-  await expect(dialog).toContainText('This skips all records from offset 2 to 3.');
+  await expect(dialog.getByLabel('Offset in')).toHaveValue('0');
+  await expect(dialog).toContainText('Their next record is at offset 2.');
+  await dialog.getByLabel('Offset in').fill('2');
+  await expect(dialog).toContainText('resume at offset 3');
   await click(dialog, 'Skip record');
-  await expect(dialog).toBeHidden();
-  expect(JSON.parse(await cluster.cli('-o json group offsets ..'))[0].current).toBe(4);
+  await expect(page.getByRole('cell', { name: '3', exact: true })).toBeVisible();
+
+  await click(page, 'Skip record');
+  await expect(dialog).toContainText('Offset 5 is the first malformed record');
+  await expect(dialog).toContainText('up to 2 earlier records');
+  await ui.screenshot('group-skip-batch');
+  // As a consumer that commits when it stops.
+  await cluster.cli('group reset .. --to-offset 4 --execute');
+  await ui.refresh();
+  await expect(dialog).toContainText('up to 1 earlier record,');
+  await click(dialog, 'Skip record');
+  await expect(page.getByText('Skipped offsets 4 to 5')).toBeVisible();
+  expect(JSON.parse(await cluster.cli('-o json group offsets ..'))[0].current).toBe(6);
   await cluster.cli('group delete ..');
 });

@@ -73,6 +73,10 @@ class ThreeNodes(Case):
         rows = [{'partition_index': partition, 'committed_offset': offset} for partition, offset in enumerate(offsets)]
         self.send('offset_commit', 8, group_id=group, topics=[{'name': topic, 'partitions': rows}])
 
+    def leader(self, name, partition):
+        topic, = self.send('metadata', 12, topics=[{'name': name}])['topics']
+        return topic['topic_id'], self.enterContext(api.Connection(self.cluster.ports[topic['partitions'][partition]['leader_id']]))
+
     def heartbeat(self, kind, group, epoch, **values):
         return self.send(f'{kind}_group_heartbeat', int(kind != 'streams'), group_id=group, member_id='m', member_epoch=epoch, **values)
 
@@ -132,6 +136,7 @@ class ThreeNodes(Case):
                 self.wait_for_rows('/groups', 'group lag', [(kind, 7)], topic='jobs', state='empty')
                 redo = self.reset(kind, undo)['undo']
                 self.assertEqual(self.offsets(kind), [])
+                self.wait_for_rows(f'/groups/{kind}/offsets', 'current', [])
                 self.reset(kind, redo)
                 self.api.delete(f'/groups/{kind}/offsets', topic='jobs')
                 self.assertEqual(self.offsets(kind), [])
@@ -155,6 +160,28 @@ class ThreeNodes(Case):
         self.wait_for_rows('/groups', 'group stuck_partitions', [('worker', 1)], topic='queue', stuck=True, stuck_after_seconds=1)
         self.api.delete('/groups/worker/offsets', topic='queue', partition=1)
         self.assertEqual(self.offsets('worker'), [('queue', 0, 10)])
+
+    def test_offsets_outside_the_log_are_flagged(self):
+        self.create_topic('trimmed', 3)
+        self.commit('late', 'trimmed', 10, 1, 99)
+        _, leader = self.leader('trimmed', 1)
+        leader.ask('delete_records', 1, timeout_ms=30_000,
+                   topics=[{'name': 'trimmed', 'partitions': [{'partition_index': 1, 'offset': 6}]}])
+        self.wait_for_rows('/groups/late/offsets', 'partition log_start out_of_range', [(1, 6, True), (2, 0, True), (0, 0, False)])
+
+    def test_undo_restores_a_share_start_offset_before_the_first_acknowledgement(self):
+        self.create_topic('tasks', records=5)
+        self.heartbeat('share', 'fresh', 0, subscribed_topic_names=['tasks'])
+        topic_id, leader = self.leader('tasks', 0)
+        api.patiently(lambda: leader.ask('share_fetch', 1, group_id='fresh', member_id='A' * 21 + 'Q', max_records=1, batch_size=1,
+                                         topics=[{'topic_id': topic_id, 'partitions': [{'partition_index': 0}]}]))
+        self.wait_for_rows('/groups/fresh/offsets', 'current', [(5,)])
+        self.heartbeat('share', 'fresh', -1)
+        self.cluster.jackdaw('produce', 'tasks', stdin='x\n' * 3)
+        self.wait_for_rows('/groups', 'lag', [(3,)], topic='tasks')
+        self.reset('fresh', self.reset('fresh', self.preview('fresh', to='earliest')['changes'])['undo'])
+        self.assertEqual(self.offsets('fresh'), [('tasks', 0, 5)])
+        self.api.delete('/groups/fresh')
 
     def test_only_the_confirmed_transaction_is_aborted(self):
         self.create_topic('ledger', records=1)

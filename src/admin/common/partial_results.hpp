@@ -17,16 +17,13 @@ std::vector<net::answer<Response>> send_to_each(net::client& client, const std::
                                                 omissions* omitted) {
   std::vector<broker_id> brokers;
   for (const auto& [broker, request] : requests) brokers.push_back(broker);
-  const auto encode = [&](broker_id to, std::int16_t version, correlation_id id) {
-    return client.encode_frame(requests.at(to), version, id);
-  };
+  const auto make = [&](broker_id to, std::int16_t) -> const Request& { return requests.at(to); };
   std::vector<net::answer<Response>> responses;
-  for (auto& [broker, frame] :
-       fan_out_frames(client, brokers, static_cast<protocol::api_key>(Response::api_key), encode)) {
-    if (frame) {
-      responses.push_back(need(net::decode_answer<Response>(std::move(*frame))));
+  for (auto& [broker, response] : call_each<Response>(client, brokers, make)) {
+    if (response) {
+      responses.push_back(std::move(*response));
     } else {
-      omit_or_throw(omitted, broker, failure(frame.error()));
+      omit_or_throw(omitted, broker, failure(response.error()));
     }
   }
   return responses;

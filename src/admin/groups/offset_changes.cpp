@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include "jackdaw/admin/group_changes.hpp"
+#include "jackdaw/admin/share_groups.hpp"
+#include "jackdaw/admin/statistics.hpp"
 
 namespace jackdaw::admin {
 
@@ -10,6 +12,27 @@ std::vector<offset_change> offset_change_result::undo() const {
   auto inverse = changed;
   for (auto& change : inverse) std::swap(change.from, change.to);
   return inverse;
+}
+
+committed_offsets read_restorable_offsets(coordinators& directory, const group_description& group) {
+  if (group.type != "share") return fetch_committed(directory, group.name);
+  committed_offsets starts;
+  std::set<topic_partition> hidden;
+  for (const auto& [tp, progress] : fetch_share_progress(directory, group.name)) {
+    if (progress.start.value() < 0) {
+      hidden.insert(tp);
+    } else {
+      starts[tp] = progress.start;
+    }
+  }
+  if (hidden.empty()) return starts;
+  omissions omitted;
+  const auto measured = read_statistics(directory.client(), {.groups = true, .group = group.name}, omitted);
+  if (measured.groups.empty() || !measured.groups.front().lag)
+    throw failure(failure_kind::unreachable, "The group's start offsets are unknown while a leader is unavailable");
+  for (const auto& o : measured.offsets)
+    if (hidden.contains({o.topic, o.partition})) starts[{o.topic, o.partition}] = o.committed;
+  return starts;
 }
 
 committed_offsets verify_offset_changes(const std::vector<offset_change>& changes, const committed_offsets& current) {
@@ -35,10 +58,10 @@ committed_offsets verify_offset_changes(const std::vector<offset_change>& change
 }
 
 offset_change_result apply_offset_changes(coordinators& directory, const group_description& group,
-                                          const std::vector<offset_change>& changes) {
+                                          const std::vector<offset_change>& changes, const committed_offsets& current) {
   if (!group.is_inactive()) throw group_is_active(group);
   const bool is_share = group.type == "share";
-  auto writes = verify_offset_changes(changes, fetch_positions(directory, group.name, is_share));
+  auto writes = verify_offset_changes(changes, current);
   if (writes.empty()) return {};
   offset_change_result applied{{}, write_positions(directory, group.name, is_share, writes)};
   for (const auto& rejected : applied.failed) {

@@ -60,8 +60,9 @@ void for_each_progress(const coordinator::group_entry& group, const metadata::im
   if (share == nullptr) return;
   for (const auto& [key, state] : share->partitions()) {
     topic = image.find_topic(key.topic);
+    // The count is -1 before the first acknowledgement.
     if (topic != nullptr && topic->has(key.partition) && state->start.value() >= 0)
-      f(*topic, key.partition, read_progress{state->start, state->complete_count});
+      f(*topic, key.partition, read_progress{state->start, std::max(state->complete_count, 0)});
   }
 }
 

@@ -4,12 +4,14 @@
 #include "groups.hpp"
 #include "jackdaw/admin/group_changes.hpp"
 #include "jackdaw/admin/group_positions.hpp"
+#include "jackdaw/admin/offsets.hpp"
 
 namespace jackdaw::console {
 
 struct group_offset_filter {
   std::string group;
   std::optional<std::string> topic;
+  std::optional<partition_id> partition;
   std::int64_t stuck_after = default_stuck_after_seconds;
 };
 
@@ -22,6 +24,8 @@ struct group_offset_row {
   std::optional<double> lag_seconds = {};
   std::optional<double> stalled_seconds = {};
   bool is_stuck = false;
+  std::optional<offset> log_start = {};
+  std::optional<bool> is_out_of_range = {};
   std::optional<std::string> member = {};
   std::optional<std::string> client = {};
   std::optional<std::string> host = {};
@@ -36,20 +40,22 @@ struct group_offset_deletion {
 inline json_type describe(tag<group_offset_filter>) {
   using T = group_offset_filter;
   return object_type({}, {field("group", &T::group).example("billing"), field("topic", &T::topic).range(1, 249),
-                          stuck_after_field<T>()});
+                          field("partition", &T::partition), stuck_after_field<T>()});
 }
 
 inline json_type describe(tag<group_offset_row>) {
   using T = group_offset_row;
-  return object_type("GroupOffset",
-                     {field("topic", &T::topic).searchable(), field("partition", &T::partition),
-                      field("current", &T::current, "The committed offset, or a share group's start offset"),
-                      field("log_end", &T::log_end), field("lag", &T::lag),
-                      field("lag_seconds", &T::lag_seconds, "The age of the oldest unconsumed record"),
-                      field("stalled_seconds", &T::stalled_seconds, "How long records have waited at the same offset"),
-                      field("stuck", &T::is_stuck),
-                      field("member", &T::member, "Null in share groups, whose members share partitions"),
-                      field("client", &T::client).searchable(), field("host", &T::host).searchable()});
+  return object_type(
+      "GroupOffset",
+      {field("topic", &T::topic).searchable(), field("partition", &T::partition),
+       field("current", &T::current, "The committed offset, or a share group's start offset"),
+       field("log_start", &T::log_start), field("log_end", &T::log_end),
+       field("out_of_range", &T::is_out_of_range, "Consumers resume according to auto.offset.reset"),
+       field("lag", &T::lag), field("lag_seconds", &T::lag_seconds, "The age of the oldest unconsumed record"),
+       field("stalled_seconds", &T::stalled_seconds, "How long records have waited at the same offset"),
+       field("stuck", &T::is_stuck),
+       field("member", &T::member, "Null in share groups, whose members share partitions"),
+       field("client", &T::client).searchable(), field("host", &T::host).searchable()});
 }
 
 inline json_type describe(tag<group_offset_deletion>) {
@@ -77,6 +83,30 @@ admin::group_positions positions_from_coordinator(api_call& call, const std::str
   return admin::read_positions(directory, group, {});
 }
 
+admin::group_positions all_group_positions(api_call& call, const admin::statistics& statistics,
+                                           admin::group_description& group) {
+  auto coordinated = admin::attempt([&] {
+    if (!statistics.groups.front().state)
+      throw admin::failure(admin::failure_kind::unreachable, "no active controller");
+    return positions_from_coordinator(call, statistics.groups.front().name, group);
+  });
+  admin::group_positions positions;
+  if (coordinated) {
+    positions = std::move(*coordinated);
+  } else {
+    call.omitted.push_back(
+        {broker_id{-1}, "Assignments are unavailable: " + std::string(coordinated.error().reason())});
+  }
+  // The coordinator does not report a share group's start offset before the first acknowledgement.
+  if (!coordinated || group.type == "share") {
+    for (const auto& o : statistics.offsets) {
+      auto& current = positions[{o.topic, o.partition}].current;
+      if (!current) current = o.committed;
+    }
+  }
+  return positions;
+}
+
 group_offset_row to_group_offset_row(const admin::topic_partition& tp, const admin::group_position& position,
                                      const admin::offset_statistics* measured) {
   group_offset_row row{tp.first, tp.second, position.current, position.end, position.lag()};
@@ -95,41 +125,54 @@ group_offset_row to_group_offset_row(const admin::topic_partition& tp, const adm
   return row;
 }
 
+void check_offset_ranges(api_call& call, std::vector<group_offset_row>& rows, bool is_share) {
+  admin::partition_selection topics;
+  std::set<admin::topic_partition> partitions;
+  for (const auto& row : rows) {
+    topics[row.topic];
+    partitions.emplace(row.topic, row.partition);
+  }
+  admin::load_topics(call.client, topics);
+  const auto starts = admin::leader_offsets(call.client, partitions, admin::earliest_offset, &call.omitted);
+  for (auto& row : rows) {
+    const auto start = starts.find({row.topic, row.partition});
+    if (start == starts.end()) continue;
+    row.log_start = start->second;
+    // The leader moves a share group's start offset into the log.
+    if (row.current && row.log_end && !is_share)
+      row.is_out_of_range = *row.current < start->second || *row.current > *row.log_end;
+  }
+}
+
 page<group_offset_row> get_group_offsets(api_call& call, const group_offset_filter& filter) {
   const auto statistics = read_group_statistics(call, filter.group, filter.stuck_after);
   std::size_t bytes = 0;
   for (const auto& o : statistics.offsets) bytes += group_partition_bytes(o.topic);
   call.reserve(bytes);
   admin::group_description group;
-  auto coordinated = admin::attempt([&] {
-    if (!statistics.groups.front().state)
-      throw admin::failure(admin::failure_kind::unreachable, "no active controller");
-    return positions_from_coordinator(call, filter.group, group);
+  auto positions = all_group_positions(call, statistics, group);
+  const bool has_controller = statistics.groups.front().state.has_value();
+  std::erase_if(positions, [&filter](const auto& entry) {
+    return (filter.topic && filter.topic != entry.first.first) ||
+           (filter.partition && filter.partition != entry.first.second);
   });
-  admin::group_positions positions;
-  if (coordinated) {
-    positions = std::move(*coordinated);
-  } else {
-    call.omitted.push_back(
-        {broker_id{-1}, "Assignments are unavailable: " + std::string(coordinated.error().reason())});
-    for (const auto& o : statistics.offsets) positions[{o.topic, o.partition}].current = o.committed;
-  }
-  if (filter.topic)
-    std::erase_if(positions, [&filter](const auto& entry) { return entry.first.first != *filter.topic; });
   std::map<const admin::group_position*, const admin::offset_statistics*> measured;
   for (const auto& o : statistics.offsets) {
     const auto found = positions.find({o.topic, o.partition});
     if (found == positions.end() || !found->second.current) continue;
-    found->second.end = o.high_watermark;
+    // The commit can be newer than the measurement, in which case the end is read again.
+    if (found->second.current <= o.high_watermark) found->second.end = o.high_watermark;
     measured[&found->second] = &o;
   }
-  admin::add_log_ends(call.client, positions, &call.omitted);
+  if (has_controller) admin::add_log_ends(call.client, positions, &call.omitted);
   std::vector<group_offset_row> rows;
   for (auto& [tp, position] : positions) {
     if (group.type == "share") position.member = nullptr;
     rows.push_back(to_group_offset_row(tp, position, measured[&position]));
   }
-  std::ranges::stable_partition(rows, &group_offset_row::is_stuck);
+  if (has_controller) check_offset_ranges(call, rows, group.type == "share");
+  std::ranges::stable_partition(rows,
+                                [](const auto& row) { return row.is_stuck || row.is_out_of_range.value_or(false); });
   return paginate(call.list, std::move(rows));
 }
 
@@ -145,7 +188,7 @@ nothing remove_group_offsets(api_call& call, const group_offset_deletion& deleti
 void add_group_offset_routes(route_table& routes) {
   routes.get("/groups/{group}/offsets",
              {"listGroupOffsets", "List a group's offsets and lag by partition",
-              "Includes assigned partitions without a committed offset. Stuck partitions come first."},
+              "Includes assigned partitions without a committed offset. Stuck and out-of-range ones come first."},
              get_group_offsets);
   routes.change(
       "DELETE", "/groups/{group}/offsets",

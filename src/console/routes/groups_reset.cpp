@@ -124,7 +124,7 @@ reset_preview preview_group_reset(api_call& call, const group_path& path, const 
   auto directory = admin::coordinators::in_node(call.client);
   const auto group = admin::describe_group(directory, path.group);
   const auto selection = reset_selection_of(call, request);
-  const auto current = admin::fetch_positions(directory, group.name, group.type == "share");
+  const auto current = admin::read_restorable_offsets(directory, group);
   if (selection.empty()) {
     for (const auto& [tp, at] : current) call.reserve(2 * group_partition_bytes(tp.first));
   }
@@ -145,8 +145,9 @@ admin::offset_change_result execute_group_reset(api_call& call, const group_path
   call.reserve(request.changes.size() * group_partition_bytes(path.group));  // each failure names the group
   auto directory = admin::coordinators::in_node(call.client);
   const auto group = admin::describe_group(directory, path.group);
+  const auto current = admin::read_restorable_offsets(directory, group);
   try {
-    return admin::apply_offset_changes(directory, group, request.changes);
+    return admin::apply_offset_changes(directory, group, request.changes, current);
   } catch (const admin::offsets_moved& moved) {
     throw api_error(409, moved.text, "OFFSETS_MOVED");
   } catch (const admin::failure& failure) {

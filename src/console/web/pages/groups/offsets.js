@@ -7,7 +7,7 @@ import { skipRecord, viewRecord } from './skip.js';
 /**
  * @typedef {{ topic: string, partition: number, current: number | bigint | null, log_end: number | bigint | null,
  *   lag: number | null, lag_seconds: number | null, stalled_seconds: number | null, stuck: boolean,
- *   client: string | null }} Position
+ *   client: string | null, log_start: number | bigint | null, out_of_range: boolean | null }} Position
  */
 
 /** @param {string} group @param {Position} position @param {'quiet'} [kind] */
@@ -19,14 +19,29 @@ function recordButtons(group, position, kind) {
 
 /** @param {string} group @param {Position[]} positions */
 function stuckFinding(group, positions) {
-  const first = positions.find(({ stuck }) => stuck);
+  const first = positions.find((p) => p.stuck && !p.out_of_range);
   if (!first) return null;
   return finding({
     what: `Partition ${first.partition} of ${first.topic} is stuck at offset ${first.current}`,
     why: `Records are waiting, but the offset has not moved for ${format.seconds(first.stalled_seconds)}.`,
-    fix: 'Check that the consumer is running. If it fails on the next record, skip that record and resend it later.',
+    fix: 'Check that the consumer is running. If it fails on a record, skip that record and resend it later.',
   }, recordButtons(group, first));
 }
+
+/** @param {Position[]} positions */
+function rangeFinding(positions) {
+  const p = positions.find((position) => position.out_of_range);
+  return p && finding({
+    what: `Offset ${p.current} is out of range in partition ${p.partition} of ${p.topic}`,
+    why: `The log starts at ${p.log_start} and ends at ${p.log_end}, so records were deleted or the offset is wrong. `
+      + 'Consumers will resume according to `auto.offset.reset`.',
+    fix: 'Reset the offset to choose where they resume.',
+  });
+}
+
+/** @param {Position} position */
+const problem = ({ out_of_range: outOfRange, stuck }) =>
+  (outOfRange || stuck) && badge(outOfRange ? 'Out of range' : 'Stuck', 'warning');
 
 /** @param {{ group: string }} params */
 export function offsetTable(params) {
@@ -34,10 +49,10 @@ export function offsetTable(params) {
   return pagedTable({
     label: 'Offsets', path: 'groups/{group}/offsets', params, search: 'Search topics and clients',
     key: (/** @type {Position} */ p) => `${p.topic} ${p.partition}`,
-    summary: ({ items }) => stuckFinding(params.group, items),
+    summary: ({ items }) => [rangeFinding(items), stuckFinding(params.group, items)],
     empty: { title: 'No offsets', text: 'The group has no committed offsets or assigned partitions.' },
     columns: [
-      { ...topic, cell: (p) => row(topicLink(p.topic), p.stuck && badge('Stuck', 'warning')) },
+      { ...topic, cell: (p) => row(topicLink(p.topic), problem(p)) },
       partition,
       {
         title: 'Offset', sort: 'current', type: 'number', optional: true,

@@ -6,10 +6,10 @@ import {
 import { membersToStop } from './members.js';
 import { partitionColumns, recordHref } from './partitions.js';
 
-/** @import { RecordAddress } from './partitions.js' */
+/** @typedef {import('./partitions.js').RecordAddress & { first: number | bigint }} Skip */
 /** @typedef {{ topic: string, partition: number, current: number | bigint | null, new: Change['current'] }} Change */
 /** @typedef {{ topic: string, partition: number, error: string }} Failure */
-/** @typedef {{ at: number, changed: Change[], failed?: Failure[], skipped?: RecordAddress }} Reset
+/** @typedef {{ at: number, changed: Change[], failed?: Failure[], skipped?: Skip }} Reset
  *   `failed` is absent until the response arrives. */
 
 const keptMax = 5;
@@ -51,7 +51,7 @@ function remember(group, reset) {
 /** @param {string} group @param {Change[]} changes @returns {Promise<{ changed: Change[], failed: Failure[] }>} */
 const commit = (group, changes) => api.post('groups/{group}/offsets/reset', { group }, { changes });
 
-/** @param {string} group @param {Change[]} changes @param {RecordAddress} [skipped] */
+/** @param {string} group @param {Change[]} changes @param {Skip} [skipped] */
 export async function applyReset(group, changes, skipped) {
   const reset = { at: Date.now(), changed: changes, skipped };
   // Saved first, because the offsets can move even if the response is lost.
@@ -108,7 +108,11 @@ function undo(group, reset) {
 function headline({ changed, failed, skipped }) {
   const partitions = format.count(changed.length, 'partition');
   if (!failed) return `The reset of ${partitions} is unconfirmed: check the offsets`;
-  if (skipped) return `Skipped offset ${skipped.offset} in partition ${skipped.partition} of ${skipped.topic}`;
+  if (skipped) {
+    const { topic, partition, first, offset } = skipped;
+    const range = first < offset ? `offsets ${first} to ${offset}` : `offset ${offset}`;
+    return `Skipped ${range} in partition ${partition} of ${topic}`;
+  }
   return `Reset ${partitions}${failed.length ? `, but ${format.number(failed.length)} did not move` : ''}`;
 }
 
@@ -122,7 +126,8 @@ export function recentResets(group) {
     };
     return notice(failed?.length === 0 ? 'ok' : 'warning', stack(
       row(h('strong', null, headline(reset)), muted(timeAgo(at))),
-      skipped ? h('p', null, 'Restart the consumers. When they can process the record, open it and resend it.')
+      skipped ? h('p', null, 'Restart the consumers. When they can process the record, open it and resend it.',
+        skipped.first < skipped.offset && ' Also resend the earlier records that they did not process.')
         : disclosure('Partitions', changeTable(changed), failed && failed.length > 0
           && partitionTable('Failed partitions', failed, [{ title: 'Not moved', cell: ({ error }) => error }])),
       row(skipped && button('Open skipped record', () => navigate(recordHref(skipped))),
