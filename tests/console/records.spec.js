@@ -74,4 +74,11 @@ test('resends the original of a dead-letter record that has no copy', async ({ p
   await click(page.getByRole('dialog', { name: 'Resend record' }), 'Resend');
   await click(page, 'View');
   await expect(page.getByRole('dialog', { name: 'Partition 0, offset 1' })).toContainText('poison');
+
+  await cluster.cli('produce records.jobs -v {}');
+  await ui.open('#/topics/records.jobs/records');
+  await page.getByLabel('Search by').selectOption('malformed');
+  await expect(rowsOf(page)).toHaveText([/poison/, /poison/]);
+  await page.goBack();
+  await expect(rowsOf(page)).toHaveCount(3);
 });

@@ -150,9 +150,24 @@ class Records(unittest.TestCase):
             self.api.post(path, {'value': 'plain'})
             page = self.api.get(path)
             self.assertEqual((page['items'], page['unstable_offsets']), ([], 2))
+            self.assertEqual(self.api.get(f'{path}/0/0')['transaction'], 'open')
             client.ask('end_txn', 5, transactional_id='t', committed=False, **identity)
         self.assertEqual(values(wait_until(lambda: self.read(path))), ['plain'])
         self.assertEqual(values(self.read(path, isolation_level='read_uncommitted')), ['plain', 'aborted'])
+        self.assertEqual([self.api.get(f'{path}/0/{offset}')['transaction'] for offset in (0, 1)], ['aborted', None])
+        self.api.post(f'{path}/0/0/resend', {}, status=409)
+        self.api.post(f'{path}/0/1/resend', {'expected_timestamp': 1}, status=409)
+        self.api.post(f'{path}/0/0/resend', {'allow_uncommitted': True})
+        self.assertEqual(values(self.read(path)), ['aborted', 'plain'])
+
+    def test_finds_malformed_values_and_other_spellings_of_json(self):
+        path, valid, malformed = self.create('poison'), r'{"name":"M\u00fcller"}', ['{"id":137', '{"id":01}', '{} x', 'text', '']
+        for value in (valid, None, *malformed):
+            self.api.post(path, {'value': value})
+        found = self.read(path, order='oldest', malformed=True)
+        self.assertEqual(values(found), malformed)
+        self.assertIn('not valid JSON', found[0]['value_info']['fallback_reason'])
+        self.assertEqual(values(self.read(path, text='"name": "Müller"')), [valid])
 
     def test_dead_letter_records_specify_their_source(self):
         path, source = self.create('dlq'), self.create('source')

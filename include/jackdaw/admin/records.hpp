@@ -50,6 +50,9 @@ struct dead_letter_source {
 std::optional<dead_letter_source> find_dead_letter_source(const protocol::record_view& record);
 bool is_dead_letter_header(std::string_view key) noexcept;
 
+// `open`: at or after the last stable offset, so the outcome is not visible yet.
+enum class record_transaction { committed, aborted, open };
+
 struct formatted_record {
   partition_id partition;
   offset at;
@@ -59,6 +62,7 @@ struct formatted_record {
   std::vector<formatted_header> headers{};
   std::size_t header_count = 0;
   std::optional<dead_letter_source> dead_letter{};
+  std::optional<record_transaction> transaction{};  // only read_record sets it
 };
 
 // A record must meet all conditions. They are case-sensitive, and apply to decoded keys and values.
@@ -69,8 +73,9 @@ struct record_filter {
   std::optional<std::string> header_value{};
   std::optional<std::string> field{};  // a path in the JSON value: "customer.id"
   std::optional<std::string> field_value{};
+  bool is_malformed = false;  // the value is invalid in the requested format; by default, its schema or else JSON
 
-  bool is_empty() const noexcept { return !text && !key && !header && !header_value && !field; }
+  bool is_empty() const noexcept { return !text && !key && !header && !header_value && !field && !is_malformed; }
 };
 
 enum class record_order { newest_first, oldest_first };
@@ -128,9 +133,14 @@ struct record_address {
   offset at;
 };
 
+struct record_origin {
+  protocol::codec codec{};
+  std::optional<record_transaction> transaction{};
+};
+
 // Calls `use` once, or throws. Also finds the records of open and aborted transactions.
 void with_record(net::client& client, const record_address& address, record_memory& memory,
-                 const std::function<void(const protocol::record_view&, protocol::codec)>& use);
+                 const std::function<void(const protocol::record_view&, const record_origin&)>& use);
 formatted_record read_record(net::client& client, const record_address& address, const record_formats& formats,
                              record_memory& memory);
 

@@ -2,6 +2,10 @@
 
 #include <cstring>
 
+#include <fmt/format.h>
+#include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
+#include <boost/locale/encoding_utf.hpp>
 #include "jackdaw/base/utf8.hpp"
 #include "json_scan.hpp"
 
@@ -49,6 +53,20 @@ std::optional<std::string> hex_filter(const std::optional<std::string>& text) {
   return bytes == "" ? std::nullopt : bytes;
 }
 
+// JSON is displayed with a space after each colon, and some producers escape all characters outside ASCII.
+std::set<std::string> json_spellings(const std::string& text) {
+  const auto compact = boost::algorithm::replace_all_copy(text, "\": ", "\":");
+  std::set<std::string> spellings{text, compact};
+  if (!is_utf8(text)) return spellings;
+  for (const auto& plain : {text, compact}) {
+    std::string escaped;
+    for (const char16_t unit : boost::locale::conv::utf_to_utf<char16_t>(plain))
+      escaped += unit < 0x80 ? std::string(1, static_cast<char>(unit)) : fmt::format("\\u{:04x}", int{unit});
+    spellings.insert(std::move(escaped));
+  }
+  return spellings;
+}
+
 }  // namespace
 
 result<void> bounded_batch_reader::read(const protocol::batch_view& batch, offset_span& span,
@@ -70,6 +88,7 @@ record_matcher::record_matcher(const record_filter& filter, record_formatter& fo
     : filter_(filter),
       formatter_(formatter),
       totals_(totals),
+      spellings_(json_spellings(filter.text.value_or(""))),
       hex_text_(hex_filter(filter.text)),
       hex_key_(hex_filter(filter.key)),
       hex_header_value_(hex_filter(filter.header_value)) {}
@@ -78,6 +97,7 @@ bool record_matcher::matches(const protocol::record_view& record) {
   has_decoded_ = false;
   if ((filter_.header || filter_.header_value) && !has_header(record.headers)) return false;
   if (filter_.key && !has_key(record)) return false;
+  if (filter_.is_malformed && !is_malformed(record)) return false;
   if (filter_.field && !has_field(record)) return false;
   return !filter_.text || has_text(protocol::record_part::value, record) ||
          has_text(protocol::record_part::key, record) || has_text(record.headers);
@@ -109,6 +129,19 @@ bool record_matcher::has_header(const protocol::record_headers& headers) const {
   return false;
 }
 
+bool record_matcher::is_malformed(const protocol::record_view& record) {
+  constexpr auto part = protocol::record_part::value;
+  if (!record.value) return false;
+  if (formatter_.format_of(part) == requested_format::text) return !is_utf8(as_text(*record.value));
+  const auto decoded = formatter_.decode(part, *record.value, record.headers);
+  has_decoded_ |= decoded.has_value();
+  return decoded ? !decoded->json : !is_json_text(as_text(*record.value));
+}
+
+bool record_matcher::contains_text(std::string_view content) const {
+  return std::ranges::any_of(spellings_, [content](const auto& text) { return contains_bytes(content, text); });
+}
+
 bool record_matcher::has_key(const protocol::record_view& record) {
   if (!record.key) return false;
   const auto bytes = as_text(*record.key);
@@ -128,9 +161,9 @@ bool record_matcher::has_field(const protocol::record_view& record) {
 bool record_matcher::has_text(protocol::record_part part, const protocol::record_view& record) {
   const auto& content = part == protocol::record_part::key ? record.key : record.value;
   if (!content) return false;
-  if (const auto decoded = decode(part, *content, record)) return contains_bytes(*decoded->json, *filter_.text);
+  if (const auto decoded = decode(part, *content, record)) return contains_text(*decoded->json);
   const auto bytes = as_text(*content);
-  return contains_bytes(bytes, *filter_.text) ||
+  return contains_text(bytes) ||
          (hex_text_ && contains_bytes(bytes, *hex_text_) && is_shown_as_hex(bytes, formatter_.format_of(part)));
 }
 

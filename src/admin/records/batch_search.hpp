@@ -1,6 +1,8 @@
 // The inner loop of a search: decompresses a batch within the memory budget and tests its records.
 #pragma once
 
+#include <set>
+
 #include "record_formatter.hpp"
 
 namespace jackdaw::admin {
@@ -38,6 +40,8 @@ class record_matcher {
   std::optional<decoded_value> decode(protocol::record_part part, bytes_view bytes,
                                       const protocol::record_view& record);
   bool has_header(const protocol::record_headers& headers) const;
+  bool is_malformed(const protocol::record_view& record);
+  bool contains_text(std::string_view content) const;
   bool has_key(const protocol::record_view& record);
   bool has_field(const protocol::record_view& record);
   bool has_text(protocol::record_part part, const protocol::record_view& record);
@@ -46,7 +50,8 @@ class record_matcher {
   const record_filter& filter_;
   record_formatter& formatter_;
   scan_page& totals_;
-  // The filters as bytes, for content that is displayed as hex.
+  std::set<std::string> spellings_;  // of the text filter
+                                     // The filters as bytes, for content that is displayed as hex.
   std::optional<std::string> hex_text_;
   std::optional<std::string> hex_key_;
   std::optional<std::string> hex_header_value_;

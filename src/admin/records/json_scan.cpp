@@ -1,6 +1,7 @@
 #include "json_scan.hpp"
 
 #include <algorithm>
+#include <boost/json/basic_parser_impl.hpp>
 #include <boost/json/parse.hpp>
 #include <string>
 
@@ -15,9 +16,6 @@ class json_walker {
 
   json_walker(std::string_view text, const field_condition& wanted) : rest_(text), wanted_(wanted) {}
 
-  bool is_complete() { return peek() == '\0' && rest_.empty() && is_valid_; }
-  bool has_skipped() const noexcept { return has_skipped_; }
-
   bool walk(path left, int depth) {
     const char first = peek();
     const bool is_target = left && left->empty();
@@ -27,8 +25,7 @@ class json_walker {
       return matches || (is_target && unquote(quoted) == wanted_.value);
     }
     if (first != '{' && first != '[') return (take_literal() == wanted_.value && is_target) || matches;
-    if (depth == json_depth_max) {
-      has_skipped_ = true;
+    if (depth == depth_max) {
       skip_container();
     } else {
       rest_.remove_prefix(1);
@@ -38,6 +35,8 @@ class json_walker {
   }
 
  private:
+  static constexpr int depth_max = 128;
+
   static path descend(std::string_view left, std::string_view name) {
     if (left.empty() || !left.starts_with(name)) return std::nullopt;
     if (left.size() == name.size()) return std::string_view();
@@ -133,30 +132,37 @@ class json_walker {
     if (!take(c)) reject();
   }
   std::string_view take_bytes(std::size_t count) { return std::exchange(rest_, rest_.substr(count)).substr(0, count); }
-  std::string_view reject() {
-    is_valid_ = false;
-    return rest_ = {};
-  }
+  std::string_view reject() { return rest_ = {}; }
 
   std::string_view rest_;
   field_condition wanted_;
   boost::json::value unescaped_;
-  bool is_valid_ = true;
-  bool has_skipped_ = false;
+};
+
+struct json_discarder {
+  static constexpr std::size_t max_array_size = SIZE_MAX;
+  static constexpr std::size_t max_object_size = SIZE_MAX;
+  static constexpr std::size_t max_string_size = SIZE_MAX;
+  static constexpr std::size_t max_key_size = SIZE_MAX;
+  static constexpr auto accept = [](const auto&...) { return true; };
+  static constexpr auto text = [](boost::json::string_view, const auto&...) { return true; };
+  static constexpr auto number = [](auto, boost::json::string_view, const auto&) { return true; };
+  static constexpr auto on_document_begin = accept, on_document_end = accept, on_array_begin = accept,
+                        on_array_end = accept, on_object_begin = accept, on_object_end = accept, on_bool = accept,
+                        on_null = accept;
+  static constexpr auto on_string_part = text, on_string = text, on_key_part = text, on_key = text,
+                        on_number_part = text, on_comment_part = text, on_comment = text;
+  static constexpr auto on_int64 = number, on_uint64 = number, on_double = number;
 };
 
 }  // namespace
 
-bool is_json_text(std::string_view text) {
-  json_walker walker(text, {});
-  walker.walk(std::nullopt, 0);
-  return walker.is_complete();
-}
-
-bool is_shallow_json(std::string_view text) {
-  json_walker walker(text, {});
-  walker.walk(std::nullopt, 0);
-  return walker.is_complete() && !walker.has_skipped();
+bool is_json_text(std::string_view text, std::size_t depth_max) {
+  boost::json::parse_options options;
+  options.max_depth = depth_max;
+  boost::json::basic_parser<json_discarder> parser(options);
+  boost::json::error_code invalid;
+  return parser.write_some(false, text.data(), text.size(), invalid) == text.size() && !invalid;
 }
 
 bool has_json_field(std::string_view json, const field_condition& condition) {

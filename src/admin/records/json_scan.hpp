@@ -6,12 +6,7 @@
 
 namespace jackdaw::admin {
 
-// Checks the structure, but not the escapes or the exact spelling of numbers.
-bool is_json_text(std::string_view text);
-// Deeper values are skipped without being checked or searched.
-inline constexpr int json_depth_max = 64;
-// Like is_json_text, but also false if the text exceeds that depth.
-bool is_shallow_json(std::string_view text);
+bool is_json_text(std::string_view text, std::size_t depth_max = 256);
 
 struct field_condition {
   // Member names and array indexes, separated by dots. Without an index, any element of an array can match.

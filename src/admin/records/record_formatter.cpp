@@ -15,7 +15,7 @@ result<std::string> convert_within_budget(const schema::parsed_schema& with, byt
     json = with.to_json_within(value, bytes);
     if (json || json.error().code != errc::too_large) break;
   }
-  if (json && with.type() == schema::schema_type::json && !(is_utf8(*json) && is_json_text(*json)))
+  if (json && with.type() == schema::schema_type::json && !is_json_text(*json))
     return fail(errc::corrupt, "it is not JSON");
   return json;
 }
@@ -131,7 +131,11 @@ record_content record_formatter::format_part(protocol::record_part part, bytes_v
   auto out = truncated_content(as_text(bytes), detect_content_format(as_text(bytes), wanted), formats_.text_bytes_max);
   std::string_view why = decoded ? utf8_prefix(decoded->why, reason_bytes_max) : "";
   if (wanted == requested_format::text && out.format != content_format::text) why = "is not valid UTF-8";
-  if (wanted == requested_format::json && out.format != content_format::json) why = "is not valid JSON";
+  // Log lines often start with a bracket, too.
+  const bool resembles_json = wanted == requested_format::automatic && !decoded && out.format == content_format::text &&
+                              (out.text.starts_with('{') || out.text.starts_with("[{") || out.text.starts_with("[\""));
+  if ((wanted == requested_format::json || resembles_json) && out.format != content_format::json)
+    why = "is not valid JSON";
   if (!why.empty()) out.fallback_reason = "The " + std::string(protocol::name_of(part)) + ' ' + std::string(why);
   return out;
 }

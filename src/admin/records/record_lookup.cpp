@@ -1,5 +1,6 @@
 // Reads the record at one offset.
 #include "batch_search.hpp"
+#include "jackdaw/protocol/batch_filter.hpp"
 #include "record_requests.hpp"
 
 namespace jackdaw::admin {
@@ -32,24 +33,40 @@ fetched_windows fetch_record_batch(net::client& client, const record_address& ad
     if (got.error == code::none && !got.is_truncated && !got.is_throttled) return fetched;
     if (attempts == attempts_max || got.error == code::network_exception) {
       const auto why = got.is_throttled ? "the fetch quota is exceeded" : std::string(name_of(got.error));
-      throw unreadable_record(address, why, failure_kind::unreachable);
+      throw unreadable_record(address, got.cause.empty() ? why : got.cause, failure_kind::unreachable);
     }
     window.bytes = std::max(window.bytes, got.largest_batch_bytes);
     if (!got.is_truncated) client.poll(retry_pause);
   }
 }
 
+// Only a read_committed fetch lists the aborted transactions. Its records are not needed.
+record_transaction transaction_of_batch(net::client& client, const record_address& address,
+                                        const protocol::batch_view& batch) {
+  const auto& topic = load_record_topic(client, address.topic);
+  const auto fetched = fetch_windows(client, topic, {{address.partition, address.at, 1024}}, true);
+  const auto& got = fetched.windows.front();
+  if (got.error == protocol::error_code::none && got.data != nullptr) {
+    if (address.at >= got.data->last_stable_offset) return record_transaction::open;
+    if (!protocol::batch_filter(*got.data).accepts(batch)) return record_transaction::aborted;
+    if (got.end > address.at) return record_transaction::committed;
+  }
+  throw unreadable_record(address, "the state of its transaction is unavailable", failure_kind::unreachable);
+}
+
 }  // namespace
 
 void with_record(net::client& client, const record_address& address, record_memory& memory,
-                 const std::function<void(const protocol::record_view&, protocol::codec)>& use) {
+                 const std::function<void(const protocol::record_view&, const record_origin&)>& use) {
   const auto fetched = fetch_record_batch(client, address, memory);
   const auto& batches = fetched.windows.front().batches;
   if (!batches.empty() && batches.front().base_offset() <= address.at) {
+    record_origin origin{batches.front().compressed_by().value_or(protocol::codec::none)};
+    if (batches.front().is_transactional()) origin.transaction = transaction_of_batch(client, address, batches.front());
     offset_span span{address.at, address.at + 1};
     const auto read =
         bounded_batch_reader(memory).read(batches.front(), span, [&](const protocol::record_view& record) {
-          use(record, batches.front().compressed_by().value_or(protocol::codec::none));
+          use(record, origin);
           return false;
         });
     if (!read) throw unreadable_record(address, read.error().detail);
@@ -63,9 +80,10 @@ void with_record(net::client& client, const record_address& address, record_memo
 formatted_record read_record(net::client& client, const record_address& address, const record_formats& formats,
                              record_memory& memory) {
   formatted_record out;
-  with_record(client, address, memory, [&](const protocol::record_view& record, protocol::codec) {
+  with_record(client, address, memory, [&](const protocol::record_view& record, const record_origin& origin) {
     memory.hold(record_memory::results, 3 * formats.text_bytes_max);
     out = record_formatter(client, formats, memory).format(address.partition, record);
+    out.transaction = origin.transaction;
   });
   return out;
 }

@@ -23,9 +23,17 @@ struct leader_routing {
     if (!by_leader.contains(out.leader)) leaders.push_back(out.leader);
     by_leader[out.leader].push_back(position);
   }
+
+  template <class Outcome>
+  void add_causes(const omissions& failed, std::vector<Outcome>& out) {
+    for (const auto& [leader, cause] : failed) {
+      for (const auto i : by_leader[leader]) out[i].cause = cause;
+    }
+  }
 };
 
 void split_fetched_batches(const protocol::fetch_response::partition_data& data, fetched_window& out) {
+  out.data = &data;
   out.error = data.error_code;
   out.log_start = data.log_start_offset;
   const bytes_view bytes = data.records ? data.records->bytes() : bytes_view();
@@ -101,6 +109,7 @@ std::vector<listed_offset> list_record_offsets(net::client& client, const net::t
         out[routing.index.at(p.partition_index)] = {{p.error_code, leader}, p.offset};
     }
   }
+  routing.add_causes(silent, out);
   return out;
 }
 
@@ -127,6 +136,7 @@ fetched_windows fetch_windows(net::client& client, const net::topic_metadata& to
   };
   omissions silent;
   out.responses = fan_out<protocol::fetch_response>(client, routing.leaders, make, silent);
+  routing.add_causes(silent, out.windows);
   for (const auto& [leader, response] : out.responses) {
     const auto& requested = routing.by_leader[leader];
     for (const auto i : requested) out.windows[i].error = response.body.error_code;

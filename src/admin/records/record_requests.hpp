@@ -15,6 +15,7 @@ std::string record_partition_name(std::string_view topic, partition_id partition
 struct partition_outcome {
   protocol::error_code error = protocol::error_code::network_exception;  // the leader did not respond
   broker_id leader{};
+  std::string cause{};  // of a network_exception
 };
 
 struct listed_offset : partition_outcome {
@@ -32,7 +33,8 @@ struct fetch_window {
 };
 
 struct fetched_window : partition_outcome {
-  std::vector<protocol::batch_view> batches{};  // complete batches that a consumer would deliver
+  const protocol::fetch_response::partition_data* data = nullptr;  // null if the response lacks the partition
+  std::vector<protocol::batch_view> batches{};                     // complete batches that a consumer would deliver
   // All complete batches, including control and aborted ones, cover [first, end) and take `bytes`.
   offset first = no_offset;
   offset end = no_offset;

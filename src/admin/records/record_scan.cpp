@@ -90,7 +90,7 @@ void scan_step::record_failure(scan_lane& lane, const partition_outcome& what) {
   if (what.error == code::leader_not_available) {
     lane.unavailable = {what.leader, "the partition has no leader"};
   } else if (what.error == code::network_exception) {
-    lane.unavailable = {what.leader, "the leader did not respond"};
+    lane.unavailable = {what.leader, what.cause};
   } else if (++lane.failures == scan_attempts_max) {
     const auto returned = what.error == code::none ? "no records" : std::string(name_of(what.error));
     lane.unavailable = {what.leader, "the leader returned " + returned};

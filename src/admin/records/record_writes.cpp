@@ -26,14 +26,15 @@ std::optional<std::string> encode_record_input(const record_input& input, const 
 std::optional<std::string> encode_record_part(net::client& client, const std::string& topic, const std::string& part,
                                               const record_input& input, record_memory& memory) {
   constexpr std::size_t json_tree_factor = 40;
+  constexpr std::size_t depth_max = 64;
   const bool has_schema = input.format == input_format::registry;
   if (input.schema_id && !has_schema) throw usage("A schema ID for the " + part + " requires the format \"registry\"");
   if (!input.text || !has_schema) return encode_record_input(input, part);
   if (!memory.try_hold(record_memory::decoding, json_tree_factor * input.text->size()))
     throw usage("The " + part + " is too large to encode within the memory limit");
   // Protobuf's parser does not limit the depth of arrays, and takes time that grows with the depth for each value.
-  if (!is_shallow_json(*input.text))
-    throw usage("Invalid " + part + ": expected JSON with at most " + std::to_string(json_depth_max) + " levels");
+  if (!is_json_text(*input.text, depth_max))
+    throw usage("Invalid " + part + ": expected JSON with at most " + std::to_string(depth_max) + " levels");
   auto registry = cluster_registry(client);
   const auto id = input.schema_id ? *input.schema_id : fetch_version(registry, topic + '-' + part, "latest").id;
   const auto bytes = encode_registered(find_schema(registry, id, schema_charge(memory)), *input.text);
@@ -116,7 +117,12 @@ produce_outcome resend_record(net::client& client, const record_address& source,
   const auto topic = target.topic.value_or(source.topic);
   const auto partition = !target.partition && topic == source.topic ? source.partition : target.partition;
   produce_outcome sent;
-  with_record(client, source, memory, [&](const protocol::record_view& record, protocol::codec codec) {
+  with_record(client, source, memory, [&](const protocol::record_view& record, const record_origin& origin) {
+    if (target.expected_timestamp && *target.expected_timestamp != record.timestamp.value)
+      throw failure(failure_kind::failed, "Another record is now at this offset. The topic may have been recreated.");
+    if (origin.transaction && origin.transaction != record_transaction::committed && !target.allows_uncommitted)
+      throw failure(failure_kind::failed,
+                    "The record's transaction is aborted or open. Set allow_uncommitted to resend it.");
     // Following the headers here would let their author choose what is copied under the caller's permissions.
     if (const auto letter = find_dead_letter_source(record); letter && !letter->has_copy) {
       throw usage("This dead-letter record has no copy of the key or value. Resend the original record from topic '" +
@@ -131,7 +137,8 @@ produce_outcome resend_record(net::client& client, const record_address& source,
       if (!target.removes_dead_letter_headers || !is_dead_letter_header(header.key)) headers.push_back(header);
     }
     // Without its codec, the record could exceed max.message.bytes.
-    sent = send_one_record(client, topic, partition, {{wall_clock_ms()}, record.key, record.value, headers}, codec);
+    sent =
+        send_one_record(client, topic, partition, {{wall_clock_ms()}, record.key, record.value, headers}, origin.codec);
   });
   return sent;
 }

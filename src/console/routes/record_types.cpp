@@ -59,6 +59,11 @@ inline json_type describe(tag<admin::dead_letter_source>) {
                       field("has_copy", &T::has_copy, "False if only the original record has the key and the value")});
 }
 
+inline json_type describe(tag<admin::record_transaction>) {
+  using T = admin::record_transaction;
+  return enum_type<T>({{"committed", T::committed}, {"aborted", T::aborted}, {"open", T::open}});
+}
+
 json_type describe(tag<admin::formatted_record>) {
   using T = admin::formatted_record;
   return object_type(
@@ -71,6 +76,7 @@ json_type describe(tag<admin::formatted_record>) {
            "value", +[](const T& r) { return record_text(r.value); }, "Always a string, so that numbers stay exact"),
        field("headers", &T::headers, "One header for each 256 bytes of max_bytes"),
        field("header_count", &T::header_count), field("key_info", &T::key), field("value_info", &T::value),
+       field("transaction", &T::transaction, "Set only by getRecord. open: at or after the last stable offset."),
        field("dead_letter", &T::dead_letter, "The source that the record's headers specify")});
 }
 

@@ -55,11 +55,14 @@ inline json_type describe(tag<new_record_body>) {
 
 inline json_type describe(tag<admin::resend_target>) {
   using T = admin::resend_target;
-  return object_type("ResendTarget", {field("topic", &T::topic, "Default: the record's topic").range(1, 249),
-                                      field("partition", &T::partition,
-                                            "Default: the record's partition, or by its key in another topic")
-                                          .range(0, INT32_MAX),
-                                      field("remove_dead_letter_headers", &T::removes_dead_letter_headers)});
+  return object_type(
+      "ResendTarget",
+      {field("topic", &T::topic, "Default: the record's topic").range(1, 249),
+       field("partition", &T::partition, "Default: the record's partition, or by its key in another topic")
+           .range(0, INT32_MAX),
+       field("remove_dead_letter_headers", &T::removes_dead_letter_headers),
+       field("allow_uncommitted", &T::allows_uncommitted, "Required for a record of an aborted or open transaction"),
+       field("expected_timestamp", &T::expected_timestamp, "Fails with 409 if the record has another timestamp")});
 }
 
 namespace {

@@ -80,7 +80,10 @@ std::vector<json_field> record_query_fields() {
       text("header", &T::header, "A header has this key"),
       text("header_value", &T::header_value, "The header has this value"),
       text("field", &T::field, "The value has this field, such as customer.id, items.sku or items.0.sku"),
-      text("field_value", &T::field_value, "The field equals this string, number, true, false or null")};
+      text("field_value", &T::field_value, "The field equals this string, number, true, false or null"),
+      field<T, bool>(
+          "malformed", &T::is_malformed,
+          "The value is invalid in value_format. With auto: it fails to decode, or has no schema ID and is not JSON.")};
 }
 
 admin::record_formats record_formats_of(const api_call& call, const record_display& display, std::size_t records) {
@@ -118,12 +121,13 @@ download download_record(api_call& call, const record_download_parameters& wante
   const auto part = protocol::name_of(wanted.part);
   download file{fmt::format("{}-{}-{}-{}.bin", wanted.topic, wanted.partition.value(), wanted.at.value(), part), {}};
   admin::record_memory memory(call.reserve, call.memory_limit);
-  admin::with_record(call.client, wanted, memory, [&](const protocol::record_view& record, protocol::codec) {
-    // The copy is reserved as the response.
-    const auto& bytes = wanted.part == protocol::record_part::key ? record.key : record.value;
-    if (!bytes) throw api_error(404, fmt::format("The record's {} is null", part));
-    file.bytes = as_text(*bytes);
-  });
+  admin::with_record(call.client, wanted, memory,
+                     [&](const protocol::record_view& record, const admin::record_origin&) {
+                       // The copy is reserved as the response.
+                       const auto& bytes = wanted.part == protocol::record_part::key ? record.key : record.value;
+                       if (!bytes) throw api_error(404, fmt::format("The record's {} is null", part));
+                       file.bytes = as_text(*bytes);
+                     });
   return file;
 }
 

@@ -6,7 +6,7 @@ import {
 import { preview } from './records/content.js';
 import { recordDrawer } from './records/details.js';
 import { produceDialog, recordHref } from './records/produce.js';
-import { queryForm, requestOf, settingsOf } from './records/query.js';
+import { hasFilter, queryForm, requestOf, settingsOf } from './records/query.js';
 import { rowsMax, Scan } from './records/scan.js';
 
 /** Everything that the rows do not cover. @param {Scan} scan */
@@ -98,6 +98,9 @@ class RecordsView {
 
   showForm() {
     fill(this.controls, queryForm(this.query, (changes) => {
+      const isNew = Object.entries(changes).some(([name, value]) => (value || null) !== this.query.get(name));
+      // Back returns to the previous search.
+      if (isNew) history.pushState(null, '');
       setQuery(changes);
       this.restart();
     }));
@@ -118,7 +121,8 @@ class RecordsView {
 
   /** Keeps the results of a search and the position of a live tail. */
   onProduced = () => {
-    if (!this.signal.aborted && !['live', 'start', 'q', 'name'].some((name) => this.query.has(name))) this.restart();
+    const { signal, query } = this;
+    if (!signal.aborted && !hasFilter(query) && !query.has('live') && !query.has('start')) this.restart();
   };
 
   /** @param {{ partition: number, offset: string }} record */
@@ -148,7 +152,7 @@ class RecordsView {
   /** @param {Scan} scan */
   render(scan) {
     const { topic, query, open, restart } = this;
-    const isSearch = query.has('q') || query.has('name');
+    const isSearch = hasFilter(query);
     const bar = h('div', { class: 'toolbar record-status' },
       h('div', { class: 'row', role: !scan.options.live && 'status' }, status(scan, isSearch, restart)),
       this.actions(scan));

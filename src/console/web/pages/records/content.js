@@ -56,7 +56,7 @@ export function preview(text, info, match) {
     ? [at > 60 ? `…${text.slice(at - 30, at)}` : text.slice(0, at), h('mark', null, match),
       text.slice(at + match.length)]
     : text;
-  const label = info.format === 'hex' ? 'hex' : info.fallback_reason && 'text';
+  const label = info.format === 'hex' ? 'hex' : info.fallback_reason && 'malformed';
   return [label && [badge(label, info.fallback_reason ? 'warning' : 'neutral', info.fallback_reason ?? undefined), ' '],
     mono(content), info.truncated && muted('…')];
 }

@@ -4,7 +4,7 @@ import {
   toolbar,
 } from '../../lib/kit.js';
 import { contentBlock, formatNames, formatOptions, preview } from './content.js';
-import { recordHref, resendDialog } from './produce.js';
+import { recordHref, resendDialog, transactionWarning } from './produce.js';
 
 /** @import { Address, Info } from './content.js' */
 
@@ -65,7 +65,8 @@ export function recordDrawer(address, formats, { onClose, onProduced }) {
   const body = load((signal) => api.get(path, { ...address, ...formats }, signal), (record) => [
     toolbar(keyValues([['Topic', address.topic], ['Timestamp', record.timestamp < 0
       ? null : `${format.preciseTime(record.timestamp)} (${format.ago(record.timestamp)})`]]),
-    row(actionButton('Resend', () => resendDialog(address, record.dead_letter, onProduced), { icon: 'send' }))),
+    row(actionButton('Resend', () => resendDialog(address, record, onProduced), { icon: 'send' }))),
+    transactionWarning(record),
     record.dead_letter && deadLetterNotice(record.dead_letter),
     contentCard(address, record, 'key', keyFormat), contentCard(address, record, 'value', valueFormat),
     headersCard(record),

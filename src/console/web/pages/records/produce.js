@@ -15,6 +15,13 @@ export const recordHref = ({ topic, partition, offset }) => href(['topics', topi
 /** @param {string | undefined} text */
 const optionalNumber = (text) => (text ? Number(text) : null);
 
+/** @param {{ transaction: string | null }} record */
+export function transactionWarning({ transaction }) {
+  return transaction && transaction !== 'committed' && notice('warning',
+    transaction === 'open' ? 'This record is in or after an open transaction' : "This record's transaction was aborted",
+    ', so read_committed consumers do not see it.');
+}
+
 /** @param {Address} sent */
 function announce(sent) {
   toast(`Produced to ${sent.topic}, partition ${sent.partition}, offset ${sent.offset}`,
@@ -91,8 +98,10 @@ export function produceDialog(topic, rows, onProduced) {
   headers, add);
 }
 
-/** @param {Address} address @param {any} letter The record's dead-letter source. @param {() => void} onProduced */
-export function resendDialog(address, letter, onProduced) {
+/** @param {Address} address @param {any} record @param {() => void} onProduced */
+export function resendDialog(address, record, onProduced) {
+  const letter = record.dead_letter;
+  const warning = transactionWarning(record);
   const home = letter ?? address;
   // A share group's dead-letter record never has the original's headers.
   const sources = letter?.kind === 'share_group' && [
@@ -106,13 +115,16 @@ export function resendDialog(address, letter, onProduced) {
       const { topic, partition, offset } = values.source === 'original' ? letter : address;
       announce(await api.post('topics/{topic}/records/{partition}/{offset}/resend', { topic, partition, offset }, {
         topic: values.topic, partition: optionalNumber(values.partition),
-        remove_dead_letter_headers: Boolean(values.clean),
+        remove_dead_letter_headers: Boolean(values.clean), allow_uncommitted: Boolean(values.uncommitted),
+        expected_timestamp: values.source === 'original' ? null : record.timestamp,
       }));
       onProduced();
     },
   },
   h('p', null, 'Produces a copy of the key, value and headers with a new timestamp. ',
     'Every group that consumes the target topic receives it.'),
+  warning && [warning,
+    field({ name: 'uncommitted', label: 'Make it visible to all consumers', type: 'checkbox', required: true })],
   sources && field({ name: 'source', label: 'Record to send', options: sources }),
   grid(field({ name: 'topic', label: 'Target topic', value: home.topic, required: true }),
     when(({ topic }) => topic === home.topic, field({ ...partitionField, value: home.partition, placeholder: '' })),

@@ -12,6 +12,9 @@ const defaults = {
 export const settingsOf = (query) => Object.fromEntries(Object.entries(defaults)
   .map(([name, value]) => [name, query.get(name) ?? value]));
 
+/** @param {URLSearchParams} query */
+export const hasFilter = (query) => query.has('q') || query.has('name') || query.get('in') === 'malformed';
+
 /** The body of a search request. The server rejects what is not a number. @param {URLSearchParams} query */
 export function requestOf(query) {
   const { start, offset, time, partition, in: scope, name, q, ...options } = settingsOf(query);
@@ -24,7 +27,8 @@ export function requestOf(query) {
     ...(start === 'oldest' && { order: start }),
     ...(start === 'offset' && { offset: number(offset) }),
     ...(start === 'time' && { time }),
-    ...(isNamed ? { [scope]: name || null, [`${scope}_value`]: q || null } : { [scope]: q || null }),
+    ...(isNamed && { [scope]: name || null, [`${scope}_value`]: q || null }),
+    ...(!isNamed && { [scope]: scope === 'malformed' || q || null }),
   };
 }
 
@@ -62,12 +66,14 @@ export function queryForm(query, apply) {
   input('partition', 'Partitions', {
     placeholder: 'All', attributes: { size: 7, pattern: '[\\d, ]*', title: 'Partition numbers, such as 0, 3' },
   }),
-  select('in', 'Search by', [['text', 'Text'], ['key', 'Key'], ['header', 'Header'], ['field', 'Field']]),
+  select('in', 'Search by', [['text', 'Text'], ['key', 'Key'], ['header', 'Header'], ['field', 'Field'],
+    ['malformed', 'Malformed value']]),
   when((values) => values.in === 'header', input('name', 'Header key', { required: true, placeholder: 'trace-id' })),
   when((values) => values.in === 'field', input('name', 'Field path', { required: true, placeholder: 'customer.id' })),
   when((values) => values.in === 'text',
     input('q', 'Contains', { type: 'search', placeholder: 'Case-sensitive text in the key, value or headers' })),
-  when((values) => values.in !== 'text', input('q', 'Equals', { type: 'search', placeholder: 'Any' })));
+  when((values) => !['text', 'malformed'].includes(values.in),
+    input('q', 'Equals', { type: 'search', placeholder: 'Any' })));
   element.classList.add('record-query');
   element.append(h('div', { class: 'outcome' }, advanced));
   return element;
