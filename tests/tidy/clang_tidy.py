@@ -21,7 +21,7 @@ from tree import ROOT, Tree, module_of
 
 BUILD = pathlib.Path(os.environ.get('JACKDAW_BUILD', ROOT / 'build/release'))
 PASSED = pathlib.Path(os.environ.get('XDG_CACHE_HOME') or pathlib.Path.home() / '.cache', 'jackdaw/clang-tidy')
-CLANG_TIDY = 'clang-tidy-16'
+CLANG_TIDY = 'clang-tidy-22'   # much faster than version 16, which also runs its checks on system headers
 LINE_MARKER = re.compile(r'^# 1 "(/.+)"', re.MULTILINE)
 GCC_ONLY = {'-Winvalid-pch', '-fpch-preprocess', '-Wno-maybe-uninitialized', '-Wno-stringop-overflow'}
 
@@ -101,6 +101,8 @@ def lint(sources: list[str], command: list[str], lines: changes.Lines) -> str:
     line_filter = json.dumps([{'name': name, 'lines': ranges} for name in names if (ranges := lines.get(os.path.relpath(name, ROOT)))])
     if preprocessed.returncode != 0:
         return f'Preprocessing failed: {" ".join(sources)}\n{preprocessed.stderr}'
+    if any('/dtl/' in name for name in names):
+        flags.append('-fdelayed-template-parsing')   # dtl 1.20 has an invalid member function, which nothing calls
     inputs = '\0'.join([CLANG_TIDY, (ROOT / '.clang-tidy').read_text(), line_filter, preprocessed.stdout, *flags])
     record = PASSED / hashlib.sha256(inputs.replace(str(ROOT), '').encode()).hexdigest()
     if record.exists():
