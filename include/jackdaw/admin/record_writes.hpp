@@ -1,4 +1,4 @@
-// Produces single records with acks=all. Creates no topic and never retries.
+// Produces single records with acks=all. Creates no topic and never retries. Only for a client inside a node.
 #pragma once
 
 #include "jackdaw/admin/records.hpp"

@@ -85,7 +85,9 @@ produce_outcome send_one_record(net::client& client, const std::string& name, st
   data.index = address.partition;
   data.records = protocol::records_view::of(need(batch.finish()).bytes());
   const auto response = client.call<protocol::produce_response>(request, leader);
-  if (!response && response.error().code == errc::unsupported) throw failure(response.error());
+  // A node's transport reports a lost response to a change as a timeout, so `closed` means that it was not executed.
+  if (!response && (response.error().code == errc::unsupported || response.error().code == errc::closed))
+    throw failure(response.error());
   if (!response) return {address, response.error().detail};
   const auto& topics = response->body.responses;
   if (topics.empty() || topics.front().partition_responses.empty()) return {address, "the response is empty"};

@@ -42,6 +42,7 @@ struct fake_topic {
   std::vector<fake_log> logs;
   std::function<void()> before_request = [] {};
   protocol::error_code produce_error = protocol::error_code::none;
+  std::optional<errc> produce_failure;
   int fetches = 0;
   int produces = 0;
 };
@@ -57,6 +58,8 @@ class fake_topic_transport final : public net::client_transport {
   void send(net::raw_request request, broker_id to) override {
     topic_.before_request();
     to_ = to;
+    if (request.key == protocol::api_key::produce && topic_.produce_failure)
+      return request.done(fail(*topic_.produce_failure, "failed"));
     switch (request.key) {
       case protocol::api_key::metadata: return serve<protocol::metadata_request>(request);
       case protocol::api_key::list_offsets: return serve<protocol::list_offsets_request>(request);

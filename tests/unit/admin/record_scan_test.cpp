@@ -191,6 +191,10 @@ TEST(record_writes, reports_an_unknown_outcome_without_retrying) {
   topic.produce_error = protocol::error_code::not_enough_replicas;
   EXPECT_THROW(produce_record(topic.client, input, memory), failure);
   EXPECT_EQ(topic.produces, 2);
+  topic.produce_failure = errc::timed_out;
+  EXPECT_TRUE(produce_record(topic.client, input, memory).unknown_because);
+  topic.produce_failure = errc::closed;
+  EXPECT_THROW(produce_record(topic.client, input, memory), failure);
 }
 
 bool value_has_field(const std::string& json, const char* path, std::optional<std::string> value) {
