@@ -1,7 +1,10 @@
 #!/usr/bin/env python3
-"""/overview, /history and /events on three secured nodes. The tests run in order on one cluster."""
+"""/overview, /history and /events on three nodes. Each class's tests run in order on one cluster."""
+import signal
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
+import api as kafka_api
 from console import Consoles, wait_until
 
 
@@ -99,6 +102,49 @@ class Overview(unittest.TestCase):
     def test_9_logs_are_measured_after_a_restart(self):
         self.cluster.start(2, 3)
         self.overview_when(lambda o: o['totals']['records'] == 333 and not o['partial'])
+
+
+class Statistics(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.enterClassContext(Consoles(settings=[f'jackdaw.memory.console.bytes={8 << 20}']))
+        cls.api, cls.kafka = cls.cluster.api(), cls.enterClassContext(kafka_api.Connection(cls.cluster.ports[1]))
+        cls.cluster.jackdaw('topic', 'create', 'jobs', 'empty', '-p', 3, '-r', 1)
+        for partition in range(3):
+            cls.cluster.jackdaw('produce', 'jobs', '-p', partition, stdin='record\n')
+
+    def send(self, name, version, **values):
+        return kafka_api.patiently(lambda: self.kafka.ask(name, version, **values))
+
+    def test_1_a_group_without_commits_has_unknown_lag(self):
+        for name in ('empty', 'jobs'):
+            self.send('consumer_group_heartbeat', 1, group_id=name, member_id='m', member_epoch=0, subscribed_topic_names=[name],
+                      rebalance_timeout_ms=60_000, topic_partitions=[])
+        found = wait_until(lambda: findings(self.api.get('/overview', stuck_after_seconds=1)).get('group_without_offsets'))
+        self.assertEqual(found['resources'], ['jobs'])
+        self.assertNotIn('group_without_offsets', findings(self.api.get('/overview')))
+        for group in (self.api.get('/groups/jobs'), *self.api.get('/groups')['items']):
+            self.assertEqual((group['members'], group['lag'], group['lag_seconds']), (1, None, None))
+
+    def test_2_memory_does_not_grow_with_the_broker_count(self):
+        """Each response is 400 kB. The budget holds the catalog and one broker's response."""
+        offsets = [{'partition_index': partition, 'committed_offset': 0} for partition in range(3)]
+        for number in range(20):
+            self.send('offset_commit', 8, group_id=str(number).ljust(20_000, 'x'), topics=[{'name': 'jobs', 'partitions': offsets}])
+        wait_until(lambda: self.api.get('/overview')['totals']['lag'] == 60)
+        self.assertEqual(self.api.get('/groups', limit=1)['total'], 22)
+
+    def test_3_values_are_null_while_the_controller_hangs(self):
+        controller = self.api.get('/overview')['controller']
+        self.cluster.brokers[controller].process.send_signal(signal.SIGSTOP)
+        self.addCleanup(self.cluster.kill, controller)
+        node, other = set(self.cluster.nodes) - {controller}
+        self.cluster.kill(other)   # prevents an election
+        with ThreadPoolExecutor() as pool:
+            overview, group = pool.map(self.cluster.api(node).get, ('/overview', '/groups/jobs'))
+        self.assertEqual([overview['totals'][name] for name in ('size_bytes', 'records', 'lag', 'bytes_in_per_second')], [None] * 4)
+        self.assertEqual((group['state'], group['members']), (None, None))
+        self.assertNotIn(f'broker {node}', str(overview['omitted']))
 
 
 if __name__ == '__main__':

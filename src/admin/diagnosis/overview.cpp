@@ -9,6 +9,8 @@
 #include "jackdaw/admin/node_problems.hpp"
 #include "jackdaw/admin/nodes.hpp"
 #include "jackdaw/admin/quorum.hpp"
+#include "jackdaw/admin/rebalance_history.hpp"
+#include "jackdaw/base/counted.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -73,6 +75,53 @@ health_findings node_findings(net::client& client, const cluster_summary& cluste
   return out;
 }
 
+bool is_assigned_records(const group_description& group, const std::vector<topic_statistics>& topics) {
+  for (const auto& member : group.members) {
+    for (const auto& assigned : member.assigned) {
+      const auto topic = std::ranges::lower_bound(topics, assigned.first, {}, &topic_statistics::name);
+      if (topic != topics.end() && topic->name == assigned.first && topic->usage.value_or(topic_usage{}).records > 0)
+        return true;
+    }
+  }
+  return false;
+}
+
+// A group without a history was formed under an earlier coordinator.
+bool is_group_older_than(coordinators& directory, const std::string& group, std::chrono::milliseconds age) {
+  const auto found = read_rebalances(directory, group);
+  const auto& rebalances = found.history.rebalances;
+  return rebalances.empty() || wall_clock_ms() - rebalances.front().began_ms >= age.count();
+}
+
+// A consumer that fails before its first commit has no lag. Each such group costs requests, so the check is bounded.
+health_findings uncommitted_findings(net::client& client, const statistics& measured, std::chrono::seconds after) {
+  constexpr std::size_t checked_max = 20;
+  constexpr std::size_t listed_max = 5;
+  const auto deadline = net::client::clock::now() + std::chrono::milliseconds(500);
+  auto directory = coordinators::in_node(client);
+  std::vector<std::string> names;
+  std::size_t checked = 0;
+  for (const auto& g : measured.groups) {
+    if (!g.state || g.members == 0 || g.topics > 0 || g.type == "share") continue;
+    if (g.type == "classic" && g.protocol_type != "consumer") continue;
+    if (++checked > checked_max || net::client::clock::now() > deadline) break;
+    const auto is_overdue = attempt([&] {
+      return is_group_older_than(directory, g.name, after) &&
+             is_assigned_records(describe_group(directory, g.name), measured.topics);
+    });
+    if (is_overdue && *is_overdue) names.push_back(g.name);
+  }
+  if (names.empty()) return {};
+  const finding found{
+      counted(names.size(), "group") + " without committed offsets",
+      "members are assigned partitions that contain records, but have committed nothing, so the lag is unknown",
+      "check the consumer's log for a failure in its first batch. No action is needed if it stores offsets "
+      "elsewhere or is waiting for new records"};
+  names.resize(std::min(names.size(), listed_max));
+  // Not a warning, because some applications never commit.
+  return {health_finding{"group_without_offsets", finding_severity::info, found, affected_type::group, names}};
+}
+
 health_status overview_status(const health_findings& sorted, bool is_complete) {
   const auto worst = sorted.empty() ? finding_severity::info : sorted.front().severity;
   if (worst == finding_severity::critical) return health_status::critical;
@@ -90,7 +139,8 @@ cluster_overview read_overview(net::client& client, std::chrono::seconds stuck_a
       read_statistics(client, {.topics = true, .groups = true, .health = true, .stuck_after = stuck_after}, omitted);
   out.cluster = measured.cluster;
   out.findings = node_findings(client, out.cluster, omitted);
-  for (const auto& some : {degraded_findings(measured), client_findings(measured)})
+  for (const auto& some :
+       {degraded_findings(measured), client_findings(measured), uncommitted_findings(client, measured, stuck_after)})
     out.findings.insert(out.findings.end(), some.begin(), some.end());
   std::ranges::stable_sort(out.findings, {}, &health_finding::severity);
   out.status = overview_status(out.findings, omitted.empty() && out.cluster.may_describe);

@@ -123,8 +123,13 @@ class statistics_merger {
 
  private:
   static group_statistics group_from(const statistics_message::group_entry& g) {
-    return {std::string(g.name), std::string(g.type), std::string(g.protocol_type), {}, g.members, g.topics,
-            consumer_lag{}};
+    return {std::string(g.name),
+            std::string(g.type),
+            std::string(g.protocol_type),
+            {},
+            g.members,
+            g.topics,
+            g.topics > 0 ? std::optional(consumer_lag{}) : std::nullopt};
   }
   template <class Row>
   static std::optional<std::size_t> index_of(const std::vector<Row>& rows, std::string_view name) {
@@ -159,6 +164,53 @@ statistics_merger read_catalog(net::client& client, const statistics_query& quer
   return statistics_merger(catalog.body);
 }
 
+// This node forwards the request for the group states to the active controller.
+constexpr broker_id statistics_coordinator = net::client::any_broker;
+
+// Returns the reason if the response is unusable.
+std::optional<std::string> merge_statistics(statistics_merger& merged, const statistics_query& query, broker_id from,
+                                            result<net::raw_reply> frame) {
+  if (!frame && from == statistics_coordinator) return "the active controller did not respond";
+  if (!frame) return frame.error().detail;
+  const auto response = net::decode_answer<statistics_message>(std::move(*frame));
+  if (!response) return response.error().detail;
+  const auto& body = response->body;
+  if (body.error_code != protocol::error_code::none)
+    return std::string(refused("statistics", body.error_code).reason());
+  if (from == statistics_coordinator) {
+    merged.add_states(body, !query.topic);
+  } else {
+    merged.add_usage(body);
+    merged.cluster().unresponsive.erase(from);
+    merged.cluster().versions[from] = body.release;
+  }
+  return std::nullopt;
+}
+
+// Unlike fan_out, this frees each response as it arrives. The console's transport relies on that to charge for only
+// one.
+void collect_statistics(net::client& client, const statistics_query& query, const std::set<broker_id>& targets,
+                        statistics_merger& merged, omissions& omitted) {
+  std::map<broker_id, std::optional<std::string>> outcomes;
+  for (const broker_id to : targets) {
+    const auto part =
+        to == statistics_coordinator ? protocol::statistics_part::group_states : protocol::statistics_part::usage;
+    net::raw_request request;
+    request.key = static_cast<protocol::api_key>(statistics_message::api_key);
+    request.encode = [&, part](std::int16_t version, correlation_id id) {
+      return client.encode_frame(statistics_request_for(query, part), version, id);
+    };
+    request.done = [&, to](result<net::raw_reply> frame) {
+      outcomes[to] = merge_statistics(merged, query, to, std::move(frame));
+    };
+    client.send(std::move(request), to);
+  }
+  while (outcomes.size() < targets.size()) client.poll(retry_pause);
+  for (const auto& [from, reason] : outcomes) {
+    if (reason) omitted.push_back({from, *reason});
+  }
+}
+
 }  // namespace
 
 statistics read_statistics(net::client& client, const statistics_query& query, omissions& omitted) {
@@ -167,30 +219,14 @@ statistics read_statistics(net::client& client, const statistics_query& query, o
   for (const broker_id id : cluster.down) omitted.push_back({id, "broker " + std::to_string(id.value()) + " is down"});
   if (!query.topics && !query.groups && !query.brokers) return merged.take(omitted);
 
-  // This node forwards the request to the coordinator.
-  static constexpr broker_id coordinator = net::client::any_broker;
   auto targets = cluster.up;
   if (cluster.controller == broker_id{}) {
     omitted.push_back({broker_id{}, "there is no active controller, so the metadata may be stale"});
   } else if (query.groups) {
-    targets.insert(coordinator);
+    targets.insert(statistics_coordinator);
   }
-  const auto make = [&](broker_id to, std::int16_t) {
-    return statistics_request_for(
-        query, to == coordinator ? protocol::statistics_part::group_states : protocol::statistics_part::usage);
-  };
   cluster.unresponsive = cluster.up;
-  for (const auto& [from, response] : fan_out<statistics_message>(client, targets, make, omitted)) {
-    if (response.body.error_code != protocol::error_code::none) {
-      omitted.push_back({from, std::string(refused("statistics", response.body.error_code).reason())});
-    } else if (from == coordinator) {
-      merged.add_states(response.body, !query.topic);
-    } else {
-      merged.add_usage(response.body);
-      cluster.unresponsive.erase(from);
-      cluster.versions[from] = response.body.release;
-    }
-  }
+  collect_statistics(client, query, targets, merged, omitted);
   return merged.take(omitted);
 }
 

@@ -37,14 +37,16 @@ inline json_type describe(tag<group_filter>) {
 
 inline json_type describe(tag<admin::group_statistics>) {
   using T = admin::group_statistics;
+  const auto members = +[](const T& g) { return g.state ? std::optional(g.members) : std::nullopt; };
   const auto records = +[](const T& g) { return g.lag ? std::optional(g.lag->records) : std::nullopt; };
   const auto seconds = +[](const T& g) { return g.lag ? std::optional(g.lag->seconds) : std::nullopt; };
   const auto stuck = +[](const T& g) { return g.lag ? std::optional(g.lag->stuck_partitions) : std::nullopt; };
   return object_type(
       "Group", {field("group", &T::name).searchable(), field("type", &T::type, "classic, consumer, share or streams"),
                 field("protocol", &T::protocol_type), field("state", &T::state, "Null without an active controller"),
-                field("members", &T::members), field("topics", &T::topics, "Topics in which the group has offsets"),
-                computed("lag", records, "In records; null if a leader is unavailable"),
+                computed("members", members, "Null without an active controller"),
+                field("topics", &T::topics, "Topics in which the group has offsets"),
+                computed("lag", records, "In records; null without committed offsets, or if a leader is unavailable"),
                 computed("lag_seconds", seconds, "The age of the oldest unconsumed record"),
                 computed("stuck_partitions", stuck)});
 }

@@ -32,16 +32,24 @@ struct overview_group {
 
 namespace {
 
+// A lower bound of 0 says nothing, so it becomes null.
+template <class Number>
+std::optional<Number> reported_sum(const admin::overview_totals& totals, Number sum) {
+  return totals.is_complete || sum > 0 ? std::optional(sum) : std::nullopt;
+}
+double reported_sum(const admin::history_point& /*point*/, double sum) { return sum; }
+
 template <class T>
 std::vector<json_field> with_rate_fields(std::vector<json_field> fields) {
   fields.push_back(computed(
-      "bytes_in_per_second", +[](const T& t) { return t.rates.bytes_in; }));
+      "bytes_in_per_second", +[](const T& t) { return reported_sum(t, t.rates.bytes_in); }));
   fields.push_back(computed(
-      "bytes_out_per_second", +[](const T& t) { return t.rates.bytes_out; }));
+      "bytes_out_per_second", +[](const T& t) { return reported_sum(t, t.rates.bytes_out); }));
   fields.push_back(computed(
-      "records_in_per_second", +[](const T& t) { return t.rates.records_in; }));
+      "records_in_per_second", +[](const T& t) { return reported_sum(t, t.rates.records_in); }));
   fields.push_back(computed(
-      "records_out_per_second", +[](const T& t) { return t.rates.records_out; }, "Estimated from offsets"));
+      "records_out_per_second", +[](const T& t) { return reported_sum(t, t.rates.records_out); },
+      "Estimated from offsets"));
   return fields;
 }
 
@@ -121,15 +129,19 @@ inline json_type describe(tag<admin::overview_totals>) {
   using T = admin::overview_totals;
   return object_type(
       "OverviewTotals",
-      with_rate_fields<T>({field("topics", &T::topics), field("partitions", &T::partitions),
-                           field("internal_partitions", &T::internal_partitions), field("groups", &T::groups),
-                           field("complete", &T::is_complete, "If false, sizes, rates and lag are lower bounds"),
-                           field("size_bytes", &T::size_bytes, "Before replication"),
-                           field("records", &T::records, "Estimated from offsets"),
-                           computed(
-                               "lag", +[](const T& t) { return t.lag.records; }, "In records, over all groups"),
-                           computed(
-                               "lag_seconds", +[](const T& t) { return t.lag.seconds; }, "The maximum of any group")}));
+      with_rate_fields<T>(
+          {field("topics", &T::topics), field("partitions", &T::partitions),
+           field("internal_partitions", &T::internal_partitions), field("groups", &T::groups),
+           field("complete", &T::is_complete, "If false, sizes, rates and lag are lower bounds or null"),
+           computed(
+               "size_bytes", +[](const T& t) { return reported_sum(t, t.size_bytes); }, "Before replication"),
+           computed(
+               "records", +[](const T& t) { return reported_sum(t, t.records); }, "Estimated from offsets"),
+           computed(
+               "lag", +[](const T& t) { return reported_sum(t, t.lag.records); }, "In records, over all groups"),
+           computed(
+               "lag_seconds", +[](const T& t) { return reported_sum(t, t.lag.seconds); },
+               "The maximum of any group")}));
 }
 
 inline json_type describe(tag<overview_topic>) {

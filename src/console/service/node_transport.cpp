@@ -10,6 +10,8 @@
 #include "jackdaw/broker/delegated_request.hpp"
 #include "jackdaw/broker/node.hpp"
 #include "jackdaw/net/server.hpp"
+#include "jackdaw/protocol/messages/describe_statistics.hpp"
+#include "jackdaw/protocol/statistics_parts.hpp"
 
 namespace jackdaw::console {
 namespace {
@@ -31,6 +33,20 @@ result<buffer> read_whole_frame(const broker::delegated_response& response) {
   }
   std::ranges::copy(response.bytes.subspan(copied), out);
   return frame;
+}
+
+// True for per-topic and per-group sums. admin::read_statistics adds each response to the catalog and frees it.
+bool requests_only_sums(protocol::api_key key, bytes_view frame) {
+  using message = protocol::describe_statistics_request;
+  if (key != static_cast<protocol::api_key>(message::api_key)) return false;
+  protocol::reader in(frame);
+  const auto header = protocol::decode_request_header(in);
+  if (!header) return false;
+  const auto decoded = protocol::decode_message<message>(in, header->api_version);
+  if (!decoded) return false;
+  const auto& query = *decoded;
+  const bool lists_partitions = (query.include_topics && query.topic) || (query.include_groups && query.group);
+  return protocol::statistics_part{query.part} == protocol::statistics_part::usage && !lists_partitions;
 }
 
 class node_transport final : public net::client_transport {
@@ -65,12 +81,15 @@ class node_transport final : public net::client_transport {
     broker_id to;
     std::int16_t version = 0;
     bool may_change = false;
-    clock::time_point due{};  // when to deliver `received`, or to time out without it
+    bool is_for_controller = false;
+    bool is_transient = false;  // the response is freed before the next one is delivered
+    clock::time_point due{};    // when to deliver `received`, or to time out without it
     std::optional<outcome> received{};
   };
 
   bool is_stopping() const noexcept { return options_.stop != nullptr && options_.stop->load(); }
-  error timeout_error(broker_id to) const;
+  error timeout_error(const pending_request& p) const;
+  bool charge(const pending_request& p, std::size_t bytes);
   result<void> start(correlation_id id, net::raw_request& request, pending_request& p);
   void post(correlation_id id, broker::delegated_request delegated);
   void receive(clock::time_point until);
@@ -81,6 +100,7 @@ class node_transport final : public net::client_transport {
   delegate_function delegate_;
   node_transport_options options_;
   std::int32_t last_id_ = 0;
+  std::size_t transient_bytes_ = 0;
   std::shared_ptr<mailbox> mailbox_ = std::make_shared<mailbox>();
   std::map<correlation_id, pending_request> pending_;
   // Such a broker delays a call only once.
@@ -89,10 +109,20 @@ class node_transport final : public net::client_transport {
   std::optional<error> lost_change_;
 };
 
-error node_transport::timeout_error(broker_id to) const {
+error node_transport::timeout_error(const pending_request& p) const {
   if (is_stopping()) return fail(errc::timed_out, "this node is shutting down");
   if (has_expired()) return fail(errc::timed_out, "the console request timed out");
-  return fail(errc::timed_out, fmt::format("the request to broker {} timed out", to.value()));
+  if (p.is_for_controller) return fail(errc::timed_out, "the request to the active controller timed out");
+  return fail(errc::timed_out, fmt::format("the request to broker {} timed out", p.to.value()));
+}
+
+// Transient responses share one charge, that of the largest.
+bool node_transport::charge(const pending_request& p, std::size_t bytes) {
+  if (p.is_fetch || !options_.charge) return true;
+  if (!p.is_transient) return options_.charge(bytes);
+  if (bytes > transient_bytes_ && !options_.charge(bytes - transient_bytes_)) return false;
+  transient_bytes_ = std::max(transient_bytes_, bytes);
+  return true;
 }
 
 // Failures are delivered by poll() too, so a callback that retries cannot recurse.
@@ -105,12 +135,13 @@ void node_transport::send(net::raw_request request, broker_id to) {
 }
 
 result<void> node_transport::start(correlation_id id, net::raw_request& request, pending_request& p) {
-  if (has_expired()) return timeout_error(p.to);
+  if (has_expired()) return timeout_error(p);
   const auto version = broker::delegated_version(request.key, request.version_max);
   if (!version || !request.has_reply) return fail(errc::unsupported, "the request is not available to the console");
   auto frame = request.encode(*version, id);
   if (!frame) return frame.error();
-  const auto traits = broker::inspect_delegated(bytes_view(*frame).subspan(sizeof(std::int32_t)));
+  const auto message = bytes_view(*frame).subspan(sizeof(std::int32_t));
+  const auto traits = broker::inspect_delegated(message);
   if (!traits) return traits.error();
   if (traits->may_change && options_.is_read_only)
     return fail(errc::unsupported, "a read-only route cannot send a request that changes the cluster");
@@ -119,6 +150,8 @@ result<void> node_transport::start(correlation_id id, net::raw_request& request,
   if (const auto failed = failed_brokers_.find(p.to); failed != failed_brokers_.end()) return failed->second;
   p.version = *version;
   p.may_change = traits->may_change;
+  p.is_for_controller = traits->is_for_any_broker;
+  p.is_transient = requests_only_sums(request.key, message);
   const auto read_timeout = traits->max_wait + (p.to == self_ ? local_timeout : options_.remote_timeout);
   p.due = p.may_change ? options_.deadline : clock::now() + read_timeout;
   if (p.may_change && options_.sent_changes != nullptr) ++*options_.sent_changes;
@@ -180,13 +213,12 @@ bool node_transport::deliver_due() {
 result<net::raw_reply> node_transport::reply_for(const pending_request& p) {
   if (p.received && *p.received) {
     const auto& response = **p.received;
-    if (!p.is_fetch && options_.charge && !options_.charge(response.bytes.size()))
-      return fail(errc::busy, "the console's memory budget is exhausted");
+    if (!charge(p, response.bytes.size())) return fail(errc::busy, "the console's memory budget is exhausted");
     auto frame = read_whole_frame(response);
     if (!frame) return frame.error();
     return net::raw_reply{std::move(*frame), p.version};
   }
-  error problem = p.received ? p.received->error() : timeout_error(p.to);
+  error problem = p.received ? p.received->error() : timeout_error(p);
   const bool is_lost = !p.received || problem.code == errc::closed;
   if (!is_lost && problem.code != errc::unreachable) return problem;
   // For a client, errc::unreachable means a certificate problem.

@@ -41,6 +41,7 @@ TEST(health_findings, distinguishes_stuck_lagging_and_inactive_groups) {
   ASSERT_EQ(found.size(), 3U);
   EXPECT_EQ(found[0].found.what, "7 groups stuck");
   EXPECT_TRUE(found[0].found.why.ends_with("70 minutes"));
+  EXPECT_NE(found[0].found.way_out.find("at or after the committed offset"), std::string::npos);
   EXPECT_EQ(found[0].resources, (std::vector<std::string>{"7", "6", "5", "4", "3"}));
   EXPECT_EQ(found[1].resources, std::vector<std::string>{"slow"});
   EXPECT_EQ(found[2].resources, (std::vector<std::string>{"stopped", "reset"}));

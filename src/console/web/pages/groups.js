@@ -20,7 +20,10 @@ function summary({ type, state, members, topics, lag, lag_seconds: seconds, stuc
   return stats(
     stat({ label: 'State', value: format.label(state), hint: `${format.label(type)} group` }),
     stat({ label: 'Members', value: format.number(members) }),
-    stat({ label: 'Lag', value: format.number(lag), hint: `Records in ${format.count(topics, 'topic')}` }),
+    stat({
+      label: 'Lag', value: format.number(lag),
+      hint: topics ? `Records in ${format.count(topics, 'topic')}` : 'No committed offsets',
+    }),
     stat({
       label: 'Time lag', value: format.seconds(seconds), tone: stuck ? 'warning' : undefined,
       hint: stuck ? format.count(stuck, 'stuck partition') : 'Age of the oldest unconsumed record',

@@ -12,7 +12,8 @@ const topicsBy = (/** @type {string} */ sort) => href(['topics'], { sort, order:
 
 /** @param {any} overview */
 function tiles({ totals, brokers, brokers_up: up, controller }) {
-  const atLeast = totals.complete ? '' : '≥ ';
+  /** @param {(value: number | null) => string} show @param {number | null} value */
+  const total = (show, value) => (totals.complete || value == null ? '' : '≥ ') + show(value);
   return stats(
     stat({
       label: 'Brokers', value: `${up} of ${brokers}`, tone: up < brokers ? 'warning' : undefined,
@@ -25,16 +26,16 @@ function tiles({ totals, brokers, brokers_up: up, controller }) {
         totals.internal_partitions > 0 && ` + ${format.number(totals.internal_partitions)} internal`],
     }),
     stat({
-      label: 'Stored', value: atLeast + format.bytes(totals.size_bytes), hint: 'Before replication',
+      label: 'Stored', value: total(format.bytes, totals.size_bytes), hint: 'Before replication',
       href: topicsBy('size_bytes'),
     }),
     [['Produced', 'in'], ['Consumed', 'out']].map(([label, direction]) => stat({
-      label, value: atLeast + format.byteRate(totals[`bytes_${direction}_per_second`]),
+      label, value: total(format.byteRate, totals[`bytes_${direction}_per_second`]),
       hint: `${format.compact(totals[`records_${direction}_per_second`])} records/s`,
       href: topicsBy(`bytes_${direction}_per_second`),
     })),
     stat({
-      label: 'Consumer lag', value: atLeast + format.compact(totals.lag), hint: format.count(totals.groups, 'group'),
+      label: 'Consumer lag', value: total(format.compact, totals.lag), hint: format.count(totals.groups, 'group'),
       href: groupsByLag,
     }));
 }

@@ -2,8 +2,8 @@
 import { badge, format, href, link, pagedTable, row } from '../../lib/kit.js';
 
 /**
- * @typedef {{ group: string, type: string, state: string | null, members: number, topics: number, lag: number | null,
- *   lag_seconds: number | null, stuck_partitions: number | null }} Group
+ * @typedef {{ group: string, type: string, state: string | null, members: number | null, topics: number,
+ *   lag: number | null,   lag_seconds: number | null, stuck_partitions: number | null }} Group
  */
 
 const types = ['classic', 'consumer', 'share', 'streams'];

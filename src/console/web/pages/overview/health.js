@@ -4,6 +4,7 @@ import { badge, disclosure, finding, format, h, href, link, notice, row } from '
 /**
  * @typedef {object} Finding
  * @property {keyof typeof tones} severity
+ * @property {string} problem
  * @property {string} what
  * @property {string} why
  * @property {string} fix
@@ -33,11 +34,15 @@ function links({ resource_type: type, resources }) {
 /** @param {Finding} problem */
 const show = (problem) => finding({ ...problem, tone: tones[problem.severity] }, row(links(problem)));
 
+/** Such a consumer may be failing, although the status is not affected. @param {Finding} found */
+const hasUnknownLag = ({ problem }) => problem === 'group_without_offsets';
+
 /** @param {any} overview */
-function summary({ status, can_describe_cluster: canDescribe, partial }) {
+function summary({ status, findings, can_describe_cluster: canDescribe, partial }) {
   if (status === 'healthy') {
     return notice('ok', h('strong', null, 'No problems found'),
-      ' in brokers, quorum, partitions, disks, certificates and active consumers.');
+      ' in brokers, quorum, partitions, disks',
+      findings.some(hasUnknownLag) ? ' and certificates.' : ', certificates and active consumers.');
   }
   return status === 'unknown' && notice('neutral', h('strong', null, 'Health was only partly checked. '),
     canDescribe || partial ? 'No problems were found in the available data.'
@@ -47,8 +52,9 @@ function summary({ status, can_describe_cluster: canDescribe, partial }) {
 
 /** @param {{ findings: Finding[] }} overview */
 export function health(overview) {
-  const expanded = overview.findings.filter(({ severity }) => severity !== 'info').slice(0, expandedFindings);
-  const others = overview.findings.slice(expanded.length);
+  const expanded = overview.findings.filter((found) => found.severity !== 'info' || hasUnknownLag(found))
+    .slice(0, expandedFindings);
+  const others = overview.findings.filter((found) => !expanded.includes(found));
   return [summary(overview), expanded.map(show), others.length > 0 && disclosure(
     [others.slice(0, 2).map(({ what }) => what).join(' · '), others.length > 2 && ` · ${others.length - 2} more`],
     others.map(show))];
