@@ -132,13 +132,13 @@ TEST_P(delegation, responds_promptly_without_a_quorum) {
   kill(n1);
   kill(n3);
   cluster.run_for(std::chrono::seconds(10));
-  const auto start = cluster.now();
+  const auto sent_at = cluster.now();
   protocol::metadata_request all;
   all.topics.reset();
   EXPECT_EQ(delegate(n2, 12, all).value().topics.size(), 1U);
   EXPECT_NE(delegate(n2, 5, protocol::list_groups_request{}).value().error_code, error_code::none);
   EXPECT_EQ(delegate(n1, 12, fetch_all()).error().code, errc::unreachable);
-  EXPECT_LT(cluster.now() - start, std::chrono::milliseconds(200));
+  EXPECT_LT(cluster.now() - sent_at, std::chrono::milliseconds(200));
 }
 
 TEST_P(delegation, avoids_shard_zero_unless_the_others_are_stalled) {
