@@ -28,7 +28,7 @@ committed_offsets read_restorable_offsets(coordinators& directory, const group_d
   if (hidden.empty()) return starts;
   omissions omitted;
   const auto measured = read_statistics(directory.client(), {.groups = true, .group = group.name}, omitted);
-  if (measured.groups.empty() || !measured.groups.front().lag)
+  if (measured.groups.empty() || (measured.groups.front().topics > 0 && !measured.groups.front().lag))
     throw failure(failure_kind::unreachable, "The group's start offsets are unknown while a leader is unavailable");
   for (const auto& o : measured.offsets)
     if (hidden.contains({o.topic, o.partition})) starts[{o.topic, o.partition}] = o.committed;
