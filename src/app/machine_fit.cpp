@@ -37,7 +37,7 @@ void take_latin_1_spelling(std::string& directory) {
   directory = std::move(latin_1);
 }
 
-// Connections and logs have seven eighths of the descriptors. The rest has to do for each shard's event loop (3) and
+// Connections and logs have seven eighths of the descriptors. The rest has to do for each shard's event loop (4) and
 // its links to the two other nodes of a usual cluster (4).
 std::size_t fit_to_open_files(std::size_t shards) {
   constexpr std::size_t limit_for_shard = 64;

@@ -54,10 +54,17 @@ std::thread start_essential_thread(std::string_view purpose, const std::function
   }
 }
 
-void make_background_thread(const char* name) noexcept {
-  constexpr int niceness = 10;
+namespace {
+thread_local int thread_niceness = 0;
+}  // namespace
+
+void configure_thread(const char* name, int niceness) noexcept {
   ::pthread_setname_np(::pthread_self(), name);
-  static_cast<void>(::setpriority(PRIO_PROCESS, 0, niceness));  // on Linux, this affects only the thread
+  thread_niceness = niceness;
+  // On Linux, this affects only the thread. If it fails, the work still gets done.
+  if (niceness != 0) static_cast<void>(::setpriority(PRIO_PROCESS, 0, niceness));
 }
+
+bool has_low_priority() noexcept { return thread_niceness > 0; }
 
 }  // namespace jackdaw::disk

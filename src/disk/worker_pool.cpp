@@ -1,8 +1,5 @@
 #include "jackdaw/disk/worker_pool.hpp"
 
-#include <pthread.h>
-#include <sys/resource.h>
-
 #include <system_error>
 
 #include "jackdaw/base/assert.hpp"
@@ -56,9 +53,7 @@ void worker_pool::stop() {
 }
 
 void worker_pool::loop() {
-  ::pthread_setname_np(::pthread_self(), "worker");  // else they are called like the shard that started them
-  // Of this thread only, as Linux has it. Without it work is done as well, if not as quietly.
-  if (options_.niceness != 0) static_cast<void>(::setpriority(PRIO_PROCESS, 0, options_.niceness));
+  configure_thread("worker", options_.niceness);
   std::unique_lock held(mutex_);
   while (true) {
     if (queue_.empty()) {

@@ -18,10 +18,7 @@ constexpr duration busy_poll_interval = std::chrono::microseconds(200);
 constexpr duration shortest_sleep = std::chrono::microseconds(20);
 }  // namespace
 
-loop_thread::loop_thread(unique_function<void()> on_batch) : on_batch_(std::move(on_batch)) {
-  // Asio opens its file descriptors for the first I/O object. Later, the process may have none left.
-  const loop_timer first(context_);
-}
+loop_thread::loop_thread(unique_function<void()> on_batch) : on_batch_(std::move(on_batch)) {}
 
 void loop_thread::start(const std::string& name) {
   thread_ = disk::start_essential_thread("a shard", [this] { run(); });
@@ -37,7 +34,9 @@ void loop_thread::enqueue(batch_loop& loop) {
   queue_.push_back(&loop);
   const auto waiting = std::exchange(waiting_, {});
   lock.unlock();
-  if (waiting != std::thread::id() && waiting != std::this_thread::get_id()) boost::asio::post(context_, [] {});
+  if (waiting == std::thread::id() || waiting == std::this_thread::get_id()) return;
+  // Posting takes two fewer system calls, but is safe only from a thread of normal priority.
+  if (!disk::has_low_priority() || !interrupter_.interrupt()) boost::asio::post(context_, [] {});
 }
 
 bool loop_thread::remove(batch_loop& loop) {

@@ -13,6 +13,7 @@
 
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/base/unique_function.hpp"
+#include "loop_interrupter.hpp"
 
 namespace jackdaw::net {
 
@@ -50,6 +51,8 @@ class loop_thread {
 
   boost::asio::io_context context_;
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_{context_.get_executor()};
+  // Also makes Asio open its own file descriptors now. Later, the process may have none left.
+  loop_interrupter interrupter_{context_};
   unique_function<void()> on_batch_;
   std::atomic<time_point> batch_start_{time_point::max()};
   std::mutex mutex_;

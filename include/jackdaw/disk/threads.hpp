@@ -18,7 +18,9 @@ std::size_t available_threads(std::size_t wanted);
 // status 1 and a line that names `purpose`: threads that have started would wait for ever for the missing one.
 std::thread start_essential_thread(std::string_view purpose, const std::function<void()>& body);
 
-// Names the calling thread and lowers its priority, so that it yields a busy core to the shards.
-void make_background_thread(const char* name) noexcept;
+// Names the calling thread. With a positive `niceness`, it yields a busy core to the shards.
+void configure_thread(const char* name, int niceness) noexcept;
+// Whether configure_thread lowered the calling thread's priority.
+bool has_low_priority() noexcept;
 
 }  // namespace jackdaw::disk

@@ -49,7 +49,8 @@ void request_workers::promote_waiting() {
 }
 
 void request_workers::run_thread(std::list<std::thread>::iterator self) {
-  disk::make_background_thread("console");
+  constexpr int niceness = 10;
+  disk::configure_thread("console", niceness);
   std::unique_lock lock(mutex_);
   while (has_work_.wait_for(lock, idle_timeout_, [this] { return is_stopping_ || !ready_.empty(); }) &&
          !ready_.empty()) {

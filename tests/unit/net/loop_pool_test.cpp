@@ -5,6 +5,7 @@
 #include <thread>
 #include <vector>
 
+#include "jackdaw/disk/threads.hpp"
 #include "loop_support.hpp"
 
 namespace jackdaw::net::loop_support {
@@ -113,6 +114,18 @@ TEST(busy_time, includes_the_running_batch) {
 TEST(loop_pool, quiet_loops_share_a_thread) {
   running_pool running(64, {.stall = hours(1), .spread_window = hours(1)});
   for (auto& one : running.loops) EXPECT_EQ(one.thread.load(), running.loops.front().thread.load());
+}
+
+TEST(loop_pool, loses_no_wake_up_from_a_low_priority_thread) {
+  running_pool running(2, {});
+  std::thread([&target = running.loops.back()] {
+    disk::configure_thread("background", 1);
+    for (int i = 0; i < 200; ++i) {
+      const int before = target.batches();
+      target.loop.wake();
+      ASSERT_TRUE(becomes_true([&] { return target.batches() > before; }));
+    }
+  }).join();
 }
 
 TEST(loop_pool, overload_moves_loops_to_their_dedicated_threads) {
