@@ -1,10 +1,10 @@
 // What groups have committed, and how far that is from the logs' ends.
 #include <algorithm>
 
+#include "common/offset_lookup.hpp"
 #include "common/partial_results.hpp"
 #include "jackdaw/admin/groups.hpp"
 #include "jackdaw/admin/offsets.hpp"
-#include "jackdaw/protocol/messages/list_offsets.hpp"
 #include "jackdaw/protocol/messages/offset_fetch.hpp"
 
 namespace jackdaw::admin {
@@ -118,22 +118,15 @@ committed_offsets log_ends_of_known(net::client& client, const std::set<topic_pa
 
 committed_offsets leader_offsets(net::client& client, const std::set<topic_partition>& partitions,
                                  std::int64_t timestamp, omissions* omitted) {
-  std::map<broker_id, protocol::list_offsets_request> by_leader;
-  for (const auto& [topic, p] : partitions) {
-    const auto* known = client.metadata().partition(topic, p);
-    if (known == nullptr || known->leader.value() < 0) continue;
-    auto& request = by_leader[known->leader];
-    request.replica_id = broker_id{-1};
-    if (request.topics.empty() || request.topics.back().name != topic) request.topics.emplace_back().name = topic;
-    request.topics.back().partitions.push_back({p, {}, timestamp, {}});
-  }
+  std::vector<offset_lookup> lookups;
+  for (const auto& [topic, p] : partitions) lookups.push_back({topic, p});
+  look_up_offsets(client, lookups, timestamp);
   committed_offsets out;
-  for (const auto& answered : send_to_each<protocol::list_offsets_response>(client, by_leader, omitted)) {
-    for (const auto& t : answered.body.topics) {
-      for (const auto& p : t.partitions) {
-        if (p.error_code == error_code::none) out[{std::string(t.name), p.partition_index}] = p.offset;
-      }
-    }
+  std::set<broker_id> failed;
+  for (const auto& lookup : lookups) {
+    if (lookup.code == error_code::none) out[{std::string(lookup.topic), lookup.partition}] = lookup.at;
+    if (lookup.transport_error && failed.insert(lookup.leader).second)
+      omit_or_throw(omitted, lookup.leader, failure(*lookup.transport_error));
   }
   return out;
 }

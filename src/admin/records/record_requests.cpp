@@ -1,7 +1,7 @@
 #include "record_requests.hpp"
 
+#include "common/offset_lookup.hpp"
 #include "jackdaw/protocol/batch_filter.hpp"
-#include "jackdaw/protocol/messages/list_offsets.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -24,8 +24,7 @@ struct leader_routing {
     by_leader[out.leader].push_back(position);
   }
 
-  template <class Outcome>
-  void add_causes(const omissions& failed, std::vector<Outcome>& out) {
+  void add_causes(const omissions& failed, std::vector<fetched_window>& out) {
     for (const auto& [leader, cause] : failed) {
       for (const auto i : by_leader[leader]) out[i].cause = cause;
     }
@@ -90,26 +89,13 @@ std::string oversized_batch_reason(std::int64_t bytes) {
 std::vector<listed_offset> list_record_offsets(net::client& client, const net::topic_metadata& topic,
                                                const std::vector<partition_id>& partitions, std::int64_t timestamp,
                                                bool is_read_committed) {
+  std::vector<offset_lookup> lookups;
+  for (const auto partition : partitions) lookups.push_back({topic.name, partition, record_leader(topic, partition)});
+  look_up_offsets(client, lookups, timestamp, is_read_committed);
   std::vector<listed_offset> out;
-  leader_routing routing;
-  for (const auto partition : partitions) routing.add(topic, partition, out.emplace_back());
-  const auto make = [&](broker_id to, std::int16_t) {
-    protocol::list_offsets_request request;
-    request.isolation_level = is_read_committed ? 1 : 0;
-    auto& entry = request.topics.emplace_back();
-    entry.name = topic.name;
-    for (const auto i : routing.by_leader[to]) entry.partitions.push_back({partitions[i], {}, timestamp, {}});
-    return request;
-  };
-  omissions silent;
-  for (const auto& [leader, response] :
-       fan_out<protocol::list_offsets_response>(client, routing.leaders, make, silent)) {
-    for (const auto& entry : response.body.topics) {
-      for (const auto& p : entry.partitions)
-        out[routing.index.at(p.partition_index)] = {{p.error_code, leader}, p.offset};
-    }
-  }
-  routing.add_causes(silent, out);
+  for (const auto& lookup : lookups)
+    out.push_back(
+        {{lookup.code, lookup.leader, lookup.transport_error ? lookup.transport_error->detail : ""}, lookup.at});
   return out;
 }
 

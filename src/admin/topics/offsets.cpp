@@ -1,7 +1,7 @@
 #include "jackdaw/admin/offsets.hpp"
 
+#include "common/offset_lookup.hpp"
 #include "jackdaw/admin/requests.hpp"
-#include "jackdaw/protocol/messages/list_offsets.hpp"
 
 namespace jackdaw::admin {
 
@@ -18,61 +18,30 @@ struct open_questions {
   std::optional<failure> silence;
 };
 
-protocol::list_offsets_request offsets_request(std::string_view topic, const std::vector<partition_id>& partitions,
-                                               std::int64_t timestamp) {
-  protocol::list_offsets_request request;
-  request.replica_id = broker_id{-1};
-  auto& asked = request.topics.emplace_back();
-  asked.name = topic;
-  for (const partition_id p : partitions) asked.partitions.push_back({p, {}, timestamp, {}});
-  return request;
-}
-
-// One leader's share.
-void collect_offsets(const result<net::answer<protocol::list_offsets_response>>& answered, std::string_view topic,
-                     const std::vector<partition_id>& partitions, std::map<partition_id, offset>& found,
-                     open_questions& again) {
-  if (!answered && answered.error().code == errc::closed) {
-    // It may be stopping: then another one leads, or will.
-    again.partitions.insert(again.partitions.end(), partitions.begin(), partitions.end());
-    again.silence = failure(answered.error());
-    return;
-  }
-  if (!answered) throw failure(answered.error());
-  for (const auto& t : answered->body.topics) {
-    for (const auto& p : t.partitions) {
-      if (p.error_code == error_code::none) {
-        found[p.partition_index] = p.offset;
-      } else if (is_retriable(p.error_code)) {
-        again.partitions.push_back(p.partition_index);
-      } else {
-        throw refused("topic '" + std::string(topic) + "' partition " + std::to_string(p.partition_index.value()),
-                      p.error_code);
-      }
-    }
-  }
-}
-
 void ask_leaders(net::client& client, std::string_view topic, const std::vector<partition_id>& partitions,
                  std::int64_t timestamp, std::map<partition_id, offset>& found, open_questions& again) {
-  std::map<broker_id, std::vector<partition_id>> by_leader;
+  std::vector<offset_lookup> lookups;
   for (const partition_id p : partitions) {
-    const auto* known = client.metadata().partition(topic, p);
-    if (known == nullptr) {
+    if (client.metadata().partition(topic, p) == nullptr)
       throw usage("topic '" + std::string(topic) + "' has no partition " + std::to_string(p.value()));
+    lookups.push_back({topic, p});
+  }
+  look_up_offsets(client, lookups, timestamp);
+  for (const auto& lookup : lookups) {
+    if (const auto& cause = lookup.transport_error) {
+      // A leader that closed the connection may be stopping, and then gets a successor.
+      if (cause->code != errc::closed) throw failure(*cause);
+      again.silence = failure(*cause);
     }
-    if (known->leader.value() < 0) {
-      again.partitions.push_back(p);
+    if (lookup.code == error_code::none) {
+      found[lookup.partition] = lookup.at;
+    } else if (is_retriable(lookup.code)) {
+      again.partitions.push_back(lookup.partition);
     } else {
-      by_leader[known->leader].push_back(p);
+      throw refused("topic '" + std::string(topic) + "' partition " + std::to_string(lookup.partition.value()),
+                    lookup.code);
     }
   }
-  std::vector<broker_id> brokers;
-  brokers.reserve(by_leader.size());
-  for (const auto& [leader, share] : by_leader) brokers.push_back(leader);
-  const auto make = [&](broker_id to, std::int16_t) { return offsets_request(topic, by_leader.at(to), timestamp); };
-  for (const auto& [leader, response] : call_each<protocol::list_offsets_response>(client, brokers, make))
-    collect_offsets(response, topic, by_leader.at(leader), found, again);
 }
 
 }  // namespace
