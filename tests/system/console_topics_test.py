@@ -2,6 +2,7 @@
 import json
 import unittest
 
+import api
 from console import Consoles, wait_until
 
 
@@ -178,6 +179,23 @@ class Topics(unittest.TestCase):
         wait_until(lambda: not self.api.get('/topics/spread')['under_replicated'])
         self.assertGreater(self.api.post('/leader-elections', {'topic': 'spread'})['changed'], 0)
         self.assertEqual(set(self.column('/topics/spread/partitions', 'state')), {'healthy'})
+
+
+class LargeCluster(unittest.TestCase):
+    def test_a_page_of_reassignments_fits_the_budget(self):
+        settings = ['jackdaw.lazy.partitions.threshold=0', f'jackdaw.memory.console.bytes={8 << 20}']
+        names = [f'topic-{number}' for number in range(50)]
+        with Consoles(3, settings=settings) as cluster:
+            for name in names:
+                cluster.api().post('/topics', {'name': name, 'partitions': 1000, 'replication_factor': 2})
+            cluster.stop(3)   # so that moves to it stay in progress
+            moves = [{'partition_index': partition, 'replicas': [1, 2, 3]} for partition in range(12)]
+            with api.Connection(cluster.ports[1]) as connection:
+                wait_until(lambda: connection.ask('alter_partition_reassignments', 0, timeout_ms=20000,
+                                                  topics=[{'name': name, 'partitions': moves} for name in names])['error_code'] == 0)
+            page = cluster.api().get('/reassignments', limit=5)
+            self.assertGreaterEqual(page['total'], len(names))
+            self.assertEqual([row['offline'] for row in page['items']], [[3]] * 5)
 
 
 if __name__ == '__main__':

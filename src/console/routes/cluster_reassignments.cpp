@@ -107,25 +107,36 @@ admin::partition_selection selection_of_scope(const partition_scope& scope) {
   return {{*scope.topic, scope.partition ? std::optional(std::vector{*scope.partition}) : std::nullopt}};
 }
 
-page<reassignment_row> list_reassignments(api_call& call, const nothing&) {
-  const auto moves = admin::list_moves(call.client);
-  std::vector<reassignment_row> rows;
-  if (moves.empty()) return paginate(call.list, std::move(rows));
+void add_move_progress(net::client& client, std::vector<reassignment_row>& rows) {
+  if (rows.empty()) return;
   std::set<std::string> topics;
-  for (const auto& m : moves) topics.insert(m.partition.first);
-  admin::need(call.client.refresh_metadata(std::vector(topics.begin(), topics.end())));
-  const auto sizes = admin::sizes_in_bytes(call.client, admin::partitions_of(moves));
-  for (const auto& m : moves) {
-    rows.push_back({m.partition.first, m.partition.second, m.replicas, m.adding, m.removing});
-    if (const auto* p = call.client.metadata().partition(m.partition.first, m.partition.second))
-      rows.back().offline = p->offline;
-    const auto progress = admin::progress_of(m, sizes, call.client);
-    if (!progress) continue;
-
-    rows.back().copied_bytes = progress->done;
-    rows.back().total_bytes = progress->of;
+  std::set<admin::topic_partition> partitions;
+  for (const auto& row : rows) {
+    topics.insert(row.topic);
+    partitions.emplace(row.topic, row.partition);
   }
-  return paginate(call.list, std::move(rows));
+  admin::need(client.refresh_metadata(std::vector(topics.begin(), topics.end())));
+  const auto sizes = admin::sizes_in_bytes(client, partitions);
+  for (auto& row : rows) {
+    if (const auto* p = client.metadata().partition(row.topic, row.partition)) row.offline = p->offline;
+    const admin::ongoing_move move{{row.topic, row.partition}, row.replicas, row.adding, row.removing};
+    if (const auto progress = admin::progress_of(move, sizes, client)) {
+      row.copied_bytes = progress->done;
+      row.total_bytes = progress->of;
+    }
+  }
+}
+
+page<reassignment_row> list_reassignments(api_call& call, const nothing&) {
+  std::vector<reassignment_row> rows;
+  for (const auto& m : admin::list_moves(call.client))
+    rows.push_back({m.partition.first, m.partition.second, m.replicas, m.adding, m.removing});
+  // Progress needs the metadata of whole topics, so it is read for all pages only if the order depends on it.
+  const bool sorts_by_progress = call.list.sort == "copied_bytes" || call.list.sort == "total_bytes";
+  if (sorts_by_progress) add_move_progress(call.client, rows);
+  auto selected = paginate(call.list, std::move(rows));
+  if (!sorts_by_progress) add_move_progress(call.client, selected.items);
+  return selected;
 }
 
 replication_preview preview_replication_factor(api_call& call, const topic_path& path, const replication_goal& goal) {
