@@ -1,5 +1,7 @@
 """The topic and cluster routes of the admin API, on three secured nodes."""
 import json
+import pathlib
+import re
 import unittest
 
 import api
@@ -181,13 +183,25 @@ class Topics(unittest.TestCase):
         self.assertEqual(set(self.column('/topics/spread/partitions', 'state')), {'healthy'})
 
 
+class Manual(unittest.TestCase):
+    def test_curl_examples_work(self):
+        page = (pathlib.Path(__file__).parents[2] / 'docs/reference/admin-api.md').read_text()
+        with Consoles(1) as cluster:
+            for path, body in re.findall(r"curl '?http://localhost:9680/api/v1([^' ]+)(?: --json '(.*)')?", page):
+                if body:
+                    cluster.api().post(path, json.loads(body))
+                else:
+                    cluster.api().get(path)
+            self.assertIn('hello', str(cluster.api().get('/topics/orders/records')))
+
+
 class LargeCluster(unittest.TestCase):
     def test_a_page_of_reassignments_fits_the_budget(self):
         settings = ['jackdaw.lazy.partitions.threshold=0', f'jackdaw.memory.console.bytes={8 << 20}']
         names = [f'topic-{number}' for number in range(50)]
         with Consoles(3, settings=settings) as cluster:
             for name in names:
-                cluster.api().post('/topics', {'name': name, 'partitions': 1000, 'replication_factor': 2})
+                cluster.api().post('/topics', {'topic': name, 'partitions': 1000, 'replication_factor': 2})
             cluster.stop(3)   # so that moves to it stay in progress
             moves = [{'partition_index': partition, 'replicas': [1, 2, 3]} for partition in range(12)]
             with api.Connection(cluster.ports[1]) as connection:

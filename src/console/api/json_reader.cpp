@@ -79,13 +79,22 @@ json_scalar checked_scalar(const json_value& value, const json_slot& slot) {
   return std::string(text);
 }
 
+std::string expected_fields(const json_type& type) {
+  std::vector<std::string_view> names;
+  for (const auto& known : type.fields) names.push_back(known.name);
+  return names.empty() ? "none" : fmt::format("one of {}", fmt::join(names, ", "));
+}
+
 void read_slot_fields(const boost::json::object& object, const json_slot& slot, std::string_view noun) {
   const auto prefix = slot.path.empty() ? "" : slot.path + ".";
   for (const auto& member : object) {
     const auto path = prefix + std::string(member.key());
     const auto* known = slot.type.find(member.key());
-    if (known == nullptr)
-      throw api_error(400, fmt::format("Unknown {} {}; see /api/v1/openapi.json", noun, quoted_input(path)));
+    if (known == nullptr) {
+      // A list's paging parameters are not part of this type, so its parameters cannot be listed here.
+      const auto fix = noun == "field" ? "expected " + expected_fields(slot.type) : "see /api/v1/openapi.json";
+      throw api_error(400, fmt::format("Unknown {} {}: {}", noun, quoted_input(path), fix));
+    }
     if (known->locate) read_slot(member.value(), {*known->type, known->locate(slot.target), path, known->bounds});
   }
   for (const auto& known : slot.type.fields) {

@@ -97,7 +97,7 @@ TEST_F(widget_api, names_the_invalid_field) {
       {"[]", "the request body: expected an object"},
       {"{}", "Missing required field: name"},
       {R"({"name":1234})", "Invalid value for name: expected a string"},
-      {R"({"name":"a","dry_run":true})", R"(Unknown field \"dry_run\")"},
+      {R"({"name":"a","dry_run":true})", R"(Unknown field \"dry_run\": expected one of name, lag, replicas)"},
       {R"({"name":"a","replicas":[1,4294967297]})", "Invalid value 4294967297 for replicas[1]"},
       {R"({"name":"a","replicas":[1,2,3]})", "Invalid size 3 for replicas"},
       {R"({"name":")" + std::string(32768, 'x') + R"("})", "Invalid size 32768 for name"}};
