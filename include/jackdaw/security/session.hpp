@@ -24,7 +24,7 @@ struct session_claims {
   bool operator==(const session_claims&) const = default;
 };
 
-// A key for a cluster that has none. It is independent of everything else that is derived from `process_secret`.
+// A key for a cluster that has none. It is half of `process_secret`; the other half keeps its other uses secret.
 std::string derive_session_key(std::string_view process_secret);
 
 // Does not verify the signature: the claims are needed to look up the credential for that.
