@@ -202,7 +202,7 @@ broker::node_options broker_process::parts::options_of(broker_config config, con
   o.shard_count = server.shard_count();
   o.random_seed = random_seed();
   o.login_policies = std::move(policies);
-  o.login_secret = random_secret();
+  o.login_secret = random_secret() + random_secret();  // see security::derive_session_key
   o.open_files_max = open_files_max() - descriptors_for_connections();
   o.loggers = std::move(loggers);
   o.advertised_listeners = with_host_names(with_bound_ports(config, config.advertised_listeners, server));

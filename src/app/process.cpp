@@ -104,8 +104,7 @@ std::string wait_for_stop_signal() {
 std::string random_secret() {
   std::random_device device;
   std::string secret;
-  // Each half must be a full-strength key: see security::derive_session_key.
-  for (int i = 0; i < 64; ++i) secret += static_cast<char>(device());
+  for (int i = 0; i < 32; ++i) secret += static_cast<char>(device());
   return secret;
 }
 
