@@ -5,6 +5,7 @@
 
 #include "jackdaw/base/random.hpp"
 #include "jackdaw/security/client_token.hpp"
+#include "jackdaw/security/node_login.hpp"
 #include "jackdaw/security/sasl_client.hpp"
 #include "jackdaw/security/scram.hpp"
 #include "jackdaw/security/web_tokens.hpp"
@@ -82,6 +83,13 @@ TEST(sasl, who_knows_the_password_gets_in_by_each_mechanism_and_nobody_else) {
     }
   }
   EXPECT_FALSE(make_sasl_client("GSSAPI", {"a", "b"}, "c"));
+}
+
+TEST(sasl, salt_of_an_unknown_user_does_not_reveal_the_node_password) {
+  const auto server = make_scram_exchange(scram_mechanism::sha_256, only("user", {}), "n", secret);
+  const auto first = server->step("n,,n=a password for nodes,r=c");
+  ASSERT_EQ(first.what, state::more);
+  EXPECT_EQ(first.answer.find(password_for_nodes(secret).substr(0, 16)), std::string::npos);
 }
 
 // KIP-48: the same exchange, but the server looks among the tokens.
