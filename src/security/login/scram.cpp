@@ -103,7 +103,8 @@ class scram_exchange final : public sasl_exchange {
     }
     // The same salt at each try, as a real one.
     constexpr std::size_t salt_bytes = 26;
-    credential_.salt = hmac_of(mechanism_, secret_, user_).substr(0, salt_bytes);
+    // The prefix keeps a chosen name from revealing other values that are derived from the same secret.
+    credential_.salt = hmac_of(mechanism_, secret_, "salt:" + user_).substr(0, salt_bytes);
     credential_.iterations = metadata::scram_iterations_min;
     credential_.stored_key = hash_of(mechanism_, credential_.salt);
   }
