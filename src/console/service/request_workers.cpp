@@ -49,7 +49,7 @@ void request_workers::promote_waiting() {
 }
 
 void request_workers::run_thread(std::list<std::thread>::iterator self) {
-  constexpr int niceness = 10;
+  constexpr int niceness = 10;  // not SCHED_IDLE, which would starve the console on an overloaded broker
   disk::configure_thread("console", niceness);
   std::unique_lock lock(mutex_);
   while (has_work_.wait_for(lock, idle_timeout_, [this] { return is_stopping_ || !ready_.empty(); }) &&
