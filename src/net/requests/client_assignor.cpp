@@ -112,12 +112,12 @@ group_assignment assign_range(std::vector<subscribed_member> members, const part
 group_assignment assign_round_robin(std::vector<subscribed_member> members, const partition_counts& topics) {
   sort(members);
   group_assignment out = nothing_for(members);
-  std::size_t turn = 0;
+  std::size_t next = 0;
   for (const auto& [topic, count] : topics) {
     if (std::none_of(members.begin(), members.end(), [&](const auto& m) { return subscribes(m, topic); })) continue;
     for (std::int32_t p = 0; p < count; ++p) {
-      while (!subscribes(members[turn % members.size()], topic)) ++turn;
-      out[members[turn++ % members.size()].id][topic].emplace_back(p);
+      while (!subscribes(members[next % members.size()], topic)) ++next;
+      out[members[next++ % members.size()].id][topic].emplace_back(p);
     }
   }
   return out;
