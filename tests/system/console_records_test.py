@@ -118,6 +118,7 @@ class Records(unittest.TestCase):
         for kind, schema, payload in (('AVRO', avro, kafka.varint(5000) + bytes(5001)), ('PROTOBUF', protobuf, b'\0' + b'\n\0' * 5000)):
             self.append('expanding', raw_batch(struct.pack('>bi', 0, self.register(f'wide-{kind}', kind, schema)) + payload))
             self.assertIn('too large', self.api.get(path, limit=1)['items'][0]['value_info']['fallback_reason'])
+        self.assertEqual(self.read(path, malformed=True), [])
 
     def test_schemas_that_expand_and_deep_json_are_rejected(self):
         path = self.create('costly')
@@ -168,6 +169,17 @@ class Records(unittest.TestCase):
         self.assertEqual(values(found), malformed)
         self.assertIn('not valid JSON', found[0]['value_info']['fallback_reason'])
         self.assertEqual(values(self.read(path, text='"name": "Müller"')), [valid])
+
+    def test_resending_an_invalid_dead_letter_record_fails(self):
+        path, queue = self.create('checked'), self.create('dlq.checked')
+        self.cluster.jackdaw('config', 'set', 'topic', 'checked', 'jackdaw.schema.validation=payload',
+                             'errors.deadletterqueue.topic.name=dlq.checked', node=2)
+        wait_until(lambda: self.append('checked', raw_batch(b'no schema')) or self.read(queue))
+        before = self.read(queue)
+        rejection = self.api.post(f'{queue}/0/0/resend', {'topic': 'checked'}, status=400)
+        self.assertEqual(rejection['error'], 'INVALID_RECORD')
+        self.api.post(path, {'value': 'no schema'}, status=400)
+        self.assertEqual(self.read(queue), before)
 
     def test_dead_letter_records_specify_their_source(self):
         path, source = self.create('dlq'), self.create('source')

@@ -135,7 +135,7 @@ bool record_matcher::is_malformed(const protocol::record_view& record) {
   if (formatter_.format_of(part) == requested_format::text) return !is_utf8(as_text(*record.value));
   const auto decoded = formatter_.decode(part, *record.value, record.headers);
   has_decoded_ |= decoded.has_value();
-  return decoded ? !decoded->json : !is_json_text(as_text(*record.value));
+  return decoded ? decoded->is_invalid : !is_json_text(as_text(*record.value));
 }
 
 bool record_matcher::contains_text(std::string_view content) const {

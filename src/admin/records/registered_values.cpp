@@ -27,19 +27,21 @@ const registered_decoder::known_schema& registered_decoder::find(const protocol:
 decoded_value registered_decoder::decode(protocol::record_part part, bytes_view bytes,
                                          const protocol::record_headers& headers) {
   const auto use = protocol::find_schema(part, bytes, headers);
-  if (!use) return {.kind = "none", .why = "has no schema ID"};
+  if (!use) return {.kind = "none", .why = "has no schema ID", .is_invalid = true};
   const auto& known = find(use->schema);
   const auto& with = known.found.schema;
   const std::string id = to_string(use->schema);
   const std::string named = "schema " + id;
-  if (known.is_unknown) return {.kind = "unknown", .why = "has schema ID " + id + ", which is not in the registry"};
+  if (known.is_unknown)
+    return {.kind = "unknown", .why = "has schema ID " + id + ", which is not in the registry", .is_invalid = true};
   if (!with) return {.kind = named, .why = "cannot be decoded with " + named + ": " + known.why_not};
   std::vector<std::byte> joined;
   const bytes_view value = use->described(joined);
   auto json = convert_ ? convert_(*with, value) : with->to_json(value);
   if (json) return {.json = std::move(*json), .schema_id = known.found.id, .type = with->type()};
-  const char* verdict = json.error().code == errc::too_large ? "cannot be decoded with " : "is not valid against ";
-  return {.kind = "misfit of " + named, .why = verdict + named + ": " + json.error().detail};
+  const bool is_invalid = json.error().code != errc::too_large;
+  const char* verdict = is_invalid ? "is not valid against " : "cannot be decoded with ";
+  return {.kind = "misfit of " + named, .why = verdict + named + ": " + json.error().detail, .is_invalid = is_invalid};
 }
 
 result<std::vector<std::byte>> encode_registered(const registered_schema& with, std::string_view json) {

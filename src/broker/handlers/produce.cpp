@@ -163,6 +163,7 @@ class produce_operation {
       job->zstd_allowed = r_->version() >= 7;
       job->has_epoch_per_transaction = r_->version() >= 12;
     }
+    item.bypasses_dead_letter_queue = r_->is_delegated();
     job->items.push_back(std::move(item));
   }
 

@@ -297,6 +297,7 @@ void partition_appends::hold(hosted_partition& p, append_item& item, log::append
   const bool is_for_schemas = std::exchange(how.guard, nullptr) != nullptr && schemas_.must_wait();
   if (is_for_schemas) {
     item.schemas = schemas_.begin(p, item.records, how);
+    if (item.bypasses_dead_letter_queue) item.schemas->bypass_queue();
     item.check = std::shared_ptr<log::batch_check>(item.schemas, &item.schemas->batch());
   } else {
     item.check = std::make_shared<log::batch_check>(item.records, how, p.log->config());

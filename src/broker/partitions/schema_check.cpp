@@ -105,7 +105,7 @@ void schema_check::run(const known_schemas& known, bool is_newest) {
   is_unsure_ = judge.is_unsure();
   if (!judged) return refuse(error_code::invalid_record, judged.error().detail);
   if (refused_.empty() || (is_unsure_ && !is_newest)) return;
-  if (queue().empty()) return refuse(error_code::invalid_record, describe_refused(refused_));
+  if (queue().empty() || bypasses_queue_) return refuse(error_code::invalid_record, describe_refused(refused_));
   const auto divided =
       judge.has_refused_too_many()
           ? fail(errc::too_large, fmt::format("more than {} records in the batch were rejected", letters_max))

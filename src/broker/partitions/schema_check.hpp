@@ -33,6 +33,8 @@ class schema_check {
                std::shared_ptr<const record_validation_config> rules)
       : batch_(records, options, config), where_(std::move(where)), rules_(std::move(rules)) {}
 
+  void bypass_queue() noexcept { bypasses_queue_ = true; }
+
   // On any thread, again with newer schemas if is_unsure(). `is_newest`: there are no newer schemas.
   void run(const known_schemas& known, bool is_newest);
 
@@ -61,6 +63,7 @@ class schema_check {
   std::vector<log::record_error> refused_;
   read_schemas newly_read_;
   bool is_unsure_ = false;
+  bool bypasses_queue_ = false;
   letter_batches letters_;
   std::vector<std::byte> rest_;
   std::optional<refusal> refusal_;
