@@ -22,7 +22,7 @@ export class ApiError extends Error {
 /** The response of GET /session. */
 export const session = {
   authentication_required: false, signed_in: false, methods: ['password'], principal: '', expires_at_ms: 0,
-  read_only: false, node_id: 0, cluster_id: '', version: '',
+  authenticated_by: '', read_only: false, node_id: 0, cluster_id: '', version: '',
 };
 
 /** Set by the shell. */

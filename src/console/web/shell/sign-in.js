@@ -26,6 +26,7 @@ function open(done) {
 
   /** @param {import('../lib/kit.js').Values} credentials */
   async function onSubmit(credentials) {
+    if (credentials.token) credentials.token = credentials.token.trim().replace(/^Bearer +/i, '');
     const renewed = await api.post('session', {}, credentials);
     // Another user must neither see this view nor complete its pending requests.
     if (session.principal && renewed.principal !== session.principal) return location.reload();
@@ -52,7 +53,7 @@ function open(done) {
 
   document.title = 'Sign in · Jackdaw';
   document.body.appendChild(cover).showModal();
-  show(methods[0]);
+  show(methods.find((method) => method === session.authenticated_by) ?? methods[0]);
 }
 
 /** Resolves once the user has signed in. Concurrent callers share one form. */
