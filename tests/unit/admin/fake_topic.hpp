@@ -100,6 +100,7 @@ class fake_topic_transport final : public net::client_transport {
   protocol::list_offsets_response respond(const protocol::list_offsets_request& request) const {
     protocol::list_offsets_response out;
     auto& rows = out.topics.emplace_back().partitions;
+    out.topics.back().name = request.topics.at(0).name;
     for (const auto& p : request.topics.at(0).partitions) {
       const auto& log = log_of(p.partition_index);
       rows.emplace_back().partition_index = p.partition_index;
