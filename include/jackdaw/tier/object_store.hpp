@@ -1,0 +1,67 @@
+// The bucket that tiered storage works on. The `object_store` module implements it for S3 and for a directory, and
+// tests have one that injects faults.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "jackdaw/base/bytes.hpp"
+#include "jackdaw/base/result.hpp"
+
+namespace jackdaw::tier {
+
+struct object_info {
+  std::string key;
+  std::uint64_t size_bytes = 0;
+  bool operator==(const object_info&) const = default;
+};
+
+struct object_page {
+  std::vector<object_info> objects;  // sorted by key; not empty if `has_more`
+  bool has_more = false;
+};
+
+// Fills all of `into` with the bytes at `position`. A store reads in order, and can start again from 0 for a checksum
+// or a retry. An error aborts the upload and is returned unchanged.
+using object_source = std::function<result<void>(mutable_bytes into, std::uint64_t position)>;
+// Receives each requested byte once, in order. An error aborts the download and is returned unchanged.
+using object_sink = std::function<result<void>(bytes_view)>;
+
+// Thread-safe. Calls block, retry transient errors and have a deadline, so a broker makes them on worker threads. Keys
+// are relative to the configured URL. Error details never contain secrets.
+//
+// Errors: errc::not_found (only for a missing key in a reachable bucket), errc::corrupt (the object is shorter than the
+// requested range), errc::invalid_argument (rejected credentials, permissions or settings), errc::closed (after
+// shut_down), and errc::unreachable, errc::timed_out, errc::busy, errc::no_space or errc::io for a failing store. None
+// of them says anything about a local disk. A failed put or remove can still take effect, even later.
+class object_store {
+ public:
+  virtual ~object_store() = default;
+
+  // The object appears completely or not at all, and is durable on success.
+  virtual result<void> put(const std::string& key, std::uint64_t size_bytes, const object_source& source) = 0;
+  virtual result<void> get(const std::string& key, std::uint64_t position, std::uint64_t size_bytes,
+                           const object_sink& sink) = 0;
+  // The first objects whose keys start with `prefix` and are greater than `after`.
+  virtual result<object_page> list(const std::string& prefix, const std::string& after) = 0;
+  // Takes any number of keys. A missing key is not an error.
+  virtual result<void> remove(std::span<const std::string> keys) = 0;
+  // Makes running and later calls fail promptly, so that the process can exit.
+  virtual void shut_down() = 0;
+  // For messages.
+  virtual std::string url() const = 0;
+};
+
+result<void> put_bytes(object_store& store, const std::string& key, bytes_view content);
+result<std::vector<std::byte>> get_bytes(object_store& store, const std::string& key, std::uint64_t position,
+                                         std::uint64_t size_bytes);
+// Lists page by page, until `visit` returns false.
+result<void> for_each_object(object_store& store, const std::string& prefix,
+                             const std::function<bool(const object_info&)>& visit, std::string after = {});
+// The distinct names that follow `prefix` and precede the next '/'. Takes one request for each.
+result<std::vector<std::string>> list_directories(object_store& store, const std::string& prefix);
+
+}  // namespace jackdaw::tier
