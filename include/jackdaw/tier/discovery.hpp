@@ -1,0 +1,35 @@
+// Finds the segments in the bucket that continue a remote log, for metadata that is older than the bucket: a snapshot
+// during a restore, or the image after a quorum recovery.
+//
+// An index is written only after the range before it is committed, and names that range's last epoch. So the latest
+// leader's last index identifies the committed history, which is followed backwards from there.
+#pragma once
+
+#include <span>
+#include <vector>
+
+#include "jackdaw/tier/objects.hpp"
+
+namespace jackdaw::tier {
+
+struct discovered_segments {
+  // Ascending, at or above the known end, without overlaps or diverged uploads. Missing or corrupt objects leave gaps.
+  // The last one may never have been committed, but its records were acknowledged and stable.
+  std::vector<remote_range> segments;
+  offset log_start;  // the highest that their indexes or the known log report; gaps below it are expired records
+
+  // The first segments, as far as they continue from `end` without a gap.
+  std::span<const remote_range> contiguous_from(offset end) const noexcept;
+};
+
+// `found` has the valid indexes whose .log object is complete, in any order.
+discovered_segments chain_segments(const metadata::remote_log& known, std::span<const segment_index> found);
+
+// Blocks on the store. `listed` has the partition's objects under the last root, at least those above `known.end`.
+result<discovered_segments> discover_segments(object_store& store, const log_location& where,
+                                              const metadata::remote_log& known, std::span<const object_info> listed);
+// Lists those objects first.
+result<discovered_segments> discover_segments(object_store& store, const log_location& where,
+                                              const metadata::remote_log& known);
+
+}  // namespace jackdaw::tier
