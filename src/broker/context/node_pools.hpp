@@ -20,6 +20,7 @@ class checked_passwords;
 namespace jackdaw::broker {
 
 class quota_meters;
+class remote_cache;
 class schema_cache;
 struct server_info;
 
@@ -33,6 +34,9 @@ struct node_pools {
   void set_limits(const dynamic_config& settings, time_point now);
   // While a shard is stalled: frees the slots for disk jobs that it was granted.
   void revoke_grants();
+  // A data directory is filling up: evicts the remote chunks that are cached there, and caches no more there for a
+  // while. Call it on a worker, before measuring the free space again. Does nothing without tiered storage.
+  void release_remote_cache(std::size_t directory, time_point now) const;
 
   // A `wake` function for a budget_waiter. It runs `resume` on the shard's thread, unless the waiter is gone by then.
   unique_function<void()> waker(shard_id shard, unique_function<void()> resume) const;
@@ -70,6 +74,7 @@ struct node_pools {
 
   std::shared_ptr<quota_meters> quotas;
   std::shared_ptr<schema_cache> schemas;
+  std::shared_ptr<remote_cache> remote_objects;  // null without tiered storage
   std::shared_ptr<guarded<security::checked_passwords>> passwords;
   guarded<say_once> warnings{say_once({.keys_max = 1000, .forgets_when_full = false})};
 };
