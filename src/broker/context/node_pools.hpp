@@ -24,6 +24,10 @@ class remote_cache;
 class schema_cache;
 struct server_info;
 
+// Whether this broker finds the cluster marker in its object store. Uploads require `present`. Uploaded local segments
+// are kept while it is `missing`. A store failure leaves the state unchanged.
+enum class marker_state : std::uint8_t { unknown, present, missing };
+
 // Every member is thread-safe.
 struct node_pools {
   using post_function = std::function<void(shard_id, unique_function<void()>)>;
@@ -68,6 +72,11 @@ struct node_pools {
 
   shared_budget logs_with_files;
   std::atomic<time_point> files_reclaimed_at{time_point::min()};  // see file_budget
+
+  std::atomic<marker_state> remote_marker{marker_state::unknown};
+  shared_rate remote_copies;
+  shared_budget remote_uploads;      // segments in flight
+  shared_budget remote_cleanups{2};  // few, so that they leave remote_control threads for new replicas
 
   shared_budget telemetry_clients{16'384};
   shared_budget telemetry_bytes{32 << 20};

@@ -41,6 +41,7 @@ class internal_topics;
 class metadata_publisher;
 class request;
 class share_groups;
+class tiering;
 class transaction_markers;
 class unreplicated_writes;
 struct api_entry;
@@ -107,8 +108,9 @@ class shard_state final : public shard_context, private partition_events {
   std::unique_ptr<share_groups> shares;
   std::unique_ptr<internal_topics> internal;
   std::unique_ptr<unreplicated_writes> unreplicated;
-  wait_list next_image;  // woken at the end of apply()
-  held_requests held;    // until this node is ready for the first time
+  std::unique_ptr<broker::tiering> tiering;  // null without an object store
+  wait_list next_image;                      // woken at the end of apply()
+  held_requests held;                        // until this node is ready for the first time
   // Topics that clients named before they existed, and the tasks that wait for the controller's answer.
   std::map<std::string, wait_list> topics_in_creation;
   std::map<std::string, std::string> refused_topics;  // of streams applications; why the controller didn't create them

@@ -25,6 +25,7 @@
 #include "process_pause.hpp"
 #include "quorum/active_coordinator.hpp"
 #include "quorum/cluster_member.hpp"
+#include "tiering/tiering.hpp"
 
 namespace jackdaw::broker {
 
@@ -331,6 +332,7 @@ void shard::stop(unique_function<void()> done) {
   static_cast<void>(s.held.end());  // the clients' connections close
   s.forwarding->stop();
   s.internal->writer.stop();
+  if (s.tiering) s.tiering->stop();
   // Members of a group that wait for each other needn't hold up the end.
   if (s.metadata) s.metadata->end_coordinating();
   s.tasks.spawn(then_call(close_shard_logs(s), std::move(done)));

@@ -20,6 +20,7 @@
 #include "partitions/topic_settings.hpp"
 #include "quorum/active_coordinator.hpp"
 #include "quorum/cluster_member.hpp"
+#include "tiering/tiering.hpp"
 
 namespace jackdaw::broker {
 
@@ -125,6 +126,7 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
     is_in_service = is_let_in(*image);
     if (is_in_service) server().feed->allow_coalescing(id());
   }
+  if (tiering && is_in_service) tiering->apply(*change);
   internal->writer.apply(*image);
   forwarding->leaders().look_again();
   next_image.wake_all();

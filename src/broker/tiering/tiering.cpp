@@ -1,0 +1,26 @@
+#include "tiering.hpp"
+
+#include "remote_commits.hpp"
+#include "remote_leaders.hpp"
+#include "store_maintenance.hpp"
+
+namespace jackdaw::broker {
+
+tiering::tiering(shard_context& shard, partition_store& partitions, std::unique_ptr<remote_commits> controller)
+    : commits(std::move(controller)), leaders(std::make_unique<remote_leaders>(shard, partitions, *commits)) {
+  if (shard.id() == shard_id{0}) maintenance = std::make_unique<store_maintenance>(shard, *commits);
+}
+
+tiering::~tiering() = default;
+
+void tiering::apply(const metadata::delta& change) {
+  leaders->apply(change);
+  if (maintenance) maintenance->apply();
+}
+
+void tiering::stop() {
+  leaders->stop();
+  if (maintenance) maintenance->stop();
+}
+
+}  // namespace jackdaw::broker

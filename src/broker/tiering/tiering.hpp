@@ -1,0 +1,31 @@
+// The tiered storage components of one shard. A broker without an object store has none.
+#pragma once
+
+#include <memory>
+
+#include "context/shard_context.hpp"
+#include "jackdaw/metadata/image_builder.hpp"
+
+namespace jackdaw::broker {
+
+class partition_store;
+class remote_commits;
+class remote_leaders;
+class store_maintenance;
+
+class tiering {
+ public:
+  tiering(shard_context& shard, partition_store& partitions, std::unique_ptr<remote_commits> controller);
+  ~tiering();
+
+  // Called after the partition store has applied the change, once the broker is in service.
+  void apply(const metadata::delta& change);
+  // Cancels all work without waiting for the store.
+  void stop();
+
+  std::unique_ptr<remote_commits> commits;
+  std::unique_ptr<remote_leaders> leaders;         // uploads, retention and deletion for the partitions led here
+  std::unique_ptr<store_maintenance> maintenance;  // on shard 0: the root, its marker, and deleted topics
+};
+
+}  // namespace jackdaw::broker
