@@ -10,6 +10,7 @@
 
 #include "jackdaw/base/config.hpp"
 #include "jackdaw/base/config_providers.hpp"
+#include "jackdaw/base/config_remote.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/result.hpp"
 
@@ -67,6 +68,7 @@ struct dynamic_config {
   std::int64_t auto_balance_throttle = 52428800;                 // the same for automatic balancing
   std::uint32_t replica_fetchers = 0;                            // num.replica.fetchers; 0: unset
   cleaner_config cleaner;
+  remote_dynamic_config remote;
   config_map tls;  // ssl.* keys set since the start, also for single listeners: over broker_config::settings
 
   bool operator==(const dynamic_config&) const = default;
@@ -154,6 +156,8 @@ struct broker_config {
   std::int64_t metadata_log_max_record_bytes_between_snapshots = 20971520;
   std::int64_t metadata_log_max_snapshot_interval_ms = 3600000;
   std::int32_t metadata_log_segment_bytes = 1073741824;
+
+  remote_storage_config remote;
 
   // Jackdaw's own
   std::int32_t shards = 0;        // 0: one per core

@@ -43,6 +43,22 @@ struct topic_config {
   std::int64_t segment_jitter_ms = 0;
   std::int64_t segment_ms = 604800000;
 
+  bool remote_storage_enable = false;
+  bool remote_log_copy_disable = false;
+  bool remote_log_delete_on_disable = false;
+  std::int64_t local_retention_bytes = -2;  // -2: the total retention
+  std::int64_t local_retention_ms = -2;
+  std::int64_t remote_copy_lag_bytes = -1;  // -1: the effective local retention
+  std::int64_t remote_copy_lag_ms = 0;
+  std::int64_t remote_max_local_only_ms = -1;
+
+  std::int64_t effective_local_retention_bytes() const noexcept {
+    return local_retention_bytes == -2 ? retention_bytes : local_retention_bytes;
+  }
+  std::int64_t effective_local_retention_ms() const noexcept {
+    return local_retention_ms == -2 ? retention_ms : local_retention_ms;
+  }
+
   bool operator==(const topic_config&) const = default;
 };
 

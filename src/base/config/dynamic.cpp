@@ -32,6 +32,7 @@ dynamic_config effective_dynamic_config(const config_layers& layers) {
   dynamic_config c;
   fill_fields(c, config_scope::broker, layers);
   fill_fields(c.cleaner, config_scope::broker, layers);
+  fill_fields(c.remote, config_scope::broker, layers);
   for (const auto* set : {layers.dynamic_broker, layers.dynamic_default, layers.static_broker}) {
     if (set != nullptr && set->contains("num.replica.fetchers"))
       c.replica_fetchers =

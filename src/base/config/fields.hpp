@@ -30,7 +30,7 @@ struct key_row : config_key {
         field(field_of<Config>(member)) {}
 
   std::variant<std::monostate, field_of<broker_config>, field_of<dynamic_config>, field_of<cleaner_config>,
-               field_of<topic_config>>
+               field_of<remote_storage_config>, field_of<remote_dynamic_config>, field_of<topic_config>>
       field{};
 };
 
@@ -40,8 +40,9 @@ void fill_fields(Config& to, config_scope scope, const config_layers& layers) {
   for (const config_key* key : keys_of(scope)) {
     const auto* field = std::get_if<field_of<Config>>(&static_cast<const key_row*>(key)->field);
     if (field == nullptr) continue;
-    // broker_config is filled only once, the other structs after each change.
-    constexpr bool is_filled_once = std::is_same_v<Config, broker_config>;
+    // The static settings are filled only once, the other structs after each change.
+    constexpr bool is_filled_once =
+        std::is_same_v<Config, broker_config> || std::is_same_v<Config, remote_storage_config>;
     JD_ASSERT(is_filled_once == (key->update == config_update::read_only), key->name);
     const auto fill = [&]<class T>(T Config::*member) {
       if constexpr (std::is_same_v<T, std::optional<std::int32_t>>) {

@@ -212,6 +212,7 @@ result<loaded_config> load_broker_config(const config_input& input) {
   out.config.settings = s.plain();
   const config_layers layers{.static_broker = &out.config.settings};
   fill_fields(out.config, config_scope::broker, layers);
+  fill_fields(out.config.remote, config_scope::broker, layers);
   read_quorum(s, out.config);
   read_connections(s, out.config);
   read_authorization(s, out.config);

@@ -78,7 +78,9 @@ inline constexpr std::string_view one_share_assignor =
     "the only assignor distributes all partitions evenly among the members";
 inline constexpr std::string_view no_share_topic = "share group state is stored in the metadata quorum, not in a topic";
 inline constexpr std::string_view no_threads = "the shard threads do this work; see `jackdaw.shards`";
-inline constexpr std::string_view no_tiered = "tiered storage is not supported";
+inline constexpr std::string_view no_index_files = "the indexes of remote segments are cached in memory";
+inline constexpr std::string_view no_remote_metadata_topic =
+    "remote log metadata is stored in the metadata quorum, not in a topic";
 inline constexpr std::string_view no_pauses = "the leader makes one attempt, and the client retries";
 inline constexpr std::string_view made_when_read = "it applies when the topic is created, on first access";
 inline constexpr std::string_view made_on_fewer =

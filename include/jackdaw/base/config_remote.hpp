@@ -1,0 +1,46 @@
+// The broker settings of tiered storage. Their rows are in src/base/config/broker_remote_keys.cpp.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+namespace jackdaw {
+
+// The static settings: `broker_config::remote`. An empty string means unset.
+struct remote_storage_config {
+  // Empty if tiered storage is disabled for any reason. The URL and the endpoint never contain credentials.
+  std::string url;
+  std::string endpoint;
+  std::string region;
+  std::string path_style = "auto";  // auto, true, false
+  std::string access_key_id;
+  std::string secret_access_key;
+  std::string session_token;
+  std::string ca_file;
+  std::int32_t request_timeout_ms = 30000;
+  std::int64_t cache_bytes = 10737418240;  // of the whole broker
+  std::int64_t snapshot_interval_ms = 60000;
+  std::int64_t sweep_interval_ms = 3600000;
+
+  std::int64_t task_interval_ms = 30000;  // remote.log.manager.task.*
+  std::int64_t retry_backoff_ms = 500;
+  std::int64_t retry_backoff_max_ms = 30000;
+
+  bool is_enabled() const noexcept { return !url.empty(); }
+};
+
+// The dynamic settings: `dynamic_config::remote`. Limits apply to the whole broker.
+struct remote_dynamic_config {
+  std::int32_t fetch_max_wait_ms = 500;
+  std::int64_t list_offsets_timeout_ms = 30000;
+  std::int64_t copy_max_bytes_per_second = INT64_MAX;
+  std::int64_t fetch_max_bytes_per_second = INT64_MAX;
+  std::int32_t copier_threads = 10;
+  std::int32_t reader_threads = 10;
+  bool follower_fetch_last_tiered_offset = false;
+  bool delete_inherited = false;
+
+  bool operator==(const remote_dynamic_config&) const = default;
+};
+
+}  // namespace jackdaw
