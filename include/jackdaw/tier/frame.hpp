@@ -1,0 +1,23 @@
+// The envelope of everything that Jackdaw stores in the bucket except record batches: magic, size, version, payload and
+// checksum.
+#pragma once
+
+#include <cstddef>
+#include <string_view>
+#include <vector>
+
+#include "jackdaw/base/bytes.hpp"
+#include "jackdaw/base/result.hpp"
+
+namespace jackdaw::tier {
+
+inline constexpr std::size_t frame_overhead_bytes = 14;
+
+// `payload` is smaller than 4 GiB.
+void append_frame(std::vector<std::byte>& to, bytes_view payload);
+// Removes the first frame from `bytes` and returns its payload. errc::corrupt or errc::unsupported, naming `key`.
+result<bytes_view> take_frame(bytes_view& bytes, std::string_view key);
+
+error corrupt_object(std::string_view key, std::string_view reason);
+
+}  // namespace jackdaw::tier
