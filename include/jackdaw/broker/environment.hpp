@@ -47,8 +47,12 @@ enum class work_class : std::uint8_t {
   logins,   // TLS handshakes, and what is derived from passwords: milliseconds each, and any stranger can ask for them
   schemas,  // requests to the schema registry that bring a schema: seconds for some
   dns,      // lookups, which block for many seconds while a name server is down
+  // Calls to the remote store, which can block for minutes. Only a broker with a store can use these classes.
+  remote_write,    // uploads
+  remote_read,     // downloads for consumers
+  remote_control,  // small jobs that must not queue behind those: replica state, manifests, deletions, snapshots
 };
-inline constexpr std::size_t work_classes = 10;
+inline constexpr std::size_t work_classes = 13;
 
 // What a shard sends to another node keeps its order within a lane, and no lane waits for another.
 enum class peer_lane : std::uint8_t {

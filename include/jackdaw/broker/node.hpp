@@ -53,6 +53,7 @@ struct node_options {
   std::string login_secret = {};                                      // the same
   std::function<std::vector<shown_certificate>()> certificates = {};  // the same
   std::function<result<void>(const config_map& tls)> check_tls = {};  // the same
+  std::shared_ptr<tier::object_store> remote_store = {};              // the same
   // As in shard_options; on shard 0's thread.
   unique_function<void(const dynamic_config&)> settings_changed = {};
   unique_function<void(const connection_rates&)> connection_rates_changed = {};

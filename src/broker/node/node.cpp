@@ -7,6 +7,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/random.hpp"
 #include "jackdaw/broker/storage.hpp"
+#include "jackdaw/tier/object_store.hpp"
 #include "metadata_feed.hpp"
 #include "metrics/node_metrics.hpp"
 #include "sync_check.hpp"
@@ -35,6 +36,7 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
   info->login_secret = std::move(options.login_secret);
   info->certificates = std::move(options.certificates);
   info->check_tls = std::move(options.check_tls);
+  info->remote_store = std::move(options.remote_store);
   info->config = std::move(options.config);
   info->pools = std::make_shared<node_pools>(
       *info, [&host](shard_id id, unique_function<void()> task) { host.run_at(id, std::move(task)); });
@@ -85,6 +87,7 @@ void node::gather_metrics(metrics::name_choice chosen, unique_function<void(fini
 }
 
 void node::stop(unique_function<void()> done) {
+  if (info_->remote_store) info_->remote_store->shut_down();
   auto shared = std::make_shared<unique_function<void()>>(std::move(done));
   if (info_->shard_count == 1) return stop_others(shared);
   for (std::uint32_t i = 1; i < info_->shard_count; ++i) {
