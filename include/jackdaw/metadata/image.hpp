@@ -36,6 +36,15 @@ struct config_key {
   auto operator<=>(const config_key&) const noexcept = default;
 };
 
+using remote_log_ptr = std::shared_ptr<const remote_log>;
+
+// A topic that is tiered, or once was.
+struct remote_topic {
+  remote_generation generation{0};
+  bool is_tiered = false;
+  persistent_map<partition_id, remote_log_ptr> logs{};  // only partitions with a commit in this generation
+};
+
 class image {
  public:
   using topic_names = persistent_map<std::string, uuid>;
@@ -49,6 +58,8 @@ class image {
   struct present {};
   using acl_set = persistent_map<acl, present>;
   using broker_map = persistent_map<broker_id, std::shared_ptr<const broker_registered>>;
+  using remote_topic_map = persistent_map<uuid, remote_topic>;
+  using remote_deletion_map = persistent_map<remote_deletion, std::string>;  // the value is the topic's name
 
   static image_ptr empty();
 
@@ -94,6 +105,19 @@ class image {
   const broker_registered* find_broker(broker_id id) const noexcept;
   const broker_map& brokers() const noexcept { return brokers_; }
 
+  // Key prefixes in the object store, by root_index. The last is this cluster's own.
+  const std::vector<std::string>& remote_roots() const noexcept { return remote_roots_; }
+  const remote_topic_map& remote_topics() const noexcept { return remote_topics_; }
+  const remote_deletion_map& remote_deletions() const noexcept { return remote_deletions_; }
+  // Equals the topic's remote.storage.enable.
+  bool is_tiered(const uuid& topic_id) const noexcept;
+  // 0 until tiering is first disabled.
+  remote_generation remote_generation_of(const uuid& topic_id) const noexcept;
+  // Null before the first commit of the current generation.
+  const remote_log* find_remote_log(const uuid& topic_id, partition_id p) const noexcept;
+  // The same, for a holder that outlives the image.
+  remote_log_ptr share_remote_log(const uuid& topic_id, partition_id p) const noexcept;
+
   // The same state at the same position, whatever records led to it.
   bool operator==(const image& other) const;
 
@@ -123,6 +147,9 @@ class image {
   acl_set acls_;
   edit_id acls_made_by_;
   token_map tokens_;
+  std::vector<std::string> remote_roots_;
+  remote_topic_map remote_topics_;
+  remote_deletion_map remote_deletions_;
 };
 
 }  // namespace jackdaw::metadata

@@ -36,6 +36,12 @@ struct delta {
   std::set<std::string> tokens;
   bool producer_ids = false;
   bool features = false;
+  // Remote logs that changed and exist in `after`. A commit doesn't add its partition to `partitions`.
+  partition_set remote_logs;
+  // Topics of `after` for which tiering was enabled or disabled, or both. They are also in `configs`.
+  std::set<uuid> remote_topics;
+  bool remote_roots = false;
+  bool remote_deletions = false;
 
   bool empty() const noexcept;
 };
@@ -72,6 +78,10 @@ class image_builder {
   result<void> on(const scram_credential_changed& r);
   result<void> on(const acl_changed& r);
   result<void> on(const delegation_token_changed& r);
+  result<void> on(const remote_root_added& r);
+  result<void> on(const remote_topic_changed& r);
+  result<void> on(const remote_log_changed& r);
+  result<void> on(const remote_deletion_changed& r);
   // Records of groups and transactions are for the coordinator.
   result<void> on(const group_stored&) { return {}; }
   result<void> on(const group_removed&) { return {}; }

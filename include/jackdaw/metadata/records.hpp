@@ -20,6 +20,7 @@
 #include "jackdaw/metadata/broker_list.hpp"
 #include "jackdaw/metadata/credential_records.hpp"
 #include "jackdaw/metadata/group_records.hpp"
+#include "jackdaw/metadata/remote_records.hpp"
 #include "jackdaw/metadata/replica_directories.hpp"
 #include "jackdaw/metadata/token_records.hpp"
 #include "jackdaw/metadata/transaction_records.hpp"
@@ -265,7 +266,8 @@ using record =
                  config_changed, broker_registered, broker_changed, broker_removed, producer_ids_allocated,
                  client_quota_changed, group_stored, group_removed, offsets_committed, offsets_removed,
                  transaction_stored, transaction_removed, offsets_pending, offsets_settled, group_changed,
-                 scram_credential_changed, acl_changed, delegation_token_changed, registry_changed, partitions_stored>;
+                 scram_credential_changed, acl_changed, delegation_token_changed, registry_changed, partitions_stored,
+                 remote_root_added, remote_topic_changed, remote_log_changed, remote_deletion_changed>;
 
 // Records that were decided together, shared by later decisions, the log and the replay. Never null or empty.
 using record_batch = std::shared_ptr<const std::vector<record>>;

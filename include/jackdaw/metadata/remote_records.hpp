@@ -1,0 +1,53 @@
+// The metadata records of tiered storage. They require level 2 of jackdaw.metadata.version.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "jackdaw/metadata/remote_log.hpp"
+
+namespace jackdaw::metadata {
+
+struct remote_root_added {
+  std::string root;
+  bool operator==(const remote_root_added&) const = default;
+};
+
+// Accompanies each change of remote.storage.enable. A new generation drops the topic's remote logs.
+struct remote_topic_changed {
+  uuid topic;
+  remote_generation generation{0};
+  bool is_tiered = true;
+  bool operator==(const remote_topic_changed&) const = default;
+};
+
+// Each of `ranges` replaces the ranges that it covers, or is appended. Ranges that end at or below `start` are dropped.
+// A snapshot has one record for each remote log, with all of its ranges.
+struct remote_log_changed {
+  uuid topic;
+  partition_id partition;
+  offset start{0};
+  offset deleted_to{0};
+  std::int64_t expired_bytes = 0;
+  std::int32_t expired_segments = 0;
+  std::vector<remote_range> ranges{};
+  bool operator==(const remote_log_changed&) const = default;
+};
+
+// A generation of a topic whose objects have yet to be deleted.
+struct remote_deletion {
+  uuid topic;
+  remote_generation generation{0};
+  auto operator<=>(const remote_deletion&) const noexcept = default;
+};
+
+struct remote_deletion_changed {
+  uuid topic;
+  remote_generation generation{0};
+  std::string topic_name{};  // for messages
+  bool is_pending = true;
+  bool operator==(const remote_deletion_changed&) const = default;
+};
+
+}  // namespace jackdaw::metadata

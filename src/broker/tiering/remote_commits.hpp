@@ -1,0 +1,44 @@
+// A shard's tiered storage requests to the active controller. They are batched, and retried until the shard's own
+// image shows the outcome, so a lost, repeated or stale response can't mislead the caller.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "context/shard_context.hpp"
+#include "jackdaw/metadata/remote_updates.hpp"
+
+namespace jackdaw::protocol {
+struct alter_remote_logs_request;
+}
+
+namespace jackdaw::broker {
+
+enum class commit_outcome : std::uint8_t {
+  unknown,    // may be committed, now or later: keep the objects. Repeating the same request is safe.
+  committed,  // shard.image has the effect
+  rejected,   // never will be committed, and nothing refers to the objects
+};
+
+// Used on one shard's thread only. A wait ends after 30 s at the latest, or immediately if its task is cancelled.
+class remote_commits {
+ public:
+  // Sends the request to the active controller, and returns whether it was accepted (entry/remote_commit_sender.hpp).
+  using sender = unique_function<task<bool>(protocol::alter_remote_logs_request*)>;
+
+  remote_commits(shard_context& shard, sender send);
+  ~remote_commits();
+
+  // Concurrent updates of one partition are sent in the order of the calls.
+  task<commit_outcome> commit(metadata::remote_update update);
+  // Rejected if another root was first.
+  task<commit_outcome> propose_root(std::string root);
+  task<commit_outcome> clear_deletion(metadata::remote_deletion deletion);
+
+ private:
+  class queue;
+  std::unique_ptr<queue> queue_;
+};
+
+}  // namespace jackdaw::broker
