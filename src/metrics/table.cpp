@@ -21,6 +21,9 @@ constexpr std::string_view group_remarks =
     "with `sum`, or with `max` for metrics in seconds. As in Kafka, lag in records counts offsets, so a trailing "
     "transaction marker leaves a caught-up group with a lag of 1. Alert on lag in seconds, which is 0 in that "
     "case from the second scrape on. The active controller reports member and group counts.";
+constexpr std::string_view tiering_remarks =
+    "Only brokers with [tiered storage](../operations/tiered-storage.md) export these metrics. Each reports sizes and "
+    "lag for the partitions that it leads. The series without a `topic` label is the broker total.";
 constexpr std::string_view cluster_remarks =
     "Every node reports the same value for cluster-wide metrics. Aggregate them with `max`, not `sum`.";
 
@@ -42,6 +45,7 @@ std::span<const metric_section> sections() noexcept {
       {"Partitions", partition_remarks, rows::partition_rows()},
       {"Consumer groups", group_remarks, rows::group_rows()},
       {"Replication and storage", "", rows::replica_rows()},
+      {"Tiered storage", tiering_remarks, rows::tiering_rows()},
       {"Cluster and metadata quorum", cluster_remarks, rows::cluster_rows()},
       {"Process", "", rows::process_rows()},
   };

@@ -9,6 +9,7 @@
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/metrics/counters.hpp"
 #include "jackdaw/metrics/time_histogram.hpp"
+#include "tiering_activity.hpp"
 #include "traffic_meter.hpp"
 
 namespace jackdaw::broker {
@@ -76,6 +77,19 @@ struct partition_activity {
                        metric::compaction_read_bytes, metric::compaction_freed_bytes>
       changes;
   metrics::time_histogram flushes;
+
+  // Allocated on first use.
+  tiering_activity& tiering() {
+    if (!tiering_) tiering_ = std::make_unique<tiering_activity>();
+    return *tiering_;
+  }
+  void forget(const uuid& topic) {
+    topics.forget(topic);
+    if (tiering_) tiering_->topics.erase(topic);
+  }
+
+ private:
+  std::unique_ptr<tiering_activity> tiering_;
 };
 
 }  // namespace jackdaw::broker

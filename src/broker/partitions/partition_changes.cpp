@@ -38,7 +38,7 @@ void partition_changes::apply(const metadata::delta& change) {
     if (topic == nullptr) continue;
     configs_.forget(t.id);
     remove_topic(*topic);
-    table_.activity().topics.forget(t.id);
+    table_.activity().forget(t.id);
   }
   apply_settings(change);
   apply_partitions(change);

@@ -80,6 +80,7 @@ class partition_store {
   replica_fetchers& fetchers() noexcept { return steps_.fetchers(); }
   // So many bytes of a topic were sent to a client.
   void count_sent(const uuid& topic, std::uint64_t bytes, std::int64_t records);
+  tiering_activity& tiering_counters() { return table_.activity().tiering(); }
   traffic_counts take_traffic_sample() noexcept { return table_.activity().topics.take_sample(); }
   std::int32_t min_insync_replicas(const metadata::topic& topic) {
     return configs_.of_leaders(topic).min_insync_replicas;
