@@ -1,0 +1,128 @@
+#include "jackdaw/tier/objects.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "jackdaw/base/crc32c.hpp"
+#include "jackdaw/base/endian.hpp"
+#include "jackdaw/tier/frame.hpp"
+#include "support/memory_store.hpp"
+
+namespace jackdaw::tier {
+namespace {
+
+struct remote_objects : ::testing::Test {
+  testing::memory_store store;
+  log_location where{{"old", "new"}, uuid{1, 2}, metadata::remote_generation{3}, partition_id{4}};
+  replica_state state{{{leader_epoch{0}, offset{0}}, {leader_epoch{5}, offset{3}}}, {std::byte{1}, std::byte{2}}};
+
+  // Ten offsets in two chunks.
+  segment_index index_at(std::int64_t base) const {
+    segment_index index;
+    index.range = {.base = offset{base},
+                   .end = offset{base + 10},
+                   .root = where.own_root(),
+                   .upload_epoch = leader_epoch{7},
+                   .last_epoch = leader_epoch{5},
+                   .id = metadata::upload_id{-2},
+                   .size_bytes = 300,
+                   .max_timestamp = {1000 - base},
+                   .retention_timestamp = {1000 + base}};
+    index.topic_name = "orders";
+    index.chunks = {{offset{base + 4}, 0, 100, 11, {-1}}, {offset{base + 10}, 100, 200, 22, {1000 - base}}};
+    index.aborted = {{producer_id{9}, offset{base + 1}, offset{base + 30}, offset{base + 31}}};
+    return index;
+  }
+  remote_range segment_at(std::int64_t base) { return store_index(store, where, index_at(base), state).value(); }
+  result<remote_range> manifest_of(const std::vector<remote_range>& children) {
+    return store_manifest(store, where, children, leader_epoch{8}, metadata::upload_id{1});
+  }
+  std::vector<std::byte>& index_object(const remote_range& range) {
+    return store.objects.at(key_of(where, range, object_kind::index));
+  }
+};
+
+TEST_F(remote_objects, keys_have_the_documented_layout_and_parse) {
+  const auto range = index_at(20).range;
+  const auto key = key_of(where, range, object_kind::log);
+  EXPECT_EQ(key,
+            "new/topics/AAAAAAAAAAEAAAAAAAAAAg/3/4/00000000000000000030-00000000000000000020-7-fffffffffffffffe.log");
+  EXPECT_EQ(parse_object_name(key),
+            (object_name{range.end, range.base, range.upload_epoch, range.id, object_kind::log}));
+  EXPECT_LT(key_after(where, range.root, offset{29}), key);
+  EXPECT_GT(key_after(where, range.root, offset{30}), key);
+  for (const auto& other :
+       std::vector<std::string>{"", "a/", key + ".bak", "30-20-7-f.log", key.substr(0, key.size() - 4)}) {
+    EXPECT_FALSE(parse_object_name(other)) << other;
+  }
+}
+
+TEST_F(remote_objects, a_root_is_one_path_component) { EXPECT_EQ(make_root("../a b", 255), "___a_b-00000000000000ff"); }
+
+TEST_F(remote_objects, an_index_loads_by_range_and_from_a_listing) {
+  auto expected = index_at(0);
+  expected.range = segment_at(0);
+  expected.state_bytes = index_object(expected.range).size() - expected.range.index_bytes;
+  EXPECT_EQ(load_index(store, where, expected.range).value(), expected);
+  EXPECT_EQ(load_listed_index(store, where, store.list("", "")->objects.at(0)).value(), expected);
+  EXPECT_EQ(load_replica_state(store, where, expected).value(), state);
+}
+
+TEST_F(remote_objects, any_changed_byte_is_reported_as_corrupt) {
+  const auto range = segment_at(0);
+  for (auto& byte : index_object(range)) {
+    byte ^= std::byte{1};
+    const auto index = load_index(store, where, range);
+    const auto failure = index ? load_replica_state(store, where, *index).error() : index.error();
+    EXPECT_EQ(failure.code, errc::corrupt);
+    EXPECT_THAT(failure.detail, ::testing::HasSubstr(key_of(where, range, object_kind::index)));
+    byte ^= std::byte{1};
+  }
+}
+
+TEST_F(remote_objects, rejects_the_index_of_another_segment) {
+  const auto first = segment_at(10);
+  index_object(first) = index_object(segment_at(20));
+  EXPECT_THAT(load_index(store, where, first).error().detail, ::testing::HasSubstr("another segment"));
+}
+
+TEST_F(remote_objects, a_newer_version_is_unsupported_and_not_corrupt) {
+  std::vector<std::byte> frame;
+  append_frame(frame, {});
+  frame[9] = std::byte{1};
+  store_be(&frame[10], crc32c(bytes_view(frame).first(10)));
+  bytes_view rest = frame;
+  EXPECT_EQ(take_frame(rest, "key").error().code, errc::unsupported);
+}
+
+TEST_F(remote_objects, stores_nothing_that_would_not_load) {
+  auto index = index_at(0);
+  index.chunks.pop_back();
+  EXPECT_FALSE(store_index(store, where, index, state));
+  EXPECT_FALSE(manifest_of({index_at(0).range, index_at(20).range}));
+  EXPECT_TRUE(store.objects.empty());
+}
+
+TEST_F(remote_objects, finds_every_offset_through_nested_manifests) {
+  const auto inner = manifest_of({segment_at(0), segment_at(10)}).value();
+  const auto outer = manifest_of({inner, segment_at(20)}).value();
+  EXPECT_EQ(std::tuple(outer.level, outer.size_bytes, outer.segment_count), std::tuple(2, 900, 3));
+  EXPECT_EQ(std::tuple(outer.max_timestamp.value, outer.retention_timestamp.value), std::tuple(1000, 1020));
+  const std::vector ranges{outer, segment_at(30)};
+  for (std::int64_t at = 0; at < 40; ++at) {
+    EXPECT_EQ(find_segment(store, where, ranges, offset{at}).value(), segment_at(at - (at % 10)));
+  }
+  EXPECT_EQ(find_segment(store, where, ranges, offset{40}).error().code, errc::out_of_range);
+}
+
+TEST_F(remote_objects, lists_directories_without_listing_their_contents) {
+  for (const std::string name : {"p/a/", "p/a-b/", "p/a0/", "q/c/"}) {
+    for (int i = 0; i < 100; ++i) store.objects[name + std::to_string(i)];
+  }
+  store.objects["p/file"];
+  EXPECT_THAT(list_directories(store, "p/").value(), ::testing::UnorderedElementsAre("a", "a-b", "a0"));
+  EXPECT_EQ(store.calls[testing::store_call::list], 4);
+}
+
+}  // namespace
+}  // namespace jackdaw::tier
