@@ -25,6 +25,7 @@
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/log/disk.hpp"
+#include "jackdaw/log/leader_epochs.hpp"
 #include "jackdaw/log/segment_swap.hpp"
 
 namespace jackdaw::log {
@@ -78,6 +79,13 @@ class removal_job {
   timestamp_ms now_;
 };
 
+// What a log inherits from records that are only in tiered storage.
+struct remote_prefix {
+  offset log_start;
+  std::vector<epoch_start> epochs;
+  std::vector<std::byte> producer_snapshot;  // a .snapshot file, for the offset where the local log starts
+};
+
 // Truncates a log, whose whole state it has until truncation_done: until then appends are refused
 // (kafka_storage_error), reads, look-ups and moves of the log start say errc::busy, slices that were handed out aren't
 // current any more, and the log's offsets are those from before. Flushes that are under way may end.
@@ -103,6 +111,8 @@ class truncation_job {
   std::unique_ptr<partition_log> log_;
   offset to_;
   bool restarts_ = false;
+  std::optional<remote_prefix> prefix_;
+  timestamp_ms now_;
 };
 
 // Makes the directories and partition.metadata of new partitions (`is_new` is set for all of them) and brings them to

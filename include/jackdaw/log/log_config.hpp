@@ -16,6 +16,8 @@ struct log_config : topic_config {
 
   std::int64_t producer_id_expiration_ms = 86'400'000;
   bool validates_schemas = false;  // the broker checks clients' records by their schemas before they are stored
+  // The topic's metadata::remote_generation. Remote records of an earlier generation are no longer part of the log.
+  std::int32_t remote_generation = 0;
 
   bool operator==(const log_config&) const = default;
 };

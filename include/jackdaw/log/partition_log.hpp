@@ -5,9 +5,11 @@
 //
 // A partition without data has no open files and takes a few hundred bytes; its first append makes the first segment.
 //
-// Holds after every call: log start <= end; recovery point <= end; offsets only rise; every index entry names a batch.
+// Holds after every call: log start <= local log start <= end; recovery point <= end; offsets only rise; every index
+// entry names a batch.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -75,12 +77,15 @@ class partition_log {
   const uuid& topic_id() const noexcept { return topic_id_; }
   partition_id partition() const noexcept { return partition_; }
   const log_config& config() const noexcept { return *config_; }
-  void set_config(std::shared_ptr<const log_config> config) noexcept { config_ = std::move(config); }
+  // A later remote generation raises the log start offset to the local one.
+  void set_config(std::shared_ptr<const log_config> config);
 
   // The first offset that readers see; the next offset to be given; what is on the disk for sure.
   offset log_start_offset() const noexcept { return log_start_; }
   offset log_end_offset() const noexcept { return log_end_; }
   offset recovery_point() const noexcept { return recovery_point_; }
+  // The first offset that this log can read. Records between the log start offset and this are only in tiered storage.
+  offset local_log_start_offset() const noexcept { return std::max(log_start_, remote_until_); }
   std::uint64_t size_bytes() const noexcept { return size_bytes_; }
   std::size_t segment_count() const noexcept;
   // Counts truncations: batches that were found before one may be gone.
@@ -96,15 +101,15 @@ class partition_log {
   append_outcome append(const batch_check& checked, const append_options& options, append_scratch& scratch);
 
   // Whole batches from the one that holds `from` on, from one segment, at most `max_bytes` (but one whole batch with
-  // `min_one_batch`), all below `upper_bound`. errc::out_of_range unless log start <= from <= log end. Reads at or near
-  // the end need no disk; others come back `cold` when they would have to wait for one.
+  // `min_one_batch`), all below `upper_bound`. errc::out_of_range unless local log start <= from <= log end. Reads at
+  // or near the end need no disk; others come back `cold` when they would have to wait for one.
   result<read_outcome> read(offset from, std::uint32_t max_bytes, offset upper_bound, bool min_one_batch);
   // The same always as a job, which checks the batches that it reads: for a replica that may have got damaged batches.
   result<read_outcome> read_checked(offset from, std::uint32_t max_bytes, offset upper_bound, bool min_one_batch);
 
-  // The first record with a timestamp of `target` or later, below `upper_bound` (ListOffsets).
+  // The first local record with a timestamp of `target` or later, below `upper_bound` (ListOffsets).
   timestamp_lookup find_timestamp(timestamp_ms target, offset upper_bound) const;
-  // The record with the largest timestamp; the first of them if several have it.
+  // The local record with the largest timestamp; the first of them if several have it.
   timestamp_lookup find_max_timestamp(offset upper_bound) const;
 
   // Leader epochs. A new leader assigns its epoch at the log's end; appends assign those of their batches.
@@ -117,7 +122,8 @@ class partition_log {
   // Forgets everything at or above `end` (a batch that reaches over it, whole). If `end` isn't below the log's end,
   // only epochs without records go. The recovery point may go down; a file in the partition's directory notes that
   // until the checkpoint is right again. Syncs if it cuts synced batches. Waits for the disk: on a shard use
-  // prepare_truncation.
+  // prepare_truncation. A tiered log that is truncated below its first segment has no producer state for `end`, so it
+  // becomes an empty log at its log start offset.
   result<void> truncate_to(offset end);
   // Forgets everything; the next record gets `start`. Waits for the disk, too.
   result<void> truncate_fully_and_start_at(offset start);
@@ -125,6 +131,10 @@ class partition_log {
   // repair.
   truncation_job prepare_truncation(offset end);
   truncation_job prepare_restart(offset start);
+  // Replaces everything with an empty local log at `start` that continues `prefix`. The result is durable when run()
+  // returns. A crash or a disk error leaves the beginning of the old log, possibly empty. run() fails with
+  // errc::invalid_argument, and changes nothing, if `prefix` is invalid.
+  truncation_job prepare_restart(offset start, remote_prefix prefix, timestamp_ms now);
   // Returns `outcome`, or why a flush failed meanwhile (the log then needs a repair).
   result<void> truncation_done(truncation_job job, const result<void>& outcome);
   // A worker has a truncation of this log.
@@ -135,7 +145,8 @@ class partition_log {
 
   // Drops whole segments that retention.ms, retention.bytes or the log start allow, none that reaches above the high
   // watermark; rolls the last segment first if it may go, too. retention_done says whether any segment went (the log
-  // start may have moved); a segment whose times couldn't be read stays, and those behind it.
+  // start may have moved); a segment whose times couldn't be read stays, and those behind it. A tiered log drops
+  // only segments below its log start offset here: see local_retention.hpp.
   retention_job prepare_retention(offset high_watermark, timestamp_ms now) const;
   result<bool> retention_done(const retention_job& job);
   // Files of dropped segments that are to be renamed, or whose file.delete.delay.ms has passed at `now`.
@@ -200,6 +211,7 @@ class partition_log {
   struct state;
   friend struct log_opener;
   friend class truncation_job;
+  friend struct log_tiering;
   friend struct log_upkeep;  // compaction.hpp
   friend std::vector<result<std::unique_ptr<partition_log>>> create_logs(disk& d, std::vector<open_options> wanted);
 
@@ -257,6 +269,7 @@ class partition_log {
   std::uint32_t truncations_ = 0;
   std::shared_ptr<const log_config> config_;
   offset log_start_;
+  offset remote_until_{0};  // the first segment's base if earlier records were left to tiered storage, else 0
   offset log_end_;
   offset recovery_point_;
   std::uint64_t size_bytes_ = 0;

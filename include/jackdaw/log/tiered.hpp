@@ -1,0 +1,77 @@
+// The local half of a tiered log: its segments as an uploader sees them, and the source of an upload.
+//
+//   auto job = upload_source_job::prepare(log, from, high_watermark);
+//   on a worker: source = job->run(disk); read the batches from source->file
+//   job->is_current(log);  // before anything that was read is published
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "jackdaw/log/partition_log.hpp"
+
+namespace jackdaw::log {
+
+struct local_segment {
+  offset base;  // can be below the log start offset
+  offset end;   // the next segment's base, or the log end offset
+  std::uint64_t size_bytes = 0;
+  bool is_active = false;
+  // retention.ms counts from here: the largest timestamp, or the last arrival if the records have none. Nothing until
+  // local retention has read it, shortly after the log was opened.
+  std::optional<timestamp_ms> retention_timestamp;
+  // By the broker's clock. For records from before the log was opened, 0 and the time of the opening.
+  timestamp_ms first_arrival;
+  timestamp_ms last_arrival;
+};
+
+// The segments that end above `from`, oldest first, without an empty active one. None during a truncation.
+std::vector<local_segment> local_segments(const partition_log& log, offset from);
+// Where the closed segments end.
+offset active_segment_base(const partition_log& log) noexcept;
+// When jackdaw.remote.max.local.only.ms requires a segment to be closed and its upload to start, leaving time for the
+// upload itself. timestamp_ms{INT64_MAX} without that setting.
+timestamp_ms upload_due(const log_config& config, timestamp_ms first_arrival) noexcept;
+
+// The offsets [base, end) of one closed segment.
+struct upload_source {
+  offset base;
+  offset end;
+  // Whole batches, from the first that ends above `base`; compaction can have left none. The file stays readable if the
+  // segment is deleted or moved. The batches have not been verified.
+  std::shared_ptr<log::file> file;
+  std::uint64_t position = 0;
+  std::uint64_t size_bytes = 0;
+  offset log_start;
+  timestamp_ms last_arrival;
+  leader_epoch last_epoch;                   // of offset end - 1; -1 if unknown
+  std::vector<epoch_start> epochs;           // of [log_start, end)
+  std::vector<std::byte> producer_snapshot;  // at `end`
+  std::vector<aborted_transaction> aborted;  // all that overlap [base, end)
+};
+
+// Only reads. The log can do anything meanwhile, and can be destroyed.
+class upload_source_job {
+ public:
+  // errc::out_of_range unless `from` is local and in a closed segment that ends at or below the last stable offset;
+  // errc::busy during a truncation, a repair or the last step of a compaction.
+  static result<upload_source_job> prepare(const partition_log& log, offset from, offset high_watermark);
+  upload_source_job(upload_source_job&&) noexcept;
+  upload_source_job& operator=(upload_source_job&&) noexcept;
+  ~upload_source_job();
+
+  offset end() const noexcept;
+  // errc::busy if a file was deleted or moved meanwhile; errc::io and errc::corrupt are about the local disk.
+  result<upload_source> run(disk& d);
+  // False if the log was truncated, compacted or moved since prepare(): discard the source, and any error.
+  bool is_current(const partition_log& log) const noexcept;
+
+ private:
+  struct inputs;
+  explicit upload_source_job(std::unique_ptr<inputs> prepared) noexcept;
+  std::unique_ptr<inputs> inputs_;
+};
+
+}  // namespace jackdaw::log
