@@ -1,0 +1,17 @@
+// Whether this broker may change a partition's remote log.
+#pragma once
+
+#include "hosted_partition.hpp"
+#include "jackdaw/metadata/image.hpp"
+
+namespace jackdaw::broker {
+
+// A replica takes the leader role only after its log continues the committed remote log (remote_restarts.hpp).
+inline bool may_upload(const hosted_partition& p, const metadata::image& image) {
+  if (p.as_leading() == nullptr || p.is_placeholder || p.is_damaged) return false;
+  if (p.log->is_truncating() || p.log->needs_repair()) return false;
+  const auto* state = image.find_partition(p.topic_id, p.name.partition);
+  return state != nullptr && state->leader_epoch == p.epoch;
+}
+
+}  // namespace jackdaw::broker
