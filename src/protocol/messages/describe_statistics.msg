@@ -71,6 +71,7 @@ response
     lag_ms: int64 tag 5
     stuck: int32 tag 6
     open_transaction_ms: int64 tag 7
+    remote_bytes: int64 = -1 tag 8
   group_lags: [group_lag]
     name: string
     measured: int32
@@ -85,6 +86,7 @@ response
     lag: int64
     lag_ms: int64
     stuck: int32
+    remote_bytes: int64 = -1 tag 0
   offsets: [offset_lag]
     topic: string
     partition: int32 as partition_id
