@@ -26,6 +26,10 @@ struct remote_storage_config {
   std::int64_t retry_backoff_ms = 500;
   std::int64_t retry_backoff_max_ms = 30000;
 
+  // The URL comes from rsm.config.*. Version 0.1.0 started with any such settings, so invalid ones only cause a
+  // warning.
+  bool is_from_plugin_settings = false;
+
   bool is_enabled() const noexcept { return !url.empty(); }
 };
 

@@ -46,6 +46,7 @@ struct topic_config {
   bool remote_storage_enable = false;
   bool remote_log_copy_disable = false;
   bool remote_log_delete_on_disable = false;
+  bool remote_allow_missing_state = false;
   std::int64_t local_retention_bytes = -2;  // -2: the total retention
   std::int64_t local_retention_ms = -2;
   std::int64_t remote_copy_lag_bytes = -1;  // -1: the effective local retention

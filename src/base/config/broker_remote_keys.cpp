@@ -15,7 +15,7 @@ constexpr key_row broker_remote_table[] = {
     {"jackdaw.remote.storage.cache.bytes", &remote_storage_config::cache_bytes, "10737418240", at_least(16777216),
      read_only, medium, honoured, "", "Maximum disk space that a broker uses to cache records from tiered storage."},
     {"jackdaw.remote.storage.delete.inherited", &remote_dynamic_config::delete_inherited, "false", any, cluster_wide,
-     low, honoured, "",
+     low, honoured, "it can be enabled only dynamically",
      "Whether retention and topic deletion in a restored cluster also delete objects of the original cluster. Enable "
      "it only after that cluster is permanently gone."},
     {"jackdaw.remote.storage.endpoint", &remote_storage_config::endpoint, null, any, read_only, medium, honoured, "",

@@ -113,7 +113,7 @@ constexpr docs_section docs_sections[] = {
      "decompressed.,errors."},
     {"Storage and retention", "log.,cordoned.,num.recovery.,num.replica.alter.,jackdaw.lazy.,jackdaw.orphans."},
     {"Log compaction", "log.cleaner."},
-    {"Tiered storage", "remote.,log.remote.,log.local.,follower.fetch.last."},
+    {"Tiered storage", "remote.,log.remote.,log.local.,follower.fetch.last.,jackdaw.remote.,jackdaw.log.remote."},
     {"Replication and leader election",
      "replica.,num.replica.,min.insync.,unclean.,auto.leader.,leader.,jackdaw.fast.failover,jackdaw.auto.balance."},
     {"Consumer groups and offsets", "group.,offset"},

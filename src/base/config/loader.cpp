@@ -7,6 +7,7 @@
 #include "fields.hpp"
 #include "image.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "remote_storage.hpp"
 #include "sources.hpp"
 #include "text.hpp"
 
@@ -197,6 +198,7 @@ result<loaded_config> load_broker_config(const config_input& input) {
   if (!given) return given.error();
   settings s;
   s.warnings() = std::move(given->warnings);
+  auto plugin = take_plugin_settings(given->settings);
   for (const config_setting& setting : given->settings) s.add(setting, setting.origin == override_origin);
   s.settle_unknown();
 
@@ -208,11 +210,11 @@ result<loaded_config> load_broker_config(const config_input& input) {
   if (given->is_in_container) default_image_listeners(s, given->environment, input.read_file);
   read_listeners(s, out.config);
   if (given->is_in_container) apply_image_conventions(s, out.config, *given, input.read_file);
+  read_remote_storage(s, std::move(plugin), out.config);
   // From here on no key is added.
   out.config.settings = s.plain();
   const config_layers layers{.static_broker = &out.config.settings};
   fill_fields(out.config, config_scope::broker, layers);
-  fill_fields(out.config.remote, config_scope::broker, layers);
   read_quorum(s, out.config);
   read_connections(s, out.config);
   read_authorization(s, out.config);

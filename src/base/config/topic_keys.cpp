@@ -57,6 +57,11 @@ constexpr key_row topic_table[] = {
      "", "Approximate number of log bytes between offset index entries.", "log.index.interval.bytes"},
     {"internal.segment.bytes", int32, null, any, cluster_wide, medium, ignored, no_internals,
      "Segment size below the usual minimum, for Apache Kafka's tests.", "", internal},
+    {"jackdaw.remote.allow.missing.state", &topic_config::remote_allow_missing_state, "false", any, cluster_wide, low,
+     honoured, "",
+     "Whether a replica can start at the end of the remote log without producer state if the index object there is "
+     "missing or corrupt. Retried batches can then be duplicated, and transactions that span that offset lose their "
+     "atomicity. Set it only until the partition has recovered."},
     {"jackdaw.remote.max.local.only.ms", &topic_config::remote_max_local_only_ms, "-1", at_least(-1), cluster_wide,
      medium, honoured, "",
      "Time after its arrival at which a record of a tiered topic is uploaded, even if its segment must be rolled "

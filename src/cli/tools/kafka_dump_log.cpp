@@ -278,7 +278,7 @@ settings settings_given(const given_flags& given) {
         "--cluster-metadata-decoder is not supported: Jackdaw has its own metadata record format; use jackdaw cluster "
         "describe or jackdaw topic describe");
   if (given.has("--remote-log-metadata-decoder"))
-    throw usage("--remote-log-metadata-decoder is not supported: Jackdaw has no tiered storage");
+    throw usage("--remote-log-metadata-decoder is not supported: Jackdaw has no __remote_log_metadata topic");
   settings how;
   for (const char* name : {"--key-decoder-class", "--value-decoder-class"}) {
     const auto decoder = given.find(name);
@@ -338,7 +338,7 @@ tool declare() {
                     {"--key-decoder-class", "[CLASS]", "Only Kafka's StringDecoder is supported"},
                     {"--value-decoder-class", "[CLASS]", "Only Kafka's StringDecoder is supported"},
                     {"--cluster-metadata-decoder", "", "Not supported: Jackdaw has its own metadata format"},
-                    {"--remote-log-metadata-decoder", "", "Not supported: Jackdaw has no tiered storage"}},
+                    {"--remote-log-metadata-decoder", "", "Not supported: there is no __remote_log_metadata topic"}},
           .actions = {{"", "", "log dump", dump, "--files"}}};
 }
 

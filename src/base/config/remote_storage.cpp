@@ -1,0 +1,138 @@
+#include "remote_storage.hpp"
+
+#include <algorithm>
+
+#include "fields.hpp"
+#include "text.hpp"
+
+namespace jackdaw::config_loader {
+namespace {
+
+constexpr const char* remote_enable_key = "remote.log.storage.system.enable";
+constexpr const char* remote_url_key = "jackdaw.remote.storage.url";
+constexpr const char* remote_endpoint_key = "jackdaw.remote.storage.endpoint";
+constexpr const char* remote_path_style_key = "jackdaw.remote.storage.path.style";
+
+constexpr std::pair<const char*, std::string_view> plugin_aliases[] = {
+    {"storage.s3.endpoint.url", remote_endpoint_key},
+    {"storage.s3.region", "jackdaw.remote.storage.region"},
+    {"storage.s3.path.style.access.enabled", remote_path_style_key},
+    {"storage.aws.access.key.id", "jackdaw.remote.storage.access.key.id"},
+    {"storage.aws.secret.access.key", "jackdaw.remote.storage.secret.access.key"},
+    {"fetch.chunk.cache.size", "jackdaw.remote.storage.cache.bytes"}};
+
+// Messages and DescribeConfigs show URLs. A secret key can contain '/', so the check covers more than the authority.
+bool may_contain_credentials(std::string_view url) {
+  return !url.starts_with("file:///") && url.find_first_of("@?") != std::string_view::npos;
+}
+
+std::string plugin_value(const plugin_settings& plugin, std::string_view name) {
+  const auto found = plugin.find(name);
+  return found == plugin.end() ? "" : std::string(config_text::trim(found->second.value));
+}
+
+// Returns why the store must not be used. Ignoring these settings would upload records unencrypted, or to the wrong
+// server.
+std::optional<std::string> unsupported_plugin_setting(const plugin_settings& plugin) {
+  for (const auto& [name, given] : plugin) {
+    const auto value = config_text::to_lower(config_text::trim(given.value));
+    if (value.empty() || value == "false" || value == "none") continue;
+    const bool is_server_side =
+        name.starts_with("storage.") && std::ranges::any_of(config_text::split(name, '.'), [](auto part) {
+          return part == "sse" || part == "kms" || part == "encryption";
+        });
+    if (name == "encryption.enabled" || is_server_side)
+      return given.key +
+             " requests encryption, which is not supported. Configure default encryption on the bucket and remove the "
+             "setting";
+    if (name == "storage.backend.class" && !value.ends_with(".s3storage"))
+      return given.key + " selects a backend other than S3. Remove it and set " + remote_url_key;
+    if ((name == "storage.s3.endpoint.url" || name == "storage.s3.bucket.name") && may_contain_credentials(value))
+      return given.key + " must not contain credentials or a query";
+  }
+  return std::nullopt;
+}
+
+// Jackdaw's own keys take precedence. Removes the settings that it uses from `plugin`.
+void translate_plugin_settings(settings& from, plugin_settings& plugin) {
+  plugin.erase("storage.backend.class");
+  if (from.text(remote_url_key).empty()) {
+    from.fill_in(remote_url_key,
+                 "s3://" + plugin_value(plugin, "storage.s3.bucket.name") + '/' + plugin_value(plugin, "key.prefix"));
+    plugin.erase("storage.s3.bucket.name");
+    plugin.erase("key.prefix");
+  }
+  for (const auto& [name, key] : plugin_aliases) {
+    auto value = plugin_value(plugin, name);
+    if (key == remote_path_style_key) value = config_text::to_lower(value);
+    if (value.empty() || from.has(key) || !parse(key_named(config_scope::broker, key), value)) continue;
+    from.fill_in(key, std::move(value));
+    plugin.erase(name);
+  }
+}
+
+// Version 0.1.0 ignored Kafka's and the plugin's settings, so they fail startup only together with Jackdaw's URL.
+bool should_enable_remote_storage(settings& from, const plugin_settings& plugin, bool is_broker) {
+  const bool has_url = !from.text(remote_url_key).empty();
+  const bool is_requested = from.has(remote_enable_key) ? from.get(remote_enable_key).boolean() : has_url;
+  const auto disable = [&](const std::string& why) {
+    if (is_broker) from.warn(from.origin(remote_enable_key) + ": Tiered storage is disabled: " + why);
+    return false;
+  };
+  if (!is_requested) return has_url && disable(std::string(remote_enable_key) + "=false overrides " + remote_url_key);
+  if (const auto why = unsupported_plugin_setting(plugin)) {
+    if (has_url) from.problem(from.origin(remote_url_key) + ": Cannot enable tiered storage: " + *why);
+    return disable(*why);
+  }
+  if (has_url || !plugin_value(plugin, "storage.s3.bucket.name").empty()) return true;
+  return disable(std::string(remote_enable_key) + " is true, but " + remote_url_key + " is not set");
+}
+
+}  // namespace
+
+plugin_settings take_plugin_settings(std::vector<config_setting>& given) {
+  std::string prefix = "rsm.config.";
+  for (const auto& s : given) {
+    if (s.key == "remote.log.storage.manager.impl.prefix") prefix = config_text::trim(s.value);
+  }
+  plugin_settings plugin;
+  std::erase_if(given, [&](const config_setting& s) {
+    if (!s.key.starts_with(prefix) || find_key(config_scope::broker, s.key) != nullptr) return false;
+    plugin.insert_or_assign(s.key.substr(prefix.size()), s);
+    return true;
+  });
+  return plugin;
+}
+
+void read_remote_storage(settings& from, plugin_settings plugin, broker_config& to) {
+  for (const char* key : {remote_url_key, remote_endpoint_key}) {
+    if (may_contain_credentials(from.text(key)))
+      from.problem(from.origin(key) + ": Invalid value \"[hidden]\" for " + key +
+                   ": expected a URL without credentials or a query. Use jackdaw.remote.storage.access.key.id and "
+                   "jackdaw.remote.storage.secret.access.key");
+  }
+  // A trial restore that copied this file would delete the objects of a live cluster.
+  constexpr std::string_view delete_inherited = "jackdaw.remote.storage.delete.inherited";
+  if (from.get(delete_inherited).boolean())
+    from.problem(delete_inherited, "it can be enabled only dynamically, with jackdaw config set broker default");
+  const bool is_enabled = should_enable_remote_storage(from, plugin, to.is_broker);
+  if (is_enabled) {
+    to.remote.is_from_plugin_settings = from.text(remote_url_key).empty();
+    translate_plugin_settings(from, plugin);
+    from.fill_in(remote_enable_key, "true");
+  }
+  for (const auto& [name, given] : plugin) {
+    from.warn(given.origin + ": " + given.key + " has no effect: " +
+              (is_enabled
+                   ? "the setting or its value is not supported, or a jackdaw.remote.storage.* setting overrides it"
+                   : "tiered storage is disabled"));
+  }
+  const auto values = from.plain();
+  fill_fields(to.remote, config_scope::broker, {.static_broker = &values});
+  to.remote.access_key_id = from.text("jackdaw.remote.storage.access.key.id");
+  to.remote.secret_access_key = from.text("jackdaw.remote.storage.secret.access.key");
+  to.remote.session_token = from.text("jackdaw.remote.storage.session.token");
+  if (!is_enabled) to.remote.url.clear();
+}
+
+}  // namespace jackdaw::config_loader
