@@ -43,6 +43,11 @@ INVALID = {
     'auth.existingSecret=s,metrics.serviceMonitor.enabled=true': 'must be one of users',
     'external.type=LoadBalancer,external.host=kafka.example.com': 'for each broker',
     'external.host=kafka.example.com': 'requires external.type',
+    'config.jackdaw.remote.storage.secret.access.key=x': 'visible in the pod spec',
+    'tieredStorage.url=s3://key:secret@bucket': 'visible in the pod spec',
+    'tieredStorage.existingSecret=s3': 'without tieredStorage.url',
+    'tieredStorage.url=file:///tmp/remote': 'persistent volume',
+    'serviceAccountName=a,serviceAccountAnnotations.b=c': 'cannot be combined',
     'rack.podLabel=zone,rack.names={a}': 'cannot be combined',
     'networkPolicy.clients[0].podSelector.matchLabels.a=b': 'networkPolicy.enabled=true'}
 
@@ -125,6 +130,19 @@ class Rendering(unittest.TestCase):
         self.assertIn({'ports': [{'port': 9680}], 'from': peers}, objects['NetworkPolicy/jackdaw']['spec']['ingress'])
         self.assertRegex(' '.join(container(objects['StatefulSet/jackdaw'])['args']),
                          r'console.listeners=https://:9680 .*read.only=true .*host.names=jackdaw,\S+,kafka.example.com')
+
+    def test_only_nodes_receive_the_bucket_and_its_credentials(self):
+        self.assertNotRegex(template({}), 'remote.storage|AWS_|kind: ServiceAccount')
+        objects = render(EVERYTHING | {'tieredStorage': {'url': 's3://bucket/a', 'existingSecret': 's3'},
+                                       'serviceAccountAnnotations': {'role': 'kafka'}})
+        self.assertEqual(objects['ServiceAccount/jackdaw']['metadata']['annotations'], {'role': 'kafka'})
+        self.assertEqual(objects['NetworkPolicy/jackdaw']['spec']['policyTypes'], ['Ingress'])
+        for nodes in objects['StatefulSet/jackdaw'], objects['StatefulSet/jackdaw-controller']:
+            self.assertEqual(nodes['spec']['template']['spec']['serviceAccountName'], 'jackdaw')
+            self.assertIn('--override=jackdaw.remote.storage.url=s3://bucket/a', container(nodes)['args'])
+            for key in 'AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY':
+                self.assertIn({'name': key, 'valueFrom': {'secretKeyRef': {'name': 's3', 'key': key}}}, container(nodes)['env'])
+        self.assertNotRegex(json.dumps(objects['Job/jackdaw-provision']), 'AWS_|serviceAccountName')
 
     def test_each_load_balancer_has_its_own_host(self):
         objects = render({'external': {'type': 'LoadBalancer', 'host': 'k{id}.example.com', 'annotations': {'a': 'k{id}'}},

@@ -90,6 +90,14 @@ rack:
 topologySpread:
   kubernetes.io/hostname: ScheduleAnyway
 
+# See docs/operations/tiered-storage.md.
+tieredStorage:
+  url: ""  # s3://BUCKET/PREFIX
+  region: ""
+  endpoint: ""  # for servers other than Amazon S3
+  # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Not needed if the service account has an IAM role.
+  existingSecret: ""
+
 # The web console and the admin API, on port 9680. Without `auth`, anyone who can reach it has full access.
 console:
   enabled: false
@@ -107,7 +115,7 @@ metrics:
     enabled: false
 
 # Restricts the inter-broker and controller ports to the nodes. The lists contain NetworkPolicy peers; an empty list
-# allows all sources.
+# allows all sources. Egress, such as to tiered storage, is not restricted.
 networkPolicy:
   enabled: false
   clients: []  # ports 9092 and 8081
@@ -119,7 +127,8 @@ networkPolicy:
 podLabels: {}
 podAnnotations: {}
 priorityClassName: ""
-serviceAccountName: ""
+serviceAccountName: ""  # an existing one
+serviceAccountAnnotations: {}  # creates a service account with these, such as eks.amazonaws.com/role-arn
 terminationGracePeriodSeconds: 60
 extraEnv: []
 extraVolumes: []

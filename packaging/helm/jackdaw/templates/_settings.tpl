@@ -26,6 +26,12 @@ jackdaw.schema.registry.listeners: {{ include "jackdaw.scheme" . }}://:8081
 {{- if .Values.auth.existingSecret }}
 sasl.enabled.mechanisms: SCRAM-SHA-512,SCRAM-SHA-256,PLAIN
 {{- end }}
+{{- /* Dedicated controllers need the store for a restore. */}}
+{{- range $key, $value := omit (.Values.tieredStorage | default dict) "existingSecret" }}
+{{- if $value }}
+jackdaw.remote.storage.{{ $key }}: {{ quote $value }}
+{{- end }}
+{{- end }}
 {{- include "jackdaw.flatten" (list "" .Values.config) }}
 {{- end }}
 

@@ -6,6 +6,8 @@
 {{- /* The other pods' files follow from the first one, the rack names and the external host. */}}
 {{- $settings := include "jackdaw.serverProperties" (dict "root" $ "pool" . "ordinal" 0) }}
 {{- $checksum := list $settings (and $isBroker (list $v.rack.names $v.external.host)) | toJson | sha256sum }}
+{{- /* Pods receive the credentials of an IAM role only when they are created. */}}
+{{- with $v.serviceAccountAnnotations }}{{ $checksum = list $checksum . | toJson | sha256sum }}{{ end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -37,6 +39,9 @@ spec:
       {{ $field }}: {{ toJson . }}
       {{- end }}
       {{- end }}
+      {{- if $v.serviceAccountAnnotations }}
+      serviceAccountName: {{ include "jackdaw.name" $ | quote }}
+      {{- end }}
       {{- with .values.affinity }}
       affinity: {{ toJson . }}
       {{- end }}
@@ -64,6 +69,11 @@ spec:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: NODE_IP, valueFrom: {fieldRef: {fieldPath: status.hostIP}}}
             - {name: JACKDAW_CONFIG, value: /etc/jackdaw/config/client.properties}
+            {{- with $secret := ($v.tieredStorage).existingSecret }}
+            {{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
+            - {name: {{ . }}, valueFrom: {secretKeyRef: {name: {{ quote $secret }}, key: {{ . }}}}}
+            {{- end }}
+            {{- end }}
             {{- range $v.extraEnv }}
             - {{ toJson . }}
             {{- end }}

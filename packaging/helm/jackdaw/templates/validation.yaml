@@ -41,8 +41,8 @@
       {{- fail (printf "config: %s is managed by the chart. Use %s" $key $alternative) }}
     {{- end }}
   {{- end }}
-  {{- $isSecret := regexMatch `\.(password|secret|secret\.key|keystore\.key)$` $key }}
-  {{- if and (or $isSecret (regexMatch `(?i)(password|secret)\s*=` $value)) (not (contains "${" $value)) }}
+  {{- $isSecret := regexMatch `\.(password|secret|secret\.(access\.)?key|session\.token|keystore\.key)$` $key }}
+  {{- if and (or $isSecret (regexMatch `(?i)(password|secret)\s*=|^(s3|https?)://[^/]*:.*@` $value)) (not (contains "${" $value)) }}
     {{- fail (printf "config: %s would be visible in the pod spec. Use ${env:NAME} with extraEnv" $key) }}
   {{- end }}
 {{- end }}
@@ -90,6 +90,18 @@
   {{- if and .loadBalancerSourceRanges (ne .type "LoadBalancer") }}
     {{- fail "external.loadBalancerSourceRanges requires external.type=LoadBalancer" }}
   {{- end }}
+{{- end }}
+{{- $store := get $config "jackdaw.remote.storage.url" }}
+{{- with $v.tieredStorage }}
+  {{- if and (or .region .endpoint .existingSecret) (not $store) }}
+    {{- fail "tieredStorage has no effect without tieredStorage.url" }}
+  {{- end }}
+{{- end }}
+{{- if and (hasPrefix "file:" $store) (not $v.extraVolumeMounts) }}
+  {{- fail "A file:// URL for tiered storage requires a shared, persistent volume in extraVolumeMounts" }}
+{{- end }}
+{{- if and $v.serviceAccountName $v.serviceAccountAnnotations }}
+  {{- fail "serviceAccountName and serviceAccountAnnotations cannot be combined" }}
 {{- end }}
 {{- if and $v.rack.podLabel $v.rack.names }}
   {{- fail "rack.podLabel and rack.names cannot be combined" }}
