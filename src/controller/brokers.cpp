@@ -11,6 +11,7 @@
 #include "partition_change.hpp"
 #include "partition_steps.hpp"
 #include "partition_visits.hpp"
+#include "tiered_topics.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -152,6 +153,8 @@ decision<registered> register_broker(const metadata::image& image, const registr
                std::string("Unable to register because the broker can't read ") + unread + ". Upgrade the broker.");
     return out;
   }
+  out.reply.outcome = check_store_of(image, record);
+  if (!out.reply.outcome.ok()) return out;
   out.reply.epoch = epoch;
   out.records.emplace_back(std::move(record));
   return out;

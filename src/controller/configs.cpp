@@ -11,6 +11,7 @@
 #include "jackdaw/base/config_topic.hpp"
 #include "jackdaw/controller/cordon.hpp"
 #include "partition_steps.hpp"
+#include "tiered_topics.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -20,8 +21,9 @@ using protocol::error_code;
 
 class config_changer {
  public:
-  config_changer(const metadata::image& image, const broker_config& config)
+  config_changer(const metadata::image& image, const broker_config& config, std::optional<broker_id> older_voter)
       : image_(image),
+        older_voter_(older_voter),
         layers_{nullptr, nullptr, &image.configs(config_resource::broker, metadata::default_broker_resource),
                 &config.settings} {}
 
@@ -38,6 +40,7 @@ class config_changer {
       out_.reply.push_back(std::move(row));
     }
     if (validate_only) out_.records.clear();
+    raise_tiered_storage_level(image_, out_.records);
     return std::move(out_);
   }
 
@@ -59,7 +62,9 @@ class config_changer {
     if (!after.outcome.ok()) return after.outcome;
     if (auto checked = check_topic_config(after.configs, layers_); !checked)
       return refuse(error_code::invalid_config, checked.error().detail);
+    if (auto v = check_tiering(image_, r.name, after.configs, layers_, older_voter_); !v.ok()) return v;
     keep(r, config_scope::topic, after.configs, row);
+    add_tiering_records(image_, image_.find_topic(r.name)->id(), after.configs, out_.records);
     if (changes_min_insync_replicas(r, after.configs)) {
       auto layers = layers_;
       layers.resource = &after.configs;
@@ -79,6 +84,7 @@ class config_changer {
     }
     if (auto v = check_broker_changes(changed, r.name == metadata::default_broker_resource); !v.ok()) return v;
     if (auto v = check_min_insync_replicas(image_, r.name, before(r), after.configs); !v.ok()) return v;
+    if (auto v = check_tiered_defaults(image_, r.name, after.configs, layers_); !v.ok()) return v;
     if (has_cordon(changed) && row.name != std::to_string(std::stoi(row.name)))
       return refuse(error_code::invalid_request, "Invalid broker ID " + row.name + ": remove the leading zeros");
     keep(r, config_scope::broker, after.configs, row);
@@ -144,6 +150,7 @@ class config_changer {
   }
 
   const metadata::image& image_;
+  std::optional<broker_id> older_voter_;
   config_layers layers_;
   decision<std::vector<altered_resource>> out_;
 };
@@ -152,19 +159,20 @@ class config_changer {
 
 decision<std::vector<altered_resource>> alter_configs(const metadata::image& image,
                                                       const protocol::alter_configs_request& request,
-                                                      const broker_config& config) {
+                                                      const broker_config& config,
+                                                      std::optional<broker_id> older_voter) {
   std::vector<resource_edits> resources;
   for (const auto& r : request.resources) {
     resource_edits edits{r.resource_type, r.resource_name, {}, true};
     for (const auto& c : r.configs) edits.edits.push_back({c.name, edit_kind::set, c.value});
     resources.push_back(std::move(edits));
   }
-  return config_changer(image, config).decide(resources, request.validate_only);
+  return config_changer(image, config, older_voter).decide(resources, request.validate_only);
 }
 
 decision<std::vector<altered_resource>> incremental_alter_configs(
     const metadata::image& image, const protocol::incremental_alter_configs_request& request,
-    const broker_config& config) {
+    const broker_config& config, std::optional<broker_id> older_voter) {
   std::vector<resource_edits> resources;
   for (const auto& r : request.resources) {
     if (r.resource_type == static_cast<std::int8_t>(config_resource::broker_logger)) continue;
@@ -173,7 +181,7 @@ decision<std::vector<altered_resource>> incremental_alter_configs(
       edits.edits.push_back({c.name, static_cast<edit_kind>(c.config_operation), c.value});
     resources.push_back(std::move(edits));
   }
-  return config_changer(image, config).decide(resources, request.validate_only);
+  return config_changer(image, config, older_voter).decide(resources, request.validate_only);
 }
 
 }  // namespace jackdaw::controller

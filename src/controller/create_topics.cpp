@@ -9,6 +9,7 @@
 #include "jackdaw/controller/topics.hpp"
 #include "partition_steps.hpp"
 #include "placement.hpp"
+#include "tiered_topics.hpp"
 #include "unallocated.hpp"
 
 namespace jackdaw::controller {
@@ -33,12 +34,13 @@ std::string without_specials(std::string_view name) {
 class topic_creator {
  public:
   topic_creator(const metadata::image& image, const create_topics_request& request, const broker_config& config,
-                random_source& random, mutation_quota* quota)
+                random_source& random, mutation_quota* quota, std::optional<broker_id> older_voter)
       : image_(image),
         request_(request),
         config_(config),
         random_(random),
         quota_(quota),
+        older_voter_(older_voter),
         brokers_(brokers_for_placement(image)),
         layers_{nullptr, nullptr, &image.configs(metadata::config_resource::broker, metadata::default_broker_resource),
                 &config.settings} {}
@@ -108,6 +110,7 @@ class topic_creator {
     out_.records.push_back(metadata::topic_created{row.name, row.id});
     for (const auto& [key, value] : row.configs)
       out_.records.push_back(metadata::config_changed{metadata::config_resource::topic, row.name, key, value});
+    add_tiering_records(image_, row.id, row.configs, out_.records);
     for (std::int32_t p = 0; p < row.partition_count; ++p) {
       auto& state = partitions[static_cast<std::size_t>(p)];
       check_state(state);
@@ -144,6 +147,7 @@ class topic_creator {
       return refuse(error_code::invalid_config, "Null value not supported for topic configs: " + nulls);
     if (auto r = check_topic_config(row.configs, layers_); !r)
       return refuse(error_code::invalid_config, r.error().detail);
+    if (auto v = check_tiering(image_, t.name, row.configs, layers_, older_voter_); !v.ok()) return v;
     row.notes = notes_on_effects(config_scope::topic, row.configs);
     return {};
   }
@@ -207,6 +211,7 @@ class topic_creator {
   const broker_config& config_;
   random_source& random_;
   mutation_quota* quota_;
+  std::optional<broker_id> older_voter_;
   std::vector<placement_broker> brokers_;
   config_layers layers_;
   bool in_bounds_ = true;
@@ -219,9 +224,11 @@ class topic_creator {
 
 decision<std::vector<created_topic>> create_topics(const metadata::image& image, const create_topics_request& request,
                                                    const broker_config& config, random_source& random,
-                                                   mutation_quota* quota, std::optional<std::int32_t> lazy_threshold) {
-  auto out = topic_creator(image, request, config, random, quota).decide();
+                                                   mutation_quota* quota, std::optional<std::int32_t> lazy_threshold,
+                                                   std::optional<broker_id> older_voter) {
+  auto out = topic_creator(image, request, config, random, quota, older_voter).decide();
   defer_allocation(image, lazy_threshold.value_or(config.lazy_partitions_threshold), out.records);
+  raise_tiered_storage_level(image, out.records);
   return out;
 }
 

@@ -4,6 +4,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/topics.hpp"
+#include "tiered_topics.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -40,6 +41,7 @@ class topic_deleter {
     }
     for (const wanted& w : all) add(w);
     JD_ASSERT(out_.records.size() == removed_.size(), out_.records.size(), removed_.size());
+    for (const uuid& id : removed_) add_remote_deletion(image_, id, out_.records);
     return std::move(out_);
   }
 

@@ -20,6 +20,7 @@ constexpr type_info rows[] = {
     {topic_deleted, "topic_deleted", "Topic deleted", admin},
     {partitions_added, "partitions_added", "Partitions added", admin},
     {records_deleted, "records_deleted", "Records deleted", admin},
+    {remote_data_deleted, "remote_data_deleted", "Remote data deleted", admin},
     {records_produced, "records_produced", "Records produced from the console", admin},
     {transaction_aborted, "transaction_aborted", "Transaction aborted by an administrator", admin},
     {producer_fenced, "producer_fenced", "Producer fenced from the console", admin, alter},

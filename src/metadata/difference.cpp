@@ -44,6 +44,24 @@ void name_partitions(const topic& after, const topic* before, delta& out) {
   }
 }
 
+void name_remote_changes(const image& before, const image& after, delta& out) {
+  for (const auto& [id, remote] : after.remote_topics()) {
+    const bool is_new =
+        before.is_tiered(id) != remote.is_tiered || before.remote_generation_of(id) != remote.generation;
+    if (is_new) {
+      out.remote_topics.insert(id);
+      out.configs.insert({config_resource::topic, after.find_topic(id)->name()});
+    }
+    for (const auto& [p, log] : remote.logs) {
+      const auto* old = is_new ? nullptr : before.find_remote_log(id, p);
+      if (old == nullptr || !same_object(old, log.get())) out.remote_logs.insert({id, p});
+    }
+  }
+  out.remote_roots = before.remote_roots() != after.remote_roots();
+  const auto differs = [&out](const auto&...) { out.remote_deletions = true; };
+  compare(before.remote_deletions(), after.remote_deletions(), differs, differs, [](const auto&...) {});
+}
+
 }  // namespace
 
 delta difference(image_ptr before, image_ptr after) {
@@ -72,6 +90,7 @@ delta difference(image_ptr before, image_ptr after) {
   compare(before->acls(), after->acls(), acl_differs, acl_differs, [](const acl&, const auto&, const auto&) {});
   out.producer_ids = before->next_producer_id() != after->next_producer_id();
   out.features = before->features() != after->features();
+  name_remote_changes(*before, *after, out);
   out.before = std::move(before);
   out.after = std::move(after);
   return out;

@@ -2,6 +2,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
+#include "jackdaw/metadata/remote_updates.hpp"
 #include "same_object.hpp"
 
 namespace jackdaw::metadata {
@@ -15,6 +16,20 @@ bool same_entries(const Map& a, const Map& b, const Same& same) {
     if (it.key() != other.key() || !same(it.value(), other.value())) return false;
   }
   return true;
+}
+
+bool same_remote_topic(const remote_topic& a, const remote_topic& b) {
+  return a.generation == b.generation && a.is_tiered == b.is_tiered && same_entries(a.logs, b.logs, same_object);
+}
+
+void for_each_remote_record(const image& cluster, const std::function<void(record)>& yield) {
+  for (const auto& root : cluster.remote_roots()) yield(remote_root_added{root});
+  for (const auto& [id, remote] : cluster.remote_topics()) {
+    yield(remote_topic_changed{id, remote.generation, remote.is_tiered});
+    for (const auto& [p, log] : remote.logs) yield(record_of(id, p, *log));
+  }
+  for (const auto& [deletion, name] : cluster.remote_deletions())
+    yield(remote_deletion_changed{deletion.topic, deletion.generation, name});
 }
 
 }  // namespace
@@ -70,7 +85,9 @@ bool image::operator==(const image& other) const {
          same_entries(brokers_, other.brokers_, same_object) && same_entries(quotas_, other.quotas_, same_object) &&
          same_entries(credentials_, other.credentials_, same_object) &&
          same_entries(acls_, other.acls_, [](const present&, const present&) { return true; }) &&
-         same_entries(tokens_, other.tokens_, same_object);
+         same_entries(tokens_, other.tokens_, same_object) && remote_roots_ == other.remote_roots_ &&
+         same_entries(remote_topics_, other.remote_topics_, same_remote_topic) &&
+         same_entries(remote_deletions_, other.remote_deletions_, std::equal_to<>{});
 }
 
 void image::for_each_record(const std::function<void(record)>& yield) const {
@@ -104,6 +121,7 @@ void image::for_each_record(const std::function<void(record)>& yield) const {
   for (const auto& [of, credential] : credentials_) yield(scram_credential_changed{of, *credential});
   for (const auto& [entry, there] : acls_) yield(acl_changed{entry});
   for (const auto& [id, token] : tokens_) yield(delegation_token_changed{id, *token});
+  for_each_remote_record(*this, yield);
   // A snapshot needn't say which broker got the last producer ids.
   if (next_producer_id_ > producer_id{0}) yield(producer_ids_allocated{broker_id{}, broker_epoch{}, next_producer_id_});
 }
@@ -117,6 +135,10 @@ void image::check() const {
   credentials_.check();
   acls_.check();
   tokens_.check();
+  remote_topics_.check();
+  remote_deletions_.check();
+  for (const auto& [id, remote] : remote_topics_)
+    JD_ASSERT(find_topic(id) && (remote.is_tiered || remote.logs.empty()));
   JD_ASSERT(names_.size() == topics_.size(), names_.size(), topics_.size());
   std::size_t partitions = 0;
   for (const auto& [id, topic] : topics_) {

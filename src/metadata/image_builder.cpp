@@ -41,7 +41,8 @@ result<void> check_slots(const image& cluster, const partitions_stored& r) {
 
 bool delta::empty() const noexcept {
   return created_topics.empty() && deleted_topics.empty() && partitions.empty() && configs.empty() && brokers.empty() &&
-         quotas.empty() && credentials.empty() && tokens.empty() && !acls && !producer_ids && !features;
+         quotas.empty() && credentials.empty() && tokens.empty() && !acls && !producer_ids && !features &&
+         remote_logs.empty() && remote_topics.empty() && !remote_roots && !remote_deletions;
 }
 
 image_builder::image_builder(image_ptr base) : edit_(edit_id::fresh()), next_(*base) {
@@ -120,6 +121,9 @@ result<void> image_builder::on(const topic_deleted& r) {
   if (changes_.created_topics.erase(name) == 0) changes_.deleted_topics.insert(name);
   changes_.partitions.erase_topic(r.id);
   changes_.allocated_partitions.erase_topic(r.id);
+  next_.remote_topics_.erase(edit_, r.id);
+  changes_.remote_topics.erase(r.id);
+  changes_.remote_logs.erase_topic(r.id);
   return {};
 }
 

@@ -66,6 +66,7 @@ std::size_t roughly_bytes(const record& r) noexcept {
     bytes += small * stored->states.size();
     for (const auto& t : stored->topics) bytes += sizeof(uuid) + 2 * t.slots.size();
   }
+  if (const auto* c = std::get_if<remote_log_changed>(&r)) bytes += small * c->ranges.size();
   if (const auto* c = std::get_if<group_changed>(&r)) bytes += roughly_bytes(*c->change);
   if (const auto* c = std::get_if<registry_changed>(&r)) bytes += text_bytes(*c->change);
   return bytes;

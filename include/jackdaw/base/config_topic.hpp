@@ -70,5 +70,7 @@ topic_config effective_topic_config(const config_layers& layers);
 // `proposed` is the topic's own settings after the change; `layers` gives the brokers' part, its `resource` is not
 // read. The error's sentence is Kafka's; its code is always errc::invalid_argument.
 result<void> check_topic_config(const config_map& proposed, const config_layers& layers);
+// The additional rules for a tiered topic, whose own settings are in `layers.resource`.
+result<void> check_tiered_config(const config_layers& layers);
 
 }  // namespace jackdaw

@@ -41,7 +41,8 @@ decision<std::vector<created_topic>> create_topics(const metadata::image& image,
                                                    const protocol::create_topics_request& request,
                                                    const broker_config& config, random_source& random,
                                                    mutation_quota* quota = nullptr,
-                                                   std::optional<std::int32_t> lazy_threshold = {});
+                                                   std::optional<std::int32_t> lazy_threshold = {},
+                                                   std::optional<broker_id> older_voter = {});
 
 struct deleted_topic {
   std::optional<std::string> name;  // nothing when an unknown id was asked for

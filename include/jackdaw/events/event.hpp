@@ -20,6 +20,7 @@ enum class event_type : std::uint8_t {
   topic_deleted,
   partitions_added,
   records_deleted,
+  remote_data_deleted,
   records_produced,
   transaction_aborted,
   producer_fenced,

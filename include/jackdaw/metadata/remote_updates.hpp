@@ -14,6 +14,8 @@ namespace jackdaw::metadata {
 
 inline constexpr std::int16_t tiered_storage_level = 2;  // of jackdaw.metadata.version
 bool has_tiered_storage_level(const image& cluster);
+// Also true if the controller raises the level automatically, with the root or the first tiered topic.
+bool allows_tiered_storage(const image& cluster);
 
 // A broker registers with this feature if it has an object store.
 inline constexpr std::string_view remote_store_feature = "jackdaw.remote.store";

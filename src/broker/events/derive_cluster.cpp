@@ -71,6 +71,12 @@ class cluster_event_builder {
     e.with("topic_id", to_string(r.id)).with("partition_count", topic->partition_count());
   }
 
+  void operator()(const metadata::remote_deletion_changed& r) {
+    if (r.is_pending) return;
+    auto& e = add(event_type::remote_data_deleted).with("topic", r.topic_name);
+    e.with("topic_id", to_string(r.topic)).with("generation", r.generation.value());
+  }
+
   void operator()(const metadata::partition_created& r) {
     const auto* topic = last_created_[r.topic] == &r ? image_.find_topic(r.topic) : nullptr;
     if (topic == nullptr) return;

@@ -12,6 +12,7 @@
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/decision.hpp"
+#include "quorum/cluster_member.hpp"
 
 namespace jackdaw::broker {
 
@@ -26,6 +27,14 @@ struct change {
   const broker_config& config() const { return r->home().config(); }
   // Runs on shard 0 just before the decision, to fetch what only shard 0 has.
   void prepare(shard_state& /*zero*/) {}
+};
+
+// A change that can raise jackdaw.metadata.version.
+template <class Request, class Reply>
+struct format_change : change<Request, Reply> {
+  std::optional<broker_id> older_voter;
+
+  void prepare(shard_state& control_shard) { older_voter = control_shard.metadata->voter_blocking_format(); }
 };
 
 // A change that creates or deletes partitions, for which its client may have a quota (KIP-599): from version

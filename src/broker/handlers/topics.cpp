@@ -16,11 +16,12 @@ namespace {
 template <class Request, class Reply, std::int16_t strict_since>
 struct creating_change : mutating_change<Request, Reply, strict_since> {
   std::int32_t lazy_threshold = -1;
+  std::optional<broker_id> older_voter;
 
   void prepare(shard_state& control_shard) {
     mutating_change<Request, Reply, strict_since>::prepare(control_shard);
-    if (!control_shard.metadata->voter_blocking_format())
-      lazy_threshold = control_shard.config().lazy_partitions_threshold;
+    older_voter = control_shard.metadata->voter_blocking_format();
+    if (!older_voter) lazy_threshold = control_shard.config().lazy_partitions_threshold;
   }
 };
 
@@ -119,7 +120,8 @@ void handle_create_topics(request_ptr r) {
   run_change(
       std::move(c),
       [](create_change& it, const metadata::image& image, random_source& random) {
-        return controller::create_topics(image, it.asked, it.config(), random, it.quota(), it.lazy_threshold);
+        return controller::create_topics(image, it.asked, it.config(), random, it.quota(), it.lazy_threshold,
+                                         it.older_voter);
       },
       answer_created);
 }

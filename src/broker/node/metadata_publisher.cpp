@@ -55,7 +55,8 @@ shard_set metadata_publisher::affected_by(const metadata::delta& change) const {
   shard_set affected;
   if (!is_in_service_) return affected;
   const auto is_broker_config = [](const auto& c) { return c.type == metadata::config_resource::broker; };
-  if (!change.brokers.empty() || change.features || std::ranges::any_of(change.configs, is_broker_config)) {
+  if (!change.brokers.empty() || change.features || change.remote_roots ||
+      std::ranges::any_of(change.configs, is_broker_config)) {
     for (std::uint32_t i = 0; i < shard_.shard_count(); ++i) affected.emplace(i);
     return affected;
   }
@@ -71,6 +72,9 @@ shard_set metadata_publisher::affected_by(const metadata::delta& change) const {
     if (has_replica(change.after->find_partition(topic, partition)) ||
         has_replica(change.before->find_partition(topic, partition)))
       affected.insert(shard_.owner_of(topic, partition));
+  }
+  for (const auto& [topic, partition] : change.remote_logs) {
+    if (has_replica(change.after->find_partition(topic, partition))) affected.insert(shard_.owner_of(topic, partition));
   }
   return affected;
 }

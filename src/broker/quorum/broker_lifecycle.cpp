@@ -11,6 +11,7 @@
 #include "jackdaw/controller/cordon.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
+#include "jackdaw/metadata/remote_updates.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -98,6 +99,8 @@ registration_request broker_lifecycle::registration() const {
   }
   if (!shard_.config().rack.empty()) r.registration.rack = shard_.config().rack;
   r.registration.features = controller::features_of_registration();
+  if (shard_.server().remote_store)
+    r.registration.features.push_back({std::string(metadata::remote_store_feature), 0, 1});
   r.registration.fast_failover = failover_.policy();
   r.registration.node_listener = shard_.config().inter_broker_listener;
   r.registration.coordinator_settings = coordinator::settings_to_register(shard_.config().settings);
@@ -200,6 +203,13 @@ void broker_lifecycle::answered(const broker_answer& answer) {
     return shutdown_news_.wake_all();
   }
   if (answer.error == error_code::none || answer.error == error_code::not_controller || !wants_something()) return;
+  if (answer.error == error_code::invalid_config && !shard_.server().remote_store) {
+    state_ = state::ended;
+    auto why = fail(errc::invalid_argument,
+                    "Tiered storage is not configured, but the cluster has tiered topics. Set "
+                    "jackdaw.remote.storage.url to the cluster's bucket");
+    return ready_ ? std::exchange(ready_, nullptr)(std::move(why)) : shard_.env.fail(why);
+  }
   if (refusals_.should_say(answer.why)) {
     shard_.log(log_level::warning, "The active controller rejected this broker; retrying: " + answer.why);
   }

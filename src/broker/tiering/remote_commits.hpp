@@ -24,8 +24,8 @@ enum class commit_outcome : std::uint8_t {
 // Used on one shard's thread only. A wait ends after 30 s at the latest, or immediately if its task is cancelled.
 class remote_commits {
  public:
-  // Sends the request to the active controller, and returns whether it was accepted (entry/remote_commit_sender.hpp).
-  using sender = unique_function<task<bool>(protocol::alter_remote_logs_request*)>;
+  // Sends the request to the active controller, and waits for the response (entry/remote_commit_sender.hpp).
+  using sender = unique_function<task<>(protocol::alter_remote_logs_request*)>;
 
   remote_commits(shard_context& shard, sender send);
   ~remote_commits();

@@ -1,0 +1,122 @@
+#include "jackdaw/controller/remote_logs.hpp"
+
+#include "broker_epochs.hpp"
+#include "jackdaw/metadata/image_builder.hpp"
+#include "tiered_topics.hpp"
+
+namespace jackdaw::controller {
+namespace {
+
+using remote_entry = protocol::alter_remote_logs_request::log_update;
+
+enum class remote_action : std::int8_t { append = 0, advance_start = 1, spill = 2, mark_deleted = 3 };
+
+void set_action(remote_entry& entry, remote_action action, const metadata::remote_range& range) {
+  entry.action = static_cast<std::int8_t>(action);
+  entry.base_offset = range.base;
+  entry.end_offset = range.end;
+  entry.level = range.level;
+  entry.root = range.root.value();
+  entry.upload_epoch = range.upload_epoch;
+  entry.last_epoch = range.last_epoch;
+  entry.upload_id = range.id.value();
+  entry.size_bytes = range.size_bytes;
+  entry.segment_count = range.segment_count;
+  entry.index_bytes = range.index_bytes;
+  entry.max_timestamp = range.max_timestamp.value;
+  entry.retention_timestamp = range.retention_timestamp.value;
+}
+
+std::optional<metadata::remote_change> change_in(const remote_entry& entry) {
+  const metadata::remote_range range{.base = entry.base_offset,
+                                     .end = entry.end_offset,
+                                     .level = entry.level,
+                                     .root = metadata::root_index{entry.root},
+                                     .upload_epoch = entry.upload_epoch,
+                                     .last_epoch = entry.last_epoch,
+                                     .id = metadata::upload_id{entry.upload_id},
+                                     .size_bytes = entry.size_bytes,
+                                     .segment_count = entry.segment_count,
+                                     .index_bytes = entry.index_bytes,
+                                     .max_timestamp = timestamp_ms{entry.max_timestamp},
+                                     .retention_timestamp = timestamp_ms{entry.retention_timestamp}};
+  switch (static_cast<remote_action>(entry.action)) {
+    case remote_action::append: return metadata::append_range{range, entry.is_at_log_start};
+    case remote_action::advance_start:
+      return metadata::advance_start{range.end, range.id, range.size_bytes, range.segment_count};
+    case remote_action::spill: return metadata::spill_ranges{range};
+    case remote_action::mark_deleted: return metadata::mark_deleted{range.end};
+  }
+  return std::nullopt;
+}
+
+std::optional<metadata::remote_log_changed> decide_remote_entry(const metadata::image& image, broker_id sender,
+                                                                const remote_entry& entry) {
+  const auto* state = image.find_partition(entry.topic_id, entry.partition_index);
+  const auto change = change_in(entry);
+  if (state == nullptr || state->leader != sender || !change) return std::nullopt;
+  const metadata::remote_generation generation{entry.generation};
+  return metadata::evaluate(image, {entry.topic_id, entry.partition_index, generation, entry.leader_epoch, *change})
+      .record;
+}
+
+// One component of a key, and of a path in the directory store.
+bool is_valid_root(std::string_view root) {
+  const auto is_allowed = [](char c) { return c > ' ' && c <= '~' && c != '/'; };
+  return !root.empty() && root.size() <= 255 && root != "." && root != ".." && std::ranges::all_of(root, is_allowed);
+}
+
+}  // namespace
+
+remote_entry to_request_entry(const metadata::remote_update& update) {
+  remote_entry entry;
+  entry.topic_id = update.topic;
+  entry.partition_index = update.partition;
+  entry.generation = update.generation.value();
+  entry.leader_epoch = update.epoch;
+  if (const auto* append = std::get_if<metadata::append_range>(&update.change)) {
+    set_action(entry, remote_action::append, append->range);
+    entry.is_at_log_start = append->is_at_log_start;
+  } else if (const auto* advance = std::get_if<metadata::advance_start>(&update.change)) {
+    set_action(entry, remote_action::advance_start,
+               {.base = offset{0},
+                .end = advance->start,
+                .id = advance->counted_manifest,
+                .size_bytes = advance->expired_bytes,
+                .segment_count = advance->expired_segments});
+  } else if (const auto* spill = std::get_if<metadata::spill_ranges>(&update.change)) {
+    set_action(entry, remote_action::spill, spill->manifest);
+  } else {
+    set_action(entry, remote_action::mark_deleted,
+               {offset{0}, std::get<metadata::mark_deleted>(update.change).deleted_to});
+  }
+  return entry;
+}
+
+decision<altered_remote_logs> alter_remote_logs(const metadata::image& image,
+                                                const protocol::alter_remote_logs_request& request,
+                                                std::optional<broker_id> older_voter) {
+  decision<altered_remote_logs> out;
+  out.reply.outcome = check_epoch(image.find_broker(request.broker_id), request.broker_id, request.broker_epoch);
+  if (out.reply.outcome.ok()) out.reply.outcome = check_tiered_storage_level(image, older_voter);
+  if (!out.reply.outcome.ok()) return out;
+  // Later entries can depend on earlier ones. A record that failed to apply would stop every node.
+  metadata::image_builder trial(std::make_shared<const metadata::image>(image));
+  const auto add = [&](metadata::record r) {
+    if (trial.apply(r)) out.records.push_back(std::move(r));
+  };
+  if (image.remote_roots().empty() && is_valid_root(request.proposed_root))
+    add(metadata::remote_root_added{std::string(request.proposed_root)});
+  for (const auto& entry : request.updates) {
+    if (auto change = decide_remote_entry(trial.current(), request.broker_id, entry)) add(std::move(*change));
+  }
+  for (const auto& entry : request.completed_deletions) {
+    const metadata::remote_deletion deletion{entry.topic_id, metadata::remote_generation{entry.generation}};
+    if (const auto* name = trial.current().remote_deletions().find(deletion))
+      add(metadata::remote_deletion_changed{deletion.topic, deletion.generation, *name, false});
+  }
+  raise_tiered_storage_level(image, out.records);
+  return out;
+}
+
+}  // namespace jackdaw::controller
