@@ -72,7 +72,7 @@ void partition_follower::fetched(const fetch_result& answer, time_point now) {
   JD_ASSERT(is_out_ && wanted_.what == kind::fetch, static_cast<int>(wanted_.what));
   using outcome = fetch_result::outcome;
   const bool is_answered = answer.what != outcome::other_epoch && answer.what != outcome::failed;
-  if (asks_for_start_ && is_answered) return heard_start(answer.log_start, now);
+  if (asks_for_start_ && is_answered && answer.what != outcome::tiered) return heard_start(answer.log_start, now);
   switch (answer.what) {
     case outcome::other_epoch: return want(kind::new_role, no_offset);
     case outcome::failed: return pause(now);
@@ -85,6 +85,11 @@ void partition_follower::fetched(const fetch_result& answer, time_point now) {
       if (log_.end < answer.log_start) return want(kind::restart, answer.log_start);
       if (answer.log_end.value() >= 0 && answer.log_end < log_.end) return want(kind::cut, answer.log_end);
       return pause(now);
+    case outcome::tiered:
+      if (answer.local_start <= wanted_.at || answer.local_start < answer.log_start) return pause(now);
+      leaders_start_ = std::max(leaders_start_, answer.log_start);
+      leaders_high_watermark_ = std::max(answer.high_watermark, answer.local_start);
+      return want(kind::restart_remote, answer.local_start);
     case outcome::records: break;
   }
   leaders_start_ = std::max(leaders_start_, answer.log_start);
@@ -119,6 +124,11 @@ void partition_follower::done(const follower_log& log) {
       high_watermark_ = log.end;
       continues_ = damaged_from_ == no_offset;  // else the log begins where it did before
       break;
+    case kind::restart_remote:
+      JD_ASSERT(log.end >= step.at, log.end.value(), step.at.value());
+      high_watermark_ = log.end;
+      continues_ = true;
+      break;
     default: JD_ASSERT(false, static_cast<int>(step.what));
   }
   if (step.what != kind::append) damaged_from_ = no_offset;
@@ -133,7 +143,7 @@ void partition_follower::failed(time_point now) {
 void partition_follower::log_start_moved(offset start) {
   JD_ASSERT(start >= log_.start && start <= log_.end, start.value(), log_.start.value(), log_.end.value());
   log_.start = start;
-  if (wanted_.what == kind::cut && !is_out_) wanted_.at = std::max(wanted_.at, start);
+  if (wanted_.what == kind::cut) wanted_.at = std::max(wanted_.at, start);
 }
 
 void partition_follower::know_high_watermark(offset leaders) {

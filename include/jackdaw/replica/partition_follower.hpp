@@ -5,6 +5,7 @@
 //   fetching --records--> appending --appended--> fetching
 //      |  |--parted from the leader's log--> cutting --cut--> fetching
 //      |  |--begins below the leader's log--> restarting --cut--> fetching
+//      |  |--ends below the leader's local log--> restarting with state from tiered storage --cut--> fetching
 //      |  '--error--> pausing --time--> fetching
 //      '--the leader knows another epoch--> waiting for the cluster's state: a new follower takes over
 //
@@ -33,13 +34,14 @@ struct follower_log {
 
 struct follower_step {
   enum class kind : std::uint8_t {
-    fetch,     // from `at`: this log has all records before it; `epoch` is that of the last one
-    append,    // append the records of the last fetch, up to `at`
-    cut,       // forget everything at or above `at`
-    restart,   // forget everything; the log begins at `at`
-    pause,     // call next() again at `until`
-    wait,      // nothing, until the step that is out is done
-    new_role,  // nothing: only a newer state of the cluster helps
+    fetch,           // from `at`: this log has all records before it; `epoch` is that of the last one
+    append,          // append the records of the last fetch, up to `at`
+    cut,             // forget everything at or above `at`
+    restart,         // forget everything; the log begins at `at`
+    restart_remote,  // the same at a remote segment boundary at or above `at`
+    pause,           // call next() again at `until`
+    wait,            // nothing, until the step that is out is done
+    new_role,        // nothing: only a newer state of the cluster helps
   };
   kind what = kind::wait;
   offset at = no_offset;
@@ -54,6 +56,7 @@ struct fetch_result {
     records,       // perhaps none
     diverged,      // the logs part: see diverged_at
     out_of_range,  // the leader's log doesn't hold the offset
+    tiered,        // the offset is only in tiered storage
     other_epoch,   // the leader or this follower doesn't know the newest epoch yet
     failed,        // no answer, or another error
   };
@@ -65,6 +68,7 @@ struct fetch_result {
   // diverged: up to here both logs can be equal: the lower of the offsets at which the epoch that the leader names ends
   // in the two logs.
   offset diverged_at = no_offset;
+  offset local_start = no_offset;  // tiered: the leader's local log start offset
 };
 
 class partition_follower {
@@ -97,6 +101,7 @@ class partition_follower {
   std::int64_t lag() const noexcept {
     return leaders_high_watermark_ > log_.end ? leaders_high_watermark_ - log_.end : 0;
   }
+  offset leader_log_start() const noexcept { return leaders_start_; }
   // Where the leader's log begins, if this one should begin there, too.
   std::optional<offset> wanted_log_start() const noexcept;
 

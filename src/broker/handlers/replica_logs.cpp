@@ -13,6 +13,7 @@
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/protocol/messages/get_replica_log_info.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
+#include "jackdaw/tier/reconciliation.hpp"
 #include "partition_answers.hpp"
 #include "quorum/cluster_member.hpp"
 
@@ -38,6 +39,9 @@ task<> measure_log(shard_state& owner, log_question* q) {
   if (p == nullptr) co_return;
   q->current = p->epoch;
   q->extent = {p->log->epochs().latest().value_or(leader_epoch{}), p->log->log_end_offset()};
+  // As leader, this replica would discard its log, however recent its epoch is.
+  const auto* remote = owner.image->find_remote_log(p->topic_id, p->name.partition);
+  if (remote != nullptr && !tier::continues_remote_log(*p->log, *remote)) q->extent = {};
 }
 
 // `found` is shared, because the answer may come when measure_logs() has stopped waiting.

@@ -1,15 +1,14 @@
 #include "transaction_markers.hpp"
 
 #include <algorithm>
-#include <cstring>
 #include <memory>
 
 #include "entry/broker_calls.hpp"
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/frames.hpp"
-#include "jackdaw/protocol/record_builder.hpp"
 #include "partition_answers.hpp"
+#include "partitions/marker_batch.hpp"
 #include "quorum/active_coordinator.hpp"
 #include "quorum/cluster_member.hpp"
 
@@ -194,33 +193,6 @@ struct marker_question : partition_question {
   transaction_part part = transaction_part::marker;
 };
 
-// A control batch with one record, as Kafka writes it.
-std::shared_ptr<buffer> batch_of(const write_txn_markers_request::writable_txn_marker& m, timestamp_ms now) {
-  protocol::batch_options how;
-  how.producer_id = m.producer_id;
-  how.producer_epoch = m.producer_epoch;
-  how.is_transactional = how.is_control = true;
-  protocol::batch_builder builder(how);
-  std::vector<std::byte> key(4);
-  store_be<std::int16_t>(key.data(), 0);
-  store_be<std::int16_t>(
-      key.data() + 2,
-      static_cast<std::int16_t>(m.transaction_result ? protocol::control_type::commit : protocol::control_type::abort));
-  std::vector<std::byte> value(6);
-  store_be<std::int16_t>(value.data(), 0);
-  store_be<std::int32_t>(value.data() + 2, m.coordinator_epoch);
-  protocol::new_record record;
-  record.timestamp = now;
-  record.key = key;
-  record.value = value;
-  builder.add(record);
-  const auto made = builder.finish();
-  JD_ASSERT(made, m.producer_id.value());
-  auto frame = std::make_shared<buffer>(made->bytes().size());
-  std::memcpy(frame->data(), made->bytes().data(), frame->size());
-  return frame;
-}
-
 // Finished once every in-sync replica has the marker: the next leader has it then, too, whichever replica that is.
 void append_marker(shard_state& owner, marker_question& q, unique_function<void()> finished) {
   if (q.error != error_code::none) return finished();
@@ -286,7 +258,8 @@ void handle_write_txn_markers(request_ptr r) {
         const bool is_possible = m.producer_id >= producer_id{0} && m.producer_epoch >= producer_epoch{0};
         if (!is_possible && q.error == error_code::none) q.error = error_code::invalid_request;
         if (q.error != error_code::none) continue;
-        q.frame = batch_of(m, shard.now.wall);
+        q.frame =
+            marker_batch({m.producer_id, m.producer_epoch, m.coordinator_epoch, m.transaction_result}, shard.now.wall);
         q.part = part;
       }
     }

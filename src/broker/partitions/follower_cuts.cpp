@@ -6,6 +6,7 @@
 #include "follower_steps.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/log/orphans.hpp"
+#include "restart_loader.hpp"
 
 namespace jackdaw::broker {
 
@@ -20,32 +21,63 @@ std::string sentence_of_kept(const std::string& name, const result<std::string>&
 
 // Records from before a quorum recovery may have been acknowledged by a leader that the recovered metadata lacks.
 // Returns the directory for them, or an empty string for an ordinary truncation.
-std::string quarantine_directory(const hosted_partition& p, const replica::follower_step& step, timestamp_ms now) {
+std::string quarantine_directory(const hosted_partition& p, const log_truncation& wanted, timestamp_ms now) {
   const auto end = p.log->log_end_offset();
-  if (p.damaged_at || end == p.log->log_start_offset()) return {};
+  const auto start = p.log->local_log_start_offset();
+  if (p.damaged_at || end == start) return {};
   // A restart discards the whole log, and the leader can no longer tell which of the records it ever had.
-  const auto at = step.what == step_kind::restart ? end - 1 : std::max(step.at, p.log->log_start_offset());
+  const auto at = wanted.restarts ? end - 1 : std::max(wanted.to, start);
   const auto written_in = p.log->epochs().epoch_at(at).value_or(leader_epoch{});
-  if (recovery_generation(written_in) >= recovery_generation(p.epoch)) return {};
-  return log::parent_directory(p.log->directory()) + '/' +
-         log::orphan_directory_name(p.name, log::orphan_reason::quorum_recovery, now);
+  const bool predates_recovery = recovery_generation(written_in) < recovery_generation(p.epoch);
+  if (!predates_recovery && !wanted.is_unexpected) return {};
+  const auto reason = predates_recovery ? log::orphan_reason::quorum_recovery : log::orphan_reason::older_copy;
+  return log::parent_directory(p.log->directory()) + '/' + log::orphan_directory_name(p.name, reason, now);
+}
+
+log_truncation truncation_for(const hosted_partition& p, const replica::follower_step& step) {
+  const bool restarts = step.what != step_kind::cut;
+  const auto* reason = p.damaged_at ? "corrupt batch"
+                       : restarts   ? "restarting at the leader's log start offset"
+                                    : "diverged from the leader";
+  // Below the local start, the log becomes empty without waiting for the store, and the next fetch leads to a restart.
+  const bool keeps_nothing = !restarts && step.at < p.log->local_log_start_offset();
+  return {keeps_nothing ? p.log->log_start_offset() : step.at, restarts, reason};
+}
+
+log_truncation restart_at(tier::restart_point point, offset leader_start) {
+  point.prefix.log_start = std::max(point.prefix.log_start, leader_start);
+  return {point.at, true, "the next records are in tiered storage", std::move(point.prefix)};
 }
 
 }  // namespace
 
 task<> follower_steps::cut(partition_key key, std::uint64_t role, replica::follower_step step) {
+  const auto generation = shard_.image->remote_generation_of(key.topic_id);
+  std::optional<tier::restart_point> point;
+  if (step.what == step_kind::restart_remote) point = co_await loader().load(key, table_.find(key)->epoch, step.at);
   co_await needs_.without_housekeeping();
   auto* f = role_numbered(key, role);
   if (f == nullptr || is_closed_) co_return;
   auto& p = *table_.find(key);
-  if (must_wait(p, *f)) {
+  if (shard_.image->remote_generation_of(key.topic_id) != generation) point.reset();
+  // A restart at the leader's log start offset needs no state.
+  const bool lacks_state = step.what == step_kind::restart_remote && !point && step.at > f->core.leader_log_start();
+  if (lacks_state || must_wait(p, *f)) {
     f->core.failed(shard_.now.steady);
     co_return resume_steps(p);
   }
-  const log_lease lease(p, lease_kind::writing);
-  const auto quarantine = quarantine_directory(p, step, shard_.now.wall);
-  auto job = prepare_cut(p, f->leader, step);
-  const bool keeps_records = p.damaged_at && p.damaged_at == p.odd_from;
+  auto wanted = point ? restart_at(std::move(*point), f->core.leader_log_start()) : truncation_for(p, step);
+  f->core.log_start_moved(p.log->log_start_offset());
+  co_await truncate(&p, std::move(wanted));
+}
+
+task<> follower_steps::truncate(hosted_partition* p, log_truncation wanted) {
+  const log_lease lease(*p, lease_kind::writing);
+  const auto role = p->is_following() ? p->as_following()->number : 0;
+  const auto quarantine = quarantine_directory(*p, wanted, shard_.now.wall);
+  const bool restarts = wanted.restarts;
+  auto job = prepare_cut(*p, std::move(wanted));
+  const bool keeps_records = p->damaged_at && p->damaged_at == p->odd_from;
   result<std::string> kept = std::string();
   const auto outcome = co_await on_worker(shard_, work_class::sync, [&] {
     if (keeps_records) kept = job.keep_what_is_cut();
@@ -55,25 +87,31 @@ task<> follower_steps::cut(partition_key key, std::uint64_t role, replica::follo
   });
   if (!lease) co_return;
   if (keeps_records || !quarantine.empty())
-    shard_.log(log_level::error, sentence_of_kept(log::directory_name(p.name), kept));
-  on_cut(p, role, p.log->truncation_done(std::move(job), outcome));
+    shard_.log(log_level::error, sentence_of_kept(log::directory_name(p->name), kept));
+  const auto done = p->log->truncation_done(std::move(job), outcome);
+  if (outcome && restarts) {
+    p->damaged_at.reset();
+    p->committed_before = p->log->log_end_offset();
+  }
+  on_cut(*p, role, done);
 }
 
-log::truncation_job follower_steps::prepare_cut(hosted_partition& p, broker_id leader,
-                                                const replica::follower_step& step) {
-  const auto to = std::max(step.at, p.log->log_start_offset());
-  const auto* reason = p.damaged_at                      ? "corrupt batch"
-                       : step.what == step_kind::restart ? "restarting at the leader's log start offset"
-                                                         : "diverged from the leader";
-  shard_.report_event(events::event(events::event_type::log_truncated)
-                          .with("topic", p.name.topic)
-                          .with("partition", p.name.partition.value())
-                          .with("old_end_offset", p.log->log_end_offset().value())
-                          .with("new_end_offset", (step.what == step_kind::restart ? step.at : to).value())
-                          .with("leader", leader.value())
-                          .with("reason", reason));
+log::truncation_job follower_steps::prepare_cut(hosted_partition& p, log_truncation wanted) {
+  if (wanted.prefix && p.log->size_bytes() == 0) {
+    shard_.log(log_level::info, fmt::format("Starting replica from tiered storage (partition={} offset={})",
+                                            log::directory_name(p.name), wanted.to.value()));
+  } else {
+    shard_.report_event(events::event(events::event_type::log_truncated)
+                            .with("topic", p.name.topic)
+                            .with("partition", p.name.partition.value())
+                            .with("old_end_offset", p.log->log_end_offset().value())
+                            .with("new_end_offset", wanted.to.value())
+                            .with("leader", leader_of(p).value())
+                            .with("reason", wanted.reason));
+  }
   files_.use(p);
-  return step.what == step_kind::restart ? p.log->prepare_restart(step.at) : p.log->prepare_truncation(to);
+  if (wanted.prefix) return p.log->prepare_restart(wanted.to, std::move(*wanted.prefix), shard_.now.wall);
+  return wanted.restarts ? p.log->prepare_restart(wanted.to) : p.log->prepare_truncation(wanted.to);
 }
 
 // The role that wanted the cut may be over.
@@ -81,7 +119,8 @@ void follower_steps::on_cut(hosted_partition& p, std::uint64_t role, const resul
   if (!outcome) {
     shard_.log(log_level::error, fmt::format("Failed to truncate log (partition={}): {}", log::directory_name(p.name),
                                              to_string(outcome.error())));
-    if (outcome.error().code != errc::corrupt) progress_.write_failed(p.key(), p.directory, outcome.error().code);
+    const auto code = outcome.error().code;
+    if (code != errc::corrupt && code != errc::invalid_argument) progress_.write_failed(p.key(), p.directory, code);
   }
   p.log_was_replayed();
   p.unflushed.unflushed_messages = std::max<std::int64_t>(0, p.log->log_end_offset() - p.log->recovery_point());
@@ -91,7 +130,7 @@ void follower_steps::on_cut(hosted_partition& p, std::uint64_t role, const resul
   if (p.damaged_at && p.log->log_end_offset() <= *p.damaged_at) p.damaged_at.reset();
   // If the damaged batch can't even be found in its file, nothing of the log is kept.
   const bool is_all_damaged = !outcome && outcome.error().code == errc::corrupt && p.damaged_at;
-  if (is_all_damaged) p.damaged_at = p.log->log_start_offset();
+  if (is_all_damaged) p.damaged_at = p.log->local_log_start_offset();
   auto* f = p.as_following();
   if (f == nullptr || f->number != role) return needs_.new_role(p);
   if (outcome) {

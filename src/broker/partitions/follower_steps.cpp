@@ -6,6 +6,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
+#include "restart_loader.hpp"
 
 namespace jackdaw::broker {
 
@@ -26,6 +27,13 @@ follower_steps::follower_steps(shard_context& shard, partition_events& events, p
           shard, events, [this](const fetched_partition& fetched) { on_fetched(fetched); },
           [this] { follow_moved_fetchers(); }) {}
 
+follower_steps::~follower_steps() = default;
+
+restart_loader& follower_steps::loader() {
+  if (!loader_) loader_ = std::make_unique<restart_loader>(shard_, table_);
+  return *loader_;
+}
+
 replica::follower_log follower_steps::log_of(const hosted_partition& p) const {
   const auto start = p.log->log_start_offset();
   const auto end = p.log->log_end_offset();
@@ -38,10 +46,15 @@ void follower_steps::begin(hosted_partition& p, broker_id leader) {
   JD_ASSERT(p.as_following() == nullptr && !p.log->is_truncating(), p.name.topic, p.name.partition.value());
   // If this broker led before and appended nothing, the log forgets that leader epoch.
   static_cast<void>(p.log->truncate_to(p.log->log_end_offset()));
+  // Consumers must not read diverged records while the leader has not yet told this replica where to truncate.
+  const auto* remote = shard_.image->find_remote_log(p.topic_id, p.name.partition);
+  if (remote != nullptr &&
+      tier::relation_to(*remote, p.log->epochs(), p.log->log_end_offset()) == tier::log_relation::diverged)
+    p.committed_before = p.log->log_start_offset();
   const auto pause_longest = duration_of_ms(shard_.config().replica_fetch_backoff_ms);
   p.role.emplace<following>(following{
       leader, replica::partition_follower(p.epoch, log_of(p), p.committed_before, pause_longest), ++last_role_});
-  if (p.damaged_at && (*p.damaged_at < p.log->log_start_offset() || *p.damaged_at >= p.log->log_end_offset()))
+  if (p.damaged_at && (*p.damaged_at < p.log->local_log_start_offset() || *p.damaged_at >= p.log->log_end_offset()))
     p.damaged_at.reset();
   if (p.damaged_at) p.as_following()->core.damaged_from(*p.damaged_at);
   resume_steps(p);
@@ -142,6 +155,7 @@ void follower_steps::step(hosted_partition& p, following& f) {
       [[fallthrough]];
     case step_kind::fetch: return fetch(p, f);
     case step_kind::cut:
+    case step_kind::restart_remote:
     case step_kind::restart: stop_fetching(p, f); return tasks_.spawn(cut(p.key(), f.number, next));
     case step_kind::pause: stop_fetching(p, f); return resume_at(p, f, next.until);
     case step_kind::new_role: return stop_fetching(p, f);
@@ -184,6 +198,13 @@ bytes_view records_of(const protocol::fetch_response::partition_data& answer) {
 
 }  // namespace
 
+// follower.fetch.last.tiered.offset.enable also applies if the leader has all its records locally.
+bool follower_steps::skips_uploaded(const hosted_partition& p, offset leader_start) const {
+  if (!shard_.dynamic.remote.follower_fetch_last_tiered_offset || p.log->log_end_offset() >= leader_start) return false;
+  const auto* remote = shard_.image->find_remote_log(p.topic_id, p.name.partition);
+  return remote != nullptr && remote->end > leader_start;
+}
+
 replica::fetch_result follower_steps::to_result(const hosted_partition& p, const row& answer) const {
   replica::fetch_result r;
   r.high_watermark = answer.high_watermark;
@@ -192,8 +213,13 @@ replica::fetch_result follower_steps::to_result(const hosted_partition& p, const
     case error_code::none: break;
     case error_code::fenced_leader_epoch: r.what = fetch_outcome::other_epoch; return r;
     case error_code::offset_out_of_range:
-      r.what = fetch_outcome::out_of_range;
+      r.what = skips_uploaded(p, r.log_start) ? fetch_outcome::tiered : fetch_outcome::out_of_range;
+      r.local_start = r.log_start;            // a lower bound
       r.log_end = answer.last_stable_offset;  // where partition_reads has it for replicas
+      return r;
+    case error_code::offset_moved_to_tiered_storage:
+      r.what = fetch_outcome::tiered;
+      r.local_start = answer.last_stable_offset;
       return r;
     default: r.what = fetch_outcome::failed; return r;  // e.g. the leader hasn't heard yet that it leads
   }
@@ -244,23 +270,28 @@ void follower_steps::append(hosted_partition& p, following& f, mutable_bytes rec
   for (const auto side : {replication_side::follower, replication_side::balancing}) {
     if (throttle_.concerns(side, p)) throttle_.used(side, static_cast<std::int64_t>(records.size()));
   }
+  if (!append_to_log(p, records, log::append_origin::replication)) return f.core.failed(shard_.now.steady);
+  f.core.done(log_of(p));
+}
+
+bool follower_steps::append_to_log(hosted_partition& p, mutable_bytes records, log::append_origin origin) {
   files_.use(p);
   log::append_options how;
   how.epoch = p.epoch;
   how.now = shard_.now.wall;
-  how.origin = log::append_origin::replication;
+  how.origin = origin;
   const auto appended_to = p.log->append(records, how, scratch_);
-  if (appended_to.storage == errc::busy) return f.core.failed(shard_.now.steady);  // old files are being removed
+  if (appended_to.storage == errc::busy) return false;  // old files are being removed
   if (!appended_to.ok()) {
     shard_.log(p.is_unwritable ? log_level::debug : log_level::error,  // once, not with every try
-               fmt::format("Failed to append replicated records (leader={} partition={}): {}", f.leader.value(),
+               fmt::format("Failed to append replicated records (leader={} partition={}): {}", leader_of(p).value(),
                            log::directory_name(p.name), appended_to.message));
     progress_.write_failed(p.key(), p.directory, appended_to.storage);
-    return f.core.failed(shard_.now.steady);
+    return false;
   }
   needs_.flush_appended(p, appended_to.records);
   progress_.follower_appended(p, static_cast<std::int64_t>(records.size()));
-  f.core.done(log_of(p));
+  return true;
 }
 
 // Applies what the follower knows of the leader's high watermark and log start.

@@ -113,6 +113,8 @@ void partition_roles::brokers_changed() {
 // The new leader epoch begins at the end of this log. Appends that wait since an earlier epoch of this leader go on
 // waiting.
 void partition_roles::lead(hosted_partition& p, const metadata::topic& topic, const metadata::partition_state& state) {
+  const auto* remote = shard_.image->find_remote_log(p.topic_id, p.name.partition);
+  if (remote != nullptr && must_reconcile(p, state, *remote)) return;
   replica::partition_leader::start start;
   start.self = shard_.node_id();
   start.leader_epoch = state.leader_epoch;
@@ -120,10 +122,12 @@ void partition_roles::lead(hosted_partition& p, const metadata::topic& topic, co
   start.replicas = state.replicas.all();
   start.isr = state.isr.all();
   start.log_end = p.log->log_end_offset();
-  const auto known = start.high_watermark = std::min(p.high_watermark(), start.log_end);
+  const auto known = std::min(p.high_watermark(), start.log_end);
+  start.high_watermark = remote != nullptr ? std::max(known, remote->end) : known;
   if (p.must_sync_to != offset{0}) {
     const auto* before = p.as_leading();
-    start.held_end = std::max(known, before != nullptr ? before->core.log_end() : p.log->recovery_point());
+    start.held_end =
+        std::max(start.high_watermark, before != nullptr ? before->core.log_end() : p.log->recovery_point());
   }
   replica::partition_leader core(start, configs_.of_leaders(topic), shard_.now.steady);
   if (auto* l = p.as_leading()) {
@@ -216,6 +220,7 @@ void partition_roles::found_damage(hosted_partition& p, offset at) {
 // While no other replica is in sync, this one stays as it is: all but the damaged batch can still be read.
 void partition_roles::replace_damaged(hosted_partition& p) {
   if (!p.damaged_at || p.is_damaged) return;
+  if (*p.damaged_at < p.log->local_log_start_offset()) return p.damaged_at.reset();  // the segment was deleted
   const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
   const auto* f = p.as_following();
   if (f != nullptr && state != nullptr && !state->isr.contains(shard_.node_id())) {

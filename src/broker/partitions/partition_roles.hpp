@@ -8,9 +8,10 @@
 // One change it makes by itself: a replica with a damaged log gives up its role if another one is in sync, and the
 // controller decides (lost_replicas). The damaged records stay until the cluster's state shows that the controller
 // knows. While a worker cuts the log for a role that is over, the partition is offline; the new role begins when the
-// cut has ended.
+// cut has ended. An elected leader is also offline until its log continues the remote log (leader_reconciler).
 #pragma once
 
+#include <memory>
 #include <set>
 #include <string>
 
@@ -29,11 +30,13 @@ namespace jackdaw::broker {
 // partition_store::isr_refused.
 using isr_proposer = unique_function<void(const partition_key&, leader_epoch, const replica::isr_proposal& wanted)>;
 
+class leader_reconciler;
+
 class partition_roles {
  public:
   partition_roles(shard_context& shard, partition_table& table, topic_configs& configs, partition_progress& progress,
-                  follower_steps& steps, lost_replicas& lost)
-      : shard_(shard), table_(table), configs_(configs), progress_(progress), steps_(steps), lost_(lost) {}
+                  follower_steps& steps, lost_replicas& lost);
+  ~partition_roles();
 
   // Leaders propose ISRs once this is set. Before that an ISR changes only when the controller changes it by itself.
   void set_isr_proposer(isr_proposer proposer) { proposer_ = std::move(proposer); }
@@ -78,6 +81,7 @@ class partition_roles {
  private:
   void lead_on(hosted_partition& p, const metadata::topic& topic, const metadata::partition_state& state);
   void lead(hosted_partition& p, const metadata::topic& topic, const metadata::partition_state& state);
+  bool must_reconcile(hosted_partition& p, const metadata::partition_state& state, const metadata::remote_log& remote);
   void replace_damaged(hosted_partition& p);
   void give_way(hosted_partition& p);
   void note_eligible(hosted_partition& p, leading& l) const;
@@ -93,7 +97,8 @@ class partition_roles {
   follower_steps& steps_;
   lost_replicas& lost_;
   isr_proposer proposer_;
-  std::set<partition_key> not_in_sync_;  // led here, and some replica isn't in the ISR
+  std::unique_ptr<leader_reconciler> reconciler_;  // created on first use
+  std::set<partition_key> not_in_sync_;            // led here, and some replica isn't in the ISR
 };
 
 }  // namespace jackdaw::broker

@@ -101,7 +101,8 @@ struct replica_comparisons::piece {
 const metadata::partition_state* replica_comparisons::state_of(const hosted_partition& p) const {
   const bool has_role = p.is_following() || p.as_leading() != nullptr;
   if (!has_role || p.log->is_truncating() || p.log->needs_repair() || p.damaged_at) return nullptr;
-  if (p.high_watermark() <= p.log->log_start_offset() || controller::is_internal_topic(p.name.topic)) return nullptr;
+  if (p.high_watermark() <= p.log->local_log_start_offset() || controller::is_internal_topic(p.name.topic))
+    return nullptr;
   const auto* state = shard_.image->find_partition(p.topic_id, p.name.partition);
   const bool is_current = state != nullptr && state->leader_epoch == p.epoch && state->isr.contains(state->leader);
   return is_current && state->isr.size() > 1 && state->isr.contains(shard_.node_id()) ? state : nullptr;
@@ -137,7 +138,7 @@ task<> replica_comparisons::compare(hosted_partition* p) {
                    place_of(shard_.node_id(), mine.in_sync), place_of(state.leader, mine.in_sync), replicas_of(state)};
   // The pieces of a log are compared one after the other, and then again from its start on.
   auto& compared_to = p->comparison.compared_to;
-  const auto start = p->log->log_start_offset();
+  const auto start = p->log->local_log_start_offset();
   if (compared_to < start || compared_to >= mine.committed) compared_to = start;
   mine.at = *replica::place_to_compare(compared_to, mine.committed, shard_.random.next());
   files_.use(*p);
@@ -187,6 +188,7 @@ bool replica_comparisons::note_response(piece& mine, std::size_t from, const buf
     return false;
   const auto& row = response->body.responses[0].partitions[0];
   if (row.error_code == protocol::error_code::offset_out_of_range) return true;  // deleted there
+  if (row.error_code == protocol::error_code::offset_moved_to_tiered_storage) return true;
   if (row.error_code != protocol::error_code::none) return false;
   if (row.records) mine.compared.of[from] = marks_of(row.records->bytes(), row.high_watermark);
   return true;
@@ -198,7 +200,7 @@ void replica_comparisons::settle(hosted_partition& p, const piece& mine) {
   const auto found = replica::find_difference(mine.compared);
   if (!found) return;
   if (found->what == replica::remedy::ask_operator) return say_unclear(p, mine, found->from);
-  const auto from = std::max(found->from, p.log->log_start_offset());
+  const auto from = std::max(found->from, p.log->local_log_start_offset());
   shard_.log(log_level::error,
              fmt::format("Replica diverges from the majority (partition={} offset={}): {}fetching the records again",
                          log::directory_name(p.name), from.value(),

@@ -6,7 +6,7 @@
 
 namespace jackdaw::broker {
 
-// A replica takes the leader role only after its log continues the committed remote log (remote_restarts.hpp).
+// A replica takes the leader role only after its log continues the committed remote log (leader_reconciler.hpp).
 inline bool may_upload(const hosted_partition& p, const metadata::image& image) {
   if (p.as_leading() == nullptr || p.is_placeholder || p.is_damaged) return false;
   if (p.log->is_truncating() || p.log->needs_repair()) return false;

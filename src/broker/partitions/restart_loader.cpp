@@ -1,0 +1,103 @@
+#include "restart_loader.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "jackdaw/tier/location.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+// Further loads wait on the shard, where those of an earlier leader epoch are dropped without a request.
+constexpr int restart_loads_max = 8;
+constexpr duration unusable_state_backoff_max = std::chrono::seconds(5);
+
+}  // namespace
+
+task<std::optional<tier::restart_point>> restart_loader::load(partition_key key, leader_epoch epoch, offset earliest) {
+  const auto* state = shard_.image->find_partition(key.topic_id, key.partition);
+  const bool is_leader = state != nullptr && state->leader == shard_.node_id();
+  co_await acquire_slot(is_leader);
+  auto loaded = co_await download(key, epoch, earliest);
+  tasks_.spawn(release_slot());
+  if (loaded) co_return std::move(*loaded);
+  if (tier::is_unusable_object(loaded.error())) {
+    const auto backoff =
+        std::min<duration>(duration_of_ms(shard_.config().remote.task_interval_ms), unusable_state_backoff_max);
+    co_await pause(shard_, backoff);
+  }
+  co_return std::nullopt;
+}
+
+task<> restart_loader::acquire_slot(bool is_urgent) {
+  if (running_ < restart_loads_max) {
+    ++running_;
+    co_return;
+  }
+  const auto position = is_urgent ? queued_.begin() : queued_.end();
+  co_await wait_for<bool>([&](resumer<bool> done) { queued_.emplace(position, std::move(done)); });
+}
+
+// In a later turn, so that a long queue of outdated loads doesn't overflow the stack.
+task<> restart_loader::release_slot() {
+  co_await next_turn(shard_);
+  if (queued_.empty()) {
+    --running_;
+    co_return;
+  }
+  const auto next = std::move(queued_.front());
+  queued_.pop_front();
+  next(true);
+}
+
+task<result<tier::restart_point>> restart_loader::download(partition_key key, leader_epoch epoch, offset earliest) {
+  const auto* p = table_.find(key);
+  const auto where = tier::location_of(*shard_.image, key.topic_id, key.partition);
+  const auto remote = shard_.image->share_remote_log(key.topic_id, key.partition);
+  if (p == nullptr || p->epoch != epoch || !where || !remote || remote->ranges.empty() || remote->end < earliest)
+    co_return fail(errc::fenced, "no remote segment boundary");
+  const tier::restart_request request{earliest, shard_.dynamic.remote.follower_fetch_last_tiered_offset,
+                                      p->log->config().remote_allow_missing_state};
+  const auto store = shard_.server().remote_store;
+  result<tier::restart_point> loaded = fail(errc::invalid_argument, "jackdaw.remote.storage.url is not set");
+  if (store) {
+    loaded = co_await on_worker(shard_, work_class::remote_control,
+                                [&] { return tier::load_restart_point(*store, *where, *remote, request); });
+  }
+  p = table_.find(key);
+  const auto* current = shard_.image->find_remote_log(key.topic_id, key.partition);
+  if (p == nullptr || current == nullptr || shard_.image->remote_generation_of(key.topic_id) != where->generation)
+    co_return fail(errc::fenced, "the remote log was deleted");
+  const bool may_have_expired = current->start != remote->start && current->start >= earliest;
+  if (may_have_expired && (!loaded || loaded->skipped)) co_return fail(errc::fenced, "the remote segment expired");
+  report(*p, loaded);
+  co_return loaded;
+}
+
+void restart_loader::report(const hosted_partition& p, const result<tier::restart_point>& loaded) {
+  using metrics::metric;
+  auto& counters = table_.activity().tiering();
+  counters.count<metric::remote_state_requests>(p.topic_id);
+  const auto failure = loaded ? loaded->skipped : loaded.error();
+  if (!failure || failure->code == errc::closed) return;
+  counters.count<metric::remote_state_errors>(p.topic_id);
+  if (failure->code == errc::corrupt) counters.events.add<metric::remote_corrupt_objects>();
+  const auto name = log::directory_name(p.name);
+  const bool is_permanent = tier::is_unusable_object(*failure);
+  if (!loaded && !failures_.should_say(is_permanent ? name : std::string(), shard_.now.steady)) return;
+  const char* consequence = "The replica is unavailable until the store responds";
+  if (loaded) {
+    consequence = loaded->lacks_state ? "Continuing without producer state (jackdaw.remote.allow.missing.state=true)"
+                                      : "Using another segment";
+  } else if (is_permanent) {
+    consequence =
+        "The replica is unavailable. Check jackdaw.remote.storage.url, or restore the object. If it is permanently "
+        "lost, set jackdaw.remote.allow.missing.state=true on the topic";
+  }
+  shard_.log(is_permanent ? log_level::error : log_level::warning,
+             fmt::format("Failed to load replica state from tiered storage (partition={}): {}. {}", name,
+                         to_string(*failure), consequence));
+}
+
+}  // namespace jackdaw::broker
