@@ -10,6 +10,7 @@
 
 #include "jackdaw/base/bytes.hpp"
 #include "jackdaw/base/result.hpp"
+#include "jackdaw/base/time.hpp"
 
 namespace jackdaw::tier {
 
@@ -27,6 +28,8 @@ struct object_page {
 // Fills all of `into` with the bytes at `position`. A store reads in order, and can start again from 0 for a checksum
 // or a retry. An error aborts the upload and is returned unchanged.
 using object_source = std::function<result<void>(mutable_bytes into, std::uint64_t position)>;
+// Called for each piece that was sent. Returns how long to wait before the next one.
+using upload_pacer = std::function<duration(std::size_t bytes, time_point now)>;
 // Receives each requested byte once, in order. An error aborts the download and is returned unchanged.
 using object_sink = std::function<result<void>(bytes_view)>;
 
@@ -43,6 +46,11 @@ class object_store {
 
   // The object appears completely or not at all, and is durable on success.
   virtual result<void> put(const std::string& key, std::uint64_t size_bytes, const object_source& source) = 0;
+  // The waits don't count towards the deadline. A store without a clock ignores the pacer.
+  virtual result<void> put_paced(const std::string& key, std::uint64_t size_bytes, const object_source& source,
+                                 const upload_pacer& /*pace*/) {
+    return put(key, size_bytes, source);
+  }
   virtual result<void> get(const std::string& key, std::uint64_t position, std::uint64_t size_bytes,
                            const object_sink& sink) = 0;
   // The first objects whose keys start with `prefix` and are greater than `after`.
