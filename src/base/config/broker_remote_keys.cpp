@@ -20,6 +20,10 @@ constexpr key_row broker_remote_table[] = {
      "it only after that cluster is permanently gone."},
     {"jackdaw.remote.storage.endpoint", &remote_storage_config::endpoint, null, any, read_only, medium, honoured, "",
      "URL of an S3-compatible server. If unset, it comes from the AWS environment variables or the region."},
+    {"jackdaw.remote.storage.min.free.bytes", &remote_storage_config::min_free_bytes, "-1", at_least(-1), read_only,
+     low, honoured, "",
+     "Free space in a data directory below which the broker evicts cached and uploaded records, regardless of local "
+     "retention. -1 means 10% of the volume, at most 20 GiB; 0 disables eviction."},
     {"jackdaw.remote.storage.path.style", &remote_storage_config::path_style, "auto", one_of("auto,true,false"),
      read_only, low, honoured, "",
      "Whether S3 requests have the bucket name in the path instead of the host name. `auto` uses the path for a custom "

@@ -45,3 +45,17 @@ fields
   due_at_ms: int64 = -1
   is_running: boolean
   uncleanable_because: string
+  tiered: tiered_outlook tag 0
+    local_start_offset: int64 = -1
+    tiered_end_offset: int64 = -1
+    remote_bytes: int64
+    local_retention_ms: int64 = -1
+    local_retention_bytes: int64 = -1
+    upload_error: string
+    local_ranges: [local_range]
+      base_offset: int64
+      end_offset: int64
+      segment_count: int32
+      size_bytes: int64
+      reason: string
+      expires_at_ms: int64 = -1
