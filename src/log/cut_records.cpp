@@ -76,7 +76,7 @@ result<std::string> truncation_job::keep_what_is_cut() {
   JD_ASSERT(log_ != nullptr, to_.value());
   const auto& directory = log_->directory_;
   disk& d = log_->disk_;
-  const offset from = std::max(to_, log_->log_start_offset());
+  const offset from = std::max(to_, log_->local_log_start_offset());
   const auto unfinished = segment_path(directory, from, ".cut.tmp");
   auto target = d.open(unfinished, open_mode::truncate);
   if (!target) return target.error();
@@ -98,7 +98,7 @@ result<std::string> truncation_job::quarantine(const std::string& directory) {
   disk& d = log_->disk_;
   if (d.exists(directory)) return fail(errc::io, directory + " already exists");
   auto done = d.create_directory(directory);
-  const offset from = restarts_ ? log_->log_start_offset() : std::max(to_, log_->log_start_offset());
+  const offset from = restarts_ ? log_->local_log_start_offset() : std::max(to_, log_->local_log_start_offset());
   if (done) done = copy_to_segments(d, *log_, from, directory);
   if (done) done = d.sync_directory(directory);
   if (done) done = d.sync_directory(parent_directory(directory));

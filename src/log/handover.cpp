@@ -121,6 +121,7 @@ void log_upkeep::inherit(partition_log& copy, partition_log& log) {
     s.producers.segment_begins(s.last().base());
     s.producers.synced_to(copy.recovery_point_);
     s.cleaned_to = log.state_->cleaned_to;
+    for (segment& copied : s.segments) copied.forget_first_arrival();
   }
   if (copy.log_start_ < log.log_start_) copy.start_moved(log.log_start_);
 }

@@ -191,6 +191,7 @@ void partition_log::commit(mutable_bytes bytes, const append_options& options, a
   segment& s = state_->last();
   JD_ASSERT(s.end() <= log_end_, s.end().value(), log_end_.value(), directory_);
   const std::uint64_t size_before = s.size_bytes();
+  s.note_arrival(options.now);
   for_each_batch(bytes, [&](const mutable_batch& batch) {
     const auto position = static_cast<std::uint32_t>(s.size_bytes());
     state_->tail.push(static_cast<std::uint32_t>(batch.last_offset() - s.base()), position);

@@ -59,16 +59,19 @@ result<void> log_opener::open() {
   content = std::move(*found);
   if (auto checked = check_metadata(); !checked) return checked;
   if (auto taken = take_handed_over(); !taken) return taken;
+  if (auto loaded = load_tiered_marker(); !loaded) return loaded;
   // The broker's clean shutdown doesn't count for this log: its failed sync wasn't repaired before.
   if (content.has_failed_sync) options.clean_shutdown = false;
   synced_end = std::min(options.recovery_point, content.recovery_limit.value_or(options.recovery_point));
   if (content.segments.empty()) {
+    log.log_start_ = log.log_end_ = log.recovery_point_ = options.log_start_offset;
     if (content.has_failed_sync) content.leftovers.emplace_back(sync_failed_name);
     for (const auto& name : content.leftovers) (void)d.remove(log.directory_ + '/' + name);
     note_loss();
     return load_epochs();
   }
   if (auto loaded = load_epochs(); !loaded) return loaded;
+  if (tiered) log.epochs_ = noted_epochs = tiered->continued_by(noted_epochs);
   return open_segments();
 }
 
@@ -84,8 +87,30 @@ result<void> log_opener::take_handed_over() {
   options.recovery_point = std::max(options.recovery_point, h.recovery_point);
   options.log_start_offset = std::max(options.log_start_offset, h.log_start);
   options.cleaned_to = std::max(options.cleaned_to, h.cleaned_to);
-  if (content.segments.empty()) log.log_start_ = log.log_end_ = log.recovery_point_ = options.log_start_offset;
   return {};
+}
+
+result<void> log_opener::load_tiered_marker() {
+  if (!content.has_tiered_marker) return {};
+  auto marker = tiered_marker::read(d, log.directory_);
+  if (!marker && marker.error().code != errc::corrupt) return marker.error();
+  if (!marker) {
+    // A log start offset that is too low is raised by the metadata. One that is too high would delete remote records.
+    say("ignored the content of the corrupt file `tiered`");
+    marker = tiered_marker{.generation = log.config_->remote_storage_enable ? log.config_->remote_generation : -1};
+  }
+  options.log_start_offset = std::max(options.log_start_offset, marker->log_start);
+  if (content.segments.empty()) return tiered_marker::remove(d, log.directory_);
+  tiered = std::move(*marker);
+  return {};
+}
+
+void log_opener::set_start_offsets() {
+  const offset first = state().segments.front().base();
+  if (tiered) state().marked_generation = tiered->generation;
+  const bool has_remote_records = state().marked_generation >= log.config_->remote_generation;
+  log.remote_until_ = has_remote_records ? first : offset{0};
+  log.log_start_ = has_remote_records ? options.log_start_offset : std::max(options.log_start_offset, first);
 }
 
 // partition.metadata says which topic the directory belongs to; it is written if the directory is new, or if a crash
@@ -188,10 +213,10 @@ result<void> log_opener::recover_segments() {
 
 // A snapshot behind the recovery point may be of truncated records: a crash may have undone its removal. The snapshot
 // at the log's first segment stays unless the log was cut: the records before it are gone, and nothing else tells of
-// their producers.
+// their producers. In a tiered log it always stays, because it was synced before those records were deleted.
 void log_opener::drop_unsafe_snapshots() {
   auto& snapshots = state().snapshots;
-  const offset first = content.recovery_limit ? offset{0} : content.segments.front();
+  const offset first = content.recovery_limit && !tiered ? offset{0} : content.segments.front();
   while (!snapshots.empty() && snapshots.back() > std::max(options.recovery_point, first)) {
     (void)d.remove(segment_path(log.directory_, snapshots.back(), ".snapshot"));
     snapshots.pop_back();
@@ -222,7 +247,7 @@ void log_opener::remove_overtaken(std::size_t index) {
 result<void> log_opener::finish_opening() {
   auto& s = state();
   log.log_end_ = s.last().end();
-  log.log_start_ = std::max(options.log_start_offset, s.segments.front().base());
+  set_start_offsets();
   s.cleaned_to = std::min(s.cleaned_to, log.log_end_);
   log.size_bytes_ = 0;
   for (const auto& one : s.segments) log.size_bytes_ += one.size_bytes();

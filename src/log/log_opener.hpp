@@ -6,6 +6,7 @@
 #include "jackdaw/log/partition_log.hpp"
 #include "log_state.hpp"
 #include "recovery.hpp"
+#include "tiered_marker.hpp"
 
 namespace jackdaw::log {
 
@@ -17,6 +18,7 @@ struct log_opener {
   directory_content content;
   leader_epochs noted_epochs{};  // as the checkpoint has them
   offset synced_end{0};          // the log was synced up to here when it was last used
+  std::optional<tiered_marker> tiered{};
 
   partition_log::state& state() { return *log.state_; }
   std::uint32_t interval() const { return static_cast<std::uint32_t>(log.config_->index_interval_bytes); }
@@ -24,6 +26,8 @@ struct log_opener {
   result<void> open();
   result<void> check_metadata();
   result<void> take_handed_over();
+  result<void> load_tiered_marker();
+  void set_start_offsets();
   result<void> load_epochs();
   result<void> find_segments();
   result<void> open_segments();

@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "log_state.hpp"
-#include "marker.hpp"
+#include "producer_replay.hpp"
 
 namespace jackdaw::log {
 
@@ -39,33 +39,13 @@ result<void> partition_log::reload_producers(timestamp_ms now, offset rebuild_fr
 }
 
 result<void> partition_log::replay_producers(offset from, timestamp_ms now, offset rebuild_from) {
-  protocol::record_reader reader;
-  std::vector<std::byte> buffer;
+  const auto on_abort = [&](const aborted_transaction& aborted) {
+    if (aborted.last_offset >= rebuild_from) note_aborted(aborted);
+  };
   for (std::size_t i = state_->segment_of(from); i < state_->segments.size(); ++i) {
     auto v = state_->segments[i].view(disk_, directory_);
     if (!v) return v.error();
-    auto start = scan_start_for(*v, std::max(from, v->base), wait_mode::may_wait);
-    if (!start) return start.error();
-    header_scanner headers(*v->log_file, **start, v->size_bytes, wait_mode::may_wait);
-    while (true) {
-      auto step = headers.next();
-      if (!step) return step.error();
-      if (*step == scan_step::end) break;
-      if (*step != scan_step::found) return fail(errc::corrupt, directory_ + ": a segment is corrupt");
-      const auto& header = headers.header();
-      if (header.last_offset() < from || !header.has_producer_id()) continue;
-      if (!header.is_control()) {
-        state_->producers.apply_data(header, now);
-        continue;
-      }
-      auto batch = whole_batch(*v->log_file, headers, buffer);
-      if (!batch) return batch.error();
-      auto marker = parse_marker(*batch, reader);
-      if (!marker) return marker.error();
-      if (!*marker) continue;
-      const auto aborted = state_->producers.apply_marker(**marker, now);
-      if (aborted && aborted->last_offset >= rebuild_from) note_aborted(*aborted);
-    }
+    if (auto done = replay_segment(*v, directory_, from, now, state_->producers, on_abort); !done) return done;
   }
   return {};
 }

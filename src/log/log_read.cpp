@@ -11,9 +11,10 @@ namespace jackdaw::log {
 
 result<read_outcome> partition_log::read(offset from, std::uint32_t max_bytes, offset upper_bound, bool min_one_batch) {
   if (away_) return fail(errc::busy, directory_ + " is being truncated");
-  if (from < log_start_ || from > log_end_) {
+  if (from < local_log_start_offset() || from > log_end_) {
     return fail(errc::out_of_range, "offset " + std::to_string(from.value()) + " is outside the range " +
-                                        std::to_string(log_start_.value()) + " to " + std::to_string(log_end_.value()));
+                                        std::to_string(local_log_start_offset().value()) + " to " +
+                                        std::to_string(log_end_.value()));
   }
   upper_bound = std::min(upper_bound, log_end_);
   read_outcome out;
@@ -90,7 +91,7 @@ result<read_outcome> partition_log::read_segments(std::size_t index, offset from
 result<read_outcome> partition_log::read_checked(offset from, std::uint32_t max_bytes, offset upper_bound,
                                                  bool min_one_batch) {
   upper_bound = std::min(upper_bound, log_end_);
-  if (away_ || !state_ || from < log_start_ || from >= upper_bound)
+  if (away_ || !state_ || from < local_log_start_offset() || from >= upper_bound)
     return read(from, max_bytes, upper_bound, min_one_batch);
   const std::size_t index = state_->segment_of(from);
   use_old_segment(index);
@@ -135,7 +136,7 @@ result<std::unique_ptr<segment_view>> partition_log::owned_view(std::size_t inde
 timestamp_lookup partition_log::find_timestamp(timestamp_ms target, offset upper_bound) const {
   auto job = std::make_unique<timestamp_lookup::candidates>(disk_, directory_);
   job->target = target;
-  job->from = log_start_;
+  job->from = local_log_start_offset();
   job->upper_bound = std::min(upper_bound, log_end_);
   job->is_truncating = away_;
   if (state_) job->take_from(state_->segments);
@@ -145,7 +146,7 @@ timestamp_lookup partition_log::find_timestamp(timestamp_ms target, offset upper
 timestamp_lookup partition_log::find_max_timestamp(offset upper_bound) const {
   auto job = std::make_unique<timestamp_lookup::candidates>(disk_, directory_);
   job->wants_largest = true;
-  job->from = log_start_;
+  job->from = local_log_start_offset();
   job->upper_bound = std::min(upper_bound, log_end_);
   job->is_truncating = away_;
   if (state_) job->take_from(state_->segments);

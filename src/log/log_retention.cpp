@@ -171,6 +171,7 @@ offset partition_log::end_of(std::size_t index) const {
 std::optional<bool> partition_log::may_go(const segment& s, offset end, std::uint64_t bytes_left,
                                           timestamp_ms now) const {
   JD_ASSERT(bytes_left >= s.size_bytes(), bytes_left, s.size_bytes(), directory_);
+  if (config_->remote_storage_enable) return false;
   if (end <= log_start_) return true;
   if (!config_->cleanup_delete) return false;
   if (config_->retention_bytes >= 0 &&
@@ -209,12 +210,7 @@ retention_job partition_log::prepare_retention(offset high_watermark, timestamp_
 result<bool> partition_log::retention_done(const retention_job& job) {
   if (!state_ || job.truncations_ != truncations_) return false;
   auto& segments = state_->segments;
-  if (job.unread_) {
-    for (const segment& looked_at : job.unread_->segments) {
-      const std::size_t i = state_->segment_of(looked_at.base());
-      if (looked_at.knows_times() && segments[i].base() == looked_at.base()) segments[i].take_times(looked_at);
-    }
-  }
+  if (job.unread_) state_->take_times(job.unread_->segments);
   std::uint64_t left = size_bytes_;
   std::size_t count = 0;
   for (; count < segments.size(); ++count) {
@@ -254,7 +250,7 @@ void partition_log::drop_oldest_segments(std::size_t count, timestamp_ms now) {
   s.old_in_use = SIZE_MAX;
   const offset first = s.segments.front().base();
   drop_snapshots_below(first);
-  if (first > log_start_) start_moved(first);
+  if (first > local_log_start_offset()) start_moved(first);
 }
 
 void partition_log::drop_snapshots_below(offset start) {

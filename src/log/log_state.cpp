@@ -54,6 +54,13 @@ std::size_t partition_log::state::segment_of(offset at) const noexcept {
   return after == segments.begin() ? 0 : static_cast<std::size_t>(after - segments.begin() - 1);
 }
 
+void partition_log::state::take_times(const std::vector<segment>& copies) noexcept {
+  for (const segment& copy : copies) {
+    segment& own = segments[segment_of(copy.base())];
+    if (copy.knows_times() && own.base() == copy.base()) own.take_times(copy);
+  }
+}
+
 void partition_log::state::swap_ended(segment_swap ended) {
   JD_ASSERT(!swap && !segments.empty(), ended.directory);
   for (auto& name : std::exchange(ended.deleted, {})) doomed.push_back({name, name, ended.due});

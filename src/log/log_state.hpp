@@ -88,6 +88,8 @@ struct partition_log::state {
   bool is_swapping = false;                           // a removal_job runs the swap
   bool must_roll = false;                             // before the next append, whatever its size
   std::size_t old_in_use = SIZE_MAX;                  // the segment besides the last that has files open
+  // Of the file `tiered`. -1: the file may exist, but has to be written again.
+  std::optional<std::int32_t> marked_generation;
 
   // Flushing. A change takes the next sequence; a job covers all up to its own.
   std::uint64_t sequence = 0;
@@ -111,6 +113,8 @@ struct partition_log::state {
   const segment& last() const noexcept { return segments.back(); }
   // The segment that holds `at`: the last whose base isn't above it.
   std::size_t segment_of(offset at) const noexcept;
+  // Takes the timestamps that a worker has read into copies of segments.
+  void take_times(const std::vector<segment>& copies) noexcept;
   void must_sync(std::shared_ptr<file> f) {
     JD_ASSERT(f != nullptr, sequence);
     unsynced.push_back({std::move(f), ++sequence});

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "jackdaw/base/assert.hpp"
-#include "log_upkeep.hpp"
+#include "log_tiering.hpp"
 #include "recovery.hpp"
 #include "txn_index.hpp"
 
@@ -53,7 +53,7 @@ result<void> partition_log::truncate_to(offset end) {
     return {};
   }
   if (auto renamed = rename_doomed(); !renamed) return renamed;  // new files may take the names
-  if (!state_ || end <= state_->segments.front().base()) return truncate_fully_and_start_at(end);
+  if (!state_ || end <= state_->segments.front().base()) return truncate_all(end);
   state& s = *state_;
   std::size_t keep = s.segment_of(end);
   auto v = s.segments[keep].view(disk_, directory_);
@@ -64,12 +64,24 @@ result<void> partition_log::truncate_to(offset end) {
   std::uint64_t size = (*place)->position;
   if (size == 0) {
     // No record of that segment stays: the one before it becomes the last.
-    if (keep == 0) return truncate_fully_and_start_at(new_end);
+    if (keep == 0) return truncate_all(new_end);
     size = s.segments[--keep].size_bytes();
   }
   JD_ASSERT(new_end <= end && size <= s.segments[keep].size_bytes(), new_end.value(), end.value(), size, directory_);
+  return truncate_within(keep, size, new_end);
+}
+
+// No local record stays. Remote ones do, and only the first segment's base has the producer state to continue them.
+result<void> partition_log::truncate_all(offset end) {
+  if (remote_until_ <= log_start_) return truncate_fully_and_start_at(end);
+  if (end >= remote_until_) return truncate_within(0, 0, remote_until_);
+  return truncate_fully_and_start_at(std::min(end, log_start_));
+}
+
+result<void> partition_log::truncate_within(std::size_t keep, std::uint64_t size, offset end) {
+  state& s = *state_;
   ++truncations_;
-  auto cut = cut_segments(keep, size, new_end);
+  auto cut = cut_segments(keep, size, end);
   const timestamp_ms created = s.last().created();
   if (cut) {
     if (epochs_.truncate_from_end(log_end_)) s.epochs_changed = ++s.sequence;
@@ -78,7 +90,7 @@ result<void> partition_log::truncate_to(offset end) {
   }
   s.unfinished_cut.reset();
   // A repair can't help a damaged batch: the caller has to cut the log further.
-  if (!cut && cut.error().code != errc::corrupt) return log_upkeep::leave_unfinished(*this, new_end, cut.error());
+  if (!cut && cut.error().code != errc::corrupt) return log_upkeep::leave_unfinished(*this, end, cut.error());
   if (!cut) return cut;
   // The next batches go into a segment of their own. In the same file a power failure could bring back the cut batches,
   // while later segments keep their records: recovery couldn't tell.
@@ -140,7 +152,8 @@ result<void> partition_log::cut_segments(std::size_t keep, std::uint64_t size, o
   return {};
 }
 
-result<void> partition_log::truncate_fully_and_start_at(offset start) {
+// Leaves an empty log at `start`, whose segment has no file yet.
+result<void> partition_log::drop_all_segments(offset start) {
   JD_ASSERT(!away_, directory_);
   if (auto renamed = rename_doomed(); !renamed) return renamed;
   if (state_) {
@@ -149,7 +162,6 @@ result<void> partition_log::truncate_fully_and_start_at(offset start) {
     if (auto forgotten = forget_handed_over(disk_, directory_); !forgotten) return forgotten;
   }
   ++truncations_;
-  result<void> created;
   if (state_) {
     state& s = *state_;
     segment next(start, s.last().created());
@@ -164,8 +176,6 @@ result<void> partition_log::truncate_fully_and_start_at(offset start) {
     s.unfinished_cut.reset();
     s.reserved_to = 0;
     s.cleaned_to = offset{0};
-    created = next.create(disk_, directory_);
-    if (created) next.create_blank_indexes(disk_, directory_);
     s.segments.push_back(std::move(next));
     s.tail.restart(0);
     s.names_changed();
@@ -175,8 +185,18 @@ result<void> partition_log::truncate_fully_and_start_at(offset start) {
   JD_ASSERT(size_bytes_ == 0, size_bytes_, directory_);
   epochs_.clear();
   log_start_ = log_end_ = start;
+  remote_until_ = offset{0};
   recovery_point_ = std::min(recovery_point_, start);
-  return created ? created : log_upkeep::leave_unfinished(*this, start, created.error());
+  return {};
+}
+
+result<void> partition_log::truncate_fully_and_start_at(offset start) {
+  if (auto dropped = drop_all_segments(start); !dropped || !state_) return dropped;
+  auto created = log_tiering::unmark(*this);
+  if (created) created = state_->last().create(disk_, directory_);
+  if (!created) return log_upkeep::leave_unfinished(*this, start, created.error());
+  state_->last().create_blank_indexes(disk_, directory_);
+  return {};
 }
 
 // ---- by a worker
@@ -188,6 +208,7 @@ truncation_job& truncation_job::operator=(truncation_job&&) noexcept = default;
 truncation_job::~truncation_job() = default;
 
 result<void> truncation_job::run() {
+  if (prefix_) return log_tiering::restart(*log_, to_, *prefix_, now_);
   return restarts_ ? log_->truncate_fully_and_start_at(to_) : log_->truncate_to(to_);
 }
 
@@ -196,6 +217,7 @@ void partition_log::move_content(partition_log& from) {
   epochs_ = from.epochs_;
   truncations_ = from.truncations_;
   log_start_ = from.log_start_;
+  remote_until_ = from.remote_until_;
   log_end_ = from.log_end_;
   recovery_point_ = from.recovery_point_;
   size_bytes_ = from.size_bytes_;
@@ -228,6 +250,7 @@ result<void> partition_log::truncation_done(truncation_job job, const result<voi
   JD_ASSERT(job.log_->truncations_ >= truncations_, job.log_->truncations_, truncations_, directory_);
   move_content(*job.log_);
   away_ = false;
+  log_tiering::end_old_generation(*this);
   const auto failed = std::exchange(failed_while_away_, std::nullopt);
   if (!failed || !state_) return outcome;
   state_->suspect = failed;

@@ -86,11 +86,11 @@ std::size_t partition_log::open_file_count() const noexcept {
 bool partition_log::has_unsynced_files() const noexcept { return state_ && !state_->unsynced.empty(); }
 
 void partition_log::check() const {
-  JD_ASSERT(log_start_ <= log_end_, log_start_.value(), log_end_.value(), directory_);
+  JD_ASSERT(local_log_start_offset() <= log_end_, log_start_.value(), log_end_.value(), directory_);
   JD_ASSERT(recovery_point_ <= log_end_, recovery_point_.value(), log_end_.value(), directory_);
   if (!state_) return;
   JD_ASSERT(!state_->segments.empty(), directory_);
-  JD_ASSERT(state_->segments.front().base() <= log_start_, directory_);
+  JD_ASSERT(state_->segments.front().base() <= local_log_start_offset(), directory_);
   JD_ASSERT(state_->last().end() == log_end_, state_->last().end().value(), log_end_.value(), directory_);
   std::uint64_t sum = 0;
   for (std::size_t i = 0; i < state_->segments.size(); ++i) {

@@ -74,4 +74,10 @@ result<void> producer_table::decode_snapshot(bytes_view file, timestamp_ms now, 
   return {};
 }
 
+result<std::vector<producer_description>> describe_snapshot(bytes_view snapshot) {
+  producer_table producers;
+  if (auto decoded = producers.decode_snapshot(snapshot, timestamp_ms{0}, INT64_MAX); !decoded) return decoded.error();
+  return producers.describe();
+}
+
 }  // namespace jackdaw::log

@@ -6,6 +6,7 @@
 #include "compaction/swap_recovery.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/text_lines.hpp"
+#include "tiered_marker.hpp"
 
 namespace jackdaw::log {
 
@@ -29,6 +30,7 @@ void sort_name(const std::string& name, directory_content& out) {
   }
   if (name == recovery_limit_name) out.recovery_limit = offset{0};
   if (name == sync_failed_name) out.has_failed_sync = true;
+  if (name == tiered_marker_name) out.has_tiered_marker = true;
   if (name == handed_over_name) out.has_moved = true;
   const auto base = base_of_file(name);
   if (!base) return;

@@ -26,6 +26,7 @@ struct directory_content {
   bool has_metadata = false;
   std::optional<offset> recovery_limit;
   bool has_failed_sync = false;
+  bool has_tiered_marker = false;
   bool has_moved = false;  // a file `handed-over` is there
 };
 

@@ -32,12 +32,22 @@ struct appended_batch {
 
 class segment {
  public:
-  segment(offset base, timestamp_ms created) noexcept : base_(base), end_(base), created_(created) {}
+  segment(offset base, timestamp_ms created) noexcept
+      : base_(base), end_(base), created_(created), last_arrival_(created) {}
 
   offset base() const noexcept { return base_; }
   offset end() const noexcept { return end_; }
   std::uint64_t size_bytes() const noexcept { return size_bytes_; }
   timestamp_ms created() const noexcept { return created_; }
+  // By the broker's clock. For a segment that was found on the disk, 0 and created().
+  timestamp_ms first_arrival() const noexcept { return first_arrival_; }
+  timestamp_ms last_arrival() const noexcept { return last_arrival_; }
+  // Called before note_batch.
+  void note_arrival(timestamp_ms now) noexcept {
+    if (size_bytes_ == 0) first_arrival_ = now;
+    last_arrival_ = now;
+  }
+  void forget_first_arrival() noexcept { first_arrival_ = {0}; }
   // The timestamp of the first batch; nothing while there is none.
   std::optional<timestamp_ms> first_timestamp() const noexcept { return first_timestamp_; }
   bool has_txn_index() const noexcept { return aborted_until_ != no_offset; }
@@ -138,6 +148,8 @@ class segment {
   offset end_;
   std::uint64_t size_bytes_ = 0;
   timestamp_ms created_;
+  timestamp_ms first_arrival_{0};
+  timestamp_ms last_arrival_;
   std::optional<timestamp_ms> first_timestamp_;
   bool times_known_ = false;
   offset aborted_until_ = no_offset;

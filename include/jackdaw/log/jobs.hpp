@@ -83,7 +83,7 @@ class removal_job {
 struct remote_prefix {
   offset log_start;
   std::vector<epoch_start> epochs;
-  std::vector<std::byte> producer_snapshot;  // a .snapshot file, for the offset where the local log starts
+  std::vector<std::byte> producer_snapshot;  // a .snapshot file at the local log start; empty if there are no producers
 };
 
 // Truncates a log, whose whole state it has until truncation_done: until then appends are refused

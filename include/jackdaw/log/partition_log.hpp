@@ -145,8 +145,8 @@ class partition_log {
 
   // Drops whole segments that retention.ms, retention.bytes or the log start allow, none that reaches above the high
   // watermark; rolls the last segment first if it may go, too. retention_done says whether any segment went (the log
-  // start may have moved); a segment whose times couldn't be read stays, and those behind it. A tiered log drops
-  // only segments below its log start offset here: see local_retention.hpp.
+  // start may have moved); a segment whose times couldn't be read stays, and those behind it. Neither applies to a
+  // tiered log: see local_retention.hpp.
   retention_job prepare_retention(offset high_watermark, timestamp_ms now) const;
   result<bool> retention_done(const retention_job& job);
   // Files of dropped segments that are to be renamed, or whose file.delete.delay.ms has passed at `now`.
@@ -247,6 +247,9 @@ class partition_log {
   void move_content(partition_log& from);
   result<segment_check> walk_again(segment& s, std::uint64_t size, offset end);
   result<void> cut_segments(std::size_t keep, std::uint64_t size, offset end);
+  result<void> truncate_within(std::size_t keep, std::uint64_t size, offset end);
+  result<void> truncate_all(offset end);
+  result<void> drop_all_segments(offset start);
   void doom_segment(segment& s, timestamp_ms due);
   void doom(const std::string& path, timestamp_ms due);
   void doom_later(std::string path, timestamp_ms due);
@@ -269,7 +272,7 @@ class partition_log {
   std::uint32_t truncations_ = 0;
   std::shared_ptr<const log_config> config_;
   offset log_start_;
-  offset remote_until_{0};  // the first segment's base if earlier records were left to tiered storage, else 0
+  offset remote_until_{0};  // above log_start_ only in a tiered log, and then the first segment's base
   offset log_end_;
   offset recovery_point_;
   std::uint64_t size_bytes_ = 0;

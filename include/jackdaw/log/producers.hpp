@@ -2,8 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
+#include "jackdaw/base/bytes.hpp"
 #include "jackdaw/base/ids.hpp"
+#include "jackdaw/base/result.hpp"
 #include "jackdaw/base/time.hpp"
 
 namespace jackdaw::log {
@@ -17,6 +20,9 @@ struct producer_description {
   std::int32_t coordinator_epoch = -1;
   offset transaction_start = no_offset;  // -1: no transaction is open
 };
+
+// All producers in the content of a .snapshot file, expired or not. errc::corrupt.
+result<std::vector<producer_description>> describe_snapshot(bytes_view snapshot);
 
 // How far a producer is with its transactions in a partition.
 struct transaction_progress {

@@ -22,6 +22,7 @@ class text_pieces {
   text_pieces(std::string_view text, char separator) noexcept : left_(text), separator_(separator) {}
 
   bool at_end() const noexcept { return left_.empty(); }
+  std::string_view rest() const noexcept { return left_; }
   std::string_view next() noexcept {
     const auto end = left_.find(separator_);
     const std::string_view piece = left_.substr(0, end);

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "jackdaw/log/partition_log.hpp"
@@ -72,6 +73,21 @@ class upload_source_job {
   struct inputs;
   explicit upload_source_job(std::unique_ptr<inputs> prepared) noexcept;
   std::unique_ptr<inputs> inputs_;
+};
+
+// Gives the empty copy of a log in another data directory the state of the records that are only remote.
+class prefix_copy {
+ public:
+  prefix_copy() = default;
+  explicit prefix_copy(const partition_log& source);
+  // On a worker, while the source keeps its first segment. Does nothing if all of its records are local.
+  result<void> put_into(partition_log& copy, disk& d, timestamp_ms now) const;
+
+ private:
+  std::string directory_;
+  offset start_;
+  offset log_start_;
+  std::vector<epoch_start> epochs_;
 };
 
 }  // namespace jackdaw::log
