@@ -36,7 +36,66 @@ std::string tell_active(const outlook& o) {
   return out + '\n';
 }
 
+std::string describe_oldest_transaction(const outlook& o) {
+  if (o.transactions.empty()) return "a transaction has just completed";
+  const auto& first = o.transactions.front();
+  return "producer " + std::to_string(first.producer_id) + " (epoch " + std::to_string(first.producer_epoch) +
+         ") has had a transaction open since offset " + std::to_string(first.first_offset) +
+         "; its last write was at " + when(first.last_write_ms, o.asked_at_ms);
+}
+
+std::string describe_retention(const std::string& prefix, std::int64_t ms, std::int64_t size_bytes) {
+  return prefix + "retention.ms is " + (ms < 0 ? "unlimited" : format_long_duration(ms)) + ", " + prefix +
+         "retention.bytes is " + (size_bytes < 0 ? "unlimited" : bytes(size_bytes));
+}
+
+std::string describe_local_reason(const outlook& o, std::string_view reason) {
+  constexpr std::pair<std::string_view, const char*> fixed[] = {
+      {"deletable", "about to be deleted"},
+      {"active_segment", "the active segment is uploaded only after it rolls"},
+      {"not_uploaded", "not uploaded; run this command against the leader for the reason"},
+      {"upload_queued", "queued for upload"},
+      {"uploading", "upload in progress"},
+      {"copy_lag", "upload delayed by remote.copy.lag.ms and remote.copy.lag.bytes"},
+      {"copy_disabled", "remote.log.copy.disable is true"},
+      {"store_unverified",
+       "this broker has not found the cluster marker in an object store. Run: jackdaw storage check-remote"},
+      {"sync", "uploaded, but not yet flushed to disk"},
+      {"earlier_segment", "uploaded, but an earlier segment must be deleted first"},
+      {"moving", "the log is moving to another data directory"},
+  };
+  for (const auto& [name, text] : fixed) {
+    if (name == reason) return text;
+  }
+  if (reason == "upload_failed") return "upload failed and will be retried: " + std::string(o.tiered.upload_error);
+  if (reason == "transaction") return "not uploaded: " + describe_oldest_transaction(o);
+  if (reason == "high_watermark")
+    return "not fully replicated: the high watermark is " + std::to_string(o.high_watermark);
+  if (reason != "local_retention") return std::string(reason);
+  return "uploaded; " + describe_retention("local.", o.tiered.local_retention_ms, o.tiered.local_retention_bytes);
+}
+
+std::string describe_tiers(const outlook& o) {
+  const auto& t = o.tiered;
+  std::string out = t.tiered_end_offset < 0
+                        ? "  tiered storage has no records"
+                        : "  tiered storage has the records up to offset " + std::to_string(t.tiered_end_offset) +
+                              " (" + bytes(t.remote_bytes) + ")";
+  out += "; the local log starts at offset " + std::to_string(t.local_start_offset) + '\n';
+  for (const auto& range : t.local_ranges) {
+    out += "  offsets " + std::to_string(range.base_offset) + " to " + std::to_string(range.end_offset) + " (" +
+           counted(static_cast<std::uint64_t>(range.segment_count), "segment") + ", " + bytes(range.size_bytes) +
+           ") are still local: " + describe_local_reason(o, range.reason);
+    if (range.expires_at_ms >= 0) out += "; the first segment expires at " + when(range.expires_at_ms, o.asked_at_ms);
+    out += '\n';
+  }
+  if (o.deletes)
+    out += "  for both tiers together, " + describe_retention("", o.retention_ms, o.retention_bytes) + '\n';
+  return out;
+}
+
 std::string tell_deletion(const outlook& o) {
+  if (o.tiered.local_start_offset >= 0) return describe_tiers(o);
   if (!o.deletes) return "  retention does not apply: cleanup.policy does not include delete\n";
   if (o.oldest_end_offset < 0) return "  no segments to delete\n";
   const std::string oldest = "the oldest segment, up to offset " + std::to_string(o.oldest_end_offset) + " (" +
@@ -72,11 +131,7 @@ std::string tell_bound(const outlook& o) {
   if (o.held_by == "min_lag")
     return from + "they are newer than min.compaction.lag.ms, " + format_long_duration(o.min_lag_ms) + '\n';
   if (o.held_by != "transaction") return from + std::string(o.held_by) + '\n';
-  if (o.transactions.empty()) return from + "a transaction has just completed\n";
-  const auto& first = o.transactions.front();
-  return from + "producer " + std::to_string(first.producer_id) + " (epoch " + std::to_string(first.producer_epoch) +
-         ") has had a transaction open since offset " + std::to_string(first.first_offset) +
-         "; its last write was at " + when(first.last_write_ms, o.asked_at_ms) + '\n';
+  return from + describe_oldest_transaction(o) + '\n';
 }
 
 std::string tell_due(const outlook& o) {
@@ -121,7 +176,9 @@ std::string format_long_duration(std::int64_t ms) {
 
 std::string tell(std::string_view partition, const outlook& o) {
   return std::string(partition) + ": offsets " + std::to_string(o.log_start_offset) + " to " +
-         std::to_string(o.log_end_offset) + " in " + counted(static_cast<std::uint64_t>(o.segment_count), "segment") +
+         std::to_string(o.log_end_offset) + (o.tiered.local_start_offset < 0 ? " in " : " with ") +
+         counted(static_cast<std::uint64_t>(o.segment_count),
+                 o.tiered.local_start_offset < 0 ? "segment" : "local segment") +
          ", " + bytes(o.size_bytes) + '\n' + tell_active(o) + tell_deletion(o) + tell_compaction(o);
 }
 

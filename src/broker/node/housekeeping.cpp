@@ -6,6 +6,7 @@
 #include "cleaner_turns.hpp"
 #include "context/waits.hpp"
 #include "directory_watch.hpp"
+#include "disk_eviction.hpp"
 #include "entry/peer_messages.hpp"
 #include "entry/request.hpp"
 #include "entry/shard_state.hpp"
@@ -142,6 +143,16 @@ void start_shard_chores(shard_state& s) {
   s.tasks.spawn(watch_for_stalls(s, directories_watched_every));
 }
 
+void start_tiered_log_chores(shard_state& s) {
+  const auto period = duration_of_ms(std::clamp<std::int64_t>(s.config().log_retention_check_interval_ms, 1, 1000));
+  auto check =
+      on_shards_with(s, &periodic_needs::open_logs, [](shard_state& here) { here.partitions.check_tiered_logs(); });
+  repeat(s, period, period, [run = std::move(check)](shard_state& control_shard) mutable {
+    if (!control_shard.image->remote_topics().empty()) run(control_shard);
+  });
+  for (std::size_t i = 0; i < s.storage().directory_count(); ++i) s.tasks.spawn(keep_space_free(s, i));
+}
+
 }  // namespace
 
 void write_log_starts(shard_state& control_shard) {
@@ -165,6 +176,7 @@ void start_housekeeping(shard_state& s) {
   repeat(s, greeted_every, greeted_every, [](shard_state& control_shard) { control_shard.metadata->compare_clocks(); });
   repeat(s, orphans_looked_for_every, orphans_looked_for_every,
          [](shard_state& control_shard) { control_shard.tasks.spawn(remove_old_orphans(control_shard)); });
+  if (c.is_broker && s.server().remote_store) start_tiered_log_chores(s);
   s.tasks.spawn(elect_longest_logs(s));
   if (c.is_broker && !c.console_listeners.empty()) start_history(s);
   repeat_log_task(s, c.log_flush_offset_checkpoint_interval_ms, write_recovery_points);

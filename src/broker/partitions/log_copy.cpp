@@ -28,7 +28,7 @@ result<void> log_copy::open(log::disk& d, offset start) {
   auto opened = log::partition_log::open(d, how_);
   if (!opened) return opened.error();
   log_ = std::move(*opened);
-  return {};
+  return prefix_.put_into(*log_, d, how_.now);
 }
 
 result<void> log_copy::add(log::disk& d, log::read_outcome piece) {

@@ -10,14 +10,15 @@
 
 #include "jackdaw/log/log_directory.hpp"
 #include "jackdaw/log/partition_log.hpp"
+#include "jackdaw/log/tiered.hpp"
 
 namespace jackdaw::broker {
 
 class log_copy {
  public:
   // `how.directory` is the path of the unfinished copy, `final_directory` that of the finished one.
-  log_copy(log::open_options how, std::string final_directory)
-      : how_(std::move(how)), final_directory_(std::move(final_directory)) {}
+  log_copy(log::open_options how, std::string final_directory, log::prefix_copy prefix = {})
+      : how_(std::move(how)), final_directory_(std::move(final_directory)), prefix_(std::move(prefix)) {}
 
   // Appends the batches that were read from the source, unchanged. The first call removes what an earlier run left of
   // the copy.
@@ -42,6 +43,7 @@ class log_copy {
 
   log::open_options how_;
   std::string final_directory_;
+  log::prefix_copy prefix_;
   bool is_finished_ = false;
   std::unique_ptr<log::partition_log> log_;
   std::vector<std::byte> bytes_;

@@ -8,7 +8,7 @@
 namespace jackdaw::broker {
 
 void log_housekeeping::begin_round(const log_mover& mover) {
-  if (!std::exchange(is_in_round_, true)) tasks_.spawn(run_round(&mover));
+  if (!std::exchange(has_full_round_, true)) tasks_.spawn(run_round(&mover));
 }
 
 task<> log_housekeeping::between_rounds() {
@@ -29,6 +29,8 @@ task<> log_housekeeping::run_jobs(std::vector<leased_job<Job>>* jobs) {
 }
 
 task<> log_housekeeping::run_round(const log_mover* mover) {
+  co_await between_rounds();
+  is_in_round_ = true;
   std::vector<partition_key> logs;
   std::vector<leased_job<log::retention_job>> to_read;
   table_.for_each([&](hosted_partition& p) {
@@ -51,6 +53,7 @@ task<> log_housekeeping::run_round(const log_mover* mover) {
   }
   to_read.clear();
   co_await drop_files(std::move(logs));
+  has_full_round_ = false;
   end_round();
 }
 
@@ -74,6 +77,11 @@ void log_housekeeping::apply_retention(hosted_partition& p, const log::retention
 
 // Names first: a crash leaves no gap then, and the round ends without waiting for the removals.
 task<> log_housekeeping::drop_files(std::vector<partition_key> logs) {
+  auto paths = co_await rename_files(std::move(logs));
+  remove_unused(shard_, std::move(paths));
+}
+
+task<std::vector<std::string>> log_housekeeping::rename_files(std::vector<partition_key> logs) {
   constexpr timestamp_ms names_only{INT64_MIN};
   std::vector<leased_job<log::removal_job>> to_rename;
   for (const auto& key : logs) {
@@ -98,7 +106,7 @@ task<> log_housekeeping::drop_files(std::vector<partition_key> logs) {
     if (p == nullptr || p->log->is_truncating()) continue;
     for (auto& path : p->log->take_removable_files(shard_.now.wall)) dropped.push_back(std::move(path));
   }
-  remove_unused(shard_, std::move(dropped));
+  co_return dropped;
 }
 
 }  // namespace jackdaw::broker

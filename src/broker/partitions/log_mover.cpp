@@ -48,11 +48,12 @@ void log_mover::move(hosted_partition& p, std::size_t directory, std::string res
   how.partition = p.name.partition;
   how.config = configs_.of_logs(*shard_.image->find_topic(p.topic_id));
   how.now = shard_.now.wall;
-  how.log_start_offset = p.log->log_start_offset();
-  auto copy = std::make_unique<log_copy>(std::move(how), path + '/' + log::directory_name(p.name));
+  how.log_start_offset = p.log->local_log_start_offset();
+  auto copy =
+      std::make_unique<log_copy>(std::move(how), path + '/' + log::directory_name(p.name), log::prefix_copy(*p.log));
   shard_.log(log_level::info, fmt::format("Moving log (partition={} to={})", log::directory_name(p.name), path));
   waiting_.push_back(std::make_shared<log_move>(log_move{p.key(), p.name, log_lease(p, lease_kind::writing), directory,
-                                                         std::move(copy), p.log->log_start_offset()}));
+                                                         std::move(copy), p.log->local_log_start_offset()}));
   moves_[p.key()] = waiting_.back();
   start_next();
 }
@@ -129,7 +130,8 @@ task<> log_mover::run(move_ptr m) {
 // Gives the time until the next piece.
 task<duration> log_mover::copy_piece(log_move* m) {
   auto& p = *m->source;
-  if (must_wait(p)) co_return retry_pause;
+  // Rounds that begin during the move leave this log out.
+  if (must_wait(p) || (m->size_bytes == 0 && housekeeping_.is_in_round())) co_return retry_pause;
   if (is_stale(*m)) {
     begin_anew(*m);
     co_return duration::zero();
@@ -173,13 +175,12 @@ task<duration> log_mover::copy_piece(log_move* m) {
 }
 
 bool log_mover::must_wait(const hosted_partition& p) const {
-  return p.is_held || leaving_.contains(p.key()) || p.is_repairing() || p.log->needs_repair() ||
-         p.log->is_truncating() || housekeeping_.is_in_round();
+  return p.is_held || leaving_.contains(p.key()) || p.is_repairing() || p.log->needs_repair() || p.log->is_truncating();
 }
 
 // The copied records aren't the log's beginning any more.
 bool log_mover::is_stale(const log_move& m) {
-  return !m.source.is_uncut() || m.next < m.source->log->log_start_offset();
+  return !m.source.is_uncut() || m.next < m.source->log->local_log_start_offset();
 }
 
 void log_mover::begin_anew(log_move& m) {

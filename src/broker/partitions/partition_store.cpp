@@ -84,6 +84,8 @@ void partition_store::housekeeping() {
   // Retention applies to unused logs, too. At start, opening them would only delay others.
   // Until the broker has joined the cluster, its metadata may lack the topics of those logs.
   if (shard_.is_let_in(*shard_.image) && !std::exchange(all_opened_, true)) opener_.open_all_found();
+  // Without a store, this is the only check of tiered logs.
+  if (!shard_.image->remote_topics().empty()) check_tiered_logs();
   housekeeping_.begin_round(mover_);
 }
 

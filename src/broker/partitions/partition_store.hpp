@@ -105,6 +105,7 @@ class partition_store {
   // The image has moved on: makes new partitions' directories, drops deleted ones, passes on roles and settings.
   void apply(const metadata::delta& change) {
     changes_.apply(change);
+    housekeeping_.apply(change);
     deletions_.look_at_all();
   }
   bool has_other_in_sync(const metadata::partition_state& state) const { return lost_.is_anybody_else_in_sync(state); }
@@ -130,6 +131,11 @@ class partition_store {
   }
   // Retention and rolling: what time alone brings about.
   void housekeeping();
+  void check_tiered_logs() { housekeeping_.check_tiered(mover_); }
+  std::vector<evictable_segment> evictable(std::size_t directory) { return housekeeping_.evictable(mover_, directory); }
+  task<std::uint64_t> evict(std::size_t directory, std::shared_ptr<const eviction_plan> plan) {
+    return housekeeping_.evict(&mover_, directory, std::move(plan));
+  }
   // Compacts one log, if one is due: see log_cleaner.
   task<bool> clean_one() { return cleaner_.clean_one(); }
   const log_cleaner& cleaner() const noexcept { return cleaner_; }

@@ -17,7 +17,8 @@ const topic_configs::made& topic_configs::of(const metadata::topic& topic) {
   if (validation.is_on() && !controller::is_internal_topic(topic.name()))
     m.validation = std::make_shared<const record_validation_config>(std::move(validation));
   m.log = std::make_shared<const log::log_config>(
-      log::log_config{settings, shard_.dynamic.producer_id_expiration_ms, m.validation != nullptr});
+      log::log_config{settings, shard_.dynamic.producer_id_expiration_ms, m.validation != nullptr,
+                      shard_.image->remote_generation_of(topic.id()).value()});
   m.leader.min_insync_replicas = settings.min_insync_replicas;
   m.leader.replica_lag_max = duration_of_ms(std::max<std::int64_t>(shard_.config().replica_lag_time_max_ms, 0));
   const auto& own = shard_.image->configs(metadata::config_resource::topic, topic.name());

@@ -31,6 +31,32 @@ void print_transactions(protocol::json_printer& out, const protocol::log_outlook
   out.end_array();
 }
 
+void print_tiers(protocol::json_printer& out, const protocol::log_outlook& o) {
+  const auto& t = o.tiered;
+  out.key("tiered");
+  out.begin_object();
+  print_number(out, "local_log_start", t.local_start_offset);
+  print_number(out, "tiered_end", t.tiered_end_offset);
+  print_number(out, "remote_bytes", t.remote_bytes);
+  out.key("upload_error");
+  t.upload_error.empty() ? out.null() : out.value(t.upload_error);
+  out.key("local_ranges");
+  out.begin_array();
+  for (const auto& range : t.local_ranges) {
+    out.begin_object();
+    print_number(out, "from", range.base_offset);
+    print_number(out, "to", range.end_offset);
+    print_number(out, "segments", range.segment_count);
+    print_number(out, "size_bytes", range.size_bytes);
+    out.key("reason");
+    out.value(range.reason);
+    print_time(out, "expires", range.expires_at_ms);
+    out.end_object();
+  }
+  out.end_array();
+  out.end_object();
+}
+
 }  // namespace
 
 void print(protocol::json_printer& out, const protocol::log_outlook& o) {
@@ -68,6 +94,7 @@ void print(protocol::json_printer& out, const protocol::log_outlook& o) {
   out.key("cannot_be_compacted");
   o.uncleanable_because.empty() ? out.null() : out.value(o.uncleanable_because);
   print_transactions(out, o);
+  if (o.tiered.local_start_offset >= 0) print_tiers(out, o);
 }
 
 }  // namespace jackdaw::cli

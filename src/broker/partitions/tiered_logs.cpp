@@ -1,0 +1,45 @@
+#include "tiered_logs.hpp"
+
+#include <algorithm>
+
+#include "context/node_pools.hpp"
+#include "jackdaw/base/quorum_recovery.hpp"
+#include "jackdaw/tier/reconciliation.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+// A replica that fell behind, for example on a full disk, must be able to delete segments too. But records from before
+// a quorum recovery may differ from the uploaded ones, and are then quarantined.
+bool is_covered_by(const metadata::remote_log& remote, const hosted_partition& p) {
+  const auto relation = tier::relation_to(remote, p.log->epochs(), p.log->log_end_offset());
+  if (relation != tier::log_relation::behind) return relation == tier::log_relation::continues;
+  const auto last_epoch = p.log->epochs().latest().value_or(leader_epoch{});
+  return remote.ranges.empty() ||
+         recovery_generation(last_epoch) >= recovery_generation(remote.ranges.back().last_epoch);
+}
+
+}  // namespace
+
+bool apply_remote_start(const metadata::image& image, hosted_partition& p) {
+  const auto* remote = image.find_remote_log(p.topic_id, p.name.partition);
+  if (remote == nullptr) return false;
+  const offset start = std::min(remote->start, p.high_watermark());
+  return start > p.log->log_start_offset() && p.log->move_log_start(start);
+}
+
+log::local_limits local_limits_of(const shard_context& shard, const hosted_partition& p) {
+  const auto* remote = shard.image->find_remote_log(p.topic_id, p.name.partition);
+  const bool is_uploaded = remote != nullptr && is_covered_by(*remote, p);
+  return {.high_watermark = p.high_watermark(),
+          .tiered_end = is_uploaded ? remote->end : offset{0},
+          .now = shard.now.wall,
+          .has_store = shard.server().remote_store != nullptr && shard.pools().remote_marker != marker_state::missing};
+}
+
+timestamp_ms tiered_roll_due(const shard_context& shard, const hosted_partition& p, const log::local_limits& limits) {
+  const auto min_age_ms = std::min<std::int64_t>(shard.config().log_retention_check_interval_ms, 30'000);
+  return log::roll_due(*p.log, limits.tiered_end, p.as_leading() != nullptr, min_age_ms);
+}
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,18 @@
+// What the cluster metadata means for the local log of a tiered partition.
+#pragma once
+
+#include "context/shard_context.hpp"
+#include "hosted_partition.hpp"
+#include "jackdaw/log/local_retention.hpp"
+
+namespace jackdaw::broker {
+
+// Raises the log start offset to the committed remote start, but not above the high watermark: the records there may
+// still be truncated. True if it moved.
+bool apply_remote_start(const metadata::image& image, hosted_partition& p);
+
+log::local_limits local_limits_of(const shard_context& shard, const hosted_partition& p);
+// log::roll_due() for this replica.
+timestamp_ms tiered_roll_due(const shard_context& shard, const hosted_partition& p, const log::local_limits& limits);
+
+}  // namespace jackdaw::broker
