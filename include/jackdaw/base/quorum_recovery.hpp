@@ -15,6 +15,7 @@ inline constexpr std::string_view recovery_client_id = "jackdaw-quorum-recover";
 // A recovery raises the Raft term and all leader epochs to the next multiple of this step, because lost metadata may
 // have used the numbers in between.
 inline constexpr std::int64_t recovery_epoch_step = 1'000'000;
+inline constexpr std::int64_t recovery_producer_id_step = 1'000'000'000'000;
 
 // The number of recoveries that preceded a term or a leader epoch.
 template <class Epoch>

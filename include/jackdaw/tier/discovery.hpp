@@ -22,6 +22,9 @@ struct discovered_segments {
   std::span<const remote_range> contiguous_from(offset end) const noexcept;
 };
 
+// Whether a load failed because of the object, and not because of the store.
+inline bool is_lost(const error& e) noexcept { return e.code == errc::not_found || e.code == errc::corrupt; }
+
 // `found` has the valid indexes whose .log object is complete, in any order.
 discovered_segments chain_segments(const metadata::remote_log& known, std::span<const segment_index> found);
 

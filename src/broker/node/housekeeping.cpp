@@ -18,6 +18,7 @@
 #include "metadata_publisher.hpp"
 #include "quorum/active_coordinator.hpp"
 #include "quorum/cluster_member.hpp"
+#include "remote_snapshots.hpp"
 #include "stall_watch.hpp"
 #include "statistics/history.hpp"
 
@@ -178,6 +179,7 @@ void start_housekeeping(shard_state& s) {
          [](shard_state& control_shard) { control_shard.tasks.spawn(remove_old_orphans(control_shard)); });
   if (c.is_broker && s.server().remote_store) start_tiered_log_chores(s);
   s.tasks.spawn(elect_longest_logs(s));
+  if (c.is_broker && s.server().remote_store) s.tasks.spawn(upload_snapshots(s));
   if (c.is_broker && !c.console_listeners.empty()) start_history(s);
   repeat_log_task(s, c.log_flush_offset_checkpoint_interval_ms, write_recovery_points);
   repeat_log_task(s, c.log_flush_offset_checkpoint_interval_ms, write_cleaned);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "cluster_seeder.hpp"
 #include "first_users.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "quorum_recovery.hpp"
@@ -50,6 +51,7 @@ void cluster_member::start(unique_function<void(result<void>)> ready) {
     state_.publish_restored();
   quorum_.begin();
   silence_.begin();
+  if (needs_seed(shard_, *committed())) tasks_.spawn(seed_cluster(shard_, &quorum_, &state_, first_users_));
   if (is_broker) return;
   // A node that is only a controller has no clients that would have to wait until it knows the state.
   if (ready) ready({});
@@ -189,7 +191,7 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
   snapshots_.more_applied();
   // An entry of the leader's own term comes after all entries that were committed before.
   const auto& raft = *quorum_.raft();
-  if (roles_ || !raft.is_leader() || last.term != raft.term()) return {};
+  if (roles_ || !raft.is_leader() || last.term != raft.term() || needs_seed(shard_, *state_.committed())) return {};
   // A recovery proposes several entries, and its source may be a broker that is about to hand over.
   if (!raft.is_leaving() && (raft.voters().forks.empty() || last.index == raft.last_index())) take_up_roles();
   return {};

@@ -12,13 +12,12 @@
 namespace jackdaw::broker {
 namespace {
 
-constexpr std::int64_t producer_ids_per_recovery = 1'000'000'000'000;
 constexpr std::size_t epoch_changes_per_entry = 10'000;
 
 // Returns the records for one entry, or none when the work is complete.
 std::vector<metadata::record> records_to_skip_ids(const metadata::image& image, std::int64_t generation) {
   std::vector<metadata::record> records;
-  const producer_id first_id{generation * producer_ids_per_recovery};
+  const producer_id first_id{generation * recovery_producer_id_step};
   if (image.next_producer_id() >= first_id) return records;
   const leader_epoch first_epoch{static_cast<std::int32_t>(generation * recovery_epoch_step)};
   metadata::visit_partitions(image,
@@ -134,6 +133,9 @@ result<void> quorum_recovery::recover(raft::voter_set voters, raft_term highest_
   if (q.log_->needs_truncation()) return fail(errc::busy, "the metadata log is being truncated; try again");
   const auto image = latest_image();
   if (!image) return image.error();
+  // A restore from the bucket skips leader epochs and producer IDs without raising the term.
+  const auto skipped = (*image)->next_producer_id().value() / recovery_producer_id_step;
+  highest_term = std::max(highest_term, raft_term{skipped * recovery_epoch_step});
   std::vector<std::int32_t> ids;
   for (const auto& v : voters.voters) ids.push_back(v.id.value());
   if (auto started = q.raft_->recover(std::move(voters), highest_term, member_.shard_.now.steady); !started)

@@ -8,6 +8,7 @@
 #include "jackdaw/log/log_directory.hpp"
 #include "storage.hpp"
 #include "storage_format.hpp"
+#include "storage_restore.hpp"
 
 namespace jackdaw::cli {
 namespace {
@@ -111,6 +112,7 @@ void add_storage(command app, context& ctx) {
   add_verb<random_uuid_options>(
       noun, ctx, "random-uuid", "Generate a cluster ID or directory ID", [](command, random_uuid_options&) {},
       print_random_uuid);
+  add_storage_restore(noun, ctx);
 }
 
 }  // namespace jackdaw::cli

@@ -1,0 +1,136 @@
+#include "restore_report.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "jackdaw/admin/arguments.hpp"
+
+namespace jackdaw::cli {
+namespace {
+
+struct restore_section {
+  std::string_view key;
+  std::string_view heading;
+  table rows;
+};
+
+using restore_point_visitor = std::function<void(const std::string&, std::int64_t, const restore::restore_point&)>;
+
+// In the order of topic names.
+void visit_restore_points(const restore_report& report, const restore_point_visitor& visit) {
+  const auto& points = report.bucket.partitions;
+  for (const auto& [name, id] : report.source.image->names()) {
+    for (auto at = points.lower_bound({id, partition_id{0}}); at != points.end() && at->first.first == id; ++at)
+      visit(name, at->first.second.value(), at->second);
+  }
+}
+
+table restore_points(const restore_report& report) {
+  table rows({{"topic"}, {"partition"}, {"start"}, {"end"}, {"bytes"}, {"max_timestamp"}});
+  visit_restore_points(report, [&rows](const std::string& topic, std::int64_t p, const restore::restore_point& point) {
+    std::int64_t latest = -1;
+    for (const auto& range : point.log.ranges) latest = std::max(latest, range.max_timestamp.value);
+    rows.add({topic, p, point.log.start.value(), point.log.end.value(), point.log.size_bytes(),
+              latest < 0 ? cell() : cell(admin::format_time(latest))});
+  });
+  return rows;
+}
+
+table missing_remote_offsets(const restore_report& report) {
+  table rows({{"topic"}, {"partition"}, {"start"}, {"end"}, {"position"}});
+  visit_restore_points(report, [&rows](const std::string& topic, std::int64_t p, const restore::restore_point& point) {
+    for (const auto& span : point.missing) {
+      const auto* position = span.end <= point.log.start ? "start" : span.base >= point.log.end ? "end" : "hole";
+      rows.add({topic, p, span.base.value(), span.end.value(), std::string(position)});
+    }
+  });
+  return rows;
+}
+
+template <class Names>
+table one_column_table(const char* key, const Names& names) {
+  table rows(std::vector<column>{{key}});
+  for (const auto& name : names) rows.add({name});
+  return rows;
+}
+
+// The most serious come last, where they stay on the screen.
+std::vector<restore_section> restore_sections(const restore_report& report) {
+  const auto& plan = report.plan;
+  table moved({{"group"}, {"topic"}, {"partition"}, {"from"}, {"to"}});
+  for (const auto& m : plan.moved_offsets)
+    moved.add({m.group, m.topic, std::int64_t{m.partition.value()}, m.from.value(), m.to.value()});
+  table unknown({{"topic"}, {"topic_id"}, {"bytes"}});
+  for (const auto& [id, objects] : report.bucket.unknown)
+    unknown.add({objects.topic_name, to_string(id), static_cast<std::int64_t>(objects.size_bytes)});
+  return {
+      {"partitions", "Restore point. Records at or after END are not restored", restore_points(report)},
+      {"moved_offsets", "Group offsets that are moved into the restored range", moved},
+      {"open_transactions", "Transactions that were open in the snapshot. Their pending offsets are discarded",
+       one_column_table("transactional_id", plan.open_transactions)},
+      {"omitted_configs", "Dynamic configs that are not restored", one_column_table("config", plan.omitted_configs)},
+      {"reduced_topics", "Topics whose replication factor is reduced", one_column_table("topic", plan.reduced_topics)},
+      {"empty_topics", "Topics that are restored EMPTY because they are not tiered",
+       one_column_table("topic", plan.empty_topics)},
+      {"skipped_snapshots", "Warning: newer snapshots are unreadable",
+       one_column_table("error", report.source.skipped)},
+      {"unknown_objects", "Warning: objects that the snapshot does not describe are not restored", unknown},
+      {"missing_offsets",
+       "Warning: objects are missing or corrupt. Those at the start may have expired. Consumers cannot read past a "
+       "hole",
+       missing_remote_offsets(report)}};
+}
+
+std::vector<std::pair<std::string, cell>> restore_summary(const restore_report& report) {
+  const auto& image = *report.source.image;
+  const auto count = [](std::size_t n) { return static_cast<std::int64_t>(n); };
+  std::vector<std::int64_t> brokers;
+  brokers.reserve(report.plan.brokers.size());
+  for (const auto id : report.plan.brokers) brokers.push_back(id.value());
+  return {{"url", report.url},
+          {"root", image.remote_roots().back()},
+          {"snapshot_time", admin::format_time(report.source.taken_at.value)},
+          {"brokers", brokers},
+          {"topics", count(image.topic_count())},
+          {"groups", count(report.plan.groups.size())},
+          {"schema_versions", report.plan.schema_versions},
+          {"scram_credentials", count(image.credentials().size())},
+          {"acls", count(image.acls().size())},
+          {"quotas", count(image.quotas().size())}};
+}
+
+}  // namespace
+
+std::string restore_text(const restore_report& report) {
+  std::string text;
+  for (auto [key, value] : restore_summary(report)) {
+    std::ranges::replace(key, '_', ' ');
+    text += fmt::format("{:<19}{}\n", key, to_text(value));
+  }
+  for (const auto& section : restore_sections(report)) {
+    if (!section.rows.empty()) text += fmt::format("\n{}:\n{}", section.heading, section.rows.text(0));
+  }
+  if (report.bucket.partitions.empty())
+    text += "\nWarning: the snapshot has no tiered topics. No records are restored.\n";
+  return text;
+}
+
+protocol::json_printer restore_json(const restore_report& report, const std::string& cluster_id) {
+  protocol::json_printer out;
+  out.begin_object();
+  out.key("cluster_id");
+  print(out, cluster_id.empty() ? cell() : cell(cluster_id));
+  for (const auto& [key, value] : restore_summary(report)) {
+    out.key(key);
+    print(out, value);
+  }
+  for (const auto& section : restore_sections(report)) {
+    out.key(section.key);
+    section.rows.print(out);
+  }
+  out.end_object();
+  return out;
+}
+
+}  // namespace jackdaw::cli

@@ -1,0 +1,22 @@
+// The output of `jackdaw storage restore`.
+#pragma once
+
+#include <string>
+
+#include "jackdaw/restore/plan.hpp"
+#include "kit/context.hpp"
+
+namespace jackdaw::cli {
+
+struct restore_report {
+  std::string url;
+  restore::snapshot source;
+  restore::survey bucket;
+  restore::plan plan;
+};
+
+std::string restore_text(const restore_report& report);
+// `cluster_id` is empty without --execute.
+protocol::json_printer restore_json(const restore_report& report, const std::string& cluster_id);
+
+}  // namespace jackdaw::cli

@@ -1,0 +1,110 @@
+#include "storage_restore.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <thread>
+
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/seeded_random.hpp"
+#include "jackdaw/net/outlets.hpp"
+#include "jackdaw/restore/seed.hpp"
+#include "remote_options.hpp"
+#include "restore_report.hpp"
+
+namespace jackdaw::cli {
+namespace {
+
+struct storage_restore_options {
+  remote_options remote;
+  std::string root;
+  std::vector<std::int32_t> brokers;
+  bool execute = false;
+};
+
+void run_survey_jobs(std::size_t count, const std::function<void(std::size_t)>& job) {
+  constexpr std::size_t concurrent_requests = 32;
+  std::atomic<std::size_t> next = 0;
+  std::vector<std::jthread> threads(std::min(count, concurrent_requests));
+  for (auto& thread : threads) {
+    thread = std::jthread([&] {
+      for (auto i = next++; i < count; i = next++) job(i);
+    });
+  }
+}
+
+std::vector<cell> describe_root(context& ctx, tier::object_store& bucket, const std::string& root) {
+  const auto snapshot = restore::load_snapshot(bucket, root);
+  if (!snapshot) {
+    ctx.note(snapshot.error().detail);
+    return {root, cell(), cell(), cell(), cell()};
+  }
+  const auto& image = *snapshot->image;
+  std::int64_t bytes = 0;
+  for (const auto& [id, topic] : image.remote_topics()) {
+    for (const auto& [partition, remote] : topic.logs) bytes += remote->size_bytes();
+  }
+  const auto& roots = image.remote_roots();
+  return {root, admin::format_time(snapshot->taken_at.value), static_cast<std::int64_t>(image.topic_count()), bytes,
+          roots.size() > 1 ? cell(roots[roots.size() - 2]) : cell()};
+}
+
+// The newest root can be a trial, or an empty cluster that started on new disks, so only the operator can choose.
+std::string only_root(context& ctx, tier::object_store& bucket) {
+  const auto roots = need(restore::list_roots(bucket));
+  if (roots.empty()) {
+    throw failure{exit_status::not_found,
+                  "no cluster found in " + bucket.url() + "; use the original cluster's jackdaw.remote.storage.url"};
+  }
+  if (roots.size() == 1) return roots.front();
+  table rows({{"root"}, {"snapshot_time"}, {"topics"}, {"remote_bytes"}, {"restored_from"}});
+  for (const auto& root : roots) rows.add(describe_root(ctx, bucket, root));
+  // Never truncated: the operator copies a root from here.
+  ctx.is_json() ? ctx.print(rows) : context::print(rows.text(0));
+  throw usage(fmt::format("{} contains {} clusters; select one with --root", bucket.url(), roots.size()));
+}
+
+void restore_cluster(context& ctx, const storage_restore_options& o) {
+  const auto bucket = open_remote_store(remote_settings(o.remote));
+  restore_report report;
+  report.url = bucket->url();
+  report.source = need(restore::load_snapshot(*bucket, o.root.empty() ? only_root(ctx, *bucket) : o.root));
+  report.bucket = need(restore::survey_bucket(*bucket, *report.source.image, run_survey_jobs));
+  const std::vector<broker_id> brokers(o.brokers.begin(), o.brokers.end());
+  report.plan = need(restore::make_plan(report.source, report.bucket, brokers, net::system_now().wall));
+  if (!ctx.is_json()) context::print(restore_text(report));
+  std::string cluster_id;
+  if (o.execute) {
+    auto random = seeded_random();
+    cluster_id = restore::make_cluster_id(random_uuid(random));
+    need(restore::store_seed(*bucket, cluster_id, restore::make_seed(report.plan.records, cluster_id)));
+  }
+  if (ctx.is_json()) return context::print(restore_json(report, cluster_id));
+  if (!o.execute) return context::print("\nNothing was changed. Add --execute to prepare the restore.\n");
+  context::print(
+      fmt::format("\nRestore prepared. Start all brokers and controllers with empty data directories and:\n"
+                  "  jackdaw.cluster.id={}\n  jackdaw.remote.storage.url={}\n",
+                  cluster_id, report.url));
+}
+
+}  // namespace
+
+void add_storage_restore(command noun, context& ctx) {
+  add_verb<storage_restore_options>(
+      noun, ctx, "restore", "Prepare a new cluster from the tiered storage bucket of a lost one",
+      [](command verb, storage_restore_options& o) {
+        add_remote_options(verb, o.remote, "--from");
+        verb.add_option("--root", o.root, "Cluster to restore, if the bucket contains several");
+        verb.add_option("--brokers", o.brokers, "Broker IDs of the new cluster (default: the original IDs)")
+            .delimiter(',');
+        verb.add_flag("--execute", o.execute,
+                      "Store the new cluster's metadata in the bucket and print its cluster ID");
+        verb.footer(
+            "Run this command once, on any machine. It changes no existing object and no data directory.\n"
+            "See docs/operations/restore.md.");
+      },
+      restore_cluster);
+}
+
+}  // namespace jackdaw::cli

@@ -1,0 +1,165 @@
+#include "restore_point.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "jackdaw/tier/discovery.hpp"
+
+namespace jackdaw::restore {
+namespace {
+
+using tier::remote_range;
+
+// Keeps the log contiguous. Its objects do not exist, and it expires with the segment that follows.
+remote_range hole_before(const remote_range& next, offset_span span) {
+  auto hole = next;
+  hole.base = span.base;
+  hole.end = span.end;
+  hole.size_bytes = 0;
+  hole.max_timestamp = timestamp_ms{-1};
+  return hole;
+}
+
+class partition_survey {
+ public:
+  partition_survey(tier::object_store& store, const tier::log_location& where, const metadata::remote_log& known,
+                   std::span<const tier::object_info> listed)
+      : store_(store), where_(where), known_(known), listed_(listed), start_(known.start), end_(known.end) {}
+
+  result<restore_point> run() {
+    for (const auto& range : known_.ranges) {
+      const auto is_intact = expand(range);
+      if (!is_intact) return is_intact.error();
+      if (*is_intact && range.level > 0) manifests_.push_back(range);
+    }
+    // Other roots can have later uploads too, by an original that kept running after an earlier restore.
+    const auto own = tier::partition_prefix(where_, where_.own_root());
+    const auto rolled = discover(known_, [&own](const auto& object) { return object.key.starts_with(own); });
+    if (!rolled) return rolled.error();
+    std::erase_if(segments_, [this](const remote_range& segment) { return segment.end <= start_; });
+    if (const auto checked = drop_unusable_tail(); !checked) return checked.error();
+    return restore_point{build_log(), missing_spans(), highest_epoch()};
+  }
+
+ private:
+  std::uint64_t listed_bytes(const remote_range& segment, tier::object_kind kind) const {
+    const auto key = tier::key_of(where_, segment, kind);
+    const auto found = std::ranges::lower_bound(listed_, key, {}, &tier::object_info::key);
+    return found != listed_.end() && found->key == key ? found->size_bytes : 0;
+  }
+
+  // Collects the range's segments that exist. Returns whether all of its manifests are readable.
+  result<bool> expand(const remote_range& range) {
+    if (range.end <= known_.start) return true;
+    if (range.level == 0) {
+      if (std::cmp_equal(listed_bytes(range, tier::object_kind::log), range.size_bytes) &&
+          std::cmp_greater(listed_bytes(range, tier::object_kind::index), range.index_bytes))
+        segments_.push_back(range);
+      return true;
+    }
+    const auto children = tier::load_manifest(store_, where_, range);
+    if (!children) return tier::is_lost(children.error()) ? replace_manifest(range) : children.error();
+    bool is_intact = true;
+    for (const auto& child : *children) {
+      auto expanded = expand(child);
+      if (!expanded) return expanded;
+      is_intact = is_intact && *expanded;
+    }
+    return is_intact;
+  }
+
+  result<bool> replace_manifest(const remote_range& manifest) {
+    const auto found = discover({known_.start, manifest.base, {}}, [&manifest](const tier::object_info& object) {
+      const auto name = tier::parse_object_name(object.key);
+      return name && name->end <= manifest.end;
+    });
+    if (!found) return found.error();
+    return false;
+  }
+
+  result<void> discover(const metadata::remote_log& before,
+                        const std::function<bool(const tier::object_info&)>& filter) {
+    std::vector<tier::object_info> candidates;
+    std::ranges::copy_if(listed_, std::back_inserter(candidates), filter);
+    const auto found = tier::discover_segments(store_, where_, before, candidates);
+    if (!found) return found.error();
+    segments_.insert(segments_.end(), found->segments.begin(), found->segments.end());
+    start_ = std::max(start_, found->log_start);
+    if (!segments_.empty()) end_ = std::max(end_, segments_.back().end);
+    return {};
+  }
+
+  // Replicas start from the last segment's state, so the partition would stay offline if that were corrupt.
+  result<void> drop_unusable_tail() {
+    for (; !segments_.empty(); segments_.pop_back()) {
+      const auto index = tier::load_index(store_, where_, segments_.back());
+      const auto state = index ? tier::load_replica_state(store_, where_, *index) : index.error();
+      if (state) break;
+      if (!tier::is_lost(state.error())) return state.error();
+    }
+    return {};
+  }
+
+  metadata::remote_log build_log() const {
+    metadata::remote_log out;
+    out.start = out.end = std::max(start_, segments_.empty() ? end_ : segments_.front().base);
+    // deleted_to stays 0, because the original may have left expired objects behind.
+    std::int64_t live_bytes = 0;
+    std::int32_t live_segments = 0;
+    for (const auto& segment : segments_) {
+      if (segment.end > out.end) {
+        const auto* manifest = tier::range_at(manifests_, segment.base);
+        const bool is_listed = manifest != nullptr && manifest->base <= segment.base;
+        const auto& next = is_listed && manifest->end <= segments_.back().end ? *manifest : segment;
+        if (next.base > out.end) out.ranges.push_back(hole_before(segment, {out.end, next.base}));
+        out.ranges.push_back(next);
+        out.end = next.end;
+      }
+      if (out.ranges.size() > 1) continue;
+      live_bytes += segment.size_bytes;
+      ++live_segments;
+    }
+    if (!out.ranges.empty() && out.ranges.front().base < out.start) {
+      out.expired_bytes = out.ranges.front().size_bytes - live_bytes;
+      out.expired_segments = out.ranges.front().segment_count - live_segments;
+    }
+    return out;
+  }
+
+  std::vector<offset_span> missing_spans() const {
+    std::vector<offset_span> spans;
+    auto at = start_;
+    for (const auto& segment : segments_) {
+      if (segment.base > at) spans.push_back({at, segment.base});
+      at = segment.end;
+    }
+    if (end_ > at) spans.push_back({at, end_});
+    return spans;
+  }
+
+  leader_epoch highest_epoch() const {
+    leader_epoch highest;
+    for (const auto& object : listed_) {
+      if (const auto name = tier::parse_object_name(object.key)) highest = std::max(highest, name->upload_epoch);
+    }
+    return highest;
+  }
+
+  tier::object_store& store_;
+  const tier::log_location& where_;
+  const metadata::remote_log& known_;
+  std::span<const tier::object_info> listed_;
+  offset start_;  // the offsets that the bucket should contain
+  offset end_;
+  std::vector<remote_range> segments_;   // those that exist, ascending
+  std::vector<remote_range> manifests_;  // the ranges of `known_` that can still represent their segments
+};
+
+}  // namespace
+
+result<restore_point> find_restore_point(tier::object_store& store, const tier::log_location& where,
+                                         const metadata::remote_log& known, std::span<const tier::object_info> listed) {
+  return partition_survey(store, where, known, listed).run();
+}
+
+}  // namespace jackdaw::restore

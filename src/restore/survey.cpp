@@ -1,0 +1,129 @@
+#include "jackdaw/restore/survey.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <charconv>
+#include <span>
+
+#include "jackdaw/tier/location.hpp"
+#include "jackdaw/tier/objects.hpp"
+#include "restore_point.hpp"
+
+namespace jackdaw::restore {
+namespace {
+
+struct tiered_partition {
+  std::string path;  // after ROOT/topics/
+  uuid topic;
+  partition_id partition;
+};
+
+// In key order.
+std::vector<tiered_partition> tiered_partitions(const metadata::image& image) {
+  std::vector<tiered_partition> all;
+  const auto skipped = tier::topics_prefix(image.remote_roots().back()).size();
+  for (const auto& [id, topic] : image.topics()) {
+    auto where = tier::location_of(image, id, partition_id{0});
+    for (std::int32_t p = 0; where && p < topic->partition_count(); ++p) {
+      where->partition = partition_id{p};
+      all.push_back({tier::partition_prefix(*where, where->own_root()).substr(skipped), id, where->partition});
+    }
+  }
+  std::ranges::sort(all, {}, &tiered_partition::path);
+  return all;
+}
+
+// Surveys the paths in [from, to), which contain `partitions`; an empty `to` is unlimited. Listing an interval instead
+// of each partition takes fewer requests, and also finds the objects that the snapshot does not explain.
+class interval_survey {
+ public:
+  interval_survey(tier::object_store& store, const metadata::image& image, std::span<const tiered_partition> partitions)
+      : store_(store), image_(image), partitions_(partitions), listed_(partitions.size()) {}
+
+  result<survey> run(const std::string& from, const std::string& to) {
+    for (const auto& root : image_.remote_roots()) {
+      const auto prefix = tier::topics_prefix(root);
+      const auto visit = [&](const tier::object_info& object) {
+        const auto path = std::string_view(object.key).substr(prefix.size());
+        if (!to.empty() && path >= to) return false;
+        if (!add_known(path, object) && root == image_.remote_roots().back()) add_unknown(path, object);
+        return true;
+      };
+      if (const auto done = tier::for_each_object(store_, prefix, visit, prefix + from); !done) return done.error();
+    }
+    for (std::size_t i = 0; i < partitions_.size(); ++i) {
+      const auto& p = partitions_[i];
+      const auto* known = image_.find_remote_log(p.topic, p.partition);
+      std::ranges::sort(listed_[i], {}, &tier::object_info::key);
+      const tier::log_location where{image_.remote_roots(), p.topic, image_.remote_generation_of(p.topic), p.partition};
+      auto point = find_restore_point(store_, where, known != nullptr ? *known : metadata::remote_log{}, listed_[i]);
+      if (!point) return point.error();
+      out_.partitions.emplace(std::pair(p.topic, p.partition), std::move(*point));
+    }
+    return std::move(out_);
+  }
+
+ private:
+  bool add_known(std::string_view path, const tier::object_info& object) {
+    const std::string directory(path.substr(0, path.rfind('/') + 1));
+    const auto found = std::ranges::lower_bound(partitions_, directory, {}, &tiered_partition::path);
+    if (found == partitions_.end() || found->path != directory) return false;
+    listed_[static_cast<std::size_t>(found - partitions_.begin())].push_back(object);
+    return true;
+  }
+
+  void add_unknown(std::string_view path, const tier::object_info& object) {
+    const auto name = tier::parse_object_name(object.key);
+    const auto topic = parse_uuid(path.substr(0, path.find('/')));
+    if (!name || !topic) return;
+    const auto next_number = [&path] {
+      path.remove_prefix(path.find('/') + 1);
+      std::int32_t number = 0;
+      std::from_chars(path.data(), path.data() + path.size(), number);
+      return number;
+    };
+    const tier::log_location where{image_.remote_roots(), *topic, metadata::remote_generation{next_number()},
+                                   partition_id{next_number()}};
+    if (image_.remote_deletions().find(metadata::remote_deletion{*topic, where.generation}) != nullptr) return;
+    auto& entry = out_.unknown[*topic];
+    entry.size_bytes += object.size_bytes;
+    if (name->kind != tier::object_kind::index || !entry.topic_name.empty()) return;
+    if (const auto index = tier::load_listed_index(store_, where, object)) entry.topic_name = index->topic_name;
+  }
+
+  tier::object_store& store_;
+  const metadata::image& image_;
+  std::span<const tiered_partition> partitions_;
+  std::vector<std::vector<tier::object_info>> listed_;
+  survey out_;
+};
+
+}  // namespace
+
+result<survey> survey_bucket(tier::object_store& store, const metadata::image& image, const job_runner& run) {
+  constexpr std::size_t intervals_max = 1024;
+  const auto all = tiered_partitions(image);
+  std::vector<result<survey>> parts(std::clamp<std::size_t>(all.size(), 1, intervals_max));
+  std::atomic<bool> has_failed = false;
+  run(parts.size(), [&](std::size_t i) {
+    if (has_failed) return;
+    const auto first = i * all.size() / parts.size();
+    const auto last = (i + 1) * all.size() / parts.size();
+    parts[i] = interval_survey(store, image, std::span(all).subspan(first, last - first))
+                   .run(i == 0 ? "" : all[first].path, last == all.size() ? "" : all[last].path);
+    if (!parts[i]) has_failed = true;
+  });
+  survey out;
+  for (auto& part : parts) {
+    if (!part) return part.error();
+    out.partitions.merge(part->partitions);
+    for (const auto& [topic, objects] : part->unknown) {
+      auto& total = out.unknown[topic];
+      total.size_bytes += objects.size_bytes;
+      if (total.topic_name.empty()) total.topic_name = objects.topic_name;
+    }
+  }
+  return out;
+}
+
+}  // namespace jackdaw::restore

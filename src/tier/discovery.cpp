@@ -1,0 +1,91 @@
+#include "jackdaw/tier/discovery.hpp"
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <tuple>
+#include <utility>
+
+namespace jackdaw::tier {
+namespace {
+
+bool can_follow_log(const metadata::remote_log& known, const segment_index& index) {
+  if (index.range.base < known.end) return false;
+  if (known.ranges.empty() || index.previous_epoch == leader_epoch{}) return true;
+  const auto last = known.ranges.back().last_epoch;
+  return index.range.base == known.end ? index.previous_epoch == last : index.previous_epoch >= last;
+}
+
+bool is_later_upload(const segment_index* a, const segment_index* b) {
+  const auto order = [](const remote_range& r) { return std::tuple(r.upload_epoch, r.base, r.end, r.id.value()); };
+  return order(a->range) > order(b->range);
+}
+
+}  // namespace
+
+std::span<const remote_range> discovered_segments::contiguous_from(offset end) const noexcept {
+  std::size_t count = 0;
+  for (; count < segments.size() && segments[count].base == end; ++count) end = segments[count].end;
+  return std::span(segments).first(count);
+}
+
+discovered_segments chain_segments(const metadata::remote_log& known, std::span<const segment_index> found) {
+  std::vector<const segment_index*> candidates;
+  for (const auto& index : found) {
+    if (can_follow_log(known, index)) candidates.push_back(&index);
+  }
+  std::ranges::sort(candidates, is_later_upload);
+  // Two logs with the same epoch at an offset are identical up to that offset.
+  std::map<std::pair<offset, leader_epoch>, const segment_index*> by_end;
+  for (const auto* index : candidates) by_end.try_emplace({index->range.end, index->range.last_epoch}, index);
+
+  discovered_segments out{{}, known.start};
+  const segment_index* first = nullptr;
+  for (const auto* index : candidates) {
+    // Each further chain must end below the gap at which the previous one stopped.
+    if (first != nullptr && (index->range.end >= first->range.base || index->range.last_epoch > first->previous_epoch))
+      continue;
+    while (index != nullptr) {
+      first = index;
+      out.segments.push_back(index->range);
+      out.log_start = std::max(out.log_start, index->log_start);
+      const auto previous = by_end.find({index->range.base, index->previous_epoch});
+      index = previous == by_end.end() ? nullptr : previous->second;
+    }
+  }
+  std::ranges::reverse(out.segments);
+  return out;
+}
+
+result<discovered_segments> discover_segments(object_store& store, const log_location& where,
+                                              const metadata::remote_log& known, std::span<const object_info> listed) {
+  std::map<std::string_view, std::uint64_t> sizes;
+  for (const auto& object : listed) sizes.emplace(object.key, object.size_bytes);
+  std::vector<segment_index> found;
+  for (const auto& object : listed) {
+    const auto name = parse_object_name(object.key);
+    if (!name || name->kind != object_kind::index || name->base < known.end) continue;
+    auto index = load_listed_index(store, where, object);
+    if (!index && is_lost(index.error())) continue;
+    if (!index) return index.error();
+    const auto records = sizes.find(key_of(where, index->range, object_kind::log));
+    if (std::cmp_equal(records == sizes.end() ? 0 : records->second, index->range.size_bytes))
+      found.push_back(std::move(*index));
+  }
+  return chain_segments(known, found);
+}
+
+result<discovered_segments> discover_segments(object_store& store, const log_location& where,
+                                              const metadata::remote_log& known) {
+  std::vector<object_info> listed;
+  const auto collect = [&listed](const object_info& object) {
+    listed.push_back(object);
+    return true;
+  };
+  const auto root = where.own_root();
+  const auto done = for_each_object(store, partition_prefix(where, root), collect, key_after(where, root, known.end));
+  if (!done) return done.error();
+  return discover_segments(store, where, known, listed);
+}
+
+}  // namespace jackdaw::tier
