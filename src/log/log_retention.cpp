@@ -24,6 +24,23 @@ bool is_expired(const segment& s, timestamp_ms now, std::int64_t retention_ms) n
   return retention_ms >= 0 && now.value - newest_in(s).value > retention_ms;
 }
 
+// Whether the oldest remaining segment may go; nothing if its times have to be read first.
+std::optional<bool> may_go(const partition_log& log, const segment& s, offset end, std::uint64_t bytes_left,
+                           timestamp_ms now) {
+  const log_config& config = log.config();
+  JD_ASSERT(bytes_left >= s.size_bytes(), bytes_left, s.size_bytes(), log.directory());
+  if (config.remote_storage_enable) return false;
+  if (end <= log.log_start_offset()) return true;
+  if (!config.cleanup_delete) return false;
+  if (config.retention_bytes >= 0 &&
+      bytes_left - s.size_bytes() >= static_cast<std::uint64_t>(config.retention_bytes)) {
+    return true;
+  }
+  if (config.retention_ms < 0) return false;
+  if (!s.knows_times()) return std::nullopt;
+  return is_expired(s, now, config.retention_ms);
+}
+
 }  // namespace
 
 // ---- files that are on their way out: renamed first, removed later, because a reader may be sending from them
@@ -167,22 +184,6 @@ offset partition_log::end_of(std::size_t index) const {
   return index + 1 == segments.size() ? log_end_ : segments[index + 1].base();
 }
 
-// Whether the oldest remaining segment may go; nothing if its times have to be read first.
-std::optional<bool> partition_log::may_go(const segment& s, offset end, std::uint64_t bytes_left,
-                                          timestamp_ms now) const {
-  JD_ASSERT(bytes_left >= s.size_bytes(), bytes_left, s.size_bytes(), directory_);
-  if (config_->remote_storage_enable) return false;
-  if (end <= log_start_) return true;
-  if (!config_->cleanup_delete) return false;
-  if (config_->retention_bytes >= 0 &&
-      bytes_left - s.size_bytes() >= static_cast<std::uint64_t>(config_->retention_bytes)) {
-    return true;
-  }
-  if (config_->retention_ms < 0) return false;
-  if (!s.knows_times()) return std::nullopt;
-  return is_expired(s, now, config_->retention_ms);
-}
-
 retention_job partition_log::prepare_retention(offset high_watermark, timestamp_ms now) const {
   retention_job job;
   job.high_watermark_ = high_watermark;
@@ -193,7 +194,7 @@ retention_job partition_log::prepare_retention(offset high_watermark, timestamp_
   for (std::size_t i = 0; i < state_->segments.size(); ++i) {
     const segment& s = state_->segments[i];
     if (s.size_bytes() == 0 || end_of(i) > high_watermark) break;
-    const auto goes = may_go(s, end_of(i), left, now);
+    const auto goes = may_go(*this, s, end_of(i), left, now);
     if (goes == false) break;
     left -= s.size_bytes();
     if (goes) continue;
@@ -216,7 +217,7 @@ result<bool> partition_log::retention_done(const retention_job& job) {
   for (; count < segments.size(); ++count) {
     const segment& s = segments[count];
     if (s.size_bytes() == 0 || end_of(count) > job.high_watermark_) break;
-    if (!may_go(s, end_of(count), left, job.now_).value_or(false)) break;
+    if (!may_go(*this, s, end_of(count), left, job.now_).value_or(false)) break;
     left -= s.size_bytes();
   }
   // The last segment may go once a new one follows it; on a full disk that must wait, and the others go first.

@@ -8,6 +8,17 @@
 
 namespace jackdaw::log {
 
+namespace {
+
+// segment.ms counts by the records' timestamps if they have any, else by the clock.
+bool is_old(const partition_log& log, const segment& s, timestamp_ms largest, timestamp_ms now) {
+  const bool by_records = s.first_timestamp() && s.first_timestamp()->value >= 0 && largest.value >= 0;
+  const std::int64_t age = by_records ? largest.value - s.first_timestamp()->value : now.value - s.created().value;
+  return age > roll_age_ms(log, s);
+}
+
+}  // namespace
+
 bool partition_log::must_roll(std::size_t size_bytes, offset last, timestamp_ms largest, timestamp_ms now) const {
   const segment& s = state_->last();
   if (s.size_bytes() == 0) return false;
@@ -15,14 +26,7 @@ bool partition_log::must_roll(std::size_t size_bytes, offset last, timestamp_ms 
   if (last - s.base() > std::int64_t{INT32_MAX}) return true;
   if (s.size_bytes() + size_bytes > static_cast<std::size_t>(config_->segment_bytes)) return true;
   if (s.index_full(config_->segment_index_bytes)) return true;
-  return is_old(s, largest, now);
-}
-
-// segment.ms counts by the records' timestamps if they have any, else by the clock.
-bool partition_log::is_old(const segment& s, timestamp_ms largest, timestamp_ms now) const {
-  const bool by_records = s.first_timestamp() && s.first_timestamp()->value >= 0 && largest.value >= 0;
-  const std::int64_t age = by_records ? largest.value - s.first_timestamp()->value : now.value - s.created().value;
-  return age > roll_age_ms(*this, s);
+  return is_old(*this, s, largest, now);
 }
 
 std::int64_t roll_age_ms(const partition_log& log, const segment& s) {

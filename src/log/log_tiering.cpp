@@ -73,7 +73,7 @@ result<void> log_tiering::restart(partition_log& log, offset start, const remote
   }
   const offset fallback = std::min(log.log_start_, prefix.log_start);
   auto done = log.state_ ? result<void>() : log.make_state(now);
-  if (done) done = log.drop_all_segments(fallback);
+  if (done) done = log_upkeep::drop_all_segments(log, fallback);
   if (!done) return done;
 
   auto& s = *log.state_;

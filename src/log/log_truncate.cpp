@@ -53,7 +53,7 @@ result<void> partition_log::truncate_to(offset end) {
     return {};
   }
   if (auto renamed = rename_doomed(); !renamed) return renamed;  // new files may take the names
-  if (!state_ || end <= state_->segments.front().base()) return truncate_all(end);
+  if (!state_ || end <= state_->segments.front().base()) return log_upkeep::truncate_all(*this, end);
   state& s = *state_;
   std::size_t keep = s.segment_of(end);
   auto v = s.segments[keep].view(disk_, directory_);
@@ -64,48 +64,52 @@ result<void> partition_log::truncate_to(offset end) {
   std::uint64_t size = (*place)->position;
   if (size == 0) {
     // No record of that segment stays: the one before it becomes the last.
-    if (keep == 0) return truncate_all(new_end);
+    if (keep == 0) return log_upkeep::truncate_all(*this, new_end);
     size = s.segments[--keep].size_bytes();
   }
   JD_ASSERT(new_end <= end && size <= s.segments[keep].size_bytes(), new_end.value(), end.value(), size, directory_);
-  return truncate_within(keep, size, new_end);
+  return log_upkeep::truncate_within(*this, keep, size, new_end);
 }
 
 // No local record stays. Remote ones do, and only the first segment's base has the producer state to continue them.
-result<void> partition_log::truncate_all(offset end) {
-  if (remote_until_ <= log_start_) return truncate_fully_and_start_at(end);
-  if (end >= remote_until_) return truncate_within(0, 0, remote_until_);
-  return truncate_fully_and_start_at(std::min(end, log_start_));
+result<void> log_upkeep::truncate_all(partition_log& log, offset end) {
+  if (log.remote_until_ <= log.log_start_) return log.truncate_fully_and_start_at(end);
+  if (end >= log.remote_until_) return truncate_within(log, 0, 0, log.remote_until_);
+  return log.truncate_fully_and_start_at(std::min(end, log.log_start_));
 }
 
-result<void> partition_log::truncate_within(std::size_t keep, std::uint64_t size, offset end) {
-  state& s = *state_;
-  ++truncations_;
-  auto cut = cut_segments(keep, size, end);
+result<void> log_upkeep::truncate_within(partition_log& log, std::size_t keep, std::uint64_t size, offset end) {
+  state& s = *log.state_;
+  ++log.truncations_;
+  auto cut = log.cut_segments(keep, size, end);
   const timestamp_ms created = s.last().created();
   if (cut) {
-    if (epochs_.truncate_from_end(log_end_)) s.epochs_changed = ++s.sequence;
+    if (log.epochs_.truncate_from_end(log.log_end_)) s.epochs_changed = ++s.sequence;
     s.wants_flush = true;
-    cut = reload_producers(created, log_end_);
+    cut = log.reload_producers(created, log.log_end_);
   }
   s.unfinished_cut.reset();
   // A repair can't help a damaged batch: the caller has to cut the log further.
-  if (!cut && cut.error().code != errc::corrupt) return log_upkeep::leave_unfinished(*this, end, cut.error());
+  if (!cut && cut.error().code != errc::corrupt) return leave_unfinished(log, end, cut.error());
   if (!cut) return cut;
   // The next batches go into a segment of their own. In the same file a power failure could bring back the cut batches,
   // while later segments keep their records: recovery couldn't tell.
-  s.must_roll = !roll(created);
-  check();
+  s.must_roll = !log.roll(created);
+  log.check();
   return {};
 }
 
+namespace {
+
 // Checks which batches and index entries are left in a cut segment.
-result<segment_check> partition_log::walk_again(segment& s, std::uint64_t size, offset end) {
-  if (auto rewound = s.rewind(disk_, directory_, end, size, true); !rewound) return rewound.error();
+result<segment_check> walk_again(disk& d, const partition_log& log, segment& s, std::uint64_t size, offset end) {
+  if (auto rewound = s.rewind(d, log.directory(), end, size, true); !rewound) return rewound.error();
   leader_epochs found;
-  return check_segment(disk_, directory_, s, size, offset{INT64_MAX},
-                       static_cast<std::uint32_t>(config_->index_interval_bytes), found, {});
+  return check_segment(d, log.directory(), s, size, offset{INT64_MAX},
+                       static_cast<std::uint32_t>(log.config().index_interval_bytes), found, {});
 }
+
+}  // namespace
 
 // Makes the segment `keep`, cut to `size` bytes, the last one; the log then ends at `end`.
 result<void> partition_log::cut_segments(std::size_t keep, std::uint64_t size, offset end) {
@@ -133,7 +137,7 @@ result<void> partition_log::cut_segments(std::size_t keep, std::uint64_t size, o
       s.suspect = synced.error();
     }
   }
-  auto checked = walk_again(kept, size, end);
+  auto checked = walk_again(disk_, *this, kept, size, end);
   if (!checked || !checked->damage.empty()) {
     kept.set_found(end, size);
     return checked ? fail(errc::corrupt, directory_ + ": " + checked->damage) : checked.error();
@@ -153,21 +157,21 @@ result<void> partition_log::cut_segments(std::size_t keep, std::uint64_t size, o
 }
 
 // Leaves an empty log at `start`, whose segment has no file yet.
-result<void> partition_log::drop_all_segments(offset start) {
-  JD_ASSERT(!away_, directory_);
-  if (auto renamed = rename_doomed(); !renamed) return renamed;
-  if (state_) {
-    if (auto limited = state_->limit_recovery(disk_, directory_, recovery_point_, start); !limited) return limited;
-  } else if (start < log_start_) {
-    if (auto forgotten = forget_handed_over(disk_, directory_); !forgotten) return forgotten;
+result<void> log_upkeep::drop_all_segments(partition_log& log, offset start) {
+  JD_ASSERT(!log.away_, log.directory_);
+  if (auto renamed = log.rename_doomed(); !renamed) return renamed;
+  if (log.state_) {
+    if (auto limited = log.state_->limit_recovery(log.disk_, log.directory_, log.recovery_point_, start); !limited)
+      return limited;
+  } else if (start < log.log_start_) {
+    if (auto forgotten = forget_handed_over(log.disk_, log.directory_); !forgotten) return forgotten;
   }
-  ++truncations_;
-  if (state_) {
-    state& s = *state_;
+  ++log.truncations_;
+  if (log.state_) {
+    state& s = *log.state_;
     segment next(start, s.last().created());
-    if (auto dropped = log_upkeep::drop_newest(*this, 0); !dropped)
-      return log_upkeep::leave_unfinished(*this, log_end_, dropped.error());
-    for (const offset at : s.snapshots) doom(segment_path(directory_, at, ".snapshot"), timestamp_ms{0});
+    if (auto dropped = drop_newest(log, 0); !dropped) return leave_unfinished(log, log.log_end_, dropped.error());
+    for (const offset at : s.snapshots) log.doom(segment_path(log.directory_, at, ".snapshot"), timestamp_ms{0});
     s.snapshots.clear();
     s.producers.clear();
     s.unwritten_aborts.clear();
@@ -182,16 +186,16 @@ result<void> partition_log::drop_all_segments(offset start) {
     s.epochs_changed = ++s.sequence;
     s.wants_flush = true;
   }
-  JD_ASSERT(size_bytes_ == 0, size_bytes_, directory_);
-  epochs_.clear();
-  log_start_ = log_end_ = start;
-  remote_until_ = offset{0};
-  recovery_point_ = std::min(recovery_point_, start);
+  JD_ASSERT(log.size_bytes_ == 0, log.size_bytes_, log.directory_);
+  log.epochs_.clear();
+  log.log_start_ = log.log_end_ = start;
+  log.remote_until_ = offset{0};
+  log.recovery_point_ = std::min(log.recovery_point_, start);
   return {};
 }
 
 result<void> partition_log::truncate_fully_and_start_at(offset start) {
-  if (auto dropped = drop_all_segments(start); !dropped || !state_) return dropped;
+  if (auto dropped = log_upkeep::drop_all_segments(*this, start); !dropped || !state_) return dropped;
   auto created = log_tiering::unmark(*this);
   if (created) created = state_->last().create(disk_, directory_);
   if (!created) return log_upkeep::leave_unfinished(*this, start, created.error());

@@ -33,7 +33,6 @@
 namespace jackdaw::log {
 
 class segment;
-struct segment_check;
 
 struct open_options {
   std::string directory;  // <log dir>/<topic>-<partition>; made if it isn't there, but not its parents
@@ -229,7 +228,6 @@ class partition_log {
   void note_producer(const protocol::batch_view& batch, timestamp_ms now, protocol::record_reader& reader);
   void note_aborted(const aborted_transaction& aborted);
   bool must_roll(std::size_t size_bytes, offset last, timestamp_ms largest, timestamp_ms now) const;
-  bool is_old(const segment& s, timestamp_ms largest, timestamp_ms now) const;
   result<void> make_state(timestamp_ms now);
   void write_producer_snapshot();
   result<void> write_unwritten_aborts();
@@ -245,16 +243,11 @@ class partition_log {
   // Truncation and retention.
   truncation_job lend(offset to, bool restarts);
   void move_content(partition_log& from);
-  result<segment_check> walk_again(segment& s, std::uint64_t size, offset end);
   result<void> cut_segments(std::size_t keep, std::uint64_t size, offset end);
-  result<void> truncate_within(std::size_t keep, std::uint64_t size, offset end);
-  result<void> truncate_all(offset end);
-  result<void> drop_all_segments(offset start);
   void doom_segment(segment& s, timestamp_ms due);
   void doom(const std::string& path, timestamp_ms due);
   void doom_later(std::string path, timestamp_ms due);
   result<void> rename_doomed();
-  std::optional<bool> may_go(const segment& s, offset end, std::uint64_t bytes_left, timestamp_ms now) const;
   offset end_of(std::size_t index) const;
   void drop_oldest_segments(std::size_t count, timestamp_ms now);
   void drop_snapshots_below(offset start);
