@@ -54,6 +54,18 @@ result<std::shared_ptr<log::file>> posix_disk::open(const std::string& path, log
   return std::shared_ptr<log::file>(std::make_shared<posix_file>(descriptor, path));
 }
 
+result<std::shared_ptr<log::file>> posix_disk::create_unnamed(const std::string& directory) {
+  int descriptor = ::open(directory.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, S_IRUSR | S_IWUSR);
+  if (descriptor < 0 && (errno == EOPNOTSUPP || errno == EISDIR)) {
+    // Some file systems lack O_TMPFILE. There, a crash between these two calls leaves an empty file.
+    std::string path = directory + "/.unnamed-XXXXXX";
+    descriptor = ::mkostemp(path.data(), O_CLOEXEC);
+    if (descriptor >= 0) ::unlink(path.c_str());
+  }
+  if (descriptor < 0) return system_error(errno, "create a file in", directory);
+  return std::shared_ptr<log::file>(std::make_shared<posix_file>(descriptor, directory));
+}
+
 result<std::vector<log::directory_entry>> posix_disk::list(const std::string& directory) {
   DIR* const stream = ::opendir(directory.c_str());
   if (stream == nullptr) return system_error(errno, "list", directory);

@@ -76,6 +76,10 @@ class disk {
   virtual ~disk() = default;
 
   virtual result<std::shared_ptr<file>> open(const std::string& path, open_mode mode) = 0;
+  // A new file without a name on the directory's file system. It is deleted when it is closed, also by a crash.
+  virtual result<std::shared_ptr<file>> create_unnamed(const std::string& /*directory*/) {
+    return fail(errc::unsupported, "this disk has no unnamed files");
+  }
   // errc::not_found if there is no such directory. In no particular order, without "." and "..".
   virtual result<std::vector<directory_entry>> list(const std::string& directory) = 0;
   // Fine if it exists; errc::not_found if its parent isn't there.

@@ -173,12 +173,18 @@ letter_writer::step letter_writer::copy_records() {
     target.fetch_offset = dead_.first;
     target.max_bytes = batch_bytes_max;
     job->max_bytes = batch_bytes_max;
+    job->pattern = read_pattern::partial;
     job->done = std::move(done);
     shard_.partitions.read(std::move(job));
   });
   const auto& item = filled->items.front();
   if (item.error == error_code::offset_out_of_range && item.log_start_offset > dead_.first) {
     give_up_before(std::min(item.log_start_offset, dead_.last + 1), "the records are no longer in the log");
+    co_return std::nullopt;
+  }
+  // The records still exist, so an outage of the remote store does not count as an attempt.
+  if (item.remote != remote_status::none) {
+    co_await pause(shard_, first_pause_between_tries);
     co_return std::nullopt;
   }
   if (item.error != error_code::none)

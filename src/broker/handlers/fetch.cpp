@@ -78,7 +78,7 @@ void fetch_operation::read(bool may_wait) {
   JD_ASSERT(reading_.empty() && !waiting_, id_, reading_.size());
   auto& shard = r_->home();
   available_bytes_ = arrived_bytes_ = 0;
-  is_urgent_ = false;
+  is_urgent_ = has_remote_miss_ = false;
   try_again_after_ = {};
   passes_ = 0;
   const bool by_id = r_->version() >= 13;
@@ -90,6 +90,7 @@ void fetch_operation::read(bool may_wait) {
     const bool was_known = !is_first && !target.topic_name.empty();
     items_[i].records = {};
     items_[i].available_bytes = 0;
+    items_[i].remote = remote_status::none;
     items_[i].error = why_not_read(topic, target, by_id && !was_known);
     items_[i].is_deferred = items_[i].error == error_code::none;
     if (items_[i].error != error_code::none) continue;
@@ -108,6 +109,7 @@ void fetch_operation::complete(read_job& job, bool may_wait) const {
   job.max_bytes = std::min(request_.max_bytes, shard.config().fetch_max_bytes);
   job.reader = reader_of(request_, r_->version());
   job.read_committed = request_.isolation_level == 1;
+  if (r_->is_delegated()) job.pattern = read_pattern::sample;
   job.only_from_leader = job.reader.is_replica() || (!job.reader.sees_all() && r_->version() < 11);
   if (!job.reader.sees_all() && r_->version() >= 11 && shard.config().replicas_serve_clients)
     job.client_rack = request_.rack_id;
@@ -138,6 +140,9 @@ void fetch_operation::note(const read_item& item) {
         try_again_after_ == duration::zero() ? item.throttled_for : std::min(try_again_after_, item.throttled_for);
   is_urgent_ = is_urgent_ || item.error != error_code::none || item.diverging_end_offset.value() >= 0 ||
                item.preferred_replica.value() >= 0;
+  has_remote_miss_ = has_remote_miss_ || item.remote != remote_status::none;
+  // The console retries with its own backoff.
+  is_urgent_ = is_urgent_ || (item.remote == remote_status::failed && r_->is_delegated());
   if (is_urgent_ || !session_ || !is_replica()) return;
   const auto* sent = session_->find(item.slot, item.target);
   if (sent == nullptr) return;
@@ -150,20 +155,35 @@ bool fetch_operation::must_answer_now() const { return !may_wait_ || is_urgent_ 
 
 bool fetch_operation::has_enough_arrived() const { return available_bytes_ + arrived_bytes_ >= min_bytes_; }
 
+// An empty response would only make the client fetch again immediately, so this also applies if the store is failing.
+bool fetch_operation::extend_wait_for_store() {
+  if (!has_remote_miss_ || is_urgent_ || available_bytes_ > 0) return false;
+  const auto& shard = r_->home();
+  if (!std::exchange(waits_for_store_, true)) {
+    constexpr std::int32_t console_wait_ms = 2000;  // it makes only a few attempts
+    const auto wait_ms = r_->is_delegated() ? console_wait_ms : shard.dynamic.remote.fetch_max_wait_ms;
+    const auto longest = std::max(request_.max_wait_ms, wait_ms);
+    deadline_ += std::chrono::milliseconds(std::int64_t{longest} - request_.max_wait_ms);
+    request_.max_wait_ms = longest;
+    min_bytes_ = 1;
+  }
+  return shard.now.steady < deadline_;
+}
+
 void fetch_operation::round_done() {
   if (is_superseded_) {
     items_.clear();
     return answer();
   }
-  if (must_answer_now()) return answer();
+  if (must_answer_now()) return extend_wait_for_store() ? read_again(true) : answer();
   if (has_enough_arrived()) return read_again();
   wait();
 }
 
-void fetch_operation::read_again() {
+void fetch_operation::read_again(bool may_wait) {
   settle();
   if (session_) collect_targets();
-  read(false);
+  read(may_wait);
 }
 
 void fetch_operation::wait() {
@@ -173,6 +193,7 @@ void fetch_operation::wait() {
   settle();
   waits_since_ = shard.now.steady;
   duration longest = std::chrono::milliseconds(request_.max_wait_ms);
+  if (waits_for_store_) longest = deadline_ - waits_since_;
   if (try_again_after_ > duration::zero()) longest = std::min(longest, try_again_after_);
   timer_ = shard.timers.schedule(waits_since_ + longest, [this] {
     timer_ = {};

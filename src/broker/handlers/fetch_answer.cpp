@@ -135,10 +135,22 @@ void fetch_operation::charge_answer() {
   if (auto* c = r_->quota_client()) shard.quotas.charge(*c, r_->client_id(), security::quota_kind::fetch, bytes);
 }
 
+// A response with records reports no store failure, because clients refresh their metadata after each error. The
+// console would mistake an empty result for a missing record.
+void fetch_operation::report_remote_misses() {
+  if (!has_remote_miss_ || available_bytes_ > 0) return;
+  if (!is_urgent_) r_->home().partitions.tiering_counters().events.add<metrics::metric::remote_fetch_expirations>();
+  for (auto& item : items_) {
+    if (item.remote == remote_status::failed || (item.remote == remote_status::pending && r_->is_delegated()))
+      item.error = error_code::kafka_storage_error;
+  }
+}
+
 void fetch_operation::answer() {
   JD_ASSERT(reading_.empty() && !waiting_, id_, reading_.size());
   trim();
   if (is_over_quota()) return answer_throttled();
+  report_remote_misses();
   const bool by_replica = is_replica();
   std::vector<fetch_session::slot> gave;  // partitions that gave records are due after the others
   for (auto& item : items_) {

@@ -2,6 +2,7 @@
 //
 //   reading --enough, an error, or nothing to wait for--> answered
 //   reading --too little--> waiting --enough arrived, or max.wait.ms over--> reading again --> answered
+//   reading --nothing but records in tiered storage--> waiting, until remote.fetch.max.wait.ms is over as well
 //   reading, waiting --a replica's next fetch of that session--> answered, with nothing
 //
 // A fetch of a session reads the partitions that are due there; those that it read and didn't answer for are due again.
@@ -48,7 +49,7 @@ class fetch_operation {
   void collect_targets();
   void give_back();
   void settle();
-  void read_again();
+  void read_again(bool may_wait = false);
   void read(bool may_wait);
   void next_pass();
   void end_reads();
@@ -58,6 +59,8 @@ class fetch_operation {
   void complete(read_job& job, bool may_wait) const;
   void note(const read_item& item);
   void round_done();
+  bool extend_wait_for_store();
+  void report_remote_misses();
   bool must_answer_now() const;
   bool has_enough_arrived() const;
   void wait();
@@ -94,6 +97,8 @@ class fetch_operation {
   std::int32_t min_bytes_ = 0;        // the fetch waits for so many
   bool is_urgent_ = false;            // an owner found something that the client must act on
   duration try_again_after_{};        // a throttled partition may give more then; 0: none is throttled
+  bool has_remote_miss_ = false;      // in the last read
+  bool waits_for_store_ = false;      // `deadline_` was extended
   bool has_read_ = false;
   bool may_wait_ = false;
   bool waiting_ = false;

@@ -5,7 +5,6 @@
 #include "fetch_operation.hpp"
 #include "fetch_plan.hpp"
 #include "handlers.hpp"
-#include "internal_topics.hpp"
 
 namespace jackdaw::broker {
 
@@ -130,7 +129,7 @@ void post_read(shard_state& shard, shard_id owner, read_job_ptr job, const quota
   const auto id = job->watcher.fetch_id;
   if (owner == shard.id()) {
     job->done = [&shard, id, owner](read_job_ptr filled) { take_back(shard, id, std::move(filled), owner); };
-    shard.internal->writer.read(std::move(job));
+    shard.partitions.read(std::move(job));
     return;
   }
   shard.env.post(owner, [job = std::move(job), payer, id, owner, to = shard.id()](broker::shard& s) mutable {
@@ -145,7 +144,7 @@ void post_read(shard_state& shard, shard_id owner, read_job_ptr job, const quota
         take_back(back.state(), id, std::move(filled), owner);
       });
     };
-    there.internal->writer.read(std::move(job));
+    there.partitions.read(std::move(job));
   });
 }
 

@@ -45,6 +45,7 @@ struct offset_question : partition_question {
   leader_epoch current_leader_epoch;
   bool read_committed = false;
   bool to_log_end = false;
+  time_point deadline;  // for tiered storage
 
   std::int64_t timestamp = -1;
   offset at{-1};
@@ -63,28 +64,37 @@ bool is_end_unknown(const hosted_partition& p, const offset_question& q) {
   return l != nullptr && !q.to_log_end && l->core.high_watermark() < l->core.epoch_start();
 }
 
-task<> search_by_time(shard_state& owner, hosted_partition* p, offset_question* q) {
-  for (;;) {
-    const offset end = visible_end(*p, *q);
-    const bool was_end_unknown = is_end_unknown(*p, *q);
-    const auto compactions_before = log::compactions(*p->log);
-    const timestamp_ms time{q->requested_timestamp};
-    auto lookup = time.value == max_timestamp ? p->log->find_max_timestamp(end) : p->log->find_timestamp(time, end);
-    const auto outcome = co_await on_worker(owner, work_class::read, [&] { return lookup.run(); });
-    p = owner.partitions.find_open({q->topic_id, q->partition});
-    // Compaction has replaced the files that were searched.
-    if (p != nullptr && log::compactions(*p->log) != compactions_before) continue;
-    if (!outcome) {
-      q->error = error_code::kafka_storage_error;
-    } else if (const auto& found = *outcome) {
-      q->timestamp = found->timestamp.value;
-      q->at = found->at;
-      q->epoch = found->epoch;
-    } else if (was_end_unknown) {
-      q->error = error_code::offset_not_available;
+task<> search_by_time(shard_state& owner, const hosted_partition* p, offset_question* q) {
+  const bool was_end_unknown = is_end_unknown(*p, *q);
+  timestamp_query query{p->key(), std::nullopt, visible_end(*p, *q), q->deadline};
+  if (q->requested_timestamp != max_timestamp) query.target = timestamp_ms{q->requested_timestamp};
+  const auto outcome = co_await owner.partitions.reads().search(query);
+  if (!outcome) {
+    q->error = error_code::kafka_storage_error;
+    if (outcome.error().code == errc::timed_out) {
+      q->error = error_code::request_timed_out;
+      owner.partitions.tiering_counters().events.add<metrics::metric::remote_list_offsets_expirations>();
     }
-    co_return;
+    if (outcome.error().code == errc::not_leader) q->error = error_code::not_leader_or_follower;
+  } else if (const auto& found = *outcome) {
+    q->timestamp = found->timestamp.value;
+    q->at = found->at;
+    q->epoch = found->epoch;
+  } else if (was_end_unknown) {
+    q->error = error_code::offset_not_available;
   }
+}
+
+// The offset for -2, -4, -5 and -6, which needs no request to the store; -1 if there is none.
+offset tier_boundary(const metadata::image& image, const hosted_partition& p, std::int64_t which) {
+  const offset start = p.log->log_start_offset();
+  if (which == earliest) return start;
+  if (which == earliest_local) return p.log->local_log_start_offset();
+  if (!image.is_tiered(p.topic_id)) return no_offset;
+  const auto* remote = image.find_remote_log(p.topic_id, p.name.partition);
+  if (which == latest_tiered) return remote != nullptr && !remote->ranges.empty() ? remote->end - 1 : no_offset;
+  const offset pending = remote != nullptr ? std::max(start, remote->end) : start;
+  return p.log->local_log_start_offset() < p.log->log_end_offset() ? pending : no_offset;
 }
 
 task<> find_offset(shard_state& owner, offset_question* q) {
@@ -108,11 +118,11 @@ task<> find_offset(shard_state& owner, offset_question* q) {
       co_return;
     case earliest:
     case earliest_local:
-      q->at = p->log->log_start_offset();
-      q->epoch = p->log->epochs().epoch_at(q->at).value_or(p->epoch);
-      co_return;
     case latest_tiered:
-    case earliest_pending_upload: co_return;  // nothing is in remote storage: "unknown", as Kafka answers without tiers
+    case earliest_pending_upload:
+      q->at = tier_boundary(*owner.image, *p, q->requested_timestamp);
+      if (q->at != no_offset) q->epoch = p->log->epochs().epoch_at(q->at).value_or(p->epoch);
+      co_return;
     default: break;
   }
   if (!p->is_placeholder) co_await search_by_time(owner, p, q);
@@ -120,10 +130,14 @@ task<> find_offset(shard_state& owner, offset_question* q) {
 
 distinct_questions<offset_question> offset_questions(const request& r, const list_offsets_request& asked) {
   distinct_questions<offset_question> questions;
+  const auto default_ms = std::min<std::int64_t>(r.home().dynamic.remote.list_offsets_timeout_ms, INT32_MAX);
+  const auto deadline =
+      r.home().now.steady + std::chrono::milliseconds(asked.timeout_ms > 0 ? asked.timeout_ms : default_ms);
   protocol::for_each_partition(asked, [&](const protocol::named_partition& name, const auto& entry) {
     const auto [q, is_new] = questions.ask(*r.home().image, name.topic, name.partition);
     q->requested_timestamp = entry.timestamp;
     q->current_leader_epoch = entry.current_leader_epoch;
+    q->deadline = deadline;
     q->read_committed = asked.isolation_level == 1;
     q->to_log_end = asked.replica_id == debugging_consumer;
     if (entry.timestamp < earliest_pending_upload || r.version() < version_of(entry.timestamp))

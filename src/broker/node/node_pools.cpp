@@ -9,6 +9,7 @@
 #include "jackdaw/broker/sync_workers.hpp"
 #include "jackdaw/security/login_history.hpp"
 #include "partitions/schema_cache.hpp"
+#include "tiering/remote_cache.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -42,6 +43,7 @@ node_pools::node_pools(const server_info& server, post_function post)
   quotas = std::make_shared<quota_meters>(quota_window_of(server.config));
   schemas = std::make_shared<schema_cache>();
   passwords = std::make_shared<guarded<security::checked_passwords>>(security::checked_passwords(server.login_secret));
+  if (server.remote_store) remote_objects = std::make_shared<remote_cache>(server);
   set_limits(server.config.dynamic, {});
 }
 
@@ -50,6 +52,7 @@ void node_pools::set_limits(const dynamic_config& settings, time_point now) {
   follower_replication.set_limit(settings.follower_replication_throttled_rate, now);
   balancing.set_limit(settings.auto_balance_throttle, now);
   directory_moves.set_limit(settings.alter_log_dirs_max_bytes_per_second, now);
+  if (remote_objects) remote_objects->quota.set_limit(settings.remote.fetch_max_bytes_per_second, now);
   const double cleaner_rate = std::max(1.0, settings.cleaner.io_max_bytes_per_second);
   cleaning.set_limit(cleaner_rate < 1e18 ? static_cast<std::int64_t>(cleaner_rate) : shared_rate::no_limit, now);
 }
@@ -57,6 +60,10 @@ void node_pools::set_limits(const dynamic_config& settings, time_point now) {
 void node_pools::revoke_grants() {
   for (auto& disk : syncs) disk.revoke_grants();
   for (auto* pool : {&moves, &log_creations, &log_openings}) pool->revoke_grants();
+}
+
+void node_pools::release_remote_cache(std::size_t directory, time_point now) const {
+  if (remote_objects) remote_objects->release_directory(directory, now);
 }
 
 }  // namespace jackdaw::broker

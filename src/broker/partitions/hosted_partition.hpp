@@ -44,6 +44,7 @@ struct partition_watcher {
   bool is_due = false;     // the session was told that it has to read the partition again
   std::uint32_t slot = 0;  // the partition's place in the session
   std::int64_t wanted_bytes = 0;
+  bool is_remote = false;  // waits for tiered storage, not for new records
 };
 
 struct leading {

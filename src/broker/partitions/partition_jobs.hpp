@@ -83,6 +83,16 @@ struct fetch_key {
   auto operator<=>(const fetch_key&) const noexcept = default;
 };
 
+// Why records in tiered storage were not returned. Neither case ends a fetch's wait.
+enum class remote_status : std::uint8_t { none, pending, failed };
+
+// How much of a slice its reader uses, which tells the remote cache when it can evict a chunk.
+enum class read_pattern : std::uint8_t {
+  whole,    // a consumer
+  partial,  // a share group, which reads the rest again
+  sample,   // the console, which rarely continues
+};
+
 // One partition's part of a fetch, and what was read.
 struct read_item {
   fetch_target target;
@@ -111,6 +121,7 @@ struct read_item {
   bool is_doubted = false;          // the replica may have got damaged records: they are checked
   // The partition was read to its end, and the fetch session hears of later records.
   bool is_watched = false;
+  remote_status remote = remote_status::none;
 };
 
 // The reader of a fetch. A replica sees records that aren't committed yet, and tells by its fetch offset which it has.
@@ -129,6 +140,7 @@ struct read_job {
   std::int64_t speculative_bytes = 0;
   bool allows_oversized_batch = true;  // the first batch is returned even if it exceeds the limits (KIP-74)
   bool read_committed = false;
+  read_pattern pattern = read_pattern::whole;
   bool only_from_leader = true;  // replicas, and clients that know nothing of reading from followers
   std::string client_rack;       // empty: the client needs no preferred replica
   // When less than this is available in the items together and none fails, the owner tells the fetch on its home shard

@@ -175,11 +175,12 @@ void partition_progress::answer(std::vector<ack_queue::waiter> ready) {
 
 namespace {
 
-partition_watcher watcher_of(const read_job& job) {
+partition_watcher watcher_of(const read_item& item, const read_job& job) {
   return {.fetch = job.session.value_or(job.watcher),
           .is_replica = job.reader.is_replica(),
           .read_committed = job.read_committed && !job.reader.sees_all(),
-          .is_session = job.session.has_value()};
+          .is_session = job.session.has_value(),
+          .is_remote = item.remote != remote_status::none};
 }
 
 auto find_watcher(partition_table::watcher_list& all, fetch_key fetch) {
@@ -202,8 +203,12 @@ void partition_progress::watch(read_job& job) {
   for (const auto& item : job.items) {
     const partition_key key{item.target.topic_id, item.target.partition};
     auto& watchers = table_.watchers_of(key);
-    if (has_read_before && find_watcher(watchers, job.watcher) != watchers.end()) continue;
-    watchers.push_back(watcher_of(job));
+    if (const auto known = has_read_before ? find_watcher(watchers, job.watcher) : watchers.end();
+        known != watchers.end()) {
+      *known = watcher_of(item, job);
+      continue;
+    }
+    watchers.push_back(watcher_of(item, job));
     watched.push_back(key);
   }
 }
@@ -212,7 +217,7 @@ void partition_progress::watch(const read_item& item, const read_job& job) {
   const partition_key key{item.target.topic_id, item.target.partition};
   JD_ASSERT(job.session, key.partition.value());
   auto& watchers = table_.watchers_of(key);
-  auto w = watcher_of(job);
+  auto w = watcher_of(item, job);
   w.slot = item.slot;
   w.wanted_bytes = std::max<std::int64_t>(job.session_min_bytes, 1);
   if (watched_by_sessions_[w.fetch].insert(key).second) return watchers.push_back(w);
@@ -255,12 +260,21 @@ void partition_progress::wake_watchers(const partition_key& key, partition_table
   });
 }
 
+void partition_progress::wake_remote_watchers(const partition_key& key) {
+  const auto* p = table_.find(key);
+  if (p == nullptr) return;
+  for (const auto& w : p->watchers) {
+    if (w.is_remote) wake(w.fetch);
+  }
+}
+
 void partition_progress::note_news(const hosted_partition& p, const news& n) {
   if (!p.watchers.empty()) news_.push_back(n);
 }
 
 // Whether the watcher has heard of as many bytes as it wanted.
 bool partition_progress::tell(partition_watcher& w, const news& n, wake_ups& to) const {
+  if (w.is_remote) return false;
   const bool is_data = w.is_replica ? n.end_moved : n.high_watermark_moved;
   const auto readable = !is_data ? 0 : w.read_committed ? n.stable_bytes : n.bytes;
   if (!w.is_session) {

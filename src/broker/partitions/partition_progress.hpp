@@ -50,6 +50,8 @@ class partition_progress {
   // Ends the wait of the partition's watchers: they learn of its new state when they read again.
   void wake_watchers(hosted_partition& p) { wake_watchers(p.key(), p.watchers); }
   void wake_watchers(const partition_key& key, partition_table::watcher_list& watchers);
+  // The same for those that wait for tiered storage. They remain watchers.
+  void wake_remote_watchers(const partition_key& key);
   // Ends the wait of one fetch, which then reads again.
   void wake(fetch_key fetch) { to_wake_[fetch].bytes = INT32_MAX; }
   // After a batch of events: tells the watchers which data came.

@@ -8,12 +8,20 @@ namespace jackdaw::broker {
 
 using protocol::error_code;
 
-// ---- reading
+namespace {
+
+// Above the fetch offset if compaction left no records between that and the local log.
+offset local_read_offset(const hosted_partition& p, const read_item& item) {
+  return std::max(item.target.fetch_offset, p.log->local_log_start_offset());
+}
+
+}  // namespace
 
 struct partition_reads::slow_item {
   std::size_t item;
   slow_part read;
   std::uint32_t truncations;  // of the log when the read began
+  offset from;
   result<log::read_slice> slice = log::read_slice{};
   result<std::vector<log::aborted_transaction>> aborted = std::vector<log::aborted_transaction>{};
 
@@ -28,7 +36,7 @@ struct partition_reads::slow_item {
   }
 };
 
-void partition_reads::read(read_job_ptr job) {
+void partition_reads::read_logs(read_job_ptr job) {
   std::vector<slow_item> slow;
   room r{job->max_bytes, job->allows_oversized_batch, job->speculative_bytes};
   for (std::size_t i = 0; i < job->items.size(); ++i) {
@@ -40,7 +48,8 @@ void partition_reads::read(read_job_ptr job) {
     ++looked_at_;
     if (p->is_placeholder) p->traffic = table_.activity().topics.of(p->topic_id);
     p->traffic->add<metrics::metric::fetch_requests>();
-    if (auto part = read_one(*p, item, *job, r)) slow.push_back({i, std::move(*part), p->log->truncations()});
+    if (auto part = read_one(*p, item, *job, r))
+      slow.push_back({i, std::move(*part), p->log->truncations(), local_read_offset(*p, item)});
   }
   if (slow.empty()) return finish_read(std::move(job));
   read_on_worker(std::move(job), std::move(slow));
@@ -79,7 +88,7 @@ void partition_reads::read_when_open(read_job_ptr job) {
   auto w = std::make_shared<parked>();
   w->job = std::move(job);
   const auto arrived = [this, w] {
-    if (--w->left == 0) read(std::move(w->job));
+    if (--w->left == 0) read_logs(std::move(w->job));
   };
   for (auto& item : w->job->items) {
     item.records = {};
@@ -97,18 +106,16 @@ void partition_reads::read_when_open(read_job_ptr job) {
   arrived();
 }
 
-namespace {
-
-file_slice to_file_slice(log::read_slice&& s) { return {std::move(s.file), s.position, s.size_bytes}; }
-
 // `limit` bytes were allowed. If more records follow, a limit or the end of a segment keeps them out, and waiting for
 // others wouldn't make the answer larger.
-void take_slice(read_item& item, log::read_slice&& s, std::int64_t limit) {
+void partition_reads::take_slice(read_item& item, log::read_slice&& s, std::int64_t limit) {
   item.available_bytes = s.more ? std::max<std::int64_t>(s.size_bytes, limit) : s.size_bytes;
   item.is_deferred = s.more && s.empty();
   item.records_end = s.end;
-  item.records = to_file_slice(std::move(s));
+  item.records = {std::move(s.file), s.position, s.size_bytes};
 }
+
+namespace {
 
 // Waiting wouldn't bring these records into the response, so they count for min.bytes.
 std::nullopt_t defer_read(read_item& item) {
@@ -170,6 +177,13 @@ bool partition_reads::find_place(hosted_partition& p, read_item& item, const rea
     }
     return false;
   }
+  if (!parts && job.reader.sees_all() && from < p.log->local_log_start_offset()) {
+    item.error = error_code::offset_moved_to_tiered_storage;
+    item.high_watermark = p.high_watermark();
+    item.log_start_offset = p.log->log_start_offset();
+    item.last_stable_offset = p.log->local_log_start_offset();  // saves the replica a ListOffsets request
+    return false;
+  }
   if (!parts && job.reader.is_replica()) {
     item.is_doubted = roles_.fetched(p, job.reader, from) || item.is_doubted;
     deletions_.heard(p, job.reader.replica, item.target.log_start);
@@ -202,12 +216,14 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(hosted_parti
   // The item may have been read before, while another log wasn't open yet.
   item.is_watched = item.is_deferred = false;
   item.throttled_for = {};
+  item.remote = remote_status::none;
   item.aborted.clear();
   item.preferred_replica = broker_id{-1};
   item.error = admit(p, item.target, job);
   if (item.error != error_code::none || !find_place(p, item, job)) return std::nullopt;
-  const offset from = item.target.fetch_offset;
+  const offset from = local_read_offset(p, item);
   offset bound = bound_of(p, job);
+  if (item.target.fetch_offset < std::min(from, bound) && read_remote(p, item, job, bound, r)) return std::nullopt;
   if (from >= bound) {
     item.is_watched = job.session.has_value();
     if (item.is_watched) progress_.watch(item, job);
@@ -223,7 +239,7 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(hosted_parti
 
 std::optional<partition_reads::slow_part> partition_reads::read_records(hosted_partition& p, read_item& item,
                                                                         const read_job& job, offset bound, room& r) {
-  const offset from = item.target.fetch_offset;
+  const offset from = local_read_offset(p, item);
   if (item.is_speculative) r.is_first = false;
   auto quota = allowed(p, item, job, r);
   const auto max_bytes = static_cast<std::uint32_t>(quota.amount);
@@ -260,7 +276,7 @@ std::optional<partition_reads::slow_part> partition_reads::take_at_once(hosted_p
   r.use(item, item.records.size);
   if (item.records.size == 0) return std::nullopt;
   if (!job.read_committed) return std::nullopt;
-  auto aborted = p.log->find_aborted(item.target.fetch_offset);
+  auto aborted = p.log->find_aborted(local_read_offset(p, item));
   if (aborted.needs_disk()) return slow_part{std::nullopt, std::move(aborted), end};
   name_aborted(p, item, aborted.run(end));
   return std::nullopt;
@@ -278,7 +294,7 @@ void partition_reads::name_aborted(hosted_partition& p, read_item& item,
 }
 
 void partition_reads::refuse(hosted_partition& p, read_item& item, const error& why) {
-  if (why.code == errc::corrupt) return found_damage(p, item, item.target.fetch_offset);
+  if (why.code == errc::corrupt) return found_damage(p, item, local_read_offset(p, item));
   item.error = why.code == errc::out_of_range ? error_code::offset_out_of_range : error_code::kafka_storage_error;
   if (why.code == errc::out_of_range || why.code == errc::busy) return;
   p.traffic->add<metrics::metric::failed_fetch_requests>();
@@ -290,7 +306,7 @@ void partition_reads::refuse(hosted_partition& p, read_item& item, const error& 
 // there will be one.
 void partition_reads::found_damage(hosted_partition& p, read_item& item, offset at) {
   roles_.found_damage(p, at);
-  if (at != item.target.fetch_offset) return;
+  if (at != local_read_offset(p, item)) return;
   item.error = p.as_leading() != nullptr ? error_code::corrupt_message : error_code::not_leader_or_follower;
 }
 
@@ -298,7 +314,11 @@ void partition_reads::found_damage(hosted_partition& p, read_item& item, offset 
 bool partition_reads::apply_slow_read(read_item& item, const read_job& job, slow_item& read) {
   auto* p = table_.find({item.target.topic_id, item.target.partition});
   const bool may_read = p != nullptr && (p->as_leading() != nullptr || !job.only_from_leader);
-  const bool is_current = may_read && !p->log->is_truncating() && p->log->truncations() == read.truncations;
+  // Local retention has deleted the segment, perhaps with its transaction index. The next read is remote.
+  const bool has_moved =
+      may_read && read.from < p->log->local_log_start_offset() && read.from >= p->log->log_start_offset();
+  const bool is_current =
+      may_read && !has_moved && !p->log->is_truncating() && p->log->truncations() == read.truncations;
   const auto limit = item.available_bytes;
   if (read.read.records || !is_current) {
     item.available_bytes = 0;

@@ -1,4 +1,5 @@
-// Reads from the partitions of a shard: what is in memory at once, the rest by a worker.
+// Reads from the partitions of a shard: what is in memory at once, the rest by a worker. read_router.cpp selects the
+// source of each read.
 #pragma once
 
 #include <algorithm>
@@ -13,6 +14,7 @@
 #include "partition_progress.hpp"
 #include "partition_roles.hpp"
 #include "partition_table.hpp"
+#include "read_sources.hpp"
 #include "record_deletions.hpp"
 #include "replication_throttle.hpp"
 
@@ -34,6 +36,11 @@ class partition_reads {
 
   // `job->done` gets the job back filled. If it has too few bytes, its watcher is told of records that come later.
   void read(read_job_ptr job);
+  // The same, without first bringing internal topics up to date.
+  void read_logs(read_job_ptr job);
+  // Finds a record by timestamp in both tiers. errc::not_leader if the partition is closed meanwhile.
+  task<result<timestamp_match>> search(timestamp_query query);
+  read_sources& sources() noexcept { return sources_; }
   // Partitions that reads have looked at since the start.
   std::uint64_t looked_at() const noexcept { return looked_at_; }
 
@@ -43,6 +50,7 @@ class partition_reads {
     std::int64_t left = 0;
     bool is_first = true;  // no records were given yet: the first batch is, however large
     std::int64_t speculative_left = 0;
+    std::uint32_t remote_misses = 0;
 
     std::int64_t grant(const read_item& item) const {
       const std::int64_t limit = std::max(item.target.max_bytes, 0);
@@ -63,6 +71,8 @@ class partition_reads {
   };
   struct slow_item;
 
+  static void take_slice(read_item& item, log::read_slice&& s, std::int64_t limit);
+  bool read_remote(const hosted_partition& p, read_item& item, const read_job& job, offset bound, room& r) const;
   protocol::error_code admit(const hosted_partition& p, const fetch_target& target, const read_job& job) const;
   bool find_place(hosted_partition& p, read_item& item, const read_job& job);
   shared_rate::reservation allowed(const hosted_partition& p, const read_item& item, const read_job& job,
@@ -89,7 +99,9 @@ class partition_reads {
   record_deletions& deletions_;
   replication_throttle& throttle_;
   partition_opener& opener_;
+  read_sources sources_;
   std::uint64_t looked_at_ = 0;
+  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

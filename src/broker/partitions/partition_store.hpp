@@ -58,6 +58,8 @@ class partition_store {
   // ---- requests
   void append(append_job_ptr job) { appends_.append(std::move(job)); }
   void read(read_job_ptr job) { reads_.read(std::move(job)); }
+  partition_reads& reads() noexcept { return reads_; }
+  void wake_remote_watchers(const partition_key& key) { progress_.wake_remote_watchers(key); }
   void unwatch(fetch_key key) { progress_.unwatch(key); }
   void unwatch(fetch_key session, const partition_key& key) { progress_.unwatch(session, key); }
   // Since the start, how many partitions fetches have looked at.

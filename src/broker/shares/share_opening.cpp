@@ -61,9 +61,15 @@ task<error_code> share_partitions::find_start(share_key key, leader_epoch epoch,
   const offset end = config.read_committed ? p->last_stable_offset() : p->high_watermark();
   *start = config.start.where == share_start::kind::earliest ? p->log->log_start_offset() : end;
   if (config.start.where != share_start::kind::since) co_return error_code::none;
-  auto lookup = p->log->find_timestamp(subtract_ms(shard_.now.wall, config.start.age_ms), end);
-  const auto first = co_await on_worker(shard_, work_class::read, [&] { return lookup.run(); });
-  if (!first) co_return error_code::kafka_storage_error;
+  // The member's other partitions must not wait for tiered storage. The downloads continue, and a later fetch uses
+  // them.
+  const auto deadline = shard_.now.steady;
+  const timestamp_query query{key.partition, subtract_ms(shard_.now.wall, config.start.age_ms), end, deadline};
+  const auto first = co_await store_.reads().search(query);
+  // The fetch skips the partition after a transient error, and waits instead of returning it.
+  const bool is_transient =
+      !first && (first.error().code == errc::unreachable || first.error().code == errc::timed_out);
+  if (!first) co_return is_transient ? error_code::coordinator_load_in_progress : error_code::kafka_storage_error;
   if (*first) *start = (*first)->at;
   co_return error_code::none;
 }

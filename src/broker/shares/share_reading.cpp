@@ -75,6 +75,7 @@ void share_partitions::read(share_fetch_job_ptr job) {
   asked->allows_oversized_batch = job->allows_oversized_batch;
   asked->read_committed = config.read_committed;
   asked->watch_below_bytes = job->may_wait ? job->min_bytes : 0;
+  asked->pattern = read_pattern::partial;
   asked->watcher = job->watcher;
   auto r = std::make_shared<reading>();
   r->job = std::move(job);

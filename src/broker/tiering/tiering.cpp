@@ -2,12 +2,14 @@
 
 #include "remote_commits.hpp"
 #include "remote_leaders.hpp"
+#include "remote_reads.hpp"
 #include "store_maintenance.hpp"
 
 namespace jackdaw::broker {
 
 tiering::tiering(shard_context& shard, partition_store& partitions, std::unique_ptr<remote_commits> controller)
     : commits(std::move(controller)), leaders(std::make_unique<remote_leaders>(shard, partitions, *commits)) {
+  reads = std::make_unique<remote_reads>(shard, partitions);
   if (shard.id() == shard_id{0}) maintenance = std::make_unique<store_maintenance>(shard, *commits);
 }
 
@@ -20,6 +22,7 @@ void tiering::apply(const metadata::delta& change) {
 
 void tiering::stop() {
   leaders->stop();
+  reads->stop();
   if (maintenance) maintenance->stop();
 }
 

@@ -11,6 +11,7 @@ namespace jackdaw::broker {
 class partition_store;
 class remote_commits;
 class remote_leaders;
+class remote_reads;
 class store_maintenance;
 
 class tiering {
@@ -24,7 +25,8 @@ class tiering {
   void stop();
 
   std::unique_ptr<remote_commits> commits;
-  std::unique_ptr<remote_leaders> leaders;         // uploads, retention and deletion for the partitions led here
+  std::unique_ptr<remote_leaders> leaders;  // uploads, retention and deletion for the partitions led here
+  std::unique_ptr<remote_reads> reads;
   std::unique_ptr<store_maintenance> maintenance;  // on shard 0: the root, its marker, and deleted topics
 };
 

@@ -80,6 +80,10 @@ struct internal_topic_writer::view {
 void internal_topic_writer::apply(const metadata::image& image) {
   topics_.clear();
   for (const auto& [id, name] : views_of(image)) topics_.emplace(id, name);
+  auto& sources = partitions_.reads().sources();
+  sources.internal = this;
+  sources.internal_topics.clear();
+  for (const auto& [id, name] : topics_) sources.internal_topics.push_back(id);
 }
 
 // ---- readers
@@ -97,19 +101,6 @@ void internal_topic_writer::look(const partition_key& key, bool all_until_now, u
 
 task<> internal_topic_writer::wait_until_readable(partition_key key) {
   co_await wait_for([&](resumer<> done) { look(key, false, std::move(done)); });
-}
-
-void internal_topic_writer::read(read_job_ptr job) {
-  std::vector<task<>> looks;
-  if (!topics_.empty() && !job->reader.is_replica()) {
-    for (const auto& item : job->items) {
-      if (is_one(item.target.topic_id))
-        looks.push_back(wait_until_readable({item.target.topic_id, item.target.partition}));
-    }
-  }
-  if (looks.empty()) return partitions_.read(std::move(job));
-  tasks_.spawn(then_call(when_all(std::move(looks)),
-                         [this, job = std::move(job)]() mutable { partitions_.read(std::move(job)); }));
 }
 
 // A view is also in use while a client waits for new records.
@@ -160,7 +151,7 @@ task<> internal_topic_writer::read_log(view_ptr v) {
   v->epoch = (*opened)->epoch;
   for (offset from = (*opened)->log->log_start_offset();;) {
     const auto filled = co_await wait_for<read_job_ptr>(
-        [&](auto done) { partitions_.read(job_to_read(v->key, from, std::move(done))); });
+        [&](auto done) { partitions_.reads().read_logs(job_to_read(v->key, from, std::move(done))); });
     const auto& piece = filled->items.front();
     // After an unclean end this broker leads in another epoch while the log is read.
     if (piece.error != error_code::none && !is_current(*v)) co_return static_cast<void>(begin_anew(v));

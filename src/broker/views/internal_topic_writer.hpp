@@ -35,7 +35,7 @@ class state_reporter {
 };
 
 // This shard's thread only.
-class internal_topic_writer {
+class internal_topic_writer final : private internal_source {
  public:
   // A change shows after so long, at most.
   static constexpr duration looks_every = std::chrono::milliseconds(100);
@@ -55,8 +55,6 @@ class internal_topic_writer {
   // Calls `then` when a client may read the partition, at once or later: when it is followed, and with `all_until_now`
   // not before its log has all that is committed. Also when that takes too long, or this broker doesn't lead it.
   void look(const partition_key& key, bool all_until_now, unique_function<void()> then);
-  // partition_store::read, after a look at the partitions that are views.
-  void read(read_job_ptr job);
 
   // How many partitions are followed.
   std::size_t size() const noexcept { return views_.size(); }
@@ -69,7 +67,7 @@ class internal_topic_writer {
 
   view_ptr begin(const partition_key& key);
   view_ptr begin_anew(const view_ptr& v);
-  task<> wait_until_readable(partition_key key);
+  task<> wait_until_readable(partition_key key) override;
   task<> read_log(view_ptr v);
   void request_report();
   void on_report(state_report report);

@@ -1,0 +1,69 @@
+// What the read router (read_router.cpp) needs for records that are not simply in a local log. Higher layers implement
+// these interfaces.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "context/partition_key.hpp"
+#include "context/task.hpp"
+#include "jackdaw/log/read.hpp"
+#include "partition_jobs.hpp"
+
+namespace jackdaw::broker {
+
+struct hosted_partition;
+
+// Kafka's internal topics, whose records are written on demand.
+class internal_source {
+ public:
+  virtual task<> wait_until_readable(partition_key key) = 0;
+
+ protected:
+  ~internal_source() = default;
+};
+
+struct remote_query {
+  offset from;
+  offset upper_bound;
+  offset local_start;
+  std::uint32_t max_bytes = 0;
+  bool min_one_batch = false;
+  std::uint32_t earlier_misses = 0;  // in the same job
+};
+
+struct remote_records {
+  remote_status status = remote_status::none;
+  bool continues_locally = false;  // there are no records between `from` and the local log
+  log::read_slice slice{};
+  std::vector<log::aborted_transaction> aborted{};
+};
+
+struct timestamp_query {
+  partition_key key;
+  std::optional<timestamp_ms> target;  // empty: the maximum timestamp
+  offset upper_bound;
+  time_point deadline;  // for tiered storage
+};
+using timestamp_match = std::optional<log::timestamp_and_offset>;
+
+// Tiered storage: the offsets from the log start offset to the local log start offset.
+class remote_source {
+ public:
+  // Never waits. After a miss, partition_progress::wake_remote_watchers() is called when another attempt is useful.
+  virtual remote_records read(const hosted_partition& p, const remote_query& query, const read_job& job) = 0;
+  // Returns the better of `local` and the remote match. errc::timed_out at the deadline.
+  virtual task<result<timestamp_match>> search(timestamp_query query, timestamp_match local) = 0;
+
+ protected:
+  ~remote_source() = default;
+};
+
+struct read_sources {
+  std::vector<uuid> internal_topics;
+  internal_source* internal = nullptr;  // set if there are internal topics
+  remote_source* remote = nullptr;      // null without an object store
+};
+
+}  // namespace jackdaw::broker
