@@ -189,7 +189,6 @@ bool replica_comparisons::note_response(piece& mine, std::size_t from, const buf
   const auto& row = response->body.responses[0].partitions[0];
   if (row.error_code == protocol::error_code::offset_out_of_range) return true;  // deleted there
   if (row.error_code == protocol::error_code::offset_moved_to_tiered_storage) return true;
-  if (row.error_code == protocol::error_code::offset_moved_to_tiered_storage) return true;
   if (row.error_code != protocol::error_code::none) return false;
   if (row.records) mine.compared.of[from] = marks_of(row.records->bytes(), row.high_watermark);
   return true;
