@@ -29,6 +29,6 @@ fields
   certificates: [shown_certificate] tag 0
     listener: string
     until_ms: int64
-  is_remote_marker_missing: boolean tag 1
+  is_remote_store_unverified: boolean tag 1
   failing_uploads: int32 tag 2
   upload_error: string tag 3
