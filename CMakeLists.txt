@@ -41,6 +41,7 @@ if(NOT JACKDAW_SANITIZE)
   set_target_properties(PkgConfig::RE2 PROPERTIES INTERFACE_LINK_LIBRARIES ${RE2_ARCHIVE})
 endif()
 find_library(ICU_ARCHIVE libicuuc.a REQUIRED)  # static and without its data library: see case_mapping.cpp
+find_library(PUGIXML_ARCHIVE libpugixml.a REQUIRED)
 find_package(Snappy REQUIRED)
 find_package(OpenSSL REQUIRED)
 
@@ -84,7 +85,7 @@ jackdaw_module(disk        LINKS jackdaw_log Threads::Threads)
 jackdaw_module(net         LINKS jackdaw_broker jackdaw_disk Threads::Threads spdlog::spdlog OpenSSL::SSL WITHOUT client)
 jackdaw_library(net_client net/client net LINKS jackdaw_net ASIO)  # apart, so that jackdawd is built without it
 jackdaw_module(http        LINKS jackdaw_net Threads::Threads spdlog::spdlog OpenSSL::SSL PkgConfig::ZLIB ASIO)
-jackdaw_module(object_store LINKS jackdaw_tier jackdaw_net jackdaw_disk OpenSSL::SSL Boost::json ASIO)
+jackdaw_module(object_store LINKS jackdaw_tier jackdaw_net jackdaw_disk OpenSSL::Crypto Boost::json ${PUGIXML_ARCHIVE})
 jackdaw_module(admin       LINKS jackdaw_net jackdaw_placement jackdaw_events jackdaw_security jackdaw_schema Boost::json)
 jackdaw_module(console     LINKS jackdaw_admin jackdaw_http Boost::json)
 include(cmake/console.cmake)

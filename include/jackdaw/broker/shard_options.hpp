@@ -60,7 +60,7 @@ struct server_info {
   // Whether the listeners can use these settings (dynamic_config::tls). Reads the files that the settings name, so only
   // workers may call it. Errors name the listener, the key and the file. Empty: settings aren't checked.
   std::function<result<void>(const config_map& tls)> check_tls;
-  // Null without tiered storage and on a dedicated controller. node::stop() shuts it down before it stops the shards.
+  // Null without tiered storage. node::stop() shuts it down before it stops the shards.
   std::shared_ptr<tier::object_store> remote_store;
 };
 
