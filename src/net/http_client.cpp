@@ -1,22 +1,15 @@
 #include "jackdaw/net/http_client.hpp"
 
-#include <openssl/evp.h>
-
-#include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/read.hpp>
-#include <boost/beast/http/string_body.hpp>
-#include <boost/beast/http/write.hpp>
+#include <boost/beast/core/string.hpp>
 #include <charconv>
 #include <optional>
 
+#include "http_connection.hpp"
 #include "jackdaw/net/tls.hpp"
-#include "web_stream.hpp"
+#include "tcp_connect.hpp"
 
 namespace jackdaw::net {
 namespace {
-
-namespace beast_http = boost::beast::http;
 
 // Nothing: there is a '%' without two digits behind it.
 std::optional<std::string> without_escapes(std::string_view text) {
@@ -34,33 +27,6 @@ std::optional<std::string> without_escapes(std::string_view text) {
     i += 2;
   }
   return plain;
-}
-
-std::string basic_authorization(const std::string& login) {
-  std::string text(4 * ((login.size() + 2) / 3) + 1, '\0');  // and OpenSSL's own end of it
-  const int size =
-      EVP_EncodeBlock(reinterpret_cast<unsigned char*>(text.data()),
-                      reinterpret_cast<const unsigned char*>(login.data()), static_cast<int>(login.size()));
-  text.resize(static_cast<std::size_t>(size));
-  return "Basic " + text;
-}
-
-std::string host_header(const web_address& server) {
-  const bool is_ipv6 = server.host.find(':') != std::string::npos;
-  return (is_ipv6 ? '[' + server.host + ']' : server.host) + ':' + server.port;
-}
-
-beast_http::request<beast_http::string_body> written(const http_question& question, const web_address& server) {
-  beast_http::request<beast_http::string_body> out;
-  out.method_string(question.method);
-  out.target(question.target);
-  out.set(beast_http::field::host, host_header(server));
-  out.set(beast_http::field::user_agent, "jackdaw");
-  if (!server.login.empty()) out.set(beast_http::field::authorization, basic_authorization(server.login));
-  for (const auto& [name, value] : question.headers) out.set(name, value);
-  out.body() = question.body;
-  out.prepare_payload();
-  return out;
 }
 
 }  // namespace
@@ -89,46 +55,12 @@ result<web_address> parse_web_address(std::string_view url) {
   return out;
 }
 
-class http_client::connection {
- public:
-  explicit connection(std::unique_ptr<web_stream> stream) noexcept : stream_(std::move(stream)) {}
-
-  // Whether another question may follow on it.
-  bool is_open() const noexcept { return stays_open_ && !stream_->is_over(); }
-
-  result<http_answer> exchange(const http_question& question, const web_address& server, std::size_t body_bytes_max) {
-    stays_open_ = false;
-    boost::system::error_code wrong;
-    const auto request = written(question, server);
-    beast_http::write(*stream_, request, wrong);
-    if (wrong) return failed(server, wrong);
-    beast_http::response_parser<beast_http::string_body> parser;
-    parser.body_limit(body_bytes_max);
-    parser.skip(question.method == "HEAD");
-    beast_http::read(*stream_, unread_, parser, wrong);
-    if (wrong == beast_http::error::body_limit)
-      return fail(errc::too_large, server.host + ": the response exceeds " + std::to_string(body_bytes_max) + " bytes");
-    if (wrong) return failed(server, wrong);
-    stays_open_ = parser.keep_alive();
-    return http_answer{static_cast<int>(parser.get().result_int()), std::move(parser.get().body()),
-                       std::string(parser.get()[beast_http::field::location])};
+std::string http_answer::header(std::string_view name) const {
+  for (const auto& [key, value] : headers) {
+    if (boost::beast::iequals(key, name)) return value;
   }
-
- private:
-  error failed(const web_address& server, const boost::system::error_code& wrong) const {
-    const std::string prefix = server.host + ':' + server.port + ": ";
-    if (!stream_->reason().empty()) return fail(errc::unreachable, prefix + stream_->reason());
-    if (wrong == beast_http::error::end_of_stream || wrong == beast_http::error::partial_message)
-      return fail(errc::unreachable, prefix + "the response is truncated");
-    const bool is_no_http = wrong.category() == beast_http::make_error_code(beast_http::error::bad_version).category();
-    return is_no_http ? fail(errc::corrupt, prefix + "invalid HTTP response (" + wrong.message() + ")")
-                      : fail(errc::unreachable, prefix + wrong.message());
-  }
-
-  std::unique_ptr<web_stream> stream_;
-  boost::beast::flat_buffer unread_;
-  bool stays_open_ = true;
-};
+  return {};
+}
 
 http_client::http_client(web_address server, http_client_options options)
     : server_(std::move(server)), options_(std::move(options)) {}
@@ -142,13 +74,16 @@ result<http_answer> http_client::ask(const http_question& question) {
     if (!trusting) return trusting.error();
     options_.tls = std::move(*trusting);
   }
-  if (!connection_ || !connection_->is_open()) {
-    auto stream =
-        web_stream::connect(server_.host, server_.port, server_.is_secure ? options_.tls : nullptr, options_.patience);
-    if (!stream) return stream.error();
-    connection_ = std::make_unique<connection>(std::move(*stream));
+  wait_budget budget(options_.patience, options_.bytes_per_second_min, options_.cancel.get());
+  if (!connection_ || !connection_->try_reuse(budget)) {
+    const auto& next_hop = options_.proxy ? *options_.proxy : server_;
+    auto socket = tcp_connect(next_hop.host, next_hop.port, budget);
+    if (!socket) return fail(socket.error().code, (options_.proxy ? "proxy " : "") + socket.error().detail);
+    auto fresh = std::make_unique<http_connection>(std::move(*socket), server_, budget);
+    if (auto established = fresh->establish(options_); !established) return established.error();
+    connection_ = std::move(fresh);
   }
-  return connection_->exchange(question, server_, options_.body_bytes_max);
+  return connection_->exchange(question, options_.body_bytes_max);
 }
 
 }  // namespace jackdaw::net

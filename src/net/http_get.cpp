@@ -33,9 +33,10 @@ result<std::string> http_get(const std::string& url, const http_get_options& opt
     auto answer = http_client(*address, options).ask(question);
     if (!answer) return answer.error();
     if (answer->status == 200) return std::move(answer->body);
-    if (answer->status / 100 != 3 || answer->location.empty() || redirections == redirections_max)
+    const auto location = answer->header("Location");
+    if (answer->status / 100 != 3 || location.empty() || redirections == redirections_max)
       return fail(errc::not_found, address->host + " returned HTTP status " + std::to_string(answer->status));
-    address = redirected(std::move(*address), answer->location);
+    address = redirected(std::move(*address), location);
   }
   return address.error();
 }

@@ -11,18 +11,22 @@
 #include <string>
 #include <vector>
 
+#include <optional>
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/net/unique_fd.hpp"
 #include "tls/tls_session.hpp"
+#include "wait_budget.hpp"
 
 namespace jackdaw::net {
 
 class web_stream {
  public:
-  // By TLS if there is a `tls`, once the server has shown that it is `host`.
-  static result<std::unique_ptr<web_stream>> connect(const std::string& host, const std::string& port,
-                                                     std::shared_ptr<const tls_context> tls, duration patience);
+  web_stream(unique_fd fd, const wait_budget& budget) noexcept : fd_(std::move(fd)), budget_(budget) {}
+
+  // Verifies that the server is `host`.
+  void start_tls(std::shared_ptr<const tls_context> tls, const std::string& host, boost::system::error_code& wrong);
+  void set_budget(const wait_budget& budget) noexcept { budget_ = budget; }
 
   template <class Buffers>
   std::size_t read_some(const Buffers& into, boost::system::error_code& wrong) {
@@ -49,14 +53,12 @@ class web_stream {
     return or_throw([&](auto& wrong) { return write_some(from, wrong); });
   }
 
-  // The server has closed it, or says what nobody asked.
-  bool is_over() const noexcept;
+  // The server has closed it, or says what nobody asked. Writes then fail, and reads return what it sent.
+  bool is_over();
   // Of the last call that failed, for people; empty: its error code says it.
   const std::string& reason() const noexcept { return reason_; }
 
  private:
-  web_stream(unique_fd fd, duration patience) noexcept : fd_(std::move(fd)), patience_(patience) {}
-
   template <class Call>
   std::size_t or_throw(const Call& call) {
     boost::system::error_code wrong;
@@ -65,6 +67,7 @@ class web_stream {
     return bytes;
   }
 
+  io_result try_read(mutable_bytes into);
   std::size_t read(mutable_bytes into, boost::system::error_code& wrong);
   std::size_t write(std::span<iovec> parts, boost::system::error_code& wrong);
   // Repeats `call` until something moves.
@@ -72,8 +75,9 @@ class web_stream {
   std::size_t repeat_until_progress(const Call& call, short readiness, boost::system::error_code& wrong);
 
   unique_fd fd_;
-  duration patience_;
+  wait_budget budget_;
   std::unique_ptr<tls_session> tls_;
+  std::optional<std::byte> peeked_;
   std::string reason_;
 };
 

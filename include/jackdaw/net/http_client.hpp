@@ -8,11 +8,16 @@
 #include <utility>
 #include <vector>
 
+#include <functional>
+#include <optional>
+#include "jackdaw/base/bytes.hpp"
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/time.hpp"
 
 namespace jackdaw::net {
 
+class cancellation;
+class http_connection;
 class tls_context;
 
 // What a URL says: https://user:password@host:port/path.
@@ -31,19 +36,36 @@ struct http_client_options {
   duration patience = std::chrono::seconds(10);  // for each wait: to connect, to send, to receive
   std::size_t body_bytes_max = 1024 * 1024;      // a larger answer is an error
   std::shared_ptr<const tls_context> tls = {};   // for https; null: the authorities that the system trusts
+  // If set, all waits of a request together are limited to `patience` plus its transfer time at this rate.
+  std::size_t bytes_per_second_min = 0;
+  std::shared_ptr<const cancellation> cancel = {};
+  std::optional<web_address> proxy = {};  // tunnels the connection with CONNECT
 };
 
-struct http_question {
-  std::string method = "GET";
-  std::string target = "/";  // path and query, encoded
-  std::vector<std::pair<std::string, std::string>> headers = {};
-  std::string body = {};
-};
+using http_headers = std::vector<std::pair<std::string, std::string>>;
+// Fills all of `into` with the body's bytes at `position`.
+using http_body_source = std::function<result<void>(mutable_bytes into, std::uint64_t position)>;
+using http_body_sink = std::function<result<void>(bytes_view)>;
 
 struct http_answer {
   int status = 0;
   std::string body;
-  std::string location = {};  // the header of a redirection
+  http_headers headers = {};
+
+  // Empty if it is absent. The name is case-insensitive.
+  std::string header(std::string_view name) const;
+};
+
+// An error from a callback aborts the request and is returned unchanged.
+struct http_question {
+  std::string method = "GET";
+  std::string target = "/";  // path and query, encoded
+  http_headers headers = {};
+  std::string body = {};
+  http_body_source source = {};  // streams `source_bytes` instead of `body`
+  std::uint64_t source_bytes = 0;
+  // Receives the response without its body. If it returns a sink, the body is streamed there without a size limit.
+  std::function<result<http_body_sink>(const http_answer&)> choose_sink = {};
 };
 
 // Used by one thread at a time.
@@ -62,11 +84,9 @@ class http_client {
   const web_address& server() const noexcept { return server_; }
 
  private:
-  class connection;
-
   web_address server_;
   http_client_options options_;
-  std::unique_ptr<connection> connection_;
+  std::unique_ptr<http_connection> connection_;
 };
 
 }  // namespace jackdaw::net
