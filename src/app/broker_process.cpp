@@ -32,6 +32,7 @@
 #include "machine_fit.hpp"
 #include "process.hpp"
 #include "registry_service.hpp"
+#include "remote_store.hpp"
 #include "secure_listeners.hpp"
 #include "shard_handler.hpp"
 #include "worker_threads.hpp"
@@ -133,8 +134,9 @@ struct broker_process::parts final : broker::node_host {
   void log_start(const build_info& build, time_point started_at) const;
 
   stop_question is_stop_wanted;
-  net::admission_options admission;              // what the server was told last; shard 0's, once it runs
-  std::vector<security::login_policy> policies;  // until the node takes them
+  net::admission_options admission;                  // what the server was told last; shard 0's, once it runs
+  std::vector<security::login_policy> policies;      // until the node takes them
+  std::shared_ptr<tier::object_store> remote_store;  // the same
   key_fetcher issuers;
   std::vector<http::listener_options> http_listeners;  // until their service takes them
   std::vector<http::listener_options> registry_listeners;
@@ -205,6 +207,7 @@ broker::node_options broker_process::parts::options_of(broker_config config, con
   o.login_secret = random_secret() + random_secret();  // see security::derive_session_key
   o.open_files_max = open_files_max() - descriptors_for_connections();
   o.loggers = std::move(loggers);
+  o.remote_store = std::move(remote_store);
   o.advertised_listeners = with_host_names(with_bound_ports(config, config.advertised_listeners, server));
   o.quorum_endpoint = quorum_endpoint_of(
       config, with_host_names(with_bound_ports(config, config.controller_listeners, server)), o.advertised_listeners);
@@ -287,6 +290,8 @@ broker_process::~broker_process() = default;
 result<std::unique_ptr<broker_process>> broker_process::start(broker_config config, const build_info& build,
                                                               std::shared_ptr<broker::logger_control> loggers,
                                                               time_point started_at, stop_question is_stop_wanted) {
+  auto remote_store = open_remote_store(config.remote);
+  if (!remote_store) return remote_store.error();
   const auto chosen = choose_shard_count(config, threads_beside_shards(config));
   if (!chosen) return chosen.error();
   const std::size_t shards = *chosen;
@@ -304,6 +309,7 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
   process->parts_ =
       std::make_unique<parts>(config, static_cast<std::uint32_t>(shards), std::move(*secured), is_stop_wanted);
   auto& parts = *process->parts_;
+  parts.remote_store = std::move(*remote_store);
   const auto opened = parts.open(std::move(config), build, std::move(loggers));
   if (!opened) {
     process->stop();

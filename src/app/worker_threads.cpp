@@ -31,6 +31,14 @@ std::vector<disk::worker_pool::options> worker_threads(const broker_config& conf
       {std::max<std::size_t>(1, usable_cores() / 2), behind_others},  // logins
       {2, behind_others},                                             // schemas
       {8}};                                                           // dns
+  if (config.remote.is_enabled()) {
+    // Threads start on demand, and the callers enforce the dynamic pool size settings.
+    constexpr std::size_t transfers_max = 256;
+    constexpr int behind_shards = 5;  // checksums and TLS must not delay Produce, but uploads must keep up with it
+    pools.push_back({transfers_max, behind_shards});  // remote_write
+    pools.push_back({transfers_max});                 // remote_read
+    pools.push_back({32});                            // remote_control
+  }
   for (auto& pool : pools) pool.on_thread_refused = tell_of_thread_limit;
   return pools;
 }

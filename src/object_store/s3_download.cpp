@@ -1,0 +1,81 @@
+#include "s3_download.hpp"
+
+#include <fmt/format.h>
+
+namespace jackdaw::store {
+namespace {
+
+class ranged_download {
+ public:
+  ranged_download(const std::string& key, std::string url, std::uint64_t position, std::uint64_t size_bytes,
+                  const tier::object_sink& sink)
+      : call_{"GetObject", "s3:GetObject and s3:ListBucket", key},
+        url_(std::move(url)),
+        next_(position),
+        end_(position + size_bytes),
+        sink_(sink) {}
+
+  result<void> run(s3_client& client) {
+    request_rest();
+    call_.request.choose_sink = [this](const net::http_answer& head) { return choose_sink(head); };
+    call_.verify = [this](const net::http_answer& response) -> std::optional<s3_error> {
+      if (next_ == end_) return std::nullopt;
+      // Some servers return the whole object if the range covers it.
+      if (response.status == 200 && !is_streaming_ && !response.header("etag").empty() && response.body.size() < end_)
+        call_.aborted = too_short(response.body.size());
+      return s3_error{.status = response.status, .message = "the response does not contain the requested range"};
+    };
+    auto done = client.execute(call_);
+    // A chunked response can fail after its last byte.
+    return next_ == end_ && !call_.aborted ? result<void>() : done;
+  }
+
+ private:
+  void request_rest() { call_.request.headers = {{"range", fmt::format("bytes={}-{}", next_, end_ - 1)}}; }
+
+  error too_short(std::uint64_t size) const {
+    return fail(errc::corrupt,
+                fmt::format("Object is truncated: {} has {} bytes, expected at least {}", url_, size, end_));
+  }
+
+  result<net::http_body_sink> choose_sink(const net::http_answer& head) {
+    is_streaming_ = false;
+    if (head.status / 100 != 2) return net::http_body_sink();
+    const auto range = head.header("content-range");
+    const auto etag = head.header("etag");
+    if (const auto size = parse_unsigned(split(range, '/').back()); size && *size < end_)
+      return call_.aborted.emplace(too_short(*size));
+    // The status is no evidence: some servers return a range with 200.
+    is_streaming_ = range.empty() ? next_ == 0 && !etag.empty() && parse_unsigned(head.header("content-length")) == end_
+                                  : range.starts_with(fmt::format("bytes {}-{}/", next_, end_ - 1));
+    if (!is_streaming_) return net::http_body_sink();
+    if (std::exchange(etag_, etag) != etag && call_.received_bytes != 0)
+      return call_.aborted.emplace(fail(errc::io, "Object was replaced during a download: " + url_));
+    return net::http_body_sink([this](bytes_view part) { return call_.abort_on_error(deliver(part)); });
+  }
+
+  result<void> deliver(bytes_view part) {
+    if (part.size() > end_ - next_) return fail(errc::io, "S3 response is longer than the requested range: " + url_);
+    next_ += part.size();
+    call_.received_bytes += part.size();
+    if (next_ != end_) request_rest();
+    return sink_(part);
+  }
+
+  s3_call call_;
+  std::string url_;
+  std::uint64_t next_;
+  std::uint64_t end_;
+  const tier::object_sink& sink_;
+  std::string etag_;
+  bool is_streaming_ = false;
+};
+
+}  // namespace
+
+result<void> download(s3_client& client, const std::string& key, std::uint64_t position, std::uint64_t size_bytes,
+                      const tier::object_sink& sink) {
+  return ranged_download(key, client.url_of(key), position, size_bytes, sink).run(client);
+}
+
+}  // namespace jackdaw::store

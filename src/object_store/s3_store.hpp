@@ -1,0 +1,33 @@
+// The object store on Amazon S3 and compatible servers.
+#pragma once
+
+#include <atomic>
+#include "s3_client.hpp"
+
+namespace jackdaw::store {
+
+class s3_store final : public tier::object_store {
+ public:
+  s3_store(s3_settings settings, notice_function notice) : client_(std::move(settings), std::move(notice)) {}
+
+  result<void> put(const std::string& key, std::uint64_t size_bytes, const tier::object_source& source) override {
+    return put_paced(key, size_bytes, source, {});
+  }
+  result<void> put_paced(const std::string& key, std::uint64_t size_bytes, const tier::object_source& source,
+                         const tier::upload_pacer& pace) override;
+  result<void> get(const std::string& key, std::uint64_t position, std::uint64_t size_bytes,
+                   const tier::object_sink& sink) override;
+  result<tier::object_page> list(const std::string& prefix, const std::string& after) override;
+  result<void> remove(std::span<const std::string> keys) override;
+  void shut_down() override { client_.cancellation().cancel(); }
+  std::string url() const override { return client_.url_of({}); }
+
+ private:
+  result<void> remove_batch(std::span<const std::string> keys);
+  result<void> remove_each(std::span<const std::string> keys);
+
+  s3_client client_;
+  std::atomic<bool> has_delete_objects_ = true;
+};
+
+}  // namespace jackdaw::store

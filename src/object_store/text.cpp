@@ -1,0 +1,110 @@
+#include "text.hpp"
+
+#include <fmt/format.h>
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <cstring>
+#include <ctime>
+
+namespace jackdaw::store {
+namespace {
+
+bool is_control(char c) { return std::iscntrl(static_cast<unsigned char>(c)) != 0; }
+
+}  // namespace
+
+std::string_view trim(std::string_view text) {
+  constexpr std::string_view blanks = " \t\r\n";
+  text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
+  return text.substr(0, text.find_last_not_of(blanks) + 1);
+}
+
+std::string to_lower(std::string_view text) {
+  std::string lower(text);
+  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return lower;
+}
+
+std::vector<std::string> split(std::string_view text, char separator) {
+  std::vector<std::string> parts(1);
+  for (const char c : text) {
+    if (c == separator) {
+      parts.emplace_back();
+    } else {
+      parts.back() += c;
+    }
+  }
+  return parts;
+}
+
+std::optional<std::uint64_t> parse_unsigned(std::string_view text) {
+  std::uint64_t value = 0;
+  const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
+  return problem == std::errc() && end == text.data() + text.size() ? std::optional(value) : std::nullopt;
+}
+
+bool is_made_of(std::string_view text, std::string_view others) {
+  return !text.empty() && std::ranges::all_of(text, [others](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || others.find(c) != std::string_view::npos;
+  });
+}
+
+std::string uri_encode(std::string_view text, std::string_view kept) {
+  std::string encoded;
+  for (const char& c : text) {
+    if (is_made_of({&c, 1}, "-._~") || kept.find(c) != std::string_view::npos) {
+      encoded += c;
+    } else {
+      encoded += fmt::format("%{:02X}", static_cast<unsigned char>(c));
+    }
+  }
+  return encoded;
+}
+
+std::optional<wall_time> parse_http_date(const std::string& text) {
+  std::tm fields{};
+  if (::strptime(text.c_str(), "%a, %d %b %Y %T", &fields) == nullptr) return std::nullopt;
+  return wall_time(std::chrono::seconds(::timegm(&fields)));
+}
+
+std::optional<wall_time> parse_iso_8601(const std::string& text) {
+  std::tm fields{};
+  const char* rest = ::strptime(text.c_str(), "%FT%T", &fields);
+  if (rest == nullptr) return std::nullopt;
+  std::tm zone{};
+  ::strptime(rest + std::strspn(rest, ".0123456789"), "%z", &zone);
+  return wall_time(std::chrono::seconds(::timegm(&fields) - zone.tm_gmtoff));
+}
+
+std::string redact(std::string text, std::initializer_list<std::string_view> secrets) {
+  constexpr std::string_view mask = "[hidden]";
+  constexpr std::size_t length_max = 500;
+  for (const auto secret : secrets) {
+    if (secret.empty()) continue;
+    for (auto at = text.find(secret); at != std::string::npos; at = text.find(secret, at + mask.size()))
+      text.replace(at, secret.size(), mask);
+  }
+  std::ranges::replace_if(text, is_control, ' ');
+  if (text.ends_with('.')) text.pop_back();
+  return text.substr(0, length_max);
+}
+
+std::string variable(const variables& environment, std::initializer_list<std::string_view> names) {
+  for (const auto name : names) {
+    for (const auto& [key, value] : environment) {
+      if (key == name && !trim(value).empty()) return std::string(trim(value));
+    }
+  }
+  return {};
+}
+
+result<void> check_key(std::string_view key) {
+  const auto is_special = [](const std::string& part) { return part.empty() || part == "." || part == ".."; };
+  if (std::ranges::none_of(split(key, '/'), is_special) && std::ranges::none_of(key, is_control)) return {};
+  return fail(errc::invalid_argument, fmt::format("Invalid object key {:?}", key));
+}
+
+error shut_down_error() { return fail(errc::closed, "The remote store is shut down"); }
+
+}  // namespace jackdaw::store
