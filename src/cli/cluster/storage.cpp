@@ -7,6 +7,7 @@
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/log/log_directory.hpp"
 #include "storage.hpp"
+#include "storage_check.hpp"
 #include "storage_format.hpp"
 #include "storage_restore.hpp"
 
@@ -68,8 +69,9 @@ void print_random_uuid(context&, const random_uuid_options&) {
 
 }  // namespace
 
-broker_config settings_of_node(const std::string& file) {
+loaded_config load_node_settings(const std::string& file, std::vector<std::string> overrides) {
   config_input input;
+  input.overrides = std::move(overrides);
   input.environment = environment_variables(environ);
   input.read_file = disk::whole_file;
   if (!file.empty()) {
@@ -80,11 +82,14 @@ broker_config settings_of_node(const std::string& file) {
   }
   auto loaded = load_broker_config(input);
   if (!loaded) throw failure{exit_status::failed, loaded.error().detail};
-  return std::move(loaded->config);
+  return std::move(*loaded);
 }
 
+broker_config settings_of_node(const std::string& file) { return load_node_settings(file, {}).config; }
+
 void add_storage(command app, context& ctx) {
-  const command noun = add_noun(app, "storage", "Format and inspect the log directories of a stopped node");
+  const command noun =
+      add_noun(app, "storage", "Format and inspect log directories, and check or restore from tiered storage");
   add_verb<storage_format_options>(
       noun, ctx, "format", "Format log directories with a cluster ID and the initial voters",
       [](command verb, storage_format_options& o) {
@@ -112,6 +117,7 @@ void add_storage(command app, context& ctx) {
   add_verb<random_uuid_options>(
       noun, ctx, "random-uuid", "Generate a cluster ID or directory ID", [](command, random_uuid_options&) {},
       print_random_uuid);
+  add_storage_check_remote(noun, ctx);
   add_storage_restore(noun, ctx);
 }
 
