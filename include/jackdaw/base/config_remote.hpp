@@ -18,7 +18,7 @@ struct remote_storage_config {
   std::string session_token;
   std::string ca_file;
   std::int32_t request_timeout_ms = 30000;
-  std::int64_t cache_bytes = 10737418240;  // of the whole broker
+  std::int64_t cache_bytes = 1073741824;  // of the whole broker
   std::int64_t min_free_bytes = -1;
   std::int64_t snapshot_interval_ms = 60000;
   std::int64_t sweep_interval_ms = 3600000;

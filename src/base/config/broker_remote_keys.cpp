@@ -12,7 +12,7 @@ constexpr key_row broker_remote_table[] = {
      "S3 access key ID. If unset, credentials come from the standard AWS environment variables and providers."},
     {"jackdaw.remote.storage.ca.file", &remote_storage_config::ca_file, null, any, read_only, low, honoured, "",
      "PEM file with the certificate authorities (CAs) for the S3 endpoint. If unset, the system's CAs are used."},
-    {"jackdaw.remote.storage.cache.bytes", &remote_storage_config::cache_bytes, "10737418240", at_least(16777216),
+    {"jackdaw.remote.storage.cache.bytes", &remote_storage_config::cache_bytes, "1073741824", at_least(16777216),
      read_only, medium, honoured, "", "Maximum disk space that a broker uses to cache records from tiered storage."},
     {"jackdaw.remote.storage.delete.inherited", &remote_dynamic_config::delete_inherited, "false", any, cluster_wide,
      low, honoured, "it can be enabled only dynamically",
