@@ -40,6 +40,9 @@ struct broker_activity {
   std::vector<budget> memory;
   std::vector<slow_request> slowest;
   std::map<std::string, std::int64_t> certificates;  // by listener: when it ends, in ms since 1970
+  bool is_remote_store_unverified = false;
+  std::int32_t failing_uploads = 0;  // partitions
+  std::string upload_error;          // of one of them
 };
 
 // One look. Times are milliseconds of any steady clock.

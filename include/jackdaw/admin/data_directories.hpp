@@ -16,6 +16,7 @@ struct stored_replica {
   std::int64_t size_bytes = 0;
   std::int64_t offset_lag = 0;
   bool is_future = false;
+  std::optional<std::int64_t> remote_bytes = {};  // of the partition, if it is tiered
 };
 
 struct data_directory {

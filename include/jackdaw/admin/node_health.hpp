@@ -29,6 +29,8 @@ inline constexpr double disk_share_warning = 0.8;
 node_problem no_active_controller(const std::set<broker_id>& brokers, bool is_partial);
 node_problem broker_down(broker_id broker);
 node_problem directory_failed(broker_id broker, const std::string& directory);
+node_problem remote_store_unverified(broker_id broker);
+node_problem uploads_failing(broker_id broker, std::int32_t partitions, const std::string& example);
 // Cordoned and empty brokers. `replicas` has the replica count of every live broker.
 std::vector<node_problem> placement_problems(const std::map<broker_id, std::size_t>& replicas,
                                              const std::set<broker_id>& cordoned);

@@ -15,6 +15,7 @@ struct overview_totals {
   std::int64_t internal_partitions = 0;
   std::int64_t groups = 0;
   std::int64_t size_bytes = 0;
+  std::int64_t remote_bytes = 0;
   std::int64_t records = 0;
   traffic_rates rates;
   consumer_lag lag;

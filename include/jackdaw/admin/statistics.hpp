@@ -56,7 +56,8 @@ struct topic_usage {
   std::int64_t records = 0;     // offsets between the log start and the high watermark
   traffic_rates rates;
   consumer_lag lag;
-  double open_transaction_seconds = 0;  // the age of the oldest open transaction
+  double open_transaction_seconds = 0;            // the age of the oldest open transaction
+  std::optional<std::int64_t> remote_bytes = {};  // only of a tiered topic
 };
 
 struct topic_statistics {
@@ -87,6 +88,7 @@ struct partition_statistics {
   offset log_start;
   offset high_watermark;
   consumer_lag lag;
+  std::optional<std::int64_t> remote_bytes = {};
 };
 
 struct offset_statistics {

@@ -34,6 +34,9 @@ broker_activity to_sample(const protocol::broker_activity& m) {
                          std::string(r.peer_address), r.request_bytes, r.answer_bytes});
   }
   for (const auto& c : m.certificates) a.certificates.emplace(c.listener, c.until_ms);
+  a.is_remote_store_unverified = m.is_remote_store_unverified;
+  a.failing_uploads = m.failing_uploads;
+  a.upload_error = m.upload_error;
   return a;
 }
 

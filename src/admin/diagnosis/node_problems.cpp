@@ -125,6 +125,8 @@ std::vector<node_problem> disk_and_certificate_problems(net::client& client, con
   for (const auto& [id, activity] : read_activity(client, brokers, omitted)) {
     for (const auto& [listener, until_ms] : activity.certificates)
       add(id, certificate_ends(id, listener, timestamp_ms{until_ms}, timestamp_ms{wall_clock_ms()}));
+    if (activity.is_remote_store_unverified) add(id, remote_store_unverified(id));
+    if (activity.failing_uploads > 0) add(id, uploads_failing(id, activity.failing_uploads, activity.upload_error));
   }
   return out;
 }

@@ -27,6 +27,7 @@ overview_totals overview_totals_of(const statistics& measured) {
       continue;
     }
     sum.size_bytes += topic.usage->size_bytes;
+    sum.remote_bytes += topic.usage->remote_bytes.value_or(0);
     sum.records += topic.usage->records;
     sum.rates.add(topic.usage->rates);
     sum.lag.records += topic.usage->lag.records;

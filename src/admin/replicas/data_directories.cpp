@@ -1,7 +1,9 @@
 #include "jackdaw/admin/data_directories.hpp"
 
 #include "jackdaw/admin/brokers_up.hpp"
+#include "jackdaw/base/endian.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
+#include "jackdaw/protocol/remote_size.hpp"
 
 namespace jackdaw::admin {
 
@@ -20,6 +22,9 @@ std::vector<data_directory> directories_in(broker_id broker, const protocol::des
       for (const auto& p : t.partitions) {
         out.back().replicas.push_back(
             {std::string(t.name), p.partition_index.value(), p.partition_size, p.offset_lag, p.is_future_key});
+        const auto* remote = p.unknown_tags.find(protocol::remote_size_tag);
+        if (remote != nullptr && remote->value.size() == sizeof(std::int64_t))
+          out.back().replicas.back().remote_bytes = load_be<std::int64_t>(remote->value.data());
       }
     }
   }
@@ -61,9 +66,13 @@ directories_by_broker read_directories(net::client& client, const std::set<broke
       topics.back().partitions.push_back(id);
     }
   }
+  const auto make = [&asked](broker_id, std::int16_t version) {
+    auto request = asked;
+    if (version >= 2) request.unknown_tags.add({protocol::remote_size_tag, {}});
+    return request;
+  };
   directories_by_broker out;
-  for (auto& entry :
-       call_each<protocol::describe_log_dirs_response>(client, brokers, [&](broker_id, std::int16_t) { return asked; }))
+  for (auto& entry : call_each<protocol::describe_log_dirs_response>(client, brokers, make))
     out.emplace(entry.first, attempt([&] { return directories_in(entry.first, need(std::move(entry.second)).body); }));
   return out;
 }

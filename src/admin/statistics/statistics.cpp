@@ -34,6 +34,7 @@ consumer_lag lag_with(const consumer_lag& sum, const Row& row) {
 
 void add_topic_usage(topic_usage& sum, const statistics_message::topic_usage& row) {
   sum.size_bytes += row.size_bytes;
+  if (row.remote_bytes >= 0) sum.remote_bytes = sum.remote_bytes.value_or(0) + row.remote_bytes;
   sum.records += row.records;
   sum.rates.add(row);
   sum.lag = lag_with(sum.lag, row);
@@ -85,7 +86,8 @@ class statistics_merger {
       if (auto& lag = out_.groups[*index].lag) lag = lag_with(*lag, row);
     }
     for (const auto& p : broker.partitions)
-      out_.partitions.push_back({p.partition, p.size_bytes, p.log_start, p.high_watermark, lag_with({}, p)});
+      out_.partitions.push_back({p.partition, p.size_bytes, p.log_start, p.high_watermark, lag_with({}, p),
+                                 p.remote_bytes < 0 ? std::nullopt : std::optional(p.remote_bytes)});
     for (const auto& o : broker.offsets) {
       out_.offsets.push_back({std::string(o.topic), o.partition, o.committed, o.high_watermark, lag_with({}, o),
                               seconds_from_ms(o.stalled_ms)});

@@ -66,6 +66,7 @@ bool increases_data_loss(const config_key& key, const setting_change& change) {
   const auto before = parsed(change.before);
   const auto after = parsed(change.after);
   if (after.is_null()) return true;
+  if (key.name == "remote.storage.enable") return !after.boolean() && before != after;
   if (key.type == config_type::boolean) return after.boolean() && before != after;
   if (key.type == config_type::list)
     return std::ranges::any_of(after.list(), [&](const auto& policy) {
@@ -119,10 +120,17 @@ std::string data_loss_warning(const setting_change& change) {
       {"min.compaction.lag.ms", "compaction will remove overwritten records sooner."},
       {"min.insync.replicas",
        "writes with acks=all can be acknowledged by fewer replicas, and so survive fewer failures."},
+      {"remote.storage.enable",
+       "all records in tiered storage will be permanently deleted. Only local records remain."},
+      {"jackdaw.remote.allow.missing.state",
+       "replicas can start without producer state, which can duplicate records and expose aborted ones."},
+      {"jackdaw.remote.storage.delete.inherited",
+       "retention and topic deletion will permanently delete objects of the cluster that this one was restored from."},
       {"unclean.leader.election.enable",
        "an out-of-sync replica can become leader, which loses acknowledged records."}};
   for (const auto& [name, effect] : effects) {
     const auto* key = find_key(config_scope::topic, name);
+    if (key == nullptr) key = find_key(config_scope::broker, name);
     if (key != nullptr && is_named_by(*key, change.name) && increases_data_loss(*key, change))
       return change.name + ": " + fmt::format(fmt::runtime(effect), describe_new_limit(*key, change));
   }
@@ -132,13 +140,18 @@ std::string data_loss_warning(const setting_change& change) {
 settings_plan plan_settings(net::client& client, const resource& of, const std::vector<config_change>& changes) {
   change_configs(client, of, changes, true);
   const auto current = read_settings(client, of);
+  const bool is_tiered = std::ranges::any_of(
+      current, [](const setting& s) { return s.name == "remote.storage.enable" && s.value == "true"; });
   settings_plan plan;
   for (const auto& c : changes) {
     const auto found = std::ranges::find(current, c.name, &setting::name);
     const setting now = found == current.end() ? setting{} : *found;
     plan.changes.push_back({c.name, now.value, c.operation == config_operation::remove ? now.inherited : c.value});
-    if (auto warning = data_loss_warning(plan.changes.back()); !warning.empty())
-      plan.warnings.push_back(std::move(warning));
+    auto warning = data_loss_warning(plan.changes.back());
+    if (warning.empty()) continue;
+    if (is_tiered && c.name.starts_with("retention."))
+      warning += " This includes records in tiered storage. To free only disk space, lower local." + c.name + '.';
+    plan.warnings.push_back(std::move(warning));
   }
   return plan;
 }

@@ -100,6 +100,9 @@ struct activity_report {
   std::vector<std::pair<std::string_view, memory_use>> memory;  // by kind of work; names are literals
   std::vector<slow_request> slowest;                            // the slowest first, at most `capacity`
   std::vector<shown_certificate> certificates;                  // of the process
+  bool is_remote_store_unverified = false;
+  std::int32_t failing_uploads = 0;  // partitions
+  std::string upload_error;          // of one of them
 
   void add(activity_report other);
 };

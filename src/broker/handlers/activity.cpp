@@ -4,9 +4,23 @@
 #include "entry/shard_calls.hpp"
 #include "handlers.hpp"
 #include "quorum/active_coordinator.hpp"
+#include "tiering/upload_status.hpp"
 
 namespace jackdaw::broker {
 namespace {
+
+void add_upload_failures(const shard_state& s, activity_report& r) {
+  for (const auto& [id, remote] : s.image->remote_topics()) {
+    const auto* topic = remote.is_tiered ? s.image->find_topic(id) : nullptr;
+    for (std::int32_t i = 0; topic != nullptr && i < topic->partition_count(); ++i) {
+      const auto* p = s.partitions.find_open({id, partition_id{i}});
+      if (p == nullptr) continue;
+      const auto error = upload_status_of(*s.tiering, *p).last_error;
+      if (!error.empty() && ++r.failing_uploads == 1)
+        r.upload_error = topic->name() + '-' + std::to_string(i) + ": " + error;
+    }
+  }
+}
 
 activity_report report_of(const shard_state& s) {
   activity_report r;
@@ -20,6 +34,7 @@ activity_report report_of(const shard_state& s) {
   r.memory = {{"connections", network.memory}, {"fetch_sessions", s.sessions.use()}};
   if (const auto* c = s.groups()) r.memory.emplace_back("groups", c->groups().use());
   r.slowest = s.activity.slowest.list(s.now.steady);
+  if (s.tiering) add_upload_failures(s, r);
   return r;
 }
 
@@ -28,6 +43,7 @@ activity_report report_of(const shard_state& s) {
 task<activity_report> gather_activity(shard_state& shard) {
   activity_report sum;
   if (const auto& certificates = shard.server().certificates) sum.certificates = certificates();
+  sum.is_remote_store_unverified = shard.tiering && shard.pools().remote_marker != marker_state::present;
   auto parts = co_await gather_from_shards(shard, [](shard_state& there) { return report_of(there); });
   for (auto& part : parts) {
     if (part) sum.add(std::move(*part));
@@ -61,6 +77,9 @@ protocol::broker_activity to_message(const activity_report& report) {
     row.answer_bytes = number(r.answer_bytes);
   }
   for (const auto& c : report.certificates) m.certificates.push_back({c.listener, c.until.value, {}});
+  m.is_remote_store_unverified = report.is_remote_store_unverified;
+  m.failing_uploads = report.failing_uploads;
+  m.upload_error = report.upload_error;
   return m;
 }
 

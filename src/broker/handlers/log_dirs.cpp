@@ -7,10 +7,12 @@
 
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/endian.hpp"
 #include "jackdaw/controller/cordon.hpp"
 #include "jackdaw/protocol/messages/alter_replica_log_dirs.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
+#include "jackdaw/protocol/remote_size.hpp"
 #include "log_outlook.hpp"
 #include "partition_answers.hpp"
 
@@ -27,7 +29,16 @@ struct size_question : partition_question {
   std::optional<log_mover::progress> move;
   bool wants_outlook = false;
   std::string outlook;
+  std::string remote_size;  // encoded; empty unless requested for a tiered partition
 };
+
+void add_remote_size(const metadata::image& image, size_question& q) {
+  if (!image.is_tiered(q.topic_id)) return;
+  const auto* remote = image.find_remote_log(q.topic_id, q.partition);
+  q.remote_size.resize(sizeof(std::int64_t));
+  store_be<std::int64_t>(std::as_writable_bytes(std::span(q.remote_size)).data(),
+                         remote != nullptr ? remote->size_bytes() : 0);
+}
 
 std::uint64_t bytes_of_segments(log::disk& disk, const std::string& directory) {
   std::uint64_t bytes = 0;
@@ -139,6 +150,7 @@ void respond_with_sizes(request& r, const std::vector<size_question>& filled,
       row.is_future_key = is_coming;
       if (is_coming) row.offset_lag = q.move->lag;
       if (!q.outlook.empty() && !is_coming) row.unknown_tags.add({addition_tag, as_bytes(r.keep(q.outlook))});
+      if (!q.remote_size.empty()) row.unknown_tags.add({protocol::remote_size_tag, as_bytes(r.keep(q.remote_size))});
     }
     for (auto& [name, topic] : topics) directory.topics.push_back(std::move(topic));
   }
@@ -154,7 +166,10 @@ task<> handle_describe_log_dirs(request_ptr r) {
   const auto image = shard.image;  // the questions have views of its names
   auto questions = size_questions(*image, asked, shard.node_id());
   const bool wants_outlook = asked.topics && asks_for_addition(asked) && may_see_addition(*r);
-  for (auto& q : questions) q.wants_outlook = wants_outlook;
+  for (auto& q : questions) {
+    q.wants_outlook = wants_outlook;
+    if (asked.unknown_tags.find(protocol::remote_size_tag) != nullptr) add_remote_size(*image, q);
+  }
   co_await on_owners(shard, &questions, measure_size);
   // statfs of a sick disk may hang, so a worker asks.
   const auto disks = shard.options.server->storage;

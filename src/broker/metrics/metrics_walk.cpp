@@ -5,6 +5,7 @@
 #include "group_metrics.hpp"
 #include "pushed_metrics.hpp"
 #include "shard_metrics.hpp"
+#include "tiering_metrics.hpp"
 #include "walk_stretch.hpp"
 
 namespace jackdaw::broker {
@@ -18,6 +19,7 @@ task<shard_metrics> walk_metrics(shard_state& shard, chosen_metrics chosen,
                                  std::shared_ptr<shared_budget> pushed_series) {
   chosen_samples out(std::move(chosen));
   partition_metrics partitions(shard, end_gaps::on(shard), out);
+  tiering_metrics tiers(shard, out);
   const auto image = shard.image;
   add_shard_metrics(shard, out);
   if (shard.id() == control_shard_id) add_cluster_metrics(shard, out);
@@ -35,9 +37,13 @@ task<shard_metrics> walk_metrics(shard_state& shard, chosen_metrics chosen,
     const auto& topic = at.value();
     partitions.add(*topic);
     for (std::int32_t i = 0; i < topic->partition_count(); ++i) {
-      if (shard.owner_of(topic->id(), partition_id{i}) == shard.id()) partitions.add(*topic, partition_id{i});
+      if (shard.owner_of(topic->id(), partition_id{i}) == shard.id()) {
+        partitions.add(*topic, partition_id{i});
+        tiers.add(*topic, partition_id{i});
+      }
       if (i % partitions_at_a_time == 0 && stretch.is_over()) co_await stretch.begin_next();
     }
+    tiers.finish(*topic);
   }
   for (pushed_metrics pushed(*pushed_series); pushed.add_some(shard, out);) {
     if (stretch.is_over()) co_await stretch.begin_next();
@@ -46,6 +52,7 @@ task<shard_metrics> walk_metrics(shard_state& shard, chosen_metrics chosen,
     if (stretch.is_over()) co_await stretch.begin_next();
   }
   partitions.add_sums();
+  tiers.add_totals();
   co_return shard_metrics{out.take(), partitions.take_ends(),
                           shard.partitions.least_fetches_per_second(shard.now.steady)};
 }

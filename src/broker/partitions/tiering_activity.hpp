@@ -38,7 +38,6 @@ struct tiering_activity {
   metrics::time_histogram copy_throttle;  // the delays that the quotas impose
   metrics::time_histogram fetch_throttle;
 
-  std::int64_t cache_bytes = 0;  // added up over the shards
   // When the newest snapshot in the bucket was last known to be current; before the first one, when this node became
   // responsible for snapshots. Empty on all other nodes and shards.
   std::optional<time_point> snapshot_current_at;

@@ -84,10 +84,18 @@ class usage_builder {
     }
   }
 
+  // -1 unless the topic is tiered.
+  std::int64_t remote_size(const partition_key& key) const {
+    if (const auto* remote = view_.image->find_remote_log(key.topic_id, key.partition)) return remote->size_bytes();
+    return view_.image->is_tiered(key.topic_id) ? 0 : -1;
+  }
+
   void add_log(const measured_log& one) {
     auto& sum = usage_of(one.topic);
     ++sum.measured;
     sum.size_bytes += one.size_bytes;
+    const auto remote_bytes = remote_size(one.end.partition);
+    if (remote_bytes >= 0) sum.remote_bytes = std::max<std::int64_t>(sum.remote_bytes, 0) + remote_bytes;
     sum.records += std::max<std::int64_t>(one.end.high_watermark - one.end.log_start, 0);
     if (one.last_stable < one.end.high_watermark) {
       const auto blocked = lag_at(one.end, {one.last_stable}, now_);
@@ -96,6 +104,7 @@ class usage_builder {
     if (out_.partitions.empty()) return;
     auto& row = partition_row(one.end.partition.partition);
     row.size_bytes = one.size_bytes;
+    row.remote_bytes = remote_bytes;
     row.log_start = one.end.log_start;
     row.high_watermark = one.end.high_watermark;
   }

@@ -1,6 +1,8 @@
 // jackdaw topic list|describe
+#include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/broker_ids.hpp"
 #include "jackdaw/admin/configs.hpp"
+#include "jackdaw/admin/data_directories.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "topic.hpp"
 
@@ -39,7 +41,44 @@ cell leader_of(const net::partition_metadata& p) {
   return std::int64_t{p.leader.value()};
 }
 
-table partition_rows(net::client& client, const net::topic_metadata& topic, bool with_offsets) {
+struct tier_sizes {
+  cell local_bytes;
+  cell remote_bytes;
+};
+
+// These require DESCRIBE on the cluster and a reachable leader, which the rest of the output does not.
+std::map<partition_id, tier_sizes> read_tier_sizes(context& ctx, const net::topic_metadata& topic) {
+  const auto size = [&ctx](std::int64_t bytes) {
+    return ctx.is_json() ? cell{bytes} : cell{format_bytes(static_cast<double>(bytes))};
+  };
+  std::set<broker_id> leaders;
+  std::map<partition_id, broker_id> leader_by_partition;
+  std::set<topic_partition> partitions;
+  for (const auto& p : topic.partitions) {
+    if (p.leader.value() >= 0) leaders.insert(p.leader);
+    leader_by_partition[p.id] = p.leader;
+    partitions.emplace(topic.name, p.id);
+  }
+  std::map<partition_id, tier_sizes> sizes;
+  for (const auto& [broker, directories] : read_directories(ctx.client(), leaders, partitions)) {
+    if (!directories) {
+      ctx.note("sizes are unavailable: " + directories.error().text);
+      continue;
+    }
+    for (const auto& directory : *directories) {
+      for (const auto& replica : directory.replicas) {
+        const partition_id id{replica.partition};
+        if (replica.is_future || leader_by_partition[id] != broker) continue;
+        sizes[id].local_bytes = size(replica.size_bytes);
+        if (replica.remote_bytes) sizes[id].remote_bytes = size(*replica.remote_bytes);
+      }
+    }
+  }
+  return sizes;
+}
+
+table partition_rows(context& ctx, const net::topic_metadata& topic, bool with_offsets, bool is_tiered) {
+  auto& client = ctx.client();
   std::vector<column> columns{{"partition"}, {"leader"}, {"epoch"}, {"replicas"}, {"in_sync"}, {"offline"}};
   std::map<partition_id, offset> first;
   std::map<partition_id, offset> end;
@@ -50,6 +89,11 @@ table partition_rows(net::client& client, const net::topic_metadata& topic, bool
     first = std::move(begins);
     end = std::move(ends);
   }
+  std::map<partition_id, tier_sizes> sizes;
+  if (is_tiered) {
+    columns.insert(columns.end(), {{"local_size"}, {"remote_size"}});
+    sizes = read_tier_sizes(ctx, topic);
+  }
   table rows(std::move(columns));
   for (const auto& p : topic.partitions) {
     std::vector<cell> row{std::int64_t{p.id.value()}, leader_of(p),       std::int64_t{p.epoch.value()},
@@ -57,6 +101,7 @@ table partition_rows(net::client& client, const net::topic_metadata& topic, bool
     if (with_offsets) {
       row.insert(row.end(), {first[p.id].value(), end[p.id].value(), end[p.id] - first[p.id]});
     }
+    if (is_tiered) row.insert(row.end(), {sizes[p.id].local_bytes, sizes[p.id].remote_bytes});
     rows.add(std::move(row));
   }
   return rows;
@@ -122,8 +167,9 @@ void describe(context& ctx, const describe_topics_options& o) {
   bool first = true;
   for (const auto& name : names) {
     const net::topic_metadata topic = *client.metadata().topic(name);
-    auto rows = partition_rows(client, topic, o.offsets);
     auto own = own_settings(ctx, name);
+    const bool is_tiered = std::ranges::count(own, settings::value_type{"remote.storage.enable", "true"}) != 0;
+    auto rows = partition_rows(ctx, topic, o.offsets, is_tiered);
     if (ctx.is_json()) {
       append_json(json, topic, own, rows);
     } else {

@@ -136,6 +136,8 @@ inline json_type describe(tag<admin::overview_totals>) {
            computed(
                "size_bytes", +[](const T& t) { return reported_sum(t, t.size_bytes); }, "Before replication"),
            computed(
+               "remote_bytes", +[](const T& t) { return reported_sum(t, t.remote_bytes); }, "In tiered storage"),
+           computed(
                "records", +[](const T& t) { return reported_sum(t, t.records); }, "Estimated from offsets"),
            computed(
                "lag", +[](const T& t) { return reported_sum(t, t.lag.records); }, "In records, over all groups"),

@@ -18,6 +18,7 @@ struct topic_row {
   std::int32_t offline = 0;
   std::int32_t groups = 0;
   std::optional<std::int64_t> size_bytes = {};
+  std::optional<std::int64_t> remote_bytes = {};
   std::optional<std::int64_t> records = {};
   std::optional<double> records_in_per_second = {};
   std::optional<double> bytes_in_per_second = {};
@@ -36,6 +37,8 @@ inline json_type describe(tag<topic_row>) {
        field("offline", &T::offline, "Partitions without a leader"),
        field("groups", &T::groups, "Groups that have offsets in the topic"),
        field("size_bytes", &T::size_bytes, "Of the leader replicas"),
+       field("remote_bytes", &T::remote_bytes,
+             "In tiered storage, including records that are also local; null if not tiered"),
        field("records", &T::records, "Offsets between the log start and the high watermark"),
        field("records_in_per_second", &T::records_in_per_second), field("bytes_in_per_second", &T::bytes_in_per_second),
        field("bytes_out_per_second", &T::bytes_out_per_second),
@@ -110,6 +113,7 @@ topic_row topic_row_of(const admin::topic_statistics& t) {
                 t.offline, t.groups};
   if (!t.usage) return row;
   row.size_bytes = t.usage->size_bytes;
+  row.remote_bytes = t.usage->remote_bytes;
   row.records = t.usage->records;
   row.records_in_per_second = t.usage->rates.records_in;
   row.bytes_in_per_second = t.usage->rates.bytes_in;

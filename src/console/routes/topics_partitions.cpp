@@ -31,6 +31,7 @@ struct partition_row {
   std::optional<offset> end = {};
   std::optional<std::int64_t> records = {};
   std::optional<std::int64_t> size_bytes = {};
+  std::optional<std::int64_t> remote_bytes = {};
 };
 
 inline json_type describe(tag<partition_row>) {
@@ -40,7 +41,9 @@ inline json_type describe(tag<partition_row>) {
                       field("epoch", &T::epoch), field("replicas", &T::replicas, "The first is the preferred leader"),
                       field("in_sync", &T::in_sync), field("offline", &T::offline),
                       field("first", &T::first, "The log start offset"), field("end", &T::end, "The high watermark"),
-                      field("records", &T::records), field("size_bytes", &T::size_bytes, "Of the leader replica")});
+                      field("records", &T::records), field("size_bytes", &T::size_bytes, "Of the leader replica"),
+                      field("remote_bytes", &T::remote_bytes,
+                            "In tiered storage, including records that are also local; null if not tiered")});
 }
 
 struct partition_growth {
@@ -139,6 +142,7 @@ page<partition_row> list_partitions(api_call& call, const topic_path& path) {
     rows[index].end = p.high_watermark;
     rows[index].records = p.high_watermark - p.log_start;
     rows[index].size_bytes = p.size_bytes;
+    rows[index].remote_bytes = p.remote_bytes;
   }
   return paginate(call.list, std::move(rows));
 }

@@ -20,6 +20,7 @@ import { currentPage, setQuery } from './route.js';
  * @property {'number' | 'nowrap' | 'truncate' | 'actions'} [type] Other columns wrap.
  * @property {boolean} [optional] Hidden at phone width.
  * @property {string} [hint] The tooltip of the header.
+ * @property {(row: T) => boolean} [when] Hides the column unless this holds for some row.
  */
 /**
  * @template T
@@ -47,7 +48,9 @@ function header(column, sorting) {
 }
 
 /** @template [T=any] @param {TableOptions<T> & { rows: T[], sorting?: Sorting }} options */
-export function table({ label, columns, rows, key, empty = { title: 'Nothing to show' }, onRowClick, sorting }) {
+export function table(options) {
+  const { label, rows, key, empty = { title: 'Nothing to show' }, onRowClick, sorting } = options;
+  const columns = options.columns.filter(({ when }) => !when || rows.some(when));
   if (!rows.length) return emptyState(empty);
   return h('div', { class: 'table', tabindex: 0, role: 'group', 'aria-label': label, key: label },
     h('table', { 'aria-label': label },

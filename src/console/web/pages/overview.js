@@ -26,8 +26,8 @@ function tiles({ totals, brokers, brokers_up: up, controller }) {
         totals.internal_partitions > 0 && ` + ${format.number(totals.internal_partitions)} internal`],
     }),
     stat({
-      label: 'Stored', value: total(format.bytes, totals.size_bytes), hint: 'Before replication',
-      href: topicsBy('size_bytes'),
+      label: 'Stored', value: total(format.bytes, totals.size_bytes), href: topicsBy('size_bytes'),
+      hint: totals.remote_bytes ? `Local; ${format.bytes(totals.remote_bytes)} remote` : 'Before replication',
     }),
     [['Produced', 'in'], ['Consumed', 'out']].map(([label, direction]) => stat({
       label, value: total(format.byteRate, totals[`bytes_${direction}_per_second`]),
@@ -99,7 +99,8 @@ export default function overviewPage({ path, query }) {
   let history;
   return load((signal) => api.get('overview', {}, signal), (overview) => {
     const { totals, status, bootstrap_servers: servers, busiest_topics: topics } = overview;
-    const isNew = overview.can_describe_cluster && !overview.partial && !totals.size_bytes && !totals.groups;
+    const isNew = overview.can_describe_cluster && !overview.partial && !totals.size_bytes && !totals.remote_bytes
+      && !totals.groups;
     if (overview.can_describe_cluster && !isNew) history ??= charts(query);
     return [
       pageHeader({ title, badges: statusBadge(status), description: address(servers), actions: history?.range }),

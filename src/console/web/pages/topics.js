@@ -41,7 +41,8 @@ const topicList = () => [
       metric('Partitions', 'partitions', format.number),
       metric('Replicas', 'replication_factor', format.number, 'Replication factor'),
       metric('Records', 'records', format.compact),
-      { ...metric('Size', 'size_bytes', format.bytes, 'Before replication'), optional: false },
+      { ...metric('Size', 'size_bytes', format.bytes, 'On local disks, before replication'), optional: false },
+      { ...metric('Remote', 'remote_bytes', format.bytes, 'In tiered storage'), when: (t) => t.remote_bytes !== null },
       metric('Produced', 'bytes_in_per_second', format.byteRate),
       metric('Consumed', 'bytes_out_per_second', format.byteRate),
       {

@@ -7,7 +7,7 @@ import { brokerList, reportChanges } from '../cluster/replicas.js';
 
 /**
  * @typedef {{ topic: string, id: string, partitions: number, replication_factor: number, groups: number,
- *   records: number | null, size_bytes: number | null }} Topic
+ *   records: number | null, size_bytes: number | null, remote_bytes: number | null }} Topic
  */
 
 const previewRows = 100;
@@ -149,7 +149,7 @@ export function deleteRecords({ topic, id, partitions }) {
 }
 
 /** @param {Topic} described */
-export function deleteTopic({ topic, id, groups, records, size_bytes: size }) {
+export function deleteTopic({ topic, id, groups, records, size_bytes: size, remote_bytes: remote }) {
   const contents = records === null ? 'records' : `${format.count(records, 'record')} (${format.bytes(size)})`;
   confirmDialog({
     title: 'Delete topic', submit: 'Delete topic', name: topic,
@@ -159,5 +159,6 @@ export function deleteTopic({ topic, id, groups, records, size_bytes: size }) {
       navigate('#/topics');
     },
   }, h('p', null, 'This permanently deletes ', h('strong', null, topic), ` and its ${contents}.`),
+  remote !== null && notice('warning', `It also deletes ${format.bytes(remote)} in tiered storage.`),
   groups > 0 && notice('warning', `It also deletes the offsets of ${format.count(groups, 'group')} in this topic.`));
 }

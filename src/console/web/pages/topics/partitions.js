@@ -61,6 +61,10 @@ const partitionTable = (topic) => pagedTable({
     { title: 'Records', sort: 'records', type: 'number', optional: true, cell: (p) => format.number(p.records) },
     { title: 'Size', sort: 'size_bytes', type: 'number', optional: true, cell: (p) => format.bytes(p.size_bytes) },
     {
+      title: 'Remote', hint: 'In tiered storage', sort: 'remote_bytes', type: 'number', optional: true,
+      when: (p) => p.remote_bytes !== null, cell: (p) => format.bytes(p.remote_bytes),
+    },
+    {
       title: 'Details', type: 'actions',
       cell: ({ partition }) => button('Retention', () => showRetention(topic, partition),
         { kind: 'quiet', name: `Retention of partition ${partition}` }),
@@ -79,7 +83,11 @@ export function partitions(topic, { query }) {
       stat({
         label: 'Partitions', value: format.number(t.partitions), hint: `Replication factor ${t.replication_factor}`,
       }),
-      stat({ label: 'Size', value: format.bytes(t.size_bytes), hint: format.count(t.records, 'record') }),
+      stat({
+        label: t.remote_bytes === null ? 'Size' : 'Local size', value: format.bytes(t.size_bytes),
+        hint: [format.count(t.records, 'record'), t.remote_bytes !== null && ' in both tiers'],
+      }),
+      t.remote_bytes !== null && stat({ label: 'Remote size', value: format.bytes(t.remote_bytes) }),
       stat({
         label: 'Produced', value: format.byteRate(t.bytes_in_per_second),
         hint: `${format.compact(t.records_in_per_second)} records/s`,

@@ -1,0 +1,121 @@
+#include "tiering_metrics.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "jackdaw/log/tiered.hpp"
+#include "tiering/remote_cache.hpp"
+#include "tiering/upload_status.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+void add_retention_usage(const log::partition_log& local, const metadata::remote_log* remote, label_set labels,
+                         chosen_samples& out) {
+  const auto add = [&](metric m, std::uint64_t size_bytes, std::int64_t limit) {
+    if (limit > 0) out.add(m, 100 * static_cast<double>(size_bytes) / static_cast<double>(limit), labels);
+  };
+  auto total_bytes = local.size_bytes();
+  if (remote != nullptr) {
+    total_bytes = static_cast<std::uint64_t>(remote->size_bytes());
+    for (const auto& segment : log::local_segments(local, remote->end)) total_bytes += segment.size_bytes;
+  }
+  add(metric::remote_retention_percent, total_bytes, local.config().retention_bytes);
+  add(metric::remote_local_retention_percent, local.size_bytes(), local.config().effective_local_retention_bytes());
+}
+
+void add_quota_delays(const metrics::time_distribution& recent, metric average, metric maximum, chosen_samples& out) {
+  // The distribution's own sum covers the lifetime of the process.
+  double sum_ms = 0;
+  double count = 0;
+  for (const auto& bucket : recent.buckets) {
+    sum_ms += metrics::time_distribution{.buckets = {bucket}}.quantile_ms(1) * static_cast<double>(bucket.count);
+    count += static_cast<double>(bucket.count);
+  }
+  out.add(average, count > 0 ? sum_ms / count : 0);
+  out.add(maximum, recent.quantile_ms(1));
+}
+
+void add_node_tiering_gauges(shard_state& shard, chosen_samples& out) {
+  const auto idle = [](std::size_t busy, std::int32_t threads) {
+    return std::max(0.0, 1 - static_cast<double>(busy) / threads);
+  };
+  auto& pools = shard.pools();
+  out.add(metric::remote_marker_verified, pools.remote_marker == marker_state::present);
+  out.add(metric::remote_copiers_idle, idle(pools.remote_uploads.used(), shard.dynamic.remote.copier_threads));
+  const auto cache = pools.remote_objects->objects.lock();
+  out.add(metric::remote_readers_idle, idle(cache->loading(), shard.dynamic.remote.reader_threads));
+  out.add(metric::remote_reader_queue_size, cache->queued());
+  out.add(metric::remote_cache_bytes, cache->chunk_bytes());
+}
+
+}  // namespace
+
+void tiering_metrics::add(const metadata::topic& topic, partition_id id) {
+  if (!shard_.tiering || !shard_.is_in_service || topic.partition(id).leader != shard_.node_id() ||
+      !shard_.image->is_tiered(topic.id()))
+    return;
+  const auto* remote = shard_.image->find_remote_log(topic.id(), id);
+  const auto* p = shard_.partitions.find_open({topic.id(), id});
+  const auto status = p != nullptr ? upload_status_of(*shard_.tiering, *p) : upload_status{};
+  if (!topic_) topic_ = gauges{};
+  for (auto* sum : {&*topic_, &total_}) {
+    sum->size_bytes += remote != nullptr ? remote->size_bytes() : 0;
+    sum->segments += remote != nullptr ? remote->segment_count() : 0;
+    sum->copy_lag_bytes += status.copy_lag_bytes;
+    sum->copy_lag_segments += status.copy_lag_segments;
+    sum->delete_lag_bytes += status.delete_lag_bytes;
+    sum->delete_lag_segments += status.delete_lag_segments;
+    sum->oldest_pending = std::max(sum->oldest_pending, status.oldest_pending);
+  }
+  if (p != nullptr && p->log->config().effective_local_retention_bytes() >= 0)
+    add_retention_usage(*p->log, remote, out_.keep({topic.name(), label_value(id.value())}), out_);
+}
+
+void tiering_metrics::finish(const metadata::topic& topic) {
+  if (!shard_.tiering) return;
+  const auto& counters = shard_.partitions.tiering_counters().topics;
+  const auto found = counters.find(topic.id());
+  if (!topic_ && found == counters.end()) return;
+  const auto name = out_.keep({topic.name()});
+  // Counters start at 0, so that increase() sees the first error.
+  const auto counts = found != counters.end() ? found->second : tiering_activity::topic_counters{};
+  counts.for_each([&](metric m, std::uint64_t count) { out_.add(m, count, name); });
+  if (topic_) add_gauges(*topic_, name);
+  topic_.reset();
+}
+
+void tiering_metrics::add_gauges(const gauges& values, label_set labels) {
+  out_.add(metric::remote_log_size_bytes, values.size_bytes, labels);
+  out_.add(metric::remote_log_metadata_count, values.segments, labels);
+  out_.add(metric::remote_log_size_computation_time, 0, labels);
+  out_.add(metric::remote_copy_lag_bytes, values.copy_lag_bytes, labels);
+  out_.add(metric::remote_copy_lag_segments, values.copy_lag_segments, labels);
+  out_.add(metric::remote_delete_lag_bytes, values.delete_lag_bytes, labels);
+  out_.add(metric::remote_delete_lag_segments, values.delete_lag_segments, labels);
+  out_.add(metric::remote_oldest_pending_age, std::chrono::duration<double>(values.oldest_pending).count(), labels);
+}
+
+void tiering_metrics::add_totals() {
+  if (!shard_.tiering) return;
+  auto& activity = shard_.partitions.tiering_counters();
+  // A request can complete after its topic was deleted.
+  std::erase_if(activity.topics,
+                [this](const auto& entry) { return shard_.image->find_topic(entry.first) == nullptr; });
+  const auto now = shard_.now.steady;
+  const auto add_count = [this](metric m, std::uint64_t count) { out_.add(m, count); };
+  activity.total.for_each(add_count);
+  activity.events.for_each(add_count);
+  add_gauges(total_, {});
+  out_.add_times(metric::remote_download_time, activity.downloads.read(now));
+  add_quota_delays(activity.copy_throttle.read(now), metric::remote_copy_throttle_avg, metric::remote_copy_throttle_max,
+                   out_);
+  add_quota_delays(activity.fetch_throttle.read(now), metric::remote_fetch_throttle_avg,
+                   metric::remote_fetch_throttle_max, out_);
+  if (const auto at = activity.snapshot_current_at)
+    out_.add(metric::remote_snapshot_age, std::chrono::duration<double>(now - *at).count());
+  if (shard_.id() == control_shard_id) add_node_tiering_gauges(shard_, out_);
+}
+
+}  // namespace jackdaw::broker
