@@ -19,6 +19,7 @@ constexpr source_row sources[] = {
     {"/partitions/replica_", log_component::replication},
     {"/entry/isr_changes", log_component::replication},
     {"/partitions/", log_component::partitions},
+    {"/tiering/", log_component::partitions},
     {"/shares/", log_component::partitions},
     {"/views/", log_component::groups},
     {"/entry/quorum_outage", log_component::groups},

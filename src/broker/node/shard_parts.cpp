@@ -7,6 +7,7 @@
 #include "directory_watch.hpp"
 #include "disk_jobs.hpp"
 #include "entry/forwarding.hpp"
+#include "entry/remote_commit_sender.hpp"
 #include "entry/request.hpp"
 #include "entry/shard_calls.hpp"
 #include "entry/unreplicated_writes.hpp"
@@ -79,6 +80,10 @@ shard_state::shard_state(shard_options given, environment& environment, find_api
   shares = std::make_unique<share_groups>(*this);
   internal = std::make_unique<internal_topics>(*this);
   unreplicated = std::make_unique<unreplicated_writes>(*this);
+  if (server().remote_store) {
+    auto commits = std::make_unique<remote_commits>(*this, remote_commit_sender(*this));
+    tiering = std::make_unique<broker::tiering>(*this, partitions, std::move(commits));
+  }
   if (id() != control_shard_id) return;
   send_on_shard = std::bind_front(post_peer_frame, std::ref(env));
   markers = std::make_unique<transaction_markers>(*this);

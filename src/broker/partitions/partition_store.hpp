@@ -94,6 +94,8 @@ class partition_store {
                       const events::origin& from = {}) {
     deletions_.begin(p, before, at_most, std::move(done), from);
   }
+  void flush(hosted_partition& p) { flushes_.want(p); }
+  void report_corrupt(hosted_partition& p, offset at) { roles_.found_damage(p, at); }
   // Moves a partition to another data directory. prefer_directory(): a partition that doesn't exist yet is to be made
   // there.
   // kafka_storage_error: the log is an older copy, which stays where it is until the newest one is back.

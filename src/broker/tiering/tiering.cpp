@@ -10,14 +10,14 @@ namespace jackdaw::broker {
 tiering::tiering(shard_context& shard, partition_store& partitions, std::unique_ptr<remote_commits> controller)
     : commits(std::move(controller)), leaders(std::make_unique<remote_leaders>(shard, partitions, *commits)) {
   reads = std::make_unique<remote_reads>(shard, partitions);
-  if (shard.id() == shard_id{0}) maintenance = std::make_unique<store_maintenance>(shard, *commits);
+  if (shard.id() == shard_id{0}) maintenance = std::make_unique<store_maintenance>(shard, partitions, *commits);
 }
 
 tiering::~tiering() = default;
 
 void tiering::apply(const metadata::delta& change) {
   leaders->apply(change);
-  if (maintenance) maintenance->apply();
+  if (maintenance) maintenance->apply(change);
 }
 
 void tiering::stop() {

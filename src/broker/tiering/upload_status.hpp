@@ -5,25 +5,14 @@
 #include <string>
 
 #include "jackdaw/base/time.hpp"
+#include "jackdaw/tier/upload_plan.hpp"
 
 namespace jackdaw::broker {
 
 class tiering;
 struct hosted_partition;
 
-// Why the records at the tiered end have not been uploaded.
-enum class upload_state : std::uint8_t {
-  not_leader,        // or the topic is not tiered
-  active_segment,    // all closed segments are uploaded
-  not_replicated,    // the segment ends above the high watermark
-  open_transaction,  // the segment ends above the last stable offset
-  copy_lag,          // remote.copy.lag.ms, remote.copy.lag.bytes
-  copy_disabled,     // remote.log.copy.disable
-  store_unverified,  // this broker has not found the cluster marker in the store
-  queued,            // waiting for the next check or an upload slot
-  uploading,
-  failed,  // the last attempt failed and will be retried
-};
+using tier::upload_state;
 
 struct upload_status {
   upload_state state = upload_state::not_leader;

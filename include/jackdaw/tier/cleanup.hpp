@@ -1,0 +1,49 @@
+// Deletes segments and manifests by listing them. Objects with other names are never deleted.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "jackdaw/tier/objects.hpp"
+
+namespace jackdaw::tier {
+
+// A leader's state from before the listing. Decisions remain safe if it is stale.
+struct sweep_view {
+  metadata::remote_log remote;
+  leader_epoch epoch;
+  offset local_start;
+};
+
+// For an object that `view.remote` doesn't refer to: whether it can never be committed, and its records are expired or
+// have another copy.
+bool is_orphan(const object_name& name, const sweep_view& view) noexcept;
+
+// Works one page at a time, so that a large deletion doesn't hold a worker.
+class cleanup_job {
+ public:
+  // `start` must be committed.
+  static cleanup_job of_expired(const log_location& where, metadata::root_index root, offset start);
+  // Examines the objects in the cluster's own root that end above `from`.
+  static cleanup_job of_orphans(const log_location& where, sweep_view view, offset from);
+  static cleanup_job of_generation(std::string_view root, const uuid& topic, metadata::remote_generation generation);
+
+  bool is_done() const noexcept { return is_done_; }
+  // Blocks on the store, and returns the number of deleted segments. Can be repeated after an error.
+  result<std::uint64_t> run_page(object_store& store);
+
+ private:
+  using selector = std::function<result<bool>(object_store&, const object_name&)>;
+
+  bool is_in_partition_directory(std::string_view key) const noexcept;
+
+  std::string prefix_;
+  bool has_partitions_ = false;  // the prefix is a generation's
+  std::string after_;
+  std::string until_;  // empty: no limit
+  selector selects_;   // empty: all
+  bool is_done_ = false;
+};
+
+}  // namespace jackdaw::tier

@@ -1,0 +1,42 @@
+// Total retention of a tiered partition: retention.ms and retention.bytes over both tiers.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "jackdaw/metadata/remote_updates.hpp"
+#include "jackdaw/tier/upload_plan.hpp"
+
+namespace jackdaw::tier {
+
+// The last manifest that was loaded at each level. A walk in offset order needs no others.
+class manifest_path {
+ public:
+  // Null unless it is loaded.
+  const std::vector<remote_range>* children_of(const remote_range& manifest) const noexcept;
+  void add(const remote_range& manifest, std::vector<remote_range> children);
+
+ private:
+  struct entry {
+    remote_range manifest;
+    std::vector<remote_range> children;
+  };
+  std::vector<entry> entries_;
+};
+
+struct expiry_plan {
+  std::optional<metadata::advance_start> change;  // nothing if the remote log is up to date
+  // More segments may have expired in this manifest. `change` is valid without it, so expiry continues in an outage.
+  std::optional<remote_range> manifest_to_load;
+};
+
+// Expires whole segments, oldest first, including local ones that were never uploaded. Also carries a log start offset
+// that DeleteRecords has raised into the remote log.
+expiry_plan plan_expiry(const metadata::remote_log& remote, const manifest_path& manifests, const local_view& local,
+                        const topic_config& config);
+
+// Whether objects may have expired since `deleted_to`. A start that moves inside one segment expires none.
+bool has_expired_objects(const metadata::remote_log& remote) noexcept;
+
+}  // namespace jackdaw::tier

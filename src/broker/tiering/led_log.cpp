@@ -1,0 +1,56 @@
+#include "led_log.hpp"
+
+#include <algorithm>
+
+#include "partitions/partition_store.hpp"
+#include "partitions/upload_eligibility.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+task<> remove_discarded_objects(shard_context& shard, std::vector<std::string> keys) {
+  const store_job remove = [&keys](tier::object_store& store) { return store.remove(keys); };
+  co_await run_upkeep_job(shard, remove);
+}
+
+}  // namespace
+
+hosted_partition* led_log::partition() const {
+  auto* p = has_ended ? nullptr : partitions.find_open(key);
+  if (p == nullptr || !may_upload(*p, *shard.image)) return nullptr;
+  const auto& config = p->log->config();
+  return config.remote_storage_enable && config.remote_generation == generation.value() ? p : nullptr;
+}
+
+const metadata::remote_log& led_log::remote() const {
+  static const metadata::remote_log empty{offset{0}, offset{0}, offset{0}};
+  const auto* found = shard.image->find_remote_log(key.topic_id, key.partition);
+  return found != nullptr ? *found : empty;
+}
+
+tier::local_view led_log::view_of(const hosted_partition& p) const {
+  return {.segments = log::local_segments(*p.log, std::max(remote().end, p.log->log_start_offset())),
+          .log_start = p.log->log_start_offset(),
+          .local_start = p.log->local_log_start_offset(),
+          .last_stable = p.last_stable_offset(),
+          .high_watermark = p.high_watermark(),
+          .now = shard.now.wall};
+}
+
+void led_log::request_sweep(offset from) {
+  sweep_from = std::min(sweep_from.value_or(from), from);
+  // The jitter spreads the sweeps that follow a failover.
+  const auto interval = duration_of_ms(shard.config().remote.sweep_interval_ms);
+  if (sweep_at == time_point::max())
+    sweep_at = shard.now.steady + interval + interval / 1000 * static_cast<std::int64_t>(shard.random.below(500));
+}
+
+void led_log::discard(const metadata::remote_range& range) const {
+  using enum tier::object_kind;
+  const auto where = location();
+  std::vector<std::string> keys{tier::key_of(where, range, range.level > 0 ? manifest : index)};
+  if (range.level == 0) keys.push_back(tier::key_of(where, range, log));
+  background->spawn(remove_discarded_objects(shard, std::move(keys)));
+}
+
+}  // namespace jackdaw::broker

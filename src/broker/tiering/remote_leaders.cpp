@@ -1,0 +1,240 @@
+#include "remote_leaders.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "partitions/partition_store.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+constexpr std::size_t uploads_per_partition = 4;
+constexpr duration first_remote_check_within = std::chrono::seconds(1);
+constexpr duration recovery_point_poll_min = std::chrono::milliseconds(100);
+// Partitions are checked in this many groups per period: few wake-ups, and no long batch.
+constexpr std::int64_t remote_check_groups = 16;
+
+duration remote_task_interval(const shard_context& shard) {
+  return duration_of_ms(std::max<std::int64_t>(shard.config().remote.task_interval_ms, 1));
+}
+
+// Keeps the uploads that are running, or that are among `wanted` and start where it does.
+void drop_obsolete_uploads(led_log& led, std::span<const log::local_segment> wanted, offset position) {
+  std::erase_if(led.uploads, [&](const auto& entry) {
+    const auto& [end, upload] = entry;
+    if (upload.step.is_running) return false;
+    const auto segment = std::ranges::find(wanted, end, &log::local_segment::end);
+    if (!upload.copied) return segment == wanted.end();
+    const auto& range = upload.copied->index.range;
+    if (segment != wanted.end() && range.base == std::max(segment->base, position)) return false;
+    // With an index, it may be committed. The sweep finds out.
+    if (!upload.copied->may_have_index) led.discard(range);
+    led.request_sweep(range.base);
+    return true;
+  });
+}
+
+void track_pending_age(led_log& led, std::span<const log::local_segment> eligible, offset position) {
+  auto& since = led.eligible_since;
+  std::erase_if(since, [&](const auto& entry) { return eligible.empty() || entry.first <= position; });
+  if (!eligible.empty() && (since.empty() || since.back().first < eligible.back().end))
+    since.emplace_back(eligible.back().end, led.shard.now.steady);
+}
+
+}  // namespace
+
+// ---- which partitions
+
+void remote_leaders::apply(const metadata::delta& change) {
+  if (is_stopped_) return;
+  const auto& image = *shard_.image;
+  const auto is_of_broker = [](const auto& c) { return c.type == metadata::config_resource::broker; };
+  if (!std::exchange(has_started_, true) || change.remote_roots || std::ranges::any_of(change.configs, is_of_broker)) {
+    for (const auto& entry : image.remote_topics()) update_topic(image.find_topic(entry.key));
+  }
+  if (image.remote_topics().empty() && led_.empty()) return;
+  for (const auto& topic : change.deleted_topics) update_topic(change.before->find_topic(topic.id));
+  for (const auto& config : change.configs) {
+    if (config.type == metadata::config_resource::topic) update_topic(image.find_topic(config.name));
+  }
+  for (const auto& [topic, partition] : change.allocated_partitions) update_partition({topic, partition});
+  for (const auto& [topic, partition] : change.remote_logs) check_soon({topic, partition});
+}
+
+void remote_leaders::update_topic(const metadata::topic* topic) {
+  if (topic == nullptr || topic->allocated_count() == 0) return;
+  for (std::int32_t i = 0; i < topic->partition_count(); ++i) update_partition({topic->id(), partition_id{i}});
+}
+
+void remote_leaders::update_partition(const partition_key& key) {
+  if (shard_.owner_of(key.topic_id, key.partition) != shard_.id()) return;
+  const auto& image = *shard_.image;
+  const auto* state = image.is_tiered(key.topic_id) ? image.find_partition(key.topic_id, key.partition) : nullptr;
+  const bool leads = state != nullptr && state->leader == shard_.node_id() && !state->is_unallocated;
+  const auto generation = image.remote_generation_of(key.topic_id);
+  if (const auto found = led_.find(key); found != led_.end()) {
+    auto& old = *found->second;
+    if (leads && old.epoch == state->leader_epoch && old.generation == generation)
+      return check_within(old, first_remote_check_within);
+    old.has_ended = true;
+    shard_.timers.cancel(old.timer);
+    drop_obsolete_uploads(old, {}, no_offset);
+    led_.erase(found);
+  }
+  if (!leads) return;
+  auto& led = *led_.emplace(key, std::make_shared<led_log>(shard_, partitions_, commits_)).first->second;
+  led.background = &tasks_;
+  led.key = key;
+  led.generation = generation;
+  led.epoch = state->leader_epoch;
+  led.request_sweep(offset{0});
+  check_within(led, first_remote_check_within);
+}
+
+void remote_leaders::stop() {
+  is_stopped_ = true;
+  for (const auto& [key, led] : std::exchange(led_, {})) {
+    led->has_ended = true;
+    shard_.timers.cancel(led->timer);
+  }
+  tasks_.cancel();
+}
+
+const led_log* remote_leaders::find(const partition_key& key) const {
+  const auto found = led_.find(key);
+  return found == led_.end() ? nullptr : found->second.get();
+}
+
+bool remote_leaders::may_use_store() const {
+  return !shard_.image->remote_roots().empty() && shard_.pools().remote_marker != marker_state::missing;
+}
+
+// ---- when
+
+void remote_leaders::check_soon(const partition_key& key) {
+  if (const auto found = led_.find(key); found != led_.end()) check_by(*found->second, shard_.now.steady);
+}
+
+void remote_leaders::check_by(led_log& led, time_point when) {
+  if (led.timer != timer_queue::handle{} && led.timer.when <= when) return;
+  shard_.timers.cancel(led.timer);
+  led.timer = shard_.timers.schedule(when, [this, &led] { check(led_.at(led.key)); });
+}
+
+void remote_leaders::check_within(led_log& led, duration period) {
+  period = std::min(period, remote_task_interval(shard_));
+  const auto group = static_cast<std::int64_t>(partition_key_hash{}(led.key) >> 32U) % remote_check_groups;
+  const auto elapsed = (shard_.now.steady.time_since_epoch() + period / remote_check_groups * group) % period;
+  check_by(led, shard_.now.steady + period - elapsed);
+}
+
+// The segment is rolled when its upload is due, which can't wait for the task interval.
+void remote_leaders::watch_recovery_point(led_log& led, std::span<const log::local_segment> waiting,
+                                          const log::log_config& config) {
+  if (config.remote_max_local_only_ms < 0 || config.remote_log_copy_disable) return;
+  const auto now = shard_.now.wall;
+  const auto due = log::upload_due(config, waiting.empty() ? now : waiting.front().first_arrival);
+  const auto poll = std::max(duration_of_ms(config.remote_max_local_only_ms / 20), recovery_point_poll_min);
+  check_within(led, std::max(duration_of_ms(subtract_ms(due, now.value).value), poll));
+}
+
+bool remote_leaders::is_due(led_log& led, const remote_step& step) {
+  if (step.is_running) return false;
+  if (step.retries.retry_at() <= shard_.now.steady) return true;
+  check_by(led, step.retries.retry_at());
+  return false;
+}
+
+// The callback keeps `led` alive for the attempt and its worker.
+void remote_leaders::start(const led_log_ptr& led, remote_step& step, const char* operation, task<result<void>> attempt,
+                           std::string* last_error) {
+  step.is_running = true;
+  tasks_.spawn(then_call(std::move(attempt), [this, led, &step, operation, last_error](const result<void>& outcome) {
+    step.is_running = false;
+    const auto* topic = shard_.image->find_topic(led->key.topic_id);
+    if (led->has_ended || topic == nullptr) return drop_obsolete_uploads(*led, {}, no_offset);
+    const auto subject = fmt::format("partition={}-{}", topic->name(), led->key.partition.value());
+    step.retries.record(shard_, operation, subject, outcome);
+    if (last_error != nullptr) *last_error = outcome ? std::string() : outcome.error().detail;
+    check_by(*led, shard_.now.steady);
+  }));
+}
+
+// ---- what
+
+// No request may ever open an idle partition's log.
+task<result<void>> remote_leaders::open_log(led_log* led) {
+  const auto slot = co_await acquire_store_slot(shard_, &shard_.pools().remote_log_openings);
+  if (!led->has_ended) co_await wait_for([&](resumer<> done) { partitions_.with_held(led->key, std::move(done)); });
+  // The opener logs the reason.
+  if (partitions_.find_open(led->key) == nullptr) co_return fail(errc::closed, "the log is not open");
+  co_return result<void>();
+}
+
+void remote_leaders::check(const led_log_ptr& led) {
+  led->timer = {};
+  const auto* p = led->partition();
+  if (p == nullptr && partitions_.find_open(led->key) != nullptr) return check_within(*led, first_remote_check_within);
+  check_within(*led, longest_wait);
+  if (p == nullptr) {
+    if (is_due(*led, led->opening)) start(led, led->opening, "Opening a tiered log", open_log(led.get()));
+    return;
+  }
+  const auto& config = p->log->config();
+  const auto local = led->view_of(*p);
+  const auto expiry = tier::plan_expiry(led->remote(), led->manifests, local, config);
+  // Records that are expired on arrival must not cause a commit each. DeleteRecords doesn't wait.
+  const bool may_expire = shard_.now.steady >= led->next_retention || local.log_start > led->remote().start;
+  if (expiry.change && may_expire && is_due(*led, led->expiry)) {
+    led->next_retention = shard_.now.steady + remote_task_interval(shard_) / 2;
+    start(led, led->expiry, "Remote retention", commit_expiry(led.get(), *expiry.change));
+  }
+
+  const auto position = std::max(led->remote().end, local.log_start);
+  const auto eligible = std::span(local.segments).first(tier::plan_uploads(local, config).eligible);
+  track_pending_age(*led, eligible, position);
+  watch_recovery_point(*led, std::span(local.segments).subspan(eligible.size()), config);
+  if (!may_use_store()) return;
+  if (position < local.local_start || led->recovery.is_running) {
+    if (is_due(*led, led->recovery))
+      start(led, led->recovery, "Remote log recovery", recommit_segments(led.get()), &led->recovery_error);
+  } else if (!expiry.change || expiry.change->start <= position) {
+    check_uploads(led, eligible, position);
+  }
+  check_upkeep(led, local, expiry);
+}
+
+void remote_leaders::check_uploads(const led_log_ptr& led, std::span<const log::local_segment> eligible,
+                                   offset position) {
+  const auto wanted = eligible.first(std::min(eligible.size(), uploads_per_partition));
+  drop_obsolete_uploads(*led, wanted, position);
+  for (const auto& segment : wanted) {
+    auto& upload = led->uploads[segment.end];
+    const auto from = std::max(segment.base, position);
+    if ((!upload.copied || from == led->remote().end) && is_due(*led, upload.step)) {
+      auto attempt = upload.copied ? commit_segment(led.get(), &upload) : copy_segment(led.get(), &upload, from);
+      start(led, upload.step, "Remote upload", std::move(attempt), &upload.last_error);
+    }
+    if (upload.step.retries.is_failing()) break;
+  }
+}
+
+void remote_leaders::check_upkeep(const led_log_ptr& led, const tier::local_view& local,
+                                  const tier::expiry_plan& expiry) {
+  const auto& remote = led->remote();
+  if (expiry.manifest_to_load && is_due(*led, led->manifest_load))
+    start(led, led->manifest_load, "Remote manifest read", load_oldest_manifest(led.get(), *expiry.manifest_to_load));
+  if (!tier::plan_spill(remote.ranges).empty() && is_due(*led, led->spill))
+    start(led, led->spill, "Remote manifest upload", spill_to_manifest(led.get()));
+  // `deleted_to` also advanced while inherited objects were read-only.
+  const bool has_inherited = shard_.dynamic.remote.delete_inherited && shard_.image->remote_roots().size() > 1 &&
+                             led->inherited_deleted_to < remote.deleted_to;
+  if ((has_inherited || tier::has_expired_objects(remote)) && is_due(*led, led->deletion))
+    start(led, led->deletion, "Remote deletion", delete_expired_objects(led.get()));
+  // Recovery can commit objects of earlier leaders, which a sweep would take for orphans.
+  if (shard_.now.steady >= led->sweep_at && !led->recovery.is_running && is_due(*led, led->sweep))
+    start(led, led->sweep, "Remote orphan sweep", sweep_orphans(led.get(), local.local_start));
+}
+
+}  // namespace jackdaw::broker

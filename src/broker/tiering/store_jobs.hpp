@@ -1,0 +1,55 @@
+// What all background writes and deletions in the object store share: slots, the marker check, and retries.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "context/node_pools.hpp"
+#include "context/waits.hpp"
+#include "jackdaw/tier/cleanup.hpp"
+#include "partitions/tiering_activity.hpp"
+
+namespace jackdaw::broker {
+
+// The tasks of all shards get their slots in the order in which they asked.
+task<budget_lease> acquire_store_slot(shard_context& shard, shared_budget* slots);
+
+// Runs `job` on a worker if the store has this cluster's marker, and updates the node's marker state. Without that
+// check, an upload to an unmounted directory would succeed, and a deletion would find nothing to do. It also keeps
+// retries from reading whole segments during an outage.
+using store_job = std::function<result<void>(tier::object_store&)>;
+task<result<void>> run_store_job(shard_context& shard, work_class workers, store_job job);
+// The same for work other than uploads, which first waits for a slot.
+task<result<void>> run_upkeep_job(shard_context& shard, store_job job);
+task<result<void>> run_cleanup(shard_context& shard, tiering_activity* counters, uuid topic, tier::cleanup_job job);
+
+// The first root in which this cluster may delete objects.
+std::size_t first_writable_root(const shard_context& shard);
+
+template <metrics::metric M>
+void count_remote(const shard_context& shard, tiering_activity& counters, const uuid& topic, std::uint64_t amount = 1) {
+  if (shard.image->is_tiered(topic)) return counters.count<M>(topic, amount);
+  counters.total.add<M>(amount);
+}
+
+error uncommitted_error();
+
+// Exponential backoff with jitter for one operation on one subject.
+class store_retries {
+ public:
+  // The node logs each kind of failure once a minute, and the recovery of the subjects that it logged. errc::closed
+  // means that the attempt was interrupted, and is not logged.
+  void record(shard_context& shard, std::string_view operation, std::string_view subject, const result<void>& outcome);
+
+  bool is_failing() const noexcept { return failures_ != 0; }
+  time_point retry_at() const noexcept { return retry_at_; }
+
+ private:
+  time_point retry_at_ = time_point::min();
+  std::uint32_t failures_ = 0;
+  bool was_logged_ = false;
+};
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,160 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "jackdaw/tier/discovery.hpp"
+#include "led_log.hpp"
+#include "partitions/partition_store.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+result<void> result_of_commit(commit_outcome outcome) {
+  if (outcome == commit_outcome::unknown) return uncommitted_error();
+  if (outcome == commit_outcome::rejected) return fail(errc::closed, "the remote log or its leader changed");
+  return {};
+}
+
+task<result<void>> run_partition_cleanup(led_log* led, tier::cleanup_job job) {
+  return run_cleanup(led->shard, &led->partitions.tiering_counters(), led->key.topic_id, std::move(job));
+}
+
+bool matches_local_log(const hosted_partition& p, const metadata::remote_range& segment) {
+  const auto epoch = p.log->epochs().epoch_at(offset{segment.end.value() - 1});
+  return segment.end <= p.last_stable_offset() && (!epoch || *epoch == segment.last_epoch);
+}
+
+// Stops at the first segment that doesn't continue the remote log.
+task<result<void>> commit_discovered(led_log* led, const tier::discovered_segments* found) {
+  for (const auto& segment : found->segments) {
+    const auto* p = led->partition();
+    if (p == nullptr) break;
+    const auto log_start = std::max(p->log->log_start_offset(), found->log_start);
+    if (segment.end <= std::max(log_start, led->remote().end)) continue;
+    if (!matches_local_log(*p, segment)) break;
+    if (segment.base > led->remote().end && segment.base <= log_start) {
+      const metadata::advance_start skip{segment.base};
+      const auto skipped = co_await led->commit(skip);
+      if (skipped != commit_outcome::committed) co_return result_of_commit(skipped);
+    }
+    if (segment.base != led->remote().end) break;
+    const metadata::append_range append{segment};
+    const auto appended = co_await led->commit(append);
+    if (appended != commit_outcome::committed) co_return result_of_commit(appended);
+  }
+  co_return result<void>();
+}
+
+}  // namespace
+
+task<result<void>> commit_expiry(led_log* led, metadata::advance_start change) {
+  segment_totals expired{change.expired_bytes - led->remote().expired_bytes,
+                         change.expired_segments - led->remote().expired_segments};
+  for (const auto& range : led->remote().ranges) {
+    if (range.end > change.start) break;
+    expired.bytes += range.size_bytes;
+    expired.segments += range.segment_count;
+  }
+  const auto outcome = co_await led->commit(change);
+  if (outcome == commit_outcome::committed && expired.segments > 0 && tier::has_expired_objects(led->remote())) {
+    led->undeleted.bytes += expired.bytes;
+    led->undeleted.segments += expired.segments;
+  }
+  co_return result_of_commit(outcome);
+}
+
+task<result<void>> load_oldest_manifest(led_log* led, metadata::remote_range manifest) {
+  std::vector<metadata::remote_range> children;
+  const store_job load = [&, where = led->location()](tier::object_store& store) -> result<void> {
+    auto loaded = tier::load_manifest(store, where, manifest);
+    if (!loaded) return loaded.error();
+    children = std::move(*loaded);
+    return {};
+  };
+  const auto outcome = co_await run_upkeep_job(led->shard, load);
+  if (manifest.end <= led->remote().start) co_return result<void>();
+  if (outcome) led->manifests.add(manifest, std::move(children));
+  co_return outcome;
+}
+
+task<result<void>> spill_to_manifest(led_log* led) {
+  const auto planned = tier::plan_spill(led->remote().ranges);
+  const std::vector children(planned.begin(), planned.end());
+  const auto id = led->new_upload_id();
+  metadata::spill_ranges spill;
+  const store_job write = [&, where = led->location()](tier::object_store& store) -> result<void> {
+    if (led->has_ended) return result_of_commit(commit_outcome::rejected);
+    const auto manifest = tier::store_manifest(store, where, children, led->epoch, id);
+    if (!manifest) return manifest.error();
+    spill.manifest = *manifest;
+    return {};
+  };
+  auto outcome = co_await run_upkeep_job(led->shard, write);
+  if (outcome) {
+    const auto committed = co_await led->commit(spill);
+    if (committed == commit_outcome::rejected) led->discard(spill.manifest);
+    outcome = result_of_commit(committed);
+  }
+  led->request_sweep(children.back().base);
+  co_return outcome;
+}
+
+task<result<void>> recommit_segments(led_log* led) {
+  const auto known = led->remote();
+  tier::discovered_segments found;
+  const store_job discover = [&, where = led->location()](tier::object_store& store) -> result<void> {
+    auto discovered = tier::discover_segments(store, where, known);
+    if (!discovered) return discovered.error();
+    found = std::move(*discovered);
+    return {};
+  };
+  auto outcome = co_await run_upkeep_job(led->shard, discover);
+  if (outcome) outcome = co_await commit_discovered(led, &found);
+  const auto* p = led->partition();
+  if (!outcome || p == nullptr) co_return outcome;
+  const auto end = std::max(led->remote().end, p->log->log_start_offset());
+  if (end < p->log->local_log_start_offset()) {
+    const auto next = std::ranges::upper_bound(found.segments, end, {}, &metadata::remote_range::base);
+    auto resumes_at = p->log->local_log_start_offset();
+    if (next != found.segments.end()) resumes_at = std::min(resumes_at, next->base);
+    co_return fail(errc::not_found,
+                   fmt::format("offsets {} to {} are in neither the local log nor the store. Restore their objects, or "
+                               "delete the records before offset {}",
+                               end.value(), resumes_at.value() - 1, resumes_at.value()));
+  }
+  led->request_sweep(known.end);
+  led->shard.log(log_level::info, fmt::format("Remote segments committed again (partition={} from={} to={})",
+                                              log::directory_name(p->name), known.end.value(), end.value()));
+  co_return outcome;
+}
+
+task<result<void>> delete_expired_objects(led_log* led) {
+  const metadata::mark_deleted mark{led->remote().start};
+  const auto counted = led->undeleted;
+  const auto where = led->location();
+  const auto first_root = first_writable_root(led->shard);
+  for (auto root = first_root; root < where.roots.size(); ++root) {
+    const metadata::root_index index{static_cast<std::int32_t>(root)};
+    const auto job = tier::cleanup_job::of_expired(where, index, mark.deleted_to);
+    const auto deleted = co_await run_partition_cleanup(led, job);
+    if (!deleted) co_return deleted;
+  }
+  if (first_root == 0) led->inherited_deleted_to = mark.deleted_to;
+  led->undeleted.bytes -= counted.bytes;
+  led->undeleted.segments -= counted.segments;
+  const auto outcome = co_await led->commit(mark);
+  co_return result_of_commit(outcome);
+}
+
+task<result<void>> sweep_orphans(led_log* led, offset local_start) {
+  const auto from = led->sweep_from.value_or(offset{0});
+  // Objects above the tiered end can become orphans later.
+  led->sweep_from = led->remote().end;
+  led->sweep_at = time_point::max();
+  const auto job = tier::cleanup_job::of_orphans(led->location(), {led->remote(), led->epoch, local_start}, from);
+  const auto outcome = co_await run_partition_cleanup(led, job);
+  if (!outcome) led->request_sweep(from);
+  co_return outcome;
+}
+
+}  // namespace jackdaw::broker

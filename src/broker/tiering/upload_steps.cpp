@@ -1,0 +1,179 @@
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "jackdaw/tier/segment_upload.hpp"
+#include "led_log.hpp"
+#include "partitions/partition_store.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+// Servers close a connection that is idle for long. The remaining debt delays the next upload instead.
+constexpr duration copy_pause_max = std::chrono::seconds(2);
+constexpr duration upload_flush_timeout = std::chrono::seconds(5);
+constexpr duration upload_flush_poll_interval = std::chrono::milliseconds(20);
+
+error interrupted_upload() { return fail(errc::closed, "the log changed during the upload"); }
+
+template <metrics::metric M>
+void count_upload(const led_log& led, std::uint64_t amount = 1) {
+  count_remote<M>(led.shard, led.partitions.tiering_counters(), led.key.topic_id, amount);
+}
+
+// Everything that the worker uses.
+struct segment_copy {
+  log::upload_source_job input;
+  tier::log_location where;
+  tier::segment_upload output;
+  std::unique_ptr<copied_segment> copied{};
+  std::int64_t charged_bytes = 0;
+  duration throttled{};
+
+  result<void> run(tier::object_store& store, log::disk& disk, shared_rate& quota) {
+    auto source = input.run(disk);
+    if (!source) return source.error().code == errc::busy ? interrupted_upload() : source.error();
+    output.pace = [&](std::size_t bytes, time_point now) {
+      charged_bytes += static_cast<std::int64_t>(bytes);
+      quota.charge(static_cast<std::int64_t>(bytes), now);
+      const auto wait = std::min(quota.wait(now), copy_pause_max);
+      throttled += wait;
+      return wait;
+    };
+    auto index = output.run(store, where, *source);
+    if (!index) return index.error();
+    copied = std::make_unique<copied_segment>();
+    copied->index = std::move(*index);
+    copied->state = {std::move(source->epochs), std::move(source->producer_snapshot)};
+    return {};
+  }
+};
+
+// Running uploads keep the quota slightly in debt, so waiting for no debt at all would starve this one.
+task<duration> wait_for_copy_quota(led_log* led) {
+  auto& shard = led->shard;
+  const auto began = shard.now.steady;
+  while (!led->has_ended && shard.pools().remote_copies.wait(shard.now.steady) >= copy_pause_max / 2)
+    co_await pause(shard, copy_pause_max / 2);
+  co_return shard.now.steady - began;
+}
+
+result<log::upload_source_job> prepare_segment_copy(const hosted_partition* p, offset from) {
+  if (p == nullptr || p->log->config().remote_log_copy_disable) return interrupted_upload();
+  auto job = log::upload_source_job::prepare(*p->log, from, p->high_watermark());
+  if (!job) return fail(errc::closed, job.error().detail);
+  if (!p->damaged_at || *p->damaged_at < from || *p->damaged_at >= job->end()) return job;
+  return fail(errc::corrupt, fmt::format("the local batch at offset {} is corrupt, and no other replica is in sync. If "
+                                         "there is no other copy, delete the records before offset {} to continue",
+                                         p->damaged_at->value(), job->end().value()));
+}
+
+void account_for_copy(const led_log& led, const segment_copy& copy) {
+  const auto now = led.shard.now.steady;
+  led.partitions.tiering_counters().copy_throttle.add(copy.throttled, now);
+  count_upload<metrics::metric::remote_copy_requests>(led);
+  // Not every store calls the pacer.
+  const auto uncharged = copy.copied ? copy.copied->index.range.size_bytes - copy.charged_bytes : 0;
+  if (uncharged > 0) led.shard.pools().remote_copies.charge(uncharged, now);
+}
+
+result<void> finish_segment_copy(led_log& led, pending_upload& upload, const log_lease& lease, segment_copy& copy,
+                                 const result<void>& outcome) {
+  account_for_copy(led, copy);
+  if (led.has_ended || !lease || !copy.input.is_current(*lease->log)) {
+    if (copy.copied) led.discard(copy.copied->index.range);
+    return interrupted_upload();
+  }
+  if (outcome) {
+    copy.copied->index.topic_name = lease->name.topic;
+    upload.copied = std::move(copy.copied);
+  } else if (outcome.error().code != errc::closed) {
+    count_upload<metrics::metric::remote_copy_errors>(led);
+  }
+  if (copy.output.corrupt_at) led.partitions.report_corrupt(*lease, *copy.output.corrupt_at);
+  return outcome;
+}
+
+// A log that loses committed segments in a power failure needs the store before it can lead. The wait is bounded,
+// because a flush can fail on a full disk, which uploads relieve.
+task<> wait_for_segment_flush(led_log* led, offset end) {
+  const auto deadline = led->shard.now.steady + upload_flush_timeout;
+  for (bool is_first = true; led->shard.now.steady < deadline; is_first = false) {
+    auto* p = led->partition();
+    if (p == nullptr || p->log->recovery_point() >= end) break;
+    if (is_first) led->partitions.flush(*p);
+    co_await pause(led->shard, upload_flush_poll_interval);
+  }
+}
+
+task<result<void>> store_segment_index(led_log* led, copied_segment* segment) {
+  auto& shard = led->shard;
+  auto& index = segment->index;
+  co_await wait_for_segment_flush(led, index.range.end);
+  const store_job store_it = [segment, where = led->location()](tier::object_store& store) -> result<void> {
+    const auto range = tier::store_index(store, where, segment->index, segment->state);
+    if (!range) return range.error();
+    segment->to_commit = *range;
+    return {};
+  };
+  const auto slot = co_await acquire_store_slot(shard, &shard.pools().remote_indexes);
+  if (led->has_ended || led->remote().end != index.range.base) co_return interrupted_upload();
+  const auto& ranges = led->remote().ranges;
+  index.previous_epoch = ranges.empty() ? leader_epoch{-1} : ranges.back().last_epoch;
+  segment->may_have_index = true;
+  const auto outcome = co_await run_store_job(shard, work_class::remote_write, store_it);
+  if (!outcome) count_upload<metrics::metric::remote_copy_errors>(*led);
+  co_return outcome;
+}
+
+}  // namespace
+
+task<result<void>> copy_segment(led_log* led, pending_upload* upload, offset from) {
+  auto& shard = led->shard;
+  const auto slot = co_await acquire_store_slot(shard, &shard.pools().remote_uploads);
+  const auto throttled = co_await wait_for_copy_quota(led);
+  auto* p = led->partition();
+  if (p != nullptr) from = std::max(from, p->log->log_start_offset());
+  auto input = prepare_segment_copy(p, from);
+  if (!input) co_return input.error();
+  // Retention can pass the whole segment while it waits for a slot.
+  if (const auto at = led->uploads.find(input->end()); at == led->uploads.end() || &at->second != upload)
+    co_return interrupted_upload();
+  const log_lease lease(*p, lease_kind::reading);
+  segment_copy copy{std::move(*input), led->location(), {led->epoch, led->new_upload_id()}};
+  copy.output.is_cancelled = &led->has_ended;
+  copy.throttled = throttled;
+  const store_job run = [&copy, &disk = shard.disk(), &quota = shard.pools().remote_copies](tier::object_store& store) {
+    return copy.run(store, disk, quota);
+  };
+  upload->has_slot = true;
+  const auto outcome = co_await run_store_job(shard, work_class::remote_write, run);
+  upload->has_slot = false;
+  led->request_sweep(from);
+  co_return finish_segment_copy(*led, *upload, lease, copy, outcome);
+}
+
+task<result<void>> commit_segment(led_log* led, pending_upload* upload) {
+  auto* segment = upload->copied.get();
+  if (!segment->to_commit) {
+    const auto stored = co_await store_segment_index(led, segment);
+    if (!stored) co_return stored;
+  }
+  const metadata::append_range append{*segment->to_commit};
+  const auto outcome = co_await led->commit(append);
+  const bool is_passed = led->remote().end > append.range.base;
+  if (outcome == commit_outcome::unknown && !is_passed) co_return uncommitted_error();
+  upload->copied.reset();
+  if (outcome != commit_outcome::rejected) {
+    count_upload<metrics::metric::remote_copy_bytes>(*led, static_cast<std::uint64_t>(append.range.size_bytes));
+    co_return result<void>();
+  }
+  // Otherwise the new leader decides: it may need the segment to fill a gap.
+  const auto& image = *led->shard.image;
+  const auto& topic = led->key.topic_id;
+  if (is_passed || !image.is_tiered(topic) || image.remote_generation_of(topic) != led->generation)
+    led->discard(append.range);
+  co_return interrupted_upload();
+}
+
+}  // namespace jackdaw::broker

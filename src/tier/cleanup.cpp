@@ -1,0 +1,107 @@
+#include "jackdaw/tier/cleanup.hpp"
+
+#include <utility>
+
+#include "jackdaw/tier/retention.hpp"
+
+namespace jackdaw::tier {
+namespace {
+
+// Fails if a manifest can't be read, because it may list the object.
+result<bool> is_referenced(object_store& store, const log_location& where, const metadata::remote_log& remote,
+                           manifest_path& manifests, const object_name& name) {
+  if (name.end <= remote.start) return false;
+  const offset last{name.end.value() - 1};
+  const auto* top = range_at(remote.ranges, last);
+  if (top == nullptr) return false;
+  auto range = *top;
+  while (!name.belongs_to(range)) {
+    if (range.level == 0) return false;
+    if (manifests.children_of(range) == nullptr) {
+      auto children = load_manifest(store, where, range);
+      if (!children) return children.error();
+      manifests.add(range, std::move(*children));
+    }
+    range = *range_at(*manifests.children_of(range), last);
+  }
+  return true;
+}
+
+}  // namespace
+
+bool is_orphan(const object_name& name, const sweep_view& view) noexcept {
+  const auto& remote = view.remote;
+  if (name.end <= remote.start) return true;
+  if (name.upload_epoch > view.epoch) return false;
+  // A gap between the tiers means that commits were lost, and these objects are needed to fill it.
+  if (name.end > remote.end && remote.end < view.local_start) return false;
+  if (name.upload_epoch < view.epoch) return true;
+  if (name.kind != object_kind::manifest) return name.base < remote.end;
+  // A manifest can still be committed if it starts at a range of the entry and covers more than that range.
+  const auto* first = range_at(remote.ranges, name.base);
+  return first != nullptr && (first->base != name.base || first->end >= name.end);
+}
+
+cleanup_job cleanup_job::of_expired(const log_location& where, metadata::root_index root, offset start) {
+  cleanup_job job;
+  job.prefix_ = partition_prefix(where, root);
+  job.until_ = key_after(where, root, start);
+  return job;
+}
+
+cleanup_job cleanup_job::of_orphans(const log_location& where, sweep_view view, offset from) {
+  cleanup_job job;
+  job.prefix_ = partition_prefix(where, where.own_root());
+  job.after_ = key_after(where, where.own_root(), from);
+  job.selects_ = [where, leader = std::move(view), manifests = manifest_path()](
+                     object_store& store, const object_name& name) mutable -> result<bool> {
+    if (!is_orphan(name, leader)) return false;
+    const auto referenced = is_referenced(store, where, leader.remote, manifests, name);
+    if (!referenced) return referenced.error();
+    return !*referenced;
+  };
+  return job;
+}
+
+cleanup_job cleanup_job::of_generation(std::string_view root, const uuid& topic,
+                                       metadata::remote_generation generation) {
+  cleanup_job job;
+  job.prefix_ = generation_prefix(root, topic, generation);
+  job.has_partitions_ = true;
+  return job;
+}
+
+bool cleanup_job::is_in_partition_directory(std::string_view key) const noexcept {
+  if (!key.starts_with(prefix_)) return false;
+  key.remove_prefix(prefix_.size());
+  return key.rfind('/') == (has_partitions_ ? key.find_first_not_of("0123456789") : std::string_view::npos);
+}
+
+result<std::uint64_t> cleanup_job::run_page(object_store& store) {
+  const auto page = store.list(prefix_, after_);
+  if (!page) return page.error();
+  std::vector<std::string> keys;
+  std::uint64_t segments = 0;
+  bool has_more = page->has_more;
+  for (const auto& object : page->objects) {
+    if (!until_.empty() && object.key > until_) {
+      has_more = false;
+      break;
+    }
+    const auto name = parse_object_name(object.key);
+    if (!name || !is_in_partition_directory(object.key)) continue;
+    const auto selected = selects_ ? selects_(store, *name) : result<bool>(true);
+    if (!selected) return selected.error();
+    if (!*selected) continue;
+    keys.push_back(object.key);
+    if (name->kind == object_kind::log) ++segments;
+  }
+  if (!keys.empty()) {
+    if (const auto removed = store.remove(keys); !removed) return removed.error();
+  }
+  is_done_ = !has_more;
+  if (has_more) after_ = page->objects.back().key;
+  return segments;
+}
+
+}  // namespace jackdaw::tier
