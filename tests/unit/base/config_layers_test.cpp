@@ -232,9 +232,6 @@ TEST(topic_config, checks_names_then_values_then_combinations) {
             "Invalid value -1 for configuration segment.bytes: Value must be at least 1048576");
   EXPECT_EQ(why_refused({{"min.compaction.lag.ms", "100"}, {"max.compaction.lag.ms", "50"}}),
             "conflict topic config setting min.compaction.lag.ms (100) > max.compaction.lag.ms (50)");
-  EXPECT_EQ(why_refused({{"remote.storage.enable", "true"}}),
-            "Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log "
-            "storage.");
 }
 
 TEST(topic_config, combinations_count_the_brokers_values) {

@@ -119,6 +119,10 @@ const std::map<std::string, std::string_view> needs{
     {"delegation_token_changed", credentials_feature},
     {"registry_changed", schemas_feature},
     {"partitions_stored", metadata::format_feature},
+    {"remote_root_added", metadata::format_feature},
+    {"remote_topic_changed", metadata::format_feature},
+    {"remote_log_changed", metadata::format_feature},
+    {"remote_deletion_changed", metadata::format_feature},
 };
 
 TEST_F(older_programs, know_every_kind_of_record_that_no_feature_stands_for) {
