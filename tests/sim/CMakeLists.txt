@@ -39,6 +39,10 @@ set(isr_refused _ZN7jackdaw7replica16partition_leader11isr_refusedEmNSt6chrono10
 set(restore_client_batch _ZN7jackdaw8protocol20restore_client_batchERNS0_13mutable_batchERNS0_13record_readerE)
 set(assign_replicas _ZN7jackdaw10controller15assign_replicasERKNS_8metadata5imageERKNS_8protocol31assign_replicas_to_dirs_requestERKNS_13broker_configE)
 set(alter_reassignments _ZN7jackdaw10controller19alter_reassignmentsERKNS_8metadata5imageERKNS_8protocol37alter_partition_reassignments_requestERKNS_13broker_configE)
+set(local_retention _ZN7jackdaw3log19local_retention_jobC1ERKNS0_13partition_logERKNS0_12local_limitsE)
+set(relation_to _ZN7jackdaw4tier11relation_toERKNS_8metadata10remote_logERKNS_3log13leader_epochsENS_14strong_ordinalINS_10offset_tagElLl0EEE)
+set(load_index _ZN7jackdaw4tier10load_indexERNS0_12object_storeERKNS0_12log_locationERKNS_8metadata12remote_rangeE)
+set(of_orphans _ZN7jackdaw4tier11cleanup_job10of_orphansERKNS0_12log_locationENS0_10sweep_viewENS_14strong_ordinalINS_10offset_tagElLl0EEE)
 target_link_options(jackdaw_sim INTERFACE LINKER:--wrap=${alter_partition} LINKER:--wrap=${eligible}
   LINKER:--wrap=${last_stable} LINKER:--wrap=${share_write} LINKER:--wrap=${reconcile}
   LINKER:--wrap=${place_to_compare} LINKER:--wrap=${find_difference}
@@ -47,9 +51,12 @@ target_link_options(jackdaw_sim INTERFACE LINKER:--wrap=${alter_partition} LINKE
   LINKER:--wrap=${has_its_directory} LINKER:--wrap=${elect_leaders} LINKER:--wrap=${register_broker}
   LINKER:--wrap=${propose_isr} LINKER:--wrap=${restore_client_batch} LINKER:--wrap=${assign_replicas}
   LINKER:--wrap=${alter_reassignments}
+  LINKER:--wrap=${local_retention} LINKER:--wrap=${relation_to} LINKER:--wrap=${load_index} LINKER:--wrap=${of_orphans}
   LINKER:--wrap=${settings_of_brokers} LINKER:--wrap=${coordinator_ids})
 set_source_files_properties(plants_of_schemas.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "JACKDAW_REGISTRY_ANSWER=\"${registry_answer}\";JACKDAW_REGISTRY_REPLAY=\"${registry_replay}\";JACKDAW_REGISTRY_RECORDS=\"${registry_records}\";JACKDAW_REGISTRY_MAY_CHANGE=\"${registry_may_change}\"")
+set_source_files_properties(plants_of_tiering.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+  COMPILE_DEFINITIONS "JACKDAW_LOCAL_RETENTION=\"${local_retention}\";JACKDAW_RELATION_TO=\"${relation_to}\";JACKDAW_LOAD_INDEX=\"${load_index}\";JACKDAW_OF_ORPHANS=\"${of_orphans}\"")
 set_source_files_properties(plants_of_starts.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "JACKDAW_RECONCILE=\"${reconcile}\"")
 set_source_files_properties(plants_of_disks.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
@@ -86,6 +93,9 @@ foreach(shape combined apart)
     --scenario quorum-loss --scenario balancing)
   set_tests_properties(sim_${shape} PROPERTIES TIMEOUT 300)
 endforeach()
+
+add_test(NAME sim_tiered COMMAND jackdaw-sim --seeds 8 --as-found
+  --scenario tiered-transactions tiered-unclean tiered-lifecycle tiered-disks)
 
 file(GLOB unit_tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/unit/sim/*.cpp)
 jackdaw_test(unit_sim SOURCES ${unit_tests} LINKS jackdaw_sim)

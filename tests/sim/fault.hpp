@@ -46,5 +46,6 @@ std::span<const fault_kind> directory_faults();
 std::span<const fault_kind> lost_disk_faults();
 std::span<const fault_kind> last_copy_faults();
 std::span<const fault_kind> membership_faults();
+std::span<const fault_kind> store_faults();  // in sim_store.cpp
 
 }  // namespace jackdaw::sim

@@ -9,6 +9,7 @@
 #include "jackdaw/base/crc32c.hpp"
 #include "numbered_records.hpp"
 #include "quorum/cluster_member.hpp"
+#include "store_audit.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {
@@ -93,6 +94,15 @@ std::vector<std::byte> bytes_on(sim_node& n, const led_log& l) {
   return bytes_of_log(n.disk(), open != nullptr ? open->log->directory() : n.path_of(l.name, l.partition));
 }
 
+// Includes what the replica would read from tiered storage.
+std::vector<std::byte> whole_log_on(world& w, sim_node& n, const led_log& l) {
+  auto local = bytes_on(n, l);
+  if (w.audit() == nullptr) return local;
+  auto all = w.audit()->batches_before(l.topic, partition_id{l.partition}, local);
+  all.insert(all.end(), local.begin(), local.end());
+  return all;
+}
+
 // Calls `f(offset, record)` for what readers may see.
 template <class F>
 void for_each_record(world& w, const led_log& l, bytes_view bytes, F f) {
@@ -109,7 +119,7 @@ void look_at_replica(world& w, sim_node& n, const led_log& l) {
   // After a power cut there is more on the disk than what counts, until it is checked.
   if (n.find_log(l.topic, partition_id{l.partition}) == nullptr) return;
   log_read found{n.id().value(), l.number, {}};
-  for_each_record(w, l, bytes_on(n, l),
+  for_each_record(w, l, whole_log_on(w, n, l),
                   [&](offset at, std::uint64_t record) { found.records.emplace_back(at, record); });
   w.facts().add(found);
 }
@@ -130,7 +140,9 @@ void look_at_disks(world& w) {
   for_each_log(w, [&w](const led_log& l) {
     for (const auto replica : l.state.replicas)
       add_batches(w, w.node(replica), l.number, bytes_on(w.node(replica), l), l.begin, l.end);
-    for_each_record(w, l, bytes_on(l.leader, l), [&](offset at, std::uint64_t record) {
+    if (auto* audit = w.audit())
+      add_batches(w, l.leader, l.number, audit->batches_before(l.topic, partition_id{l.partition}, {}), l.begin, l.end);
+    for_each_record(w, l, whole_log_on(w, l.leader, l), [&](offset at, std::uint64_t record) {
       w.facts().add(record_kept{l.number, at, record});
     });
   });

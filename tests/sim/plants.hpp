@@ -62,6 +62,7 @@ std::span<const plant> plants_of_shares();
 std::span<const plant> plants_of_rights();
 std::span<const plant> plants_of_schemas();
 std::span<const plant> plants_of_transactions();
+std::span<const plant> plants_of_tiering();
 // Null: there is none of that name.
 const plant* find_plant(std::string_view name);
 

@@ -122,6 +122,7 @@ bool* question(scenario& s, std::string_view what) {
   if (what == "in_sync") return &s.must_be_in_sync;
   if (what == "keeps_acks_one") return &s.must_keep_acks_one;
   if (what == "migrates") return &s.may_migrate;
+  if (what == "object_store") return &s.has_object_store;
   if (what == "remembers") return &s.must_remember;
   return what == "metadata_disk" ? &s.has_metadata_disk : nullptr;
 }

@@ -106,6 +106,7 @@ struct scenario {
   bool may_migrate = true;         // false: the seed never selects `mixed`
   int directories = 1;             // log.dirs of each node
   bool has_metadata_disk = false;  // metadata.log.dir is none of them
+  bool has_object_store = false;
   duration time = std::chrono::seconds(20);
   duration settle = std::chrono::seconds(60);  // the most that everything may take once faults have stopped
   bool must_be_in_sync = true;                 // at the end: every replica

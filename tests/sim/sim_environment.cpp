@@ -5,6 +5,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "plant_frames.hpp"
 #include "sim_node.hpp"
+#include "sim_store.hpp"
 #include "transport/transport.hpp"
 
 namespace jackdaw::sim {
@@ -89,7 +90,12 @@ void sim_environment::run_on_worker(broker::work_class what, unique_function<voi
                                     unique_function<void()> done) {
   if (owner_.has_failed()) return;
   const auto number = ++last_job_;
-  jobs_.emplace(number, job{std::move(work), std::move(done)});
+  using enum broker::work_class;
+  const bool is_remote = what == remote_write || what == remote_read || what == remote_control;
+  auto& around = owner_.around();
+  jobs_.emplace(number, job{std::move(work), std::move(done), is_remote ? around.store->next_delay() : duration{}});
+  if (is_remote)
+    return owner_.at_time(around.time.now() + around.store->next_delay(), [this, number] { this->work(number); });
   owner_.after_on_disk(what, [this, number] { this->work(number); });
 }
 
@@ -102,13 +108,14 @@ void sim_environment::work(std::uint64_t number) {
   };
   const auto before = count_syncs();
   found.mapped().work();
-  const auto sync_time =
+  const auto delay =
+      std::exchange(found.mapped().store_delay, {}) +
       static_cast<std::int64_t>(count_syncs() - before) * owner_.net().conditions.fsync_time(owner_.id().value());
-  if (sync_time == duration{}) return put([done = std::move(found.mapped().done)](broker::shard&) mutable { done(); });
+  if (delay == duration{}) return put([done = std::move(found.mapped().done)](broker::shard&) mutable { done(); });
   // The job stays in jobs_ while it waits, so that it is destroyed with its process.
   found.mapped().work = [] {};
   jobs_.insert(std::move(found));
-  owner_.at_time(owner_.around().time.now() + sync_time, [this, number] { work(number); });
+  owner_.at_time(owner_.around().time.now() + delay, [this, number] { work(number); });
 }
 
 // ---- other nodes

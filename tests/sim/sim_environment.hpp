@@ -48,6 +48,7 @@ class sim_environment final : public broker::environment {
   struct job {
     unique_function<void()> work;
     unique_function<void()> done;
+    duration store_delay{};  // between the two
   };
 
   bool is_online() const noexcept;

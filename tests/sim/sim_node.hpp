@@ -32,6 +32,7 @@ struct peer_options;
 
 namespace jackdaw::sim {
 
+class sim_store;
 class mistake;  // plants.hpp
 
 // What a node shares with the rest of the world. Outlives it.
@@ -46,6 +47,7 @@ struct surroundings {
   unique_function<void(const std::string& rule, const std::string& what)> violated;
   // A node removes a partition's log.
   unique_function<void(broker_id node, const uuid& topic, partition_id partition)> log_removed;
+  std::shared_ptr<sim_store> store{};  // null without tiered storage
 };
 
 // Defined in transport/transport.cpp.

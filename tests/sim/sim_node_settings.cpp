@@ -11,6 +11,7 @@
 #include "jackdaw/log/log_directory.hpp"
 #include "plants.hpp"
 #include "sim_node.hpp"
+#include "sim_store.hpp"
 
 namespace jackdaw::sim {
 namespace {
@@ -30,6 +31,19 @@ std::string bootstrap_servers(const cluster_layout& layout) {
     all.push_back(fmt::format("{}:{}", host_name(broker_id{i}), quorum_port));
   return fmt::format("controller.quorum.bootstrap.servers={}", fmt::join(all, ","));
 }
+
+// Segments roll, are uploaded and leave the disks within a second.
+constexpr std::array tiered_settings{"jackdaw.remote.storage.url=file:///simulated",
+                                     "jackdaw.remote.storage.sweep.interval.ms=3000",
+                                     "jackdaw.remote.storage.snapshot.interval.ms=4000",
+                                     "remote.log.manager.task.interval.ms=200",
+                                     "remote.log.manager.task.retry.backoff.ms=50",
+                                     "remote.log.manager.task.retry.backoff.max.ms=500",
+                                     "log.initial.task.delay.ms=100",
+                                     "log.retention.check.interval.ms=300",
+                                     "log.segment.delete.delay.ms=200",
+                                     "log.local.retention.ms=400",
+                                     "log.roll.ms=200"};
 
 uuid first_directory_of(broker_id id) { return {7, static_cast<std::uint64_t>(id.value())}; }
 
@@ -90,6 +104,7 @@ result<broker::node_options> sim_node::options() {
   config_input input;
   input.overrides = own_settings();
   const auto add = [&input](const auto& all) { input.overrides.insert(input.overrides.end(), all.begin(), all.end()); };
+  if (roles_.is_broker && world_.store) add(tiered_settings);
   add(world_.scenario.settings);
   if (roles_.is_broker) add(world_.scenario.broker_settings);
   if (world_.planted != nullptr) add(world_.planted->settings());
@@ -105,6 +120,7 @@ result<broker::node_options> sim_node::options() {
                                       : shard_counts.at(random_.below(shard_counts.size()));
   o.random_seed = random_.next();
   o.open_files_max = 1000;
+  if (roles_.is_broker) o.remote_store = world_.store;
   if (roles_.is_broker)
     o.advertised_listeners = {{"PLAINTEXT", host_name(id_), client_port, security_protocol::plaintext}};
   o.quorum_endpoint = {host_name(id_), roles_.is_controller ? quorum_port : client_port};

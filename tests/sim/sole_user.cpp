@@ -154,6 +154,7 @@ void sole_user::send_records() {
 }
 
 void sole_user::written(offset base) {
+  note_dropped_records();
   world_.facts().add(records_timed{log(), base, sent_.first, sent_.count, time_.value});
   world_.facts().add(records_acknowledged{log(), sent_.first, sent_.count, base, true});
   // An earlier topic's late deletion may reach further than this one's records did when it began.
@@ -231,6 +232,7 @@ void sole_user::fetch() {
     if (next_ < found->high_watermark) return fetch();
     // A leader that is new knows after a moment how far its log is committed.
     if (next_ < now().end) return again(&sole_user::fetch);
+    note_dropped_records();
     world_.facts().add(read_);
     done();
   });
@@ -287,6 +289,7 @@ void sole_user::look_up_time(std::size_t partition, timeline::task then) {
   const auto time = wall_ms(world_) + 500 - static_cast<std::int64_t>(random_.below(3'000));
   ask_offset(time, false, [this, time](offset found, leader_epoch epoch) {
     if (epoch.value() < 0) return again(&sole_user::done);
+    note_dropped_records();
     world_.facts().add(offset_by_time{log(), time, found});
     done();
   });

@@ -52,6 +52,7 @@ class sole_user {
   // Nobody waits for these.
   void reassign(std::size_t partition);
   void change_directory(std::size_t partition);
+  void set_tiering(bool is_enabled);
 
   broker_id anybody() { return world_.any_broker(random_); }
   template <class Response, class Request>
@@ -90,6 +91,7 @@ class sole_user {
   void written(offset base);
   void note_deletion(offset before);
   void send_deletion();
+  void note_dropped_records();
   leader_epoch epoch_at(broker_id leader);
   using found_function = unique_function<void(offset found, leader_epoch epoch)>;
   void ask_offset(std::int64_t time, bool only_committed, found_function found);

@@ -23,6 +23,7 @@ constexpr auto longest_answer = std::chrono::seconds(3);
 constexpr option_rule consume_options[] = {{"clients", option_type::count, "1"},
                                            {"sessions", option_type::word, "yes", "yes no"},
                                            {"isolation", option_type::word, "any", "any committed"},
+                                           {"starts", option_type::wait, "0ms"},
                                            {"wait", option_type::wait, "100ms-500ms"},
                                            {"every", option_type::wait, "1ms-20ms"}};
 
@@ -40,6 +41,13 @@ class reader {
         caught_up_(w.log_count(), false) {}
 
   void start() {
+    if (options_.range("starts").high == 0) return begin();
+    world_.time().after(options_.wait("starts", random_), [this] { begin(); });
+  }
+  // A reader that starts after the faults must not see the last unclean election.
+  void begin() {
+    if (world_.are_faults_over() && !world_.is_whole())
+      return world_.time().after(std::chrono::milliseconds(100), [this] { begin(); });
     view_.refresh([this] {
       for (const auto& n : world_.brokers()) fetch(n->id());
     });

@@ -27,6 +27,7 @@ constexpr option_rule recreate_options[] = {{"names", option_type::count, "2"},
                                             {"deletes", option_type::percent, "3%"},  // of records
                                             {"looks", option_type::percent, "5%"},    // for offsets
                                             {"commits", option_type::percent, "10%"},
+                                            {"disables", option_type::percent, "0%"},  // tiered storage
                                             {"reassigns", option_type::percent, "2%"},
                                             {"changes_directory", option_type::percent, "0%"}};
 
@@ -61,6 +62,10 @@ class recreated_name {
       set("cleanup.policy", "compact");
       set("min.cleanable.dirty.ratio", "0.01");
       set("delete.retention.ms", "2500");  // longer than nodes are away, who else keep what it deleted
+    }
+    if (world_.store() != nullptr) {
+      set("remote.storage.enable", "true");
+      set("remote.log.delete.on.disable", "true");
     }
     asked.timeout_ms = 1'500;
     user_.ask<protocol::create_topics_response>(
@@ -112,7 +117,12 @@ class recreated_name {
       return random_.one_in(2) ? user_.commit_offset(p, then) : user_.fetch_offset(p, then);
     if (options_.happens("reassigns", random_)) user_.reassign(p);
     if (options_.happens("changes_directory", random_)) user_.change_directory(p);
+    if (world_.store() != nullptr) toggle_tiering();
     user_.write(p, then);
+  }
+  void toggle_tiering() {
+    const bool is_tiered = world_.newest_image()->is_tiered(id_);
+    if (is_tiered ? options_.happens("disables", random_) : random_.one_in(8)) user_.set_tiering(!is_tiered);
   }
   void show() {
     if (shown_ == user_.partition_count()) {

@@ -8,6 +8,8 @@
 #include "final_look.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
 #include "quorum/cluster_member.hpp"
+#include "sim_store.hpp"
+#include "store_audit.hpp"
 
 namespace jackdaw::sim {
 
@@ -38,6 +40,10 @@ world::world(const run_plan& plan)
       history_(std::make_unique<sim::history>(
           [this](std::string_view rule, const std::string& what) { violated(rule, what); })) {
   if (plan_.is_aloud) trace_.speak();
+  if (plan_.scenario.has_object_store) {
+    surroundings_.store = std::make_shared<sim_store>(*this);
+    audit_ = std::make_unique<store_audit>(*this);
+  }
   network_.odds = plan_.scenario.network;
   if (plan_.scenario.infrastructure) {
     network_.conditions = draw_infrastructure(*plan_.scenario.infrastructure, layout_.size(), source(2));
@@ -191,6 +197,7 @@ void world::settle() {
                std::all_of(troubles_.begin(), troubles_.end(), is_undone);
       },
       scenario().settle);
+  if (are_done && audit_) settle_store();
   // A broker that serves opens its logs a moment later.
   if (are_done) run_until([] { return false; }, std::chrono::milliseconds(100));
   // A leadership can have moved in that time, and a slow disk can still be truncating the metadata log.
@@ -204,6 +211,15 @@ void world::settle() {
     if (!is_undone(t)) history_->add(work_unfinished{t.line.kind, "the cluster hasn't undone it"});
   }
   if (!is_whole()) history_->add(work_unfinished{"cluster", "not every node serves, or not every replica is in sync"});
+}
+
+void world::settle_store() {
+  const auto deadline = time_.now() + scenario().settle;
+  while (const auto pending = audit_->pending_work()) {
+    if (!violations_.empty()) return;
+    if (time_.now() >= deadline) return violated(pending->rule, pending->what);
+    run_until([] { return false; }, std::chrono::milliseconds(250));
+  }
 }
 
 bool world::are_transactions_over() const {

@@ -27,6 +27,8 @@
 
 namespace jackdaw::sim {
 
+class store_audit;
+
 // One run, and how it is shortened.
 struct run_plan {
   sim::scenario scenario;
@@ -79,6 +81,9 @@ class world {
   const sim::network& net() const noexcept { return network_; }
   sim::history& facts() noexcept { return *history_; }
   const mistake* planted() const noexcept { return planted_.get(); }
+  // Both are null without tiered storage.
+  sim_store* store() const noexcept { return surroundings_.store.get(); }
+  store_audit* audit() const noexcept { return audit_.get(); }
   trace& told() noexcept { return trace_; }
   // A source of its own for each purpose, so that leaving out one thing doesn't change the others' luck.
   random_source source(std::uint64_t purpose) const { return random_source(random_source(seed_ + purpose).next()); }
@@ -152,6 +157,7 @@ class world {
   void plan_strike(std::size_t i);
   void heal();
   void settle();
+  void settle_store();
   void watch();
   void watch_node(sim_node& n);
   void watch_replicas();
@@ -169,6 +175,7 @@ class world {
   std::unique_ptr<mistake> planted_;
   surroundings surroundings_;
   std::unique_ptr<sim::history> history_;
+  std::unique_ptr<store_audit> audit_;
   std::vector<std::unique_ptr<sim_node>> nodes_;
   std::vector<std::unique_ptr<workload>> workloads_;
   std::vector<std::string> workload_names_;

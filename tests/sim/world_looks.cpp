@@ -6,6 +6,7 @@
 #include "entry/shard_state.hpp"
 #include "final_look.hpp"
 #include "quorum/cluster_member.hpp"
+#include "store_audit.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {
@@ -144,6 +145,7 @@ void world::watch() {
   for (const auto& f : take_fenced_let_in()) history_->add(f);
   remember_newest_image();
   for (auto& n : nodes_) watch_node(*n);
+  if (audit_) audit_->refresh();
   watch_replicas();
   watch_leaders();
   time_.after(look_every, [this] { watch(); });

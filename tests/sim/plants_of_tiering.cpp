@@ -1,0 +1,73 @@
+// Injected bugs of tiered storage. The linker puts these functions between the broker and its cores (--wrap).
+#include "jackdaw/log/local_retention.hpp"
+#include "jackdaw/tier/cleanup.hpp"
+#include "jackdaw/tier/reconciliation.hpp"
+#include "plants.hpp"
+
+namespace jackdaw::sim {
+namespace {
+
+enum class tiering_bug : std::uint8_t { none, deletes_early, ignores_divergence, omits_aborted, skips_sweep };
+tiering_bug injected = tiering_bug::none;  // a process has one run at a time
+
+class tiering_mistake final : public mistake {
+ public:
+  explicit tiering_mistake(tiering_bug bug) { injected = bug; }
+  ~tiering_mistake() override { injected = tiering_bug::none; }
+};
+
+template <tiering_bug Bug>
+std::unique_ptr<mistake> inject() {
+  return std::make_unique<tiering_mistake>(Bug);
+}
+
+constexpr plant tiering_plants[] = {
+    {"delete-before-upload", "local retention doesn't wait for the upload", "tiered-transactions",
+     inject<tiering_bug::deletes_early>},
+    {"ignore-remote-epoch", "a leader keeps a local log that has diverged from the remote log", "tiered-unclean",
+     inject<tiering_bug::ignores_divergence>},
+    {"omit-later-aborts", "remote reads omit aborted transactions whose markers are in later segments",
+     "tiered-transactions", inject<tiering_bug::omits_aborted>},
+    {"skip-sweep", "uploads that were never committed stay in the bucket", "tiered-transactions",
+     inject<tiering_bug::skips_sweep>},
+};
+
+}  // namespace
+
+std::span<const plant> plants_of_tiering() { return tiering_plants; }
+
+using construct_retention = void(log::local_retention_job*, const log::partition_log&, const log::local_limits&);
+construct_retention true_retention asm("__real_" JACKDAW_LOCAL_RETENTION);
+construct_retention seen_retention asm("__wrap_" JACKDAW_LOCAL_RETENTION);
+decltype(tier::relation_to) true_relation asm("__real_" JACKDAW_RELATION_TO);
+decltype(tier::relation_to) seen_relation asm("__wrap_" JACKDAW_RELATION_TO);
+decltype(tier::load_index) true_index asm("__real_" JACKDAW_LOAD_INDEX);
+decltype(tier::load_index) seen_index asm("__wrap_" JACKDAW_LOAD_INDEX);
+decltype(tier::cleanup_job::of_orphans) true_orphans asm("__real_" JACKDAW_OF_ORPHANS);
+decltype(tier::cleanup_job::of_orphans) seen_orphans asm("__wrap_" JACKDAW_OF_ORPHANS);
+
+void seen_retention(log::local_retention_job* job, const log::partition_log& local, const log::local_limits& limits) {
+  auto seen = limits;
+  if (injected == tiering_bug::deletes_early) seen.tiered_end = limits.high_watermark;
+  true_retention(job, local, seen);
+}
+
+tier::log_relation seen_relation(const metadata::remote_log& remote, const log::leader_epochs& epochs,
+                                 offset log_end) noexcept {
+  if (injected == tiering_bug::ignores_divergence && log_end >= remote.end) return tier::log_relation::continues;
+  return true_relation(remote, epochs, log_end);
+}
+
+result<tier::segment_index> seen_index(tier::object_store& store, const tier::log_location& where,
+                                       const metadata::remote_range& segment) {
+  auto index = true_index(store, where, segment);
+  if (index && injected == tiering_bug::omits_aborted)
+    std::erase_if(index->aborted, [&segment](const auto& aborted) { return aborted.last_offset >= segment.end; });
+  return index;
+}
+
+tier::cleanup_job seen_orphans(const tier::log_location& where, tier::sweep_view view, offset from) {
+  return true_orphans(where, std::move(view), injected == tiering_bug::skips_sweep ? offset{INT32_MAX} : from);
+}
+
+}  // namespace jackdaw::sim

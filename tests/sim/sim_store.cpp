@@ -1,0 +1,128 @@
+#include "sim_store.hpp"
+
+#include "store_audit.hpp"
+#include "world.hpp"
+
+namespace jackdaw::sim {
+namespace {
+
+error store_timeout() { return fail(errc::timed_out, "simulated object store timeout"); }
+
+constexpr option_rule store_fault_options[] = {
+    fault_every,
+    fault_odds,
+    {"lasts", option_type::wait, "200ms-3s"},
+    {"what", option_type::word, "errors", "outage errors corruption slowness"}};
+
+class store_fault final : public fault {
+ public:
+  explicit store_fault(const option_values& o) : options_(o) {}
+  bool strike(world& w, random_source& random) override {
+    if (w.store() == nullptr) return false;
+    const auto& what = options_.word("what");
+    auto& ends = w.store()->faults;
+    auto& end = what == "outage"       ? ends.outage
+                : what == "errors"     ? ends.errors
+                : what == "corruption" ? ends.corruption
+                                       : ends.slowness;
+    end = w.time().now() + options_.wait("lasts", random);
+    w.told().say(0, w.time().now(), "store " + what + " until " + in_seconds(end));
+    w.struck("store " + what);
+    return true;
+  }
+
+ private:
+  option_values options_;
+};
+
+}  // namespace
+
+std::span<const fault_kind> store_faults() {
+  static const fault_kind kinds[] = {
+      {{"store", store_fault_options},
+       [](const option_values& o) -> std::unique_ptr<fault> { return std::make_unique<store_fault>(o); }}};
+  return kinds;
+}
+
+sim_store::sim_store(world& w) : world_(w), random_(w.source(3)) { bucket.page_size = 25; }
+
+bool sim_store::is_active(duration fault_end) const {
+  return world_.time().now() < fault_end && !world_.are_faults_over();
+}
+
+bool sim_store::should_fail() { return is_active(faults.outage) || (is_active(faults.errors) && random_.one_in(4)); }
+
+duration sim_store::next_delay() {
+  return std::chrono::microseconds(1 + random_.below(is_active(faults.slowness) ? 600'000 : 8'000));
+}
+
+result<void> sim_store::mutate(timeline::task effect) {
+  if (!should_fail()) {
+    effect();
+    return {};
+  }
+  if (is_active(faults.outage) || random_.one_in(3)) return store_timeout();
+  world_.struck("store call failed, but took effect");
+  if (random_.one_in(2)) {
+    effect();
+    return store_timeout();
+  }
+  ++late_calls_;
+  world_.time().after(std::chrono::milliseconds(random_.below(1'000)), [this, effect = std::move(effect)]() mutable {
+    --late_calls_;
+    effect();
+  });
+  return store_timeout();
+}
+
+result<void> sim_store::put(const std::string& key, std::uint64_t size_bytes, const tier::object_source& source) {
+  testing::memory_store received;
+  // A retry reads the source again.
+  for (int attempts = random_.one_in(10) ? 2 : 1; attempts > 0; --attempts) {
+    if (auto read = received.put(key, size_bytes, source); !read) return read;
+  }
+  return mutate([this, key, content = std::move(received.objects[key])]() mutable {
+    world_.audit()->before_put(key, content);
+    bucket.objects[key] = std::move(content);
+  });
+}
+
+result<void> sim_store::get(const std::string& key, std::uint64_t position, std::uint64_t size_bytes,
+                            const tier::object_sink& sink) {
+  if (is_active(faults.outage)) return store_timeout();
+  auto content = tier::get_bytes(bucket, key, position, size_bytes);
+  if (!content) return content.error();
+  if (content->empty()) return {};
+  if (should_fail()) {
+    auto taken = sink(bytes_view(*content).first(random_.below(content->size())));
+    return taken ? result<void>(store_timeout()) : taken;
+  }
+  if (is_active(faults.corruption) && random_.one_in(3)) {
+    (*content)[random_.below(content->size())] ^= std::byte{1};
+    world_.struck("store returned corrupt bytes");
+  }
+  if (key.ends_with(".log")) world_.struck("tiered: chunk downloaded");
+  if (key.ends_with(".index") && position > 0) world_.struck("tiered: replica state downloaded");
+  return sink(*content);
+}
+
+result<tier::object_page> sim_store::list(const std::string& prefix, const std::string& after) {
+  if (should_fail()) return store_timeout();
+  return bucket.list(prefix, after);
+}
+
+result<void> sim_store::remove(std::span<const std::string> keys) {
+  world_.remember_newest_image();  // the caller can crash before a late effect
+  result<void> outcome;
+  for (const auto& key : keys) {
+    auto removed = mutate([this, key] {
+      if (!bucket.objects.contains(key)) return;
+      world_.audit()->before_remove(key);
+      bucket.objects.erase(key);
+    });
+    if (!removed) outcome = std::move(removed);
+  }
+  return outcome;
+}
+
+}  // namespace jackdaw::sim
