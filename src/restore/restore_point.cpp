@@ -36,6 +36,7 @@ class partition_survey {
     const auto own = tier::partition_prefix(where_, where_.own_root());
     const auto rolled = discover(known_, [&own](const auto& object) { return object.key.starts_with(own); });
     if (!rolled) return rolled.error();
+    include_last_upload(own);
     std::erase_if(segments_, [this](const remote_range& segment) { return segment.end <= start_; });
     if (const auto checked = drop_unusable_tail(); !checked) return checked.error();
     return restore_point{build_log(), missing_spans(), highest_epoch()};
@@ -87,6 +88,16 @@ class partition_survey {
     start_ = std::max(start_, found->log_start);
     if (!segments_.empty()) end_ = std::max(end_, segments_.back().end);
     return {};
+  }
+
+  // Discovery omits a corrupt last segment, which must still be reported. Older leaders' uploads may have diverged.
+  void include_last_upload(const std::string& prefix) {
+    const auto epoch = segments_.empty() ? leader_epoch{} : segments_.back().upload_epoch;
+    for (const auto& object : listed_) {
+      const auto name = object.key.starts_with(prefix) ? tier::parse_object_name(object.key) : std::nullopt;
+      if (name && name->kind == tier::object_kind::index && name->base >= end_ && name->upload_epoch >= epoch)
+        end_ = name->end;
+    }
   }
 
   // Replicas start from the last segment's state, so the partition would stay offline if that were corrupt.

@@ -1,0 +1,69 @@
+#include "jackdaw/restore/seed.hpp"
+#include "jackdaw/tier/frame.hpp"
+#include "source_cluster.hpp"
+
+namespace jackdaw::restore {
+namespace {
+
+using restore_snapshots = source_cluster;
+
+TEST_F(restore_snapshots, omit_secrets) {
+  for (const auto* key : {"listener.name.a.ssl.key.password", "listener.name.a.plain.sasl.jaas.config", "unknown"})
+    add(metadata::config_changed{metadata::config_resource::broker, "1", key, "config-secret"});
+  ASSERT_TRUE(take_snapshot(next_image()));
+  EXPECT_EQ(as_text(store.objects.begin()->second).find("-secret"), std::string_view::npos);
+}
+
+TEST_F(restore_snapshots, are_limited_and_not_repeated) {
+  store.objects["root/metadata/0-notes"] = {};
+  for (int i = 0; i < 12; ++i) {
+    const auto image = next_image();
+    ASSERT_TRUE(take_snapshot(image) && take_snapshot(image));
+  }
+  EXPECT_EQ(store.calls[testing::store_call::put], 12);
+  EXPECT_EQ(store.objects.size(), snapshots_kept + 1);
+  EXPECT_EQ(load_snapshot(store, "root").value().taken_at.value, 12);
+}
+
+TEST_F(restore_snapshots, fall_back_only_if_corrupt) {
+  ASSERT_TRUE(take_snapshot(next_image()) && take_snapshot(next_image()));
+  auto& newest = *store.objects.rbegin();
+  store.fault = [&newest](testing::store_call, const std::string& key) {
+    return key == newest.first ? std::optional(fail(errc::timed_out, "injected")) : std::nullopt;
+  };
+  EXPECT_FALSE(load_snapshot(store, "root"));
+  store.fault = {};
+  newest.second.resize(newest.second.size() - tier::frame_overhead_bytes);
+  const auto older = load_snapshot(store, "root").value();
+  EXPECT_EQ(older.taken_at.value, 1);
+  EXPECT_EQ(older.skipped.size(), 1U);
+  store.objects.begin()->second[20] ^= std::byte{1};
+  EXPECT_EQ(load_snapshot(store, "root").error().code, errc::corrupt);
+}
+
+TEST(restore_seed, continues_from_the_committed_state_and_is_used_once) {
+  const auto id = make_cluster_id(uuid{5, 6});
+  EXPECT_TRUE(parse_uuid(id) && is_restored_cluster_id(id));
+  std::vector<metadata::record> records{metadata::cluster_created{"source"},
+                                        metadata::producer_ids_allocated{{}, {}, producer_id{5000}}};
+  for (std::uint64_t i = 1; i <= 20'000; ++i) records.emplace_back(metadata::topic_created{std::to_string(i), {i, i}});
+  testing::memory_store store;
+  EXPECT_EQ(load_seed(store, id).error().code, errc::not_found);
+  ASSERT_TRUE(store_seed(store, id, make_seed(records, id)));
+  metadata::image_builder builder(metadata::image::empty());
+  std::uint64_t leaders = 0;
+  for (; builder.current().cluster_id() != id; ++leaders) {
+    const auto entry = load_seed(store, id).value().next_entry(builder.current()).value();
+    for (const auto& r : entry) ASSERT_TRUE(builder.apply(r));
+    store.objects[tier::marker_key(tier::make_root(id, leaders))] = {};
+  }
+  EXPECT_GT(leaders, 2U);
+  EXPECT_EQ(builder.current().topic_count(), 20'000U);
+  EXPECT_EQ(builder.current().next_producer_id().value(), 5000);
+  store.objects[tier::metadata_prefix(tier::make_root(id, 1)) + "snapshot"] = {};
+  EXPECT_EQ(load_seed(store, id).error().code, errc::already_exists);
+  EXPECT_EQ(list_roots(store).value(), std::vector{tier::make_root(id, 1)});
+}
+
+}  // namespace
+}  // namespace jackdaw::restore
