@@ -93,4 +93,18 @@ TEST(log_story, says_what_is_compacted_and_what_waits_for_what) {
 }
 
 }  // namespace
+TEST(log_story, explains_why_tiered_segments_are_local) {
+  auto o = sample_log();
+  o.tiered.local_start_offset = 200;
+  o.tiered.tiered_end_offset = 300;
+  o.tiered.local_retention_ms = hour_ms;
+  o.tiered.upload_error = "access denied";
+  o.tiered.local_ranges.push_back({200, 300, 1, 1 << 20, "local_retention", asked_at + hour_ms, {}});
+  o.tiered.local_ranges.push_back({300, 700, 2, 1 << 20, "upload_failed", -1, {}});
+  EXPECT_TRUE(says(o, "the local log starts at offset 200"));
+  EXPECT_TRUE(says(o, "are still local: uploaded; local.retention.ms is 1 h"));
+  EXPECT_TRUE(says(o, "are still local: upload failed and will be retried: access denied"));
+  EXPECT_FALSE(says(o, "the oldest segment"));
+}
+
 }  // namespace jackdaw::admin
