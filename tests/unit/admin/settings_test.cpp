@@ -20,6 +20,14 @@ TEST(settings, warns_only_if_a_retention_limit_shrinks) {
   EXPECT_FALSE(can_lose_records({"max.message.bytes", "1000", "1"}));
 }
 
+TEST(settings, warns_of_deleting_remote_records) {
+  EXPECT_TRUE(can_lose_records({"remote.storage.enable", "true", "false"}));
+  EXPECT_FALSE(can_lose_records({"remote.storage.enable", "false", "true"}));
+  EXPECT_FALSE(can_lose_records({"remote.storage.enable", "false", "false"}));
+  EXPECT_FALSE(can_lose_records({"local.retention.ms", "1000", "1"}));
+  EXPECT_TRUE(can_lose_records({"jackdaw.remote.storage.delete.inherited", "false", "true"}));
+}
+
 TEST(settings, assumes_the_worst_of_an_unknown_value) {
   EXPECT_TRUE(can_lose_records({"retention.ms", "1000", std::nullopt}));
   EXPECT_TRUE(can_lose_records({"retention.ms", std::nullopt, "1000"}));

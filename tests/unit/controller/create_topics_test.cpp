@@ -270,9 +270,10 @@ TEST(create_topics, ids_differ_and_follow_from_the_seed) {
 }
 
 TEST(create_topics, settings_without_effect_are_noted) {
-  const auto d = decide(cluster().brokers(1), {{"t", 1, 1, {}, {{"remote.copy.lag.ms", "5"}, {"flush.ms", "5"}}}});
+  const auto d = decide(cluster().brokers(1), {{"t", 1, 1, {}, {{"internal.segment.bytes", "5"}, {"flush.ms", "5"}}}});
   EXPECT_EQ(d.reply[0].notes,
-            std::vector<std::string>{"remote.copy.lag.ms has no effect: tiered storage is not supported"});
+            std::vector<std::string>{
+                "internal.segment.bytes has no effect: it is specific to Apache Kafka's implementation"});
 }
 
 TEST(create_topics, the_decision_applies) {
