@@ -202,6 +202,56 @@ groups:
           description: Outdated credentials or password guessing. The server log lists the client addresses.
           command: jackdaw user list
 
+  - name: jackdaw-tiered-storage
+    rules:
+      - alert: JackdawRemoteStoreUnverified
+        expr: jackdaw_remote_marker_verified == 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot verify its tiered storage"
+          description: The cluster marker is missing or the store is unreachable. This broker uploads nothing.
+          command: jackdaw cluster explain
+
+      - alert: JackdawRemoteUploadsDelayed
+        expr: jackdaw_remote_oldest_pending_segment_age_seconds{topic=""} > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A segment on {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for upload"
+          description: Local disks fill up, and a restore would lack these records.
+          command: jackdaw log explain
+
+      - alert: JackdawRemoteRequestsFail
+        expr: |
+          rate(kafka_server_brokertopicmetrics_remotecopyerrors_total{topic=""}[5m])
+            + rate(kafka_server_brokertopicmetrics_remotefetcherrors_total{topic=""}[5m])
+            + rate(kafka_server_brokertopicmetrics_remotedeleteerrors_total{topic=""}[5m])
+            + rate(kafka_server_brokertopicmetrics_buildremotelogauxstateerrors_total{topic=""}[5m]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Tiered storage requests fail on {{ $labels.instance }}"
+          description: Uploads, deletions, new replicas or consumers of remote records are delayed.
+          command: jackdaw storage check-remote
+
+      - alert: JackdawRemoteObjectCorrupt
+        expr: increase(jackdaw_remote_corrupt_objects_total[15m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} found a corrupt or missing object in tiered storage"
+          description: Consumers cannot read past it. The server log has its key.
+          command: jackdaw storage check-remote
+
+      - alert: JackdawRemoteSnapshotStale
+        expr: max by (job) (jackdaw_remote_snapshot_age_seconds) > 1800
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The metadata snapshot in tiered storage is {{ $value | humanizeDuration }} old"
+          description: A restore would lack newer topics, ACLs, users, schemas and group offsets.
+          command: jackdaw storage check-remote
+
   - name: jackdaw-consumers
     rules:
       - alert: JackdawConsumerLag

@@ -378,3 +378,69 @@ tests:
             exp_annotations:
               summary: 3 dead-letter records were written to orders.DLT
               command: jackdaw consume orders.DLT --from-beginning
+
+  - name: tiered storage fails after 30 minutes
+    interval: 1m
+    input_series:
+      - series: 'jackdaw_remote_marker_verified{job="jackdaw", instance="a"}'
+        values: '0x2 1x27 0x30'
+      - series: 'jackdaw_remote_oldest_pending_segment_age_seconds{job="jackdaw", instance="a"}'
+        values: '30x30 3600x30'
+      - series: 'jackdaw_remote_corrupt_objects_total{job="jackdaw", instance="a"}'
+        values: '0x45 1x15'
+      - series: 'jackdaw_remote_snapshot_age_seconds{job="jackdaw", instance="a"}'
+        values: '60x30 3600x30'
+      - series: 'kafka_server_brokertopicmetrics_remotecopyerrors_total{job="jackdaw", instance="a"}'
+        values: '0x60'
+      - series: 'kafka_server_brokertopicmetrics_remotefetcherrors_total{job="jackdaw", instance="a"}'
+        values: '0x22 1x7 1+2x30'
+      - series: 'kafka_server_brokertopicmetrics_remotedeleteerrors_total{job="jackdaw", instance="a"}'
+        values: '0x60'
+      - series: 'kafka_server_brokertopicmetrics_buildremotelogauxstateerrors_total{job="jackdaw", instance="a"}'
+        values: '0x60'
+    alert_rule_test:
+      - {eval_time: 25m, alertname: JackdawRemoteStoreUnverified, exp_alerts: []}
+      - eval_time: 55m
+        alertname: JackdawRemoteStoreUnverified
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jackdaw, instance: a}
+            exp_annotations:
+              summary: a cannot verify its tiered storage
+              description: The cluster marker is missing or the store is unreachable. This broker uploads nothing.
+              command: jackdaw cluster explain
+      - {eval_time: 25m, alertname: JackdawRemoteUploadsDelayed, exp_alerts: []}
+      - eval_time: 55m
+        alertname: JackdawRemoteUploadsDelayed
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jackdaw, instance: a}
+            exp_annotations:
+              summary: A segment on a has waited 1h 0m 0s for upload
+              description: Local disks fill up, and a restore would lack these records.
+              command: jackdaw log explain
+      - {eval_time: 25m, alertname: JackdawRemoteRequestsFail, exp_alerts: []}
+      - eval_time: 55m
+        alertname: JackdawRemoteRequestsFail
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jackdaw, instance: a}
+            exp_annotations:
+              summary: Tiered storage requests fail on a
+              description: Uploads, deletions, new replicas or consumers of remote records are delayed.
+              command: jackdaw storage check-remote
+      - {eval_time: 25m, alertname: JackdawRemoteObjectCorrupt, exp_alerts: []}
+      - eval_time: 55m
+        alertname: JackdawRemoteObjectCorrupt
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jackdaw, instance: a}
+            exp_annotations:
+              summary: a found a corrupt or missing object in tiered storage
+              description: Consumers cannot read past it. The server log has its key.
+              command: jackdaw storage check-remote
+      - {eval_time: 25m, alertname: JackdawRemoteSnapshotStale, exp_alerts: []}
+      - eval_time: 55m
+        alertname: JackdawRemoteSnapshotStale
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jackdaw}
+            exp_annotations:
+              summary: The metadata snapshot in tiered storage is 1h 0m 0s old
+              description: A restore would lack newer topics, ACLs, users, schemas and group offsets.
+              command: jackdaw storage check-remote
