@@ -23,6 +23,13 @@ struct storage_restore_options {
   bool execute = false;
 };
 
+// need() alone would add advice about connections to brokers.
+template <class T>
+T from_bucket(result<T> got) {
+  if (got) return need(std::move(got));
+  throw failure{got.error().code == errc::not_found ? exit_status::not_found : exit_status::failed, got.error().detail};
+}
+
 void run_survey_jobs(std::size_t count, const std::function<void(std::size_t)>& job) {
   constexpr std::size_t concurrent_requests = 32;
   std::atomic<std::size_t> next = 0;
@@ -52,7 +59,7 @@ std::vector<cell> describe_root(context& ctx, tier::object_store& bucket, const 
 
 // The newest root can be a trial, or an empty cluster that started on new disks, so only the operator can choose.
 std::string only_root(context& ctx, tier::object_store& bucket) {
-  const auto roots = need(restore::list_roots(bucket));
+  const auto roots = from_bucket(restore::list_roots(bucket));
   if (roots.empty()) {
     throw failure{exit_status::not_found,
                   "no cluster found in " + bucket.url() + "; use the original cluster's jackdaw.remote.storage.url"};
@@ -69,8 +76,8 @@ void restore_cluster(context& ctx, const storage_restore_options& o) {
   const auto bucket = open_remote_store(remote_settings(o.remote));
   restore_report report;
   report.url = bucket->url();
-  report.source = need(restore::load_snapshot(*bucket, o.root.empty() ? only_root(ctx, *bucket) : o.root));
-  report.bucket = need(restore::survey_bucket(*bucket, *report.source.image, run_survey_jobs));
+  report.source = from_bucket(restore::load_snapshot(*bucket, o.root.empty() ? only_root(ctx, *bucket) : o.root));
+  report.bucket = from_bucket(restore::survey_bucket(*bucket, *report.source.image, run_survey_jobs));
   const std::vector<broker_id> brokers(o.brokers.begin(), o.brokers.end());
   report.plan = need(restore::make_plan(report.source, report.bucket, brokers, net::system_now().wall));
   if (!ctx.is_json()) context::print(restore_text(report));
@@ -78,7 +85,7 @@ void restore_cluster(context& ctx, const storage_restore_options& o) {
   if (o.execute) {
     auto random = seeded_random();
     cluster_id = restore::make_cluster_id(random_uuid(random));
-    need(restore::store_seed(*bucket, cluster_id, restore::make_seed(report.plan.records, cluster_id)));
+    from_bucket(restore::store_seed(*bucket, cluster_id, restore::make_seed(report.plan.records, cluster_id)));
   }
   if (ctx.is_json()) return context::print(restore_json(report, cluster_id));
   if (!o.execute) return context::print("\nNothing was changed. Add --execute to prepare the restore.\n");
