@@ -20,9 +20,7 @@ class ranged_download {
     call_.request.choose_sink = [this](const net::http_answer& head) { return choose_sink(head); };
     call_.verify = [this](const net::http_answer& response) -> std::optional<s3_error> {
       if (next_ == end_) return std::nullopt;
-      // Some servers return the whole object if the range covers it.
-      if (response.status == 200 && !is_streaming_ && !response.header("etag").empty() && response.body.size() < end_)
-        call_.aborted = too_short(response.body.size());
+
       return s3_error{.status = response.status, .message = "the response does not contain the requested range"};
     };
     auto done = client.execute(call_);
@@ -39,16 +37,16 @@ class ranged_download {
   }
 
   result<net::http_body_sink> choose_sink(const net::http_answer& head) {
-    is_streaming_ = false;
     if (head.status / 100 != 2) return net::http_body_sink();
     const auto range = head.header("content-range");
     const auto etag = head.header("etag");
     if (const auto size = parse_unsigned(split(range, '/').back()); size && *size < end_)
       return call_.aborted.emplace(too_short(*size));
     // The status is no evidence: some servers return a range with 200.
-    is_streaming_ = range.empty() ? next_ == 0 && !etag.empty() && parse_unsigned(head.header("content-length")) == end_
-                                  : range.starts_with(fmt::format("bytes {}-{}/", next_, end_ - 1));
-    if (!is_streaming_) return net::http_body_sink();
+    const bool is_requested_range =
+        range.empty() ? next_ == 0 && !etag.empty() && parse_unsigned(head.header("content-length")) == end_
+                      : range.starts_with(fmt::format("bytes {}-{}/", next_, end_ - 1));
+    if (!is_requested_range) return net::http_body_sink();
     if (std::exchange(etag_, etag) != etag && call_.received_bytes != 0)
       return call_.aborted.emplace(fail(errc::io, "Object was replaced during a download: " + url_));
     return net::http_body_sink([this](bytes_view part) { return call_.abort_on_error(deliver(part)); });
@@ -68,7 +66,6 @@ class ranged_download {
   std::uint64_t end_;
   const tier::object_sink& sink_;
   std::string etag_;
-  bool is_streaming_ = false;
 };
 
 }  // namespace
