@@ -1,0 +1,128 @@
+#include "credential_chain.hpp"
+#include "support.hpp"
+
+namespace jackdaw::store {
+namespace {
+
+constexpr wall_time year_2030{1893456000s};
+const auto json_keys = http_response(
+    200,
+    R"({"AccessKeyId":"id","SecretAccessKey":"secret","Token":"token","Expiration":"2030-01-01T02:00:00.5+02:00"})");
+
+struct chain_on_mock {
+  explicit chain_on_mock(strings responses) : mock(std::move(responses)) { settings.timeout = 30s; }
+
+  result<credentials> load(variables environment) {
+    settings.environment = on_mock(mock, home, std::move(environment));
+    return chain.load();
+  }
+
+  scratch_directory home;
+  scripted_server mock;
+  s3_settings settings;
+  http_pool http{settings};
+  credential_chain chain{settings, http};
+};
+
+void expect_mock_keys(const result<credentials>& keys, std::optional<wall_time> expires_at = year_2030) {
+  ASSERT_TRUE(keys) << keys.error().detail;
+  EXPECT_EQ(*keys, (credentials{"id", "secret", "token", keys->source, expires_at}));
+}
+
+TEST(credential_chain, exchanges_the_current_web_identity_token) {
+  chain_on_mock t(
+      {http_response(200,
+                     "<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>"
+                     "<AccessKeyId>id</AccessKeyId><SecretAccessKey>secret</SecretAccessKey>"
+                     "<SessionToken>token</SessionToken><Expiration>2030-01-01T00:00:00Z</Expiration>"
+                     "</Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>"),
+       http_response(
+           403, "<ErrorResponse><Error><Code>AccessDenied</Code><Message>rotated</Message></Error></ErrorResponse>")});
+  t.home.write(".aws/credentials", "[default]\naws_access_key_id=other\naws_secret_access_key=other");
+  const variables environment{{"AWS_WEB_IDENTITY_TOKEN_FILE", t.home.write("jwt", "a+b\r\n")},
+                              {"AWS_ROLE_ARN", "arn:r"}};
+  expect_mock_keys(t.load(environment));
+  EXPECT_TRUE(t.mock.requests().at(0).ends_with(
+      "RoleArn=arn%3Ar&RoleSessionName=jackdaw&Version=2011-06-15&WebIdentityToken=a%2Bb"));
+  t.home.write("jwt", "rotated");
+  EXPECT_THAT(error_of(t.load(environment)).detail, HasSubstr("HTTP 403 AccessDenied: [hidden]"));
+  EXPECT_TRUE(t.mock.requests().at(1).ends_with("=rotated"));
+}
+
+TEST(credential_chain, reads_a_profile_as_editors_save_it) {
+  chain_on_mock t({json_keys});
+  t.home.write(
+      ".aws/credentials",
+      "\xef\xbb\xbf[ tier ] ; comment\r\n  AWS_ACCESS_KEY_ID : id # comment\r\naws_secret_access_key = \"secret\"\r\n"
+      "aws_session_token=token\r\n#aws_session_token=old\r\n[default]\r\nrole_arn=arn:r");
+  expect_mock_keys(t.load({{"AWS_PROFILE", "tier"}}), std::nullopt);
+  EXPECT_THAT(error_of(t.load({})).detail, HasSubstr("role_arn is not supported"));
+  EXPECT_THAT(error_of(t.load({{"AWS_PROFILE", "other"}})).detail, HasSubstr("[other]"));
+  // A file that is being rewritten does not lead to another principal.
+  t.home.write(".aws/credentials", "");
+  EXPECT_FALSE(t.load({{"AWS_CONTAINER_CREDENTIALS_FULL_URI", t.mock.url()}}));
+}
+
+TEST(credential_chain, authenticates_to_the_container_endpoint) {
+  chain_on_mock t({json_keys, json_keys, http_response(200, "{}")});
+  variables environment{{"AWS_CONTAINER_CREDENTIALS_FULL_URI", t.mock.url() + "/v1?a=b"},
+                        {"AWS_CONTAINER_AUTHORIZATION_TOKEN", "inline"}};
+  expect_mock_keys(t.load(environment));
+  environment.emplace_back("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", t.home.write("token", "from-file\n"));
+  expect_mock_keys(t.load(environment));
+  EXPECT_THAT(t.mock.requests().at(0), HasSubstr("GET /v1?a=b "));
+  EXPECT_THAT(t.mock.requests().at(0), HasSubstr("authorization: inline\r\n"));
+  EXPECT_THAT(t.mock.requests().at(1), HasSubstr("authorization: from-file\r\n"));
+  EXPECT_THAT(error_of(t.load(environment)).detail, HasSubstr("access key ID is missing"));
+  t.home.write("token", "two\nlines");
+  EXPECT_THAT(error_of(t.load(environment)).detail, HasSubstr("one line"));
+}
+
+TEST(credential_chain, uses_instance_metadata_unless_disabled) {
+  chain_on_mock t({http_response(200, "session"), http_response(200, "broker\n"), json_keys});
+  EXPECT_THAT(error_of(t.load({})).detail, HasSubstr("No S3 credentials found"));
+  ASSERT_TRUE(t.mock.requests().empty());
+  expect_mock_keys(t.load({{"AWS_EC2_METADATA_DISABLED", "false"}}));
+  EXPECT_THAT(t.mock.requests().at(0), HasSubstr("PUT /latest/api/token "));
+  EXPECT_THAT(t.mock.requests().at(2), HasSubstr("GET /latest/meta-data/iam/security-credentials/broker "));
+  EXPECT_THAT(t.mock.requests().at(2), HasSubstr("x-aws-ec2-metadata-token: session\r\n"));
+}
+
+TEST(credential_cache, renews_early_and_survives_a_provider_outage) {
+  result<credentials> next = credentials{"first", "s", "", "", year_2030};
+  int loads = 0;
+  int warnings = 0;
+  credential_cache cache(
+      [&] {
+        ++loads;
+        return next;
+      },
+      [&](notice_level level, auto&) { warnings += level == notice_level::warning ? 1 : 0; });
+  EXPECT_TRUE(cache.get(year_2030 - 1h));
+  next = fail(errc::unreachable, "down");
+  for (const auto remaining : {901s, 900s, 899s, 1s})
+    EXPECT_EQ(cache.get(year_2030 - remaining).value().access_key_id, "first");
+  EXPECT_EQ(loads, 3);
+  EXPECT_EQ(error_of(cache.get(year_2030)).detail, "down");
+  next = credentials{"second", "s", "", "", year_2030 + 1h};
+  EXPECT_EQ(cache.get(year_2030 + 1s).value().access_key_id, "second");
+  EXPECT_EQ(warnings, 1);
+}
+
+TEST(credential_cache, a_renewal_does_not_block_other_threads) {
+  std::function<void()> during_load = [] {};
+  credential_cache cache(
+      [&] {
+        during_load();
+        return credentials{"id", "s", "", "", year_2030};
+      },
+      ignore_notice);
+  EXPECT_TRUE(cache.get(year_2030 - 1h));
+  bool is_served = false;
+  during_load = [&] { std::thread([&] { is_served = cache.get(year_2030 - 1min).has_value(); }).join(); };
+  EXPECT_TRUE(cache.get(year_2030 - 1min));
+  EXPECT_TRUE(is_served);
+}
+
+}  // namespace
+}  // namespace jackdaw::store
