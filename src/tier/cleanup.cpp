@@ -33,8 +33,8 @@ bool is_orphan(const object_name& name, const sweep_view& view) noexcept {
   const auto& remote = view.remote;
   if (name.end <= remote.start) return true;
   if (name.upload_epoch > view.epoch) return false;
-  // A gap between the tiers means that commits were lost, and these objects are needed to fill it.
-  if (name.end > remote.end && remote.end < view.local_start) return false;
+  // Commits can have been lost. Then these objects are the only copy of the records that the local log lacks.
+  if (name.end > remote.end && (remote.end < view.local_start || name.end > view.high_watermark)) return false;
   if (name.upload_epoch < view.epoch) return true;
   if (name.kind != object_kind::manifest) return name.base < remote.end;
   // A manifest can still be committed if it starts at a range of the entry and covers more than that range.

@@ -14,6 +14,7 @@ struct sweep_view {
   metadata::remote_log remote;
   leader_epoch epoch;
   offset local_start;
+  offset high_watermark;
 };
 
 // For an object that `view.remote` doesn't refer to: whether it can never be committed, and its records are expired or

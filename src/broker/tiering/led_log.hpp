@@ -104,6 +104,6 @@ task<result<void>> spill_to_manifest(led_log* led);
 // Commits the segments between the tiered end and the local log again, after a quorum recovery lost their commits.
 task<result<void>> recommit_segments(led_log* led);
 task<result<void>> delete_expired_objects(led_log* led);
-task<result<void>> sweep_orphans(led_log* led, offset local_start);
+task<result<void>> sweep_orphans(led_log* led, offset local_start, offset high_watermark);
 
 }  // namespace jackdaw::broker

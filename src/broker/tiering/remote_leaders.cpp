@@ -234,7 +234,7 @@ void remote_leaders::check_upkeep(const led_log_ptr& led, const tier::local_view
     start(led, led->deletion, "Remote deletion", delete_expired_objects(led.get()));
   // Recovery can commit objects of earlier leaders, which a sweep would take for orphans.
   if (shard_.now.steady >= led->sweep_at && !led->recovery.is_running && is_due(*led, led->sweep))
-    start(led, led->sweep, "Remote orphan sweep", sweep_orphans(led.get(), local.local_start));
+    start(led, led->sweep, "Remote orphan sweep", sweep_orphans(led.get(), local.local_start, local.high_watermark));
 }
 
 }  // namespace jackdaw::broker

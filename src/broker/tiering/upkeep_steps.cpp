@@ -146,12 +146,13 @@ task<result<void>> delete_expired_objects(led_log* led) {
   co_return result_of_commit(outcome);
 }
 
-task<result<void>> sweep_orphans(led_log* led, offset local_start) {
+task<result<void>> sweep_orphans(led_log* led, offset local_start, offset high_watermark) {
   const auto from = led->sweep_from.value_or(offset{0});
   // Objects above the tiered end can become orphans later.
   led->sweep_from = led->remote().end;
   led->sweep_at = time_point::max();
-  const auto job = tier::cleanup_job::of_orphans(led->location(), {led->remote(), led->epoch, local_start}, from);
+  const auto job =
+      tier::cleanup_job::of_orphans(led->location(), {led->remote(), led->epoch, local_start, high_watermark}, from);
   const auto outcome = co_await run_partition_cleanup(led, job);
   if (!outcome) led->request_sweep(from);
   co_return outcome;
