@@ -1,0 +1,94 @@
+#include "jackdaw/tier/cleanup.hpp"
+
+#include "stored_log.hpp"
+
+namespace jackdaw::tier {
+namespace {
+
+struct remote_cleanup : stored_log {
+  result<void> run(cleanup_job job) {
+    while (!job.is_done()) {
+      if (const auto page = job.run_page(store); !page) return page.error();
+    }
+    return {};
+  }
+  // By the leader of epoch 2.
+  result<void> sweep(std::int64_t local_start = 0) {
+    return run(cleanup_job::of_orphans(where, {remote, leader_epoch{2}, offset{local_start}, offset{5000}}, offset{0}));
+  }
+  void add_foreign_objects() {
+    const auto prefix = partition_prefix(where, where.own_root());
+    const auto key = key_of(where, {offset{0}, offset{1}, 0, where.own_root()}, object_kind::log);
+    store.objects[key + ".bak"] = {};
+    store.objects[prefix + "0/" + key.substr(prefix.size())] = {};
+  }
+};
+
+TEST_F(remote_cleanup, sweep_deletes_only_objects_that_can_never_be_committed) {
+  commit_segments(300);
+  add_foreign_objects();
+  upload(3000, 3010, 2);  // in flight
+  upload_manifest(std::span(remote.ranges).last(3), 2);
+  upload(3000, 3020, 3);  // by a later leader
+  upload(4995, 5005);     // not in the local log
+  const auto kept = store.objects;
+  upload(20, 30);
+  upload(20, 30, 2);
+  upload(2995, 3005, 2);
+  upload(3000, 3010);
+  upload_manifest(std::span(remote.ranges).last(3));
+  upload_manifest(load_manifest(store, where, remote.ranges[1]).value(), 2);
+  ASSERT_TRUE(sweep());
+  EXPECT_EQ(store.objects, kept);
+}
+
+TEST_F(remote_cleanup, sweep_keeps_segments_whose_commits_were_lost) {
+  commit_segments(2);
+  upload(20, 30);
+  upload(30, 40);
+  const auto kept = store.objects;
+  ASSERT_TRUE(sweep(25));
+  EXPECT_EQ(store.objects, kept);
+}
+
+TEST_F(remote_cleanup, sweep_keeps_the_segments_of_an_unreadable_manifest) {
+  commit_segments(20);
+  store.objects.erase(key_of(where, remote.ranges[0], object_kind::manifest));
+  const auto kept = store.objects;
+  EXPECT_FALSE(sweep());
+  EXPECT_EQ(store.objects, kept);
+}
+
+TEST_F(remote_cleanup, expiry_resumes_after_errors_and_stops_at_the_start) {
+  commit_segments(40);
+  add_foreign_objects();
+  auto kept = store.objects.size() - std::size_t{2} * 17 - 1;
+  int calls = 0;
+  store.fault = [&](auto, const auto&) { return ++calls % 8 == 0 ? std::optional(fail(errc::io, "")) : std::nullopt; };
+  auto job = cleanup_job::of_expired(where, where.own_root(), offset{179});
+  while (!job.is_done()) static_cast<void>(job.run_page(store));
+  store.fault = nullptr;
+  EXPECT_EQ(store.objects.size(), kept);
+  const auto first = find_segment(store, where, remote.ranges, offset{179}).value();
+  EXPECT_TRUE(store.objects.contains(key_of(where, first, object_kind::log)));
+}
+
+TEST_F(remote_cleanup, deletes_one_generation_in_one_root) {
+  add_foreign_objects();
+  const auto deleted = where;
+  where.generation = metadata::remote_generation{10};
+  upload(0, 10);
+  where = deleted;
+  where.roots.pop_back();
+  upload(0, 10);
+  where = deleted;
+  const auto kept = store.objects;
+  commit_segments(20);
+  where.partition = partition_id{12};
+  upload(0, 10);
+  ASSERT_TRUE(run(cleanup_job::of_generation("new", where.topic, where.generation)));
+  EXPECT_EQ(store.objects, kept);
+}
+
+}  // namespace
+}  // namespace jackdaw::tier
