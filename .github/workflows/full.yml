@@ -22,4 +22,7 @@ jobs:
       - uses: azure/setup-helm@v4
         with:
           version: v4.2.0
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/full

@@ -23,6 +23,9 @@ jobs:
           version: v4.2.0
       - name: Check that the tag matches the version
         run: test "$GITHUB_REF_NAME" = "v$(cmake/version number)"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/full
       - run: ./dev package
       - uses: actions/upload-artifact@v4
