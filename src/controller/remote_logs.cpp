@@ -11,37 +11,37 @@ using remote_entry = protocol::alter_remote_logs_request::log_update;
 
 enum class remote_action : std::int8_t { append = 0, advance_start = 1, spill = 2, mark_deleted = 3 };
 
-void set_action(remote_entry& entry, remote_action action, const metadata::remote_range& range) {
-  entry.action = static_cast<std::int8_t>(action);
-  entry.base_offset = range.base;
-  entry.end_offset = range.end;
-  entry.level = range.level;
-  entry.root = range.root.value();
-  entry.upload_epoch = range.upload_epoch;
-  entry.last_epoch = range.last_epoch;
-  entry.upload_id = range.id.value();
-  entry.size_bytes = range.size_bytes;
-  entry.segment_count = range.segment_count;
-  entry.index_bytes = range.index_bytes;
-  entry.max_timestamp = range.max_timestamp.value;
-  entry.retention_timestamp = range.retention_timestamp.value;
+void set_action(remote_entry& item, remote_action action, const metadata::remote_range& range) {
+  item.action = static_cast<std::int8_t>(action);
+  item.base_offset = range.base;
+  item.end_offset = range.end;
+  item.level = range.level;
+  item.root = range.root.value();
+  item.upload_epoch = range.upload_epoch;
+  item.last_epoch = range.last_epoch;
+  item.upload_id = range.id.value();
+  item.size_bytes = range.size_bytes;
+  item.segment_count = range.segment_count;
+  item.index_bytes = range.index_bytes;
+  item.max_timestamp = range.max_timestamp.value;
+  item.retention_timestamp = range.retention_timestamp.value;
 }
 
-std::optional<metadata::remote_change> change_in(const remote_entry& entry) {
-  const metadata::remote_range range{.base = entry.base_offset,
-                                     .end = entry.end_offset,
-                                     .level = entry.level,
-                                     .root = metadata::root_index{entry.root},
-                                     .upload_epoch = entry.upload_epoch,
-                                     .last_epoch = entry.last_epoch,
-                                     .id = metadata::upload_id{entry.upload_id},
-                                     .size_bytes = entry.size_bytes,
-                                     .segment_count = entry.segment_count,
-                                     .index_bytes = entry.index_bytes,
-                                     .max_timestamp = timestamp_ms{entry.max_timestamp},
-                                     .retention_timestamp = timestamp_ms{entry.retention_timestamp}};
-  switch (static_cast<remote_action>(entry.action)) {
-    case remote_action::append: return metadata::append_range{range, entry.is_at_log_start};
+std::optional<metadata::remote_change> change_in(const remote_entry& item) {
+  const metadata::remote_range range{.base = item.base_offset,
+                                     .end = item.end_offset,
+                                     .level = item.level,
+                                     .root = metadata::root_index{item.root},
+                                     .upload_epoch = item.upload_epoch,
+                                     .last_epoch = item.last_epoch,
+                                     .id = metadata::upload_id{item.upload_id},
+                                     .size_bytes = item.size_bytes,
+                                     .segment_count = item.segment_count,
+                                     .index_bytes = item.index_bytes,
+                                     .max_timestamp = timestamp_ms{item.max_timestamp},
+                                     .retention_timestamp = timestamp_ms{item.retention_timestamp}};
+  switch (static_cast<remote_action>(item.action)) {
+    case remote_action::append: return metadata::append_range{range, item.is_at_log_start};
     case remote_action::advance_start:
       return metadata::advance_start{range.end, range.id, range.size_bytes, range.segment_count};
     case remote_action::spill: return metadata::spill_ranges{range};
@@ -51,12 +51,12 @@ std::optional<metadata::remote_change> change_in(const remote_entry& entry) {
 }
 
 std::optional<metadata::remote_log_changed> decide_remote_entry(const metadata::image& image, broker_id sender,
-                                                                const remote_entry& entry) {
-  const auto* state = image.find_partition(entry.topic_id, entry.partition_index);
-  const auto change = change_in(entry);
+                                                                const remote_entry& item) {
+  const auto* state = image.find_partition(item.topic_id, item.partition_index);
+  const auto change = change_in(item);
   if (state == nullptr || state->leader != sender || !change) return std::nullopt;
-  const metadata::remote_generation generation{entry.generation};
-  return metadata::evaluate(image, {entry.topic_id, entry.partition_index, generation, entry.leader_epoch, *change})
+  const metadata::remote_generation generation{item.generation};
+  return metadata::evaluate(image, {item.topic_id, item.partition_index, generation, item.leader_epoch, *change})
       .record;
 }
 
@@ -69,28 +69,28 @@ bool is_valid_root(std::string_view root) {
 }  // namespace
 
 remote_entry to_request_entry(const metadata::remote_update& update) {
-  remote_entry entry;
-  entry.topic_id = update.topic;
-  entry.partition_index = update.partition;
-  entry.generation = update.generation.value();
-  entry.leader_epoch = update.epoch;
+  remote_entry item;
+  item.topic_id = update.topic;
+  item.partition_index = update.partition;
+  item.generation = update.generation.value();
+  item.leader_epoch = update.epoch;
   if (const auto* append = std::get_if<metadata::append_range>(&update.change)) {
-    set_action(entry, remote_action::append, append->range);
-    entry.is_at_log_start = append->is_at_log_start;
+    set_action(item, remote_action::append, append->range);
+    item.is_at_log_start = append->is_at_log_start;
   } else if (const auto* advance = std::get_if<metadata::advance_start>(&update.change)) {
-    set_action(entry, remote_action::advance_start,
+    set_action(item, remote_action::advance_start,
                {.base = offset{0},
                 .end = advance->start,
                 .id = advance->counted_manifest,
                 .size_bytes = advance->expired_bytes,
                 .segment_count = advance->expired_segments});
   } else if (const auto* spill = std::get_if<metadata::spill_ranges>(&update.change)) {
-    set_action(entry, remote_action::spill, spill->manifest);
+    set_action(item, remote_action::spill, spill->manifest);
   } else {
-    set_action(entry, remote_action::mark_deleted,
+    set_action(item, remote_action::mark_deleted,
                {offset{0}, std::get<metadata::mark_deleted>(update.change).deleted_to});
   }
-  return entry;
+  return item;
 }
 
 decision<altered_remote_logs> alter_remote_logs(const metadata::image& image,
@@ -107,11 +107,11 @@ decision<altered_remote_logs> alter_remote_logs(const metadata::image& image,
   };
   if (image.remote_roots().empty() && is_valid_root(request.proposed_root))
     add(metadata::remote_root_added{std::string(request.proposed_root)});
-  for (const auto& entry : request.updates) {
-    if (auto change = decide_remote_entry(trial.current(), request.broker_id, entry)) add(std::move(*change));
+  for (const auto& item : request.updates) {
+    if (auto change = decide_remote_entry(trial.current(), request.broker_id, item)) add(std::move(*change));
   }
-  for (const auto& entry : request.completed_deletions) {
-    const metadata::remote_deletion deletion{entry.topic_id, metadata::remote_generation{entry.generation}};
+  for (const auto& item : request.completed_deletions) {
+    const metadata::remote_deletion deletion{item.topic_id, metadata::remote_generation{item.generation}};
     if (const auto* name = trial.current().remote_deletions().find(deletion))
       add(metadata::remote_deletion_changed{deletion.topic, deletion.generation, *name, false});
   }
