@@ -76,11 +76,13 @@ class Reads(unittest.TestCase):
         return self.client.ask('fetch', 12, allowed, **fetch_request(*positions, **fields))
 
     def set_for_test(self, name, value):
+        def current():
+            resource = {'resource_type': 4, 'resource_name': '1', 'configuration_keys': [name]}
+            return self.client.ask('describe_configs', 4, resources=[resource])['results'][0]['configs'][0]['value']
+
         def configure(to):
             self.cluster.configure(**{name: to})
-            resource = {'resource_type': 4, 'resource_name': '1', 'configuration_keys': [name]}
-            wait_for(lambda: self.client.ask('describe_configs', 4, resources=[resource])['results'][0]['configs'][0]['value'] == str(value),
-                     to is not None)
+            wait_for(lambda: current() == str(value), to is not None)
         configure(value)
         self.addCleanup(configure, None)
 
