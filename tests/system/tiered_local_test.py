@@ -1,0 +1,140 @@
+#!/usr/bin/env python3
+"""The local half of tiered logs: local retention, restarts, moves between data directories, and a filling disk."""
+import json
+import os
+import subprocess
+import time
+import unittest
+
+from broker import BIN
+from three_nodes import NODES
+from tiered import EARLIEST, EARLIEST_LOCAL, ENVIRONMENT, HOUR, LATEST_TIERED, TieredCluster, wait_for
+
+# Nothing here may depend on Kafka's periodic retention check.
+DEFAULT_INTERVALS = ('log.retention.check.interval.ms=300000', 'log.segment.delete.delay.ms=60000')
+
+
+def explain(topic, node, output='json'):
+    command = [BIN / 'jackdaw', '-b', topic.cluster.servers(), '-o', output, 'log', 'explain', f'{topic.name}-0',
+               '--broker', str(node)]
+    return subprocess.run(command, capture_output=True, text=True, timeout=60, env=os.environ | ENVIRONMENT).stdout
+
+
+def starts(topic, node):
+    """A replica's log start offset and local log start offset."""
+    log = json.loads(explain(topic, node) or '{}')
+    return log.get('log_start'), log.get('tiered', {}).get('local_log_start')
+
+
+def wait_for_starts(topic, *expected, nodes=NODES):
+    for node in nodes:
+        wait_for(lambda node=node: starts(topic, node), expected)
+
+
+def reasons(topic, node):
+    return [(r['from'], r['to'], r['reason']) for r in json.loads(explain(topic, node))['tiered']['local_ranges']]
+
+
+class LocalLog(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cluster = TieredCluster()
+        first = cluster.brokers[1]
+        cls.directories = [first.data, first.folder / 'second']
+        first.arguments += ['--override', 'log.dirs=' + ','.join(map(str, cls.directories))]
+        cls.cluster = cls.enterClassContext(cluster)
+
+    def test_replicas_apply_what_happened_while_they_were_offline(self):
+        topics = [self.cluster.topic(name).write_segments(3) for name in ('idle', 'trimmed', 'reenabled')]
+        idle, trimmed, reenabled = topics
+        for topic in topics:
+            wait_for_starts(topic, 0, 30)
+        self.cluster.kill(3)
+        trimmed.delete_records(15)
+        reenabled.configure(remote_storage_enable='false', remote_log_delete_on_disable='true')
+        reenabled.configure(remote_storage_enable='true')
+        self.cluster.launch(3)
+        self.cluster.wait_for_all()
+        for topic, start in (idle, 0), (trimmed, 15), (reenabled, 30):
+            wait_for_starts(topic, start, 30)
+            topic.move(3, 1, 2)
+            self.assertEqual(topic.write_tail().read(), topic.written[start:])
+
+    def test_a_moved_log_keeps_its_remote_records(self):
+        topics = [self.cluster.topic('moved', [1]).write_segments(2).write_tail(),
+                  self.cluster.topic('moved-empty', [1]).write_segments(2)]
+        for topic in topics:
+            topic.wait_for_offset(EARLIEST_LOCAL, 20)
+            target, source = sorted((d / f'{topic.name}-0' for d in self.directories), key=os.path.exists)
+            with self.cluster.client(1) as client:
+                client.ask('alter_replica_log_dirs', 2, dirs=[
+                    {'path': str(target.parent), 'topics': [{'name': topic.name, 'partitions': [0]}]}])
+            wait_for(source.exists, False)
+            self.assertEqual(topic.read(), topic.written)
+        self.cluster.kill(1)
+        self.cluster.launch(1)
+        self.cluster.wait_for_all()
+        for topic in topics:
+            topic.write_tail().configure(local_retention_bytes=0)
+            topic.wait_for_offset(EARLIEST_LOCAL, len(topic.written))
+            self.assertEqual(topic.read(), topic.written)
+
+    def test_future_timestamps_leave_the_disk(self):
+        topic = self.cluster.topic('future', local_retention_ms=100)
+        topic.write(int(time.time() * 1000) + HOUR // 2)
+        wait_for_starts(topic, 0, 10)
+        self.assertEqual(topic.read(), topic.written)
+
+    def test_explain_reports_why_segments_are_local(self):
+        topic = self.cluster.topic('explained', local_retention_ms=-1, remote_copy_lag_ms=997 * HOUR + HOUR // 2)
+        topic.write_segments(3).write_tail().wait_for_offset(LATEST_TIERED, 19)
+        for node, reason in (1, 'copy_lag'), (2, 'not_uploaded'):
+            wait_for(lambda node=node: reasons(topic, node),
+                     [(0, 20, 'local_retention'), (20, 30, reason), (30, 40, 'active_segment')])
+        self.assertIn('are still local: upload delayed by remote.copy.lag.ms', explain(topic, 1, 'table'))
+
+
+class DefaultIntervals(unittest.TestCase):
+    """Broker 1 has a volume of 32 MiB, if the machine allows mount namespaces."""
+
+    @classmethod
+    def setUpClass(cls):
+        cluster = TieredCluster((*DEFAULT_INTERVALS, f'jackdaw.remote.storage.min.free.bytes={20 << 20}'))
+        first = cluster.brokers[1]
+        first.data.mkdir()
+        command = ('unshare', '-Urm', 'sh', '-c', 'mount -t tmpfs -o size=32m none "$0" && exec "$@"', first.data)
+        cls.has_small_volume = subprocess.run([*command, 'true'], capture_output=True).returncode == 0
+        if cls.has_small_volume:
+            first.command = command
+        cls.cluster = cls.enterClassContext(cluster)
+
+    def test_an_idle_segment_is_uploaded_for_the_recovery_point_objective(self):
+        topic = self.cluster.topic('objective', [2], jackdaw_remote_max_local_only_ms=1000, remote_copy_lag_ms=HOUR)
+        topic.write_tail().wait_for_offset(LATEST_TIERED, 9)
+        self.assertEqual(topic.offset(EARLIEST_LOCAL), 0)
+
+    def test_a_filling_disk_evicts_the_oldest_uploaded_segments(self):
+        if not self.has_small_volume:
+            self.skipTest('mount namespaces are not available')
+        recent = self.cluster.topic('recent', [1], local_retention_ms=-1)
+        recent.timestamp_ms += 500 * HOUR
+        recent.write_segments(3).wait_for_offset(LATEST_TIERED, 19)
+        old = self.cluster.topic('old', [1], local_retention_ms=-1).write_segments(3).write_tail()
+        old.wait_for_offset(LATEST_TIERED, 29)
+        large = self.cluster.topic('large', [1], local_retention_ms=-1)
+        large.timestamp_ms += 100 * HOUR
+        large.write_segments(2, 50_000).write_tail().wait_for_offset(LATEST_TIERED, 19)
+        self.assertEqual(old.offset(EARLIEST_LOCAL), 0)
+        first = self.cluster.brokers[1]
+        volume = f'/proc/{first.process.pid}/root{first.data}'
+        space = os.statvfs(volume)
+        with open(f'{volume}/ballast', 'wb') as ballast:   # 100 KB below the threshold
+            os.posix_fallocate(ballast.fileno(), 0, space.f_bavail * space.f_frsize - (20 << 20) + 100_000)
+        first.said('Uploaded segments evicted')
+        self.assertEqual([topic.offset(EARLIEST_LOCAL) for topic in (old, large, recent)], [30, 10, 0])
+        for topic in old, large:
+            self.assertEqual((topic.offset(EARLIEST), topic.read()), (0, topic.written))
+
+
+if __name__ == '__main__':
+    unittest.main()
