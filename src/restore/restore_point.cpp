@@ -15,7 +15,7 @@ remote_range hole_before(const remote_range& next, offset_span span) {
   auto hole = next;
   hole.base = span.base;
   hole.end = span.end;
-  hole.size_bytes = 0;
+  hole.size_bytes = 1;  // reads skip empty ranges
   hole.max_timestamp = timestamp_ms{-1};
   return hole;
 }

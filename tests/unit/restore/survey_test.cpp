@@ -52,7 +52,7 @@ TEST_F(restore_survey, ignores_uploads_of_deposed_leaders) {
   upload(20, 30, 4, 3);
   EXPECT_EQ(point(), "0: 0-10 10-20 20-30 (30)");
   lose(committed);
-  EXPECT_EQ(point(), "0: 0-10 10-20 20-30 (20) !10-20");
+  EXPECT_EQ(point(), "0: 0-10 10-20 20-30 (21) !10-20");
 }
 
 TEST_F(restore_survey, ignores_segments_of_another_history) {
@@ -66,7 +66,7 @@ TEST_F(restore_survey, keeps_both_sides_of_a_hole) {
   upload(0, 10);
   object(upload(10, 20), object_kind::log).pop_back();
   upload(20, 30);
-  EXPECT_EQ(point(), "0: 0-10 10-20 20-30 (20) !10-20");
+  EXPECT_EQ(point(), "0: 0-10 10-20 20-30 (21) !10-20");
   EXPECT_EQ(tier::discover_segments(store, where, {}).value().contiguous_from(offset{0}).size(), 1U);
 }
 
