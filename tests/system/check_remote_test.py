@@ -49,7 +49,8 @@ class CheckRemote(unittest.TestCase):
         self.assertEqual(self.s3.connections, 1)
 
     def test_settings_come_from_the_file_or_the_environment(self):
-        self.check(arguments=(), settings=['url=s3://tiered', f'access.key.id={KEY_ID}', f'secret.access.key={SECRET}'], AWS_ACCESS_KEY_ID='x')
+        self.check(arguments=(), settings=['url=s3://tiered', f'access.key.id={KEY_ID}', f'secret.access.key={SECRET}'],
+                   AWS_ACCESS_KEY_ID='x')
         self.check(arguments=(), KAFKA_JACKDAW_REMOTE_STORAGE_URL='s3://tiered/x')
         self.check('no remote store is configured', status=2, arguments=())
 

@@ -86,7 +86,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             r'AWS4-HMAC-SHA256 Credential=(.*?)/(.*), ?SignedHeaders=(.*), ?Signature=(.*)', self.headers['authorization']).groups()
         date, payload = self.headers['x-amz-date'], self.headers['x-amz-content-sha256']
         canonical = '\n'.join([
-            self.command, urllib.parse.quote(self.resource), urllib.parse.urlencode(sorted(self.query.items()), quote_via=urllib.parse.quote),
+            self.command, urllib.parse.quote(self.resource),
+            urllib.parse.urlencode(sorted(self.query.items()), quote_via=urllib.parse.quote),
             *(f'{name}:{self.headers[name]}' for name in sorted(names.split(';'))), '', names,
             payload if payload == 'UNSIGNED-PAYLOAD' else hashlib.sha256(self.body).hexdigest()])
         digest = ('AWS4' + SECRET).encode()
@@ -142,7 +143,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def respond_error(self, status, code):
         # Real servers also echo credentials, and the client must not pass them on.
         message = f'Rejected {KEY_ID} with {self.headers["x-amz-security-token"]}'
-        self.respond(status, f' \n<Error><Code>{code}</Code><Message>{message}</Message><Region>{self.server.region}</Region></Error>'.encode())
+        body = f' \n<Error><Code>{code}</Code><Message>{message}</Message><Region>{self.server.region}</Region></Error>'
+        self.respond(status, body.encode())
 
     def respond(self, status, body, headers=None):
         self.close_connection |= self.fault in ('lost_response', 'cut', 'trickle', 'close')

@@ -76,7 +76,8 @@ class TieredS3(unittest.TestCase):
         broker = Broker([PREFIX + 'url=s3://tiered', PREFIX + 'region=eu west'], environment=self.s3.environment)
         self.addCleanup(broker.__exit__)
         self.assertIn(f'Invalid value for {PREFIX}region', broker.refusal()[1])
-        plugin = ['remote.log.storage.system.enable=true', 'rsm.config.storage.s3.bucket.name=tiered', 'rsm.config.storage.s3.region=eu west']
+        plugin = ['remote.log.storage.system.enable=true', 'rsm.config.storage.s3.bucket.name=tiered',
+                  'rsm.config.storage.s3.region=eu west']
         with Broker(plugin, environment=self.s3.environment) as started:
             started.said('Tiered storage is disabled: Invalid value')
 
