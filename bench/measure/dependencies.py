@@ -13,7 +13,7 @@ from collections.abc import Callable
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SETUP = ROOT / 'bench/setup'
 CACHE = ROOT / 'build/bench'
-COPY_DEPENDENCIES = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies'
+DEPENDENCY_PLUGIN = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1'
 PERFORMANCE_SOURCE = 'usr/share/doc/librdkafka-dev/examples/rdkafka_performance.c'
 KIP_848_LIBRDKAFKA = '2.12.2'
 INSTALL_PACKAGES = 'Run: ./dev deps bench'
@@ -57,19 +57,31 @@ def kafka_jars() -> pathlib.Path:
     pom = SETUP / 'pom.xml'
     return cached(f'kafka-{hashlib.sha256(pom.read_bytes()).hexdigest()[:8]}', lambda directory: run(
         ['mvn', '--batch-mode', '--quiet', '--strict-checksums', '--file', str(pom), f'-Dmaven.repo.local={CACHE}/maven',
-         COPY_DEPENDENCIES, '-DincludeScope=runtime', f'-DoutputDirectory={directory}/libs'], directory,
+         f'{DEPENDENCY_PLUGIN}:copy-dependencies', '-DincludeScope=runtime', f'-DoutputDirectory={directory}/libs'], directory,
         'Check access to Maven Central, or set KAFKA_HOME to an extracted Kafka release.')) / 'libs'
+
+
+def kafka_release() -> str:
+    return min((jar.stem for jar in kafka_jars().glob('kafka_2.*.jar')), key=len).partition('-')[2]
+
+
+def kafka_directory_store() -> pathlib.Path:
+    """The jar with LocalTieredStorage. A Kafka release has no remote storage plugin."""
+    release = kafka_release()
+    return next(cached(f'kafka-store-{release}', lambda directory: run(
+        ['mvn', '--batch-mode', '--quiet', '--strict-checksums', f'-Dmaven.repo.local={CACHE}/maven', f'{DEPENDENCY_PLUGIN}:copy',
+         f'-Dartifact=org.apache.kafka:kafka-storage:{release}:jar:test-fixtures', f'-DoutputDirectory={directory}'], directory,
+        'Check access to Maven Central. This benchmark needs Kafka 4.4 or later.')).glob('*.jar'))
 
 
 @functools.cache
 def kafka_version() -> str:
     """The versions of Kafka and of the JVM that runs it."""
-    version = min((jar.stem for jar in kafka_jars().glob('kafka_2.*.jar')), key=len).partition('-')[2]
     try:
         jvm = subprocess.check_output([java(), '--version'], text=True).split()[:2]
     except (OSError, subprocess.CalledProcessError) as error:
         sys.exit(f'Cannot run Java: {error}. Kafka needs Java 17 or later. {INSTALL_PACKAGES}')
-    return f'Apache Kafka {version} on {" ".join(jvm)}'
+    return f'Apache Kafka {kafka_release()} on {" ".join(jvm)}'
 
 
 def build_rdkafka_performance(directory: pathlib.Path) -> None:
