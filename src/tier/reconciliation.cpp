@@ -7,10 +7,12 @@ namespace jackdaw::tier {
 log_relation relation_to(const metadata::remote_log& remote, const log::leader_epochs& epochs,
                          offset log_end) noexcept {
   if (log_end < remote.end) return log_relation::behind;
-  if (remote.ranges.empty()) return log_relation::continues;
+  if (remote.ranges.empty() || epochs.empty()) return log_relation::continues;
   const auto& last = remote.ranges.back();
-  const auto local = epochs.epoch_at(remote.end - 1);
-  if (!local || last.last_epoch.value() < 0 || *local == last.last_epoch) return log_relation::continues;
+  // If the log starts above that offset, only an older first epoch proves another history.
+  const auto local =
+      epochs.epoch_at(remote.end - 1).value_or(std::min(epochs.entries().front().epoch, last.last_epoch));
+  if (last.last_epoch.value() < 0 || local == last.last_epoch) return log_relation::continues;
   // A replica that copied a compacted log sees an epoch start late, so the epochs of equal logs can differ in a gap.
   // The history is the same if the uploader or a later leader wrote to this log, or if that epoch starts later in it.
   const bool shares_history = std::ranges::any_of(epochs.entries(), [&](const log::epoch_start& e) {

@@ -30,6 +30,7 @@ TEST_F(reconciliation, compares_the_end_and_the_epoch_of_the_last_tiered_offset)
   EXPECT_EQ(relation({{3, 0}, {4, 100}}, 120), log_relation::continues);
   EXPECT_EQ(relation({{3, 0}}, 99), log_relation::behind);
   EXPECT_EQ(relation({{2, 0}}, 120), log_relation::diverged);
+  EXPECT_EQ(relation({{2, 110}}, 120), log_relation::diverged);
   EXPECT_EQ(relation({{3, 0}, {4, 99}}, 120), log_relation::diverged);
 }
 
