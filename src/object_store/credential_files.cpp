@@ -25,7 +25,10 @@ result<std::optional<credentials>> parse_profile(std::string_view text, const st
                                                  const std::string& path) {
   std::map<std::string, std::string> values;
   bool is_selected = false;
-  for (const auto& untrimmed : split(text, '\n')) {
+  for (auto& untrimmed : split(text, '\n')) {
+    // Text that is pasted from a web page contains no-break spaces.
+    for (auto at = untrimmed.find("\u00a0"); at != std::string::npos; at = untrimmed.find("\u00a0", at))
+      untrimmed[at] = untrimmed[at + 1] = ' ';
     const auto line = trim(untrimmed);
     if (line.starts_with('[')) {
       const auto section = trim(line.substr(1, line.find(']') - 1));

@@ -54,7 +54,7 @@ TEST(credential_chain, reads_a_profile_as_editors_save_it) {
   t.home.write(
       ".aws/credentials",
       "\xef\xbb\xbf[ tier ] ; comment\r\n  AWS_ACCESS_KEY_ID : id # comment\r\naws_secret_access_key = \"secret\"\r\n"
-      "aws_session_token=token\r\n#aws_session_token=old\r\n[default]\r\nrole_arn=arn:r");
+      "aws_session_token\u00a0=token\r\n#aws_session_token=old\r\n[default]\r\nrole_arn=arn:r");
   expect_mock_keys(t.load({{"AWS_PROFILE", "tier"}}), std::nullopt);
   EXPECT_THAT(error_of(t.load({})).detail, HasSubstr("role_arn is not supported"));
   EXPECT_THAT(error_of(t.load({{"AWS_PROFILE", "other"}})).detail, HasSubstr("[other]"));
