@@ -42,7 +42,8 @@
     {{- end }}
   {{- end }}
   {{- $isSecret := regexMatch `\.(password|secret|secret\.(access\.)?key|session\.token|keystore\.key)$` $key }}
-  {{- if and (or $isSecret (regexMatch `(?i)(password|secret)\s*=|^(s3|https?)://[^/]*:.*@` $value)) (not (contains "${" $value)) }}
+  {{- $isSecret = or $isSecret (regexMatch `^(s3|https?)://[^/]*:.*@` $value) }}
+  {{- if and (or $isSecret (regexMatch `(?i)(password|secret)\s*=` $value)) (not (contains "${" $value)) }}
     {{- fail (printf "config: %s would be visible in the pod spec. Use ${env:NAME} with extraEnv" $key) }}
   {{- end }}
 {{- end }}
