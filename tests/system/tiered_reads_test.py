@@ -56,7 +56,7 @@ class Reads(unittest.TestCase):
     def setUpClass(cls):
         cls.s3 = cls.enterClassContext(GatedS3())
         cls.cluster = TieredCluster([f'jackdaw.remote.storage.url=s3://{BUCKET}', 'remote.fetch.max.wait.ms=100',
-                                     'errors.deadletterqueue.auto.create.topics.enable=true'])
+                                     'errors.deadletterqueue.auto.create.topics.enable=true', 'log.cleaner.backoff.ms=100'])
         for process in cls.cluster.each_process():
             process.environment = dict(cls.s3.environment)
         port = free_port()
@@ -149,6 +149,19 @@ class Reads(unittest.TestCase):
         self.assertEqual([topic.offset(at) for at in times], [3, 9 * SEGMENT, 39 * SEGMENT, -1])
         self.assertEqual(self.s3.downloads(topic), 3)
 
+    def test_reads_cross_the_gaps_of_a_formerly_compacted_topic(self):
+        topic = self.cluster.topic('gaps', [1], remote_storage_enable='false', cleanup_policy='compact', min_cleanable_dirty_ratio=0)
+        topic.offset(EARLIEST_LOCAL)   # waits for the leader
+        for hour, key in enumerate((b'a', b'b', b'b', b'c', b'c', b'd')):
+            self.client.send_produce(topic.name, 0, kafka.record_batch([key], key=key, timestamp_ms=topic.timestamp_ms + hour * HOUR))
+            self.assertEqual(self.client.produce_answer()[1], 0)
+        expected = [(0, b'a'), (2, b'b'), (4, b'c'), (5, b'd')]
+        wait_for(topic.read, expected)
+        topic.configure(cleanup_policy='delete', remote_storage_enable='true')
+        topic.wait_for_offset(EARLIEST_LOCAL, 6)
+        self.assertEqual(topic.read(), expected)
+        self.assertEqual(records_of(self.fetch((topic, 3), max_bytes=1)), [(4, b'c')])
+
     def test_the_quota_delays_only_remote_records(self):
         topic = self.remote_topic('throttled')
         self.set_for_test('remote.log.manager.fetch.max.bytes.per.second', 1)
@@ -168,7 +181,8 @@ class Reads(unittest.TestCase):
         self.assertEqual(self.s3.downloads(topic), 0)
         values = [value.decode() for _, value in topic.written]
         self.assertEqual(self.console.get(f'/topics/{topic.name}/records/0/3')['value'], values[3])
-        self.assertEqual([record['value'] for record in self.console.get(f'/topics/{topic.name}/records')['items']], values[::-1])
+        page = self.console.get(f'/topics/{topic.name}/records', limit=100)
+        self.assertEqual([record['value'] for record in page['items']], values[::-1])
 
     def test_a_share_group_starts_by_time_and_copies_remote_dead_letters(self):
         topic = self.remote_topic('shared')
