@@ -184,6 +184,14 @@ class Reads(unittest.TestCase):
         page = self.console.get(f'/topics/{topic.name}/records', limit=100)
         self.assertEqual([record['value'] for record in page['items']], values[::-1])
 
+    def test_time_lag_covers_records_that_the_leader_never_had_locally(self):
+        topic = self.cluster.topic('behind', [2]).write_segments(2).write_tail()
+        topic.wait_for_offset(EARLIEST_LOCAL, 2 * SEGMENT)
+        topic.move(1)
+        self.cluster.ask(lambda client: client.commit_offset('behind', topic.name, 0, 1) or True)
+        wait_for(lambda: self.cluster.metric(1, 'jackdaw_consumergroup_lag_seconds', topic.name) > 990 * 3600)
+        self.assertEqual(self.s3.downloads(topic), 0)
+
     def test_a_share_group_starts_by_time_and_copies_remote_dead_letters(self):
         topic = self.remote_topic('shared')
         self.cluster.configure(GROUP, 'workers', share_auto_offset_reset='by_duration:PT998H30M',

@@ -21,7 +21,8 @@ end_gaps& end_gaps::on(shard_state& shard) {
 }
 
 end_gaps::log_version end_gaps::version_of(const hosted_partition& p) {
-  return {p.high_watermark(), p.log->size_bytes(), p.epoch};
+  // Local retention changes the size but not the gap, which could not be found again without a download.
+  return {p.high_watermark(), p.log->config().remote_storage_enable ? 0 : p.log->size_bytes(), p.epoch};
 }
 
 log::end_gap end_gaps::of(const hosted_partition& p) {

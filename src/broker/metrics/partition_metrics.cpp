@@ -1,6 +1,7 @@
 #include "partition_metrics.hpp"
 
 #include <algorithm>
+#include "tiered_trail.hpp"
 
 namespace jackdaw::broker {
 
@@ -76,7 +77,7 @@ void partition_metrics::add_log(hosted_partition& p, label_set place) {
     out_.add(metric::high_watermark, p.high_watermark().value(), place);
     out_.add(metric::oldest_offset, start.value(), place);
     if (wants_lag_)
-      ends_.push_back({p.key(), p.high_watermark(), start, gaps_.of(p), p.trail_of_high_watermark().look()});
+      ends_.push_back({p.key(), p.high_watermark(), start, gaps_.of(p), trail_of_both_tiers(*shard_.image, p)});
   } else if (const auto* f = std::get_if<following>(&p.role)) {
     sums_.replica_lag = std::max(sums_.replica_lag, f->core.lag());
   }

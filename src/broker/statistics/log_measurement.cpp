@@ -4,6 +4,7 @@
 
 #include "entry/shard_calls.hpp"
 #include "metrics/end_gaps.hpp"
+#include "metrics/tiered_trail.hpp"
 #include "metrics/walk_stretch.hpp"
 
 namespace jackdaw::broker {
@@ -61,7 +62,7 @@ task<std::vector<wanted_log>> measure_open(shard_state& shard, const std::vector
     partition_end end{wanted.key, p->high_watermark(), p->log->log_start_offset(), {}, {}};
     const auto last_stable = p->last_stable_offset();
     if (wanted.is_consumed) end.gap = end_gaps::on(shard).of(*p);
-    if (wanted.is_consumed || last_stable < end.high_watermark) end.trail = p->trail_of_high_watermark().look();
+    if (wanted.is_consumed || last_stable < end.high_watermark) end.trail = trail_of_both_tiers(*shard.image, *p);
     out->logs.push_back({wanted.topic, std::move(end), static_cast<std::int64_t>(p->log->size_bytes()), last_stable});
   }
   co_return closed;
