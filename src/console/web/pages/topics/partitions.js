@@ -85,7 +85,7 @@ export function partitions(topic, { query }) {
       }),
       stat({
         label: t.remote_bytes === null ? 'Size' : 'Local size', value: format.bytes(t.size_bytes),
-        hint: [format.count(t.records, 'record'), t.remote_bytes !== null && ' in both tiers'],
+        hint: [format.count(t.records, 'record'), t.remote_bytes !== null && ' in total'],
       }),
       t.remote_bytes !== null && stat({ label: 'Remote size', value: format.bytes(t.remote_bytes) }),
       stat({
