@@ -138,21 +138,15 @@ struct local_retention_job::work {
   offset wanted;                // the new first segment
   std::vector<segment> unread;  // copies
   std::optional<tiered_marker> marker;
+  // A crash during the deletion can leave any of these segments as the first, so each needs its snapshot.
+  struct boundary {
+    offset base;
+    bool is_flushed = false;
+  };
+  std::vector<boundary> boundaries;
   std::optional<snapshot_lookup> snapshot;
-  bool is_roll_flushed = false;
+  std::size_t persisted = 0;
   bool is_marked = false;
-
-  result<void> keep_snapshot(disk& d, snapshot_lookup& lookup) const {
-    const auto found = lookup.run(d);
-    if (!found) return found.error();
-    const auto path = segment_path(directory, wanted, ".snapshot");
-    if (found->is_rebuilt) return replace_file(d, path, found->bytes, true);
-    if (is_roll_flushed) return {};
-    const auto opened = d.open(path, open_mode::write_existing);
-    if (!opened) return opened.error();
-    if (auto synced = (*opened)->sync(); !synced) return synced;
-    return d.sync_directory(directory);
-  }
 };
 
 local_retention_job::local_retention_job(const partition_log& log, const local_limits& limits)
@@ -173,8 +167,11 @@ local_retention_job::local_retention_job(const partition_log& log, const local_l
     todo.marker = current_marker(log);
   drop_to_ = is_marked ? std::min(start, limits.tiered_end) : start;
   if (drops && todo.wanted > start) todo.snapshot.emplace(log, todo.wanted);
-  todo.is_roll_flushed = todo.wanted < log.recovery_point() || s->synced == s->sequence;
   for (const segment& one : s->segments) {
+    const offset base = one.base();
+    if (todo.snapshot && base > s->segments.front().base() && base <= todo.wanted)
+      todo.boundaries.push_back(
+          {base, base > s->found_until && (base < log.recovery_point() || s->synced == s->sequence)});
     if (!one.knows_times() && one.size_bytes() != 0) todo.unread.push_back(one);
   }
   if (!todo.marker && !todo.snapshot && todo.unread.empty()) return;
@@ -191,7 +188,12 @@ result<void> local_retention_job::run(disk& d) {
   work& w = *work_;
   auto done = w.marker ? w.marker->write(d, w.directory) : result<void>();
   w.is_marked = done.has_value();
-  if (done && w.snapshot) done = w.keep_snapshot(d, *w.snapshot);
+  for (const auto& [base, is_flushed] : w.boundaries) {
+    if (done && w.snapshot) done = w.snapshot->persist(d, base, is_flushed);
+    if (!done) break;
+    drop_to_ = std::max(drop_to_, base);
+    ++w.persisted;
+  }
   if (done) drop_to_ = w.wanted;
   for (segment& s : w.unread) {
     if (auto largest = s.max_timestamp(d, w.directory); !largest) done = largest.error();
@@ -210,9 +212,7 @@ std::uint64_t local_retention_job::finish(partition_log& log) const {
     const work& w = *work_;
     if (w.marker && w.is_marked) s->marked_generation = w.marker->generation;
     s->take_times(w.unread);
-    const auto place = std::lower_bound(s->snapshots.begin(), s->snapshots.end(), w.wanted);
-    if (w.snapshot && drop_to_ == w.wanted && (place == s->snapshots.end() || *place != w.wanted))
-      s->snapshots.insert(place, w.wanted);
+    for (std::size_t i = 0; i < w.persisted; ++i) add_snapshot(s->snapshots, w.boundaries[i].base);
   }
   if (log.config().remote_generation != generation_) return 0;
   const auto size_before = log.size_bytes();

@@ -163,6 +163,7 @@ result<void> log_opener::find_segments() {
   s.cleaned_to = options.cleaned_to;
   s.names_changed();
   if (!options.clean_shutdown) drop_unsafe_snapshots();
+  if (!s.snapshots.empty()) s.found_until = s.snapshots.back();
   s.parent_changed = options.clean_shutdown ? 0 : s.sequence;
   for (const auto& name : content.leftovers) {
     const std::string path = log.directory_ + '/' + name;

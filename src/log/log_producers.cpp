@@ -25,6 +25,9 @@ result<void> partition_log::reload_producers(timestamp_ms now, offset rebuild_fr
     // of a producer.
     if (at <= log_end_ && at >= s.segments.front().base()) {
       auto bytes = read_whole(disk_, path);
+      // No local records could replace the snapshot at the local log start offset.
+      const bool is_irreplaceable = at == remote_until_ && at > log_start_;
+      if (!bytes && is_irreplaceable && bytes.error().code != errc::not_found) return bytes.error();
       if (bytes && s.producers.decode_snapshot(*bytes, now, config_->producer_id_expiration_ms)) {
         if (auto done = recall_batches(at); !done) return done.error();
         return at == log_end_ ? result<void>{} : replay_producers(at, now, rebuild_from);

@@ -42,26 +42,33 @@ result<bool> load_snapshot(disk& d, const std::string& directory, offset at, pro
   return bytes && into.decode_snapshot(*bytes, timestamp_ms{0}, INT64_MAX);
 }
 
-snapshot_lookup::snapshot_lookup(const partition_log& log, offset at) : directory_(log.directory()), at_(at) {
+void add_snapshot(std::vector<offset>& snapshots, offset at) {
+  const auto place = std::lower_bound(snapshots.begin(), snapshots.end(), at);
+  if (place == snapshots.end() || *place != at) snapshots.insert(place, at);
+}
+
+snapshot_lookup::snapshot_lookup(const partition_log& log, offset last) : directory_(log.directory()) {
   const auto& s = *log_upkeep::state_of(log);
-  snapshots_.assign(s.snapshots.begin(), std::upper_bound(s.snapshots.begin(), s.snapshots.end(), at));
+  snapshots_.assign(s.snapshots.begin(), std::upper_bound(s.snapshots.begin(), s.snapshots.end(), last));
   for (const segment& one : s.segments) {
-    if (one.base() >= at) break;
+    if (one.base() >= last) break;
     // Retention renames a segment before its snapshot. Opening by name therefore fails instead of replaying a segment
     // whose snapshot was just deleted.
     segments_.emplace_back(one).release_files();
   }
 }
 
-result<snapshot_lookup::found> snapshot_lookup::run(disk& d) {
+result<snapshot_lookup::found> snapshot_lookup::find(disk& d, offset at) {
   producer_table producers;
   offset from = no_offset;
   for (std::size_t i = snapshots_.size(); i-- > 0 && from == no_offset;) {
+    if (snapshots_[i] > at) continue;
     const auto loaded = load_snapshot(d, directory_, snapshots_[i], producers);
     if (!loaded) return loaded.error();
     if (*loaded) from = snapshots_[i];
   }
   for (segment& s : segments_) {
+    if (s.base() >= at) break;
     if (s.end() <= from) continue;
     const auto v = s.view(d, directory_);
     if (!v) return v.error();
@@ -70,7 +77,20 @@ result<snapshot_lookup::found> snapshot_lookup::run(disk& d) {
     if (!replayed) return replayed.error();
     s.release_files();
   }
-  return found{producers.encode_snapshot(), from != at_};
+  return found{producers.encode_snapshot(), from != at};
+}
+
+result<void> snapshot_lookup::persist(disk& d, offset at, bool is_flushed) {
+  const auto snapshot = find(d, at);
+  if (!snapshot) return snapshot.error();
+  const auto path = segment_path(directory_, at, ".snapshot");
+  add_snapshot(snapshots_, at);
+  if (snapshot->is_rebuilt) return replace_file(d, path, snapshot->bytes, true);
+  if (is_flushed) return {};
+  const auto opened = d.open(path, open_mode::write_existing);
+  if (!opened) return opened.error();
+  if (auto synced = (*opened)->sync(); !synced) return synced;
+  return d.sync_directory(directory_);
 }
 
 }  // namespace jackdaw::log

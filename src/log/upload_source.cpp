@@ -27,7 +27,7 @@ struct upload_source_job::inputs {
     }
     out.file = v->log_file;
     out.size_bytes = v->size_bytes - out.position;
-    auto producers = snapshot.run(d);
+    auto producers = snapshot.find(d, out.end);
     if (!producers) return producers.error();
     out.producer_snapshot = std::move(producers->bytes);
     auto overlapping = aborted.run(out.end);
