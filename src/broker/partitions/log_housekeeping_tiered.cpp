@@ -8,6 +8,23 @@
 #include "tiered_logs.hpp"
 
 namespace jackdaw::broker {
+namespace {
+
+bool is_due_to_roll(const shard_context& shard, const hosted_partition& p) {
+  if (!p.log->config().remote_storage_enable || p.is_held || p.log->needs_repair()) return false;
+  return tiered_roll_due(shard, p, local_limits_of(shard, p)) <= shard.now.wall;
+}
+
+// A roll creates files on the shard's thread, and thousands can be due together, so requests are served in between.
+task<> roll_in_turn(shard_context& shard, std::vector<log_lease> due, unique_function<void(hosted_partition&)> roll) {
+  for (const auto& lease : due) {
+    if (!lease || !is_due_to_roll(shard, *lease)) continue;
+    roll(*lease);
+    co_await next_turn(shard);
+  }
+}
+
+}  // namespace
 
 void log_housekeeping::apply(const metadata::delta& change) {
   for (const auto& [topic_id, partition] : change.remote_logs) {
@@ -23,14 +40,16 @@ void log_housekeeping::apply(const metadata::delta& change) {
 
 void log_housekeeping::check_tiered(const log_mover& mover) {
   // Rolling doesn't wait for a round: it bounds how long records stay only local.
-  table_.for_each([this](hosted_partition& p) {
+  std::vector<log_lease> due;
+  table_.for_each([&](hosted_partition& p) {
     if (!p.log->config().remote_storage_enable || p.log->is_truncating()) return;
     if (apply_remote_start(*shard_.image, p)) progress_.note_checkpoints(p);
-    if (p.is_held || p.log->needs_repair()) return;
-    if (tiered_roll_due(shard_, p, local_limits_of(shard_, p)) > shard_.now.wall) return;
+    if (is_due_to_roll(shard_, p)) due.emplace_back(p, lease_kind::reading);
+  });
+  tasks_.spawn(roll_in_turn(shard_, std::move(due), [this](hosted_partition& p) {
     if (auto rolled = p.log->roll(shard_.now.wall); !rolled) return report_tiered_failure(p, rolled.error());
     flushes_.want(p);
-  });
+  }));
   if (!std::exchange(is_in_round_, true)) tasks_.spawn(run_tiered_round(&mover));
 }
 
