@@ -15,6 +15,13 @@ bool is_due_to_roll(const shard_context& shard, const hosted_partition& p) {
   return tiered_roll_due(shard, p, local_limits_of(shard, p)) <= shard.now.wall;
 }
 
+// A shard with many logs checks retention less often, so that idle ones cost little. Without a store, the checks are
+// rare anyway.
+bool is_retention_pass(const shard_context& shard, std::size_t logs) {
+  const auto period_s = std::clamp<std::int64_t>(static_cast<std::int64_t>(logs / 500), 1, 15);
+  return !shard.server().remote_store || shard.now.steady.time_since_epoch() / std::chrono::seconds(1) % period_s == 0;
+}
+
 // A roll creates files on the shard's thread, and thousands can be due together, so requests are served in between.
 task<> roll_in_turn(shard_context& shard, std::vector<log_lease> due, unique_function<void(hosted_partition&)> roll) {
   for (const auto& lease : due) {
@@ -39,10 +46,12 @@ void log_housekeeping::apply(const metadata::delta& change) {
 }
 
 void log_housekeeping::check_tiered(const log_mover& mover) {
+  const bool checks_retention = is_retention_pass(shard_, table_.size());
   // Rolling doesn't wait for a round: it bounds how long records stay only local.
   std::vector<log_lease> due;
   table_.for_each([&](hosted_partition& p) {
     if (!p.log->config().remote_storage_enable || p.log->is_truncating()) return;
+    if (!checks_retention && p.log->config().remote_max_local_only_ms < 0) return;
     if (apply_remote_start(*shard_.image, p)) progress_.note_checkpoints(p);
     if (is_due_to_roll(shard_, p)) due.emplace_back(p, lease_kind::reading);
   });
@@ -50,7 +59,7 @@ void log_housekeeping::check_tiered(const log_mover& mover) {
     if (auto rolled = p.log->roll(shard_.now.wall); !rolled) return report_tiered_failure(p, rolled.error());
     flushes_.want(p);
   }));
-  if (!std::exchange(is_in_round_, true)) tasks_.spawn(run_tiered_round(&mover));
+  if (checks_retention && !std::exchange(is_in_round_, true)) tasks_.spawn(run_tiered_round(&mover));
 }
 
 std::vector<partition_key> log_housekeeping::tiered_logs(const log_mover& mover, std::optional<std::size_t> directory) {
