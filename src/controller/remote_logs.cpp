@@ -41,7 +41,7 @@ std::optional<metadata::remote_change> change_in(const remote_entry& item) {
                                      .max_timestamp = timestamp_ms{item.max_timestamp},
                                      .retention_timestamp = timestamp_ms{item.retention_timestamp}};
   switch (static_cast<remote_action>(item.action)) {
-    case remote_action::append: return metadata::append_range{range, item.is_at_log_start};
+    case remote_action::append: return metadata::append_range{range};
     case remote_action::advance_start:
       return metadata::advance_start{range.end, range.id, range.size_bytes, range.segment_count};
     case remote_action::spill: return metadata::spill_ranges{range};
@@ -76,7 +76,6 @@ remote_entry to_request_entry(const metadata::remote_update& update) {
   item.leader_epoch = update.epoch;
   if (const auto* append = std::get_if<metadata::append_range>(&update.change)) {
     set_action(item, remote_action::append, append->range);
-    item.is_at_log_start = append->is_at_log_start;
   } else if (const auto* advance = std::get_if<metadata::advance_start>(&update.change)) {
     set_action(item, remote_action::advance_start,
                {.base = offset{0},

@@ -61,11 +61,7 @@ struct change_evaluator {
     const auto& range = append.range;
     if (const auto status = status_of_range(range); status != applicable) return status;
     if (range.base < log.end) return rejected;
-    if (log.ranges.size() >= remote_ranges_max) return blocked;
-    if (range.base > log.end) {
-      if (!log.ranges.empty() || !append.is_at_log_start) return blocked;
-      record.start = range.base;
-    }
+    if (range.base > log.end || log.ranges.size() >= remote_ranges_max) return blocked;
     record.ranges.push_back(range);
     return applicable;
   }

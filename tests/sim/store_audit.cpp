@@ -10,6 +10,14 @@
 #include "world.hpp"
 
 namespace jackdaw::sim {
+namespace {
+
+bool elects_uncleanly(const metadata::image& image, const uuid& topic) {
+  const auto& configs = image.configs(metadata::config_resource::topic, image.find_topic(topic)->name());
+  return configs.contains("unclean.leader.election.enable");
+}
+
+}  // namespace
 
 void store_audit::refresh() {
   world_.remember_newest_image();
@@ -55,9 +63,8 @@ bool store_audit::add_object(const tier::log_location& where, const metadata::re
 
 // An unclean election can lose acknowledged records, but not uploaded ones.
 void store_audit::promise_records(const tier::log_location& where, bytes_view batches) {
-  const auto& configs = image_->configs(metadata::config_resource::topic, image_->find_topic(where.topic)->name());
   const auto log = number_of_log(where.topic, where.partition);
-  if (!log || !configs.contains("unclean.leader.election.enable")) return;
+  if (!log || !elects_uncleanly(*image_, where.topic)) return;
   protocol::record_reader reader;
   for_each_number(batches, reader, [&](const auto&, offset at, std::optional<std::uint64_t> record) {
     if (record) world_.facts().add(records_acknowledged{*log, *record, 1, at, true});
@@ -105,6 +112,19 @@ bool store_audit::is_referenced(const std::string& key) const {
   return log != nullptr && image_->remote_generation_of(topic) == generation && end > log->start;
 }
 
+// An upload of records that an unclean election lost may be their only copy. It stays until the log grows past it.
+bool store_audit::is_lost_tail(const std::string& key) const {
+  for (const auto& known : world_.topics()) {
+    for (std::int32_t p = 0; p < known.partitions && elects_uncleanly(*image_, known.id); ++p) {
+      const auto where = tier::location_of(*image_, known.id, partition_id{p});
+      const auto* remote = image_->find_remote_log(known.id, partition_id{p});
+      if (remote != nullptr && key.starts_with(tier::partition_prefix(*where, where->own_root())))
+        return key > tier::key_after(*where, where->own_root(), remote->end);
+    }
+  }
+  return false;
+}
+
 void store_audit::before_put(const std::string& key, bytes_view content) {
   const auto& objects = world_.store()->bucket.objects;
   const auto old = objects.find(key);
@@ -145,7 +165,7 @@ std::optional<violation> store_audit::pending_work() {
   if (!image_->remote_deletions().empty() || world_.store()->has_late_calls())
     return violation{"no object is leaked", "a deletion is still pending"};
   for (const auto& [key, content] : world_.store()->bucket.objects) {
-    if (key.find("/topics/") != std::string::npos && !is_referenced(key))
+    if (key.find("/topics/") != std::string::npos && !is_referenced(key) && !is_lost_tail(key))
       return violation{"no object is leaked", key + (committed_.contains(key) ? " is obsolete" : " is uncommitted")};
   }
   return std::nullopt;

@@ -46,6 +46,7 @@ class store_audit {
   void end_generation(const uuid& topic, metadata::remote_generation generation);
   void count_election(const metadata::image& before, const uuid& topic, partition_id p);
   std::optional<log_number> number_of_log(const uuid& topic, partition_id p) const;
+  bool is_lost_tail(const std::string& key) const;
   bool is_referenced(const std::string& key) const;
 
   world& world_;

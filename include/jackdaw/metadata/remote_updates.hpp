@@ -28,12 +28,10 @@ broker_id maintenance_broker(const image& cluster);
 // A remote log with this many ranges accepts no append until some are spilled.
 inline constexpr std::size_t remote_ranges_max = 8 * manifest_fan_out;
 
-// Requires range.base == end. A partition without a remote log ends at 0.
+// Requires range.base == end. A partition without a remote log ends at 0. Only advance_start skips offsets, so
+// an append that overtakes an earlier one can't delete the records between them.
 struct append_range {
   remote_range range;
-  // range.base is the leader's log start offset, so a log without ranges may skip to it. Without this flag, an append
-  // that overtook an earlier one would delete the records between them.
-  bool is_at_log_start = false;
 };
 
 // If `start` is beyond the end, the end follows. Can be repeated with the same start to supply the counts later.

@@ -13,7 +13,6 @@ request
     generation: int32
     leader_epoch: int32 as leader_epoch
     action: int8
-    is_at_log_start: boolean
     base_offset: int64 as offset
     end_offset: int64 as offset
     level: int32

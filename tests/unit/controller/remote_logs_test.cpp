@@ -56,9 +56,10 @@ TEST_F(remote_logs, appends_are_idempotent_and_never_overlap) {
   EXPECT_EQ(log().ranges, (std::vector{range(0, 10), range(10, 20)}));
 }
 
-TEST_F(remote_logs, only_an_append_at_the_log_start_skips_offsets) {
+TEST_F(remote_logs, only_advancing_the_start_skips_offsets) {
   EXPECT_EQ(submit(append(10)), status::blocked);
-  EXPECT_EQ(submit(metadata::append_range{range(10, 20), true}), status::applied);
+  submit(metadata::advance_start{offset{10}});
+  EXPECT_EQ(submit(append(10)), status::applied);
   EXPECT_EQ(log().start, offset{10});
 }
 
@@ -133,8 +134,8 @@ TEST_F(remote_logs, random_requests_keep_the_log_valid_and_rejections_final) {
   for (int i = 0; i < 1000; ++i) {
     const int base = static_cast<int>(log().end.value()) + 10 * (below(6) - 4);
     const auto r = range(base, base + 10 * (below(5) - 1), below(4) - 1, i);
-    const metadata::remote_change choices[] = {metadata::append_range{r, random.one_in(2)}, metadata::spill_ranges{r},
-                                               append(base), metadata::mark_deleted{r.end},
+    const metadata::remote_change choices[] = {metadata::append_range{r}, metadata::spill_ranges{r}, append(base),
+                                               metadata::mark_deleted{r.end},
                                                metadata::advance_start{r.base - below(200)}};
     const auto& change = choices[below(5)];
     if (submit(change) == status::rejected) rejected.push_back(change);
