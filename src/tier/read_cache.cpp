@@ -117,6 +117,10 @@ void read_cache::deactivate(const object_ref& ref) {
   if (auto* e = find(ref); e != nullptr && e->at == active) move_to(*e, inactive);
 }
 
+void read_cache::evict(const object_ref& ref) {
+  if (auto* e = find(ref); e != nullptr && e->object) remove(*e);
+}
+
 // ---- space
 
 std::optional<std::size_t> read_cache::usable_directory() const {

@@ -53,6 +53,14 @@ remote_reader::stream& remote_reader::advance_stream(offset from) {
   return s;
 }
 
+// Keeping the chunks of a long scan would write them back to disk and push local segments out of the page cache.
+void remote_reader::release(read_cache& cache, const object_ref& finished) const {
+  constexpr std::int64_t long_scan_bytes = 32 << 20;
+  const bool is_followed = std::ranges::any_of(streams_, [&](const stream& s) { return s.from < finished.end(); });
+  if (is_followed || streams_.back().consumed_bytes < long_scan_bytes) return cache.deactivate(finished);
+  cache.evict(finished);
+}
+
 // The window is twice what the consumer has read, so a short read downloads nothing more.
 void remote_reader::read_ahead(read_cache& cache, std::span<const remote_range> ranges, object_ref last,
                                offset end) const {
@@ -73,7 +81,7 @@ located_chunk remote_reader::seek(read_cache& cache, std::span<const remote_rang
                                   std::uint32_t rank) {
   auto& s = advance_stream(from);
   if (s.current && from >= s.current->end()) {
-    cache.deactivate(*s.current);
+    release(cache, *s.current);
     s.current.reset();
   }
   auto found = locate(cache, ranges, from, read_purpose::fetch, rank);

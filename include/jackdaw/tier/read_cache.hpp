@@ -83,6 +83,8 @@ class read_cache {
   lookup request(const object_ref& ref, read_purpose purpose, std::uint32_t rank = 0);
   // The reader has finished with the chunk.
   void deactivate(const object_ref& ref);
+  // The same, if no other reader is expected.
+  void evict(const object_ref& ref);
 
   // Each download ends with finish(), fail() or erase().
   std::optional<download> next_download(std::size_t max_concurrent, bool is_throttled);

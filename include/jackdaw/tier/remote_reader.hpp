@@ -47,6 +47,7 @@ class remote_reader {
   };
 
   stream& advance_stream(offset from);
+  void release(read_cache& cache, const object_ref& finished) const;
   located_chunk locate(read_cache& cache, std::span<const remote_range> ranges, offset from, read_purpose purpose,
                        std::uint32_t rank) const;
   void read_ahead(read_cache& cache, std::span<const remote_range> ranges, object_ref last, offset end) const;

@@ -96,6 +96,17 @@ TEST_F(remote_reading, reads_ahead_only_for_sequential_consumers) {
   EXPECT_EQ(chunk_downloads, chunk_count);
 }
 
+TEST_F(remote_reading, a_long_scan_keeps_finished_chunks_only_for_a_consumer_behind_it) {
+  const auto is_kept_after_reading = [this](offset from) {
+    const auto found = seek(from);
+    reader.served(found.ref, {.file = nullptr, .size_bytes = 64 << 20, .end = found.ref.end()});
+    seek(found.ref.end());
+    return cache.request(found.ref, read_purpose::fetch).status == cache_status::ready;
+  };
+  EXPECT_FALSE(is_kept_after_reading(offset{0}));
+  EXPECT_TRUE(is_kept_after_reading(ranges.back().base));
+}
+
 TEST_F(remote_reading, a_thousand_partitions_share_a_small_cache_without_repeated_downloads) {
   constexpr int partitions = 1000;
   constexpr std::uint64_t capacity = 2 << 20;
