@@ -91,13 +91,16 @@ result<void> log_opener::take_handed_over() {
 }
 
 result<void> log_opener::load_tiered_marker() {
-  if (!content.has_tiered_marker) return {};
+  const bool is_expected =
+      options.has_remote_records && !content.segments.empty() && content.segments.front() > options.log_start_offset;
+  if (!content.has_tiered_marker && !is_expected) return {};
   auto marker = tiered_marker::read(d, log.directory_);
-  if (!marker && marker.error().code != errc::corrupt) return marker.error();
+  if (!marker && content.has_tiered_marker && marker.error().code != errc::corrupt) return marker.error();
   if (!marker) {
     // A log start offset that is too low is raised by the metadata. One that is too high would delete remote records.
-    say("ignored the content of the corrupt file `tiered`");
+    say("the file `tiered` was missing or corrupt");
     marker = tiered_marker{.generation = log.config_->remote_storage_enable ? log.config_->remote_generation : -1};
+    if (log.config_->remote_storage_enable) static_cast<void>(marker->write(d, log.directory_));
   }
   options.log_start_offset = std::max(options.log_start_offset, marker->log_start);
   if (content.segments.empty()) return tiered_marker::remove(d, log.directory_);

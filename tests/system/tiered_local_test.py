@@ -50,6 +50,7 @@ class LocalLog(unittest.TestCase):
         for topic in topics:
             wait_for_starts(topic, 0, 30)
         self.cluster.kill(3)
+        (self.cluster.brokers[3].data / 'idle-0/tiered').unlink()   # must not raise the log start offset
         trimmed.delete_records(15)
         reenabled.configure(remote_storage_enable='false', remote_log_delete_on_disable='true')
         reenabled.configure(remote_storage_enable='true')

@@ -47,6 +47,7 @@ struct open_options {
   bool is_new = false;          // true: just created, don't look for files; partition.metadata is synced by create_logs
   bool must_exist = false;      // true: errc::not_found when the directory isn't there, instead of a new one
   bool is_placeholder = false;  // true: an empty log without a directory, for reading only; opening it does no I/O
+  bool has_remote_records = false;  // according to the cluster metadata
 };
 
 // What opening a log found and did. The caller logs it when `notable()`.

@@ -203,6 +203,8 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
   o.how.topic_id = key.topic_id;
   o.how.partition = key.partition;
   o.how.config = configs_.of_logs(topic);
+  const auto* remote = shard_.image->find_remote_log(topic.id(), key.partition);
+  o.how.has_remote_records = remote != nullptr && !remote->ranges.empty();
   o.how.now = shard_.now.wall;
   if (directory) {
     const auto& found = *storage.find(o.name);
