@@ -140,7 +140,6 @@ void partition_roles::lead(hosted_partition& p, const metadata::topic& topic, co
   p.log->assign_epoch(state.leader_epoch, start.log_end);
   p.log->high_watermark_moved(p.high_watermark());
   if (apply_remote_start(*shard_.image, p)) progress_.note_checkpoints(p);
-  if (apply_remote_start(*shard_.image, p)) progress_.note_checkpoints(p);
   p.counted_stable = p.last_stable_offset();
   note_sync(p);
   progress_.wake_watchers(p);  // fetches of an earlier epoch

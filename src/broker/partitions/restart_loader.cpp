@@ -4,23 +4,23 @@
 
 #include <algorithm>
 
+#include "context/store_slots.hpp"
 #include "jackdaw/tier/location.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
-// Further loads wait on the shard, where those of an earlier leader epoch are dropped without a request.
-constexpr int restart_loads_max = 8;
 constexpr duration unusable_state_backoff_max = std::chrono::seconds(5);
 
 }  // namespace
 
 task<std::optional<tier::restart_point>> restart_loader::load(partition_key key, leader_epoch epoch, offset earliest) {
   const auto* state = shard_.image->find_partition(key.topic_id, key.partition);
-  const bool is_leader = state != nullptr && state->leader == shard_.node_id();
-  co_await acquire_slot(is_leader);
+  // Leaders come first, because their partitions are offline.
+  const std::size_t headroom = state != nullptr && state->leader == shard_.node_id() ? 0 : 1;
+  auto slot = co_await acquire_store_slot(shard_, &shard_.pools().remote_restarts, headroom);
   auto loaded = co_await download(key, epoch, earliest);
-  tasks_.spawn(release_slot());
+  slot.reset();
   if (loaded) co_return std::move(*loaded);
   if (tier::is_unusable_object(loaded.error())) {
     const auto backoff =
@@ -28,27 +28,6 @@ task<std::optional<tier::restart_point>> restart_loader::load(partition_key key,
     co_await pause(shard_, backoff);
   }
   co_return std::nullopt;
-}
-
-task<> restart_loader::acquire_slot(bool is_urgent) {
-  if (running_ < restart_loads_max) {
-    ++running_;
-    co_return;
-  }
-  const auto position = is_urgent ? queued_.begin() : queued_.end();
-  co_await wait_for<bool>([&](resumer<bool> done) { queued_.emplace(position, std::move(done)); });
-}
-
-// In a later turn, so that a long queue of outdated loads doesn't overflow the stack.
-task<> restart_loader::release_slot() {
-  co_await next_turn(shard_);
-  if (queued_.empty()) {
-    --running_;
-    co_return;
-  }
-  const auto next = std::move(queued_.front());
-  queued_.pop_front();
-  next(true);
 }
 
 task<result<tier::restart_point>> restart_loader::download(partition_key key, leader_epoch epoch, offset earliest) {

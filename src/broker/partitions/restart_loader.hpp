@@ -1,7 +1,6 @@
 // Loads the state with which a shard's replicas restart at a remote segment boundary, a few at a time.
 #pragma once
 
-#include <deque>
 #include <optional>
 
 #include "context/waits.hpp"
@@ -20,18 +19,13 @@ class restart_loader {
   task<std::optional<tier::restart_point>> load(partition_key key, leader_epoch epoch, offset earliest);
 
  private:
-  task<> acquire_slot(bool is_urgent);
-  task<> release_slot();
   // errc::fenced if there is nothing to load or the result is outdated.
   task<result<tier::restart_point>> download(partition_key key, leader_epoch epoch, offset earliest);
   void report(const hosted_partition& p, const result<tier::restart_point>& loaded);
 
   shard_context& shard_;
   partition_table& table_;
-  int running_ = 0;
-  std::deque<first_of<bool>> queued_;
   say_once failures_{{.keys_max = 1000, .again_after = std::chrono::minutes(1)}};
-  task_scope tasks_{shard_.tasks};
 };
 
 }  // namespace jackdaw::broker

@@ -24,15 +24,6 @@ void set_marker_state(shard_context& shard, marker_state state, const std::strin
 
 }  // namespace
 
-task<budget_lease> acquire_store_slot(shard_context& shard, shared_budget* slots) {
-  wait_list granted;
-  budget_waiter waiter(*slots, shard.pools().waker(shard.id(), [&granted] { granted.wake_all(); }));
-  while (true) {
-    if (auto slot = waiter.acquire(1)) co_return slot;
-    co_await granted.wait();
-  }
-}
-
 task<result<void>> run_store_job(shard_context& shard, work_class workers, store_job job) {
   if (shard.image->remote_roots().empty()) co_return fail(errc::closed, "the cluster has no root in the store yet");
   const auto store = shard.server().remote_store;

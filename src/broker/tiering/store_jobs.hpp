@@ -1,4 +1,4 @@
-// What all background writes and deletions in the object store share: slots, the marker check, and retries.
+// What all background writes and deletions in the object store share: the marker check and retries.
 #pragma once
 
 #include <cstdint>
@@ -7,14 +7,12 @@
 #include <string_view>
 
 #include "context/node_pools.hpp"
+#include "context/store_slots.hpp"
 #include "context/waits.hpp"
 #include "jackdaw/tier/cleanup.hpp"
 #include "partitions/tiering_activity.hpp"
 
 namespace jackdaw::broker {
-
-// The tasks of all shards get their slots in the order in which they asked.
-task<budget_lease> acquire_store_slot(shard_context& shard, shared_budget* slots);
 
 // Runs `job` on a worker if the store has this cluster's marker, and updates the node's marker state. Without that
 // check, an upload to an unmounted directory would succeed, and a deletion would find nothing to do. It also keeps

@@ -74,8 +74,10 @@ TEST_F(restart_points, falls_back_from_the_tiered_end) {
   EXPECT_EQ(load({.earliest = offset{90}, .prefers_tiered_end = true}).value().at, offset{90});
 }
 
-TEST_F(restart_points, omits_lost_state_only_if_allowed) {
+TEST_F(restart_points, omits_lost_state_only_if_allowed_and_the_store_has_the_marker) {
   lose(9);
+  EXPECT_FALSE(load({.earliest = offset{100}, .allows_missing_state = true}));
+  store.objects[marker_key("root")].resize(1);
   EXPECT_EQ(load({offset{100}}).error().code, errc::not_found);
   const auto point = load({.earliest = offset{100}, .allows_missing_state = true}).value();
   EXPECT_TRUE(point.lacks_state);
