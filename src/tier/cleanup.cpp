@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/tier/retention.hpp"
 
 namespace jackdaw::tier {
@@ -49,16 +50,20 @@ cleanup_job cleanup_job::of_expired(const log_location& where, metadata::root_in
   return job;
 }
 
-cleanup_job cleanup_job::of_orphans(const log_location& where, sweep_view view, offset from) {
+cleanup_job cleanup_job::of_orphans(const log_location& where, sweep_view view, offset from, std::uint64_t& kept) {
   cleanup_job job;
   job.prefix_ = partition_prefix(where, where.own_root());
   job.after_ = key_after(where, where.own_root(), from);
-  job.selects_ = [where, leader = std::move(view), manifests = manifest_path()](
+  job.selects_ = [&kept, where, leader = std::move(view), manifests = manifest_path()](
                      object_store& store, const object_name& name) mutable -> result<bool> {
-    if (!is_orphan(name, leader)) return false;
+    const bool predates_recovery = name.kind != object_kind::manifest && name.end > leader.remote.start &&
+                                   recovery_generation(name.upload_epoch) < recovery_generation(leader.epoch);
+    if (!predates_recovery && !is_orphan(name, leader)) return false;
     const auto referenced = is_referenced(store, where, leader.remote, manifests, name);
     if (!referenced) return referenced.error();
-    return !*referenced;
+    if (*referenced) return false;
+    if (predates_recovery && name.kind == object_kind::index) ++kept;
+    return !predates_recovery;
   };
   return job;
 }

@@ -20,6 +20,7 @@ struct expiry_walk {
   timestamp_ms now;
   metadata::advance_start change;
   std::int64_t bytes_left = 0;
+  const char* reason = "log_start_offset";
 
   bool limits_time() const { return config.cleanup_delete && config.retention_ms >= 0; }
   bool reaches_size_limit(std::int64_t bytes) const {
@@ -29,6 +30,7 @@ struct expiry_walk {
   bool expire(offset end, std::int64_t bytes, std::optional<timestamp_ms> newest) {
     const bool is_old = limits_time() && newest && add_ms(*newest, config.retention_ms) < now;
     if (end > change.start && !is_old && !reaches_size_limit(bytes_left - bytes)) return false;
+    if (end > change.start) reason = is_old ? "retention.ms" : "retention.bytes";
     change.start = std::max(change.start, end);
     bytes_left -= bytes;
     return true;
@@ -98,6 +100,7 @@ expiry_plan plan_expiry(const metadata::remote_log& remote, const manifest_path&
   }
   if (walk.change.start > remote.start || walk.change.expired_segments > remote.expired_segments)
     plan.change = walk.change;
+  plan.reason = walk.reason;
   return plan;
 }
 

@@ -28,6 +28,7 @@ class Uploads(unittest.TestCase):
         wait_for(lambda: self.cluster.metric(1, REMOTE + 'logmetadatacount', topic.name), 15)
         self.assertEqual(end_offsets(topic, '.manifest'), [320])
         self.assertEqual(topic.read(), topic.written[200:])
+        self.cluster.brokers[1].said(r'expired \(partition=spilled-0 reason=retention.bytes .*new_start_offset=200')
 
     def test_expiry_and_lag_metrics_continue_during_an_outage(self):
         topic, deleted = (self.cluster.topic(name).write_segments(2) for name in ('outage', 'deleted'))

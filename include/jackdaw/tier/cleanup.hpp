@@ -26,8 +26,10 @@ class cleanup_job {
  public:
   // `start` must be committed.
   static cleanup_job of_expired(const log_location& where, metadata::root_index root, offset start);
-  // Examines the objects in the cluster's own root that end above `from`.
-  static cleanup_job of_orphans(const log_location& where, sweep_view view, offset from);
+  // Examines the objects in the cluster's own root that end above `from`. Uncommitted segments from before a quorum
+  // recovery may be the only copy of acknowledged records. They stay until they expire, and are counted in `kept`,
+  // which must outlive the job.
+  static cleanup_job of_orphans(const log_location& where, sweep_view view, offset from, std::uint64_t& kept);
   static cleanup_job of_generation(std::string_view root, const uuid& topic, metadata::remote_generation generation);
 
   bool is_done() const noexcept { return is_done_; }

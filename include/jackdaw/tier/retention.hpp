@@ -29,6 +29,7 @@ struct expiry_plan {
   std::optional<metadata::advance_start> change;  // nothing if the remote log is up to date
   // More segments may have expired in this manifest. `change` is valid without it, so expiry continues in an outage.
   std::optional<remote_range> manifest_to_load;
+  const char* reason = "";  // what determined the new start
 };
 
 // Expires whole segments, oldest first, including local ones that were never uploaded. Also carries a log start offset

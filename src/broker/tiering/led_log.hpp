@@ -72,6 +72,7 @@ struct led_log {
   remote_commits& commits;
   task_scope* background = nullptr;
   partition_key key;
+  std::string subject;  // for the server log
   metadata::remote_generation generation;
   leader_epoch epoch;
   std::atomic<bool> has_ended = false;  // workers read it
@@ -98,7 +99,7 @@ task<result<void>> copy_segment(led_log* led, pending_upload* upload, offset fro
 task<result<void>> commit_segment(led_log* led, pending_upload* upload);
 
 // ---- upkeep_steps.cpp
-task<result<void>> commit_expiry(led_log* led, metadata::advance_start change);
+task<result<void>> commit_expiry(led_log* led, metadata::advance_start change, const char* reason);
 task<result<void>> load_oldest_manifest(led_log* led, metadata::remote_range manifest);
 task<result<void>> spill_to_manifest(led_log* led);
 // Commits the segments between the tiered end and the local log again, after a quorum recovery lost their commits.

@@ -86,6 +86,7 @@ void remote_leaders::update_partition(const partition_key& key) {
   auto& led = *led_.emplace(key, std::make_shared<led_log>(shard_, partitions_, commits_)).first->second;
   led.background = &tasks_;
   led.key = key;
+  led.subject = fmt::format("partition={}-{}", image.find_topic(key.topic_id)->name(), key.partition.value());
   led.generation = generation;
   led.epoch = state->leader_epoch;
   led.request_sweep(offset{0});
@@ -152,10 +153,8 @@ void remote_leaders::start(const led_log_ptr& led, remote_step& step, const char
   step.is_running = true;
   tasks_.spawn(then_call(std::move(attempt), [this, led, &step, operation, last_error](const result<void>& outcome) {
     step.is_running = false;
-    const auto* topic = shard_.image->find_topic(led->key.topic_id);
-    if (led->has_ended || topic == nullptr) return drop_obsolete_uploads(*led, {}, no_offset);
-    const auto subject = fmt::format("partition={}-{}", topic->name(), led->key.partition.value());
-    step.retries.record(shard_, operation, subject, outcome);
+    if (led->has_ended) return drop_obsolete_uploads(*led, {}, no_offset);
+    step.retries.record(shard_, operation, led->subject, outcome);
     if (last_error != nullptr) *last_error = outcome ? std::string() : outcome.error().detail;
     check_by(*led, shard_.now.steady);
   }));
@@ -188,7 +187,7 @@ void remote_leaders::check(const led_log_ptr& led) {
   const bool may_expire = shard_.now.steady >= led->next_retention || local.log_start > led->remote().start;
   if (expiry.change && may_expire && is_due(*led, led->expiry)) {
     led->next_retention = shard_.now.steady + remote_task_interval(shard_) / 2;
-    start(led, led->expiry, "Remote retention", commit_expiry(led.get(), *expiry.change));
+    start(led, led->expiry, "Remote retention", commit_expiry(led.get(), *expiry.change, expiry.reason));
   }
 
   const auto position = std::max(led->remote().end, local.log_start);

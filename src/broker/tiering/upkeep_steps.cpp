@@ -47,7 +47,8 @@ task<result<void>> commit_discovered(led_log* led, const tier::discovered_segmen
 
 }  // namespace
 
-task<result<void>> commit_expiry(led_log* led, metadata::advance_start change) {
+task<result<void>> commit_expiry(led_log* led, metadata::advance_start change, const char* reason) {
+  const auto old_start = led->remote().start;
   segment_totals expired{change.expired_bytes - led->remote().expired_bytes,
                          change.expired_segments - led->remote().expired_segments};
   for (const auto& range : led->remote().ranges) {
@@ -56,7 +57,12 @@ task<result<void>> commit_expiry(led_log* led, metadata::advance_start change) {
     expired.segments += range.segment_count;
   }
   const auto outcome = co_await led->commit(change);
-  if (outcome == commit_outcome::committed && expired.segments > 0 && tier::has_expired_objects(led->remote())) {
+  if (outcome != commit_outcome::committed || expired.segments <= 0) co_return result_of_commit(outcome);
+  led->shard.log(
+      log_level::info,
+      fmt::format("Remote segments expired ({} reason={} segments={} bytes={} old_start_offset={} new_start_offset={})",
+                  led->subject, reason, expired.segments, expired.bytes, old_start.value(), change.start.value()));
+  if (tier::has_expired_objects(led->remote())) {
     led->undeleted.bytes += expired.bytes;
     led->undeleted.segments += expired.segments;
   }
@@ -123,8 +129,8 @@ task<result<void>> recommit_segments(led_log* led) {
                                end.value(), resumes_at.value() - 1, resumes_at.value()));
   }
   led->request_sweep(known.end);
-  led->shard.log(log_level::info, fmt::format("Remote segments committed again (partition={} from={} to={})",
-                                              log::directory_name(p->name), known.end.value(), end.value()));
+  led->shard.log(log_level::info, fmt::format("Remote segments committed again ({} from={} to={})", led->subject,
+                                              known.end.value(), end.value()));
   co_return outcome;
 }
 
@@ -151,10 +157,19 @@ task<result<void>> sweep_orphans(led_log* led, offset local_start, offset high_w
   // Objects above the tiered end can become orphans later.
   led->sweep_from = led->remote().end;
   led->sweep_at = time_point::max();
+  const auto where = led->location();
+  std::uint64_t kept = 0;
   const auto job =
-      tier::cleanup_job::of_orphans(led->location(), {led->remote(), led->epoch, local_start, high_watermark}, from);
+      tier::cleanup_job::of_orphans(where, {led->remote(), led->epoch, local_start, high_watermark}, from, kept);
   const auto outcome = co_await run_partition_cleanup(led, job);
   if (!outcome) led->request_sweep(from);
+  if (kept != 0 && from == offset{0}) {
+    led->shard.log(
+        log_level::warning,
+        fmt::format("Remote segments from before a quorum recovery are not in the log ({} segments={} prefix={}): they "
+                    "may contain acknowledged records, and are kept until their offsets expire",
+                    led->subject, kept, tier::partition_prefix(where, where.own_root())));
+  }
   co_return outcome;
 }
 

@@ -6,15 +6,18 @@ namespace jackdaw::tier {
 namespace {
 
 struct remote_cleanup : stored_log {
+  leader_epoch epoch{2};
+  std::uint64_t from_before_recovery = 0;
+
   result<void> run(cleanup_job job) {
     while (!job.is_done()) {
       if (const auto page = job.run_page(store); !page) return page.error();
     }
     return {};
   }
-  // By the leader of epoch 2.
   result<void> sweep(std::int64_t local_start = 0) {
-    return run(cleanup_job::of_orphans(where, {remote, leader_epoch{2}, offset{local_start}, offset{5000}}, offset{0}));
+    return run(cleanup_job::of_orphans(where, {remote, epoch, offset{local_start}, offset{5000}}, offset{0},
+                                       from_before_recovery));
   }
   void add_foreign_objects() {
     const auto prefix = partition_prefix(where, where.own_root());
@@ -49,6 +52,17 @@ TEST_F(remote_cleanup, sweep_keeps_segments_whose_commits_were_lost) {
   const auto kept = store.objects;
   ASSERT_TRUE(sweep(25));
   EXPECT_EQ(store.objects, kept);
+}
+
+TEST_F(remote_cleanup, sweep_keeps_diverged_segments_from_before_a_quorum_recovery) {
+  epoch = leader_epoch{INT32_MAX};
+  commit_segments(4);
+  upload(20, 30);
+  const auto kept = store.objects;
+  upload(20, 30, epoch.value());
+  ASSERT_TRUE(sweep());
+  EXPECT_EQ(store.objects, kept);
+  EXPECT_EQ(from_before_recovery, 1U);
 }
 
 TEST_F(remote_cleanup, sweep_keeps_the_segments_of_an_unreadable_manifest) {
