@@ -42,7 +42,7 @@ set(alter_reassignments _ZN7jackdaw10controller19alter_reassignmentsERKNS_8metad
 set(local_retention _ZN7jackdaw3log19local_retention_jobC1ERKNS0_13partition_logERKNS0_12local_limitsE)
 set(relation_to _ZN7jackdaw4tier11relation_toERKNS_8metadata10remote_logERKNS_3log13leader_epochsENS_14strong_ordinalINS_10offset_tagElLl0EEE)
 set(load_index _ZN7jackdaw4tier10load_indexERNS0_12object_storeERKNS0_12log_locationERKNS_8metadata12remote_rangeE)
-set(of_orphans _ZN7jackdaw4tier11cleanup_job10of_orphansERKNS0_12log_locationENS0_10sweep_viewENS_14strong_ordinalINS_10offset_tagElLl0EEE)
+set(of_orphans _ZN7jackdaw4tier11cleanup_job10of_orphansERKNS0_12log_locationENS0_10sweep_viewENS_14strong_ordinalINS_10offset_tagElLl0EEERm)
 target_link_options(jackdaw_sim INTERFACE LINKER:--wrap=${alter_partition} LINKER:--wrap=${eligible}
   LINKER:--wrap=${last_stable} LINKER:--wrap=${share_write} LINKER:--wrap=${reconcile}
   LINKER:--wrap=${place_to_compare} LINKER:--wrap=${find_difference}
@@ -96,6 +96,8 @@ endforeach()
 
 add_test(NAME sim_tiered COMMAND jackdaw-sim --seeds 8 --as-found
   --scenario tiered-transactions tiered-unclean tiered-lifecycle tiered-disks)
+# A failed upload takes effect after a sweep has passed its offsets.
+add_test(NAME sim_late_upload COMMAND jackdaw-sim --once --as-found --seed 18 --scenario tiered-unclean)
 
 file(GLOB unit_tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/unit/sim/*.cpp)
 jackdaw_test(unit_sim SOURCES ${unit_tests} LINKS jackdaw_sim)

@@ -88,6 +88,7 @@ struct led_log {
   offset inherited_deleted_to{0};
   time_point sweep_at = time_point::max();
   std::optional<offset> sweep_from;
+  time_point late_writes_until{};  // a failed write can still create its object
 };
 
 using led_log_ptr = std::shared_ptr<led_log>;

@@ -155,6 +155,7 @@ void remote_leaders::start(const led_log_ptr& led, remote_step& step, const char
     step.is_running = false;
     if (led->has_ended) return drop_obsolete_uploads(*led, {}, no_offset);
     step.retries.record(shard_, operation, led->subject, outcome);
+    if (!outcome) led->late_writes_until = shard_.now.steady + duration_of_ms(shard_.config().remote.sweep_interval_ms);
     if (last_error != nullptr) *last_error = outcome ? std::string() : outcome.error().detail;
     check_by(*led, shard_.now.steady);
   }));

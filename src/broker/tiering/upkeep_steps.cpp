@@ -157,6 +157,7 @@ task<result<void>> sweep_orphans(led_log* led, offset local_start, offset high_w
   // Objects above the tiered end can become orphans later.
   led->sweep_from = led->remote().end;
   led->sweep_at = time_point::max();
+  if (led->shard.now.steady < led->late_writes_until) led->request_sweep(from);
   const auto where = led->location();
   std::uint64_t kept = 0;
   const auto job =
