@@ -57,7 +57,7 @@ class deadline_store::call {
 
 result<void> deadline_store::run(const std::function<result<void>(tier::object_store&, call&)>& work) {
   constexpr std::size_t abandoned_max = 64;
-  const auto timed_out = fail(errc::timed_out, "Remote storage directory is not responding: " + url());
+  auto timed_out = fail(errc::timed_out, "Remote storage directory is not responding: " + url());
   const auto current = std::make_shared<call>();
   {
     const auto calls = calls_.lock();

@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <map>
-#include "jackdaw/base/buffer.hpp"
+#include "file_transfer.hpp"
 #include "text.hpp"
 
 namespace jackdaw::store {
@@ -16,37 +16,12 @@ namespace {
 // Uploads are staged in the root, so that finding abandoned ones needs no walk.
 constexpr std::string_view staging_prefix = ".jackdaw-upload-";
 constexpr std::time_t abandoned_after_seconds = 3600;
-constexpr std::uint64_t file_block_bytes = 256 * 1024;
-constexpr std::uint64_t writeback_bytes = 32 * file_block_bytes;
 constexpr std::size_t page_objects_max = 1000;
 
 using path_parts = std::span<const std::string>;
 
 // Other brokers remove files and empty directories at any time.
 result<void> ignore_missing(const error& failure) { return failure.code == errc::not_found ? result<void>() : failure; }
-
-result<void> write_file(const directory& root, const std::string& name, std::uint64_t size,
-                        const tier::object_source& source) {
-  const auto file = root.open_file(name, O_WRONLY | O_CREAT | O_EXCL);
-  if (!file) return file.error();
-  buffer block;
-  for (std::uint64_t position = 0; position < size; position += block.size()) {
-    block.resize(std::min(size - position, file_block_bytes));
-    if (auto filled = source(block.span(), position); !filled) return filled;
-    for (auto rest = block.view(); !rest.empty();) {
-      const auto written = ::write(file->get(), rest.data(), rest.size());
-      if (written < 0 && errno != EINTR) return root.last_error("write", name);
-      if (written > 0) rest = rest.subspan(static_cast<std::size_t>(written));
-    }
-    // Bounds the dirty pages, so that the final sync of a large object does not look like a stall.
-    if (position != 0 && position % writeback_bytes == 0 &&
-        ::sync_file_range(file->get(), 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE) != 0 &&
-        errno != ENOSYS)
-      return root.last_error("write", name);
-  }
-  if (::fdatasync(file->get()) != 0) return root.last_error("sync", name);
-  return {};
-}
 
 result<void> publish(const directory& root, const std::string& staged, const directory& parent, path_parts path) {
   const auto& name = path.front();
@@ -171,23 +146,11 @@ result<void> directory_store::get(const std::string& key, std::uint64_t position
                                   const tier::object_sink& sink) {
   const auto path = split(key, '/');
   const auto parent = parent_of(open_root(key, false), path);
-  const auto file = parent ? parent->open_file(path.back(), O_RDONLY) : parent.error();
-  if (!file) return file.error();
-  buffer block(std::min(size_bytes, file_block_bytes));
-  while (size_bytes != 0) {
-    const auto count =
-        ::pread(file->get(), block.data(), std::min(size_bytes, file_block_bytes), static_cast<off_t>(position));
-    if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return parent->last_error("read", path.back());
-    if (count == 0)
-      return fail(errc::corrupt,
-                  fmt::format("Object is truncated: {}/{} has fewer than {} bytes", url(), key, position + size_bytes));
-    const auto part = block.view().first(static_cast<std::size_t>(count));
-    if (auto taken = sink(part); !taken) return taken;
-    position += part.size();
-    size_bytes -= part.size();
-  }
-  return {};
+  const auto is_complete = parent ? read_file(*parent, path.back(), position, size_bytes, sink) : parent.error();
+  if (!is_complete) return is_complete.error();
+  if (*is_complete) return {};
+  return fail(errc::corrupt,
+              fmt::format("Object is truncated: {}/{} has fewer than {} bytes", url(), key, position + size_bytes));
 }
 
 result<tier::object_page> directory_store::list(const std::string& prefix, const std::string& after) {

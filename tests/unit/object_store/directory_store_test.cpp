@@ -35,9 +35,12 @@ TEST_F(directory_store_test, reads_ranges_and_leaves_nothing_behind) {
   ASSERT_TRUE(tier::put_bytes(*store, "r/a/k", as_bytes(content)));
   const auto failing = [](mutable_bytes, std::uint64_t) { return fail(errc::not_found, "source"); };
   for (const auto* key : {"r/a/k", "r/b/k"}) EXPECT_EQ(error_of(store->put(key, 1, failing)).code, errc::not_found);
-  EXPECT_TRUE(as_text(tier::get_bytes(*store, "r/a/k", 8'000'001, 900'000).value()) ==
-              content.substr(8'000'001, 900'000));
-  EXPECT_EQ(error_of(tier::get_bytes(*store, "r/a/k", content.size() - 1, 2)).code, errc::corrupt);
+  for (const std::size_t position : {0u, 4095u, 7'000'001u, 8'999'990u}) {
+    const auto rest = content.size() - position;
+    for (const auto size : {rest, rest / 2})
+      EXPECT_TRUE(as_text(tier::get_bytes(*store, "r/a/k", position, size).value()) == content.substr(position, size));
+    EXPECT_EQ(error_of(tier::get_bytes(*store, "r/a/k", position, rest + 1)).code, errc::corrupt);
+  }
   EXPECT_EQ(get_error("r/b/k"), errc::not_found);
   EXPECT_TRUE(store->remove(strings{"r/a/k", "r/a/missing", "r/b/k"}));
   EXPECT_TRUE(fs::is_empty(root));
