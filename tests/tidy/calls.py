@@ -5,7 +5,7 @@ import cpp
 from tree import module_of
 
 CORES = {'base', 'metrics', 'protocol', 'log', 'raft', 'replica', 'placement', 'metadata', 'controller', 'coordinator', 'security',
-         'broker'}
+         'tier', 'restore', 'broker'}
 
 IN_CORES = [
     (r'\b(system|steady|high_resolution|file|utc|tai)_clock\b', 'reads a clock: time is handed in'),
@@ -27,9 +27,12 @@ BELOW_BROKER = [(r'\bco_(await|return|yield)\b', 'is a coroutine: a core returns
 
 EVERYWHERE = [
     (r'\basio::detached\b|(?<!\w)detached\s*\)', 'a detached coroutine hides its errors: spawn it in a task group'),
-    (r'\.detach\s*\(\s*\)', 'a detached thread outlives what it uses: join it'),
     (r'(?<![\w.>])(?:std::)?(strcpy|strcat|sprintf|gets|strtok|atoi|atol|atoll)\s*\(', 'has no bound or no error'),
 ]
+
+DETACH = [(r'\.detach\s*\(\s*\)', 'a detached thread outlives what it uses: join it')]
+# A DNS lookup or a call on a hung NFS mount cannot be interrupted, and must not block shutdown. These threads own their state.
+MAY_DETACH = {'src/net/tcp_connect.cpp', 'src/object_store/deadline_store.cpp'}
 
 # The first knows only on which thread an invariant broke. The second is the lock of the node-wide pools.
 NO_CORES = {'src/base/containment.cpp', 'include/jackdaw/base/guarded.hpp'}
@@ -40,7 +43,8 @@ def check(tree):
         core = module_of(path) in CORES and path not in NO_CORES
         code = tree.code(path)
         below_broker = core and module_of(path) != 'broker'
-        for pattern, why in (IN_CORES if core else []) + (BELOW_BROKER if below_broker else []) + EVERYWHERE:
+        rules = (IN_CORES if core else []) + (BELOW_BROKER if below_broker else []) + EVERYWHERE
+        for pattern, why in rules + ([] if path in MAY_DETACH else DETACH):
             for match in re.finditer(pattern, code):
                 yield path, line_of(code, match), f'{match.group(0).strip()}: {why}'
         for line in cpp.capturing_coroutines(code):

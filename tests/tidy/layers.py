@@ -107,7 +107,7 @@ def check_links(tree, table):
             continue
         for linked in re.findall(r'\bjackdaw_(\w+)', rest):
             inside = linked.replace('_', '/', 1)
-            whole = linked if inside in table.folders else inside.split('/')[0]   # net_client is a part of net
+            whole = linked if inside in table.folders or linked in table.modules else inside.split('/')[0]   # net_client is a part of net
             if whole in table.modules[module] or (kind == 'folder' and inside in table.folders[name]):
                 continue
             yield path, line, f"'{name}' links jackdaw_{linked}, which it may not include"
