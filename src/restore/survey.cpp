@@ -33,6 +33,17 @@ std::vector<tiered_partition> tiered_partitions(const metadata::image& image) {
   return all;
 }
 
+// Each interval lists up to a page beyond its end, and holds its keys in memory.
+std::size_t wanted_intervals(const metadata::image& image) {
+  constexpr std::int64_t intervals_min = 32;
+  constexpr std::int64_t segments_per_interval = 5000;
+  std::int64_t segments = 0;
+  for (const auto& [id, topic] : image.remote_topics()) {
+    for (const auto& [partition, remote] : topic.logs) segments += remote->segment_count();
+  }
+  return static_cast<std::size_t>(std::max(intervals_min, segments / segments_per_interval));
+}
+
 // Surveys the paths in [from, to), which contain `partitions`; an empty `to` is unlimited. Listing an interval instead
 // of each partition takes fewer requests, and also finds the objects that the snapshot does not explain.
 class interval_survey {
@@ -101,9 +112,8 @@ class interval_survey {
 }  // namespace
 
 result<survey> survey_bucket(tier::object_store& store, const metadata::image& image, const job_runner& run) {
-  constexpr std::size_t intervals_max = 1024;
   const auto all = tiered_partitions(image);
-  std::vector<result<survey>> parts(std::clamp<std::size_t>(all.size(), 1, intervals_max));
+  std::vector<result<survey>> parts(std::clamp<std::size_t>(all.size(), 1, wanted_intervals(image)));
   std::atomic<bool> has_failed = false;
   run(parts.size(), [&](std::size_t i) {
     if (has_failed) return;

@@ -130,6 +130,19 @@ TEST_F(restore_survey, reports_unknown_partitions_and_topics_unless_deleted) {
   EXPECT_EQ(found.unknown.at(uuid{9, 9}).topic_name, "orders");
 }
 
+TEST_F(restore_survey, lists_many_partitions_with_few_requests) {
+  store.page_size = 1000;
+  const auto state = *builder.current().find_partition(orders, p0);
+  for (int p = 0; p < 500; ++p) {
+    where.partition = partition_id{p};
+    if (p >= 12) add(metadata::partition_created{orders, where.partition, state});
+    upload(0, p + 1);
+  }
+  const auto found = run_survey().value();
+  EXPECT_LT(store.calls[testing::store_call::list], 50);
+  for (int p = 0; p < 500; ++p) EXPECT_EQ(found.partitions.at({orders, partition_id{p}}).log.end.value(), p + 1);
+}
+
 TEST_F(restore_survey, fails_if_any_request_fails) {
   commit_manifest();
   upload(30, 40);
