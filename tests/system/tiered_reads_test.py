@@ -204,5 +204,20 @@ class Reads(unittest.TestCase):
         wait_for(lambda: sorted(self.consume('dlq.workers')), expected)
 
 
+class WrongStore(unittest.TestCase):
+    def test_an_empty_mount_point_is_not_reported_as_lost_objects(self):
+        with TieredCluster(['remote.fetch.max.wait.ms=50']) as cluster:
+            topic = cluster.topic('intact', [1]).write_segments(1)
+            topic.wait_for_offset(EARLIEST_LOCAL, SEGMENT)
+            cluster.kill(1)
+            (cluster.folder / 'empty').mkdir()
+            cluster.brokers[1].arguments += ['--override', f'jackdaw.remote.storage.url=file://{cluster.folder}/empty']
+            cluster.launch(1)
+            topic.wait_for_offset(EARLIEST_LOCAL, SEGMENT)
+            wait_for(lambda: api.errors(cluster.request('fetch', 12, allowed=[STORAGE_ERROR], **fetch_request((topic, 0)))),
+                     {STORAGE_ERROR})
+            self.assertNotIn('Remote object is missing', cluster.brokers[1].said('Remote read failed'))
+
+
 if __name__ == '__main__':
     unittest.main()

@@ -180,14 +180,16 @@ void remote_downloads::report_failure(const tier::object_ref& ref, const tier::l
   counters.count<metrics::metric::remote_fetch_errors>(ref.topic);
   const auto key = tier::key_of(where, ref.range, ref.kind());
   const auto subject = fmt::format("partition={}-{} key={}", topic->name(), ref.partition.value(), key);
-  if (why.code != errc::corrupt && why.code != errc::not_found)
+  // With a wrong URL or an unmounted directory, every object seems to be missing.
+  const bool is_missing = why.code == errc::not_found && shard_.pools().remote_marker == marker_state::present;
+  if (why.code != errc::corrupt && !is_missing)
     return log(log_level::warning, name_of(why.code), fmt::format("Remote read failed ({}): {}", subject, why.detail));
   counters.events.add<metrics::metric::remote_corrupt_objects>();
   log(log_level::error, key,
       fmt::format(
-          "Remote object is {} ({}): {}. Restore the object, or move consumers to offset {} to skip its records",
-          why.code == errc::corrupt ? "corrupt" : "missing", subject, why.detail,
-          (why.code == errc::corrupt ? ref.end() : ref.range.end).value()));
+          "{} ({}): {}. Check the store and restore the object. If it is lost, consumers can resume at offset {}",
+          is_missing ? "Remote object is missing" : "Remote object is corrupt", subject, why.detail,
+          (is_missing ? ref.range.end : ref.end()).value()));
 }
 
 void remote_downloads::discard(const tier::object_ref& ref, const error& why) {

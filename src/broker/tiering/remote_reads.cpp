@@ -32,8 +32,9 @@ void remote_reads::report_gap(const hosted_partition& p, offset from) {
   downloads_.log(
       log_level::warning, "gap",
       fmt::format("Remote read failed (partition={} offset={}): the cluster metadata lists no remote segment "
-                  "for this offset, and the local log starts at {}",
-                  log::directory_name(p.name), from.value(), p.log->local_log_start_offset().value()));
+                  "for this offset, and the local log starts at {}{}",
+                  log::directory_name(p.name), from.value(), p.log->local_log_start_offset().value(),
+                  shard_.image->is_tiered(p.topic_id) ? "" : ". Set remote.storage.enable=true on the topic again"));
 }
 
 remote_records remote_reads::read(const hosted_partition& p, const remote_query& query, const read_job& job) {
