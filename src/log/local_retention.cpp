@@ -147,6 +147,7 @@ struct local_retention_job::work {
   std::optional<snapshot_lookup> snapshot;
   std::size_t persisted = 0;
   bool is_marked = false;
+  bool is_marker_outdated = false;
 };
 
 local_retention_job::local_retention_job(const partition_log& log, const local_limits& limits)
@@ -159,11 +160,12 @@ local_retention_job::local_retention_job(const partition_log& log, const local_l
   const offset start = log.log_start_offset();
   const bool is_marked = s->marked_generation >= generation_;
   work todo;
+  todo.is_marked = is_marked;
   todo.wanted = first_retained(log, limits);
   const bool drops = todo.wanted > s->segments.front().base();
   // The first marker is written early, while the disk has space. Later the first segment no longer implies the log
   // start offset, so the marker must record it before records are deleted that the store doesn't have.
-  if (is_marked ? drops && todo.wanted > limits.tiered_end : limits.tiered_end > start)
+  if (is_marked ? s->is_marker_outdated || (drops && todo.wanted > limits.tiered_end) : limits.tiered_end > start)
     todo.marker = current_marker(log);
   drop_to_ = is_marked ? std::min(start, limits.tiered_end) : start;
   if (drops && todo.wanted > start) todo.snapshot.emplace(log, todo.wanted);
@@ -187,6 +189,9 @@ result<void> local_retention_job::run(disk& d) {
   if (!work_) return {};
   work& w = *work_;
   auto done = w.marker ? w.marker->write(d, w.directory) : result<void>();
+  // A full disk must not prevent the deletion that frees it. The next job writes the marker.
+  w.is_marker_outdated = !done && done.error().code == errc::no_space;
+  if (w.is_marker_outdated) done = w.is_marked ? result<void>() : tiered_marker::write_empty(d, w.directory);
   w.is_marked = done.has_value();
   for (const auto& [base, is_flushed] : w.boundaries) {
     if (done && w.snapshot) done = w.snapshot->persist(d, base, is_flushed);
@@ -210,7 +215,10 @@ std::uint64_t local_retention_job::finish(partition_log& log) const {
   if (log.truncations() != truncations_) return 0;
   if (work_) {
     const work& w = *work_;
-    if (w.marker && w.is_marked) s->marked_generation = w.marker->generation;
+    if (w.marker && w.is_marked) {
+      s->marked_generation = w.marker->generation;
+      s->is_marker_outdated = w.is_marker_outdated;
+    }
     s->take_times(w.unread);
     for (std::size_t i = 0; i < w.persisted; ++i) add_snapshot(s->snapshots, w.boundaries[i].base);
   }

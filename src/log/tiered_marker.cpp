@@ -40,6 +40,13 @@ result<void> tiered_marker::write(disk& d, const std::string& directory) const {
   return replace_file(d, tiered_marker_path(directory), as_bytes(tiered_marker_text(*this)), true);
 }
 
+result<void> tiered_marker::write_empty(disk& d, const std::string& directory) {
+  const auto opened = d.open(tiered_marker_path(directory), open_mode::truncate);
+  if (!opened) return opened.error();
+  if (auto synced = (*opened)->sync(); !synced) return synced;
+  return d.sync_directory(directory);
+}
+
 result<void> tiered_marker::remove(disk& d, const std::string& directory) {
   auto removed = d.remove(tiered_marker_path(directory));
   if (!removed && removed.error().code != errc::not_found) return removed;

@@ -24,8 +24,10 @@ struct tiered_marker {
 
   // errc::corrupt if the content is invalid.
   static result<tiered_marker> read(disk& d, const std::string& directory);
-  // Both sync the directory.
+  // These sync the directory.
   result<void> write(disk& d, const std::string& directory) const;
+  // For a full disk. Opening treats an empty file like a corrupt one.
+  static result<void> write_empty(disk& d, const std::string& directory);
   static result<void> remove(disk& d, const std::string& directory);
 
   leader_epochs continued_by(const leader_epochs& checkpoint) const;

@@ -6,6 +6,7 @@ import subprocess
 import time
 import unittest
 
+import kafka
 from broker import BIN
 from three_nodes import NODES
 from tiered import EARLIEST, EARLIEST_LOCAL, ENVIRONMENT, HOUR, LATEST_TIERED, TieredCluster, wait_for
@@ -135,6 +136,24 @@ class DefaultIntervals(unittest.TestCase):
         self.assertEqual([topic.offset(EARLIEST_LOCAL) for topic in (old, large, recent)], [30, 10, 0])
         for topic in old, large:
             self.assertEqual((topic.offset(EARLIEST), topic.read()), (0, topic.written))
+
+    def test_disk_that_filled_during_a_store_outage_recovers(self):
+        if not self.has_small_volume:
+            self.skipTest('mount namespaces are not available')
+        topic = self.cluster.topic('outage', [1], segment_bytes=4 << 20)
+        topic.write_segments(2).wait_for_offset(EARLIEST_LOCAL, 10)
+        batch = kafka.record_batch([b'x' * 100_000])
+        first = self.cluster.brokers[1]
+        with self.cluster.store_outage(), self.cluster.client(1) as client:
+            for _ in range(400):
+                client.send_produce(topic.name, 0, batch)
+                _, error, base = client.produce_answer()
+                if error:
+                    break
+                topic.written.append((base, b'x' * 100_000))
+            first.said('space that is reserved')
+        topic.write(int(time.time() * 1000), 20_000)
+        self.assertEqual(topic.read(), topic.written)
 
 
 if __name__ == '__main__':

@@ -74,6 +74,12 @@ struct node_pools {
   std::atomic<time_point> files_reclaimed_at{time_point::min()};  // see file_budget
 
   std::atomic<marker_state> remote_marker{marker_state::unknown};
+  // By data directory: the bytes that records may take before the next measurement (node/disk_eviction.hpp).
+  struct append_allowance {
+    static constexpr std::int64_t unlimited = INT64_MAX;
+    std::atomic<std::int64_t> bytes{unlimited};
+  };
+  std::vector<append_allowance> append_allowances;
   shared_rate remote_copies;
   shared_budget remote_uploads;          // segments in flight
   shared_budget remote_indexes{16};      // apart, so that a commit doesn't wait for other partitions' segments

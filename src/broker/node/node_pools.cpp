@@ -45,6 +45,7 @@ node_pools::node_pools(const server_info& server, post_function post)
   passwords = std::make_shared<guarded<security::checked_passwords>>(security::checked_passwords(server.login_secret));
   if (server.remote_store) remote_objects = std::make_shared<remote_cache>(server);
   set_limits(server.config.dynamic, {});
+  append_allowances = std::vector<append_allowance>(syncs.size());
 }
 
 void node_pools::set_limits(const dynamic_config& settings, time_point now) {

@@ -7,6 +7,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 #include "restart_loader.hpp"
+#include "tiered_logs.hpp"
 
 namespace jackdaw::broker {
 
@@ -280,7 +281,8 @@ bool follower_steps::append_to_log(hosted_partition& p, mutable_bytes records, l
   how.epoch = p.epoch;
   how.now = shard_.now.wall;
   how.origin = origin;
-  const auto appended_to = p.log->append(records, how, scratch_);
+  auto appended_to = claim_disk_space(shard_, p, origin == log::append_origin::replication ? records.size() : 0);
+  if (appended_to.ok()) appended_to = p.log->append(records, how, scratch_);
   if (appended_to.storage == errc::busy) return false;  // old files are being removed
   if (!appended_to.ok()) {
     shard_.log(p.is_unwritable ? log_level::debug : log_level::error,  // once, not with every try

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "jackdaw/base/assert.hpp"
+#include "tiered_logs.hpp"
 
 namespace jackdaw::broker {
 
@@ -266,7 +267,9 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   const auto check = std::exchange(item.check, nullptr);
   const auto schemas = std::exchange(item.schemas, nullptr);  // `check` is a part of it
   how.guard = schemas || is_marker ? nullptr : schemas_.guard_of(p);
-  auto outcome = check ? p.log->append(*check, how, scratch_) : p.log->append(item.records, how, scratch_);
+  // A marker can use the reserved space, because an open transaction prevents uploads.
+  auto outcome = claim_disk_space(shard_, p, is_marker ? 0 : item.records.size());
+  if (outcome.ok()) outcome = check ? p.log->append(*check, how, scratch_) : p.log->append(item.records, how, scratch_);
   if (outcome.unpacks_to_much || (how.guard != nullptr && schemas_.must_wait())) return hold(p, item, how);
   item.error = to_error_code(outcome.error);
   if (outcome.ok()) {

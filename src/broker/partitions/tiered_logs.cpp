@@ -42,4 +42,18 @@ timestamp_ms tiered_roll_due(const shard_context& shard, const hosted_partition&
   return log::roll_due(*p.log, limits.tiered_end, p.as_leading() != nullptr, min_age_ms);
 }
 
+log::append_outcome claim_disk_space(const shard_context& shard, const hosted_partition& p, std::size_t bytes) {
+  log::append_outcome out;
+  auto& allowance = shard.pools().append_allowances[p.directory].bytes;
+  const auto wanted = static_cast<std::int64_t>(bytes);
+  for (auto left = allowance.load(std::memory_order_relaxed); left >= wanted;) {
+    if (left == node_pools::append_allowance::unlimited || allowance.compare_exchange_weak(left, left - wanted))
+      return out;
+  }
+  out.error = log::append_error::kafka_storage_error;
+  out.storage = errc::no_space;
+  out.message = "the disk is full, except for space that is reserved so that uploads to tiered storage can free it";
+  return out;
+}
+
 }  // namespace jackdaw::broker

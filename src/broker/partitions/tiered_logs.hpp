@@ -15,4 +15,7 @@ log::local_limits local_limits_of(const shard_context& shard, const hosted_parti
 // log::roll_due() for this replica.
 timestamp_ms tiered_roll_due(const shard_context& shard, const hosted_partition& p, const log::local_limits& limits);
 
+// Charges an append to its data directory. Returns a storage error if it would use the reserved space.
+log::append_outcome claim_disk_space(const shard_context& shard, const hosted_partition& p, std::size_t bytes);
+
 }  // namespace jackdaw::broker

@@ -74,6 +74,19 @@ TEST_F(local_retention_test, evicts_on_a_full_disk) {
   EXPECT_FALSE(disk.exists(first_log_path() + ".deleted"));
 }
 
+TEST_F(local_retention_test, deletes_when_the_disk_has_no_space_for_the_marker) {
+  disk.set_capacity_bytes(0);
+  ASSERT_TRUE(retain(uploaded_to(4)));
+  EXPECT_EQ(bounds(), (offsets{0, 4, 16}));
+  ASSERT_TRUE(log->move_log_start(offset{9}));
+  ASSERT_TRUE(retain(uploaded_to(4)));
+  EXPECT_EQ(log->segment_count(), 2U);
+  disk.set_capacity_bytes(UINT64_MAX);
+  ASSERT_TRUE(retain(uploaded_to(4)));
+  crash_and_open();
+  EXPECT_EQ(bounds(), (offsets{9, 9, 16}));
+}
+
 TEST_F(local_retention_test, future_timestamps_expire_by_arrival_time) {
   config.local_retention_bytes = -1;
   config.local_retention_ms = 500;
