@@ -96,6 +96,7 @@ endforeach()
 
 add_test(NAME sim_tiered COMMAND jackdaw-sim --seeds 8 --as-found
   --scenario tiered-transactions tiered-unclean tiered-lifecycle tiered-disks)
+add_test(NAME sim_tiered_retries COMMAND jackdaw-sim --once --as-found --seeds 20 --scenario tiered-retries)
 # A failed upload takes effect after a sweep has passed its offsets.
 add_test(NAME sim_late_upload COMMAND jackdaw-sim --once --as-found --seed 18 --scenario tiered-unclean)
 

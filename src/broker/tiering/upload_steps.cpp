@@ -119,7 +119,8 @@ task<result<void>> store_segment_index(led_log* led, copied_segment* segment) {
   const auto slot = co_await acquire_store_slot(shard, &shard.pools().remote_indexes);
   if (led->has_ended || led->remote().end != index.range.base) co_return interrupted_upload();
   const auto& ranges = led->remote().ranges;
-  index.previous_epoch = ranges.empty() ? leader_epoch{-1} : ranges.back().last_epoch;
+  // A retry must write the same bytes, because the failed attempt can still overwrite it.
+  if (!segment->may_have_index) index.previous_epoch = ranges.empty() ? leader_epoch{-1} : ranges.back().last_epoch;
   segment->may_have_index = true;
   const auto outcome = co_await run_store_job(shard, work_class::remote_write, store_it);
   if (!outcome) count_upload<metrics::metric::remote_copy_errors>(*led);
