@@ -96,10 +96,22 @@ class image_planner {
     return true;
   }
 
+  void report(const metadata::topic& topic) {
+    const auto& image = *source_.image;
+    ++out_.topics;
+    if (!image.is_tiered(topic.id())) {
+      out_.empty_topics.insert(topic.name());
+    } else if (!image.configs(metadata::config_resource::topic, topic.name()).contains("retention.ms") &&
+               !image.configs(metadata::config_resource::broker, metadata::default_broker_resource)
+                    .contains("log.retention.ms")) {
+      out_.static_retention_topics.insert(topic.name());
+    }
+  }
+
   void assign(const metadata::topic& topic) {
     // Internal topics are views of the restored state.
     const bool is_reported = !controller::is_internal_topic(topic.name());
-    if (is_reported && !source_.image->is_tiered(topic.id())) out_.empty_topics.insert(topic.name());
+    if (is_reported) report(topic);
     const bool is_kept = keeps_assignment(topic);
     const auto& brokers = out_.brokers;
     for (std::int32_t index = 0; index < topic.partition_count(); ++index, ++rotation_) {

@@ -133,6 +133,8 @@ class Restore(unittest.TestCase):
         listing = jackdaw('-o', 'json', 'storage', 'restore', '--from', f'file://{self.cluster.store}', '--execute')
         self.assertEqual(listing.returncode, 2)
         self.assertEqual({row['restored_from'] for row in json.loads(listing.stdout)}, {None, self.cluster.root().name})
+        mistyped = jackdaw('storage', 'restore', '--from', f'file://{self.cluster.store}', '--root', 'x')
+        self.assertEqual((mistyped.returncode, self.cluster.root().name in mistyped.stdout), (4, True))
         return node
 
     def check_restored(self, plan):

@@ -26,10 +26,12 @@ struct plan {
   std::vector<metadata::record> records;  // for make_seed()
   std::vector<broker_id> brokers;
 
+  std::int64_t topics = 0;  // without internal topics
   std::set<std::string> groups;
   std::int64_t schema_versions = 0;
-  std::set<std::string> empty_topics;    // not tiered
-  std::set<std::string> reduced_topics;  // have fewer replicas than before
+  std::set<std::string> empty_topics;             // not tiered
+  std::set<std::string> reduced_topics;           // have fewer replicas than before
+  std::set<std::string> static_retention_topics;  // tiered, and the metadata has no retention time
   std::vector<moved_offset> moved_offsets;
   std::vector<std::string> open_transactions;
   std::vector<std::string> omitted_configs;  // "broker 1: ssl.key.password"

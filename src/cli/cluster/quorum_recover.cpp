@@ -71,7 +71,8 @@ std::vector<std::string> recovery_warnings(const recovery_survey& survey, const 
   if (plan.may_lose_metadata) {
     lines.push_back(
         fmt::format("Any metadata committed from offset {} on reached none of these nodes and will be lost: topics, "
-                    "leader changes, committed offsets, transaction outcomes, configurations, users, ACLs and schemas.",
+                    "leader changes, committed offsets, transaction outcomes, configurations, users, ACLs and schemas. "
+                    "With tiered storage, the bucket may be newer: compare with `jackdaw storage restore` first.",
                     survey.logs().at(plan.source).last_index));
   }
   if (!plan.unreachable.empty()) {

@@ -58,17 +58,19 @@ std::vector<cell> describe_root(context& ctx, tier::object_store& bucket, const 
 }
 
 // The newest root can be a trial, or an empty cluster that started on new disks, so only the operator can choose.
-std::string only_root(context& ctx, tier::object_store& bucket) {
+std::string select_root(context& ctx, tier::object_store& bucket, const std::string& wanted) {
   const auto roots = from_bucket(restore::list_roots(bucket));
   if (roots.empty()) {
     throw failure{exit_status::not_found,
                   "no cluster found in " + bucket.url() + "; use the original cluster's jackdaw.remote.storage.url"};
   }
-  if (roots.size() == 1) return roots.front();
+  if (std::ranges::find(roots, wanted) != roots.end()) return wanted;
+  if (wanted.empty() && roots.size() == 1) return roots.front();
   table rows({{"root"}, {"snapshot_time"}, {"topics"}, {"remote_bytes"}, {"restored_from"}});
   for (const auto& root : roots) rows.add(describe_root(ctx, bucket, root));
   // Never truncated: the operator copies a root from here.
   ctx.is_json() ? ctx.print(rows) : context::print(rows.text(0));
+  if (!wanted.empty()) throw failure{exit_status::not_found, "unknown root " + wanted + "; select one of those listed"};
   throw usage(fmt::format("{} contains {} clusters; select one with --root", bucket.url(), roots.size()));
 }
 
@@ -76,7 +78,7 @@ void restore_cluster(context& ctx, const storage_restore_options& o) {
   const auto bucket = open_remote_store(remote_settings(o.remote));
   restore_report report;
   report.url = bucket->url();
-  report.source = from_bucket(restore::load_snapshot(*bucket, o.root.empty() ? only_root(ctx, *bucket) : o.root));
+  report.source = from_bucket(restore::load_snapshot(*bucket, select_root(ctx, *bucket, o.root)));
   report.bucket = from_bucket(restore::survey_bucket(*bucket, *report.source.image, run_survey_jobs));
   const std::vector<broker_id> brokers(o.brokers.begin(), o.brokers.end());
   report.plan = need(restore::make_plan(report.source, report.bucket, brokers, net::system_now().wall));

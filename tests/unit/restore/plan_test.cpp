@@ -31,6 +31,7 @@ TEST_F(restore_plan, keeps_assignments_unless_the_brokers_differ) {
   run();
   EXPECT_TRUE(restored->find_partition(orders, p0)->isr == builder.current().find_partition(orders, p0)->replicas);
   EXPECT_EQ(planned.empty_topics, std::set<std::string>{"local"});
+  EXPECT_EQ(planned.static_retention_topics, std::set<std::string>{"orders"});
   run({broker_id{7}, broker_id{8}});
   std::map<int, int> leaders;
   for (int p = 0; p < 12; ++p) ++leaders[restored->find_partition(orders, partition_id{p})->replicas[0].value()];
@@ -60,6 +61,7 @@ TEST_F(restore_plan, omits_per_broker_configs_and_the_permission_to_delete) {
   EXPECT_EQ(restored->configs(type, ""), (metadata::config_map{{"log.retention.ms", "-1"}}));
   EXPECT_EQ(restored->all_configs().size(), 1U);
   EXPECT_EQ(planned.omitted_configs.size(), 2U);
+  EXPECT_TRUE(planned.static_retention_topics.empty());
 }
 
 TEST_F(restore_plan, clamps_offsets_and_commits_only_decided_transactions) {
