@@ -116,6 +116,12 @@ void partition_log::removal_done(removal_job job) {
 result<void> partition_log::rename_doomed() {
   if (!state_) return {};
   if (state_->is_removing) return fail(errc::busy, "old files of " + directory_ + " are being removed");
+  if (state_->has_stray_segment) {
+    auto removed = disk_.remove(segment_path(directory_, log_end_, ".log"));
+    if (!removed && removed.error().code != errc::not_found) return removed;
+    state_->has_stray_segment = false;
+    state_->names_changed();
+  }
   auto job = prepare_removal({INT64_MIN});
   auto renamed = job.run(disk_);
   removal_done(std::move(job));

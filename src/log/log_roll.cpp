@@ -22,7 +22,7 @@ bool is_old(const partition_log& log, const segment& s, timestamp_ms largest, ti
 bool partition_log::must_roll(std::size_t size_bytes, offset last, timestamp_ms largest, timestamp_ms now) const {
   const segment& s = state_->last();
   if (s.size_bytes() == 0) return false;
-  if (state_->must_roll) return true;
+  if (state_->must_roll || state_->has_stray_segment) return true;
   if (last - s.base() > std::int64_t{INT32_MAX}) return true;
   if (s.size_bytes() + size_bytes > static_cast<std::size_t>(config_->segment_bytes)) return true;
   if (s.index_full(config_->segment_index_bytes)) return true;
@@ -71,7 +71,7 @@ result<void> partition_log::roll(timestamp_ms now) {
   auto finished = give_back_reserve();
   if (finished) finished = old.finish_index(disk_, directory_);
   if (!finished) {
-    (void)disk_.remove(segment_path(directory_, log_end_, ".log"));
+    state_->has_stray_segment = !disk_.remove(segment_path(directory_, log_end_, ".log"));
     state_->names_changed();  // the next flush makes sure that the file doesn't come back
     return finished;
   }
@@ -81,7 +81,7 @@ result<void> partition_log::roll(timestamp_ms now) {
   write_producer_snapshot();
   state_->names_changed();
   state_->wants_flush = true;
-  state_->must_roll = false;
+  state_->must_roll = state_->has_stray_segment = false;
   JD_ASSERT(old.end() <= next.base() && next.base() == log_end_, old.end().value(), log_end_.value(), directory_);
   state_->segments.push_back(std::move(next));
   state_->producers.segment_begins(log_end_);

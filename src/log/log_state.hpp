@@ -88,6 +88,9 @@ struct partition_log::state {
   bool is_swapping = false;                           // a removal_job runs the swap
   bool must_roll = false;                             // before the next append, whatever its size
   std::size_t old_in_use = SIZE_MAX;                  // the segment besides the last that has files open
+  // A failed roll left an empty segment file at the log end. The next roll reuses it, or a truncation removes it: once
+  // the segments before it are deleted, opening would take it for the start of the log.
+  bool has_stray_segment = false;
   // Of the file `tiered`. -1: the file may exist, but has to be written again.
   std::optional<std::int32_t> marked_generation;
   bool is_marker_outdated = false;  // the disk was full
