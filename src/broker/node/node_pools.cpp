@@ -63,7 +63,8 @@ void node_pools::set_limits(const dynamic_config& settings, time_point now) {
 void node_pools::revoke_grants() {
   for (auto& disk : syncs) disk.revoke_grants();
   for (auto* pool : {&moves, &log_creations, &log_openings}) pool->revoke_grants();
-  for (auto* pool : {&remote_uploads, &remote_indexes, &remote_cleanups, &remote_log_openings}) pool->revoke_grants();
+  for (auto* pool : {&remote_uploads, &remote_indexes, &remote_restarts, &remote_cleanups, &remote_log_openings})
+    pool->revoke_grants();
 }
 
 void node_pools::release_remote_cache(std::size_t directory, time_point now) const {
