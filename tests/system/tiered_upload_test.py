@@ -4,8 +4,9 @@ import shutil
 import time
 import unittest
 
-from three_nodes import NODES
-from tiered import EARLIEST, EARLIEST_LOCAL, HOUR, LATEST_TIERED, TieredCluster, wait_for
+from broker import Broker
+from three_nodes import CLUSTER_ID, NODES
+from tiered import EARLIEST, EARLIEST_LOCAL, ENVIRONMENT, HOUR, LATEST_TIERED, TieredCluster, wait_for
 
 REMOTE = 'kafka_server_brokertopicmetrics_remote'
 
@@ -17,7 +18,7 @@ def end_offsets(topic, suffix='.log'):
 class Uploads(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = cls.enterClassContext(TieredCluster())
+        cls.cluster = cls.enterClassContext(TieredCluster(['jackdaw.remote.storage.snapshot.interval.ms=1000']))
 
     def test_retention_inside_manifests(self):
         topic = self.cluster.topic('spilled').write_segments(35).write_tail()
@@ -60,6 +61,13 @@ class Uploads(unittest.TestCase):
         saved.rename(marker)
         self.assertEqual(objects, [])
         topic.wait_for_offset(LATEST_TIERED, 9)
+
+    def test_empty_cluster_with_the_same_id_reports_its_predecessor(self):
+        root = self.cluster.root()
+        wait_for(lambda: any(root.glob('metadata/*')))
+        settings = [f'jackdaw.cluster.id={CLUSTER_ID}', f'jackdaw.remote.storage.url=file://{self.cluster.store}']
+        with Broker(settings, environment=ENVIRONMENT) as empty:
+            empty.said(f'earlier cluster with this ID .* --root {root.name}')
 
     def test_new_leader_sweeps_orphans(self):
         topic = self.cluster.topic('swept').write_segments(2).write_tail()

@@ -19,7 +19,9 @@ void set_marker_state(shard_context& shard, marker_state state, const std::strin
   shard.log(log_level::error,
             "Remote store marker missing (" + fields +
                 "): this broker uploads nothing and keeps its local segments. Check that jackdaw.remote.storage.url is "
-                "the same on all brokers, and that a directory store is shared and mounted");
+                "the same on all brokers, and that a directory store is shared and mounted. If you changed the URL, "
+                "copy the objects from the old location. If no topic has remote records, creating this key with any "
+                "content is enough");
 }
 
 }  // namespace

@@ -7,6 +7,37 @@
 #include "partitions/partition_store.hpp"
 
 namespace jackdaw::broker {
+namespace {
+
+// Requiring a snapshot excludes the marker of a broker that proposed a root at the same time.
+std::vector<std::string> predecessor_roots(tier::object_store& store, const std::string& own_root) {
+  std::vector<std::string> roots;
+  const auto cluster_prefix = own_root.substr(0, own_root.rfind('-') + 1);
+  const auto suffixes = tier::list_directories(store, cluster_prefix);
+  if (!suffixes) return roots;
+  for (const auto& suffix : *suffixes) {
+    const auto root = cluster_prefix + suffix;
+    if (root == own_root || root.size() != own_root.size()) continue;
+    const auto snapshots = store.list(tier::metadata_prefix(root), {});
+    if (snapshots && !snapshots->objects.empty()) roots.push_back(root);
+  }
+  return roots;
+}
+
+// Nodes that lost all disks can format themselves again and start an empty cluster unnoticed.
+task<> warn_of_predecessors(shard_context& shard, std::string own_root) {
+  const auto store = shard.server().remote_store;
+  const auto roots =
+      co_await on_worker(shard, work_class::remote_control, [&] { return predecessor_roots(*store, own_root); });
+  for (const auto& root : roots) {
+    shard.log(log_level::warning,
+              fmt::format("Remote store contains an earlier cluster with this ID (root={0}): this cluster does not use "
+                          "its records. If the disks were lost, run: jackdaw storage restore --from {1} --root {0}",
+                          root, store->url()));
+  }
+}
+
+}  // namespace
 
 void store_maintenance::apply(const metadata::delta& change) {
   if (is_stopped_) return;
@@ -64,6 +95,7 @@ task<> store_maintenance::create_root() {
     retries.record(shard_, "Remote store initialization", "url=" + store->url(), outcome);
     if (!outcome) co_await pause_until(shard_, retries.retry_at());
   }
+  if (shard_.image->remote_roots().back() == root) co_await warn_of_predecessors(shard_, root);
   // Another broker was first. A restore would take this marker for a second cluster.
   while (shard_.image->remote_roots().back() != root) {
     const auto removed = co_await on_worker(shard_, work_class::remote_control, [&] { return store->remove(keys); });
