@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
-"""Which nodes of a cluster with tiered topics need the store's URL."""
+"""Which nodes of a cluster with tiered topics need the store's URL, and the permission to change remote logs."""
 import unittest
 
 import api
+from broker import Broker
 from three_nodes import APART
-from tiered import EARLIEST_LOCAL, SEGMENT, TieredCluster
+from tiered import EARLIEST_LOCAL, ENVIRONMENT, SEGMENT, TieredCluster
 
 WITHOUT_STORE = ['--override', 'jackdaw.remote.storage.url=']
 
@@ -36,6 +37,15 @@ class StoreSettings(unittest.TestCase):
             self.assertEqual(topic.read(), topic.written[2 * SEGMENT:])
             with self.assertRaisesRegex(api.Refused, 'INVALID_CONFIG'):
                 topic.configure(remote_storage_enable='true')
+
+
+class Permissions(unittest.TestCase):
+    def test_alter_remote_logs_requires_cluster_action(self):
+        authorizer = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
+        for user, error in (('admin', 'CLUSTER_AUTHORIZATION_FAILED'), ('ANONYMOUS', 'STALE_BROKER_EPOCH')):
+            with (Broker([authorizer, f'super.users=User:{user}'], environment=ENVIRONMENT) as broker,
+                  api.Connection(broker.port) as client, self.assertRaisesRegex(api.Refused, error)):
+                client.ask('alter_remote_logs', 0, broker_id=1, broker_epoch=-1, proposed_root='root')
 
 
 if __name__ == '__main__':
