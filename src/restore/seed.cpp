@@ -25,7 +25,8 @@ result<void> check_unused(tier::object_store& store, const std::string& cluster_
   if (!listed || used.empty()) return listed;
   return fail(errc::already_exists,
               fmt::format("a cluster has already run with this ID. If its data directories are lost, run `jackdaw "
-                          "storage restore --root {}` and use the new cluster ID",
+                          "storage restore --root {}` and use the new cluster ID. To discard that cluster, "
+                          "restore from the original root instead",
                           used));
 }
 

@@ -231,6 +231,7 @@ class Restore(unittest.TestCase):
         destroy(nodes)
 
         plan = restore(store, '--execute')
+        self.assertIn('SASL_SSL', [row['security_protocol'] for row in plan['secured_listeners']])
         unsecured = Broker(settings, environment=ENVIRONMENT)
         self.addCleanup(unsecured.__exit__)
         launch(unsecured, plan).said('the original cluster has ACLs')

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/base/config_broker.hpp"
 
 namespace jackdaw::cli {
 namespace {
@@ -48,6 +49,18 @@ table missing_remote_offsets(const restore_report& report) {
   return rows;
 }
 
+table secured_listeners(const metadata::image& image) {
+  std::set<std::pair<std::string, security_protocol>> listeners;
+  for (const auto& [id, registration] : image.brokers()) {
+    for (const auto& e : registration->endpoints) listeners.emplace(e.listener, security_protocol{e.security_protocol});
+  }
+  table rows(std::vector<column>{{"listener"}, {"security_protocol"}});
+  for (const auto& [name, kind] : listeners) {
+    if (has_tls(kind) || has_sasl(kind)) rows.add({name, std::string(name_of(kind))});
+  }
+  return rows;
+}
+
 template <class Names>
 table one_column_table(const char* key, const Names& names) {
   table rows(std::vector<column>{{key}});
@@ -76,6 +89,9 @@ std::vector<restore_section> restore_sections(const restore_report& report) {
       {"reduced_topics", "Topics whose replication factor is reduced", one_column_table("topic", plan.reduced_topics)},
       {"empty_topics", "Topics that are restored EMPTY because they are not tiered",
        one_column_table("topic", plan.empty_topics)},
+      {"secured_listeners",
+       "Secured listeners. Their settings and the authorizer's are NOT restored; configure them on each node",
+       secured_listeners(*report.source.image)},
       {"skipped_snapshots", "Warning: newer snapshots are unreadable",
        one_column_table("error", report.source.skipped)},
       {"unknown_objects", "Warning: objects that the snapshot does not describe are not restored", unknown},

@@ -92,7 +92,8 @@ void restore_cluster(context& ctx, const storage_restore_options& o) {
   if (ctx.is_json()) return context::print(restore_json(report, cluster_id));
   if (!o.execute) return context::print("\nNothing was changed. Add --execute to prepare the restore.\n");
   context::print(
-      fmt::format("\nRestore prepared. Start all brokers and controllers with empty data directories and:\n"
+      fmt::format("\nRestore prepared. Start all brokers and controllers with empty data directories,\n"
+                  "the original security and retention settings, and:\n"
                   "  jackdaw.cluster.id={}\n  jackdaw.remote.storage.url={}\n",
                   cluster_id, report.url));
 }
