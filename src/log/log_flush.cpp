@@ -151,7 +151,8 @@ result<void> partition_log::repair_done(const repair_job& job, const repair_job:
   s.suspect.reset();
   s.repaired_at = ++s.sequence;
   JD_ASSERT(outcome.valid_end == job.end, outcome.valid_end.value(), job.end.value(), directory_);
-  recovery_point_ = std::max(recovery_point_, std::min(job.end, log_end_));
+  // Local retention needs the epochs below the recovery point on the disk, and only the following flush writes them.
+  if (!config_->remote_storage_enable) recovery_point_ = std::max(recovery_point_, std::min(job.end, log_end_));
   s.wants_flush = true;
   return {};
 }

@@ -39,9 +39,10 @@ class tiered_log_property : public tiered_fixture {
 
   // Returns at the first disk error.
   void run_until_failure() {
-    disk.set_fault_hook([this, left = random_.below(150)](disk_operation, const std::string&) mutable {
+    disk.set_fault_hook([this, left = random_.below(150)](disk_operation, const std::string& path) mutable {
       has_failed_ = has_failed_ || left-- == 0;
-      return has_failed_ ? std::optional(errc::io) : std::nullopt;
+      // Without this file, the next process cannot know that a failed sync has dropped writes.
+      return has_failed_ && !path.ends_with("sync-failed") ? std::optional(errc::io) : std::nullopt;
     });
     for (has_failed_ = false; !has_failed_;) {
       const bool succeeded = step();
@@ -59,6 +60,7 @@ class tiered_log_property : public tiered_fixture {
     log.reset();
     disk.crash(static_cast<crash_kind>(random_.below(3)));
     ASSERT_NO_FATAL_FAILURE(open(false, false, checkpoint_));
+    ASSERT_TRUE(log->repair_now());
     flush();
     checkpoint_ = log->recovery_point();
   }
