@@ -101,8 +101,8 @@ bool s3_client::correct_clock(const signing_scope& used, const net::http_answer&
   if (!server_time) return false;
   const auto difference = *server_time - host_time();
   if (std::chrono::abs(difference - used.clock_offset) < tolerance) return false;
-  const auto previous = std::exchange(scope_.lock()->clock_offset, difference);
-  if (previous == used.clock_offset && std::chrono::abs(difference) >= tolerance)
+  scope_.lock()->clock_offset = difference;
+  if (std::chrono::abs(difference) >= tolerance && !has_reported_clock_.test_and_set())
     notice_(notice_level::warning, fmt::format("Clock differs from the S3 server's by {} s: signing requests with the "
                                                "server's time. Synchronize both clocks",
                                                std::chrono::abs(difference).count()));

@@ -1,6 +1,7 @@
 // Signs and retries S3 requests, and corrects the region, the clock and the credentials when the server rejects them.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <optional>
 #include <string>
@@ -60,6 +61,7 @@ class s3_client {
   credential_chain chain_{settings_, http_};
   credential_cache credentials_{[this] { return chain_.load(); }, notice_};
   guarded<signing_scope> scope_{signing_scope{settings_.region}};
+  std::atomic_flag has_reported_clock_;  // servers behind one address can disagree with each other indefinitely
 };
 
 }  // namespace jackdaw::store

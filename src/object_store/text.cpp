@@ -85,7 +85,8 @@ std::string redact(std::string text, std::initializer_list<std::string_view> sec
     for (auto at = text.find(secret); at != std::string::npos; at = text.find(secret, at + mask.size()))
       text.replace(at, secret.size(), mask);
   }
-  std::ranges::replace_if(text, is_control, ' ');
+  std::ranges::replace_if(
+      text, [](char c) { return c < ' ' || c > '~'; }, ' ');
   if (text.ends_with('.')) text.pop_back();
   return text.substr(0, length_max);
 }

@@ -25,7 +25,7 @@ std::string uri_encode(std::string_view text, std::string_view kept = {});
 std::optional<wall_time> parse_http_date(const std::string& text);
 std::optional<wall_time> parse_iso_8601(const std::string& text);
 
-// A server's text as one short line without `secrets`, because some servers echo the request.
+// A server's text as one short ASCII line without `secrets`, because some servers echo the request.
 std::string redact(std::string text, std::initializer_list<std::string_view> secrets);
 
 // The trimmed value of the first of `names` that is not empty.

@@ -71,14 +71,14 @@ node_problem remote_store_unverified(broker_id broker) {
           {fmt::format("Broker {} cannot verify its tiered storage and uploads nothing", broker.value()),
            "it has not found the cluster marker: the store is unreachable, or the URL or mount differs between "
            "brokers, or the feature level is too low",
-           "check its server log, and run on its host: jackdaw storage check-remote"}};
+           "check its server log, and run on its host: jackdaw storage check-remote --config FILE"}};
 }
 
 node_problem uploads_failing(broker_id broker, std::int32_t partitions, const std::string& example) {
   return {"uploads_failing",
           {fmt::format("Uploads to tiered storage fail for {} on broker {} ({})",
                        counted(static_cast<std::uint64_t>(partitions), "partition"), broker.value(), example),
-           "", "watch its disk space, and run on its host: jackdaw storage check-remote"}};
+           "", "watch its disk space, and run on its host: jackdaw storage check-remote --config FILE"}};
 }
 
 std::optional<node_problem> disk_nearly_full(broker_id broker, const std::string& directory, std::int64_t total_bytes,

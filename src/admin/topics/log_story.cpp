@@ -59,7 +59,8 @@ std::string describe_local_reason(const outlook& o, std::string_view reason) {
       {"copy_lag", "upload delayed by remote.copy.lag.ms and remote.copy.lag.bytes"},
       {"copy_disabled", "remote.log.copy.disable is true"},
       {"store_unverified",
-       "this broker has not found the cluster marker in an object store. Run: jackdaw storage check-remote"},
+       "this broker has not found the cluster marker in an object store. Run: jackdaw storage check-remote --config "
+       "FILE"},
       {"sync", "uploaded, but not yet flushed to disk"},
       {"earlier_segment", "uploaded, but an earlier segment must be deleted first"},
       {"moving", "the log is moving to another data directory"},

@@ -21,6 +21,8 @@ TEST(s3_settings, selects_the_host_and_the_addressing_style) {
       "[::1]:9/s3/b/");
 }
 
+TEST(s3_errors, server_text_becomes_one_ascii_line) { EXPECT_EQ(redact("x\xffy\nkey.", {"key"}), "x y [hidden]"); }
+
 TEST(s3_settings, names_the_invalid_setting) {
   for (const auto* url : {"s3://", "s3:///p", "s3://localhost:9000/b", "s3://b/../p", "s3://b//p", "s3://b--x-s3"})
     EXPECT_THAT(address_for(url, {}), HasSubstr("Invalid value for jackdaw.remote.storage.url")) << url;

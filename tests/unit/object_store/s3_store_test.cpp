@@ -9,7 +9,9 @@ struct store_on_mock {
     set_key_id("key-1");
     auto config = config_with_url("s3://b/p");
     config.request_timeout_ms = INT32_MAX;
-    store = open_store(config, on_mock(mock, home), ignore_notice).value();
+    store = open_store(config, on_mock(mock, home), [this](notice_level, const std::string& text) {
+              notices.push_back(text);
+            }).value();
   }
   void set_key_id(const std::string& id) const {
     home.write(".aws/credentials", "[default]\naws_secret_access_key=made-up\naws_access_key_id=" + id);
@@ -17,6 +19,7 @@ struct store_on_mock {
 
   scratch_directory home;
   scripted_server mock;
+  mutable strings notices;
   std::shared_ptr<tier::object_store> store;
 };
 
@@ -39,6 +42,16 @@ TEST(s3_store, blames_the_object_only_with_evidence) {
   for (const auto& [response, code] : cases)
     EXPECT_EQ(error_of(tier::get_bytes(*store_on_mock({response}).store, "k", 2, 2)).code, code) << response;
   EXPECT_TRUE(tier::get_bytes(*store_on_mock({s3_failure(416, "InvalidRange")}).store, "k", 0, 0));
+}
+
+TEST(s3_store, reports_disagreeing_clocks_once) {
+  const auto skewed = [](const std::string& day) {
+    return http_response(403, "<Error><Code>RequestTimeTooSkewed</Code></Error>",
+                         "Date: " + day + " Jan 2001 00:00:00 GMT\r\n");
+  };
+  const store_on_mock t({skewed("Mon, 01"), skewed("Tue, 02"), put_success});
+  EXPECT_TRUE(tier::put_bytes(*t.store, "k", as_bytes("v")));
+  EXPECT_EQ(std::ranges::count_if(t.notices, [](const auto& text) { return text.starts_with("Clock differs"); }), 1);
 }
 
 TEST(s3_store, returns_callback_errors_unchanged) {
