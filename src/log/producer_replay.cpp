@@ -85,8 +85,10 @@ result<void> snapshot_lookup::persist(disk& d, offset at, bool is_flushed) {
   if (!snapshot) return snapshot.error();
   const auto path = segment_path(directory_, at, ".snapshot");
   add_snapshot(snapshots_, at);
-  if (snapshot->is_rebuilt) return replace_file(d, path, snapshot->bytes, true);
-  if (is_flushed) return {};
+  if (is_flushed && !snapshot->is_rebuilt) return {};
+  // After a failed fsync, even in an earlier process, another one proves nothing. Only a full disk has to rely on it.
+  auto replaced = replace_file(d, path, snapshot->bytes, true);
+  if (replaced || snapshot->is_rebuilt || replaced.error().code != errc::no_space) return replaced;
   const auto opened = d.open(path, open_mode::write_existing);
   if (!opened) return opened.error();
   if (auto synced = (*opened)->sync(); !synced) return synced;
