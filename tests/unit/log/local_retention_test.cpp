@@ -42,6 +42,19 @@ TEST_F(local_retention_test, rebuilds_a_corrupt_snapshot_before_deleting) {
   EXPECT_EQ(producer_summary(), (offsets{7, 7, 2}));
 }
 
+TEST_F(local_retention_test, rewrites_a_snapshot_whose_sync_failed) {
+  roll();
+  disk.set_syncs_fail(true);
+  EXPECT_FALSE(retain(uploaded_to(16)));
+  EXPECT_FALSE(disk.open(snapshot_path(16), open_mode::write_existing).value()->sync());
+  disk.set_syncs_fail(false);
+  ASSERT_TRUE(retain(uploaded_to(16)));
+  ASSERT_TRUE(disk.sync_directory(dir));
+  crash_and_open(crash_kind::worst);
+  EXPECT_EQ(bounds(), (offsets{0, 16, 16}));
+  EXPECT_EQ(producer_summary(), (offsets{7, 7, 2}));
+}
+
 TEST_F(local_retention_test, reports_what_keeps_an_uploaded_segment) {
   auto allowed = uploaded_to(12);
   allowed.high_watermark = offset{3};
