@@ -163,9 +163,9 @@ local_retention_job::local_retention_job(const partition_log& log, const local_l
   todo.is_marked = is_marked;
   todo.wanted = first_retained(log, limits);
   const bool drops = todo.wanted > s->segments.front().base();
-  // The first marker is written early, while the disk has space. Later the first segment no longer implies the log
-  // start offset, so the marker must record it before records are deleted that the store doesn't have.
-  if (is_marked ? s->is_marker_outdated || (drops && todo.wanted > limits.tiered_end) : limits.tiered_end > start)
+  // The marker is written with the first closed segment, so that losing a file never raises the log start offset. It
+  // must then record that offset before records are deleted that the store doesn't have.
+  if (is_marked ? s->is_marker_outdated || (drops && todo.wanted > limits.tiered_end) : s->segments.size() > 1)
     todo.marker = current_marker(log);
   drop_to_ = is_marked ? std::min(start, limits.tiered_end) : start;
   if (drops && todo.wanted > start) todo.snapshot.emplace(log, todo.wanted);

@@ -164,6 +164,13 @@ TEST_F(local_retention_test, a_generation_can_end_during_a_truncation) {
   EXPECT_EQ(bounds(), (offsets{8, 8, 14}));
 }
 
+TEST_F(local_retention_test, a_segment_lost_before_the_first_upload_does_not_raise_the_log_start) {
+  ASSERT_TRUE(retain(uploaded_to(0)));
+  ASSERT_TRUE(disk.remove(first_log_path()));
+  crash_and_open();
+  EXPECT_EQ(bounds(), (offsets{0, 4, 16}));
+}
+
 TEST_F(local_retention_test, a_corrupt_marker_does_not_raise_the_log_start) {
   ASSERT_TRUE(retain(uploaded_to(8)));
   disk.flip_bit(dir + "/tiered", size_of(dir + "/tiered") - 8, 0);
