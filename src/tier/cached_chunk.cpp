@@ -5,6 +5,7 @@
 
 #include "jackdaw/base/buffer.hpp"
 #include "jackdaw/base/crc32c.hpp"
+#include "jackdaw/base/guarded.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 
 namespace jackdaw::tier {
@@ -43,10 +44,11 @@ class chunk_indexer {
 
 class memory_file final : public log::file {
  public:
-  explicit memory_file(std::size_t size_bytes) : bytes_(size_bytes) {}
+  explicit memory_file(std::size_t size_bytes) : content_(buffer(size_bytes)) {}
 
   result<std::size_t> read_at(mutable_bytes into, std::uint64_t position) override {
-    const auto rest = bytes_.view().subspan(std::min<std::uint64_t>(position, bytes_.size()));
+    const auto bytes = content_.lock();
+    const auto rest = bytes->view().subspan(std::min<std::uint64_t>(position, bytes->size()));
     const auto count = std::min(rest.size(), into.size());
     std::copy_n(rest.data(), count, into.data());
     return count;
@@ -55,22 +57,27 @@ class memory_file final : public log::file {
     return read_at(into, position);
   }
   result<void> write_at(std::span<const bytes_view> parts, std::uint64_t position) override {
+    const auto bytes = content_.lock();
     for (const auto part : parts) {
-      if (position + part.size() > bytes_.size()) return fail(errc::no_space, "a memory file cannot grow");
-      std::copy_n(part.data(), part.size(), bytes_.data() + position);
+      if (position + part.size() > bytes->size()) return fail(errc::no_space, "a memory file cannot grow");
+      std::copy_n(part.data(), part.size(), bytes->data() + position);
       position += part.size();
     }
     return {};
   }
-  result<void> truncate(std::uint64_t) override { return fail(errc::unsupported, "a memory file has a fixed size"); }
-  result<std::uint64_t> size() override { return bytes_.size(); }
+  result<void> truncate(std::uint64_t size_bytes) override {
+    if (size_bytes != 0) return fail(errc::unsupported, "a memory file can only be emptied");
+    *content_.lock() = buffer();
+    return {};
+  }
+  result<std::uint64_t> size() override { return content_.lock()->size(); }
   result<void> sync() override { return {}; }
   bool is_cached(std::uint64_t, std::uint64_t) override { return true; }
   void prefetch(std::uint64_t, std::uint64_t) override {}
   int native_handle() const noexcept override { return -1; }
 
  private:
-  buffer bytes_;
+  guarded<buffer> content_;
 };
 
 error corrupt_cache_file() { return fail(errc::corrupt, "the cached chunk differs from the downloaded one"); }

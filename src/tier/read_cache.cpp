@@ -55,7 +55,7 @@ void read_cache::remove(entry& e) {
   in.cost[e.at] -= e.cost;
   if (const auto* content = std::get_if<cached_chunk>(e.object.get())) {
     chunk_bytes_ -= content->size_bytes();
-    if (content->is_shared()) unsent_.push_back({content->file(), content->size_bytes()});
+    if (content->is_shared()) unsent_.push_back({content->file(), content->size_bytes(), e.directory.has_value()});
     evicted_.push_back(std::move(e.object));
   }
   entries_.erase(entries_.find(*e.ref));
@@ -124,6 +124,7 @@ void read_cache::evict(const object_ref& ref) {
 // ---- space
 
 std::optional<std::size_t> read_cache::usable_directory() const {
+  if (unsent_descriptors_ > limits_.files) return std::nullopt;
   for (std::size_t i = 0; i < usable_at_.size(); ++i) {
     const auto directory = (next_directory_ + i) % usable_at_.size();
     if (usable_at_[directory] <= now_) return directory;
@@ -135,24 +136,32 @@ std::uint64_t read_cache::capacity() const {
   return usable_directory() ? limits_.disk_bytes : std::min(limits_.disk_bytes, limits_.memory_bytes);
 }
 
-// These files have their own limit, so that one client that stops reading its responses does not block the others.
-bool read_cache::has_too_many_unsent() {
-  std::erase_if(unsent_, [](const unsent_file& f) { return f.file.expired(); });
+// These files have their own limit. False while it is exceeded. A descriptor cannot be revoked, because a connection
+// may be using it; with too many of them, new chunks go to memory.
+bool read_cache::limit_unsent(bool may_revoke) {
+  std::erase_if(unsent_,
+                [](const unsent_file& f) { return f.file.expired() || (f.size_bytes == 0 && !f.has_descriptor); });
+  unsent_descriptors_ = static_cast<std::size_t>(std::ranges::count_if(unsent_, &unsent_file::has_descriptor));
+  const auto limit = std::max(capacity(), limits_.memory_bytes);
   std::uint64_t bytes = 0;
   for (const auto& f : unsent_) bytes += f.size_bytes;
-  return unsent_.size() > limits_.files || bytes > std::max(capacity(), limits_.memory_bytes);
+  if (bytes <= limit || !may_revoke) return bytes <= limit;
+  for (auto f = unsent_.begin(); bytes > limit / 2; ++f) {
+    if (f->size_bytes != 0) revoked_.push_back(f->file);
+    bytes -= std::exchange(f->size_bytes, 0);
+  }
+  return true;
 }
 
 // A chunk that exceeds the capacity is admitted alone.
 bool read_cache::make_space(std::uint64_t cost) {
-  const auto limit = std::max(capacity(), cost);
   if (!full_since_) full_since_ = now_;
-  if (chunks_.cost[in_flight] + cost > limit || has_too_many_unsent()) return false;
-  while (chunks_.in_use() + cost > limit) {
-    // Very slow readers must not block the others indefinitely.
-    if (now_ < *full_since_ + active_time) return false;
-    move_to(*chunks_.lists[active].front(), inactive);
-  }
+  // Very slow readers must not block the others indefinitely.
+  const bool is_overdue = now_ >= *full_since_ + active_time;
+  if (!limit_unsent(is_overdue)) return false;
+  const auto limit = std::max(capacity(), cost);
+  if ((is_overdue ? chunks_.cost[in_flight] : chunks_.in_use()) + cost > limit) return false;
+  while (chunks_.in_use() + cost > limit) move_to(*chunks_.lists[active].front(), inactive);
   full_since_.reset();
   while (chunks_.total() + cost > limit) remove(*chunks_.lists[inactive].front());
   return true;

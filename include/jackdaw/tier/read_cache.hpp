@@ -99,6 +99,9 @@ class read_cache {
   // Evicts idle objects and those that are no longer part of a log. Does nothing if it ran recently.
   void expire(const std::function<bool(const object_ref&)>& exists);
   evicted_objects take_evicted() { return std::exchange(evicted_, {}); }
+  // Files of responses that clients are not reading. The caller truncates them on a worker, which frees their space and
+  // closes those connections when they resume.
+  std::vector<std::weak_ptr<log::file>> take_revoked() { return std::exchange(revoked_, {}); }
 
   bool empty() const noexcept { return entries_.empty(); }
   std::size_t queued() const noexcept { return queue_.size(); }
@@ -131,7 +134,8 @@ class read_cache {
   // Evicted, but still open for a response that its client has not read.
   struct unsent_file {
     std::weak_ptr<log::file> file;
-    std::uint64_t size_bytes = 0;
+    std::uint64_t size_bytes = 0;  // 0 once revoked
+    bool has_descriptor = false;
   };
 
   pool& pool_of(const object_ref& ref) noexcept { return ref.part ? chunks_ : indexes_; }
@@ -145,7 +149,7 @@ class read_cache {
   void move_to(entry& e, stage next);
   void remove(entry& e);
   void remove_if(const std::function<bool(const entry&)>& condition);
-  bool has_too_many_unsent();
+  bool limit_unsent(bool may_revoke);
   bool make_space(std::uint64_t cost);
 
   limits limits_;
@@ -154,7 +158,9 @@ class read_cache {
   std::map<queue_key, entry*> queue_;
   pool chunks_;
   pool indexes_;
-  std::vector<unsent_file> unsent_;
+  std::vector<unsent_file> unsent_;  // oldest first
+  std::size_t unsent_descriptors_ = 0;
+  std::vector<std::weak_ptr<log::file>> revoked_;
   evicted_objects evicted_;
   time_point now_;
   time_point next_expiry_;

@@ -134,6 +134,16 @@ void remote_downloads::dispatch() {
       cache_.objects.lock()->erase(job->ref);
     }
   }
+  if (auto revoked = cache_.objects.lock()->take_revoked(); !revoked.empty()) {
+    log(log_level::warning, "unsent",
+        "Unread responses are filling the remote cache: discarding the oldest ones. Their clients must reconnect");
+    auto truncate_all = [files = std::move(revoked)] {
+      for (const auto& weak : files) {
+        if (const auto file = weak.lock()) static_cast<void>(file->truncate(0));
+      }
+    };
+    shard_.env.run_on_worker(work_class::read, std::move(truncate_all), [] {});
+  }
   // Not work_class::removal, where they could wait for a long time and exceed the size of the cache.
   if (auto evicted = cache_.objects.lock()->take_evicted(); !evicted.empty()) {
     shard_.env.run_on_worker(

@@ -103,8 +103,14 @@ TEST_F(remote_cache_policy, limits_the_files_that_unsent_responses_keep_open) {
     cache.deactivate(last_chunk(p));
   }
   EXPECT_EQ(unsent.size(), 5U);
-  unsent.clear();
+  for (duration waited{}; waited < read_cache::active_time; waited += std::chrono::seconds(1)) {
+    ASSERT_FALSE(fetch(5));
+    pass(std::chrono::seconds(1));
+  }
   EXPECT_TRUE(fetch(5));
+  for (const auto& file : cache.take_revoked()) file.lock()->truncate(0).value();
+  EXPECT_EQ(unsent[1]->size().value(), 0U);
+  EXPECT_EQ(unsent[2]->size().value(), chunk_bytes);
 }
 
 TEST_F(remote_cache_policy, evicts_deleted_and_idle_chunks) {
