@@ -207,6 +207,25 @@ class Restore(unittest.TestCase):
         with cluster.client(topic.leader()) as client, self.assertRaises(kafka.Refused):
             wait_for(lambda: bool(client.fetch('orders', 0, 10)[1]))
 
+    def test_inherited_objects_are_deleted_only_after_a_takeover(self):
+        cluster = self.enterContext(TieredCluster([SNAPSHOTS]))
+        topic, root = cluster.topic('orders').write_segments(3), cluster.root()
+        wait_for(lambda: any(root.glob('metadata/*.snapshot')) and end_offsets(restore(cluster.store), 'orders'), [30])
+        destroy(cluster.each_process())
+        inherited = topic.objects('.log')
+        plan = restore(cluster.store, '--execute')
+        for process in cluster.each_process():
+            launch(process, plan)
+        cluster.wait_for('orders')
+        topic.delete_records(15)
+        topic.write_segments(1).wait_for_offset(LATEST_TIERED, 39)
+        self.assertEqual([path.exists() for path in inherited], [True, True, True])
+        cluster.configure(jackdaw_remote_storage_delete_inherited='true')
+        wait_for(lambda: [path.exists() for path in inherited], [False, True, True])
+        self.assertEqual(topic.read(), topic.written[15:])
+        topic.delete()
+        wait_for(topic.objects, [])
+
     def test_secured_cluster(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-test-')))
         port = free_port(beside=[10 * node + listener for node in range(3) for listener in range(3) if node + listener])
