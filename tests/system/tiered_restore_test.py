@@ -226,6 +226,11 @@ class Restore(unittest.TestCase):
         topic.delete()
         wait_for(topic.objects, [])
 
+    def test_similar_cluster_id_needs_no_store(self):
+        with Broker(['jackdaw.cluster.id=restored_test']) as node, node.client() as client:
+            client.create_topic('orders', 1)
+            self.assertEqual(client.list_offset('orders', 0), 0)
+
     def test_secured_cluster(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-test-')))
         port = free_port(beside=[10 * node + listener for node in range(3) for listener in range(3) if node + listener])

@@ -51,7 +51,10 @@ result<void> propose_seed_entry(quorum& q, const restore::seed& seed, const meta
 }  // namespace
 
 bool needs_seed(const shard_context& control_shard, const metadata::image& committed) {
-  return committed.cluster_id().empty() && restore::is_restored_cluster_id(control_shard.server().cluster_id);
+  const auto& server = control_shard.server();
+  // A name that an operator chose, such as restored_test, keeps working in a cluster without a store.
+  return committed.cluster_id().empty() && restore::is_restored_cluster_id(server.cluster_id) &&
+         (server.remote_store || parse_uuid(server.cluster_id));
 }
 
 // Errors are retried instead of stopping the node: empty controllers must stay up for a quorum recovery.
