@@ -209,6 +209,7 @@ class WrongStore(unittest.TestCase):
         with TieredCluster(['remote.fetch.max.wait.ms=50']) as cluster:
             topic = cluster.topic('intact', [1]).write_segments(1)
             topic.wait_for_offset(EARLIEST_LOCAL, SEGMENT)
+            wait_for((cluster.brokers[1].data / 'intact-0' / f'{0:020}.log').exists, False)
             cluster.kill(1)
             (cluster.folder / 'empty').mkdir()
             cluster.brokers[1].arguments += ['--override', f'jackdaw.remote.storage.url=file://{cluster.folder}/empty']
