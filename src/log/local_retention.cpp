@@ -25,10 +25,6 @@ local_segment describe_local(const log_upkeep::state& s, std::size_t index) {
   return out;
 }
 
-timestamp_ms newest_arrived(const local_segment& s) noexcept {
-  return std::min(s.retention_timestamp.value_or(s.last_arrival), s.last_arrival);
-}
-
 // `later_bytes` is the size of the segments after this one.
 timestamp_ms expiry_of(const local_segment& s, std::uint64_t later_bytes, std::int64_t ms, std::int64_t bytes) {
   if (bytes >= 0 && later_bytes >= static_cast<std::uint64_t>(bytes)) return timestamp_ms{INT64_MIN};
@@ -74,6 +70,10 @@ tiered_marker current_marker(const partition_log& log) {
 
 }  // namespace
 
+timestamp_ms newest_arrived(const local_segment& s) noexcept {
+  return std::min(s.retention_timestamp.value_or(s.last_arrival), s.last_arrival);
+}
+
 std::vector<local_segment> local_segments(const partition_log& log, offset from) {
   std::vector<local_segment> all;
   const auto* s = log_upkeep::state_of(log);
@@ -83,11 +83,6 @@ std::vector<local_segment> local_segments(const partition_log& log, offset from)
     if (one.end > from && (!one.is_active || one.size_bytes != 0)) all.push_back(one);
   }
   return all;
-}
-
-offset active_segment_base(const partition_log& log) noexcept {
-  const auto* s = log_upkeep::state_of(log);
-  return s == nullptr ? log.local_log_start_offset() : s->last().base();
 }
 
 timestamp_ms upload_due(const log_config& config, timestamp_ms first_arrival) noexcept {

@@ -119,6 +119,17 @@ bool children_match_range(std::span<const remote_range> children, const remote_r
 
 }  // namespace
 
+result<void> store_marker(object_store& store, const std::string& root) {
+  return put_bytes(store, marker_key(root), as_bytes(root + '\n'));
+}
+
+result<void> check_marker(object_store& store, const std::string& root) {
+  const auto found = get_bytes(store, marker_key(root), 0, 1);
+  // An empty marker is too short for the read, but it exists.
+  if (!found && found.error().code != errc::corrupt) return found.error();
+  return {};
+}
+
 result<remote_range> store_index(object_store& store, const log_location& where, segment_index index,
                                  const replica_state& state) {
   const auto key = key_of(where, index.range, object_kind::index);

@@ -66,9 +66,8 @@ result<restart_point> load_restart_point(object_store& store, const log_location
   }
   JD_ASSERT(first_failure, remote.start.value(), remote.end.value());
   if (!request.allows_missing_state) return *first_failure;
-  // Without the marker this is the wrong store, and the state may be intact in the right one. An empty marker counts.
-  const auto marker = get_bytes(store, marker_key(where.roots.back()), 0, 1);
-  if (!marker && marker.error().code != errc::corrupt) return marker.error();
+  // Without the marker this is the wrong store, and the state may be intact in the right one.
+  if (const auto marker = check_marker(store, where.roots.back()); !marker) return marker.error();
   return point_without_state(remote, *first_failure);
 }
 

@@ -14,8 +14,7 @@ bool is_past_copy_lag(const log::local_segment& segment, std::uint64_t bytes_aft
   // Without either limit, a delay would never end.
   if (ms == 0 || (ms < 0 && bytes < 0)) return true;
   if (bytes >= 0 && std::cmp_greater_equal(bytes_after, bytes)) return true;
-  // A timestamp in the future must not delay the upload.
-  const auto newest = std::min(segment.retention_timestamp.value_or(segment.last_arrival), segment.last_arrival);
+  const auto newest = log::newest_arrived(segment);
   return (ms > 0 && add_ms(newest, ms) <= now) || log::upload_due(config, segment.first_arrival) <= now;
 }
 

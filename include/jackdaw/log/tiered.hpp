@@ -30,8 +30,8 @@ struct local_segment {
 
 // The segments that end above `from`, oldest first, without an empty active one. None during a truncation.
 std::vector<local_segment> local_segments(const partition_log& log, offset from);
-// Where the closed segments end.
-offset active_segment_base(const partition_log& log) noexcept;
+// Local retention and the copy lag count from here, so that a timestamp in the future delays neither.
+timestamp_ms newest_arrived(const local_segment& s) noexcept;
 // When jackdaw.remote.max.local.only.ms requires a segment to be closed and its upload to start, leaving time for the
 // upload itself. timestamp_ms{INT64_MAX} without that setting.
 timestamp_ms upload_due(const log_config& config, timestamp_ms first_arrival) noexcept;

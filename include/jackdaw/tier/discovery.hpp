@@ -31,7 +31,7 @@ discovered_segments chain_segments(const metadata::remote_log& known, std::span<
 // Blocks on the store. `listed` has the partition's objects under the last root, at least those above `known.end`.
 result<discovered_segments> discover_segments(object_store& store, const log_location& where,
                                               const metadata::remote_log& known, std::span<const object_info> listed);
-// Lists those objects first.
+// Lists the partition's objects above `known.end` itself.
 result<discovered_segments> discover_segments(object_store& store, const log_location& where,
                                               const metadata::remote_log& known);
 

@@ -1,5 +1,6 @@
-// The objects that describe remote records: a segment's index, and manifests. Loading blocks on the store. It fails
-// with errc::corrupt if an object is invalid or is not the expected one, and with errc::unsupported for a newer format.
+// The objects other than record batches: the cluster marker, indexes and manifests. Loading blocks on the store. It
+// fails with errc::corrupt if an object is invalid or is not the expected one, and with errc::unsupported for a newer
+// format.
 #pragma once
 
 #include <cstdint>
@@ -46,6 +47,10 @@ struct replica_state {
   std::vector<std::byte> producer_snapshot;  // a .snapshot file
   bool operator==(const replica_state&) const = default;
 };
+
+result<void> store_marker(object_store& store, const std::string& root);
+// errc::not_found if the marker is missing. Its content is ignored.
+result<void> check_marker(object_store& store, const std::string& root);
 
 // Both return the range to commit, with `index_bytes` set. Write an index after its .log object.
 result<remote_range> store_index(object_store& store, const log_location& where, segment_index index,

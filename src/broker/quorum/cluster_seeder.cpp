@@ -7,7 +7,7 @@
 
 #include "jackdaw/base/say_once.hpp"
 #include "jackdaw/restore/seed.hpp"
-#include "jackdaw/tier/keys.hpp"
+#include "jackdaw/tier/objects.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -24,8 +24,7 @@ result<restore::seed> download_seed(const server_info& server, const std::string
                 "the original cluster has ACLs, but authorizer.class.name is not set. Use the original security "
                 "settings on all nodes");
   }
-  if (auto put = tier::put_bytes(*server.remote_store, tier::marker_key(root), as_bytes(root + '\n')); !put)
-    return put.error();
+  if (auto put = tier::store_marker(*server.remote_store, root); !put) return put.error();
   seed->entries.back().emplace_back(metadata::remote_root_added{root});
   return seed;
 }

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "jackdaw/tier/objects.hpp"
+
 namespace jackdaw::broker {
 namespace {
 
@@ -29,14 +31,14 @@ void set_marker_state(shard_context& shard, marker_state state, const std::strin
 task<result<void>> run_store_job(shard_context& shard, work_class workers, store_job job) {
   if (shard.image->remote_roots().empty()) co_return fail(errc::closed, "the cluster has no root in the store yet");
   const auto store = shard.server().remote_store;
-  const auto key = tier::marker_key(shard.image->remote_roots().back());
-  const auto found = co_await on_worker(shard, workers, [&] { return tier::get_bytes(*store, key, 0, 1); });
+  const auto root = shard.image->remote_roots().back();
+  const auto key = tier::marker_key(root);
+  const auto found = co_await on_worker(shard, workers, [&] { return tier::check_marker(*store, root); });
   if (!found && found.error().code == errc::not_found) {
     set_marker_state(shard, marker_state::missing, key);
     co_return missing_marker_error(*store, key);
   }
-  // An empty marker is too short for the read, but it exists.
-  if (!found && found.error().code != errc::corrupt) co_return found.error();
+  if (!found) co_return found.error();
   set_marker_state(shard, marker_state::present, key);
   if (!job) co_return result<void>();
   co_return co_await on_worker(shard, workers, [&] { return job(*store); });

@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "jackdaw/tier/objects.hpp"
 #include "partitions/partition_store.hpp"
 
 namespace jackdaw::broker {
@@ -83,11 +84,10 @@ task<> store_maintenance::create_root() {
   const auto store = shard_.server().remote_store;
   const auto root = tier::make_root(shard_.image->cluster_id(), shard_.random.next());
   const std::array keys{tier::marker_key(root)};
-  const auto content = root + '\n';
   store_retries retries;
   while (shard_.image->remote_roots().empty()) {
-    auto outcome = co_await on_worker(shard_, work_class::remote_control,
-                                      [&] { return tier::put_bytes(*store, keys[0], as_bytes(content)); });
+    auto outcome =
+        co_await on_worker(shard_, work_class::remote_control, [&] { return tier::store_marker(*store, root); });
     if (outcome) {
       co_await commits_.propose_root(root);
       if (shard_.image->remote_roots().empty()) outcome = uncommitted_error();
