@@ -32,7 +32,8 @@ class NodeLimits(unittest.TestCase):
     def test_only_an_explicit_shard_limit_depends_on_the_shard_count(self):
         def limit(shards, *settings):
             port = free_port()
-            with Broker([f'jackdaw.shards={shards}', f'jackdaw.http.listeners=http://localhost:{port}', *settings]):
+            with Broker([f'jackdaw.shards={shards}', f'jackdaw.http.listeners=http://localhost:{port}', *settings]) as broker:
+                broker.said('Kafka Server started')   # the Kafka listener opens just before /metrics is available
                 return float(re.search(r'jackdaw_memory_limit_bytes{kind="connections"} (\S+)', get(port, '/metrics')[2])[1])
         self.assertEqual(limit(1), limit(8))
         self.assertEqual(limit(8, f'jackdaw.memory.shard.bytes={MIB}'), 8 * MIB)
