@@ -65,12 +65,13 @@ jackdaw_module(controller  LINKS jackdaw_placement jackdaw_metadata jackdaw_prot
 jackdaw_module(restore     LINKS jackdaw_tier jackdaw_controller fmt::fmt)
 jackdaw_module(coordinator LINKS jackdaw_metadata jackdaw_protocol fmt::fmt PkgConfig::RE2)
 jackdaw_module(security    LINKS jackdaw_metadata jackdaw_protocol PkgConfig::RE2 OpenSSL::Crypto Boost::json ${ICU_ARCHIVE})
+jackdaw_module(migration   LINKS jackdaw_log jackdaw_controller jackdaw_coordinator jackdaw_registry jackdaw_security fmt::fmt)
 jackdaw_folder(broker context    LINKS jackdaw_tier jackdaw_events jackdaw_metrics jackdaw_log jackdaw_metadata jackdaw_protocol)
 jackdaw_folder(broker partitions LINKS jackdaw_broker_context jackdaw_registry jackdaw_controller jackdaw_log jackdaw_replica jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt)
 jackdaw_folder(broker clients    LINKS jackdaw_broker_context jackdaw_controller jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt protobuf::libprotobuf
   PROTO telemetry/otlp.proto)
 jackdaw_folder(broker events     LINKS jackdaw_broker_context jackdaw_controller jackdaw_coordinator jackdaw_registry jackdaw_security fmt::fmt)
-jackdaw_folder(broker quorum     LINKS jackdaw_restore jackdaw_broker_events jackdaw_broker_context jackdaw_controller jackdaw_coordinator jackdaw_registry jackdaw_security jackdaw_log jackdaw_raft jackdaw_metadata jackdaw_protocol fmt::fmt
+jackdaw_folder(broker quorum     LINKS jackdaw_migration jackdaw_restore jackdaw_broker_events jackdaw_broker_context jackdaw_controller jackdaw_coordinator jackdaw_registry jackdaw_security jackdaw_log jackdaw_raft jackdaw_metadata jackdaw_protocol fmt::fmt
   protobuf::libprotobuf)
 jackdaw_folder(broker shares     LINKS jackdaw_broker_partitions jackdaw_broker_context jackdaw_log jackdaw_metadata jackdaw_protocol)
 jackdaw_folder(broker views      LINKS jackdaw_registry jackdaw_broker_partitions jackdaw_broker_context jackdaw_coordinator jackdaw_log jackdaw_metadata jackdaw_protocol fmt::fmt)
@@ -90,7 +91,7 @@ jackdaw_module(admin       LINKS jackdaw_net jackdaw_placement jackdaw_events ja
 jackdaw_module(console     LINKS jackdaw_admin jackdaw_http Boost::json)
 include(cmake/console.cmake)
 jackdaw_module(app         LINKS jackdaw_object_store jackdaw_console jackdaw_http jackdaw_metrics jackdaw_net jackdaw_disk jackdaw_broker spdlog::spdlog)
-jackdaw_module(cli         LINKS jackdaw_restore jackdaw_object_store jackdaw_admin jackdaw_net_client jackdaw_placement jackdaw_events jackdaw_net jackdaw_disk jackdaw_security jackdaw_schema jackdaw_protocol CLI11::CLI11 Boost::json PkgConfig::RE2)
+jackdaw_module(cli         LINKS jackdaw_migration jackdaw_restore jackdaw_object_store jackdaw_admin jackdaw_net_client jackdaw_placement jackdaw_events jackdaw_net jackdaw_disk jackdaw_security jackdaw_schema jackdaw_protocol CLI11::CLI11 Boost::json PkgConfig::RE2)
 jackdaw_tools()
 if(JACKDAW_SANITIZE MATCHES address)
   # Their tests run longer than the optimizer does; those of all others compile longer than they run.

@@ -5,7 +5,7 @@
 # JACKDAW_COLD_<library> lists a library's cold sources, and JACKDAW_HOT_<library> lists the exceptions among them. Each entry
 # is a regular expression for the end of a path, without ".cpp". A library with both kinds parses its headers twice, so a
 # few cold files are not worth listing.
-foreach(library admin app cli console events http registry messages controller broker_events broker_handlers)
+foreach(library admin app cli console events http registry messages migration controller broker_events broker_handlers)
   set(JACKDAW_COLD_${library} ".*")
 endforeach()
 
