@@ -54,9 +54,12 @@ class Node:
 
     def launch(self) -> None:
         heap = shlex.split(os.environ.get('KAFKA_HEAP_OPTS', '-Xms1G -Xmx1G'))
+        self.launch_program([*self.java, *heap, *JVM_OPTIONS, 'kafka.Kafka'])
+
+    def launch_program(self, command: Sequence[str]) -> None:
         self.launched_at = time.monotonic()
         with (self.directory / 'server.log').open('ab') as log:
-            self.process = subprocess.Popen([*self.java, *heap, *JVM_OPTIONS, 'kafka.Kafka', 'server.properties'], cwd=self.directory,
+            self.process = subprocess.Popen([*command, 'server.properties'], cwd=self.directory,
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT)
 
     def wait_until_ready(self) -> float:

@@ -65,13 +65,19 @@ def kafka_release() -> str:
     return min((jar.stem for jar in kafka_jars().glob('kafka_2.*.jar')), key=len).partition('-')[2]
 
 
+def kafka_artifact(name: str, classifier: str = '') -> pathlib.Path:
+    """A jar of the broker's Kafka release, without its dependencies."""
+    release = kafka_release()
+    artifact = f'org.apache.kafka:{name}:{release}:jar:{classifier}'.rstrip(':')
+    return next(cached(f'{name}-{release}', lambda directory: run(
+        ['mvn', '--batch-mode', '--quiet', '--strict-checksums', f'-Dmaven.repo.local={CACHE}/maven', f'{DEPENDENCY_PLUGIN}:copy',
+         f'-Dartifact={artifact}', f'-DoutputDirectory={directory}'], directory,
+        'Check access to Maven Central. This benchmark needs Kafka 4.4 or later.')).glob('*.jar'))
+
+
 def kafka_directory_store() -> pathlib.Path:
     """The jar with LocalTieredStorage. A Kafka release has no remote storage plugin."""
-    release = kafka_release()
-    return next(cached(f'kafka-store-{release}', lambda directory: run(
-        ['mvn', '--batch-mode', '--quiet', '--strict-checksums', f'-Dmaven.repo.local={CACHE}/maven', f'{DEPENDENCY_PLUGIN}:copy',
-         f'-Dartifact=org.apache.kafka:kafka-storage:{release}:jar:test-fixtures', f'-DoutputDirectory={directory}'], directory,
-        'Check access to Maven Central. This benchmark needs Kafka 4.4 or later.')).glob('*.jar'))
+    return kafka_artifact('kafka-storage', 'test-fixtures')
 
 
 @functools.cache
