@@ -146,6 +146,7 @@ result<void> log_opener::load_epochs() {
   auto bytes = read_whole(d, log.directory_ + "/leader-epoch-checkpoint");
   if (!bytes && bytes.error().code == errc::not_found) return {};
   if (!bytes) return bytes.error();
+  if (bytes->empty()) return {};  // Kafka creates the file before the first epoch
   auto decoded = leader_epochs::decode(as_text(*bytes));
   if (decoded) {
     log.epochs_ = noted_epochs = std::move(*decoded);
@@ -162,6 +163,8 @@ result<void> log_opener::find_segments() {
     s.limited_until = options.recovery_point;
     options.recovery_point = std::min(options.recovery_point, *content.recovery_limit);
   }
+  if (content.imported_until && *content.imported_until <= options.recovery_point)
+    content.leftovers.push_back(imported_marker_name(*content.imported_until));
   s.snapshots = content.snapshots;
   s.cleaned_to = options.cleaned_to;
   s.names_changed();

@@ -33,6 +33,9 @@ struct log_opener {
   result<void> open_segments();
   result<void> recover_segments();
   result<bool> recover(std::size_t index);
+  result<offset> last_indexed_offset(std::size_t index);
+  bool is_compaction_gap(offset from, offset to, offset last_indexed) const;
+  void restore_epochs_from(offset start);
   void drop_unsafe_snapshots();
   offset next_records(std::size_t index) const;
   void remove_overtaken(std::size_t index);

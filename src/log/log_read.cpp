@@ -108,6 +108,8 @@ result<std::vector<std::unique_ptr<segment_view>>> partition_log::owned_views(st
   auto v = state_->segments[index].view(disk_, directory_);
   if (!v) return v.error();
   views.push_back(v->owned());
+  // Kafka's compaction can leave empty segments.
+  while (index + 1 < state_->segments.size() && state_->segments[index + 1].size_bytes() == 0) ++index;
   if (index + 1 == state_->segments.size()) return views;
   auto next = owned_view(index + 1);
   if (!next) return next.error();

@@ -7,12 +7,40 @@
 
 namespace jackdaw::log {
 
+// The offset in a closed segment's last time index entry, before recovery rewrites the index; otherwise no_offset.
+result<offset> log_opener::last_indexed_offset(std::size_t index) {
+  if (index + 1 == state().segments.size()) return no_offset;
+  const auto view = state().segments[index].view(d, log.directory_);
+  if (!view) return view.error();
+  const auto last = last_time_entry(*view);
+  if (!last) return last.error();
+  return *last ? view->base + (*last)->relative_offset : no_offset;
+}
+
+// Kafka's compaction leaves gaps between segments; Jackdaw's doesn't. They remain if the topic is no longer compacted.
+// In that case, an index entry inside the gap shows that the segment lost its end instead.
+bool log_opener::is_compaction_gap(offset from, offset to, offset last_indexed) const {
+  const offset imported = content.imported_until.value_or(offset{0});
+  const offset until = std::max(options.recovery_point, std::min(imported, content.recovery_limit.value_or(imported)));
+  return to <= until && (log.config_->cleanup_compact || last_indexed < from);
+}
+
+// Scanning a segment drops all later epochs, but the synced batches that follow are not scanned to find them again.
+void log_opener::restore_epochs_from(offset start) {
+  for (const epoch_start& e : noted_epochs.entries()) {
+    if (e.start_offset >= start && e.start_offset < options.recovery_point && log.epochs_.latest() < e.epoch)
+      log.epochs_.assign(e.epoch, e.start_offset);
+  }
+}
+
 // False if the segments behind this one don't continue the log any more.
 result<bool> log_opener::recover(std::size_t index) {
   auto& segments = state().segments;
   segment& s = segments[index];
   const std::uint64_t file_size = s.size_bytes();
   const bool trusted = options.clean_shutdown;
+  const auto last_indexed = last_indexed_offset(index);
+  if (!last_indexed) return last_indexed.error();
   if (auto rewound = s.rewind(d, log.directory_, options.recovery_point, file_size, trusted); !rewound) {
     return rewound.error();
   }
@@ -27,8 +55,7 @@ result<bool> log_opener::recover(std::size_t index) {
   if (!trusted) report.bytes_checked += checked->valid_bytes - from;
   // With the next segment right behind it, bytes too many at its end are no loss.
   const bool continued = is_last || s.end() == limit;
-  // Kafka's compaction may leave a gap between segments (Jackdaw's doesn't), but only in synced records.
-  const bool gap = !continued && !(log.config_->cleanup_compact && limit <= options.recovery_point);
+  const bool gap = !continued && !is_compaction_gap(s.end(), limit, *last_indexed);
   if (!checked->damage.empty()) {
     if (auto done = cut(s, file_size, *checked, is_last, continued); !done) return done.error();
     if (!continued) return false;
@@ -39,6 +66,7 @@ result<bool> log_opener::recover(std::size_t index) {
   }
   if (!is_last) {
     if (auto finished = s.finish_index(d, log.directory_); !finished) return finished.error();
+    restore_epochs_from(s.end());
     s.set_end(limit);
   }
   if (!trusted) {
@@ -53,6 +81,13 @@ result<void> log_opener::cut(segment& s, std::uint64_t file_size, const segment_
                              bool continued) {
   auto f = s.log_file(d, log.directory_);
   if (!f) return f.error();
+  const auto is_legacy = is_legacy_message(**f, checked.valid_bytes);
+  if (!is_legacy) return is_legacy.error();
+  if (*is_legacy) {
+    return fail(errc::unsupported,
+                "Unsupported message format: " + segment_path(log.directory_, s.base(), ".log") +
+                    " contains messages of format v0 or v1. Use Apache Kafka to copy or delete them");
+  }
   if (is_last && log.config_->preallocate && !options.clean_shutdown && s.end() >= options.recovery_point) {
     auto reserved = only_zeros(**f, checked.valid_bytes, file_size);
     if (!reserved) return reserved.error();

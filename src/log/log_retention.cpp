@@ -21,7 +21,7 @@ timestamp_ms newest_in(const segment& s) noexcept {
 }
 
 bool is_expired(const segment& s, timestamp_ms now, std::int64_t retention_ms) noexcept {
-  return retention_ms >= 0 && now.value - newest_in(s).value > retention_ms;
+  return retention_ms >= 0 && (s.size_bytes() == 0 || now.value - newest_in(s).value > retention_ms);
 }
 
 // Whether the oldest remaining segment may go; nothing if its times have to be read first.
@@ -199,7 +199,7 @@ retention_job partition_log::prepare_retention(offset high_watermark, timestamp_
   std::uint64_t left = size_bytes_;
   for (std::size_t i = 0; i < state_->segments.size(); ++i) {
     const segment& s = state_->segments[i];
-    if (s.size_bytes() == 0 || end_of(i) > high_watermark) break;
+    if ((s.size_bytes() == 0 && &s == &state_->last()) || end_of(i) > high_watermark) break;
     const auto goes = may_go(*this, s, end_of(i), left, now);
     if (goes == false) break;
     left -= s.size_bytes();
@@ -222,7 +222,7 @@ result<bool> partition_log::retention_done(const retention_job& job) {
   std::size_t count = 0;
   for (; count < segments.size(); ++count) {
     const segment& s = segments[count];
-    if (s.size_bytes() == 0 || end_of(count) > job.high_watermark_) break;
+    if ((s.size_bytes() == 0 && &s == &state_->last()) || end_of(count) > job.high_watermark_) break;
     if (!may_go(*this, s, end_of(count), left, job.now_).value_or(false)) break;
     left -= s.size_bytes();
   }
@@ -271,7 +271,7 @@ void partition_log::drop_snapshots_below(offset start) {
 timestamp_ms partition_log::next_retention_check(timestamp_ms now) {
   if (!state_ || !config_->cleanup_delete || config_->retention_ms < 0) return never;
   segment& first = state_->segments.front();
-  if (first.size_bytes() == 0) return never;
+  if (first.size_bytes() == 0) return state_->segments.size() == 1 ? never : now;
   if (!first.max_timestamp(disk_, directory_)) return now;
   return later(later(newest_in(first), config_->retention_ms), 1);
 }

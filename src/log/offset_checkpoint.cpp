@@ -109,6 +109,8 @@ result<offset_checkpoint> offset_checkpoint::load(disk& d, std::string path, boo
   return out;
 }
 
+std::string offset_checkpoint::file_content(const table& rows) { return encode(rows); }
+
 void offset_checkpoint::set(const topic_partition& tp, const uuid& topic, offset value) {
   JD_ASSERT(value.value() >= 0 && !tp.topic.empty(), tp.topic, value.value());  // such a file couldn't be read again
   if (find(tp) == checkpointed{value, topic}) return;

@@ -40,6 +40,7 @@ void sort_name(const std::string& name, directory_content& out) {
   if (suffix == ".txnindex") out.txn_indexes.push_back(*base);
   if (suffix == ".index" || suffix == ".timeindex") out.indexes.push_back(name);
   if (suffix == ".index") out.indexed.push_back(*base);
+  if (suffix == imported_suffix) out.imported_until = base;
 }
 
 // A crash between the renames of a deletion can leave an index behind that has no segment any more.
@@ -120,19 +121,30 @@ result<directory_content> examine_directory(disk& d, const std::string& director
   if (!settled) return settled.error();
   if (*settled) entries = d.list(directory);
   if (!entries) return entries.error();
+  auto out = classify_files(*entries);
+  if (out.recovery_limit) {
+    const auto limit = read_recovery_limit(d, directory);
+    if (!limit) return limit.error();
+    out.recovery_limit = *limit;
+  }
+  return out;
+}
+
+directory_content classify_files(const std::vector<directory_entry>& entries) {
   directory_content out;
-  for (const auto& entry : *entries) {
+  for (const auto& entry : entries) {
     if (!entry.is_directory) sort_name(entry.name, out);
   }
   for (auto* list : {&out.segments, &out.snapshots, &out.txn_indexes, &out.indexed})
     std::sort(list->begin(), list->end());
   drop_orphans(out);
-  if (out.recovery_limit) {
-    const auto text = read_whole(d, directory + '/' + std::string(recovery_limit_name), 64);
-    if (!text) return text.error();
-    out.recovery_limit = offset{parse_number(as_text(*text)).value_or(0)};
-  }
   return out;
+}
+
+result<offset> read_recovery_limit(disk& d, const std::string& directory) {
+  const auto text = read_whole(d, directory + '/' + std::string(recovery_limit_name), 64);
+  if (!text) return text.error();
+  return offset{parse_number(as_text(*text)).value_or(0)};
 }
 
 // If even this fails, the disk is full or gone, and the failure can't be noted anywhere.

@@ -8,6 +8,7 @@
 
 #include "handed_over.hpp"
 #include "jackdaw/log/partition_log.hpp"
+#include "jackdaw/log/partition_survey.hpp"
 #include "log_state.hpp"
 
 namespace jackdaw::log {
@@ -28,11 +29,17 @@ struct directory_content {
   bool has_failed_sync = false;
   bool has_tiered_marker = false;
   bool has_moved = false;  // a file `handed-over` is there
+  std::optional<offset> imported_until;
 };
+directory_content classify_files(const std::vector<directory_entry>& entries);
+
+// See imported_marker_name().
+inline constexpr const char* imported_suffix = ".imported";
 
 // A file in a partition's directory, text: an offset. The log was cut to this offset after more had been synced, and
 // the batches written since may not be on the disk, whatever the recovery point's checkpoint says.
 inline constexpr std::string_view recovery_limit_name = "recovery-limit";
+result<offset> read_recovery_limit(disk& d, const std::string& directory);
 
 // An empty file in a partition's directory: a sync failed, and the repair (repair_job) hasn't written all batches
 // again. Bytes from the page cache may not be on the disk then, though the next sync, even that of the next process,
@@ -44,7 +51,6 @@ void note_failed_sync(disk& d, const std::string& directory);
 result<directory_content> examine_directory(disk& d, const std::string& directory);
 
 // The file partition.metadata.
-std::string encode_partition_metadata(const uuid& topic_id);
 result<uuid> decode_partition_metadata(std::string_view text);
 
 // Walks over a segment from its rewound end, checks every batch and notes it; stops before the first that is damaged or

@@ -25,16 +25,23 @@ result<void> append_entries(file& f, std::uint32_t count, const std::vector<Entr
   return written;
 }
 
+// Stops at the zeros that fill Kafka's preallocated indexes after a kill, which are 10 MB each by default.
 template <class Entry>
 result<std::vector<Entry>> read_entries(file* f, std::uint32_t count, const std::vector<Entry>& pending) {
+  constexpr std::size_t first_read_entries = 512;
   std::vector<Entry> entries;
-  if (f != nullptr && count != 0) {
-    std::vector<std::byte> bytes(std::size_t{count} * Entry::encoded_bytes);
-    auto got = f->read_at(bytes, 0);
+  std::vector<std::byte> bytes;
+  while (f != nullptr && entries.size() < count) {
+    bytes.resize(std::min(count - entries.size(), std::max(entries.size(), first_read_entries)) * Entry::encoded_bytes);
+    auto got = f->read_at(bytes, entries.size() * Entry::encoded_bytes);
     if (!got) return got.error();
-    entries.reserve(*got / Entry::encoded_bytes + pending.size());
     for (std::size_t at = 0; at + Entry::encoded_bytes <= *got; at += Entry::encoded_bytes) {
       entries.push_back(Entry::decode(bytes.data() + at));
+    }
+    if (*got < bytes.size()) break;
+    if (entries.size() > 1 && entries.back() == Entry{0, 0}) {
+      while (!entries.empty() && entries.back() == Entry{0, 0}) entries.pop_back();
+      return entries;
     }
   }
   entries.insert(entries.end(), pending.begin(), pending.end());
@@ -110,7 +117,7 @@ void segment::note_batch(const appended_batch& batch, std::uint32_t index_interv
     max_timestamp_offset_ = batch.last;
   }
   JD_ASSERT(size_bytes_ <= UINT32_MAX, size_bytes_, base_.value());  // indexes have 32 bits for a position
-  if (unindexed_bytes_ > index_interval_bytes) {
+  if (unindexed_bytes_ > index_interval_bytes && batch.last - base_ > rewound_to_) {
     pending_.push_back({static_cast<std::uint32_t>(batch.last - base_), static_cast<std::uint32_t>(size_bytes_)});
     add_time_entry();
     unindexed_bytes_ = 0;
@@ -195,10 +202,14 @@ result<std::size_t> segment::entries_that_hold(const std::vector<offset_entry>& 
   if (!trusted) kept -= std::min(kept, entries_per_write);
   if (kept == 0) return kept;
   header_scanner last(*log_file_, all[kept - 1].position, size_bytes, wait_mode::may_wait);
-  auto step = last.next();
-  if (!step) return step.error();
-  const bool holds = *step == scan_step::found && last.header().last_offset() == base_ + all[kept - 1].relative_offset;
-  return holds ? kept : 0;
+  // Kafka can write one entry for several batches: the position of the first and the last offset of the last.
+  const offset indexed = base_ + all[kept - 1].relative_offset;
+  while (true) {
+    auto step = last.next();
+    if (!step) return step.error();
+    if (*step != scan_step::found || last.header().last_offset() > indexed) return std::size_t{0};
+    if (last.header().last_offset() == indexed) return kept;
+  }
 }
 
 result<void> segment::keep_entries(const std::vector<offset_entry>& offsets, const std::vector<time_entry>& times) {
@@ -209,6 +220,7 @@ result<void> segment::keep_entries(const std::vector<offset_entry>& offsets, con
   max_timestamp_offset_ = times.empty() ? no_offset : base_ + times.back().relative_offset;
   times_known_ = true;
   unindexed_bytes_ = 0;
+  rewound_to_ = offsets.empty() ? 0 : offsets.back().relative_offset;
   size_bytes_ = offsets.empty() ? 0 : offsets.back().position;
   return {};
 }
@@ -221,6 +233,7 @@ result<void> segment::rewind(disk& d, const std::string& directory, offset limit
   if (!offsets) return offsets.error();
   auto times = read_entries(time_index_file_.get(), time_index_count_, time_pending_);
   if (!times) return times.error();
+  if (index_count_ != 0 && !time_index_file_ && times->empty()) offsets->clear();  // rebuilds a missing time index
   auto kept = entries_that_hold(*offsets, limit, size_bytes, trusted);
   if (!kept) return kept.error();
   offsets->resize(*kept);

@@ -157,6 +157,7 @@ class segment {
   offset max_timestamp_offset_ = no_offset;
   std::int64_t last_time_entry_ = -1;  // the entry's timestamp
   std::uint32_t unindexed_bytes_ = 0;
+  std::uint32_t rewound_to_ = 0;   // the relative offset in the last index entry that rewind() kept
   std::uint32_t index_count_ = 0;  // entries in the files; not_counted for a segment found on disk
   std::uint32_t time_index_count_ = 0;
   std::vector<offset_entry> pending_;

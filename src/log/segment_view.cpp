@@ -185,7 +185,8 @@ result<std::optional<time_entry>> last_time_entry(const segment_view& s) {
   auto found =
       last_entry<time_entry>(s.time_pending, s.time_index_file.get(), s.time_index_count, any, wait_mode::may_wait);
   if (!found) return found.error();
-  return found->entry;
+  // Zeros are the unused end of an index that Kafka did not trim. As a timestamp, they would expire the segment.
+  return found->entry == time_entry{0, 0} ? std::nullopt : found->entry;
 }
 
 result<slice_search> make_slice(const segment_view& s, offset from, std::uint32_t max_bytes, offset upper_bound,

@@ -73,7 +73,9 @@ namespace {
 // Markers rise, and each lies behind its transaction's first record. Zeros, which a crash leaves of what didn't get to
 // the disk, would be a transaction of producer 0.
 bool may_follow(const aborted_transaction& entry, offset last_marker) noexcept {
-  return entry.first_offset < entry.last_offset && last_marker < entry.last_offset;
+  // Older Kafka versions also indexed transactions without records, which start at their marker.
+  const bool is_zeros = entry.last_offset == offset{0} && entry.last_stable_offset == offset{0};
+  return !is_zeros && entry.first_offset <= entry.last_offset && last_marker < entry.last_offset;
 }
 
 }  // namespace

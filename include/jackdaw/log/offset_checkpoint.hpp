@@ -64,6 +64,9 @@ class offset_checkpoint {
   // file says nothing are left out: a crash came between the two files, and the row may be about a deleted topic.
   static result<offset_checkpoint> load(disk& d, std::string path, bool was_clean);
 
+  // The content of a checkpoint file with these rows.
+  static std::string file_content(const table& rows);
+
   // The next write drops rows that an earlier topic of that name left.
   void set(const topic_partition& tp, const uuid& topic, offset value);
   // A later topic's row of the same name stays.

@@ -1,0 +1,47 @@
+// Read-only inspection of a partition directory whose log is not open, for migrations from and to Apache Kafka.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "jackdaw/base/ids.hpp"
+#include "jackdaw/log/disk.hpp"
+
+namespace jackdaw::log {
+
+struct partition_survey {
+  std::vector<offset> segments;         // base offsets, ascending
+  std::vector<std::string> side_files;  // affect how Jackdaw opens the log; Kafka ignores them
+  bool has_metadata = false;
+  bool has_failed_sync = false;
+};
+result<partition_survey> survey_partition(disk& d, const std::string& directory);
+
+struct checkpoint_offsets {
+  offset recovery_point{0};
+  offset log_start{0};
+  offset high_watermark{0};
+  offset cleaned_to{0};
+};
+// The checkpoint entries that make the log's side files unnecessary.
+result<checkpoint_offsets> apply_side_files(disk& d, const std::string& directory, checkpoint_offsets checkpointed);
+
+// Whether a valid message of format v0 or v1 starts at this position.
+result<bool> is_legacy_message(file& f, std::uint64_t position);
+
+// The first segment that is not empty. Old message formats precede v2, so only this segment needs to be checked.
+struct oldest_segment {
+  std::string path;
+  bool is_legacy = false;
+};
+result<std::optional<oldest_segment>> find_oldest_segment(disk& d, const std::string& directory,
+                                                          const std::vector<offset>& segments);
+
+// The name of an empty file that lets recovery accept gaps between the segments up to this base offset.
+std::string imported_marker_name(offset last_base);
+
+// The content of partition.metadata.
+std::string encode_partition_metadata(const uuid& topic_id);
+
+}  // namespace jackdaw::log

@@ -1,0 +1,86 @@
+#include "jackdaw/log/partition_survey.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "jackdaw/log/log_directory.hpp"
+#include "jackdaw/protocol/legacy_records.hpp"
+#include "recovery.hpp"
+#include "tiered_marker.hpp"
+
+namespace jackdaw::log {
+namespace {
+
+// Limits the memory that a corrupt length field can claim. Kafka's default request size limit is lower.
+constexpr std::int32_t legacy_message_bytes_max = 128 << 20;
+
+bool is_side_file(const std::string& name) {
+  return name == recovery_limit_name || name == sync_failed_name || name == tiered_marker_name ||
+         name == handed_over_name || '/' + name == moved_here_marker ||
+         (base_of_file(name) && name.ends_with(imported_suffix));
+}
+
+}  // namespace
+
+result<partition_survey> survey_partition(disk& d, const std::string& directory) {
+  const auto entries = d.list(directory);
+  if (!entries) return entries.error();
+  auto content = classify_files(*entries);
+  partition_survey out{std::move(content.segments), {}, content.has_metadata, content.has_failed_sync};
+  for (const auto& entry : *entries) {
+    if (is_side_file(entry.name)) out.side_files.push_back(entry.name);
+  }
+  return out;
+}
+
+result<checkpoint_offsets> apply_side_files(disk& d, const std::string& directory, checkpoint_offsets checkpointed) {
+  const auto handed = handed_over::read(d, directory);
+  if (!handed) return handed.error();
+  const auto moved = handed->value_or(handed_over{});
+  checkpoint_offsets out{
+      std::max(checkpointed.recovery_point, moved.recovery_point), std::max(checkpointed.log_start, moved.log_start),
+      std::max(checkpointed.high_watermark, moved.high_watermark), std::max(checkpointed.cleaned_to, moved.cleaned_to)};
+  if (const auto tiered = tiered_marker::read(d, directory)) out.log_start = std::max(out.log_start, tiered->log_start);
+  const auto limit = read_recovery_limit(d, directory);
+  if (!limit && limit.error().code != errc::not_found) return limit.error();
+  if (limit) out.recovery_point = std::min(out.recovery_point, std::max(*limit, offset{0}));
+  return out;
+}
+
+result<bool> is_legacy_message(file& f, std::uint64_t position) {
+  std::array<std::byte, protocol::batch_field::magic + 1> head{};
+  auto got = f.read_at(head, position);
+  if (!got) return got.error();
+  const auto length = load_be<std::int32_t>(head.data() + protocol::batch_field::length);
+  if (*got < head.size() || head.back() > std::byte{1} || length <= 0 || length > legacy_message_bytes_max)
+    return false;
+  const auto file_size = f.size();
+  if (!file_size) return file_size.error();
+  const std::size_t size = protocol::batch_prefix_bytes + static_cast<std::size_t>(length);
+  if (position + size > *file_size) return false;
+  std::vector<std::byte> message(size);
+  got = f.read_at(message, position);
+  if (!got) return got.error();
+  return protocol::parse_legacy_message(message).has_value();
+}
+
+result<std::optional<oldest_segment>> find_oldest_segment(disk& d, const std::string& directory,
+                                                          const std::vector<offset>& segments) {
+  for (const offset base : segments) {
+    const auto path = segment_path(directory, base, ".log");
+    const auto opened = d.open(path, open_mode::read_existing);
+    if (!opened && opened.error().code == errc::not_found) continue;  // a running broker deleted it
+    if (!opened) return opened.error();
+    const auto size = (*opened)->size();
+    if (!size) return size.error();
+    if (*size == 0) continue;
+    const auto is_legacy = is_legacy_message(**opened, 0);
+    if (!is_legacy) return is_legacy.error();
+    return std::optional{oldest_segment{path, *is_legacy}};
+  }
+  return std::optional<oldest_segment>{};
+}
+
+std::string imported_marker_name(offset last_base) { return segment_path("", last_base, imported_suffix).substr(1); }
+
+}  // namespace jackdaw::log
