@@ -33,6 +33,9 @@ std::string context_scope_of(const std::string& subject);
 // What a registry has to be sent to have this version, id included.
 boost::json::object registration_of(const listed_version& version);
 
+// Converts settings from the form that a registry returns to the form that it accepts.
+boost::json::object sendable(const boost::json::value& settings);
+
 struct import_plan {
   // What others refer to comes first.
   std::vector<version_key> registered;

@@ -103,6 +103,21 @@ json::object registration_of(const listed_version& version) {
   return out;
 }
 
+// A registry shows the level under another name than it is sent by.
+json::object sendable(const json::value& settings) {
+  json::object out = settings.is_object() ? settings.get_object() : json::object();
+  if (const auto* level = out.if_contains("compatibilityLevel")) {
+    json::value value = *level;
+    out.erase("compatibilityLevel");
+    out["compatibility"] = std::move(value);
+  }
+  // These say what holds here without a setting, so they are no difference.
+  for (const char* name : {"validateNewSchemas", "validateRules"}) {
+    if (const auto* value = out.if_contains(name); value && *value == true) out.erase(name);
+  }
+  return out;
+}
+
 import_plan plan_import(const registry_contents& from, const registry_contents& to) {
   import_plan plan;
   for (const auto& key : in_order_of_references(from)) {

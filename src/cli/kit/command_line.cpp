@@ -24,6 +24,11 @@ option option::delimiter(char between) const {
   return *this;
 }
 
+option option::implicit_value(std::string_view value) const {
+  parsed_->expected(0, 1)->default_str(std::string(value));
+  return *this;
+}
+
 option option::show_default() const {
   parsed_->capture_default_str();
   return *this;

@@ -25,6 +25,8 @@ class option {
   option delimiter(char between) const;
   // The help shows what the value is now as the default.
   option show_default() const;
+  // The value if the option is given without one.
+  option implicit_value(std::string_view value) const;
   // Becomes true when the option is given; must live as long as the parser.
   option notes_given(bool& is_given) const;
 

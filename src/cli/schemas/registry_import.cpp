@@ -24,23 +24,9 @@ std::optional<json::value> read_own(registry_client& registry, const std::string
   return std::optional(std::move(answer.body));
 }
 
-// A registry shows the level under another name than it is sent by.
-json::object sendable(const json::value& settings) {
-  json::object out = settings.is_object() ? settings.get_object() : json::object();
-  if (const auto* level = out.if_contains("compatibilityLevel")) {
-    json::value value = *level;
-    out.erase("compatibilityLevel");
-    out["compatibility"] = std::move(value);
-  }
-  // These say what holds here without a setting, so they are no difference.
-  for (const char* name : {"validateNewSchemas", "validateRules"}) {
-    if (const auto* value = out.if_contains(name); value && *value == true) out.erase(name);
-  }
-  return out;
-}
-
 std::vector<std::string> read_scopes(registry_client& registry, const registry_contents& found) {
   std::set<std::string> scopes{""};
+  scopes.insert(found.scopes.begin(), found.scopes.end());
   const auto contexts = registry.ask({.path = {"contexts"}});
   if (!contexts.is_refusal() && contexts.body.is_array()) {
     for (const auto& context : contexts.body.get_array()) {
@@ -84,7 +70,7 @@ class registry_importer {
     open_scopes();
     auto copied = attempt([&] { return copy_versions(); });
     // Whatever became of the versions, nobody else could register any before this is done.
-    auto settled = attempt([&] { return settle(); });
+    auto settled = attempt([&] { return settle(copied && refusals_.empty()); });
     if (!settled) {
       throw failure{
           settled.error().status,
@@ -141,7 +127,7 @@ class registry_importer {
   }
 
   // Levels and modes come last: they could refuse what the other registry took before it had them.
-  void settle() {
+  void settle(bool has_all_versions) {
     for (const auto& scope : from_.scopes) settle_settings(scope);
     std::set<std::string> scopes = opened_;
     scopes.insert(from_.scopes.begin(), from_.scopes.end());
@@ -150,6 +136,8 @@ class registry_importer {
       const auto known = there_.modes.find(scope);
       const std::string* mode = wanted == from_.modes.end() ? nullptr : &wanted->second;
       const std::string* before = known == there_.modes.end() ? nullptr : &known->second;
+      // New schemas must not get the IDs of those that are still missing.
+      if (!has_all_versions && before && *before == "READONLY") mode = before;
       const bool is_same = mode == before || (mode && before && *mode == *before);
       if (is_same && !opened_.contains(scope)) continue;
       set_mode(scope, mode);
@@ -196,11 +184,13 @@ class registry_importer {
 
 }  // namespace
 
-registry_contents read_contents(registry_client& registry, const import_progress& on_progress) {
+registry_contents read_contents(registry_client& registry, const import_progress& on_progress,
+                                const std::vector<std::string>& more_scopes) {
   auto versions = list_versions(registry, {.with_deleted = true, .on_progress = [&](std::size_t count) {
                                              on_progress(counted(count, "version") + " read from " + registry.url());
                                            }});
   registry_contents out;
+  out.scopes = more_scopes;
   for (auto& version : versions) {
     const version_key key{version.subject, version.version};
     out.versions.emplace(key, std::move(version));

@@ -13,7 +13,9 @@ namespace jackdaw::cli {
 // Told what is under way, now and then: "120 of 4000 versions".
 using import_progress = std::function<void(const std::string& what)>;
 
-registry_contents read_contents(registry_client& registry, const import_progress& on_progress);
+// Also reads the settings and modes of `more_scopes`, because a registry does not list subjects without versions.
+registry_contents read_contents(registry_client& registry, const import_progress& on_progress,
+                                const std::vector<std::string>& more_scopes = {});
 
 // Why a version or setting wasn't taken, by subject and version; version 0 for settings and modes.
 using refusals = std::map<version_key, std::string>;

@@ -9,6 +9,7 @@
 #include "registry_client.hpp"
 #include "registry_import.hpp"
 #include "schema.hpp"
+#include "schemas_topic_reader.hpp"
 
 namespace jackdaw::cli {
 
@@ -17,6 +18,7 @@ namespace {
 struct import_options {
   std::string from;
   std::string from_config;
+  std::string from_topic;
   bool is_dry_run = false;
 };
 
@@ -99,25 +101,46 @@ void note_closed_scopes(const context& ctx, const registry_contents& contents) {
     const bool is_of_subject = !scope.empty() && !scope.ends_with(':');
     if (is_of_subject || mode == "READWRITE") continue;
     ctx.note((scope.empty() ? "the registry" : "context " + scope) + " is in mode " + mode +
-             ", as in the source registry; to register schemas, run: jackdaw schema mode " +
-             (scope.empty() ? "" : word_for_shell(scope) + ' ') + "--set READWRITE");
+             "; to register schemas, run: jackdaw schema mode " + (scope.empty() ? "" : word_for_shell(scope) + ' ') +
+             "--set READWRITE");
   }
 }
 
+// The external registry's default level is in its configuration file, which the topic does not show.
+void keep_default_level(const context& ctx, registry_contents& from, const registry_contents& to) {
+  const auto current = to.settings.find("");
+  if (current == to.settings.end() || !from.settings.insert(*current).second) return;
+  ctx.note("the topic has no global compatibility level, so it stays " + text_at(current->second, "compatibility") +
+           "; compare it with schema.compatibility.level of the source registry");
+}
+
 void import_registry(context& ctx, const import_options& o) {
-  auto source = connect_registry(ctx, o.from, o.from_config);
+  if (o.from.empty() == o.from_topic.empty()) throw usage("specify either --from or --from-topic");
+  if (o.from.empty() && !o.from_config.empty()) throw usage("--from-config requires --from");
   auto target = connect_registry(ctx);
   progress shown;
   const import_progress on_progress = [&shown](const std::string& what) {
     if (shown.is_due()) shown.show(what);
   };
-  const auto from = read_contents(source, on_progress);
-  auto to = read_contents(target, on_progress);
+  registry_contents from;
+  std::vector<contents_difference> unreadable;
+  std::string source_name = "topic " + o.from_topic;
+  if (o.from.empty()) {
+    const auto replay = read_schemas_topic(ctx, o.from_topic);
+    from = replay.contents();
+    unreadable = replay.invalid_values();
+  } else {
+    auto source = connect_registry(ctx, o.from, o.from_config);
+    source_name = source.url();
+    from = read_contents(source, on_progress);
+  }
+  auto to = read_contents(target, on_progress, from.scopes);
+  if (o.from.empty()) keep_default_level(ctx, from, to);
   refusals refused_parts;
   if (!o.is_dry_run) {
     catch_interrupts();  // or the registry would stay in the mode for imports
     refused_parts = import_contents(target, from, to, on_progress);
-    to = read_contents(target, on_progress);
+    to = read_contents(target, on_progress, from.scopes);
   }
   shown.clear();
   auto found = compare(from, to);
@@ -125,11 +148,12 @@ void import_registry(context& ctx, const import_options& o) {
     const auto why = refused_parts.find({difference.subject, difference.version});
     if (why != refused_parts.end()) difference.what += ": " + why->second;
   }
+  found.insert(found.end(), unreadable.begin(), unreadable.end());
   print_comparison(ctx, from, found);
   if (o.is_dry_run) return;
   note_closed_scopes(ctx, to);
   if (found.empty()) return;
-  throw failure{exit_status::failed, "registries differ: not all of " + source.url() + " is in " + target.url()};
+  throw failure{exit_status::failed, "registries differ: not all of " + source_name + " is in " + target.url()};
 }
 
 }  // namespace
@@ -138,8 +162,10 @@ void add_schema_import(command noun, context& ctx) {
   add_verb<import_options>(
       noun, ctx, "import", "Import another registry, preserving schema IDs, versions and settings",
       [](command verb, import_options& o) {
-        verb.add_option("--from", o.from, "Source registry URL: http://old:8081 or https://user:password@old")
-            .required();
+        verb.add_option("--from", o.from, "Source registry URL: http://old:8081 or https://user:password@old");
+        verb.add_option("--from-topic", o.from_topic,
+                        "Read the source registry's storage topic in this cluster instead")
+            .implicit_value("_schemas");
         verb.add_option("--from-config", o.from_config,
                         "Client properties file (TLS, credentials) for the source registry")
             .existing_file();
