@@ -51,4 +51,8 @@ struct converted_state {
 // `parts` has every partition of the internal topics in `image` once, in any order. Deterministic.
 result<converted_state> convert_state(std::span<const state_part> parts, const metadata::image& image);
 
+// The minimum Raft term of the imported log. The term is the coordinator epoch of transaction markers, and partitions
+// reject an epoch below those that Kafka used.
+raft_term first_term(const metadata::image& image);
+
 }  // namespace jackdaw::migration
