@@ -66,6 +66,7 @@ jackdaw_module(restore     LINKS jackdaw_tier jackdaw_controller fmt::fmt)
 jackdaw_module(coordinator LINKS jackdaw_metadata jackdaw_protocol fmt::fmt PkgConfig::RE2)
 jackdaw_module(security    LINKS jackdaw_metadata jackdaw_protocol PkgConfig::RE2 OpenSSL::Crypto Boost::json ${ICU_ARCHIVE})
 jackdaw_module(migration   LINKS jackdaw_log jackdaw_controller jackdaw_coordinator jackdaw_registry jackdaw_security fmt::fmt)
+jackdaw_migration_messages()
 jackdaw_folder(broker context    LINKS jackdaw_tier jackdaw_events jackdaw_metrics jackdaw_log jackdaw_metadata jackdaw_protocol)
 jackdaw_folder(broker partitions LINKS jackdaw_broker_context jackdaw_registry jackdaw_controller jackdaw_log jackdaw_replica jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt)
 jackdaw_folder(broker clients    LINKS jackdaw_broker_context jackdaw_controller jackdaw_security jackdaw_metadata jackdaw_protocol fmt::fmt protobuf::libprotobuf

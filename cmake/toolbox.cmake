@@ -173,6 +173,22 @@ function(jackdaw_protocol_messages)
   add_dependencies(jackdaw_protocol jackdaw_generate)
 endfunction()
 
+# The Kafka records that only the migration module uses.
+function(jackdaw_migration_messages)
+  set(out ${CMAKE_BINARY_DIR}/generated/migration)
+  set(dir ${CMAKE_SOURCE_DIR}/src/migration)
+  file(GLOB descriptions CONFIGURE_DEPENDS ${dir}/messages/*.msg)
+  file(GLOB generator CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/src/protocol/generator/*.py)
+  list(TRANSFORM descriptions REPLACE "^.*/([^/]+)\\.msg$" "${out}/jackdaw/protocol/messages/\\1.hpp" OUTPUT_VARIABLE headers)
+  add_custom_command(OUTPUT ${out}/codecs.cpp ${headers}
+    COMMAND ${Python3_EXECUTABLE} ${dir}/generate.py ${out} ${descriptions}
+    DEPENDS ${dir}/generate.py ${generator} ${descriptions})
+  jackdaw_generate_early(jackdaw_migration messages ${out}/codecs.cpp)
+  set_source_files_properties(${out}/codecs.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+    INCLUDE_DIRECTORIES ${CMAKE_SOURCE_DIR}/src/protocol)
+  target_include_directories(jackdaw_migration PUBLIC ${out})
+endfunction()
+
 # The conversion between the records of the metadata log and their messages, which src/metadata/wire_conversion.cpp includes.
 function(jackdaw_metadata_conversion)
   set(out ${CMAKE_BINARY_DIR}/generated/metadata)

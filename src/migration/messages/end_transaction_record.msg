@@ -1,0 +1,5 @@
+data end_transaction_record
+versions 0
+flexible 0
+
+fields

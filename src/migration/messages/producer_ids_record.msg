@@ -1,0 +1,8 @@
+data producer_ids_record
+versions 0
+flexible 0
+
+fields
+  broker_id: int32 as broker_id
+  broker_epoch: int64 as broker_epoch = -1
+  next_producer_id: int64 as producer_id
