@@ -105,6 +105,10 @@ class registry_importer {
         if (there_.modes.contains(subject)) opened_.insert(subject);
       }
     }
+    // A read-only registry also rejects the settings.
+    const auto global = there_.modes.find("");
+    if (global != there_.modes.end() && global->second == "READONLY" && from_.settings != there_.settings)
+      opened_.insert("");
     const std::string mode(import_mode);
     for (const auto& scope : opened_) set_mode(scope, &mode);
   }

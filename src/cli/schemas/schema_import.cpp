@@ -136,6 +136,7 @@ void import_registry(context& ctx, const import_options& o) {
   }
   auto to = read_contents(target, on_progress, from.scopes);
   if (o.from.empty()) keep_default_level(ctx, from, to);
+  if (!unreadable.empty() && to.modes[""] == "READONLY") from.modes[""] = "READONLY";
   refusals refused_parts;
   if (!o.is_dry_run) {
     catch_interrupts();  // or the registry would stay in the mode for imports
