@@ -7,6 +7,7 @@ fields
   cluster_id: string
   log_id: uuid
   snapshot_index: int64
+  snapshot_term: int32
   participants: [participant]
     node_id: int32 as broker_id
     inventory_crc: int64
