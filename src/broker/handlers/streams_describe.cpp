@@ -64,19 +64,20 @@ found_group look_at(const active_coordinator& host, std::string_view name) {
 
 // ---- into the message
 
-void add_topics(const metadata::image& image, const std::vector<metadata::streams_topic>& topics,
+void add_topics(const metadata::image* image, const std::vector<metadata::streams_topic>& topics,
                 std::vector<describe_response::topic_info>& to) {
   for (const auto& t : topics) {
     auto& row = to.emplace_back();
     row.name = t.name;
-    const auto* there = image.find_topic(t.name);
+    const auto* there = image != nullptr ? image->find_topic(t.name) : nullptr;
     row.partitions = partition_id{there != nullptr ? there->partition_count() : t.partitions};
     row.replication_factor = t.replication_factor;
     for (const auto& [key, value] : t.configs) row.topic_configs.push_back({key, value, {}});
   }
 }
 
-void add_topology(const metadata::image& image, const metadata::streams_topology& topology,
+// `image` is null until the topology is resolved. As in Kafka, the declared partition counts are returned until then.
+void add_topology(const metadata::image* image, const metadata::streams_topology& topology,
                   describe_response::described_group& to) {
   auto& t = to.topology.emplace(describe_response::topology_entry{});
   t.epoch = topology.epoch;
@@ -185,7 +186,7 @@ void fill_streams_group(request& r, const protocol::streams_group_describe_reque
   row.group_state = found.state;
   row.group_epoch = found.head.group_epoch;
   row.assignment_epoch = found.head.assignment_epoch;
-  if (found.topology) add_topology(*r.home().image, *found.topology, row);
+  if (found.topology) add_topology(found.head.sizes.empty() ? nullptr : r.home().image.get(), *found.topology, row);
   for (const auto& m : found.members) add_member(m, row);
   if (asked.include_authorized_operations)
     row.authorized_operations = operations_on(r, resource_type::group, found.name);

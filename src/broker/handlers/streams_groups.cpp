@@ -7,6 +7,7 @@
 #include "cluster_view.hpp"
 #include "group_answers.hpp"
 #include "jackdaw/controller/features.hpp"
+#include "jackdaw/coordinator/streams/wire_topology.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/streams_group_heartbeat.hpp"
 #include "jackdaw/protocol/messages/streams_group_topology_description_update.hpp"
@@ -23,47 +24,6 @@ using streams_request = protocol::streams_group_heartbeat_request;
 using streams_response = protocol::streams_group_heartbeat_response;
 
 constexpr std::int16_t heartbeat_version_tells_offsets = 1;
-
-std::vector<std::string> ascending_names(const std::vector<std::string_view>& names) {
-  std::vector<std::string> all(names.begin(), names.end());
-  std::sort(all.begin(), all.end());
-  all.erase(std::unique(all.begin(), all.end()), all.end());
-  return all;
-}
-
-metadata::text_pairs ascending_pairs(const std::vector<streams_request::key_value>& pairs) {
-  metadata::text_pairs all;
-  for (const auto& p : pairs) all.emplace_back(p.key, p.value);
-  std::sort(all.begin(), all.end());
-  return all;
-}
-
-std::vector<metadata::streams_topic> own_topics_of(const std::vector<streams_request::topic_info>& topics) {
-  std::vector<metadata::streams_topic> all;
-  for (const auto& t : topics) {
-    all.push_back({std::string(t.name), t.partitions.value(), t.replication_factor, ascending_pairs(t.topic_configs)});
-  }
-  std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
-  return all;
-}
-
-// The request names copartitioned topics by their places in the subtopology's lists. False if there is no such place.
-bool add_copartitioned(const streams_request::subtopology& from, metadata::streams_subtopology& to) {
-  for (const auto& group : from.copartition_groups) {
-    auto& names = to.copartitioned.emplace_back();
-    for (const auto i : group.source_topics) {
-      if (i < 0 || static_cast<std::size_t>(i) >= from.source_topics.size()) return false;
-      names.emplace_back(from.source_topics[static_cast<std::size_t>(i)]);
-    }
-    for (const auto i : group.repartition_source_topics) {
-      if (i < 0 || static_cast<std::size_t>(i) >= from.repartition_source_topics.size()) return false;
-      names.emplace_back(from.repartition_source_topics[static_cast<std::size_t>(i)].name);
-    }
-    std::sort(names.begin(), names.end());
-  }
-  std::sort(to.copartitioned.begin(), to.copartitioned.end());
-  return true;
-}
 
 bool are_legal(const metadata::streams_subtopology& s) {
   const auto is_legal = [](const std::string& name) { return is_legal_topic_name(name); };
@@ -83,17 +43,12 @@ std::optional<streams_answer> take_topology(const streams_request::topology_entr
   t.epoch = from.epoch;
   for (const auto& s : from.subtopologies) {
     const std::string id(s.subtopology_id);
-    auto& sub = t.subtopologies.emplace_back();
-    sub.id = id;
+    auto& sub = t.subtopologies.emplace_back(coordinator::subtopology_of(s));
     if (!s.source_topic_regex.empty())
       return wrong(error_code::invalid_request, id,
                    " uses a source topic pattern, which is not supported; list the topics explicitly.");
-    sub.source_topics = ascending_names(s.source_topics);
-    sub.repartition_sinks = ascending_names(s.repartition_sink_topics);
-    sub.repartition_sources = own_topics_of(s.repartition_source_topics);
-    sub.changelogs = own_topics_of(s.state_changelog_topics);
     if (!are_legal(sub)) return wrong(error_code::streams_invalid_topology, id, " contains an invalid topic name.");
-    if (!add_copartitioned(s, sub))
+    if (!coordinator::add_copartitioned(s, sub))
       return wrong(error_code::streams_invalid_topology, id,
                    " has a copartition group that refers to a topic outside the subtopology.");
   }
@@ -139,7 +94,7 @@ streams_heartbeat core_heartbeat(const request& r, const streams_request& asked)
   h.process_id = text_of(asked.process_id);
   if (asked.user_endpoint)
     h.endpoint = metadata::streams_endpoint{std::string(asked.user_endpoint->host), asked.user_endpoint->port};
-  if (asked.client_tags) h.client_tags = ascending_pairs(*asked.client_tags);
+  if (asked.client_tags) h.client_tags = coordinator::ascending_pairs(*asked.client_tags);
   h.offsets = offsets_of(asked.task_offsets);
   h.end_offsets = offsets_of(asked.task_end_offsets);
   h.endpoint_epoch = asked.endpoint_information_epoch;

@@ -15,4 +15,6 @@ struct assignment_question {
   std::uint64_t hash = 0;  // of ids and sizes; 0: no topics
 };
 
+std::uint64_t topics_hash_of(const std::vector<assignor_topic>& topics) noexcept;
+
 }  // namespace jackdaw::coordinator

@@ -74,6 +74,14 @@ const std::string& chosen_assignor(const std::vector<const metadata::consumer_me
 
 }  // namespace
 
+std::uint64_t topics_hash_of(const std::vector<assignor_topic>& topics) noexcept {
+  stable_hash hash;
+  for (const auto& t : topics) {
+    for (const auto part : {t.id.high, t.id.low, static_cast<std::uint64_t>(t.partition_count)}) hash.add(part);
+  }
+  return topics.empty() ? 0 : hash.sum();
+}
+
 void consumer_group::begin_epoch(consumer_draft& draft, rebalance_cause cause, now_t now) {
   if (const auto* m = draft.find(cause.member_id)) {
     cause.client_id = m->client_id;
@@ -200,13 +208,11 @@ assignment_question consumer_group::topics_of(const consumer_draft& draft, const
     for (const auto* t : topics) all.emplace(t->id(), t);
   }
   std::map<const metadata::topic*, std::uint32_t> places;
-  stable_hash hash;
   for (const auto& [id, t] : all) {
     places.emplace(t, static_cast<std::uint32_t>(found.question.topics.size()));
     found.question.topics.push_back({id, t->partition_count()});
-    for (const auto part : {id.high, id.low, static_cast<std::uint64_t>(t->partition_count())}) hash.add(part);
   }
-  if (!all.empty()) found.hash = hash.sum();
+  found.hash = topics_hash_of(found.question.topics);
   seen_hash_ = found.hash;
   for (const auto& topics : read) {
     auto& subscription = found.question.subscriptions.emplace_back();

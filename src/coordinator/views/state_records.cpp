@@ -66,24 +66,6 @@ void add_classic_group(state_records& out, const metadata::group_stored& g) {
   add_record(out, record_kind::classic_group, g.group, value, classic_version);
 }
 
-void add_offsets(state_records& out, const std::string& group, const group_entry::offset_map& offsets) {
-  for (const auto& [at, o] : offsets) {
-    protocol::offset_commit_key key;
-    key.group = group;
-    key.topic = at.topic;
-    key.partition = at.partition;
-    protocol::offset_commit_value value;
-    value.offset = o.offset;
-    value.leader_epoch = o.leader_epoch;
-    value.metadata = o.metadata;
-    value.commit_timestamp = o.committed_at.value;
-    value.expire_timestamp = o.expires_at.value;
-    value.topic_id = o.topic_id;
-    const auto version = o.expires_at.value >= 0 ? offset_version_with_expiry : offset_version;
-    out.push_back({key_of(record_kind::offset_commit, key), value_of(value, version)});
-  }
-}
-
 void add_kind(state_records& out, const std::string& group, const stored_kind& kind, const metadata::image& image) {
   if (std::holds_alternative<stored_consumer_group>(kind.state)) {
     add_consumer_group(out, group, kind, image);
@@ -95,6 +77,29 @@ void add_kind(state_records& out, const std::string& group, const stored_kind& k
 }
 
 }  // namespace
+
+state_record offset_record(const std::string& group, const offset_key& at, const stored_offset& o) {
+  protocol::offset_commit_key key;
+  key.group = group;
+  key.topic = at.topic;
+  key.partition = at.partition;
+  protocol::offset_commit_value value;
+  value.offset = o.offset;
+  value.leader_epoch = o.leader_epoch;
+  value.metadata = o.metadata;
+  value.commit_timestamp = o.committed_at.value;
+  value.expire_timestamp = o.expires_at.value;
+  value.topic_id = o.topic_id;
+  const auto version = o.expires_at.value >= 0 ? offset_version_with_expiry : offset_version;
+  return {key_of(record_kind::offset_commit, key), value_of(value, version)};
+}
+
+state_records membership_records(const std::string& group, const group_entry& entry, const metadata::image& image) {
+  state_records out;
+  if (entry.stored() != nullptr) add_classic_group(out, *entry.stored());
+  if (entry.kind() != nullptr) add_kind(out, group, *entry.kind(), image);
+  return out;
+}
 
 state_records records_of(state_topic topic, const state_source& from, const std::string& name) {
   state_records out;
@@ -108,9 +113,8 @@ state_records records_of(state_topic topic, const state_source& from, const std:
     if (stored_as<stored_share_group>(entry) != nullptr) add_share_state(out, name, *entry->kind());
     return out;
   }
-  if (entry->stored() != nullptr) add_classic_group(out, *entry->stored());
-  if (entry->kind() != nullptr) add_kind(out, name, *entry->kind(), from.image);
-  add_offsets(out, name, entry->offsets());
+  out = membership_records(name, *entry, from.image);
+  for (const auto& [at, o] : entry->offsets()) out.push_back(offset_record(name, at, o));
   return out;
 }
 

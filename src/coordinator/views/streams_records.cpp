@@ -68,6 +68,7 @@ std::vector<Row> tasks_of(const metadata::task_list& tasks, task_role role) {
       rows.emplace_back().subtopology_id = t.id.subtopology;
     rows.back().partitions.push_back(t.id.partition);
     if constexpr (requires(Row r) { r.assignment_epochs; }) {
+      if (role != task_role::active) continue;
       if (!rows.back().assignment_epochs) rows.back().assignment_epochs.emplace();
       rows.back().assignment_epochs->push_back(t.since_epoch);
     }
@@ -108,7 +109,7 @@ void add_current(state_records& out, const std::string& group, const metadata::s
   value_type value;
   value.member_epoch = m.epoch;
   value.previous_member_epoch = m.previous_epoch;
-  value.state = static_cast<std::int8_t>(m.state);
+  value.state = static_cast<std::int8_t>(static_cast<int>(m.state) + first_streams_member_state);
   value.active_tasks = tasks_of<value_type::task_ids>(m.assigned, task_role::active);
   value.standby_tasks = tasks_of<value_type::task_ids>(m.assigned, task_role::standby);
   value.warmup_tasks = tasks_of<value_type::task_ids>(m.assigned, task_role::warmup);

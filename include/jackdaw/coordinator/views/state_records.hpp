@@ -44,6 +44,9 @@ using state_records = std::vector<state_record>;
 // members, members before their partitions, offsets last. None if the group or id doesn't exist. Numbers that count or
 // date a record itself are left 0: partition_view fills them in.
 state_records records_of(state_topic topic, const state_source& from, const std::string& name);
+// The two parts of a group's records in __consumer_offsets.
+state_records membership_records(const std::string& group, const group_entry& entry, const metadata::image& image);
+state_record offset_record(const std::string& group, const offset_key& at, const stored_offset& o);
 
 // The partition that a record belongs to, by its key.
 partition_id partition_of(state_topic topic, bytes_view key, std::int32_t partitions);
