@@ -6,7 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "jackdaw/base/bytes.hpp"
 #include "jackdaw/base/ids.hpp"
+#include "jackdaw/base/result.hpp"
 
 namespace jackdaw::migration {
 
@@ -39,5 +41,8 @@ struct node_inventory {
   std::vector<part_info> state;
   bool operator==(const node_inventory&) const = default;
 };
+
+std::vector<std::byte> encode_inventory(const node_inventory& inventory);
+result<node_inventory> decode_inventory(bytes_view bytes);
 
 }  // namespace jackdaw::migration
