@@ -185,6 +185,10 @@ struct broker_config {
   std::int32_t lazy_partitions_threshold = 1000;      // -1: every partition is allocated when it is created
   std::int32_t metrics_group_partitions_max = 50000;  // committed offsets that have series of their own
   std::vector<std::string> metrics_excludes;          // beginnings of names
+  bool import_kafka_enable = false;
+  std::vector<broker_id> import_kafka_skip_nodes;
+  std::vector<std::string> import_kafka_ignore_settings;
+  config_map unknown_settings;  // set, but not in `settings`: of plugins, other distributions or older Kafka versions
 };
 
 // "listener.name.internal.": the prefix of a setting for one listener alone.

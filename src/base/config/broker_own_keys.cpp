@@ -65,6 +65,15 @@ constexpr key_row broker_own_table[] = {
     {"jackdaw.http.listeners", list, "http://localhost:9644", items, read_only, medium, honoured,
      "`https://` uses the `ssl.*` settings, which the prefix `listener.name.http.` overrides",
      "Listeners for health checks and metrics (`/healthz`, `/readyz`, `/metrics`). An empty value disables them."},
+    {"jackdaw.import.kafka.enable", &broker_config::import_kafka_enable, "false", any, read_only, medium, honoured, "",
+     "Whether the node converts Apache Kafka's data directories at startup, like `jackdaw storage import-kafka "
+     "--execute`. It has no effect on empty directories, or after an import or export."},
+    {"jackdaw.import.kafka.ignore.settings", &broker_config::import_kafka_ignore_settings, "", items, read_only, low,
+     honoured, "",
+     "Kafka settings whose loss you accept, such as `create.topic.policy.class.name`. An import reports them as "
+     "warnings instead of blockers."},
+    {"jackdaw.import.kafka.skip.nodes", list, "", items, read_only, low, honoured, "",
+     "IDs of lost Kafka nodes that an import does not wait for. Use the same value on all controllers."},
     {"jackdaw.lazy.partitions.threshold", &broker_config::lazy_partitions_threshold, "1000", at_least(-1), read_only,
      low, honoured, "",
      "Number of partitions in the cluster above which new partitions get their logs only at the first write. That "

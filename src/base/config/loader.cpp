@@ -141,6 +141,17 @@ void read_http(settings& from, broker_config& to) {
   }
 }
 
+void read_import(settings& from, const std::vector<config_setting>& given, broker_config& to) {
+  for (const config_setting& setting : given) {
+    if (!from.has(setting.key)) to.unknown_settings.insert_or_assign(setting.key, setting.value);
+  }
+  for (const std::string& text : from.list("jackdaw.import.kafka.skip.nodes")) {
+    const auto id = config_text::to_number<std::int32_t>(text);
+    if (!id || *id < 0) return from.problem("jackdaw.import.kafka.skip.nodes", "expected node IDs, such as 2,5");
+    to.import_kafka_skip_nodes.emplace_back(*id);
+  }
+}
+
 // Kafka's containers set no listeners when only the advertised ones are known: they listen on those ports, on all
 // interfaces. Without any configuration the server keeps to this machine.
 void default_listeners(settings& s, bool outside_configuration, bool in_container) {
@@ -221,6 +232,7 @@ result<loaded_config> load_broker_config(const config_input& input) {
   read_replication(s, out.config);
   read_topics_and_logs(s, out.config);
   read_http(s, out.config);
+  read_import(s, given->settings, out.config);
   warn_of_unread_keys(s, out.config);
   check_zookeeper_settings(s, given->settings, out.config, input.read_file);
   if (given->problems.empty()) check_legacy_directories(s, input, out.config);
