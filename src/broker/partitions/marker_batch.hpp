@@ -1,21 +1,14 @@
-// Encodes the control batch that completes a transaction.
+// A transaction marker in a buffer that can be appended.
 #pragma once
 
-#include <cstdint>
 #include <memory>
 
 #include "jackdaw/base/buffer.hpp"
-#include "jackdaw/base/ids.hpp"
-#include "jackdaw/base/time.hpp"
+#include "jackdaw/protocol/transaction_marker.hpp"
 
 namespace jackdaw::broker {
 
-struct marker_fields {
-  producer_id id;
-  producer_epoch epoch;
-  std::int32_t coordinator_epoch = 0;
-  bool commits = false;
-};
+using protocol::marker_fields;
 
 std::shared_ptr<buffer> marker_batch(const marker_fields& marker, timestamp_ms now);
 
