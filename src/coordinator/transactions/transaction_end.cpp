@@ -13,23 +13,15 @@ using protocol::error_code;
 
 namespace {
 
+// Kafka stores this timeout for two-phase commit, and never aborts such a transaction.
+constexpr std::int32_t unlimited_timeout_ms = INT32_MAX;
+
 bool was_committed(transaction_state s) noexcept {
   return s == transaction_state::prepare_commit || s == transaction_state::complete_commit;
 }
 
 bool is_complete(transaction_state s) noexcept {
   return s == transaction_state::complete_commit || s == transaction_state::complete_abort;
-}
-
-// The transaction has ended, markers and all, and the next one may begin.
-void complete(stored_transaction& t, now_t now) {
-  t.state = was_committed(t.state) ? transaction_state::complete_commit : transaction_state::complete_abort;
-  if (t.next_id != producer_id{}) {
-    t.producer_id = std::exchange(t.next_id, producer_id{});
-    t.producer_epoch = producer_epoch{0};
-  }
-  t.partitions.clear();
-  t.changed_at = now.wall;
 }
 
 // Partitions take the marker of a transaction that has an epoch of its own only with a later epoch than its records
@@ -60,6 +52,16 @@ void answer_new_epoch(group_runtime& runtime, const stored_transaction& t, produ
 
 }  // namespace
 
+void complete(stored_transaction& t, timestamp_ms now) {
+  t.state = was_committed(t.state) ? transaction_state::complete_commit : transaction_state::complete_abort;
+  if (t.next_id != producer_id{}) {
+    t.producer_id = std::exchange(t.next_id, producer_id{});
+    t.producer_epoch = producer_epoch{0};
+  }
+  t.partitions.clear();
+  t.changed_at = now;
+}
+
 transaction_requests::transaction_requests(group_runtime& runtime, now_t now) : runtime_(runtime) {
   for (const auto& [id, t] : runtime.committed().transactions().all()) {
     if (t->state != transaction_state::ongoing) continue;
@@ -84,7 +86,7 @@ void transaction_requests::resume(now_t now, coordinator_effects& out) {
       continue;
     }
     stored_transaction next = *t;
-    complete(next, now);
+    complete(next, now.wall);
     ended.emplace_back(std::move(next));
   }
   if (!ended.empty()) runtime_.propose(std::move(ended), out);
@@ -128,8 +130,9 @@ void transaction_requests::decide_end(const stored_transaction& t, const decisio
     response.id = next.next_id != producer_id{} ? next.next_id : next.producer_id;
     response.epoch = next.next_id != producer_id{} ? producer_epoch{0} : next.producer_epoch;
   }
+  std::erase_if(next.partitions, is_offsets_partition);
   const bool has_markers = !next.partitions.empty();
-  if (!has_markers) complete(next, now);
+  if (!has_markers) complete(next, now.wall);
   records.emplace_back(std::move(next));
   if (!has_markers && how.w != no_waiter) return runtime_.propose(std::move(records), how.w, response, out);
   const auto batch = runtime_.propose(std::move(records), out);
@@ -196,7 +199,7 @@ void transaction_requests::markers_written(const std::string& transactional_id, 
   const auto* t = find(transactional_id);
   if (t == nullptr || !is_prepared(t->state) || t->producer_epoch != epoch) return;
   stored_transaction next = *t;
-  complete(next, now);
+  complete(next, now.wall);
   completed_.emplace(runtime_.propose({std::move(next)}, out), transactional_id);
   // The producer's next request is decided on this record, and stored behind it.
   answer_ending(transactional_id, error_code::none, out);
@@ -271,9 +274,11 @@ void transaction_requests::check_timeout(timeout_map::iterator known, now_t now,
   const auto [id, at] = *known;
   timeouts_.erase(known);
   const bool is_due = at.due <= now.steady;
+  const auto* t = find(id);
+  const bool is_ongoing = t != nullptr && t->state == transaction_state::ongoing;
+  if (is_ongoing && t->timeout_ms == unlimited_timeout_ms) return;
   // A producer that was only slow may go on with the next epoch, if it asks for it.
-  if (const auto* t = find(id); is_due && t != nullptr && t->state == transaction_state::ongoing)
-    decide_end(*t, {.new_epoch = true, .may_come_again = true}, now, out);
+  if (is_due && is_ongoing) decide_end(*t, {.new_epoch = true, .may_come_again = true}, now, out);
   // The record that ends the transaction may get lost on its way to the log: then the transaction is ongoing again.
   const auto* stored = runtime_.committed().transactions().find(id);
   const auto* newest = find(id);

@@ -9,6 +9,7 @@
 #include "claimed_producer.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/coordinator/offsets/offset_requests.hpp"
+#include "jackdaw/protocol/coordinator_partition.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -44,6 +45,14 @@ error_code in_older_words(error_code code) noexcept {
 }
 
 rows_answer rows_of(error_code code, std::size_t count) { return {error_code::none, {count, code}}; }
+
+bool includes_group(const stored_transaction& t, const std::string& group, const metadata::image& image) {
+  if (std::binary_search(t.groups.begin(), t.groups.end(), group)) return true;
+  return std::any_of(t.partitions.begin(), t.partitions.end(), [&](const transaction_partition& p) {
+    const auto* topic = is_offsets_partition(p) ? image.find_topic(p.topic_id) : nullptr;
+    return topic != nullptr && p.partition == protocol::coordinator_partition(group, topic->partition_count());
+  });
+}
 
 // Gives the producer a new epoch, or a new id when its epochs are used up. A producer that names its id and epoch may
 // repeat the request with them, so they stay known.
@@ -177,8 +186,7 @@ error_code transaction_requests::check_offsets(const pending_offsets_request& r,
   const auto wrong = r.version >= epoch_per_transaction ? check_add(r.claim) : check(r.claim);
   if (wrong != error_code::none) return wrong;
   const auto& t = *find(r.claim.transactional_id);
-  const bool has_group =
-      t.state == transaction_state::ongoing && std::binary_search(t.groups.begin(), t.groups.end(), r.group);
+  const bool has_group = t.state == transaction_state::ongoing && includes_group(t, r.group, *runtime_.around().image);
   if (refuse_growth(runtime_, r.group, r.offsets)) return error_code::coordinator_not_available;
   if (!has_group && r.version < epoch_per_transaction) return error_code::transaction_abortable;
   // A commit without a member id is let through: clients older than KIP-447 send none.

@@ -41,6 +41,14 @@ constexpr bool is_prepared(metadata::transaction_state s) noexcept {
   return s == metadata::transaction_state::prepare_commit || s == metadata::transaction_state::prepare_abort;
 }
 
+// The markers of a prepared transaction are written, and the next one may begin.
+void complete(metadata::transaction_stored& t, timestamp_ms now);
+
+// A transaction that began in Kafka lists partitions of __consumer_offsets in place of groups. They get no markers.
+inline bool is_offsets_partition(const metadata::transaction_partition& p) noexcept {
+  return p.topic == "__consumer_offsets";
+}
+
 // Whether a producer that ends a transaction with this epoch gets a new id: the next epoch is the last one, which only
 // markers may use.
 constexpr bool has_last_epoch(producer_epoch epoch) noexcept { return epoch.value() >= INT16_MAX - 1; }
