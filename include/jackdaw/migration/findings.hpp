@@ -22,5 +22,7 @@ struct finding {
 using findings = std::vector<finding>;
 
 bool has_blockers(const findings& all) noexcept;
+// The message and the fix, as one line for the server log.
+std::string describe_finding(const finding& f);
 
 }  // namespace jackdaw::migration
