@@ -7,7 +7,6 @@
 #include <cstdlib>
 #include <future>
 #include <limits>
-#include <random>
 
 #include "console_host.hpp"
 #include "heap_trimmer.hpp"
@@ -30,6 +29,7 @@
 #include "listener_addresses.hpp"
 #include "logging.hpp"
 #include "machine_fit.hpp"
+#include "network_options.hpp"
 #include "process.hpp"
 #include "registry_service.hpp"
 #include "remote_store.hpp"
@@ -43,62 +43,9 @@ namespace {
 
 constexpr auto look_for_stop_every = std::chrono::milliseconds(50);
 
-std::uint64_t random_seed() {
-  std::random_device device;
-  return (static_cast<std::uint64_t>(device()) << 32) | device();
-}
-
-std::uint32_t limit(std::int32_t value) { return static_cast<std::uint32_t>(std::max(value, 0)); }
-
-// Sets the connection limits from the settings of now.
-void set_limits(net::admission_options& o, const dynamic_config& config) {
-  o.max_connections = limit(config.max_connections);
-  o.max_connections_per_ip = limit(config.max_connections_per_ip);
-  o.max_new_per_second = limit(config.max_connection_creation_rate);
-  o.per_ip_overrides.clear();
-  for (const auto& [host, count] : config.max_connections_per_ip_overrides) {
-    o.per_ip_overrides.emplace_back(host, limit(count));
-  }
-}
-
 void set_rates(net::admission_options& o, const broker::connection_rates& rates) {
   o.ip_new_per_second = rates.of_any_ip.value_or(std::numeric_limits<double>::infinity());
   o.ip_new_per_second_overrides = rates.of_hosts;
-}
-
-// A node that doesn't know what is durable must not go on; the next start recovers from the disk.
-void end_process(const error& why) {
-  log_for_shard(broker::log_level::error, broker::log_component::server,
-                "Fatal error, exiting immediately: " + to_string(why));
-  end_logging();
-  std::_Exit(1);
-}
-
-// The others are for logs, which close files to stay within three quarters of them, and for connections to other nodes.
-std::size_t descriptors_for_connections() { return open_files_max() / 2; }
-
-net::server_options network_options(const broker_config& config, std::uint32_t shards, secure_listeners secured) {
-  net::server_options o;
-  o.shards = shards;
-  o.listeners = std::move(secured.options);
-  o.peers.brokers = std::move(secured.to_brokers);
-  o.peers.controllers = std::move(secured.to_controllers);
-  set_limits(o.admission, config.dynamic);
-  o.admission.descriptors =
-      static_cast<std::uint32_t>(std::min<std::size_t>(descriptors_for_connections(), UINT32_MAX));
-  o.admission.ip_window = broker::quota_window_of(config);
-  o.sockets.backlog = config.socket_listen_backlog_size;
-  o.sockets.send_buffer_bytes = socket_buffer_bytes(config.socket_send_buffer_bytes);
-  o.sockets.receive_buffer_bytes = socket_buffer_bytes(config.socket_receive_buffer_bytes);
-  o.connections.max_frame_bytes = static_cast<std::uint32_t>(config.socket_request_max_bytes);
-  o.connections.stranger_frame_bytes = static_cast<std::uint32_t>(config.sasl_server_max_receive_size);
-  o.connections.max_idle = duration_of_ms(config.connections_max_idle_ms);
-  o.connections.connection_bytes = static_cast<std::size_t>(config.memory_connection_bytes);
-  o.connections.unsent_reply_bytes = o.connections.connection_bytes / 4;
-  o.connections.requests_in_flight = static_cast<std::size_t>(config.connection_requests_max);
-  o.connections.pool_bytes = static_cast<std::size_t>(config.memory_requests_bytes);
-  o.out = {log_for_shard, is_logged, end_process, log_event};
-  return o;
 }
 
 // Whether other nodes have to reach this one before it can be ready.
@@ -295,7 +242,6 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
   const auto chosen = choose_shard_count(config, threads_beside_shards(config));
   if (!chosen) return chosen.error();
   const std::size_t shards = *chosen;
-  find_directories_in_latin_1(config);
   fit_memory_budgets(config, shards);
   tell_of_socket_buffers(config);
   tune_allocator(std::min<std::size_t>(shards, 2 * usable_cores()) + 1);

@@ -10,13 +10,6 @@
 namespace jackdaw::app {
 namespace {
 
-http::response status_response(int status, std::string_view state, std::string_view why) {
-  http::response r;
-  r.status = status;
-  r.body = fmt::format(R"({{"status":"{}","message":"{}"}})", state, why);
-  return r;
-}
-
 // The check needs no authentication, so the response names no topic.
 http::response sync_response(broker::sync_status status) {
   if (status == broker::sync_status::in_sync)
@@ -103,6 +96,13 @@ void http_service::respond_in_sync(http::responder respond) {
     if (status == broker::sync_status::in_sync) *is_in_sync = true;
     respond(sync_response(status));
   });
+}
+
+http::response status_response(int status, std::string_view state, std::string_view why) {
+  http::response r;
+  r.status = status;
+  r.body = fmt::format(R"({{"status":"{}","message":"{}"}})", state, why);
+  return r;
 }
 
 }  // namespace jackdaw::app

@@ -14,6 +14,9 @@
 
 namespace jackdaw::app {
 
+// The body of a health check. The arguments are not escaped.
+http::response status_response(int status, std::string_view state, std::string_view why);
+
 // Made, started and ended by the process's main thread.
 class http_service {
  public:

@@ -26,6 +26,12 @@ net::ssl_settings settings_of(const broker_config& config, const listener_config
   };
 }
 
+broker_config with_tls_settings(broker_config config, const config_map& tls) {
+  for (const auto& [key, value] : tls) config.settings.insert_or_assign(key, value);
+  config.dynamic.tls.clear();
+  return config;
+}
+
 // " (ssl.keystore.location=broker.p12)": the key files that are set.
 std::string files_of(const net::ssl_settings& settings) {
   std::string named;
@@ -51,7 +57,8 @@ result<std::shared_ptr<net::tls_context>> make(const keys_in_use& keys) {
 }  // namespace
 
 result<keys_in_use> open_keys(const broker_config& config, const listener_config& l, bool is_for_peers) {
-  const auto settings = settings_of(config, l);
+  const auto effective = with_tls_settings(config, config.dynamic.tls);
+  const auto settings = settings_of(effective, l);
   const auto about = [&l](const error& e, const std::string& more = {}) {
     return fail(e.code, fmt::format("Listener {} ({}): {}{}", l.name, name_of(l.security), e.detail, more));
   };
@@ -70,7 +77,8 @@ result<keys_in_use> open_keys(const broker_config& config, const listener_config
   return keys;
 }
 
-key_watch::key_watch(const broker_config& config, std::vector<keys_in_use> all) : static_config_(config) {
+key_watch::key_watch(const broker_config& config, std::vector<keys_in_use> all)
+    : static_config_(config), set_(config.dynamic.tls) {
   for (auto& keys : all) {
     auto& one = all_.emplace_back();
     one.seen = keys.made_of;
@@ -93,11 +101,7 @@ void key_watch::settings_changed(const dynamic_config& now) {
   set_ = now.tls;
 }
 
-broker_config key_watch::config_with(const config_map& tls) const {
-  auto config = static_config_;
-  for (const auto& [key, value] : tls) config.settings.insert_or_assign(key, value);
-  return config;
-}
+broker_config key_watch::config_with(const config_map& tls) const { return with_tls_settings(static_config_, tls); }
 
 result<void> key_watch::check(const config_map& tls) {
   config_map changed;

@@ -25,7 +25,8 @@ struct keys_in_use {
   net::tls_options made_of;
   std::shared_ptr<net::tls_context> context;
 };
-// Errors name the listener and the setting.
+// Errors name the listener and the setting. config.dynamic.tls, which a Kafka import sets, overrides the static
+// settings.
 result<keys_in_use> open_keys(const broker_config& config, const listener_config& l, bool is_for_peers);
 
 // Uses new keys within seconds after their files or settings changed. If they can't be used, the log says so, and the

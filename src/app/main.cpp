@@ -13,7 +13,9 @@
 #include "jackdaw/disk/whole_file.hpp"
 #include "jackdaw/net/log.hpp"
 #include "jackdaw/net/outlets.hpp"
+#include "kafka_import.hpp"
 #include "logging.hpp"
+#include "machine_fit.hpp"
 #include "process.hpp"
 #include "service_manager.hpp"
 
@@ -43,6 +45,15 @@ result<loaded_config> load(const command_line& called) {
   return load_broker_config(input);
 }
 
+int report_failed_start(const error& why) {
+  if (why.code == errc::closed && is_stop_signal_pending()) {
+    net::server_log().info("Stopped: {}", why.detail);
+    return 0;
+  }
+  net::server_log().error("{}", why.detail);
+  return 1;
+}
+
 int serve(loaded_config loaded, time_point started_at) {
   std::shared_ptr<broker::logger_control> loggers;
   try {
@@ -53,16 +64,12 @@ int serve(loaded_config loaded, time_point started_at) {
   }
   for (const auto& warning : loaded.warnings) net::server_log().warn("{}", warning);
   notify_service_manager(service_state::starting);
+  find_directories_in_latin_1(loaded.config);
+  if (const auto imported = import_kafka_cluster(loaded.config); !imported)
+    return report_failed_start(imported.error());
   auto process = broker_process::start(std::move(loaded.config), this_build(), std::move(loggers), started_at,
                                        is_stop_signal_pending);
-  if (!process && process.error().code == errc::closed && is_stop_signal_pending()) {
-    net::server_log().info("Stopped: {}", process.error().detail);
-    return 0;
-  }
-  if (!process) {
-    net::server_log().error("{}", process.error().detail);
-    return 1;
-  }
+  if (!process) return report_failed_start(process.error());
   notify_service_manager(service_state::ready);
   net::server_log().info("Stopping because of {}: starting graceful shutdown. A second signal forces an immediate exit",
                          wait_for_stop_signal());

@@ -118,4 +118,9 @@ std::size_t usable_cores() {
 
 std::optional<std::uint64_t> memory_limit_bytes() { return own_limits().memory_bytes; }
 
+std::uint64_t random_seed() {
+  std::random_device device;
+  return (static_cast<std::uint64_t>(device()) << 32) | device();
+}
+
 }  // namespace jackdaw::app

@@ -24,6 +24,7 @@ std::string wait_for_stop_signal();
 
 // 32 bytes that nobody can guess.
 std::string random_secret();
+std::uint64_t random_seed();
 
 // Cores that this process may use, its control group's quota included; at least 1.
 std::size_t usable_cores();

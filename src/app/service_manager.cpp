@@ -46,17 +46,21 @@ int send_notification(std::string_view socket_name, std::string_view text) {
   return failure;
 }
 
-}  // namespace
-
-void notify_service_manager(service_state state) {
+void notify_systemd(std::string_view text) {
   const char* const socket_name = std::getenv("NOTIFY_SOCKET");
   if (socket_name == nullptr || *socket_name == '\0') return;
-  if (const int failure = send_notification(socket_name, notification_of(state)); failure != 0) {
+  if (const int failure = send_notification(socket_name, text); failure != 0) {
     net::server_log().warn(
         "Failed to notify systemd (NOTIFY_SOCKET={}): {}. Unset this environment variable when running outside a "
         "systemd unit",
         socket_name, std::generic_category().message(failure));
   }
 }
+
+}  // namespace
+
+void notify_service_manager(service_state state) { notify_systemd(notification_of(state)); }
+
+void set_service_status(const std::string& line) { notify_systemd("STATUS=" + line); }
 
 }  // namespace jackdaw::app

@@ -57,6 +57,7 @@ struct node_options {
   // As in shard_options; on shard 0's thread.
   unique_function<void(const dynamic_config&)> settings_changed = {};
   unique_function<void(const connection_rates&)> connection_rates_changed = {};
+  std::shared_ptr<const import_mode> kafka_import = {};  // as in server_info; requires a single shard
 };
 
 //   open ---> start ... ready ---> stop ... done ---> (threads end) ---> close

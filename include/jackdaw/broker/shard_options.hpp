@@ -28,6 +28,7 @@ namespace jackdaw::broker {
 class environment;
 class metadata_feed;
 class shard_monitor;
+struct import_mode;
 struct node_pools;
 
 // A certificate that a listener shows to clients. A newer one may take its place while the node runs.
@@ -62,6 +63,7 @@ struct server_info {
   std::function<result<void>(const config_map& tls)> check_tls;
   // Null without tiered storage. node::stop() shuts it down before it stops the shards.
   std::shared_ptr<tier::object_store> remote_store;
+  std::shared_ptr<const import_mode> kafka_import;  // null except in import mode
 };
 
 // What client quotas are measured over, and changes to topics: quota.window.*, controller.quota.window.*.

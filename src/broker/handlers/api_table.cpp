@@ -204,6 +204,7 @@ constexpr api_entry api_rows[] = {
     node_row(api_key::get_replica_log_info, 0, 0, spawned<handle_get_replica_log_info>),
     on_both({api_key::recover_quorum, 0, 0, spawned<handle_recover_quorum>, 0, {{alter, cluster}}, audience::recovery}),
     repeatable(by_controller(node_row(api_key::alter_remote_logs, 0, 0, handle_alter_remote_logs))),
+    node_row(api_key::import_metadata, 0, 0, spawned<handle_import_metadata>),
     unless(asks_for_local_statistics,
            repeatable(by_coordinator({api_key::describe_statistics,
                                       0,

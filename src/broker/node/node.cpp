@@ -37,6 +37,7 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
   info->certificates = std::move(options.certificates);
   info->check_tls = std::move(options.check_tls);
   info->remote_store = std::move(options.remote_store);
+  info->kafka_import = std::move(options.kafka_import);
   info->config = std::move(options.config);
   info->pools = std::make_shared<node_pools>(
       *info, [&host](shard_id id, unique_function<void()> task) { host.run_at(id, std::move(task)); });

@@ -21,6 +21,7 @@
 #include "housekeeping.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
+#include "jackdaw/broker/import_mode.hpp"
 #include "metadata_publisher.hpp"
 #include "process_pause.hpp"
 #include "quorum/active_coordinator.hpp"
@@ -72,7 +73,10 @@ bool is_to_wait(const shard_state& s, const connection& c, const api_entry& api,
                 bytes_view body) {
   const bool is_login = api.key == protocol::api_key::sasl_handshake || api.key == protocol::api_key::sasl_authenticate;
   const bool is_exempt = c.is_for_controller && (is_login || !s.held.is_first());
-  if (!s.held.is_holding() || is_exempt || c.is_recovery_only) return false;
+  if (!s.held.is_holding() || is_exempt) return false;
+  if (s.server().kafka_import)
+    return api.key != protocol::api_key::api_versions && api.key != protocol::api_key::import_metadata;
+  if (c.is_recovery_only) return false;
   const bool may_bypass =
       is_group_liveness_request(api) || (s.unreplicated->bypasses_hold() && is_unreplicated_write(api, header, body));
   if (may_bypass && !s.held.is_first() && !s.held.contains(c.info.id)) return false;
@@ -269,6 +273,10 @@ task<> close_shard_logs(shard_state& s) {
 
 void shard::start(unique_function<void(result<void>)> ready) {
   if (state_->id() != shard_id{0}) return ready({});
+  if (const auto& mode = state_->server().kafka_import) {
+    state_->image = mode->image;
+    return ready({});
+  }
   start_housekeeping(*state_);
   JD_ASSERT(!state_->metadata);
   for (const auto& why : state_->storage().failed_at_start())
