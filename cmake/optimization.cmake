@@ -21,6 +21,7 @@ set(JACKDAW_HOT_broker_handlers
 set(JACKDAW_HOT_controller alter_partition broker_states brokers partition_change partition_steps silent_brokers walks)
 set(JACKDAW_HOT_admin batch_search json_scan page_builder record_requests)
 set(JACKDAW_HOT_registry schemas_by_id)
+set(JACKDAW_HOT_migration batch_file log_scan state_fold)
 
 set(JACKDAW_COLD_base "config/.*")
 set(JACKDAW_COLD_schema compatibility "tags/.*"
