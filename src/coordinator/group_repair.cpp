@@ -9,6 +9,7 @@
 #include "consumer/assignment_question.hpp"
 #include "consumer/holdings.hpp"
 #include "consumer/topic_patterns.hpp"
+#include "streams/reconciliation.hpp"
 #include "streams/topology.hpp"
 
 namespace jackdaw::coordinator {
@@ -84,6 +85,15 @@ std::map<Source, std::int32_t> repair_assignment(metadata::members_change<Head, 
   return sizes;
 }
 
+// Kafka assigns a task's new role while it revokes the old one. Here a revocation ends only when the member reports
+// the task in no role, so each task must be in one list.
+void separate_task_roles(metadata::streams_member& m) {
+  std::erase_if(m.to_revoke, [&m](const auto& t) {
+    return t.role != metadata::task_role::active && find_task(m.assigned, t.id) != nullptr;
+  });
+  std::erase_if(m.assigned, [&m](const auto& t) { return find_task(m.to_revoke, t.id) != nullptr; });
+}
+
 }  // namespace
 
 void repair_group(metadata::group_stored& group) {
@@ -132,6 +142,7 @@ void repair_group(metadata::streams_group_change& group) {
       m.state = metadata::streams_member_state::stable;
     }
     if (!m.to_revoke.empty()) m.state = metadata::streams_member_state::unrevoked_tasks;
+    separate_task_roles(m);
   }
   auto& sizes = group.members.head.sizes;
   sizes.clear();
