@@ -89,7 +89,6 @@ result<void> stage_cluster_metadata(const migration::locked_node& node, broker_c
   if (!address) return address.error();
   migration::import_member self{std::move(inventory), *address, kafka->voters, migration::replica_hosts(*kafka->image)};
   session.emplace(import_session_options_of(config, std::move(self)), *parts, *staged, net::system_now().steady);
-  if (session->advance(net::system_now().steady)) return {};  // a single node
   const auto handle = [&](bytes_view payload) {
     const std::lock_guard lock(mutex);
     return session->handle_request(payload, net::system_now().steady);
