@@ -18,6 +18,7 @@ struct export_options {
   timestamp_ms now;
   bool execute = false;
   std::optional<bytes_view> metadata{};  // the result of save_metadata, to export instead of the node's own log
+  std::optional<std::int16_t> metadata_version{};  // default: the cluster's
 };
 
 struct export_report {
@@ -25,6 +26,7 @@ struct export_report {
   broker_id node;
   bool is_voter = false;
   metadata::log_position position;  // of this node's own log; the greatest (term, index) is the most complete
+  std::int16_t metadata_version = 0;
   std::int64_t topics = 0;
   std::int64_t partitions = 0;
   std::int64_t local_partitions = 0;

@@ -28,10 +28,12 @@ struct stored_cluster {
   raft_index committed;  // a lower bound
   // The brokers whose controlled shutdown follows the last change to the contents or placement of the internal topics.
   std::vector<broker_id> settled_brokers;
-  std::vector<std::string> missing_directories;  // data directories of this node that failed or are not configured
 };
 
-// Changes no file. Fails if the log has lost entries. Implemented by the broker, which knows the formats.
+// Such a broker has no leaderships to hand over, so it skips the controlled shutdown.
+bool is_last_active_broker(const metadata::image& image, broker_id id);
+
+// Changes no file. errc::corrupt if the log has lost entries. Implemented by the broker, which knows the formats.
 using stored_cluster_reader =
     std::function<result<stored_cluster>(log::disk&, const broker_config&, const std::string& log_directory)>;
 
