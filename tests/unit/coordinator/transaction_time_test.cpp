@@ -22,6 +22,18 @@ TEST_F(transactions, one_that_takes_too_long_is_aborted_and_its_producer_fenced)
   EXPECT_EQ(init(), "100/2");
 }
 
+TEST_F(transactions, the_maximum_timeout_never_expires) {
+  init();
+  stored_transaction t = stored();
+  t.timeout_ms = INT32_MAX;
+  table.replay(t);
+  lead();
+  add(claim(100, 0), t0);
+  advance(std::int64_t{INT32_MAX} + 1);
+  store();
+  EXPECT_EQ(stored().state, transaction_state::ongoing);
+}
+
 TEST_F(transactions, a_slow_producer_with_the_last_epoch_goes_on_with_a_new_id) {
   init(claim(-1, -1), 5000);
   stored_transaction t = stored();
