@@ -60,7 +60,7 @@ class config_changer {
     if (auto v = check_topic_resource(image_, r.name); !v.ok()) return v;
     edited after = edit(r, config_scope::topic);
     if (!after.outcome.ok()) return after.outcome;
-    if (auto checked = check_topic_config(after.configs, layers_); !checked)
+    if (auto checked = check_topic_config(without_imported(r, config_scope::topic, after.configs), layers_); !checked)
       return refuse(error_code::invalid_config, checked.error().detail);
     if (auto v = check_tiering(image_, r.name, after.configs, layers_, older_voter_); !v.ok()) return v;
     keep(r, config_scope::topic, after.configs, row);
@@ -104,7 +104,8 @@ class config_changer {
     if (auto v = check_group_resource(r.name); !v.ok()) return v;
     edited after = edit(r, config_scope::group);
     if (!after.outcome.ok()) return after.outcome;
-    if (auto v = check_group_configs(after.configs, layers_); !v.ok()) return v;
+    if (auto v = check_group_configs(without_imported(r, config_scope::group, after.configs), layers_); !v.ok())
+      return v;
     keep(r, config_scope::group, after.configs, row);
     return {};
   }
@@ -113,13 +114,24 @@ class config_changer {
     if (auto v = check_client_metrics_resource(r.name); !v.ok()) return v;
     edited after = edit(r, config_scope::client_metrics);
     if (!after.outcome.ok()) return after.outcome;
-    if (auto v = check_client_metrics_configs(after.configs); !v.ok()) return v;
+    if (auto v = check_client_metrics_configs(without_imported(r, config_scope::client_metrics, after.configs));
+        !v.ok())
+      return v;
     keep(r, config_scope::client_metrics, after.configs, row);
     return {};
   }
 
   const config_map& before(const resource_edits& r) const {
     return image_.configs(static_cast<config_resource>(r.type), r.name);
+  }
+
+  // An import from Kafka keeps unknown keys. They must not prevent changes to other keys.
+  config_map without_imported(const resource_edits& r, config_scope scope, config_map after) const {
+    for (const auto& [key, value] : before(r)) {
+      const auto kept = after.find(key);
+      if (kept != after.end() && kept->second == value && find_key(scope, key) == nullptr) after.erase(kept);
+    }
+    return after;
   }
 
   edited edit(const resource_edits& r, config_scope scope) const { return apply_edits(r, scope, before(r), layers_); }

@@ -124,7 +124,8 @@ std::optional<broker_id> broker_without_schemas(const metadata::image& image) {
 
 std::int16_t finalized_level(const metadata::image& image, std::string_view feature) {
   const auto stored = level_now(image, feature);
-  if (feature != metadata_version_feature || stored < stored_metadata_version_level) return stored;
+  if (feature != metadata_version_feature || stored < stored_metadata_version_level || image.is_imported())
+    return stored;
   auto level = metadata_version_level;
   while (level > stored && broker_without(image, feature, level)) --level;
   return std::max(level, stored);
@@ -134,7 +135,10 @@ bool keeps_eligible_replicas(const metadata::image& image) {
   return level_now(image, eligible_replicas_feature) >= eligible_replicas_level;
 }
 
-bool serves_transactions(const metadata::image& image) { return level_now(image, transactions_feature) > 0; }
+bool serves_transactions(const metadata::image& image) {
+  // Kafka supports transactions at level 0.
+  return level_now(image, transactions_feature) > 0 || image.is_imported();
+}
 
 std::span<const feature_range> supported_features() noexcept { return supported; }
 

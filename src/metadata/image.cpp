@@ -77,9 +77,9 @@ const scram_credential* image::find_credential(const scram_user& of) const noexc
 
 bool image::operator==(const image& other) const {
   return position_ == other.position_ && cluster_id_ == other.cluster_id_ && session_key_ == other.session_key_ &&
-         automatic_format_level_ == other.automatic_format_level_ && leaderless_count_ == other.leaderless_count_ &&
-         next_producer_id_ == other.next_producer_id_ && features_ == other.features_ &&
-         partition_count_ == other.partition_count_ &&
+         automatic_format_level_ == other.automatic_format_level_ && import_index_ == other.import_index_ &&
+         leaderless_count_ == other.leaderless_count_ && next_producer_id_ == other.next_producer_id_ &&
+         features_ == other.features_ && partition_count_ == other.partition_count_ &&
          same_entries(names_, other.names_, [](const uuid& a, const uuid& b) { return a == b; }) &&
          same_entries(topics_, other.topics_, same_object) && same_entries(configs_, other.configs_, same_object) &&
          same_entries(brokers_, other.brokers_, same_object) && same_entries(quotas_, other.quotas_, same_object) &&
@@ -91,7 +91,7 @@ bool image::operator==(const image& other) const {
 }
 
 void image::for_each_record(const std::function<void(record)>& yield) const {
-  if (!cluster_id_.empty()) yield(cluster_created{cluster_id_, automatic_format_level_, session_key_});
+  if (!cluster_id_.empty()) yield(cluster_created{cluster_id_, automatic_format_level_, session_key_, import_index_});
   for (const auto& [name, level] : features_) yield(feature_level_set{name, level});
   for (const auto& [id, broker] : brokers_) yield(*broker);
   std::size_t partitions = 0;

@@ -80,6 +80,7 @@ result<void> image_builder::on(const cluster_created& r) {
   next_.cluster_id_ = r.cluster_id;
   next_.automatic_format_level_ = r.automatic_format_level;
   next_.session_key_ = r.session_key;
+  next_.import_index_ = r.import_index;
   return {};
 }
 

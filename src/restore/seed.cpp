@@ -49,7 +49,8 @@ seed make_seed(std::span<const metadata::record> records, const std::string& clu
   producer_id next{0};
   for (const auto& r : records) {
     if (const auto* cluster = std::get_if<metadata::cluster_created>(&r)) {
-      last.emplace_back(metadata::cluster_created{cluster_id, cluster->automatic_format_level});
+      const auto import_index = std::min<std::int64_t>(cluster->import_index, 1);  // the log starts again
+      last.emplace_back(metadata::cluster_created{cluster_id, cluster->automatic_format_level, {}, import_index});
     } else if (const auto* allocated = std::get_if<metadata::producer_ids_allocated>(&r)) {
       next = std::max(next, allocated->next);
     } else {

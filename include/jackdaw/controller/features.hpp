@@ -29,7 +29,8 @@ inline constexpr std::int16_t metadata_version_level = 33;
 // levels above it change nothing in Jackdaw's records.
 inline constexpr std::int16_t stored_metadata_version_level = 30;
 // A feature's level as clients are told it. That is the stored level, except that metadata.version rises from
-// stored_metadata_version_level to the highest level that all registered brokers know.
+// stored_metadata_version_level to the highest level that all registered brokers know. An imported cluster keeps
+// its level, so that the original Kafka release can start after an export.
 std::int16_t finalized_level(const metadata::image& image, std::string_view feature);
 
 // Eligible leader replicas (KIP-966): 1 on a new cluster, 0 or not set: the cluster doesn't keep them.

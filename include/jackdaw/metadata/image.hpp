@@ -67,6 +67,8 @@ class image {
   const std::string& cluster_id() const noexcept { return cluster_id_; }  // empty until cluster_created
   std::int16_t automatic_format_level() const noexcept { return automatic_format_level_; }  // see cluster_created
   const std::string& session_key() const noexcept { return session_key_; }                  // see cluster_created
+  std::int64_t import_index() const noexcept { return import_index_; }                      // see cluster_created
+  bool is_imported() const noexcept { return import_index_ > 0; }
   // The first producer id that no broker has got yet.
   producer_id next_producer_id() const noexcept { return next_producer_id_; }
   const std::map<std::string, std::int16_t, std::less<>>& features() const noexcept { return features_; }
@@ -134,6 +136,7 @@ class image {
   std::string cluster_id_;
   std::int16_t automatic_format_level_ = 0;
   std::string session_key_;
+  std::int64_t import_index_ = 0;
   producer_id next_producer_id_{0};
   std::map<std::string, std::int16_t, std::less<>> features_;
   topic_names names_;

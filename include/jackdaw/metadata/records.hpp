@@ -73,6 +73,8 @@ struct cluster_created {
   std::int16_t automatic_format_level = 0;
   // Secret; signs console sessions. The controller repeats this record, because 0.1.0 drops the key from its snapshots.
   std::string session_key = {};
+  // Positive if the cluster was imported from Kafka. Its log starts at this index, after Kafka's broker epochs.
+  std::int64_t import_index = 0;
   bool operator==(const cluster_created&) const = default;
 };
 

@@ -55,7 +55,8 @@ void cluster_member::write_session_key(const metadata::image& image, std::vector
   if (process_secret.empty()) return;
   auto key = image.session_key().empty() ? security::derive_session_key(process_secret) : image.session_key();
   if (!image.cluster_id().empty()) {
-    records.emplace_back(metadata::cluster_created{image.cluster_id(), image.automatic_format_level(), std::move(key)});
+    records.emplace_back(metadata::cluster_created{image.cluster_id(), image.automatic_format_level(), std::move(key),
+                                                   image.import_index()});
   } else if (!records.empty()) {
     std::get<metadata::cluster_created>(records.front()).session_key = std::move(key);
   }
