@@ -1,15 +1,12 @@
 // Converts an image to the records of Kafka's metadata log. Pure and deterministic.
 //
 // Brokers are exported as fenced, with their Jackdaw epochs, so Kafka accepts Jackdaw's clean-shutdown markers. No
-// partition has a leader. Kafka elects one whether or not the markers are present.
+// partition has a leader. Kafka elects one whether or not the markers are present. Leader epochs increase by 1.
 #pragma once
 
 #include <functional>
-#include <map>
 #include <optional>
-#include <span>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "jackdaw/base/initial_controllers.hpp"
@@ -18,16 +15,9 @@
 
 namespace jackdaw::migration {
 
-struct partition_override {
-  std::vector<broker_id> leaders;  // the only replicas that may lead, the best first; empty: no override
-  leader_epoch min_epoch{0};
-};
-
 struct metadata_export_options {
   // Default: the cluster's level. If set, features that the Kafka release of this level lacks are lowered.
   std::optional<std::int16_t> metadata_version;
-  std::map<std::pair<uuid, partition_id>, partition_override> partitions;
-  std::int32_t leader_epoch_increase = 1;  // for every partition
 };
 
 struct exported_metadata {

@@ -1,5 +1,0 @@
-data no_op_record
-versions 0
-flexible 0
-
-fields
