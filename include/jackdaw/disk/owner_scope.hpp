@@ -31,7 +31,7 @@ class owner_scope {
   owner_scope(const owner_scope&) = delete;
   owner_scope& operator=(const owner_scope&) = delete;
 
-  // Empty, or why new files would have another owner than the log, with the fix.
+  // Empty, or why root cannot act as the owner, with the fix.
   const std::string& problem() const noexcept { return problem_; }
 
  private:

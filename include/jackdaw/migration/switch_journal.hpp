@@ -29,6 +29,8 @@ result<void> finish_switch(locked_node& node);
 
 // In the states exported, exporting and reverting: fails if the backup is incomplete.
 result<void> check_revertible(const locked_node& node);
+// In the state exported: the directory that has Jackdaw's metadata log.
+result<std::string> export_backup_directory(const locked_node& node);
 // Deletes what the export installed and restores its backup. The caller must check that Kafka has not run.
 result<void> revert_switch(locked_node& node);
 
