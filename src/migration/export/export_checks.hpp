@@ -1,0 +1,26 @@
+// What would lose records in an export, or prevent Kafka from starting. Pure.
+#pragma once
+
+#include <map>
+
+#include "export_plan.hpp"
+#include "jackdaw/log/log_directory.hpp"
+
+namespace jackdaw::migration::exporting {
+
+// Whether the metadata belongs to this node and is at least as complete as the node's own.
+std::optional<finding> check_source(const export_source& from, const std::string& cluster_id);
+
+// Kafka gets a static quorum if controller.quorum.voters is set, and a dynamic one otherwise.
+findings check_quorum(const export_source& from, const uuid& metadata_directory);
+
+std::optional<finding> check_directories(const metadata::image& image, broker_id self,
+                                         const std::vector<uuid>& present);
+
+std::optional<finding> check_schemas(const cluster_copy& copy);
+
+// `local_starts` has the first local offset of this broker's tiered partitions.
+std::optional<finding> check_tiered(const metadata::image& image, broker_id self,
+                                    const std::map<log::topic_partition, offset>& local_starts);
+
+}  // namespace jackdaw::migration::exporting
