@@ -59,6 +59,7 @@ endif()
 # would keep clones from sharing what they compiled.
 set_source_files_properties(unit/base/config_table_test.cpp unit/base/config_loader_test.cpp unit/broker/compatibility_test.cpp
   unit/metrics/table_test.cpp unit/broker/log_component_test.cpp unit/admin/node_health_test.cpp
+  unit/migration/metadata_records_test.cpp
   PROPERTIES COMPILE_DEFINITIONS JACKDAW_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
 foreach(dir golden fuzz system console compatibility sim tidy)
