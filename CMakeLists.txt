@@ -103,7 +103,7 @@ endif()
 
 if(JACKDAW_FUZZ)
   # What the fuzz targets explore tells them which of its branches were taken; the targets themselves add the driver.
-  foreach(name base protocol messages schema)
+  foreach(name base protocol messages schema migration)
     target_compile_options(jackdaw_${name} PRIVATE -fsanitize=fuzzer-no-link)
   endforeach()
 endif()
