@@ -150,7 +150,7 @@ class Machines(unittest.TestCase):
             write_files(broker.data, files)
             status, output = broker.refusal()
             self.assertEqual(status, 1)
-            self.assertRegex(output, f'{broker.data} is an Apache Kafka data directory.*MirrorMaker')
+            self.assertRegex(output, f'{broker.data} is an Apache Kafka data directory.*import-kafka')
             self.assertEqual(files_in(broker.data), files)
 
     def test_a_directory_that_an_older_kafka_storage_formatted_stays_usable(self) -> None:
