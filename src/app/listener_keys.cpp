@@ -17,15 +17,6 @@ namespace {
 constexpr duration looked_at_every = std::chrono::seconds(2);
 constexpr duration reminded_every = std::chrono::hours(24);
 
-net::ssl_settings settings_of(const broker_config& config, const listener_config& l) {
-  return [&config, &l](const std::string& key) {
-    const auto v = value_of_listener(config, l.name, key);
-    if (v.is_null()) return std::string();
-    const bool is_list = find_key(config_scope::broker, key)->type == config_type::list;
-    return is_list ? fmt::format("{}", fmt::join(v.list(), ",")) : v.text();
-  };
-}
-
 broker_config with_tls_settings(broker_config config, const config_map& tls) {
   for (const auto& [key, value] : tls) config.settings.insert_or_assign(key, value);
   config.dynamic.tls.clear();
@@ -58,7 +49,7 @@ result<std::shared_ptr<net::tls_context>> make(const keys_in_use& keys) {
 
 result<keys_in_use> open_keys(const broker_config& config, const listener_config& l, bool is_for_peers) {
   const auto effective = with_tls_settings(config, config.dynamic.tls);
-  const auto settings = settings_of(effective, l);
+  const auto settings = net::listener_ssl_settings(effective, l);
   const auto about = [&l](const error& e, const std::string& more = {}) {
     return fail(e.code, fmt::format("Listener {} ({}): {}{}", l.name, name_of(l.security), e.detail, more));
   };
@@ -148,7 +139,7 @@ void key_watch::run() {
 // An administrator's tool may still be writing the files, one after the other. So new keys count once the files haven't
 // changed for one round.
 void key_watch::look_at(const broker_config& config, watched& one) {
-  const auto options = net::read_tls_options(settings_of(config, one.keys.listener));
+  const auto options = net::read_tls_options(net::listener_ssl_settings(config, one.keys.listener));
   std::string complaint;
   if (!options) {
     complaint = options.error().detail;

@@ -3,6 +3,7 @@
 
 #include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/migration/findings.hpp"
+#include "jackdaw/security/jaas.hpp"
 
 namespace jackdaw::metadata {
 class image;
@@ -10,17 +11,17 @@ class image;
 
 namespace jackdaw::migration {
 
+// Adds a blocker for each error that would fail jackdawd's startup. A custom authorizer still yields a configuration,
+// so that the other checks can run.
+std::optional<broker_config> load_kafka_settings(config_input input, findings& found);
+
 // A Kafka node's static settings.
 findings check_static_settings(const broker_config& config);
 
-// The dynamic settings of one resource, for the node with `config`. `owner` is such as "broker 1" or "topic orders".
-struct dynamic_settings {
-  config_scope scope = config_scope::broker;
-  std::string owner;
-  const config_map* values = nullptr;
-};
-findings check_dynamic_settings(const broker_config& config, std::span<const dynamic_settings> resources);
-// The same for all brokers, topics and groups in Kafka's metadata.
+// Whether jackdawd can set up SASL and principal mapping with this JAAS file.
+findings check_authentication(const broker_config& config, const security::jaas_entries& jaas);
+
+// The settings of this node, and of all topics and groups, in Kafka's metadata.
 findings check_dynamic_settings(const broker_config& config, const metadata::image& kafka);
 
 // A Jackdaw node's static settings, as Kafka would read them.

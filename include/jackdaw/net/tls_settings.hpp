@@ -4,6 +4,7 @@
 #include <functional>
 #include <string>
 
+#include "jackdaw/base/config_broker.hpp"
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/net/tls.hpp"
 
@@ -11,6 +12,9 @@ namespace jackdaw::net {
 
 // The text of a setting by its key, "ssl.keystore.location" for one; lists with commas. Empty: it isn't set.
 using ssl_settings = std::function<std::string(const std::string& key)>;
+
+// Keeps references to both arguments.
+ssl_settings listener_ssl_settings(const broker_config& config, const listener_config& l);
 
 // Reads the files that they name. Errors name the setting.
 result<tls_options> read_tls_options(const ssl_settings& settings);

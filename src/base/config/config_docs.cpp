@@ -131,6 +131,7 @@ constexpr docs_section docs_sections[] = {
      "max.incremental.,max.request.,producer.purgatory.,delete.records."},
     {"Logging and metrics", "jackdaw.log.,jackdaw.metrics.,metric,kafka.metrics.,telemetry."},
     {"Web console", "jackdaw.console."},
+    {"Migration from Kafka", "jackdaw.import."},
     {"Topic settings", "", config_scope::topic},
     {"Group settings", "", config_scope::group},
     {"Client metrics subscriptions", "", config_scope::client_metrics},

@@ -113,6 +113,7 @@ void add_cluster(command app, context& ctx) {
   add_cluster_features(noun, ctx);
   add_cluster_drain(noun, ctx);
   add_cluster_decommission(noun, ctx);
+  add_cluster_check_migration(noun, ctx);
 }
 
 }  // namespace jackdaw::cli

@@ -12,6 +12,7 @@ void add_cluster_events(command noun, context& ctx);
 void add_cluster_features(command noun, context& ctx);
 void add_cluster_drain(command noun, context& ctx);
 void add_cluster_decommission(command noun, context& ctx);
+void add_cluster_check_migration(command noun, context& ctx);
 
 // For people: a paragraph each; for scripts: a row for each partition.
 void print_findings(const context& ctx, const std::vector<partition_finding>& all);

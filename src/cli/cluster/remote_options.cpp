@@ -23,7 +23,7 @@ broker_config remote_settings(const remote_options& options) {
     overrides = {"jackdaw.remote.storage.url=" + options.url, "remote.log.storage.system.enable=true"};
   if (!options.endpoint.empty()) overrides.push_back("jackdaw.remote.storage.endpoint=" + options.endpoint);
   if (!options.region.empty()) overrides.push_back("jackdaw.remote.storage.region=" + options.region);
-  auto loaded = load_node_settings(options.config, std::move(overrides));
+  auto loaded = load_node_settings(node_config_input(options.config, std::move(overrides)));
   if (loaded.config.remote.is_enabled()) return std::move(loaded.config);
   for (const auto& warning : loaded.warnings) {
     if (warning.find("Tiered storage is disabled") != std::string::npos) throw usage(warning);

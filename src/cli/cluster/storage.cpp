@@ -69,7 +69,7 @@ void print_random_uuid(context&, const random_uuid_options&) {
 
 }  // namespace
 
-loaded_config load_node_settings(const std::string& file, std::vector<std::string> overrides) {
+config_input node_config_input(const std::string& file, std::vector<std::string> overrides) {
   config_input input;
   input.overrides = std::move(overrides);
   input.environment = environment_variables(environ);
@@ -80,16 +80,22 @@ loaded_config load_node_settings(const std::string& file, std::vector<std::strin
     input.file_name = file;
     input.file_text = std::move(*text);
   }
+  return input;
+}
+
+loaded_config load_node_settings(const config_input& input) {
   auto loaded = load_broker_config(input);
   if (!loaded) throw failure{exit_status::failed, loaded.error().detail};
   return std::move(*loaded);
 }
 
-broker_config settings_of_node(const std::string& file) { return load_node_settings(file, {}).config; }
+broker_config settings_of_node(const std::string& file) {
+  return load_node_settings(node_config_input(file, {})).config;
+}
 
 void add_storage(command app, context& ctx) {
   const command noun =
-      add_noun(app, "storage", "Format and inspect log directories, and check or restore from tiered storage");
+      add_noun(app, "storage", "Format, inspect and migrate log directories, and check or restore from tiered storage");
   add_verb<storage_format_options>(
       noun, ctx, "format", "Format log directories with a cluster ID and the initial voters",
       [](command verb, storage_format_options& o) {
@@ -119,6 +125,7 @@ void add_storage(command app, context& ctx) {
       print_random_uuid);
   add_storage_check_remote(noun, ctx);
   add_storage_restore(noun, ctx);
+  add_storage_migration(noun, ctx);
 }
 
 }  // namespace jackdaw::cli

@@ -4,6 +4,7 @@
 #include <boost/algorithm/string/split.hpp>
 #include <boost/algorithm/string/trim.hpp>
 
+#include <fmt/format.h>
 #include "jackdaw/base/text_file.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 
@@ -68,6 +69,15 @@ result<tls_options> read_tls_options(const ssl_settings& settings) {
   o.cipher_suites = items_of(settings("ssl.cipher.suites"));
   o.checks_host = !settings("ssl.endpoint.identification.algorithm").empty();
   return o;
+}
+
+ssl_settings listener_ssl_settings(const broker_config& config, const listener_config& l) {
+  return [&config, &l](const std::string& key) {
+    const auto v = value_of_listener(config, l.name, key);
+    if (v.is_null()) return std::string();
+    const bool is_list = find_key(config_scope::broker, key)->type == config_type::list;
+    return is_list ? fmt::format("{}", fmt::join(v.list(), ",")) : v.text();
+  };
 }
 
 }  // namespace jackdaw::net
