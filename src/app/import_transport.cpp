@@ -87,7 +87,7 @@ import_transport::pending_response import_transport::call(const endpoint_config&
   auto pending = response->get_future();
   server_.run_at(shard_id{0}, [this, to, response, bytes = std::move(*frame)]() mutable {
     server_.environment(shard_id{0})
-        .call_peer({broker_id{}, to.host, to.port}, broker::peer_lane::forward, std::move(bytes),
+        .call_peer({broker_id{}, to.host, to.port}, broker::peer_lane::quorum, std::move(bytes),
                    [response](const auto& received) { response->set_value(import_payload_of(received)); });
   });
   return pending;

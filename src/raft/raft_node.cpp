@@ -42,9 +42,12 @@ raft_node::raft_node(const raft_config& config, restored_state state, log_reader
   restart_election_timer();
   times_.log_begins = times_.election_due;
   const bool may_be_new = log_.last_index() == raft_index{0} && voters().size() > 1;
-  // An imported log starts as a snapshot that no leader sent, so there is no leader to wait for.
-  const bool is_imported = state.hard_state.term == raft_term{0} && snapshot_.position.index > raft_index{0};
-  if (is_imported) times_.election_due = now + wait_for_turn(voters(), broker_id{}, config_, random_);
+  // An imported log starts as a snapshot that no leader sent, so there is no leader to wait for. Only the log ID
+  // distinguishes it from the snapshot of another import.
+  if (state.hard_state.term == raft_term{0} && snapshot_.position.index > raft_index{0}) {
+    hard_state_.log = snapshot_.voters.log;
+    times_.election_due = now + wait_for_turn(voters(), broker_id{}, config_, random_);
+  }
   if (role_ == node_role::observer || may_be_new) times_.election_due = now;
   if (is_voter() && voters().size() == 1) start_election(false, false);
 }

@@ -14,13 +14,15 @@ constexpr const char* missing_node_advice =
     "If a node's data is permanently lost, list it in jackdaw.import.kafka.skip.nodes on all controllers";
 
 // Returns how many of them still have the disk with which they voted.
-std::size_t update_present_voters(std::vector<initial_controller>& voters, const member_map& present) {
+std::size_t update_present_voters(std::vector<initial_controller>& voters, const member_map& present,
+                                  bool has_kafka_run) {
   std::size_t intact = 0;
   for (auto& v : voters) {
     const auto found = present.find(v.id);
     if (found == present.end() || !found->second->inventory.is_controller) continue;
     const auto& member = *found->second;
-    if (v.directory.is_zero() || v.directory == member.inventory.metadata_directory) ++intact;
+    const bool has_log = !has_kafka_run || member.inventory.metadata.end.end_offset > offset{0};
+    if (has_log && (v.directory.is_zero() || v.directory == member.inventory.metadata_directory)) ++intact;
     v.directory = member.inventory.metadata_directory;
     v.at = member.controller_address;
   }
@@ -43,7 +45,8 @@ import_roster make_roster(const member_map& present, const import_session_option
   roster.metadata_source = best->inventory.node;
   roster.voters = best->voters.empty() ? options.static_voters : best->voters;
   std::ranges::sort(roster.voters, {}, &initial_controller::id);
-  const auto intact = update_present_voters(roster.voters, present);
+  const auto intact =
+      update_present_voters(roster.voters, present, best->inventory.metadata.end.end_offset > offset{0});
 
   std::set<broker_id> required(best->replica_hosts.begin(), best->replica_hosts.end());
   for (const auto& v : roster.voters) required.insert(v.id);

@@ -77,6 +77,13 @@ TEST_F(import_cluster, requires_a_majority_of_voters) {
   expect_waiting({1, 4}, "only 1 of 3 voters");
 }
 
+TEST_F(import_cluster, reformatted_voters_do_not_count_toward_the_majority) {
+  for (const int id : {2, 3}) nodes[id].convert(0, 0, -1);
+  start({1, 2, 3, 4});
+  run();
+  expect_waiting({1, 2, 3, 4}, "only 1 of 3 voters");
+}
+
 TEST_F(import_cluster, requires_an_eligible_copy) {
   nodes[1].options.skipped = nodes[1].eligible = {broker_id{4}};
   start({1, 2, 3});
