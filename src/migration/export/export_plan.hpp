@@ -9,7 +9,7 @@
 
 #include "jackdaw/migration/findings.hpp"
 #include "jackdaw/migration/stored_cluster.hpp"
-#include "jackdaw/migration/transaction_markers.hpp"
+#include "state/transaction_markers.hpp"
 
 namespace jackdaw::migration::exporting {
 

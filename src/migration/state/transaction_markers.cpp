@@ -1,4 +1,4 @@
-#include "jackdaw/migration/transaction_markers.hpp"
+#include "transaction_markers.hpp"
 
 #include <fmt/format.h>
 
