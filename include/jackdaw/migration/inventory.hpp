@@ -38,8 +38,7 @@ struct node_inventory {
   bool is_controller = false;
   bool was_clean_shutdown = false;
   part_info metadata;
-  std::vector<part_info> state;
-  std::vector<part_info> corrupt{};  // replicas that exist but have no part; only their names and IDs are set
+  std::vector<part_info> state;  // without corrupt replicas
   bool operator==(const node_inventory&) const = default;
 };
 

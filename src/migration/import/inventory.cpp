@@ -12,8 +12,8 @@ namespace {
 
 constexpr std::string_view inventory_version = "inventory 1";
 
-std::string inventory_line(std::string_view kind, const part_info& part) {
-  return fmt::format("{} {} {} {} {} {} {} {}\n", kind, part.topic, to_string(part.topic_id), part.partition.value(),
+std::string inventory_line(const part_info& part) {
+  return fmt::format("{} {} {} {} {} {} {}\n", part.topic, to_string(part.topic_id), part.partition.value(),
                      part.end.epoch.value(), part.end.end_offset.value(), part.size_bytes, part.crc);
 }
 
@@ -48,9 +48,8 @@ std::vector<std::byte> encode_inventory(const node_inventory& inventory) {
   auto text = fmt::format("{}\n{}\n{} {} {:d} {:d} {:d}\n", inventory_version, inventory.cluster_id,
                           inventory.node.value(), to_string(inventory.metadata_directory), inventory.is_broker,
                           inventory.is_controller, inventory.was_clean_shutdown);
-  text += inventory_line("metadata", inventory.metadata);
-  for (const auto& part : inventory.state) text += inventory_line("state", part);
-  for (const auto& part : inventory.corrupt) text += inventory_line("corrupt", part);
+  text += inventory_line(inventory.metadata);
+  for (const auto& part : inventory.state) text += inventory_line(part);
   text = switching::with_checksum(text);
   const auto bytes = as_bytes(text);
   return {bytes.begin(), bytes.end()};
@@ -68,12 +67,10 @@ result<node_inventory> decode_inventory(bytes_view bytes) {
   out.metadata_directory = fields.id();
   for (bool* flag : {&out.is_broker, &out.is_controller, &out.was_clean_shutdown}) *flag = fields.number<int>() != 0;
   fields.words = log::text_words(lines.next());
-  if (fields.words.next() != "metadata") fields.is_valid = false;
   out.metadata = fields.part();
   while (fields.is_valid && !lines.at_end()) {
     fields.words = log::text_words(lines.next());
-    auto& list = fields.words.next() == "state" ? out.state : out.corrupt;
-    list.push_back(fields.part());
+    out.state.push_back(fields.part());
   }
   if (!fields.is_valid) return fail(errc::corrupt, "invalid inventory");
   return out;

@@ -184,7 +184,6 @@ class node_surveyor {
     if (folded.error().code != errc::corrupt) return folded.error();
     const bool is_needed = state != nullptr && eligible_leaders(*state) == std::vector{config_.node_id};
     (is_needed ? irreplaceable_ : replaceable_).push_back(folded.error().detail);
-    report_.inventory.corrupt.push_back({tp.topic, id, tp.partition, {}});
     return {};
   }
 

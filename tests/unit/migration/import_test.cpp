@@ -246,7 +246,7 @@ TEST_F(kafka_node, corruption_blocks_unless_another_broker_can_have_the_log) {
   write_tree(disk, {{"/b/__consumer_offsets-7" + segment, kafka.at("/b/__consumer_offsets-0" + segment)}});
   disk.flip_bit("/b/__consumer_offsets-7" + segment, 70, 0);
   convert(disk).value();
-  EXPECT_EQ(inventory(disk).value().corrupt.at(0).partition, partition_id{7});
+  EXPECT_EQ(inventory(disk).value().state.size(), 3U);
   disk.flip_bit("/b/__consumer_offsets-0" + segment, 70, 0);
   expect_rejected("corrupt_internal_topic");
   disk.flip_bit("/a/__cluster_metadata-0" + segment, 15000, 0);
