@@ -39,6 +39,7 @@ struct running_topic {
 struct running_cluster {
   bool is_jackdaw = false;
   bool has_cidr_acls = false;
+  bool has_invalid_quotas = false;               // zero or negative
   std::map<std::string, std::int16_t> features;  // finalized levels
   std::map<broker_id, running_node> nodes;
   std::map<std::string, running_topic> topics;

@@ -23,7 +23,12 @@ bool is_first_start_after_upgrade(const broker_config& config, read_file_functio
     return std::ranges::any_of(directories,
                                [&](const auto& directory) { return !is_missing(directory + file, read_file); });
   };
-  return !contains(image_rules_file) &&
+  // Kafka's quorum-state is JSON. Version 0.1.0 has never run on such a volume.
+  const auto is_kafkas = [read_file](const std::string& directory) {
+    const auto state = read_file(directory + "/__cluster_metadata-0/quorum-state");
+    return state && state->starts_with('{');
+  };
+  return !contains(image_rules_file) && std::ranges::none_of(directories, is_kafkas) &&
          (contains("/data-directories") || contains("/__cluster_metadata-0/quorum-state"));
 }
 

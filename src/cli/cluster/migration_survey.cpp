@@ -9,6 +9,7 @@
 #include "jackdaw/admin/data_directories.hpp"
 #include "jackdaw/admin/features.hpp"
 #include "jackdaw/admin/quorum.hpp"
+#include "jackdaw/admin/quota_requests.hpp"
 #include "jackdaw/admin/transaction_diagnosis.hpp"
 #include "jackdaw/admin/transactions.hpp"
 #include "jackdaw/base/counted.hpp"
@@ -176,6 +177,9 @@ kafka_survey survey_kafka(net::client& client, const net::client_options& to_con
   if (cluster.features.contains("metadata.version"))
     try_check(out, "the controllers", "DESCRIBE on the cluster", [&] { survey_voters(client, to_controllers, out); });
   try_check(out, "ACLs", "DESCRIBE on the cluster", [&] { cluster.has_cidr_acls = has_cidr_acls(client); });
+  try_check(out, "quotas", "DESCRIBE_CONFIGS on the cluster", [&] {
+    for (const auto& quota : list_client_quotas(client, {})) cluster.has_invalid_quotas |= quota.value <= 0;
+  });
   try_check(out, "topic settings and tiered storage", "DESCRIBE and DESCRIBE_CONFIGS on all topics",
             [&] { survey_topic_settings(client, cluster); });
   try_check(out, "hanging transactions", "READ on all topics and DESCRIBE on all transactional IDs",

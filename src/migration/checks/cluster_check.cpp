@@ -179,6 +179,9 @@ findings check_running_cluster(const running_cluster& cluster, const std::vector
   if (cluster.is_jackdaw)
     found.push_back({severity::blocker, "not_kafka", "The cluster already runs Jackdaw",
                      "Specify a Kafka cluster with --bootstrap"});
+  if (cluster.has_invalid_quotas)
+    found.push_back({severity::blocker, "invalid_quota", "Client quotas are not positive",
+                     "Change or delete them with kafka-configs.sh"});
   checks::append(found, checks::check_running_features(cluster));
   checks::merged_findings merged;
   for (const auto& [id, node] : cluster.nodes) {

@@ -1,4 +1,5 @@
 // The settings in Kafka's metadata, as Jackdaw would apply them.
+#include <algorithm>
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/metadata/image.hpp"
 #include "setting_rules.hpp"
@@ -24,6 +25,34 @@ std::optional<finding> check_dynamic_broker_value(const broker_config& config, c
   if (affects_security(key) || affects_data(key))
     return waivable(config, key, "dynamic_setting", std::move(message), fix);
   return finding{severity::warning, "dynamic_setting", std::move(message), fix};
+}
+
+// A listener is compared with Kafka's of the same name, or else with the weakest one.
+bool is_weaker_than_registered(const listener_config& l, std::vector<metadata::broker_endpoint> before) {
+  const auto same = std::ranges::find(before, l.name, &metadata::broker_endpoint::listener);
+  if (same != before.end()) before = {*same};
+  return !before.empty() && std::ranges::all_of(before, [&l](const auto& endpoint) {
+    const auto protocol = static_cast<security_protocol>(endpoint.security_protocol);
+    return (has_tls(protocol) && !has_tls(l.security)) || (has_sasl(protocol) && !has_sasl(l.security));
+  });
+}
+
+// The configuration is not always the one that Kafka ran with: the Helm chart generates its own.
+findings check_lost_security(const broker_config& config, const metadata::image& kafka) {
+  findings found;
+  if (!kafka.acls().empty() && !config.is_authorization_enforced) {
+    found.push_back(waivable(config, "authorizer.class.name", "missing_authorizer",
+                             "The cluster has ACLs, but this node's configuration does not enforce them",
+                             "Set authorizer.class.name and super.users as they were for Kafka"));
+  }
+  const auto* registration = kafka.find_broker(config.node_id);
+  for (const auto& l : config.listeners) {
+    if (registration == nullptr || !is_weaker_than_registered(l, registration->endpoints)) continue;
+    found.push_back(waivable(config, "listener.security.protocol.map", "weaker_listener",
+                             "Listener " + l.name + " lacks the TLS or SASL that Kafka required",
+                             "Configure the security protocol that Kafka used"));
+  }
+  return found;
 }
 
 }  // namespace
@@ -53,6 +82,7 @@ findings check_dynamic_settings(const broker_config& config, const metadata::ima
     }
   }
   auto found = merged.summary();
+  checks::append(found, checks::check_lost_security(config, kafka));
   if (auto old = checks::check_kafka_3(controller::finalized_level(kafka, controller::metadata_version_feature)))
     found.push_back(std::move(*old));
   return found;
