@@ -16,13 +16,12 @@ constexpr problem remote_segments{
     "In Kafka, set remote.log.copy.disable=true and wait until the remote segments expire, or copy the records to "
     "another topic. Then set remote.storage.enable=false and remote.log.delete.on.disable=true, which deletes the "
     "remaining remote segments."};
-constexpr problem invalid_config{severity::blocker, "invalid_config",
-                                 "Dynamic configs have values that Jackdaw rejects",
-                                 "In Kafka, set valid values or delete the configs with kafka-configs."};
 constexpr problem adjusted_config{severity::warning, "adjusted_config",
                                   "Dynamic configs are raised to Jackdaw's minimum", "No action is required."};
-constexpr problem unknown_config{severity::warning, "unknown_config", "Dynamic configs have no effect in Jackdaw",
-                                 "No action is required. They are kept for an export to Kafka."};
+constexpr problem unclean_election{
+    severity::warning, "unclean_election",
+    "Unclean leader election is enabled, so an out-of-sync replica can become leader if its broker starts first",
+    "Stop the producers before the brokers, or disable it for the migration."};
 constexpr problem dropped_config{severity::warning, "dropped_config",
                                  "Jackdaw-specific dynamic configs are not carried over",
                                  "Make sure that your applications don't depend on them."};
@@ -51,6 +50,12 @@ bool is_tiered(const config_map& configs) {
   return setting<bool>(config_scope::topic, "remote.storage.enable", {.resource = &configs});
 }
 
+void check_unclean_election(const metadata::config_key& resource, const config_map& configs, finding_tally& found) {
+  constexpr std::string_view key = "unclean.leader.election.enable";
+  if (setting<bool>(config_scope::topic, key, {.resource = &configs}))
+    unclean_election.report(found, label_of(resource, key));
+}
+
 bool is_jackdaw_specific(config_resource type, std::string_view key) {
   if (controller::key_without_listener(key).starts_with("jackdaw.")) return true;
   return type == config_resource::topic &&
@@ -59,36 +64,36 @@ bool is_jackdaw_specific(config_resource type, std::string_view key) {
 
 }  // namespace
 
-config_map import_configs(const metadata::config_key& resource, config_map configs, finding_groups& found) {
+config_map import_configs(const metadata::config_key& resource, config_map configs, finding_tally& found) {
   // Kafka ignored these keys, so they must not take effect now.
   std::erase_if(configs, [&](const auto& config) {
     if (!config.first.starts_with("jackdaw.")) return false;
-    found.add(dropped_config, label_of(resource, config.first));
+    dropped_config.report(found, label_of(resource, config.first));
     return true;
   });
   for (auto& [name, value] : configs) {
     const auto* key = find_key(scope_for(resource.type), controller::key_without_listener(name));
-    // The settings check reports unknown broker keys.
-    if (key == nullptr && resource.type != config_resource::broker) found.add(unknown_config, label_of(resource, name));
-    if (key == nullptr || parse(*key, value)) continue;
-    // An invalid value would be read as the default, and a default retention can delete data.
-    found.add(raise_to_minimum(*key, value) ? adjusted_config : invalid_config, label_of(resource, name));
+    // The settings check reports unknown keys and the remaining invalid values.
+    if (key != nullptr && !parse(*key, value) && raise_to_minimum(*key, value))
+      adjusted_config.report(found, label_of(resource, name));
   }
+  check_unclean_election(resource, configs, found);
   if (resource.type != config_resource::topic) return configs;
-  if (is_tiered(configs)) found.add(remote_segments, resource.name);
+  if (is_tiered(configs)) remote_segments.report(found, resource.name);
   // Nothing else bounds the size of a view.
   if (controller::is_internal_topic(resource.name)) configs["cleanup.policy"] = "compact";
   return configs;
 }
 
-config_map export_configs(const metadata::config_key& resource, config_map configs, finding_groups& found) {
+config_map export_configs(const metadata::config_key& resource, config_map configs, finding_tally& found) {
+  check_unclean_election(resource, configs, found);
   const bool is_topic = resource.type == config_resource::topic;
   const bool was_tiered = is_topic && is_tiered(configs);
   std::erase_if(configs, [&](const auto& config) {
     // Without a remote storage plugin, Kafka does not start if a topic is tiered.
     const bool is_tiering = was_tiered && (config.first.starts_with("remote.") || config.first.starts_with("local."));
     if (!is_tiering && !is_jackdaw_specific(resource.type, config.first)) return false;
-    found.add(dropped_config, label_of(resource, config.first));
+    dropped_config.report(found, label_of(resource, config.first));
     return true;
   });
   if (!is_topic || !controller::is_internal_topic(resource.name)) return configs;

@@ -34,7 +34,7 @@ constexpr problem inactive_range{
     severity::blocker, "acl_host", "ACLs with CIDR ranges match no client in this Kafka cluster, but would in Jackdaw",
     "Remove them with kafka-acls. If they are intended, create them again after the migration."};
 constexpr problem inactive_address{
-    severity::warning, "acl_host",
+    severity::warning, "acl_ipv6_host",
     "ACLs with abbreviated IPv6 addresses take effect in Jackdaw, although Kafka compares hosts as text",
     "Remove them if they are not intended."};
 constexpr problem invalid_quota{severity::blocker, "invalid_quota", "Client quotas are not positive",
@@ -48,21 +48,21 @@ constexpr problem schemas_topic{
     "To keep an external registry on a broker's host, set jackdaw.schema.registry.listeners= (empty), because both use "
     "port 8081. To replace it, run `jackdaw schema import --from-topic` after the migration."};
 
-void check_features(const metadata::image& image, finding_groups& found) {
+void check_features(const metadata::image& image, finding_tally& found) {
   const auto version = stored_level(image, controller::metadata_version_feature);
-  if (version < since::oldest) found.add(old_metadata_version, fmt::format("metadata.version={}", version));
+  if (version < since::oldest) old_metadata_version.report(found, fmt::format("metadata.version={}", version));
   const auto supported = controller::supported_features();
   for (const auto& [name, level] : image.features()) {
     const auto range = std::ranges::find(supported, std::string_view(name), &controller::feature_range::name);
     if (range == supported.end() || level < 0 || level > range->max || name == metadata::format_feature)
-      found.add(unsupported_feature, fmt::format("{}={}", name, level));
+      unsupported_feature.report(found, fmt::format("{}={}", name, level));
   }
 }
 
-void check_quotas(const metadata::image& image, finding_groups& found) {
+void check_quotas(const metadata::image& image, finding_tally& found) {
   for (const auto& [entity, values] : image.quotas()) {
     for (const auto& [key, value] : *values) {
-      if (!(value > 0)) found.add(invalid_quota, key + " " + controller::to_string(entity));  // or NaN
+      if (!(value > 0)) invalid_quota.report(found, key + " " + controller::to_string(entity));  // or NaN
     }
   }
 }
@@ -77,20 +77,20 @@ bool is_known(const metadata::acl& a) {
 // Applies a record that fits every state.
 void store(cluster_state& into, const metadata::record& r) { into.rest.apply(r).value(); }
 
-void import_acls(cluster_state& from, finding_groups& found) {
+void import_acls(cluster_state& from, finding_tally& found) {
   const auto version = stored_level(from.rest.current(), controller::metadata_version_feature);
   for (const auto& [id, entry] : from.acls) {
-    if (is_unsupported_range(entry.host, version)) found.add(inactive_range, label_of(entry));
-    if (is_noncanonical_ipv6(entry.host)) found.add(inactive_address, label_of(entry));
+    if (is_unsupported_range(entry.host, version)) inactive_range.report(found, label_of(entry));
+    if (is_noncanonical_ipv6(entry.host)) inactive_address.report(found, label_of(entry));
     if (is_known(entry)) {
       store(from, metadata::acl_changed{entry});
     } else {
-      found.add(unknown_acl, label_of(entry));
+      unknown_acl.report(found, label_of(entry));
     }
   }
 }
 
-void import_broker(cluster_state& from, const cluster_state::broker& broker, finding_groups& found) {
+void import_broker(cluster_state& from, const cluster_state::broker& broker, finding_tally& found) {
   auto b = broker.registration;
   b.fenced = true;
   // It can only return as Jackdaw. Otherwise a broker that never returns would count as an old release.
@@ -101,7 +101,7 @@ void import_broker(cluster_state& from, const cluster_state::broker& broker, fin
   if (std::ranges::all_of(b.directories, [&](const uuid& d) { return std::ranges::count(broker.cordoned, d) > 0; })) {
     from.configs[{config_resource::broker, name}][std::string(controller::cordon_key)] = "*";
   } else {
-    found.add(partial_cordon, "broker " + name);
+    partial_cordon.report(found, "broker " + name);
   }
 }
 
@@ -152,10 +152,10 @@ result<void> import_topic(metadata::image_builder& into, const uuid& id, const c
 
 }  // namespace
 
-result<metadata::image_ptr> import_image(cluster_state& from, const std::string& cluster_id, finding_groups& found) {
+result<metadata::image_ptr> import_image(cluster_state& from, const std::string& cluster_id, finding_tally& found) {
   check_features(from.rest.current(), found);
   check_quotas(from.rest.current(), found);
-  if (from.is_migrating_from_zookeeper) found.add(zookeeper_migration, "cluster " + cluster_id);
+  if (from.is_migrating_from_zookeeper) zookeeper_migration.report(found, "cluster " + cluster_id);
   import_acls(from, found);
   std::int64_t import_index = 1;
   for (const auto& [id, broker] : from.brokers) {
@@ -165,7 +165,7 @@ result<metadata::image_ptr> import_image(cluster_state& from, const std::string&
   store(from, metadata::cluster_created{cluster_id, metadata::tiered_storage_level, {}, import_index});
   for (auto& [id, topic] : from.topics) {
     if (auto imported = import_topic(from.rest, id, topic); !imported) return imported.error();
-    if (topic.name == "_schemas") found.add(schemas_topic, topic.name);
+    if (topic.name == "_schemas") schemas_topic.report(found, topic.name);
     topic.partitions.clear();
   }
   for (auto& [resource, configs] : from.configs) {

@@ -49,10 +49,10 @@ class directory_reader {
       : disk_(disk), directory_(directory), listener_(listener) {}
 
   result<kafka_metadata> read(const std::string& cluster_id) {
-    finding_groups found;
+    finding_tally found;
     const auto replayed = replay_all();
     if (!unsupported_.empty()) {
-      found.add(unknown_record, unsupported_);
+      unknown_record.report(found, unsupported_);
     } else if (!replayed) {
       return replayed.error();
     } else {

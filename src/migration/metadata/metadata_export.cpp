@@ -25,7 +25,7 @@ namespace {
 using metadata::config_resource;
 
 constexpr problem needs_newer_version{severity::blocker, "metadata_version",
-                                      "The exported metadata.version is too old for",
+                                      "The exported metadata.version is too old for some credentials or ACLs",
                                       "Export for a newer Kafka release, or start Jackdaw and remove them."};
 constexpr problem lowered_feature{severity::warning, "feature_lowered",
                                   "Features are lowered for the exported metadata.version",
@@ -33,11 +33,11 @@ constexpr problem lowered_feature{severity::warning, "feature_lowered",
 constexpr problem newer_feature{severity::warning, "feature_level",
                                 "Features require a newer Kafka release than metadata.version does",
                                 "Start that release, or specify the release to export for, which lowers them."};
-constexpr std::string_view respell_host =
+constexpr const char* respell_host =
     "Start Jackdaw and create them again with all eight groups, in lower case and without leading zeros.";
 constexpr problem ineffective_deny{severity::blocker, "acl_host",
                                    "DENY ACLs have IPv6 addresses that Kafka would not match", respell_host};
-constexpr problem ineffective_allow{severity::warning, "acl_host",
+constexpr problem ineffective_allow{severity::warning, "acl_ipv6_host",
                                     "ALLOW ACLs have IPv6 addresses that Kafka will not match", respell_host};
 constexpr problem no_safe_leader{
     severity::blocker, "no_safe_leader", "Partitions have no replica that is known to have all acknowledged records",
@@ -78,7 +78,7 @@ class image_exporter {
       for (std::int32_t p = 0; p < topic->partition_count(); ++p) add_partition(*topic, partition_id{p});
       unallocated += topic->partition_count() - topic->allocated_count();
     }
-    if (unallocated > 0) found_.add(unallocated_partitions, fmt::format("{} partitions", unallocated));
+    if (unallocated > 0) unallocated_partitions.report(found_, fmt::format("{} partitions", unallocated));
     add_quotas();
     add_credentials();
     add_acls();
@@ -100,7 +100,8 @@ class image_exporter {
   }
 
   void require(std::int16_t level, std::string_view what) {
-    if (version_ < level) found_.add(needs_newer_version, fmt::format("{} (Kafka {})", what, kafka_release_of(level)));
+    if (version_ < level)
+      needs_newer_version.report(found_, fmt::format("{} (Kafka {})", what, kafka_release_of(level)));
   }
 
   void add_feature(std::string_view name, std::int16_t level) {
@@ -118,10 +119,10 @@ class image_exporter {
       const bool must_fit = options_.metadata_version || name == controller::eligible_replicas_feature;
       auto level = stored;
       while (must_fit && level > 0 && version_for(name, level) > version_) --level;
-      if (level < stored) found_.add(lowered_feature, fmt::format("{}={}", name, level));
+      if (level < stored) lowered_feature.report(found_, fmt::format("{}={}", name, level));
       if (level == 0) continue;
       if (const auto needed = version_for(name, level); needed > version_)
-        found_.add(newer_feature, fmt::format("{}={} (Kafka {})", name, level, kafka_release_of(needed)));
+        newer_feature.report(found_, fmt::format("{}={} (Kafka {})", name, level, kafka_release_of(needed)));
       add_feature(name, level);
     }
   }
@@ -149,7 +150,7 @@ class image_exporter {
   void add_partition(const metadata::topic& topic, partition_id p) {
     const auto& state = topic.partition(p);
     const auto leaders = leaders_for_export(image_, state);
-    if (leaders.empty()) return found_.add(no_safe_leader, fmt::format("{}-{}", topic.name(), p.value()));
+    if (leaders.empty()) return no_safe_leader.report(found_, fmt::format("{}-{}", topic.name(), p.value()));
     protocol::partition_record r;
     r.partition_id = p;
     r.topic_id = topic.id();
@@ -219,9 +220,9 @@ class image_exporter {
       if (is_unsupported_range(entry.host, version_)) require(since::cidr_acls, "the ACL for " + label_of(entry));
       if (entry.operation == metadata::acl_operation::two_phase_commit)
         require(since::kafka_4_1, "TWO_PHASE_COMMIT ACLs");
-      if (is_noncanonical_ipv6(entry.host))
-        found_.add(entry.permission == metadata::acl_permission::deny ? ineffective_deny : ineffective_allow,
-                   label_of(entry));
+      const auto& ineffective =
+          entry.permission == metadata::acl_permission::deny ? ineffective_deny : ineffective_allow;
+      if (is_noncanonical_ipv6(entry.host)) ineffective.report(found_, label_of(entry));
       ++r.id.low;
       r.resource_type = static_cast<std::int8_t>(entry.type);
       r.resource_name = entry.name;
@@ -240,7 +241,7 @@ class image_exporter {
   bool has_elr_;
   std::vector<protocol::register_broker_record::feature> features_;
   std::vector<std::vector<std::byte>> values_;
-  finding_groups found_;
+  finding_tally found_;
 };
 
 }  // namespace

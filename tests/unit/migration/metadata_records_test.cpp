@@ -138,6 +138,8 @@ TEST_F(metadata_records, blocks_what_it_cannot_carry_over) {
   EXPECT_EQ(codes_of_last(), "unsupported_feature!");
   add_deny_acl(1, "*", 16);
   EXPECT_EQ(codes_of_last(), "unsupported_acl!");
+  set_config("unclean.leader.election.enable", "true");
+  EXPECT_EQ(codes_of_last(), "unclean_election");
   set_config("remote.log.copy.disable", "true");
   set_config("remote.storage.enable", " TRUE");
   EXPECT_EQ(codes_of_last(), "remote_segments!");
