@@ -32,6 +32,24 @@ TEST(another_log, a_leader_that_lacks_committed_entries_leads_another_log) {
   EXPECT_EQ(c.node(other).applied, c.node(leader).applied);
 }
 
+TEST(another_log, imported_node_campaigns_immediately_and_rejects_another_import) {
+  restored_state state;
+  state.snapshot.position = {raft_index{700}, raft_term{5}};
+  state.snapshot.voters.log = {1, 1};
+  for (int i = 1; i <= 3; ++i) state.snapshot.voters.voters.push_back({node_name(i), {2, 2}, "host", 1});
+  state.log = restored_log(state.snapshot.position);
+  raft_config config;
+  config.self = node_name(1);
+  testing::test_disk disk(state.snapshot);
+  raft_node n(config, state, disk, random_source(1), time_point{});
+  const auto now = time_point{} + config.heartbeat_interval;
+  n.tick(now);
+  EXPECT_EQ(n.role(), node_role::pre_candidate);
+  const append_request theirs{state.snapshot.position, {}, {}, {}, raft_index{701}, {1, 2}};
+  n.step({node_name(2), node_name(1), raft_term{6}, theirs}, now);
+  EXPECT_EQ(n.take().stranger, node_name(2));
+}
+
 // It has grown since, so its length says nothing any more.
 TEST(another_log, a_longer_log_with_other_committed_entries_is_not_followed) {
   cluster c(3);
