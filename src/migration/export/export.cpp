@@ -10,6 +10,7 @@
 #include "jackdaw/migration/switch_journal.hpp"
 #include "kafka_logs.hpp"
 #include "saved_copy.hpp"
+#include "switch/switch_files.hpp"
 
 namespace jackdaw::migration {
 namespace exporting {
@@ -90,9 +91,7 @@ class export_job {
     if (!options_.execute || has_blockers(report_.found)) return report_;
     if (const auto written = execute(); !written) {
       if (node_.state() == node_state::jackdaw) static_cast<void>(discard_staging(node_));
-      return fail(written.error().code,
-                  fmt::format("Export failed: {}. No data is lost. Fix the cause and run the command again",
-                              written.error().detail));
+      return switching::with_next_step(written.error(), "Export failed", "repeat the command");
     }
     report_.is_executed = true;
     return report_;
@@ -135,6 +134,7 @@ class export_job {
     add(check_quorum(from_, node_.meta().directory_id));
     add(check_export_settings(from_.config));
     add(check_schemas(from_.copy()));
+    add(check_replication_factors(*plan_.image, from_.config));
     add(plan_.found);
     add(users->found);
     add(logs_.found);
@@ -196,7 +196,8 @@ result<export_report> export_to_kafka(log::disk& d, const broker_config& config,
   if (!node) return node.error();
   // The interrupted run may have had other options, so it is not resumed.
   if (options.execute && exporting::is_interrupted((*node)->state())) {
-    if (auto reverted = revert_switch(**node); !reverted) return reverted.error();
+    if (auto reverted = revert_switch(**node); !reverted)
+      return switching::with_next_step(reverted.error(), "Export failed", "repeat the command");
   }
   const auto stored = exporting::read_own_log(**node, config, options);
   if (!stored) return stored.error();
@@ -221,7 +222,8 @@ result<bool> undo_export(log::disk& d, const broker_config& config, bool execute
   if (!node) return node.error();
   const bool is_exported = (*node)->state() != node_state::jackdaw;
   if (!execute) return is_exported;
-  if (auto undone = is_exported ? revert_switch(**node) : discard_staging(**node); !undone) return undone.error();
+  if (auto undone = is_exported ? revert_switch(**node) : discard_staging(**node); !undone)
+    return switching::with_next_step(undone.error(), "Undo failed", "repeat the command");
   return is_exported;
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <set>
+#include "jackdaw/base/config_lookup.hpp"
 
 namespace jackdaw::migration::exporting {
 namespace {
@@ -82,8 +83,10 @@ std::optional<finding> check_source(const export_source& from, const std::string
 findings check_quorum(const export_source& from, const uuid& metadata_directory) {
   const auto& config = from.config;
   auto voters = from.copy().voters;
-  if (config.is_controller && config.controller_listeners.empty()) {
-    if (voters.size() == 1 && from.copy().image->brokers().size() <= 1) return {single_node_settings(config)};
+  if (config.is_controller ? config.controller_listeners.empty()
+                           : !config.settings.contains("controller.listener.names")) {
+    if (config.is_controller && voters.size() == 1 && from.copy().image->brokers().size() <= 1)
+      return {single_node_settings(config)};
     return {{severity::blocker, "controller_listener", "Kafka requires a controller listener",
              "Add one to listeners on each controller, and set controller.listener.names and controller.quorum.voters "
              "on every node"}};
@@ -124,6 +127,23 @@ std::optional<finding> check_schemas(const cluster_copy& copy) {
       severity::warning, "schemas",
       "The built-in registry's schemas are not exported, and the _schemas topic may be incomplete",
       "While Jackdaw is running, copy them with `jackdaw schema import --from JACKDAW_URL --registry EXTERNAL_URL`"};
+}
+
+std::optional<finding> check_replication_factors(const metadata::image& image, const broker_config& config) {
+  constexpr const char* prefixes[] = {"offsets.topic", "transaction.state.log", "share.coordinator.state.topic"};
+  const auto brokers = static_cast<std::int64_t>(image.brokers().size());
+  std::string settings;
+  for (const auto which : coordinator::state_topics) {
+    const auto* prefix = prefixes[static_cast<std::size_t>(which)];
+    const auto key = fmt::format("{}.replication.factor", prefix);
+    const auto replicas = config.settings.contains(key) ? setting<std::int64_t>(config, key) : 3;
+    if (replicas <= brokers || image.find_topic(name_of(which)) != nullptr) continue;
+    settings += fmt::format(" {}={}", key, brokers);
+    if (brokers == 1 && which != coordinator::state_topic::offsets) settings += fmt::format(" {}.min.isr=1", prefix);
+  }
+  if (!config.is_broker || settings.empty()) return std::nullopt;
+  return finding{severity::warning, "internal_topic_replicas",
+                 "The cluster has too few brokers for Kafka to create its remaining internal topics", "Set" + settings};
 }
 
 std::optional<finding> check_tiered(const metadata::image& image, broker_id self,

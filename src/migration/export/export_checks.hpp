@@ -19,6 +19,9 @@ std::optional<finding> check_directories(const metadata::image& image, broker_id
 
 std::optional<finding> check_schemas(const cluster_copy& copy);
 
+// Unlike Jackdaw, Kafka does not create an internal topic with fewer replicas than configured.
+std::optional<finding> check_replication_factors(const metadata::image& image, const broker_config& config);
+
 // `local_starts` has the first local offset of this broker's tiered partitions.
 std::optional<finding> check_tiered(const metadata::image& image, broker_id self,
                                     const std::map<log::topic_partition, offset>& local_starts);
