@@ -38,7 +38,7 @@ result<void> write_log(log::disk& d, const std::string& path, const uuid& topic,
     if (outcome.ok()) return {};
     return fail(outcome.storage, fmt::format("Failed to write {}: {}", path, outcome.message));
   });
-  return end ? (*opened)->close(false) : result<void>(end.error());
+  return end ? (*opened)->close(true) : result<void>(end.error());
 }
 
 // Kafka reads this version with either kind of quorum.

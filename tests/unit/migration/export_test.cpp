@@ -93,10 +93,11 @@ class export_files : public ::testing::Test {
 TEST_F(export_files, survives_a_fault_at_each_write) { sweep(false, node_state::exported); }
 TEST_F(export_files, undo_survives_a_fault_at_each_write) { sweep(true, node_state::jackdaw); }
 
-TEST_F(export_files, the_high_watermark_covers_the_exported_state) {
+TEST_F(export_files, checkpoints_cover_the_exported_state) {
   ASSERT_TRUE(run(disk).value().is_executed);
   EXPECT_EQ(visible(disk)["/n/b/replication-offset-checkpoint"], "0\n2\norders 0 107\n__consumer_offsets 0 1\n");
   EXPECT_THAT(visible(disk)["/n/b/__consumer_offsets-0/00000000000000000000.log"], ::testing::HasSubstr("billing"));
+  EXPECT_EQ(visible(disk)["/n/b/__consumer_offsets-0/leader-epoch-checkpoint"], "0\n1\n1001 0\n");
 }
 
 TEST_F(export_files, a_dry_run_and_a_nearly_full_disk_change_nothing) {
