@@ -20,8 +20,12 @@ namespace {
 
 void try_check(kafka_survey& to, const std::string& subject, std::string_view needs,
                const std::function<void()>& check) {
-  if (const auto done = attempt(check); !done)
-    to.unchecked.push_back(fmt::format("{} (requires {}): {}", subject, needs, done.error().reason()));
+  const auto done = attempt(check);
+  if (done) return;
+  const bool is_denied = done.error().code == protocol::error_code::cluster_authorization_failed;
+
+  to.unchecked.push_back(
+      fmt::format("{} (requires {}): {}", subject, needs, is_denied ? "permission denied" : done.error().reason()));
 }
 
 void survey_partitions(const net::cluster_metadata& metadata, migration::running_cluster& to) {
@@ -169,8 +173,8 @@ kafka_survey survey_kafka(net::client& client, const net::client_options& to_con
   survey_partitions(client.metadata(), cluster);
   for (const auto& b : std::vector(client.metadata().brokers())) {
     cluster.nodes.try_emplace(b.id);
-    try_check(out, fmt::format("the log directories of broker {}", b.id.value()), "DESCRIBE on the cluster",
-              [&] { survey_log_dirs(client, b.id, cluster); });
+    try_check(out, fmt::format("the log directories and the full topic list of broker {}", b.id.value()),
+              "DESCRIBE on the cluster", [&] { survey_log_dirs(client, b.id, cluster); });
     try_check(out, fmt::format("the settings of broker {}", b.id.value()), "DESCRIBE_CONFIGS on the cluster",
               [&] { survey_node_settings(client, b.id, false, cluster); });
   }

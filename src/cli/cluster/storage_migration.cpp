@@ -172,9 +172,8 @@ void save_node_metadata(const broker_config& config, const migration::export_opt
   write_saved_metadata(path, saved->content);
   add_log_position(report, saved->position);
   conclude(report, "saved",
-           "Copy " + path +
-               " to every node, and run export-kafka there with --metadata FILE --execute.\nThe file contains "
-               "credentials: delete all copies afterward.");
+           "Copy the file of the controller with the highest term and index to every node, and run export-kafka there "
+           "with --metadata FILE.\nThe file contains credentials: delete all copies afterward.");
 }
 
 void export_node(const broker_config& config, const migration::export_options& options, migration_report& report) {

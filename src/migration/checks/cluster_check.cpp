@@ -68,11 +68,13 @@ findings compare_with_file(const described_values& running, const broker_config&
   return found;
 }
 
-findings check_node_settings(const running_node& node, const std::vector<std::string>& overrides) {
+findings check_node_settings(const running_node& node, const broker_config& options,
+                             const std::vector<std::string>& overrides) {
   findings found;
   auto config = node.file;
   if (!config && node.static_values) config = described_config(*node.static_values, overrides, found);
   if (!config) return found;
+  if (!node.file) config->import_kafka_ignore_settings = options.import_kafka_ignore_settings;
   if (node.file && node.static_values) found = compare_with_file(*node.static_values, *node.file);
   append(found, check_static_settings(*config));
   if (node.static_values) std::erase_if(found, [](const finding& f) { return f.code == "default_retention"; });
@@ -169,7 +171,7 @@ findings check_running_features(const running_cluster& cluster) {
 
 findings check_running_cluster(const running_cluster& cluster, const std::vector<std::string>& overrides) {
   findings found;
-  // Only the jackdaw.import.* settings of `options` are used.
+  // Kafka hides the values of jackdaw.import.*, so they come from the first file or the overrides.
   const auto with_file =
       std::ranges::find_if(cluster.nodes, [](const auto& entry) { return entry.second.file.has_value(); });
   const auto options = with_file != cluster.nodes.end()
@@ -193,7 +195,7 @@ findings check_running_cluster(const running_cluster& cluster, const std::vector
                           "Start them, because the import waits for them. List permanently lost nodes in "
                           "jackdaw.import.kafka.skip.nodes"}});
     }
-    merged.add(owner, checks::check_node_settings(node, overrides));
+    merged.add(owner, checks::check_node_settings(node, *options, overrides));
     merged.add(owner, checks::check_node_disks(node));
   }
   for (const auto& [name, topic] : cluster.topics)
