@@ -56,7 +56,7 @@ void derived_secrets::derive_token(const metadata::scram_user& token, unique_fun
   auto made = std::make_shared<metadata::scram_credential>();
   once(
       std::string(security::name_of(token.mechanism)) + token.name,
-      [made, token, hmac = security::token_hmac(token_secret_of(shard_), token.name)] {
+      [made, token, hmac = security::token_hmac(*shard_.image, token_secret_of(shard_), token.name)] {
         *made = security::credential_of_token(token.mechanism, hmac, token.name);
       },
       [this, made, token] { tokens_.emplace(token, std::move(*made)); }, std::move(done));

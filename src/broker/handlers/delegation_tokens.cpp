@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "context/waits.hpp"
 #include "decisions.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_lookup.hpp"
@@ -31,12 +32,16 @@ token_times times_of(const broker_config& config) {
 }
 
 std::string hmac_of_token(const shard_state& shard, std::string_view id) {
-  return security::token_hmac(token_secret_of(shard), id);
+  return security::token_hmac(*shard.image, token_secret_of(shard), id);
 }
 
 // Clients name a token by its secret. Empty: no token of this cluster has such a secret.
-std::string id_of_token(const shard_state& shard, bytes_view hmac) {
-  return security::token_of_hmac(token_secret_of(shard), as_text(hmac)).value_or(std::string());
+task<std::string> id_of_token(shard_state& shard, std::string hmac) {
+  const auto image = shard.image;
+  const std::string secret(token_secret_of(shard));
+  const auto find = [&] { return security::token_of_hmac(*image, secret, hmac).value_or(std::string()); };
+  if (!image->is_imported()) co_return find();
+  co_return co_await on_worker(shard, work_class::logins, find);
 }
 
 // Why this client can't use tokens; `none` if it can.
@@ -118,12 +123,13 @@ void handle_create_delegation_token(request_ptr r) {
       answer_new_token);
 }
 
-void handle_renew_delegation_token(request_ptr r) {
+task<> handle_renew_delegation_token(request_ptr r) {
   auto c = decode_change<token_renewal>(std::move(r));
-  if (!c) return;
+  if (!c) co_return;
   using response = protocol::renew_delegation_token_response;
-  if (const auto why = why_no_tokens(*c->r); why != error_code::none) return refuse_token<response>(*c->r, why);
-  auto id = id_of_token(c->r->home(), c->asked.hmac);
+  if (const auto why = why_no_tokens(*c->r); why != error_code::none) co_return refuse_token<response>(*c->r, why);
+  const std::string hmac(as_text(c->asked.hmac));
+  auto id = co_await id_of_token(c->r->home(), hmac);
   run_change(
       std::move(c),
       [id = std::move(id)](token_renewal& it, const metadata::image& image, random_source&) {
@@ -133,12 +139,13 @@ void handle_renew_delegation_token(request_ptr r) {
       answer_changed_token<response, token_renewal>);
 }
 
-void handle_expire_delegation_token(request_ptr r) {
+task<> handle_expire_delegation_token(request_ptr r) {
   auto c = decode_change<token_expiry>(std::move(r));
-  if (!c) return;
+  if (!c) co_return;
   using response = protocol::expire_delegation_token_response;
-  if (const auto why = why_no_tokens(*c->r); why != error_code::none) return refuse_token<response>(*c->r, why);
-  auto id = id_of_token(c->r->home(), c->asked.hmac);
+  if (const auto why = why_no_tokens(*c->r); why != error_code::none) co_return refuse_token<response>(*c->r, why);
+  const std::string hmac(as_text(c->asked.hmac));
+  auto id = co_await id_of_token(c->r->home(), hmac);
   run_change(
       std::move(c),
       [id = std::move(id)](token_expiry& it, const metadata::image& image, random_source&) {

@@ -29,7 +29,8 @@ std::optional<outside_caller> owner_of_token(broker::shard& shard, const std::st
 
 std::optional<outside_caller> holder_of_token(broker::shard& shard, const std::string& id, std::string_view password) {
   auto owner = owner_of_token(shard, id);
-  if (owner && !security::is_password_of_token(token_secret_of(shard.state()), id, password)) return std::nullopt;
+  if (owner && !security::is_password_of_token(*shard.state().image, token_secret_of(shard.state()), id, password))
+    return std::nullopt;
   return owner;
 }
 

@@ -18,8 +18,9 @@ constexpr std::size_t id_size = 16;
 
 }  // namespace
 
-std::string token_hmac(std::string_view secret_key, std::string_view token_id) {
+std::string token_hmac(const metadata::image& image, std::string_view secret_key, std::string_view token_id) {
   auto hmac = hmac_of(metadata::scram_mechanism::sha_512, secret_key, token_id);
+  if (image.is_imported()) return hmac;
   const auto id = parse_uuid(token_id);
   JD_ASSERT(id && hmac.size() == hmac_size, token_id);
   auto* const end = reinterpret_cast<std::byte*>(hmac.data()) + hmac_size;
@@ -28,18 +29,26 @@ std::string token_hmac(std::string_view secret_key, std::string_view token_id) {
   return hmac;
 }
 
-std::optional<std::string> token_of_hmac(std::string_view secret_key, std::string_view hmac) {
+std::optional<std::string> token_of_hmac(const metadata::image& image, std::string_view secret_key,
+                                         std::string_view hmac) {
   if (hmac.size() != hmac_size) return std::nullopt;
+  if (image.is_imported()) {
+    for (const auto& [id, token] : image.tokens()) {
+      if (are_same_secrets(token_hmac(image, secret_key, id), hmac)) return id;
+    }
+    return std::nullopt;
+  }
   const auto* const end = as_bytes(hmac).data() + hmac_size;
   auto id = to_string(uuid{load_be<std::uint64_t>(end - id_size), load_be<std::uint64_t>(end - id_size / 2)});
-  if (!are_same_secrets(token_hmac(secret_key, id), hmac)) return std::nullopt;
+  if (!are_same_secrets(token_hmac(image, secret_key, id), hmac)) return std::nullopt;
   return id;
 }
 
 std::string password_of_token(std::string_view hmac) { return to_base64(hmac); }
 
-bool is_password_of_token(std::string_view secret_key, std::string_view token_id, std::string_view password) {
-  return are_same_secrets(password_of_token(token_hmac(secret_key, token_id)), password);
+bool is_password_of_token(const metadata::image& image, std::string_view secret_key, std::string_view token_id,
+                          std::string_view password) {
+  return are_same_secrets(password_of_token(token_hmac(image, secret_key, token_id)), password);
 }
 
 metadata::scram_credential credential_of_token(metadata::scram_mechanism mechanism, std::string_view hmac,
