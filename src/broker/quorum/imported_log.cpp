@@ -1,8 +1,6 @@
 // The files of migration::staged_log.
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "jackdaw/broker/import_mode.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/migration/state_import.hpp"
@@ -40,9 +38,8 @@ class imported_log final : public migration::staged_log {
     }
     if (const auto broken = parts.groups.take_broken(); !broken.empty())
       return fail(errc::corrupt, fmt::format("invalid state of {}: {}", broken.front().name, broken.front().why));
-    // A new broker epoch is a log index, and must exceed the imported one.
-    raft_index index{1};
-    for (const auto& [id, b] : builder.current().brokers()) index = std::max(index, raft_index{b->epoch.value()});
+    const raft_index index{builder.current().import_index()};
+    if (index < raft_index{1}) return fail(errc::corrupt, "the converted metadata does not create a cluster");
     const auto term = migration::first_term(builder.current());
     raft::snapshot_info info{{index, term}, {}};
     info.voters.log = log_id;
