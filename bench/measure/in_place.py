@@ -1,4 +1,5 @@
 """Switches the nodes of an Apache Kafka cluster to Jackdaw and back, on the same directories and ports."""
+import json
 import os
 import signal
 import subprocess
@@ -28,9 +29,24 @@ def stop(nodes: Nodes, how: signal.Signals = signal.SIGTERM, timeout_s: float = 
             process.wait()
 
 
-def storage(command: str, node: apache_kafka.Node) -> float:
+def storage_command(command: str, node: apache_kafka.Node) -> list[str]:
+    return [str(broker.BIN / 'jackdaw'), 'storage', command, '--config', str(node.directory / 'server.properties')]
+
+
+def save_metadata(nodes: Nodes) -> str:
+    """Returns the path of the most complete node's file."""
+    saved = []
+    for node in nodes:
+        path = node.directory / 'cluster.metadata'
+        path.unlink(missing_ok=True)
+        report = json.loads(subprocess.check_output([*storage_command('export-kafka', node), '--save-metadata', str(path), '-o', 'json']))
+        saved.append((report['metadata_term'], report['metadata_index'], str(path)))
+    return max(saved)[2]
+
+
+def storage(command: str, node: apache_kafka.Node, *options: str) -> float:
     """Executes a `jackdaw storage` subcommand, and returns its peak resident memory in MiB."""
-    words = [str(broker.BIN / 'jackdaw'), 'storage', command, '--config', str(node.directory / 'server.properties'), '--execute']
+    words = [*storage_command(command, node), *options, '--execute']
     with subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as process:
         output = ''.join(process.stdout or ())
         _, status, usage = os.wait4(process.pid, 0)
