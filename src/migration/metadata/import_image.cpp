@@ -93,6 +93,9 @@ void import_acls(cluster_state& from, finding_tally& found) {
 void import_broker(cluster_state& from, const cluster_state::broker& broker, finding_tally& found) {
   auto b = broker.registration;
   b.fenced = true;
+  // Kafka's snapshots reorder these lists.
+  std::ranges::sort(b.endpoints, {}, &metadata::broker_endpoint::listener);
+  std::ranges::sort(b.directories);
   // It can only return as Jackdaw. Otherwise a broker that never returns would count as an old release.
   b.features = controller::features_of_registration();
   store(from, b);

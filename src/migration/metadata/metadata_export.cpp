@@ -39,6 +39,9 @@ constexpr problem ineffective_deny{severity::blocker, "acl_host",
                                    "DENY ACLs have IPv6 addresses that Kafka would not match", respell_host};
 constexpr problem ineffective_allow{severity::warning, "acl_ipv6_host",
                                     "ALLOW ACLs have IPv6 addresses that Kafka will not match", respell_host};
+constexpr problem changed_token_hmac{
+    severity::warning, "delegation_tokens", "Kafka derives different HMACs for the delegation tokens",
+    "After the migration, describe the tokens to get their new HMACs, or create new tokens."};
 constexpr problem no_safe_leader{
     severity::blocker, "no_safe_leader", "Partitions have no replica that is known to have all acknowledged records",
     "Start Jackdaw with all brokers and log directories, and wait until these partitions have leaders. If a replica is "
@@ -200,6 +203,7 @@ class image_exporter {
     }
     if (!image_.tokens().empty()) require(since::tokens, "delegation tokens");
     for (const auto& [id, token] : image_.tokens()) {
+      if (!image_.is_imported()) changed_token_hmac.report(found_, id);
       protocol::delegation_token_record r;
       r.owner = token->owner;
       r.requester = token->requester;

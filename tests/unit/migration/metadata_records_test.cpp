@@ -216,6 +216,8 @@ TEST_F(metadata_records, export_fits_the_requested_release) {
   EXPECT_EQ(back.image->features().at("share.version"), 1);
   EXPECT_EQ(back.image->configs(topic_resource, "t"), (config_map{{"preallocate", "true"}}));
   EXPECT_EQ(read(export_metadata(*image, {21})).value().image->features().size(), 1U);
+  const auto with_token = with_records(image, {metadata::delegation_token_changed{"id", metadata::delegation_token{}}});
+  EXPECT_EQ(codes_of(export_metadata(*with_token, {}).found), "delegation_tokens dropped_config");
   for (const char* invalid : {"", "4", "4.10", "34"}) EXPECT_FALSE(parse_metadata_version(invalid));
 }
 
