@@ -4,7 +4,7 @@
 #include "export_plan.hpp"
 #include "jackdaw/migration/layout.hpp"
 #include "jackdaw/migration/metadata_export.hpp"
-#include "jackdaw/migration/state_export.hpp"
+#include "state/state_export.hpp"
 
 namespace jackdaw::migration::exporting {
 

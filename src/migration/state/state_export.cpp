@@ -1,4 +1,4 @@
-#include "jackdaw/migration/state_export.hpp"
+#include "state_export.hpp"
 
 #include <algorithm>
 #include <map>

@@ -11,9 +11,9 @@
 
 #include "jackdaw/coordinator/views/record_format.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
-#include "jackdaw/migration/state_export.hpp"
 #include "jackdaw/migration/state_import.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
+#include "state/state_export.hpp"
 #include "support/sim_disk.hpp"
 
 namespace jackdaw::migration {
