@@ -54,8 +54,13 @@ result<void> delete_backups(const locked_node& node, const std::vector<std::stri
       return removed;
   }
   for (const auto& path : backups) {
-    if (auto removed = remove_durably(d, path); !removed) return removed;
+    if (auto removed = d.remove_all(path); !removed) return removed;
   }
+  path_set parents;  // also of backups that an interrupted command removed
+  for (const auto& directory : node.directories()) {
+    if (d.exists(migration_directory(directory))) parents.directories.insert(migration_directory(directory));
+  }
+  if (auto synced = parents.sync(d); !synced) return synced;
   return node.state() == node_state::converted ? result<void>() : discard_staging(node);
 }
 

@@ -204,6 +204,7 @@ TEST_F(kafka_node, a_stale_or_corrupt_conversion_is_rejected_until_it_is_repeate
     stage(disk);
     write_tree(disk, {{path, kafka.at(path) + '\0'}});
     EXPECT_EQ(start(disk).error().code, errc::fenced);
+    write_tree(disk, kafka);
   }
   const auto path = migration_directory("/a") + "/conversion";
   for (std::uint64_t at = 0; at < disk.file_size(path).value(); at += 199) {
