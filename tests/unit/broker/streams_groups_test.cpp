@@ -81,6 +81,16 @@ TEST_F(streams_groups_test, internal_topics_are_made_with_what_the_application_a
   EXPECT_EQ(b.state(0).image->configs(metadata::config_resource::topic, "app-counts").at("cleanup.policy"), "compact");
 }
 
+TEST_F(streams_groups_test, unresolved_topology_is_described_as_declared) {
+  create_topic(b, "app-counts", 2);
+  ask(joins("m"));
+  const auto found = describe();
+  const auto& g = found.groups.at(0);
+  ASSERT_TRUE(g.topology && g.topology->subtopologies);
+  EXPECT_EQ(g.topology->subtopologies->at(1).state_changelog_topics.at(0).partitions,
+            streams_group_heartbeat_request::topic_info{}.partitions);
+}
+
 TEST_F(streams_groups_test, administrators_see_members_tasks_and_topology) {
   const auto epoch = run_alone("m");
   const auto found = describe();

@@ -23,6 +23,7 @@ class group_state_test : public coordinator::coordinator_fixture {
 
   void create_topics(const uuid& id_of_t, int partitions, const std::string& other = "log") {
     metadata::image_builder builder(metadata::image::empty());
+    EXPECT_TRUE(builder.apply(metadata::feature_level_set{"group.version", 1}));
     metadata::partition_state state;
     state.replicas = state.isr = metadata::broker_list{broker_id{1}};
     for (const auto& [name, id] : std::map<std::string, uuid>{{"t", id_of_t}, {other, uuid{7, 7}}}) {

@@ -206,6 +206,7 @@ TEST_F(group_state_test, corrupt_membership_keeps_offsets_and_a_working_group) {
         if (type == "consumer" && consumer_state().find(id) != nullptr) consumer_heartbeat(id);
         if (type == "streams" && streams_state().find(id) != nullptr) streams_heartbeat(id);
       }
+      ASSERT_TRUE(core->groups.take_broken().empty());
     }
   }
 }
