@@ -90,6 +90,7 @@ struct export_check {
   std::vector<std::string> unused;
   std::vector<std::string> moving;
   std::vector<std::string> foreign;
+  severity foreign_level = severity::warning;  // Kafka does not list a directory that has only the metadata log
 
   // Kafka fails to start if it cannot parse a directory's name, which includes the shortened names of long topics.
   void add(const directory_listing& listing, directory_changes& changes) {
@@ -103,7 +104,9 @@ struct export_check {
       } else if (log::is_future_directory_name(name)) {
         moving.push_back(path);
       } else if (!name.ends_with("-delete")) {
-        if (!name.ends_with("-stray") && name != "remote-log-index-cache") foreign.push_back(path);
+        if (name.ends_with("-stray") || name == "remote-log-index-cache") continue;
+        foreign.push_back(path);
+        if (!listing.logs.empty()) foreign_level = severity::blocker;
         continue;
       }
       changes.retired.push_back(name);
@@ -114,7 +117,7 @@ struct export_check {
     findings out;
     report_paths(
         out,
-        {severity::blocker, "foreign_directories", "Kafka does not start with other subdirectories in a data directory",
+        {foreign_level, "foreign_directories", "A Kafka broker does not start with other subdirectories in log.dirs",
          "Move them out of the data directory"},
         foreign);
     report_paths(

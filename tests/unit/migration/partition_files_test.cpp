@@ -116,7 +116,9 @@ TEST_F(partition_plans, export_retires_only_its_own_directories) {
   write("/more/lost+found/1");
   const auto plan = export_plan();
   EXPECT_EQ(plan.changes.back().retired, own);
-  EXPECT_THAT(codes(plan.found), ElementsAre("foreign_directories!", "orphaned_logs", "directory_moves"));
+  EXPECT_THAT(codes(plan.found), ElementsAre("foreign_directories", "orphaned_logs", "directory_moves"));
+  write("/data/lost+found/1");
+  EXPECT_TRUE(has_blockers(export_plan().found));
 }
 
 TEST_F(partition_plans, export_recovers_logs_after_an_unclean_shutdown) {
