@@ -31,6 +31,7 @@ TEST(export_plan, metadata_epochs_are_unique_and_ordered_like_raft_logs) {
   std::optional<leader_epoch> previous;
   // The third log is a former leader's, with the longest uncommitted tail that is accepted.
   for (const auto& [term, index] : {std::pair{3, 5000}, {3, 5001}, {3, 6023}, {4, 5001}, {4, 5002}}) {
+    stored = stopped_cluster({1, 2, 3});
     apply_at(stored, term, index);
     stored.committed = raft_index{5000};
     for (const auto node : {1, 2, 3}) {
