@@ -11,6 +11,7 @@ import ssl
 import tempfile
 import unittest
 
+import migration
 from broker import BIN, ROOT, Broker, free_port
 from helm_release import CHART, CommandFailed, run, wait_for
 
@@ -26,6 +27,11 @@ EVERYTHING = {
 INVALID = {
     'replicaCount=3': 'replicaCount',
     'controllers.count=2': 'count',
+    'controllers.dedicated=true,controllers.firstId=2': 'would overlap',
+    'logDirectory=../data': 'logDirectory',
+    'importKafka=true': 'clusterId',
+    'importKafka=true,clusterId=4L6g3nShT-eMCtK--X86sw,config.min.insync.replicas=2': 'log.retention.hours',
+    'config.jackdaw.import.kafka.enable=true': 'Use importKafka',
     'fullnameOverride=a.b': 'DNS label',
     'brokers.count=2': 'at least controllers.count',
     'controllers.count=1': 'only for a single node',
@@ -202,6 +208,26 @@ class LocalProcesses(unittest.TestCase):
 
     def test_single_node(self):
         self.install({'brokers': {'count': 1}, 'controllers': {'count': 1}, 'topics': TOPICS})
+
+    def test_imports_an_existing_volume(self):
+        kafka = self.enterContext(migration.KafkaCluster('chart')).nodes[0]
+        meta = (kafka.data / 'a/meta.properties').read_text()
+        values = {'brokers': {'count': 1}, 'controllers': {'count': 1}, 'topics': TOPICS, 'importKafka': True,
+                  'clusterId': re.search('cluster.id=(.*)', meta)[1], 'logDirectory': 'kafka-log{id}',
+                  'config': {'log.retention.ms': -1, 'min.insync.replicas': 1}}
+        objects = render(values)
+        self.mount(objects)
+        guard, = objects['StatefulSet/jackdaw']['spec']['template']['spec']['initContainers']
+        self.assertEqual(guard['name'], 'require-data')
+        command = [self.localize(word).replace('$(POD_NAME)', 'jackdaw-0') for word in guard['command']]
+        self.assertRaisesRegex(CommandFailed, 'kafka-log0/meta.properties', run, *command)
+        shutil.copytree(kafka.data / 'a', self.folder / 'jackdaw-0/data/kafka-log0')
+        run(*command)
+        self.install(values)
+        self.assertEqual(self.jackdaw('consume', 'events', '--until', 'end').split(), ['a', 'b', 'c'])
+        self.run_hook(render(values | {'importKafka': False})['Job/jackdaw-prepare'])
+        moved = render(values | {'logDirectory': ''})['Job/jackdaw-prepare']
+        self.assertRaisesRegex(CommandFailed, 'exited with 1:\nUpgrade rejected', self.run_hook, moved)
 
     def test_scale_in_drains_the_broker(self):
         self.install({'brokers': {'count': 4}, 'topics': TOPICS})

@@ -11,6 +11,10 @@ fullnameOverride: ""
 clusterDomain: cluster.local
 # Default: derived from the namespace, the name and the controller layout. Fixed.
 clusterId: ""
+# Converts Apache Kafka's data on existing volumes, and rejects empty volumes. Disable it after the migration.
+importKafka: false
+# The log directory within each volume, in which {id} stands for the node ID. Default: the volume's root. Fixed.
+logDirectory: ""
 
 brokers:
   count: 3
@@ -31,6 +35,7 @@ controllers:
   # If false, the first brokers are also the controllers. Fixed.
   dedicated: false
   # The remaining values apply only to dedicated controllers.
+  firstId: 9000  # fixed
   resources:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 2Gi}

@@ -27,11 +27,16 @@ labels:
   app.kubernetes.io/managed-by: {{ $.Release.Service }}
 {{- end }}
 
+{{/* `--reuse-values` omits the values that an earlier chart did not have. */}}
+{{- define "jackdaw.firstControllerId" -}}
+{{ .Values.controllers.firstId | default 9000 | int }}
+{{- end }}
+
 {{/* One entry per StatefulSet. All brokers share one, because two would restart their pods concurrently. */}}
 {{- define "jackdaw.pools" -}}
 - {component: broker, suffix: "", firstId: 0, values: {{ toJson .Values.brokers }}}
 {{- if .Values.controllers.dedicated }}
-- {component: controller, suffix: -controller, firstId: 9000, values: {{ toJson .Values.controllers }}}
+- {component: controller, suffix: -controller, firstId: {{ include "jackdaw.firstControllerId" . }}, values: {{ toJson .Values.controllers }}}
 {{- end }}
 {{- end }}
 
@@ -45,6 +50,7 @@ http{{ if .Values.tls.existingSecret }}s{{ end }}
 
 {{- define "jackdaw.layout" -}}
 controllers.count={{ .Values.controllers.count }} controllers.dedicated={{ .Values.controllers.dedicated }}
+{{- if ne (include "jackdaw.firstControllerId" .) "9000" }} controllers.firstId={{ int .Values.controllers.firstId }}{{ end }}
 {{- end }}
 
 {{/*
@@ -59,6 +65,7 @@ Never change this formula: existing volumes store the result.
 {{/* Nodes that differ in any of these cannot form a cluster, so a rolling restart cannot change them. */}}
 {{- define "jackdaw.fixedValues" -}}
 {{ include "jackdaw.layout" . }} protocol={{ include "jackdaw.protocol" . }} clusterId={{ include "jackdaw.clusterId" . }}
+{{- with .Values.logDirectory }} logDirectory={{ . }}{{ end }}
 {{- end }}
 
 {{- define "jackdaw.externalPort" -}}

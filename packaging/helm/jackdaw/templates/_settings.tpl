@@ -21,7 +21,10 @@
 {{- define "jackdaw.config" -}}
 default.replication.factor: "{{ min 3 .Values.controllers.count }}"
 min.insync.replicas: "{{ min 2 .Values.controllers.count }}"
-jackdaw.auto.balance.enable: "true"
+jackdaw.auto.balance.enable: "{{ not .Values.importKafka }}"
+{{- if .Values.importKafka }}
+jackdaw.import.kafka.enable: "true"
+{{- end }}
 jackdaw.schema.registry.listeners: {{ include "jackdaw.scheme" . }}://:8081
 {{- if .Values.auth.existingSecret }}
 sasl.enabled.mechanisms: SCRAM-SHA-512,SCRAM-SHA-256,PLAIN
@@ -80,6 +83,7 @@ node.id={{ add .pool.firstId $ordinal }}
 process.roles={{ join "," $roles }}
 jackdaw.cluster.id={{ include "jackdaw.clusterId" $ }}
 log.dirs=/var/lib/kafka/data
+  {{- if $v.logDirectory }}/{{ replace "{id}" (add .pool.firstId $ordinal | toString) $v.logDirectory }}{{ end }}
 controller.quorum.voters={{ include "jackdaw.voters" $ }}
 controller.listener.names=CONTROLLER
 listeners={{ join "," $listeners }}

@@ -22,6 +22,23 @@
   {{- fail "config: min.insync.replicas must be 1 or less than default.replication.factor, or restarts block writes" }}
 {{- end }}
 
+{{- if and $v.controllers.dedicated (gt $brokers (include "jackdaw.firstControllerId" . | int)) }}
+  {{- fail "brokers.count must not exceed controllers.firstId, or node IDs would overlap" }}
+{{- end }}
+{{- $given := include "jackdaw.flatten" (list "" $v.config) | fromYaml }}
+{{- if hasKey $given "jackdaw.import.kafka.enable" }}
+  {{- fail "config: jackdaw.import.kafka.enable is managed by the chart. Use importKafka" }}
+{{- end }}
+{{- if $v.importKafka }}
+  {{- if not $v.clusterId }}
+    {{- fail "importKafka requires Kafka's clusterId" }}
+  {{- end }}
+  {{- $retention := pick $given "log.retention.ms" "log.retention.minutes" "log.retention.hours" }}
+  {{- if not (and $retention (hasKey $given "min.insync.replicas")) }}
+    {{- fail "importKafka requires Kafka's settings in config, at least log.retention.hours (or .ms) and min.insync.replicas" }}
+  {{- end }}
+{{- end }}
+
 {{- $managed := dict
   `(node|broker)\.id|process\.roles` "brokers and controllers"
   `controller\.(listener\.names|quorum\.(voters|bootstrap\.servers))` "controllers"
@@ -31,7 +48,7 @@
   `sasl\.mechanism\..*\.protocol|listener\.name\.(internal|controller)\..*sasl\..*` "auth"
   `.*plain\.sasl\.jaas\.config` "users"
   `authorizer\.class\.name` "auth.authorization"
-  `(metadata\.)?log\.dirs?` "brokers.storage"
+  `(metadata\.)?log\.dirs?` "brokers.storage and logDirectory"
   `config\.providers` "the predefined providers, directory and env"
   `jackdaw\.cluster\.id` "clusterId"
   `broker\.rack` "rack" }}
