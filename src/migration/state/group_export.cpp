@@ -23,7 +23,9 @@ void edit_group_values(coordinator::state_records& records, record_kind type, co
   for (auto& r : records) {
     if (group_record_type(r) != type) continue;
     const auto version = load_be<std::int16_t>(r.value.data());
-    auto value = decode_group_message<Value>(bytes_view(r.value).subspan(sizeof version), version).value();
+    Value value;
+    const bool is_decoded = decode_state_message(bytes_view(r.value).subspan(sizeof version), version, value);
+    JD_ASSERT(is_decoded, version);
     edit(value);
     r.value = coordinator::value_of(value, version);
   }
@@ -96,11 +98,6 @@ void check_group_record_sizes(const coordinator::state_records& records, finding
 
 }  // namespace
 
-coordinator::state_record export_offset(const std::string& group, const coordinator::offset_key& key,
-                                        const coordinator::stored_offset& value) {
-  return coordinator::offset_record(group, key, value);
-}
-
 coordinator::state_records export_group(const std::string& group, const coordinator::state_source& from,
                                         findings& found) {
   const auto* entry = from.state.find(group);
@@ -125,7 +122,7 @@ coordinator::state_records export_group(const std::string& group, const coordina
     if (topic_of_offset(from.image, key.topic, stored.topic_id) == nullptr) continue;
     auto value = stored;
     value.committed_at = std::max(value.committed_at, retained_from);
-    records.push_back(export_offset(group, key, value));
+    records.push_back(coordinator::offset_record(group, key, value));
   }
   return records;
 }

@@ -1,5 +1,4 @@
 // Imports a group's committed offsets, and its membership according to its type.
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -45,10 +44,6 @@ constexpr auto membership_formats = std::to_array<membership_format>({
 bool is_obsolete_group_record(const live_record& r) { return r.type == 4 || r.type == 9 || r.type == 18; }
 
 bool is_offset_commit(const live_record& r) { return static_cast<record_kind>(r.type) == record_kind::offset_commit; }
-
-error unsupported_group_record(const live_record& r) {
-  return fail(errc::unsupported, fmt::format("unknown group record (type {}, version {})", r.type, r.version));
-}
 
 metadata::group_stored import_classic_group(const std::string& name, const protocol::group_metadata_value& value) {
   metadata::group_stored group;
@@ -125,16 +120,15 @@ result<std::vector<metadata::committed_offset>> import_offsets(std::span<const l
   std::vector<metadata::committed_offset> offsets;
   for (const auto& r : records) {
     if (!is_offset_commit(r)) continue;
-    if (r.version < 0 || r.version > protocol::offset_commit_value::version_max) return unsupported_group_record(r);
-    const auto key = decode_group_message<protocol::offset_commit_key>(r.key, 0);
-    if (!key) return key.error();
-    const auto value = decode_group_message<protocol::offset_commit_value>(r.value, r.version);
-    if (!value) return value.error();
-    const auto* topic = topic_of_offset(image, key->topic, value->topic_id);
+    protocol::offset_commit_key key;
+    protocol::offset_commit_value value;
+    if (auto decoded = decode_state_value(r, value); !decoded) return decoded.error();
+    if (!decode_state_message(r.key, 0, key)) return invalid_state_record(r);
+    const auto* topic = topic_of_offset(image, key.topic, value.topic_id);
     if (topic == nullptr) continue;
-    offsets.push_back({topic->name(), topic->id(), key->partition, value->offset, value->leader_epoch,
-                       std::string(value->metadata), timestamp_ms{value->commit_timestamp},
-                       timestamp_ms{value->expire_timestamp}});
+    offsets.push_back({topic->name(), topic->id(), key.partition, value.offset, value.leader_epoch,
+                       std::string(value.metadata), timestamp_ms{value.commit_timestamp},
+                       timestamp_ms{value.expire_timestamp}});
   }
   return offsets;
 }
@@ -152,7 +146,7 @@ result<void> import_group(const std::string& group, std::span<const live_record>
     const auto* format =
         std::ranges::find(membership_formats, static_cast<record_kind>(r.type), &membership_format::type);
     if (format == membership_formats.end() || r.version < 0 || r.version > format->version_max)
-      return unsupported_group_record(r);
+      return unknown_state_record(r);
     membership.add(r, format->has_id);
     // Records of a previous type can outlive a conversion of the group.
     group_type = format->group_type;

@@ -26,8 +26,8 @@ void membership_index::add(const live_record& record, bool has_id) {
   auto& of_type = records_[static_cast<record_kind>(record.type)];
   if (!has_id) {
     of_type[{}] = &record;
-  } else if (const auto key = decode_group_message<protocol::consumer_group_member_metadata_key>(record.key, 0)) {
-    of_type[key->member_id] = &record;
+  } else if (protocol::consumer_group_member_metadata_key key; decode_state_message(record.key, 0, key)) {
+    of_type[key.member_id] = &record;
   } else {
     has_invalid_records_ = true;
   }

@@ -9,16 +9,9 @@
 #include "group_state.hpp"
 #include "jackdaw/coordinator/views/record_format.hpp"
 #include "jackdaw/metadata/group_changes.hpp"
-#include "jackdaw/protocol/frames.hpp"
+#include "state_part.hpp"
 
 namespace jackdaw::migration {
-
-// A large group exceeds the memory allowance of a client's request.
-template <class Message>
-result<Message> decode_group_message(bytes_view bytes, std::int16_t version) {
-  protocol::reader in(bytes, protocol::reader::trusted_allowance_bytes(4 * bytes.size()));
-  return protocol::decode_message<Message>(in, version);
-}
 
 // Null if the topic was deleted or re-created. `id` is zero if the commit recorded none.
 const metadata::topic* topic_of_offset(const metadata::image& image, std::string_view name, const uuid& id);
@@ -39,8 +32,7 @@ class membership_index {
   std::optional<Value> find(coordinator::record_kind type, std::string_view id = {}) {
     const auto found = all(type).find(id);
     if (found == all(type).end()) return std::nullopt;
-    auto value = decode_group_message<Value>(found->second->value, found->second->version);
-    if (value) return std::move(*value);
+    if (Value value; decode_state_value(*found->second, value)) return value;
     has_invalid_records_ = true;
     return std::nullopt;
   }

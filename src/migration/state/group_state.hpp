@@ -23,7 +23,7 @@ struct live_record {
 };
 
 // `records` are in log order and include the committed offsets. An unknown type or version is errc::unsupported, and an
-// invalid record errc::corrupt. The offline check passes an empty image and uses only the error.
+// invalid record errc::corrupt. The offline check passes an empty image.
 //
 // Callers merge findings with the same code, and add the number of groups and a few names.
 result<void> import_group(const std::string& group, std::span<const live_record> records, const metadata::image& image,
@@ -36,7 +36,5 @@ result<std::vector<metadata::committed_offset>> import_offsets(std::span<const l
 // The records of a classic, consumer or streams group, and its committed offsets.
 coordinator::state_records export_group(const std::string& group, const coordinator::state_source& from,
                                         findings& found);
-coordinator::state_record export_offset(const std::string& group, const coordinator::offset_key& key,
-                                        const coordinator::stored_offset& value);
 
 }  // namespace jackdaw::migration

@@ -99,9 +99,9 @@ result<void> state_converter::add_group(const std::string& group, const record_l
   ++out_.counts.groups;
   const auto first_record = out_.records.size();
   if (!others.empty()) {
-    findings without_metadata;
-    auto imported = import_group(group, others, image_, out_.records, partition_ ? found_ : without_metadata);
-    if (!imported) return imported;
+    if (auto imported = import_group(group, others, image_, out_.records, found_); !imported) return imported;
+    // Without metadata, every topic appears to be deleted.
+    if (!partition_) std::erase_if(found_, [](const finding& f) { return f.code == "offsets_of_deleted_topics"; });
   }
   if (!of_share_group.empty()) {
     const auto kept = import_share_group(group, of_share_group, std::move(share_partitions_[group]), out_.records);

@@ -5,6 +5,7 @@
 
 #include "finding_tally.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
+#include "jackdaw/coordinator/views/record_format.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
 #include "share_state.hpp"
 #include "transaction_state.hpp"
@@ -23,7 +24,7 @@ std::vector<exported_record> export_pending_offsets(const coordinator::group_tab
       for (; at != entry->pending().end() && at.key().producer_id == t->producer_id; ++at) {
         const auto* committed = entry->offsets().find(at.key().offset_of);
         if (committed != nullptr && committed->committed_at > at.value().committed_at) continue;
-        auto record = export_offset(group, at.key().offset_of, at.value());
+        auto record = coordinator::offset_record(group, at.key().offset_of, at.value());
         by_time.emplace(at.value().committed_at, exported_record{std::move(record.key), std::move(record.value),
                                                                  t->producer_id, t->producer_epoch});
       }

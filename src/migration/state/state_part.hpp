@@ -31,7 +31,8 @@ error invalid_state_record(const live_record& record);
 
 template <class Message>
 bool decode_state_message(bytes_view bytes, std::int16_t version, Message& message) {
-  protocol::reader in(bytes, protocol::reader::trusted_allowance_bytes(bytes.size()));
+  // A large group exceeds the memory allowance of a request.
+  protocol::reader in(bytes, protocol::reader::trusted_allowance_bytes(4 * bytes.size()));
   message.decode(in, version);
   in.expect_end();
   return in.ok();
