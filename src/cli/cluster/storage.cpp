@@ -76,7 +76,7 @@ config_input node_config_input(const std::string& file, std::vector<std::string>
   input.read_file = disk::whole_file;
   if (!file.empty()) {
     auto text = disk::whole_file(file);
-    if (!text) throw failure{exit_status::not_found, "cannot read " + file};
+    if (!text) throw failure{exit_status::not_found, text.error().detail};
     input.file_name = file;
     input.file_text = std::move(*text);
   }

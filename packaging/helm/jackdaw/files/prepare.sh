@@ -8,7 +8,7 @@ cd "${JACKDAW_CONFIG%/*}"
 [[ -e broker-count ]] || exit 0
 
 if [[ $(< fixed-values) != "$3" ]]; then
-  echo "Upgrade rejected: a rolling restart cannot change the controllers, the security protocol, logDirectory or the cluster ID."
+  echo "Upgrade rejected: a rolling restart cannot change these values."
   echo "  running:   $(< fixed-values)"
   echo "  requested: $3"
   echo 'See "Fixed values" in docs/install/kubernetes.md.'

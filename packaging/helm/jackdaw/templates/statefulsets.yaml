@@ -56,9 +56,10 @@ spec:
       {{- if $v.importKafka }}
       # With a wrong claim or logDirectory, the nodes would start an empty cluster that has Kafka's cluster ID.
       initContainers:
-        - {{ include "jackdaw.container" $ | trimPrefix "name: jackdaw" | print "name: require-data" | indent 10 | trim }}
+        - {{ include "jackdaw.container" $ | replace "name: jackdaw" "name: require-data" | indent 10 | trim }}
             - {name: data, mountPath: /var/lib/kafka/data}
-          command: [bash, -c, 'ls "`sed -n s/^log.dirs=//p "$0"`/meta.properties"', /etc/jackdaw/config/$(POD_NAME).properties]
+          command: [bash, -c, 'ls "`sed -n s/^log.dirs=//p "$0"`/meta.properties"',
+                    /etc/jackdaw/config/$(POD_NAME).properties]
           resources: {{ toJson .values.resources }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

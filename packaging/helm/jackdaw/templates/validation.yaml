@@ -35,7 +35,7 @@
   {{- end }}
   {{- $retention := pick $given "log.retention.ms" "log.retention.minutes" "log.retention.hours" }}
   {{- if not (and $retention (hasKey $given "min.insync.replicas")) }}
-    {{- fail "importKafka requires Kafka's settings in config, at least log.retention.hours (or .ms) and min.insync.replicas" }}
+    {{- fail "importKafka requires Kafka's log.retention.hours (or .ms) and min.insync.replicas in config" }}
   {{- end }}
 {{- end }}
 
