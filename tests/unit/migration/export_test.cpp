@@ -64,9 +64,11 @@ class export_files : public ::testing::Test {
     std::map<node_state, file_tree> expected{{node_state::jackdaw, visible(disk)}};
     ASSERT_TRUE(run(disk).value().is_executed);
     expected[node_state::exported] = visible(disk);
-    const auto start = starts_exported ? read_tree(disk, "/n") : before;
     jackdaw::testing::fault_scenario scenario;
-    scenario.prepare = [&](log::disk& d) { write_tree(d, start); };
+    scenario.prepare = [&](log::disk& d) {
+      write_tree(d, before);
+      if (starts_exported) run(d).value();
+    };
     scenario.run = [&](log::disk& d) {
       const auto status = [](const auto& done) { return done ? result<void>() : result<void>(done.error()); };
       return goal == node_state::exported ? status(run(d)) : status(undo_export(d, config, true));
