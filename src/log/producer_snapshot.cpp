@@ -16,6 +16,13 @@ constexpr std::size_t version_bytes = 2;
 constexpr std::size_t crc_covers_from = version_bytes + 4;
 constexpr std::size_t producer_entry_bytes = 8 + 2 + 4 + 8 + 4 + 8 + 4 + 8;
 
+// The append time replaces an old timestamp, so that the producer does not expire early after a restart. A recent one
+// is kept, because DescribeProducers reports it.
+timestamp_ms snapshot_timestamp_of(const producer_entry& entry) {
+  constexpr std::int64_t recent_ms = 5000;
+  return entry.last_timestamp.value < entry.last_seen.value - recent_ms ? entry.last_seen : entry.last_timestamp;
+}
+
 }  // namespace
 
 std::vector<std::byte> producer_table::encode_snapshot() const {
@@ -35,8 +42,7 @@ std::vector<std::byte> producer_table::encode_snapshot() const {
     w.fixed(last.last_sequence);
     w.fixed(last.last_offset.value());
     w.fixed(last.offset_delta);
-    // The time of the producer's last append, so that it doesn't expire early because its records are old.
-    w.fixed(std::max(entry.last_timestamp, entry.last_seen).value);
+    w.fixed(snapshot_timestamp_of(entry).value);
     w.fixed(entry.coordinator_epoch);
     w.fixed(entry.transaction_start.value());
   }

@@ -96,6 +96,13 @@ TEST_F(producer_test, expires_after_a_while) {
   EXPECT_TRUE(send(17).ok());
 }
 
+TEST_F(producer_test, restart_keeps_a_recent_timestamp) {
+  ASSERT_TRUE(append(make_batch(1, "v", now.value - 2, from_producer(7, 0, 0))).ok());
+  close();
+  open(false, true);
+  EXPECT_EQ(log->describe_producers().at(0).last_timestamp.value, now.value - 2);
+}
+
 TEST_F(producer_test, an_open_transaction_keeps_its_producer) {
   ASSERT_TRUE(send(0, 1, 0, true).ok());
   now.value += 2 * config.producer_id_expiration_ms;
