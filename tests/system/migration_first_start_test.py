@@ -14,7 +14,7 @@ import urllib.request
 import api
 import kafka
 from broker import free_port
-from migration import KafkaCluster
+from migration import PORT, KafkaCluster
 
 TOPIC, BROKER = 2, 4
 
@@ -131,6 +131,8 @@ class FirstStart(unittest.TestCase):
     def test_skipped_voter_joins_later(self):
         with KafkaCluster('three') as cluster:
             skipped, *others = cluster.nodes
+            voters = ','.join(f"{n.id}@127.0.0.1:{PORT.findall(n.settings['listeners'])[1]}" for n in cluster.nodes)
+            configure(skipped, f'controller.quorum.voters={voters}', 'controller.quorum.bootstrap.servers=')
             append_metadata(skipped, config_record(TOPIC, 'codecs', 'retention.bytes', '987654321'))
             cluster.convert()
             for node in others:
@@ -143,6 +145,7 @@ class FirstStart(unittest.TestCase):
             configure(skipped, 'jackdaw.import.kafka.skip.nodes=1')
             cluster.start()
             self.assertEqual(retention_of(skipped), '-1')
+            self.assertNotIn('not a voter', skipped.said('Kafka Server started'))
 
     def test_wiped_controller_does_not_replace_the_import(self):
         with KafkaCluster('split') as cluster:

@@ -113,7 +113,7 @@ bool names_one_of(const broker_config& config, const std::vector<raft::voter>& v
 
 void voter_registration::compare_with_settings() {
   const auto* raft = quorum_.raft();
-  if (raft == nullptr || raft->leader() == broker_id{}) return;
+  if (raft == nullptr || raft->leader() == broker_id{} || raft->voters().voters.empty()) return;
   const auto& config = shard_.config();
   const auto& voters = raft->voters();
   const auto* self = voters.find(shard_.node_id());
