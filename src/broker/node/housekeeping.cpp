@@ -183,7 +183,8 @@ void start_housekeeping(shard_state& s) {
   if (c.is_broker && !c.console_listeners.empty()) start_history(s);
   repeat_log_task(s, c.log_flush_offset_checkpoint_interval_ms, write_recovery_points);
   repeat_log_task(s, c.log_flush_offset_checkpoint_interval_ms, write_cleaned);
-  if (c.log_cleaner_enable) repeat(s, cleaners_counted_every, cleaners_counted_every, begin_cleaner_turns);
+  const auto first_cleaning = std::min<duration>(cleaners_counted_every, duration_of_ms(c.dynamic.cleaner.backoff_ms));
+  if (c.log_cleaner_enable) repeat(s, first_cleaning, cleaners_counted_every, begin_cleaner_turns);
   if (const auto period = duration_of_ms(c.replica_high_watermark_checkpoint_interval_ms); period > duration{})
     repeat(s, period + reported_within, period, write_high_watermarks);
   repeat_after_each(s, setting<std::int64_t>(c, "delegation.token.expiry.check.interval.ms"), remove_expired_tokens);

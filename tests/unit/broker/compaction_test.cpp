@@ -96,6 +96,16 @@ TEST_F(compaction, of_each_key_the_newest_value_is_left_and_a_restart_knows) {
   EXPECT_EQ(read_all(b, "t", 0), left);
 }
 
+TEST_F(compaction, a_short_backoff_also_applies_after_startup) {
+  test_broker b(1, {"log.cleaner.backoff.ms=300"});
+  create(b);
+  write(b, {{"a", "1"}, {"a", "2"}});
+  b.advance(1100);
+  write(b, {{"b", "3"}});
+  b.advance(1000);
+  EXPECT_EQ(read_all(b, "t", 0), (std::vector<std::string>{"1:2", "2:3"}));
+}
+
 TEST_F(compaction, every_partition_of_every_shard_has_its_turn) {
   test_broker b(3);
   create(b, {}, 7);
