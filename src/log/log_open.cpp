@@ -163,8 +163,6 @@ result<void> log_opener::find_segments() {
     s.limited_until = options.recovery_point;
     options.recovery_point = std::min(options.recovery_point, *content.recovery_limit);
   }
-  if (content.imported_until && *content.imported_until <= options.recovery_point)
-    content.leftovers.push_back(imported_marker_name(*content.imported_until));
   s.snapshots = content.snapshots;
   s.cleaned_to = options.cleaned_to;
   s.names_changed();

@@ -34,7 +34,7 @@ struct log_opener {
   result<void> recover_segments();
   result<bool> recover(std::size_t index);
   result<offset> last_indexed_offset(std::size_t index);
-  bool is_compaction_gap(offset from, offset to, offset last_indexed) const;
+  result<bool> is_compaction_gap(offset from, offset to, offset last_indexed) const;
   void restore_epochs_from(offset start);
   void drop_unsafe_snapshots();
   offset next_records(std::size_t index) const;

@@ -17,12 +17,16 @@ result<offset> log_opener::last_indexed_offset(std::size_t index) {
   return *last ? view->base + (*last)->relative_offset : no_offset;
 }
 
-// Kafka's compaction leaves gaps between segments; Jackdaw's doesn't. They remain if the topic is no longer compacted.
-// In that case, an index entry inside the gap shows that the segment lost its end instead.
-bool log_opener::is_compaction_gap(offset from, offset to, offset last_indexed) const {
-  const offset imported = content.imported_until.value_or(offset{0});
-  const offset until = std::max(options.recovery_point, std::min(imported, content.recovery_limit.value_or(imported)));
-  return to <= until && (log.config_->cleanup_compact || last_indexed < from);
+// Kafka's compaction leaves gaps between segments; Jackdaw's doesn't. In an imported log, they can be above the
+// recovery point, and they remain if the topic is no longer compacted. An index entry inside such a gap shows a loss
+// instead.
+result<bool> log_opener::is_compaction_gap(offset from, offset to, offset last_indexed) const {
+  const bool is_compacted = log.config_->cleanup_compact;
+  if (is_compacted && to <= options.recovery_point) return true;
+  if (!is_compacted && last_indexed >= from) return false;
+  const auto boundary = find_import_boundary(d, log.directory_, log.topic_id());
+  if (!boundary) return boundary.error();
+  return to <= *boundary && to <= content.recovery_limit.value_or(to);
 }
 
 // Scanning a segment drops all later epochs, but the synced batches that follow are not scanned to find them again.
@@ -55,11 +59,12 @@ result<bool> log_opener::recover(std::size_t index) {
   if (!trusted) report.bytes_checked += checked->valid_bytes - from;
   // With the next segment right behind it, bytes too many at its end are no loss.
   const bool continued = is_last || s.end() == limit;
-  const bool gap = !continued && !is_compaction_gap(s.end(), limit, *last_indexed);
+  const auto is_intact = continued ? result<bool>(true) : is_compaction_gap(s.end(), limit, *last_indexed);
+  if (!is_intact) return is_intact.error();
   if (!checked->damage.empty()) {
     if (auto done = cut(s, file_size, *checked, is_last, continued); !done) return done.error();
     if (!continued) return false;
-  } else if (gap) {
+  } else if (!*is_intact) {
     say("offset gap: segment " + std::to_string(limit.value()) +
         " is not contiguous with the previous segment, which ends at offset " + std::to_string(s.end().value()));
     return false;

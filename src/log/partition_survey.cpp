@@ -4,6 +4,7 @@
 #include <array>
 
 #include "jackdaw/log/log_directory.hpp"
+#include "jackdaw/log/text_lines.hpp"
 #include "jackdaw/protocol/legacy_records.hpp"
 #include "recovery.hpp"
 #include "tiered_marker.hpp"
@@ -16,8 +17,7 @@ constexpr std::int32_t legacy_message_bytes_max = 128 << 20;
 
 bool is_side_file(const std::string& name) {
   return name == recovery_limit_name || name == sync_failed_name || name == tiered_marker_name ||
-         name == handed_over_name || '/' + name == moved_here_marker ||
-         (base_of_file(name) && name.ends_with(imported_suffix));
+         name == handed_over_name || '/' + name == moved_here_marker;
 }
 
 }  // namespace
@@ -81,6 +81,22 @@ result<std::optional<oldest_segment>> find_oldest_segment(disk& d, const std::st
   return std::optional<oldest_segment>{};
 }
 
-std::string imported_marker_name(offset last_base) { return segment_path("", last_base, imported_suffix).substr(1); }
+std::string imported_log_line(const std::string& name, const uuid& topic_id, offset last_base) {
+  return name + ' ' + to_string(topic_id) + ' ' + std::to_string(last_base.value()) + '\n';
+}
+
+result<offset> find_import_boundary(disk& d, const std::string& directory, const uuid& topic_id) {
+  const auto text = read_whole(d, parent_directory(directory) + '/' + imported_logs_name);
+  if (!text && text.error().code == errc::not_found) return offset{0};
+  if (!text) return text.error();
+  const auto name = directory.substr(directory.rfind('/') + 1);
+  for (text_lines lines(as_text(*text)); !lines.at_end();) {
+    text_words words(lines.next());
+    if (words.next() != name) continue;
+    const auto id = parse_uuid(words.next());
+    if (id == topic_id || id == uuid{}) return offset{words.next_number().value_or(0)};
+  }
+  return offset{0};
+}
 
 }  // namespace jackdaw::log

@@ -40,7 +40,6 @@ void sort_name(const std::string& name, directory_content& out) {
   if (suffix == ".txnindex") out.txn_indexes.push_back(*base);
   if (suffix == ".index" || suffix == ".timeindex") out.indexes.push_back(name);
   if (suffix == ".index") out.indexed.push_back(*base);
-  if (suffix == imported_suffix) out.imported_until = base;
 }
 
 // A crash between the renames of a deletion can leave an index behind that has no segment any more.

@@ -29,12 +29,8 @@ struct directory_content {
   bool has_failed_sync = false;
   bool has_tiered_marker = false;
   bool has_moved = false;  // a file `handed-over` is there
-  std::optional<offset> imported_until;
 };
 directory_content classify_files(const std::vector<directory_entry>& entries);
-
-// See imported_marker_name().
-inline constexpr const char* imported_suffix = ".imported";
 
 // A file in a partition's directory, text: an offset. The log was cut to this offset after more had been synced, and
 // the batches written since may not be on the disk, whatever the recovery point's checkpoint says.

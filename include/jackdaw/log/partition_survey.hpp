@@ -38,8 +38,12 @@ struct oldest_segment {
 result<std::optional<oldest_segment>> find_oldest_segment(disk& d, const std::string& directory,
                                                           const std::vector<offset>& segments);
 
-// The name of an empty file that lets recovery accept gaps between the segments up to this base offset.
-std::string imported_marker_name(offset last_base);
+// A file in a data directory with one line per imported log that has several segments. Recovery accepts gaps between
+// the segments up to `last_base`. A zero topic ID matches any topic.
+inline constexpr const char* imported_logs_name = "imported-logs";
+std::string imported_log_line(const std::string& name, const uuid& topic_id, offset last_base);
+// Returns `last_base` for a partition directory, or 0 if it has no line.
+result<offset> find_import_boundary(disk& d, const std::string& directory, const uuid& topic_id);
 
 // The content of partition.metadata.
 std::string encode_partition_metadata(const uuid& topic_id);

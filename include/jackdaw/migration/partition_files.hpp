@@ -20,7 +20,7 @@ class image;
 
 namespace jackdaw::migration {
 
-// Names are relative to `directory`, and can be nested: "orders-0/tiered". No name appears twice.
+// Names are relative to `directory`, and can be nested: "orders-0/tiered".
 struct directory_changes {
   struct new_file {
     std::string name;
@@ -42,7 +42,7 @@ struct partition_plan {
 
 // Read-only. Lists each partition directory and reads the first bytes of its oldest segment.
 result<partition_plan> plan_partition_import(log::disk& d, const std::vector<std::string>& directories);
-// The same changes without the findings, for the cutover. After a clean shutdown it visits no partition directory.
+// The same changes without the findings, for the cutover.
 result<std::vector<directory_changes>> partition_cutover_changes(log::disk& d,
                                                                  const std::vector<std::string>& directories);
 // Empties the .lock files in place, so that the locks stay held. After an earlier export, they have broker epochs of

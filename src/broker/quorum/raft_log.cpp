@@ -180,6 +180,8 @@ result<void> raft_log::replay(restored& found) {
     auto some = entries(next, last, 4 << 20);
     if (!some) return some.error();
     for (const auto& e : *some) {
+      if (e.index != next)
+        return fail(errc::corrupt, fmt::format("raft entry {} is missing in {}", next.value(), directory_));
       found.state.log.add(e);
       next = e.index + 1;
     }

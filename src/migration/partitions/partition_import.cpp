@@ -11,13 +11,17 @@ namespace {
 result<directory_changes> import_changes(log::disk& d, directory_listing& listing) {
   if (auto read = read_checkpoints(d, listing); !read) return read.error();
   auto out = changes_for(d, listing);
-  if (listing.is_clean) return out;
+  const auto identify = [&d](listed_log& one, std::size_t) {
+    if (one.files.segments.size() > 1) one.topic_id = log::topic_id_of(d, one.path);
+    return result<void>();
+  };
+  if (auto identified = for_each_log(d, listing, identify); !identified) return identified.error();
+  std::string lines;
   for (const auto& one : listing.logs) {
-    // Kafka compacts segments above its checkpointed recovery point, where Jackdaw would treat a gap as data loss.
-    const auto& segments = one.files.segments;
-    if (segments.size() > 1 && segments.back() > one.offsets.recovery_point)
-      out.written.push_back({one.name + '/' + log::imported_marker_name(segments.back()), {}});
+    if (one.files.segments.size() > 1)
+      lines += log::imported_log_line(one.name, one.topic_id.value_or(uuid{}), one.files.segments.back());
   }
+  if (!lines.empty()) out.written.push_back({log::imported_logs_name, std::move(lines)});
   return out;
 }
 
@@ -115,10 +119,8 @@ result<std::vector<directory_changes>> partition_cutover_changes(log::disk& d,
   for (const auto& path : directories) {
     auto listing = partitions::list_data_directory(d, path);
     if (!listing) return listing.error();
-    if (!listing->is_clean) {
-      const auto survey = [&d](partitions::listed_log& one, std::size_t) { return partitions::survey_log(d, one); };
-      if (auto surveyed = partitions::for_each_log(d, *listing, survey); !surveyed) return surveyed.error();
-    }
+    const auto survey = [&d](partitions::listed_log& one, std::size_t) { return partitions::survey_log(d, one); };
+    if (auto surveyed = partitions::for_each_log(d, *listing, survey); !surveyed) return surveyed.error();
     auto changes = partitions::import_changes(d, *listing);
     if (!changes) return changes.error();
     all.push_back(std::move(*changes));

@@ -45,6 +45,18 @@ TEST_F(damaged_raft_log, tells_what_it_has_lost_at_every_start_until_it_begins_a
   EXPECT_EQ(last(), raft_index{4});
 }
 
+TEST_F(damaged_raft_log, a_missing_segment_is_reported_after_a_clean_shutdown) {
+  for (std::int64_t i = 1; i <= 4; ++i) ASSERT_TRUE(write({make(i, 1, std::string(600'000, 'x'))}));
+  sync();
+  ASSERT_TRUE(log_->close());
+  log_.reset();
+  ASSERT_TRUE(disk_.remove(directory + "/00000000000000000002.log"));
+  auto clean = options();
+  clean.clean = true;
+  ASSERT_TRUE(raft_log::open(disk_, clean, found_));
+  EXPECT_EQ(lost(), "3 to 4");
+}
+
 TEST_F(damaged_raft_log, that_was_closed_whole_is_looked_through_all_the_same) {
   ASSERT_NO_FATAL_FAILURE(write_six());
   ASSERT_TRUE(log_->close());

@@ -19,6 +19,9 @@ class kafka_segments : public log_fixture {
   void resize(const std::string& path, std::uint64_t size) {
     ASSERT_TRUE(disk.open(path, open_mode::create).value()->truncate(size));
   }
+  void mark_imported(const uuid& id, int last_base) {
+    write("/data/imported-logs", as_bytes(imported_log_line("t-0", id, offset{last_base})));
+  }
   // One record per batch, with empty indexes.
   void write_segment(int base, const std::vector<int>& offsets, int epoch = 1) {
     std::vector<std::byte> content;
@@ -83,6 +86,7 @@ TEST_F(kafka_segments, gaps_and_empty_segments_keep_records_and_epochs_without_c
   write_segment(7, {7}, 2);
   write_segment(9, {9}, 3);
   write_segment(12, {});
+  mark_imported(topic, 12);
   const std::string epochs = "0\n3\n1 0\n2 7\n3 9\n";
   write(dir + "/leader-epoch-checkpoint", as_bytes(epochs));
   config.retention_ms = 1000;
@@ -99,17 +103,23 @@ TEST_F(kafka_segments, gaps_and_empty_segments_keep_records_and_epochs_without_c
   EXPECT_THAT(values(read_all()), ElementsAre("new0"));
 }
 
-TEST_F(kafka_segments, a_gap_above_the_recovery_point_needs_the_import_marker) {
-  write_segment(0, {1});
-  write_segment(5, {5});
-  const auto marker = imported_marker_name(offset{5});
-  write(dir + '/' + marker, {});
-  open();
-  EXPECT_THAT(values(read_all()), ElementsAre("1", "5"));
-  open(false, false, offset{6});
-  EXPECT_FALSE(has_file(marker));
-  open();
-  EXPECT_THAT(values(read_all()), ElementsAre("1"));
+TEST_F(kafka_segments, a_gap_is_a_loss_unless_it_was_imported) {
+  const auto recovered = [this](int recovery_point) {
+    write_segment(0, {1});
+    write_segment(5, {5});
+    open(false, false, offset{recovery_point});
+    auto all = values(read_all());
+    close();
+    return all;
+  };
+  EXPECT_THAT(recovered(5), ElementsAre("1"));
+  mark_imported(topic, 4);
+  EXPECT_THAT(recovered(5), ElementsAre("1"));
+  mark_imported(uuid{7, 7}, 5);
+  EXPECT_THAT(recovered(5), ElementsAre("1"));
+  ASSERT_TRUE(disk.remove_all(dir) && disk.create_directory(dir));
+  mark_imported(topic, 5);
+  EXPECT_THAT(recovered(0), ElementsAre("1", "5"));
 }
 
 TEST_F(kafka_segments, a_segment_that_ends_before_its_index_is_not_a_compaction_gap) {
@@ -119,6 +129,7 @@ TEST_F(kafka_segments, a_segment_that_ends_before_its_index_is_not_a_compaction_
   ASSERT_TRUE(log->roll(now));
   close();
   resize(first_log_path(), size);
+  mark_imported(topic, 2);
   open(false, true, offset{2});
   EXPECT_TRUE(report.damaged_below_recovery_point);
 }

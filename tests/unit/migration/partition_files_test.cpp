@@ -76,7 +76,7 @@ TEST_F(partition_plans, cutover_drops_internal_entries_and_stale_side_files) {
   EXPECT_THAT(changes.retired, ElementsAre("data-directories"));
   EXPECT_EQ(written(changes, "replication-offset-checkpoint"), "0\n1\nt 0 2\n");
   EXPECT_EQ(written(changes, "recovery-point-offset-checkpoint"), "0\n0\n");
-  EXPECT_EQ(written(changes, "t-0/00000000000000000002.imported"), "");
+  EXPECT_EQ(written(changes, "imported-logs"), "t-0 " + to_string(topic) + " 2\n");
   ASSERT_TRUE(clear_lock_notes(disk, directories));
   EXPECT_EQ(size_of("/data/.lock"), 0u);
   write("/data/log-start-offset-checkpoint", "0\n2\nt 0 1\n");
