@@ -136,6 +136,11 @@ class node_surveyor {
   result<void> fold_internal_logs() {
     const auto logs = list_internal_logs(node_);
     if (!logs) return logs.error();
+    for (const auto& directory : node_.directories()) {
+      // The partition plan reports an unreadable checkpoint.
+      auto loaded = log::offset_checkpoint::load(disk_, directory + "/recovery-point-offset-checkpoint", true);
+      recovery_points_.push_back(loaded ? std::move(*loaded) : log::offset_checkpoint());
+    }
     std::map<log::topic_partition, std::vector<internal_log>> by_partition;
     for (const auto& one : *logs) by_partition[one.tp].push_back(one);
     for (const auto& [tp, copies] : by_partition) {
@@ -167,7 +172,11 @@ class node_surveyor {
       return fail(errc::corrupt, first.path + " also exists as " + copies[1].path);
     if (first.is_future && (assigned.is_zero() || node_.directory_ids()[first.directory] != assigned))
       return fail(errc::corrupt, first.path + " is an incomplete future replica");
-    return fold(disk_, first.tp.topic, first.path);
+    auto folded = fold(disk_, first.tp.topic, first.path);
+    const auto synced = recovery_points_[first.directory].find(first.tp);
+    if (!folded || !synced || folded->end.end_offset >= synced->value) return folded;
+    return fail(errc::corrupt, fmt::format("{} ends at offset {}, below its recovery point {}", first.path,
+                                           folded->end.end_offset.value(), synced->value.value()));
   }
 
   result<void> fold_partition(const log::topic_partition& tp, std::vector<internal_log> copies) {
@@ -227,6 +236,7 @@ class node_surveyor {
   node_survey& out_;
   import_report& report_;
   kafka_metadata kafka_;
+  std::vector<log::offset_checkpoint> recovery_points_;  // by data directory
   std::vector<std::string> replaceable_;
   std::vector<std::string> irreplaceable_;
 };

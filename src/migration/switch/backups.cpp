@@ -1,5 +1,6 @@
 #include "backups.hpp"
 
+#include "../export/kafka_logs.hpp"
 #include "jackdaw/migration/switch_journal.hpp"
 #include "switch_files.hpp"
 
@@ -44,6 +45,18 @@ result<backup_report> list_backups(const locked_node& node) {
     if (const auto size = node.disk().file_size(path)) report.size_bytes += *size;
   }
   return report;
+}
+
+// Until Kafka has run, the backup of an export can be the only usable metadata.
+result<void> check_backups_unused(const locked_node& node) {
+  if (is_switching(node.state())) return log::refuse_kafka_directories(node.disk(), node.directories());
+  if (mark_of(node).stage != log::migration_mark::exported) return {};
+  const auto has_run = exporting::has_kafka_run(node);
+  if (!has_run) return has_run.error();
+  if (*has_run) return {};
+  return fail(errc::invalid_argument,
+              "Migration backup is still needed: Kafka has not run on this node since the export. "
+              "Start Kafka and verify the cluster, then repeat the command");
 }
 
 result<void> delete_backups(const locked_node& node, const std::vector<std::string>& backups) {
@@ -128,9 +141,7 @@ result<std::string> export_backup_directory(const locked_node& node) {
 result<backup_report> remove_backup(log::disk& d, const broker_config& config, bool execute) {
   const auto node = locked_node::open(d, config, lock_mode::online);
   if (!node) return node.error();
-  if (switching::is_switching((*node)->state())) {
-    if (auto usable = log::refuse_kafka_directories(d, (*node)->directories()); !usable) return usable.error();
-  }
+  if (auto unused = switching::check_backups_unused(**node); !unused) return unused.error();
   auto report = switching::list_backups(**node);
   if (!report || !execute) return report;
   if (auto deleted = switching::delete_backups(**node, report->directories); !deleted)

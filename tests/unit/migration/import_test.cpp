@@ -147,7 +147,10 @@ TEST_F(kafka_node, cutover_survives_a_fault_at_each_write) {
 
 TEST_F(kafka_node, backup_removal_survives_a_fault_at_each_write) {
   import_node();
-  const auto exported = export_node();
+  export_node();
+  EXPECT_THAT(remove_backup(disk, config, true).error().detail, HasSubstr("Start Kafka"));
+  write_tree(disk, {{"/a/__cluster_metadata-0/00000000000000000009-0000000009.checkpoint", ""}});
+  const auto exported = read_tree(disk, "");
   const auto remove = [&](log::disk& d) {
     const auto report = remove_backup(d, config, true);
     return report ? result<void>() : report.error();
@@ -250,6 +253,8 @@ TEST_F(kafka_node, corruption_blocks_unless_another_broker_can_have_the_log) {
   EXPECT_EQ(inventory(disk).value().state.size(), 3U);
   disk.flip_bit("/b/__consumer_offsets-0" + segment, 70, 0);
   expect_rejected("corrupt_internal_topic");
+  write_tree(disk, {{"/b/__consumer_offsets-0" + segment, ""}});
+  expect_rejected("below its recovery point 5");
   disk.flip_bit("/a/__cluster_metadata-0" + segment, 15000, 0);
   expect_rejected("corrupt_metadata");
 }
