@@ -2,16 +2,10 @@
 #include <algorithm>
 
 #include "log_state.hpp"
+#include "log_tail_headers.hpp"
 #include "producer_replay.hpp"
 
 namespace jackdaw::log {
-
-namespace {
-
-// How far back batches of known producers are looked for after a clean start.
-constexpr std::uint64_t recall_bytes = 256 * 1024;
-
-}  // namespace
 
 result<void> partition_log::reload_producers(timestamp_ms now, offset rebuild_from) {
   state& s = *state_;
@@ -56,25 +50,13 @@ result<void> partition_log::replay_producers(offset from, timestamp_ms now, offs
 // A client may repeat any of its last five batches, even some from before the snapshot or the last roll.
 result<void> partition_log::recall_batches(offset before) {
   if (state_->producers.empty() || before <= state_->segments.front().base()) return {};
-  const std::size_t last = state_->segment_of(before - 1);
-  std::size_t first = last;
-  std::uint64_t wanted = recall_bytes;
-  while (first > 0 && state_->segments[first].size_bytes() < wanted) wanted -= state_->segments[first--].size_bytes();
-  for (std::size_t i = first; i <= last; ++i) {
-    auto v = state_->segments[i].view(disk_, directory_);
-    if (!v) return v.error();
-    const std::uint64_t from = i > first ? 0 : v->size_bytes - std::min(v->size_bytes, wanted);
-    auto start = boundary_at_or_before(*v, from, wait_mode::may_wait);
-    if (!start) return start.error();
-    header_scanner headers(*v->log_file, **start, v->size_bytes, wait_mode::may_wait);
-    while (true) {
-      auto step = headers.next();
-      if (!step) return step.error();
-      if (*step != scan_step::found) break;
-      const auto& header = headers.header();
-      if (header.last_offset() >= before) break;
-      if (header.has_producer_id() && !header.is_control()) state_->producers.recall(header);
-    }
+  const auto tail = read_tail_headers([this](std::size_t i) { return state_->segments[i].view(disk_, directory_); },
+                                      state_->segment_of(before - 1), state_->producers.size());
+  if (!tail) return tail.error();
+  for (const auto& stored : *tail) {
+    const auto header = stored.view();
+    if (header.last_offset() >= before) break;
+    if (header.has_producer_id() && !header.is_control()) state_->producers.recall(header);
   }
   return {};
 }

@@ -147,6 +147,17 @@ void producer_table::recall(const protocol::batch_view& batch) {
   found->second.recall({batch.last_sequence(), batch.last_offset_delta(), batch.last_offset(), batch.max_timestamp()});
 }
 
+// The start of a committed transaction is lost, but its records become visible in any case.
+void producer_table::undo(const protocol::batch_view& batch, offset to, offset aborted_from) {
+  producer_entry& entry = entry_of(batch.producer_id(), batch.producer_epoch());
+  if (batch.is_control()) entry.transaction_start = aborted_from;
+  if (entry.transaction_start >= to) entry.transaction_start = no_offset;
+  if (batch.is_control()) return;
+  entry.forget_batches();
+  // Only the sequence of the previous batch is known. An empty range continues it and matches no retry.
+  if (batch.base_sequence() > 0) entry.remember({batch.base_sequence() - 1, -1, to - 1, entry.last_timestamp});
+}
+
 std::optional<aborted_transaction> producer_table::apply_marker(const transaction_marker& marker, timestamp_ms now) {
   producer_entry& entry = entry_of(marker.id, marker.epoch);
   entry.coordinator_epoch = marker.coordinator_epoch;

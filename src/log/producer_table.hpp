@@ -95,6 +95,10 @@ class producer_table {
   void apply_data(const protocol::batch_view& batch, timestamp_ms now);
   // Snapshots have only the last batch of each producer: brings back an earlier one.
   void recall(const protocol::batch_view& batch);
+  // Reverts a batch, for a snapshot at offset `to`. Call it for all batches from there on, newest first; afterward,
+  // only encode_snapshot() is valid. `aborted_from` is the first offset of the transaction that the batch aborts, if
+  // any.
+  void undo(const protocol::batch_view& batch, offset to, offset aborted_from);
   // Returns the entry for .txnindex, if the marker aborted a transaction.
   std::optional<aborted_transaction> apply_marker(const transaction_marker& marker, timestamp_ms now);
 

@@ -9,6 +9,7 @@
 #include "jackdaw/migration/settings_check.hpp"
 #include "jackdaw/migration/switch_journal.hpp"
 #include "kafka_logs.hpp"
+#include "partitions/producer_retries.hpp"
 #include "saved_copy.hpp"
 #include "switch/switch_files.hpp"
 
@@ -167,6 +168,7 @@ class export_job {
     if (!users) return users.error();
     auto done = add_marker_segments(node_.disk(), plan_.markers, image_, report_.node, image_.position().term,
                                     written_at_, users->changes);
+    if (done) done = add_snapshot_rewinds(node_.disk(), options_.now, users->changes);
     if (done) done = prepare_staging(node_);
     if (done) done = stage_logs(node_, logs_, plan_, written_at_, users->changes);
     return done ? run_switch(node_, switch_target::kafka, users->changes) : done;

@@ -1,11 +1,14 @@
 // Removes from Jackdaw's data directories what Kafka would reject or misread.
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 
 #include "directory_listing.hpp"
 #include "jackdaw/log/partition_log.hpp"
+#include "jackdaw/log/snapshot_rewind.hpp"
 #include "jackdaw/metadata/image.hpp"
+#include "producer_retries.hpp"
 
 namespace jackdaw::migration {
 namespace partitions {
@@ -163,6 +166,33 @@ result<bool> recover_log(log::disk& d, const listed_log& one, const metadata::im
          (*opened)->log_end_offset() < one.offsets.high_watermark;
 }
 
+result<void> rewind_snapshots(log::disk& d, timestamp_ms active_since, directory_changes& changes) {
+  auto listing = list_for_export(d, changes.directory);
+  if (!listing) return listing.error();
+  std::set<std::string> skipped(changes.retired.begin(), changes.retired.end());
+  // Kafka recovers a marker segment, and then loads the snapshot that it took at the log end.
+  for (const auto& file : changes.written) {
+    if (file.name.ends_with(".log")) skipped.insert(log::parent_directory(file.name));
+  }
+  std::vector<log::snapshot_rewind> rewinds(listing->logs.size());
+  auto planned = for_each_log(d, *listing, [&](listed_log& one, std::size_t i) -> result<void> {
+    if (skipped.contains(one.name)) return {};
+    const auto offsets = log::apply_side_files(d, one.path, one.offsets);
+    if (!offsets) return offsets.error();
+    auto rewind = log::plan_snapshot_rewind(d, one.path, *offsets, active_since);
+    if (!rewind && rewind.error().code != errc::corrupt) return rewind.error();
+    if (rewind) rewinds[i] = std::move(*rewind);
+    return {};
+  });
+  for (std::size_t i = 0; planned && i < rewinds.size(); ++i) {
+    const auto prefix = listing->logs[i].name + '/';
+    for (const auto& name : rewinds[i].removed) changes.retired.push_back(prefix + name);
+    if (!rewinds[i].added.empty())
+      changes.written.push_back({prefix + rewinds[i].added, std::string(as_text(rewinds[i].content))});
+  }
+  return planned;
+}
+
 }  // namespace
 }  // namespace partitions
 
@@ -214,6 +244,14 @@ result<findings> recover_partitions(log::disk& d, const std::vector<std::string>
                             "in sync and export again"},
                            incomplete);
   return out;
+}
+
+result<void> add_snapshot_rewinds(log::disk& d, timestamp_ms now, std::vector<directory_changes>& changes) {
+  constexpr std::int64_t retry_window_ms = 3'600'000;  // far above the clients' default delivery timeouts
+  for (auto& one : changes) {
+    if (auto added = partitions::rewind_snapshots(d, subtract_ms(now, retry_window_ms), one); !added) return added;
+  }
+  return {};
 }
 
 }  // namespace jackdaw::migration
