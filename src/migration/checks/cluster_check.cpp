@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include <fmt/ranges.h>
 #include "jackdaw/controller/features.hpp"
 #include "metadata/kafka_format.hpp"
 #include "setting_rules.hpp"
@@ -42,28 +43,46 @@ std::optional<broker_config> described_config(const described_values& values, co
   return config;
 }
 
+finding changed_setting(const broker_config& file, const std::string& key) {
+  auto message = "Kafka runs with another value of " + key + " than the configuration file has";
+  const std::string fix = "Put Kafka's value in the file";
+  if (affects_data(key) || affects_security(key) || key.ends_with("log.dir") || key == "log.dirs")
+    return waivable(file, key, "changed_setting", std::move(message), fix);
+  return {severity::warning, "changed_setting", std::move(message), fix};
+}
+
 // Kafka may have been started with --override, or before the last edit of its file.
 findings compare_with_file(const described_values& running, const broker_config& file) {
   std::set<std::string> keys;
   for (const auto& [key, value] : running) keys.insert(key);
   for (const auto& [key, value] : file.settings) keys.insert(key);
+  // The loader derives these.
+  for (const char* key : {"broker.id", "node.id", "controller.quorum.election.timeout.ms"}) keys.erase(key);
+  std::vector<std::string_view> hidden;
   findings found;
   for (const auto& key : keys) {
     const auto* row = row_of(config_scope::broker, key);
     if (row == nullptr || row->effect == config_effect::ignored || key.starts_with("jackdaw.")) continue;
-    if (!affects_data(key) && !affects_security(key) && key.find("log.dir") == std::string::npos) continue;
+
     const auto now = running.find(key);
     const auto next = file.settings.find(key);
     if (now != running.end() && !now->second) {
-      if (next != file.settings.end()) continue;
+      if (next != file.settings.end()) {
+        hidden.push_back(key);
+        continue;
+      }
     } else {
       const auto before = now == running.end() ? default_value(*row) : parse(*row, *now->second);
       const auto after = next == file.settings.end() ? default_value(*row) : parse(*row, next->second);
       if (before && after && *before == *after) continue;
     }
-    found.push_back(waivable(file, key, "changed_setting",
-                             "Kafka runs with another value of " + key + " than the configuration file has",
-                             "Put Kafka's value in the file"));
+    found.push_back(changed_setting(file, key));
+  }
+  if (!hidden.empty()) {
+    found.push_back(
+        {severity::warning, "hidden_settings",
+         fmt::format("Kafka hides these values, so they were not compared with the file: {}", fmt::join(hidden, ", ")),
+         "Check that they have not changed since Kafka started"});
   }
   return found;
 }
@@ -82,6 +101,7 @@ findings check_node_settings(const running_node& node, const broker_config& opti
   append(found,
          check_authentication(*config, {{"KafkaServer", {{"any", {{"username", "any"}, {"password", "any"}}}}}}));
   append(found, check_dynamic_broker_values(*config, node.dynamic_values));
+  append(found, check_unclean_election(node.dynamic_values));
   return found;
 }
 
@@ -115,6 +135,7 @@ findings check_running_topic(const broker_config& options, const std::string& na
                      "Copy the records that you need to other topics. Then delete the remote segments with "
                      "remote.storage.enable=false and remote.log.delete.on.disable=true"});
   }
+  append(found, check_unclean_election(topic.settings));
   if (topic.has_offline_partitions) {
     found.push_back({severity::blocker, "offline_partitions", "Partitions have no leader",
                      "Start their brokers, or elect leaders"});

@@ -100,6 +100,7 @@ void check_exported_node(const broker_config& config, findings& found) {
 
 findings check_export_settings(const broker_config& config) {
   findings found;
+  checks::append(found, checks::check_unclean_election(config.settings));
   checks::check_exported_node(config, found);
   for (const auto& l : all_listeners(config)) {
     if (has_sasl(l.security)) checks::check_exported_sasl(config, l, found);

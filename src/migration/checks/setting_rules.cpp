@@ -170,6 +170,15 @@ findings check_values(const broker_config& config, config_scope scope, const con
   return found;
 }
 
+findings check_unclean_election(const config_map& values) {
+  const auto set = values.find("unclean.leader.election.enable");
+  if (set == values.end() || !boost::iequals(without_blanks(set->second), "true")) return {};
+  return {
+      {severity::warning, "unclean_election",
+       "unclean.leader.election.enable is true, so the first broker to start can become the leader without all records",
+       "Disable it until the migration is complete"}};
+}
+
 std::optional<finding> check_kafka_3(std::int16_t metadata_version) {
   constexpr std::int16_t kafka_3_9 = 21;
   if (metadata_version <= 0 || metadata_version > kafka_3_9) return std::nullopt;

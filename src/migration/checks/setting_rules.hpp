@@ -26,6 +26,7 @@ finding waivable(const broker_config& config, std::string_view key, std::string 
 findings check_values(const broker_config& config, config_scope scope, const config_map& values);
 findings check_dynamic_broker_values(const broker_config& config, const config_map& values);
 std::optional<finding> check_kafka_3(std::int16_t metadata_version);
+findings check_unclean_election(const config_map& values);
 finding zookeeper_mode();
 
 // Reports equal findings of many nodes or topics once.

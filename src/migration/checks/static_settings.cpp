@@ -132,8 +132,8 @@ findings configuration_errors(std::string_view text) {
     const std::string line(text.substr(0, text.find('\n')));
     text.remove_prefix(std::min(line.size() + 1, text.size()));
     if (line.find("Invalid configuration authorizer.class.name=") == std::string::npos) {
-      found.push_back(
-          {severity::blocker, "invalid_configuration", "jackdawd would not start: " + line, "Correct the setting"});
+      found.push_back({severity::blocker, "invalid_configuration", "jackdawd would not start: " + line,
+                       "Correct the setting, or provide the variables and files that Kafka's service has"});
     } else {
       found.push_back({severity::blocker, "custom_authorizer",
                        "authorizer.class.name selects a custom authorizer, which Jackdaw cannot load",
@@ -167,6 +167,7 @@ findings check_static_settings(const broker_config& config) {
   auto values = config.settings;
   values.insert(config.unknown_settings.begin(), config.unknown_settings.end());
   auto found = checks::check_values(config, config_scope::broker, values);
+  checks::append(found, checks::check_unclean_election(config.settings));
   checks::check_former_keys(config, found);
   checks::check_mechanisms(config, found);
   checks::check_defaults(config, found);

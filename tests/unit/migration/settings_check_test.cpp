@@ -164,6 +164,9 @@ TEST(cluster_check, compares_the_file_with_the_running_settings) {
   auto& file = cluster.nodes[broker_id{1}].file;
   file = config_with("super.users=User:a\nunclean.leader.election.enable=FALSE");
   EXPECT_EQ(codes(check_running_cluster(cluster, {})), "");
+  file = config_with("super.users=User:a\nnum.partitions=2\nunclean.leader.election.enable=true");
+  EXPECT_EQ(codes(check_running_cluster(cluster, {}), severity::warning),
+            "http_listeners hidden_settings changed_setting unclean_election");
   file = config_with("log.retention.ms=1000");
   EXPECT_EQ(codes(check_running_cluster(cluster, {})), "changed_setting changed_setting");
 }
