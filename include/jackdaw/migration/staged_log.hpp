@@ -38,6 +38,6 @@ class staged_log {
 };
 
 // The ImportMetadata response payload of a node that has started normally on `log`.
-result<std::vector<std::byte>> describe_completed_import(broker_id self, staged_log& log);
+result<std::vector<std::byte>> describe_completed_import(broker_id self, bool has_leader, staged_log& log);
 
 }  // namespace jackdaw::migration

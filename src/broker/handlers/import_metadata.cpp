@@ -9,9 +9,10 @@
 namespace jackdaw::broker {
 namespace {
 
-result<std::vector<std::byte>> import_response_payload(const server_info& server, log::disk& d, bytes_view payload) {
+result<std::vector<std::byte>> import_response_payload(const server_info& server, log::disk& d, bool has_leader,
+                                                       bytes_view payload) {
   if (server.kafka_import) return server.kafka_import->handle(payload);
-  return migration::describe_completed_import(server.config.node_id,
+  return migration::describe_completed_import(server.config.node_id, has_leader,
                                               *open_staged_log(d, server.storage->metadata_directory()));
 }
 
@@ -26,8 +27,9 @@ task<> handle_import_metadata(request_ptr r) {
   if (!r->decode(body)) co_return;
   const auto& server = r->home().server();
   auto& d = r->home().disk();
-  const auto payload =
-      co_await on_worker(r->home(), work_class::bulk, [&] { return import_response_payload(server, d, body.payload); });
+  const bool has_leader = r->home().controller.id != broker_id{};
+  const auto payload = co_await on_worker(r->home(), work_class::bulk,
+                                          [&] { return import_response_payload(server, d, has_leader, body.payload); });
   protocol::import_metadata_response response;
   if (payload) {
     response.payload = *payload;

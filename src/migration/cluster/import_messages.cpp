@@ -58,12 +58,12 @@ result<import_member> to_member(const protocol::import_report& report) {
   return member;
 }
 
-result<std::vector<std::byte>> describe_completed_import(broker_id self, staged_log& log) {
+result<std::vector<std::byte>> describe_completed_import(broker_id self, bool has_leader, staged_log& log) {
   const auto manifest = log.read_manifest();
   if (!manifest) return manifest.error();
   protocol::import_directive directive;
   directive.node_id = self;
-  directive.role = static_cast<std::int8_t>(responder_role::started);
+  directive.role = static_cast<std::int8_t>(has_leader ? responder_role::started : responder_role::leaderless);
   directive.manifest = *manifest;
   return protocol::encode_message(directive, import_message_version);
 }

@@ -17,6 +17,7 @@ enum class responder_role : std::int8_t {
   coordinator,  // the same; a manifest offers a snapshot
   started,      // has started normally; a manifest is committed
   rejecting,    // did not accept the report
+  leaderless,   // as `started`, but it knows no quorum leader
 };
 
 inline metadata::log_position snapshot_of(const protocol::import_manifest& manifest) {

@@ -13,6 +13,13 @@ namespace {
 constexpr duration logged_voters_delay = std::chrono::seconds(5);
 constexpr std::size_t polled_controllers_max = 32;
 
+constexpr const char* foreign_import_reason =
+    "it has no quorum, and runs on an earlier import that did not include this node's current logs. If this node was "
+    "skipped, start the other voters. If that controller missed an export, or Kafka has run since its cutover, stop "
+    "it, move its data directories aside and skip it";
+
+bool has_started(responder_role role) { return role == responder_role::started || role == responder_role::leaderless; }
+
 }  // namespace
 
 struct import_session::state {
@@ -81,12 +88,12 @@ result<void> import_session::state::adopt(bytes_view encoded, const protocol::im
   if (const auto ahead = logs_ahead_of(manifest, own); !ahead.empty()) {
     const auto what = fmt::format("This node has records in {} that the cluster did not import", describe_logs(ahead));
     if (std::ranges::find(options.skipped, own.node) == options.skipped.end()) {
-      return fail(
-          errc::invalid_argument,
-          fmt::format("{}: it was skipped, or Kafka ran on it after the import. Kafka's files are unchanged. To "
-                      "join without these metadata changes, offset commits or transactions, set "
-                      "jackdaw.import.kafka.skip.nodes={} on this node",
-                      what, own.node.value()));
+      return fail(errc::invalid_argument,
+                  fmt::format("{}: it was skipped, or Kafka ran on it after the import. Kafka's files are unchanged. "
+                              "Joining discards these metadata changes, offset commits or transactions, orphans topics "
+                              "that the cluster lacks, and truncates records that the partition leaders lack. To "
+                              "accept that, set jackdaw.import.kafka.skip.nodes={} on this node",
+                              what, own.node.value()));
     }
     options.warn(what + ". Ignoring them, because jackdaw.import.kafka.skip.nodes lists this node");
   }
@@ -155,7 +162,7 @@ result<bool> import_session::on_response(std::size_t controller, bytes_view payl
   from = {role, {std::string(directive->reason), std::string(directive->advice)}, {}};
   for (const auto& r : directive->requested)
     from.requested.emplace_back(r.part_index, static_cast<std::size_t>(r.position));
-  if (role == responder_role::started)
+  if (has_started(role))
     from.status.reason = "it has started without Kafka's metadata; check its log.dirs and metadata.log.dir";
   if (directive->manifest.empty()) return !from.requested.empty();
 
@@ -164,9 +171,11 @@ result<bool> import_session::on_response(std::size_t controller, bytes_view payl
   if (!manifest || manifest->snapshot_index < 1 || manifest->snapshot_term < 1)
     return reject("its import manifest is corrupt");
   if (manifest->cluster_id != s.own.cluster_id) return reject("it belongs to another cluster");
+  // Kafka can have run since a minority cut over. Only a leader shows that a majority is on this import.
+  if (role == responder_role::leaderless && !is_participant(*manifest, s.own)) return reject(foreign_import_reason);
   // A coordinator needs its staged log for its own snapshot.
   const bool is_offer = role == responder_role::coordinator && !s.controller.is_coordinator();
-  if (!is_offer && role != responder_role::started) return false;
+  if (!is_offer && !has_started(role)) return false;
   const auto done = is_offer ? s.receive_snapshot(*directive, *manifest) : s.adopt(directive->manifest, *manifest);
   return done ? result<bool>(true) : result<bool>(done.error());
 }
@@ -213,7 +222,7 @@ import_status import_session::status() const {
   if (known != nullptr) status = *known;
   for (std::size_t i = 0; i < s.polled.size() && !status.advice.empty(); ++i) {
     const auto& p = s.polled[i];
-    if (p.role.value_or(responder_role::started) != responder_role::started || p.status.reason.empty()) continue;
+    if ((p.role && !has_started(*p.role)) || p.status.reason.empty()) continue;
     status.advice += fmt::format(". Controller {}:{}: {}", s.addresses[i].host, s.addresses[i].port, p.status.reason);
   }
   return status;

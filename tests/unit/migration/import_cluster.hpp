@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <string>
@@ -119,7 +120,9 @@ class import_cluster : public ::testing::Test {
     const int id = n.session->controllers()[index].port;
     auto& peer = nodes.at(id);
     if (!peer.session && !peer.has_cut_over) return n.session->on_request_failed(index, "no response");
-    const auto response = peer.has_cut_over ? *describe_completed_import(broker_id{id}, peer)
+    const auto started_voters =
+        std::ranges::count_if(nodes, [](const auto& e) { return e.first != 4 && e.second.has_cut_over; });
+    const auto response = peer.has_cut_over ? *describe_completed_import(broker_id{id}, started_voters >= 2, peer)
                                             : peer.session->handle_request(*n.session->make_request(index), now);
     if (loses_response) return n.session->on_request_failed(index, "no response");
     if (const auto handled = n.session->on_response(index, response); !handled) {

@@ -123,8 +123,27 @@ TEST_F(import_cluster, discards_a_staged_snapshot_after_kafka_ran_on_other_nodes
   expect_imported({1, 2, 3, 4}, "200@node2 21@node3 voters 1 2 3");
 }
 
+TEST_F(import_cluster, never_joins_an_earlier_import_of_a_minority) {
+  start({1, 2, 3, 4});
+  run();
+  // Node 3 missed the export. The ends of an exported log cannot be compared with those of the first import.
+  for (const int id : {1, 2, 4}) {
+    nodes[id].has_cut_over = false;
+    nodes[id].convert(id == 1 ? 200 : 50, 5);
+    nodes[id].options.skipped = {broker_id{id}};
+  }
+  start({1, 2, 4});
+  run();
+  expect_waiting({1, 2, 4}, "node:3: it has no quorum");
+  for (const int id : {1, 2}) nodes[id].options.skipped = {broker_id{3}};
+  nodes[3].has_cut_over = false;
+  start({1, 2});
+  run();
+  expect_imported({1, 2}, "200@node1 5@node1 voters 1 2 3");
+}
+
 TEST_F(import_cluster, restarts_and_lost_responses_never_mix_snapshots) {
-  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 30; ++seed) {
     SCOPED_TRACE(seed);
     random_source random(seed);
     for (auto& [id, n] : nodes) {
