@@ -60,6 +60,24 @@ class OfflineImport(unittest.TestCase):
             added = [(node.data / name).stat() for name in node.files().keys() - before.keys()]
             self.assertEqual({(one.st_uid, one.st_mode & 0o077) for one in added}, {(owner, 0)})
 
+    def test_root_does_not_write_through_links_of_the_service_user(self):
+        with KafkaCluster('one') as cluster:
+            node, = cluster.nodes
+            outside = node.folder / 'outside'
+            (outside / 'staging').mkdir(parents=True)
+            state = node.data / 'a/__cluster_metadata-0/quorum-state'
+            state.symlink_to(state.rename(outside / 'file'))
+            (node.data / 'a' / MIGRATION_DIRECTORY).symlink_to(outside)
+            try:
+                os.chown(node.data / 'a', 4321, 4321)
+            except OSError:
+                self.skipTest('requires root')
+            self.assertIn('mixed owners', node.storage('import-kafka', '--execute', succeeds=False))
+            for path in (cluster.folder, *cluster.folder.rglob('*')):
+                os.lchown(path, 4321, 4321)
+            self.assertIn('Permission denied', node.storage('import-kafka', '--execute', succeeds=False))
+            self.assertEqual(sorted(os.listdir(outside)), ['file', 'staging'])
+
 
 if __name__ == '__main__':
     unittest.main()

@@ -37,6 +37,7 @@ class owner_scope {
  private:
   private_files_scope mask_;
   std::optional<gid_t> previous_group_;
+  std::vector<gid_t> previous_groups_;
   std::string problem_;
 };
 
