@@ -85,7 +85,7 @@ void print_migration_report(const context& ctx, migration_report report) {
   std::string rejection;
   if (const auto blockers = std::ranges::count_if(report.found, is_migration_blocker); blockers != 0) {
     report.status = "blocked";
-    report.next_step = "Fix the blockers, and run this command again.";
+    report.next_step = "Follow the instructions for each blocker.";
     rejection = counted(static_cast<std::uint64_t>(blockers), "blocker") +
                 " found; the first: " + std::ranges::find_if(report.found, is_migration_blocker)->message;
   } else if (!report.unchecked.empty()) {
