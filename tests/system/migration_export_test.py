@@ -58,7 +58,7 @@ class Export(unittest.TestCase):
             saved = cluster.folder / 'saved'
             stale.storage('export-kafka', '--save-metadata', saved)
             self.assertIn('is older', others[0].storage('export-kafka', '--metadata', saved, '--execute', succeeds=False))
-            cluster.export()
+            cluster.export('--allow-unclean-shutdown')   # some file systems cannot tell a kill from a reboot
             cluster.convert().start()
             self.assertEqual(committed(stale), 2)
 

@@ -19,13 +19,14 @@ struct export_options {
   bool execute = false;
   std::optional<bytes_view> metadata{};  // the result of save_metadata, to export instead of the node's own log
   std::optional<std::int16_t> metadata_version{};  // default: the cluster's
+  bool allow_unclean_shutdown = false;
 };
 
 struct export_report {
   std::string cluster_id;
   broker_id node;
   bool is_voter = false;
-  metadata::log_position position;  // of this node's own log; the greatest (term, index) is the most complete
+  metadata::log_position position;  // of the exported metadata; the greatest (term, index) is the most complete
   std::int16_t metadata_version = 0;
   std::int64_t topics = 0;
   std::int64_t partitions = 0;

@@ -26,5 +26,7 @@ findings check_dynamic_settings(const broker_config& config, const metadata::ima
 
 // A Jackdaw node's static settings, as Kafka would read them.
 findings check_export_settings(const broker_config& config);
+// Whether they lack the authorizer or the listener security that the cluster had.
+findings check_export_security(const broker_config& config, const metadata::image& image);
 
 }  // namespace jackdaw::migration

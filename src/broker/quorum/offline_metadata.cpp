@@ -6,6 +6,7 @@
 #include <set>
 
 #include "commit_mark.hpp"
+#include "context/directory_note.hpp"
 #include "jackdaw/coordinator/views/state_records.hpp"
 #include "jackdaw/log/log_directory.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
@@ -172,7 +173,12 @@ result<migration::stored_cluster> read_stored_cluster(log::disk& d, const broker
     stored->is_voter = *is_voter;
     if (!*is_voter) stored = replay_offline(d, log_directory, *committed);
   }
-  if (stored) stored->committed = std::max(stored->committed, *committed);
+  if (!stored) return stored;
+  stored->committed = std::max(stored->committed, *committed);
+  stored->has_kept_writes = std::ranges::all_of(config.log_dirs, [&d](const std::string& path) {
+    const auto note = read_note(d, path);
+    return note.last_run.is_kept && !note.mount.empty() && note.mount == d.mount_id(path);
+  });
   return stored;
 }
 

@@ -36,6 +36,7 @@ struct export_kafka_options : migration_options {
   std::string save_metadata;
   std::string release_version;
   bool undo = false;
+  bool allow_unclean_shutdown = false;
 };
 
 config_input migration_input(const migration_options& o) {
@@ -215,6 +216,7 @@ void export_kafka(context& ctx, const export_kafka_options& o) {
   const auto input = migration_input(o);
   const auto loaded = load_node_settings(input);
   migration::export_options options{broker::read_stored_cluster, timestamp_ms{wall_clock_ms()}, o.execute};
+  options.allow_unclean_shutdown = o.allow_unclean_shutdown;
   if (!o.release_version.empty()) options.metadata_version = need(migration::parse_metadata_version(o.release_version));
   const auto shared = o.metadata.empty() ? std::string() : need(disk::whole_file(o.metadata));
   if (!o.metadata.empty()) options.metadata = std::as_bytes(std::span(shared));
@@ -277,6 +279,8 @@ void add_storage_migration(command noun, context& ctx) {
             .existing_file();
         verb.add_option("--release-version", o.release_version,
                         "Kafka release to export for, such as 4.1 (default: the cluster's metadata.version)");
+        verb.add_flag("--allow-unclean-shutdown", o.allow_unclean_shutdown,
+                      "Export a broker that may have lost unsynced records in a crash");
         verb.add_flag("--undo", o.undo, "Revert an export on which Kafka has not run");
       },
       export_kafka);

@@ -43,14 +43,14 @@ findings check_lost_security(const broker_config& config, const metadata::image&
   if (!kafka.acls().empty() && !config.is_authorization_enforced) {
     found.push_back(waivable(config, "authorizer.class.name", "missing_authorizer",
                              "The cluster has ACLs, but this node's configuration does not enforce them",
-                             "Set authorizer.class.name and super.users as they were for Kafka"));
+                             "Set authorizer.class.name and super.users as they were before"));
   }
   const auto* registration = kafka.find_broker(config.node_id);
   for (const auto& l : config.listeners) {
     if (registration == nullptr || !is_weaker_than_registered(l, registration->endpoints)) continue;
     found.push_back(waivable(config, "listener.security.protocol.map", "weaker_listener",
-                             "Listener " + l.name + " lacks the TLS or SASL that Kafka required",
-                             "Configure the security protocol that Kafka used"));
+                             "Listener " + l.name + " lacks the TLS or SASL that it had before",
+                             "Configure its previous security protocol"));
   }
   return found;
 }
@@ -86,6 +86,10 @@ findings check_dynamic_settings(const broker_config& config, const metadata::ima
   if (auto old = checks::check_kafka_3(controller::finalized_level(kafka, controller::metadata_version_feature)))
     found.push_back(std::move(*old));
   return found;
+}
+
+findings check_export_security(const broker_config& config, const metadata::image& image) {
+  return checks::check_lost_security(config, image);
 }
 
 }  // namespace jackdaw::migration

@@ -26,7 +26,10 @@ result<std::unique_ptr<locked_node>> open_node(log::disk& d, const broker_config
   const auto state = (*node)->state();
   if (state == node_state::jackdaw) return node;
   if (state == node_state::kafka || state == node_state::converted)
-    return fail(errc::invalid_argument, "Nothing to export: the data directories are Kafka's. Start Kafka on them");
+    return fail(errc::invalid_argument,
+                "Nothing to export: the data directories are Kafka's. If the other nodes have run Jackdaw since, do "
+                "not start Kafka here: its stale metadata could replace theirs. Import this node and let it catch up, "
+                "or replace its disks");
   if (state == node_state::cutting_over)
     return fail(errc::invalid_argument,
                 "An import was interrupted. Start jackdawd to complete it, then stop it and export");
@@ -108,7 +111,7 @@ class export_job {
     report_.cluster_id = node_.meta().cluster_id;
     report_.node = from_.config.node_id;
     report_.is_voter = from_.stored.is_voter;
-    report_.position = from_.stored.copy.image->position();
+    report_.position = image_.position();
     report_.topics = static_cast<std::int64_t>(image_.topic_count());
     report_.partitions = static_cast<std::int64_t>(image_.partition_count());
     report_.groups = static_cast<std::int64_t>(from_.copy().groups.groups().size());
@@ -134,6 +137,9 @@ class export_job {
     add(check_directories(image_, report_.node, node_.directory_ids()));
     add(check_quorum(from_, node_.meta().directory_id));
     add(check_export_settings(from_.config));
+    add(check_export_security(from_.config, image_));
+    add(check_controller_access(image_, from_.config));
+    add(check_unsynced_records(from_, options_.allow_unclean_shutdown));
     add(check_schemas(from_.copy()));
     add(check_replication_factors(*plan_.image, from_.config));
     add(plan_.found);
@@ -203,8 +209,9 @@ result<export_report> export_to_kafka(log::disk& d, const broker_config& config,
   }
   const auto stored = exporting::read_own_log(**node, config, options);
   if (!stored) return stored.error();
+  const auto is_clean = [&d](const std::string& path) { return d.exists(path + "/.kafka_cleanshutdown"); };
   const exporting::export_source from{config, *stored, shared ? &shared->copy : nullptr,
-                                      d.exists((*node)->metadata_directory() + "/.kafka_cleanshutdown")};
+                                      std::ranges::all_of((*node)->directories(), is_clean)};
   return exporting::export_job(**node, from, options, shared ? shared->saved_at : options.now).run();
 }
 

@@ -6,9 +6,14 @@
 #include <algorithm>
 #include <set>
 #include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/security/access.hpp"
 
 namespace jackdaw::migration::exporting {
 namespace {
+
+constexpr std::string_view secure_controller_listener =
+    "Give the controller listener the security protocol and listener.name.* settings of the inter-broker listener. For "
+    "SASL, also set sasl.mechanism.controller.protocol";
 
 std::string voters_setting(const std::vector<initial_controller>& voters) {
   std::vector<std::string> entries;
@@ -25,16 +30,21 @@ finding single_node_settings(const broker_config& config) {
   while (std::ranges::count(config.listeners, port, &listener_config::port) != 0) ++port;
   std::string listeners;
   std::string protocols;
+  auto protocol = security_protocol::plaintext;
   for (const auto& l : config.listeners) {
+    if (l.name == config.inter_broker_listener) protocol = l.security;
     const bool is_ipv6 = l.host.find(':') != std::string::npos;
     listeners += fmt::format("{}://{}:{},", l.name, is_ipv6 ? '[' + l.host + ']' : l.host, l.port);
     protocols += fmt::format("{}:{},", l.name, name_of(l.security));
   }
-  return {severity::blocker, "controller_listener", "Kafka requires a controller listener",
+  return {
+      severity::blocker, "controller_listener", "Kafka requires a controller listener",
+      (protocol == security_protocol::plaintext ? std::string() : fmt::format("{}. ", secure_controller_listener)) +
           fmt::format("Set these in the configuration: process.roles=broker,controller node.id={0} "
-                      "listeners={1}CONTROLLER://localhost:{2} listener.security.protocol.map={3}CONTROLLER:PLAINTEXT "
+                      "listeners={1}CONTROLLER://localhost:{2} listener.security.protocol.map={3}CONTROLLER:{5} "
                       "controller.listener.names=CONTROLLER controller.quorum.voters={0}@localhost:{2} log.dirs={4}",
-                      config.node_id.value(), listeners, port, protocols, fmt::join(config.log_dirs, ","))};
+                      config.node_id.value(), listeners, port, protocols, fmt::join(config.log_dirs, ","),
+                      name_of(protocol))};
 }
 
 std::string quorum_obstacle(const broker_config& config, const std::vector<initial_controller>& voters,
@@ -119,6 +129,47 @@ std::optional<finding> check_directories(const metadata::image& image, broker_id
       severity::blocker, "missing_directory",
       fmt::format("A data directory with in-sync replicas is missing (directory.id={})", to_string(*needed.begin())),
       "Mount it and list it in log.dirs. If it is lost, replace it and run Jackdaw until all replicas are in sync"};
+}
+
+std::optional<finding> check_unsynced_records(const export_source& from, bool is_allowed) {
+  if (from.was_clean_shutdown || from.stored.has_kept_writes) return std::nullopt;
+  for (const auto& [id, topic] : from.copy().image->topics()) {
+    if (coordinator::find_state_topic(topic->name())) continue;
+    for (std::int32_t i = 0; i < topic->partition_count(); ++i) {
+      const auto& p = topic->partition(partition_id{i});
+      if (p.replicas.size() == 1 || p.is_unallocated || !may_lead(p, from.config.node_id)) continue;
+      return finding{
+          is_allowed ? severity::warning : severity::blocker, "unclean_shutdown",
+          "This broker may have lost unsynced records in a crash. If Kafka elects it, the other replicas lose them too",
+          "Undo any exports, start Jackdaw on all nodes, wait until all replicas are in sync, and stop it gracefully. "
+          "If that is impossible, accept the risk with --allow-unclean-shutdown"};
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<finding> check_controller_access(const metadata::image& image, const broker_config& config) {
+  if (config.controller_listeners.empty()) return std::nullopt;
+  const auto& listener = config.controller_listeners.front();
+  const bool has_certificate =
+      has_tls(listener.security) && value_of_listener(config, listener.name, "ssl.client.auth").text() != "none";
+  if (has_sasl(listener.security) || has_certificate) return std::nullopt;
+  const auto allows = [&, policy = security::access_policy_of(config)](std::string_view host) {
+    return security::decide(image, policy, {"User:ANONYMOUS", host}, metadata::acl_operation::cluster_action,
+                            {metadata::resource_type::cluster, "kafka-cluster"})
+        .is_allowed;
+  };
+  if (allows("127.0.0.1")) return std::nullopt;
+  // The nodes' source addresses are unknown, so an ACL for any address or range suffices.
+  for (const auto& [entry, present] : image.acls()) {
+    if (entry.type == metadata::resource_type::cluster && allows(entry.host.substr(0, entry.host.find('/'))))
+      return std::nullopt;
+  }
+  return finding{severity::blocker, "controller_access",
+                 fmt::format("Kafka would deny its own nodes access: listener {} does not authenticate them, and "
+                             "User:ANONYMOUS lacks the CLUSTER_ACTION permission",
+                             listener.name),
+                 std::string(secure_controller_listener)};
 }
 
 std::optional<finding> check_schemas(const cluster_copy& copy) {

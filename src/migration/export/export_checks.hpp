@@ -17,6 +17,12 @@ findings check_quorum(const export_source& from, const uuid& metadata_directory)
 std::optional<finding> check_directories(const metadata::image& image, broker_id self,
                                          const std::vector<uuid>& present);
 
+// After a crash, Kafka elects the last leader without comparing the logs, and the other replicas truncate to it.
+std::optional<finding> check_unsynced_records(const export_source& from, bool is_allowed);
+
+// Kafka authorizes a broker's requests even to the controller in the same process.
+std::optional<finding> check_controller_access(const metadata::image& image, const broker_config& config);
+
 std::optional<finding> check_schemas(const cluster_copy& copy);
 
 // Unlike Jackdaw, Kafka does not create an internal topic with fewer replicas than configured.

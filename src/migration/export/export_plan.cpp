@@ -22,13 +22,13 @@ constexpr std::int64_t max_voters = 8;
 // One term outweighs this many entries, so the order of epochs is Raft's while fewer entries are uncommitted.
 constexpr std::int64_t term_weight = 1024;
 
-// Metadata epochs, in ascending order: voters' own logs, logs from --metadata, and quorum-state with and without
-// --metadata. Kafka rejects a fetch in an epoch above the leader's, so a broker that was not exported again with
-// --metadata cannot join with its older state.
-constexpr std::int64_t first_shared_epoch = 1 << 30;
-constexpr std::int64_t shared_epoch_count = 1 << 20;
-constexpr std::int64_t shared_quorum_epoch = first_shared_epoch + shared_epoch_count;
-constexpr std::int64_t own_quorum_epoch = shared_quorum_epoch + shared_epoch_count;
+// Metadata epochs, in ascending order: those that order the logs, those of larger logs from --metadata, and
+// quorum-state with and without --metadata. Kafka rejects a fetch in an epoch above the leader's, so a broker that was
+// not exported again with --metadata cannot join with its older state.
+constexpr std::int64_t ordered_epochs = 1 << 30;
+constexpr std::int64_t wrapping_epochs = 1 << 29;
+constexpr std::int64_t shared_quorum_epoch = ordered_epochs + wrapping_epochs;
+constexpr std::int64_t own_quorum_epoch = shared_quorum_epoch + (1 << 20);
 
 // Internal partitions: below this epoch, identical copies from --metadata; from here on, one epoch for each broker ID.
 constexpr std::int64_t first_broker_epoch = 1000;
@@ -72,12 +72,14 @@ class export_planner {
     return (at.index.value() - copy_.image->import_index() + at.term.value() * term_weight) * max_voters + rank;
   }
 
-  // The epochs depend on the position, so that replicas also converge if nodes were given different files.
+  // The epochs depend on the position, so that the most complete log also wins if nodes have different sources.
   void plan_shared() {
     plan_.quorum_epoch = as_epoch(shared_quorum_epoch);
     plan_.state_epoch = as_epoch(copy_.image->position().index.value() % first_broker_epoch);
-    if (const auto rank = voter_rank())
-      plan_.metadata_epoch = as_epoch(first_shared_epoch + ordered_epoch(*rank) % shared_epoch_count);
+    if (const auto rank = voter_rank()) {
+      const auto epoch = ordered_epoch(*rank);
+      plan_.metadata_epoch = as_epoch(epoch < ordered_epochs ? epoch : ordered_epochs + epoch % wrapping_epochs);
+    }
   }
 
   void plan_own() {
@@ -93,14 +95,14 @@ class export_planner {
   void plan_voter(std::int64_t rank) {
     const bool is_sole_voter = copy_.voters.size() == 1;
     const auto uncommitted = copy_.image->position().index.value() - from_.stored.committed.value();
-    plan_.metadata_epoch = as_epoch(is_sole_voter ? first_shared_epoch - 1 : ordered_epoch(rank) % first_shared_epoch);
+    plan_.metadata_epoch = as_epoch(is_sole_voter ? ordered_epochs - 1 : ordered_epoch(rank) % ordered_epochs);
     if (!from_.stored.is_voter) {
       obstacle_ = "this controller's disk was replaced, and it has not rejoined the quorum";
     } else if (!plan_.markers.empty() && !(is_sole_voter && has_own_copy() && copy_.image->brokers().size() == 1)) {
       obstacle_ = "transactions were being completed when the cluster stopped";
     } else if (is_sole_voter) {
       return;
-    } else if (std::ssize(copy_.voters) > max_voters || ordered_epoch(rank) >= first_shared_epoch) {
+    } else if (std::ssize(copy_.voters) > max_voters || ordered_epoch(rank) >= ordered_epochs) {
       obstacle_ = "the metadata log has too many entries or voters for Kafka to select the most complete copy";
     } else if (uncommitted >= term_weight) {
       obstacle_ = fmt::format("the last {} metadata entries may be uncommitted", uncommitted);
@@ -157,7 +159,7 @@ class export_planner {
     const auto used =
         std::max(first_broker_epoch + std::min(highest_id_, max_broker_id), copy_.image->position().term.value());
     state.leader_epoch = std::max(state.leader_epoch, as_epoch(used)) + 1;
-    if (from_.shared != nullptr || !voter_rank()) return state;
+    if (!voter_rank() || (from_.shared != nullptr && !has_own_copy())) return state;
     if (const auto leader = complete_replica(state)) {
       restrict_to(*leader, state);
     } else if (obstacle_.empty()) {

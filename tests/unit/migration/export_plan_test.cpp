@@ -38,9 +38,11 @@ TEST(export_plan, metadata_epochs_are_unique_and_ordered_like_raft_logs) {
       const auto plan = plan_of(node, stored);
       EXPECT_EQ(blocker_codes(plan.found), "");
       EXPECT_TRUE(previous < plan.metadata_epoch && plan.metadata_epoch < plan.quorum_epoch);
+      EXPECT_EQ(plan_of(node, stored, &stored.copy).metadata_epoch, plan.metadata_epoch);
       previous = plan.metadata_epoch;
     }
   }
+  apply_at(stored, 4, std::int64_t{1} << 40U);
   const auto shared = plan_of(1, stored, &stored.copy);
   EXPECT_TRUE(previous < shared.metadata_epoch);
   EXPECT_FALSE(is_elected_epoch(shared.metadata_epoch.value_or(leader_epoch{})));
@@ -73,6 +75,7 @@ TEST(export_plan, a_combined_node_leads_with_its_own_copy) {
   EXPECT_TRUE(offsets_state(replica).removing_replicas.empty());
   EXPECT_THAT(offsets_state(other).isr.all(), ::testing::ElementsAre(b3));
   EXPECT_THAT(offsets_state(other).removing_replicas.all(), ::testing::ElementsAre(b3));
+  EXPECT_EQ(offsets_state(plan_of(2, stored, &stored.copy)), offsets_state(replica));
   EXPECT_NE(replica.state_epoch, other.state_epoch);
   EXPECT_GT(offsets_state(replica).leader_epoch, other.state_epoch);
 }
@@ -102,7 +105,8 @@ TEST(export_plan, all_nodes_create_the_same_missing_topics_and_markers) {
   auto stored = stopped_cluster({1, 2, 3});
   apply_at(stored, 7000, 5001, {transaction_in(metadata::transaction_state::prepare_commit)});
   EXPECT_EQ(blocker_codes(plan_of(1, stored).found), "needs_shared_metadata");
-  const auto plan = plan_of(1, stored, &stored.copy);
+  stored.copy.voters.resize(1);
+  const auto plan = plan_of(2, stored, &stored.copy);
   EXPECT_TRUE(*plan.image == *plan_of(3, stored, &stored.copy).image);
   EXPECT_EQ(plan.markers.size(), 1U);
   EXPECT_GT(plan.image->find_partition(orders_id, p0)->leader_epoch, leader_epoch{2});

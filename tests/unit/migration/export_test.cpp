@@ -45,7 +45,7 @@ class export_files : public ::testing::Test {
   static result<stored_cluster> read(log::disk& d, const broker_config& /*config*/, const std::string& directory) {
     auto saved = decode_saved_copy(log::read_whole(d, directory + "/state").value()).value();
     const auto index = saved.copy.image->position().index;
-    return stored_cluster{std::move(saved.copy), true, index, {}};
+    return stored_cluster{std::move(saved.copy), true, false, index, {}};
   }
 
   result<export_report> run(log::disk& d, bool execute = true) const {
@@ -109,6 +109,25 @@ TEST_F(export_files, a_dry_run_and_a_nearly_full_disk_change_nothing) {
   EXPECT_EQ(read_tree(disk, "/n"), before);
 }
 
+TEST_F(export_files, rejects_a_possible_leader_after_a_power_failure) {
+  disk.remove("/n/b/.kafka_cleanshutdown").value();
+  export_options options{read, timestamp_ms{1000}};
+  EXPECT_EQ(blocker_codes(export_to_kafka(disk, config, options).value().found), "unclean_shutdown");
+  options.allow_unclean_shutdown = true;
+  EXPECT_EQ(blocker_codes(export_to_kafka(disk, config, options).value().found), "");
+}
+
+TEST_F(export_files, rejects_a_missing_authorizer_and_one_that_denies_the_nodes) {
+  auto stored = stopped_cluster({1, 2, 3});
+  apply_at(stored, 3, 5001, {metadata::acl_changed{}});
+  store(stored);
+  EXPECT_EQ(blocker_codes(run(disk, false).value().found), "missing_authorizer");
+  config.is_authorization_enforced = true;
+  EXPECT_EQ(blocker_codes(run(disk, false).value().found), "controller_access");
+  config.super_users = "User:ANONYMOUS";
+  EXPECT_EQ(blocker_codes(run(disk, false).value().found), "");
+}
+
 TEST_F(export_files, rejects_records_that_are_only_in_tiered_storage) {
   auto stored = stopped_cluster({1, 2, 3});
   metadata::remote_log_changed remote{orders_id, p0};
@@ -127,7 +146,7 @@ TEST_F(export_files, cannot_be_undone_or_repeated_after_kafka_elected_a_leader) 
   const std::string path = "/n/a/__cluster_metadata-0/00000000000000000000.log";
   auto batch = log::read_whole(disk, path).value();
   batch.resize(12 + load_be<std::uint32_t>(&batch[8]));
-  store_be<std::int32_t>(&batch[12], 3 << 29);  // the leader epoch
+  store_be<std::int32_t>(&batch[12], 7 << 28);  // the leader epoch
   write_tree(disk, {{path, std::string(as_text(batch))}});
   EXPECT_THAT(undo_export(disk, config, true).error().detail, ::testing::HasSubstr("Kafka has run"));
   EXPECT_THAT(run(disk).error().detail, ::testing::HasSubstr("Kafka has run"));
