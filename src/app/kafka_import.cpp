@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <iterator>
 
+#include "import_checks.hpp"
 #include "import_poller.hpp"
 #include "jackdaw/disk/owner_scope.hpp"
 #include "jackdaw/disk/posix_disk.hpp"
 #include "jackdaw/migration/converted_parts.hpp"
 #include "jackdaw/migration/import.hpp"
 #include "jackdaw/migration/kafka_metadata.hpp"
+#include "jackdaw/migration/settings_check.hpp"
 #include "jackdaw/net/log.hpp"
 #include "process.hpp"
 #include "remote_store.hpp"
@@ -32,11 +35,10 @@ result<migration::node_inventory> load_or_convert(const migration::locked_node& 
   const auto report = migration::import_from_kafka(node, config, true);
   if (!report) return report.error();
   for (const auto& f : report->found) {
-    const auto level = f.level == migration::severity::blocker ? spdlog::level::err : spdlog::level::warn;
-    net::server_log().write(level, "Kafka import: {}", migration::describe_finding(f));
+    if (f.level == migration::severity::warning)
+      net::server_log().warn("Kafka import: {}", migration::describe_finding(f));
   }
-  if (migration::has_blockers(report->found))
-    return fail(errc::unsupported, "fix the errors above. Kafka's files are unchanged");
+  if (auto allowed = reject_import_blockers(report->found); !allowed) return allowed.error();
   return migration::load_inventory(node, config);
 }
 
@@ -76,6 +78,9 @@ result<void> stage_cluster_metadata(const migration::locked_node& node, broker_c
   if (!own_part) return own_part.error();
   const auto kafka = migration::decode_metadata_part(*own_part);
   if (!kafka) return kafka.error();
+  auto found = migration::check_static_settings(config);
+  std::ranges::move(migration::check_dynamic_settings(config, *kafka->image), std::back_inserter(found));
+  if (auto allowed = reject_import_blockers(found); !allowed) return allowed;
   // The static keystore may have expired long ago, and clients do not retry a failed handshake.
   config.dynamic.tls = broker::dynamic_tls_settings(*kafka->image, config);
   auto secured = open_import_listeners(config);
@@ -111,6 +116,7 @@ result<void> prepare_cutover(const migration::locked_node& node, broker_config& 
 }
 
 result<void> run_kafka_import(log::disk& d, broker_config& config) {
+  if (auto allowed = check_import_user(config); !allowed) return allowed;
   auto secured = open_import_listeners(config);
   if (!secured) return secured.error();
   const disk::private_files_scope private_files(migration::node_directories(config));
@@ -132,11 +138,16 @@ result<void> run_kafka_import(log::disk& d, broker_config& config) {
 }  // namespace
 
 result<void> import_kafka_cluster(broker_config& config) {
-  using enum migration::node_state;
+  using migration::node_state;
   disk::posix_disk d;
   const auto state = migration::read_node_state(d, config);
-  if (state != converted && state != cutting_over && (state != kafka || !config.import_kafka_enable)) return {};
-  auto imported = run_kafka_import(d, config);
+  result<void> imported;
+  if (state == node_state::converted || state == node_state::cutting_over ||
+      (state == node_state::kafka && config.import_kafka_enable)) {
+    imported = run_kafka_import(d, config);
+  } else if (state == node_state::jackdaw && config.import_kafka_enable) {
+    imported = check_nothing_to_import(d, config);
+  }
   if (imported || imported.error().code == errc::closed) return imported;
   return fail(imported.error().code, "Kafka import failed: " + imported.error().detail);
 }

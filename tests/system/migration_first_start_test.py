@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The first start of a cluster that was converted from Kafka."""
 import json
+import os
 import random
 import shutil
 import socket
@@ -114,6 +115,21 @@ class FirstStart(unittest.TestCase):
             cluster.start()
             self.assertEqual(retention_of(early), '987654321')
             self.check_offsets(cluster)
+
+    def test_checks_the_configuration_and_user_of_the_server(self):
+        with KafkaCluster('one') as cluster:
+            node = cluster.convert().nodes[0]
+            original = node.config.read_text()
+            configure(node, 'authorizer.class.name=')
+            self.assertRegex(node.refusal()[1], '(?s)authorizer.class.name.*fix the errors above')
+            node.config.write_text(original)
+            if os.geteuid() == 0:
+                os.chown(node.data / 'a/__cluster_metadata-0', 4242, -1)
+                self.assertIn('running as root', node.refusal()[1])
+            configure(node, 'jackdaw.import.kafka.enable=true', f'log.dirs={node.data}')
+            self.assertIn(f'is not a data directory, but {node.data}/', node.refusal()[1])
+            configure(node, f'log.dirs={node.data}/empty')
+            node.launch().said('found nothing to import')
 
     def test_survives_kills_with_the_opt_in_setting(self):
         with KafkaCluster('three', ['jackdaw.import.kafka.enable=true']) as cluster:
