@@ -75,7 +75,7 @@ class OfflineImport(unittest.TestCase):
             self.assertIn('mixed owners', node.storage('import-kafka', '--execute', succeeds=False))
             for path in (cluster.folder, *cluster.folder.rglob('*')):
                 os.lchown(path, 4321, 4321)
-            self.assertIn('Permission denied', node.storage('import-kafka', '--execute', succeeds=False))
+            self.assertIn('permission denied for user 4321', node.storage('import-kafka', '--execute', succeeds=False))
             self.assertEqual(sorted(os.listdir(outside)), ['file', 'staging'])
 
 
