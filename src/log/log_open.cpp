@@ -62,6 +62,7 @@ result<void> log_opener::open() {
   if (auto loaded = load_tiered_marker(); !loaded) return loaded;
   // The broker's clean shutdown doesn't count for this log: its failed sync wasn't repaired before.
   if (content.has_failed_sync) options.clean_shutdown = false;
+  if (options.clean_shutdown && has_added_segment()) options.clean_shutdown = false;
   synced_end = std::min(options.recovery_point, content.recovery_limit.value_or(options.recovery_point));
   if (content.segments.empty()) {
     log.log_start_ = log.log_end_ = log.recovery_point_ = options.log_start_offset;
@@ -73,6 +74,16 @@ result<void> log_opener::open() {
   if (auto loaded = load_epochs(); !loaded) return loaded;
   if (tiered) log.epochs_ = noted_epochs = tiered->continued_by(noted_epochs);
   return open_segments();
+}
+
+// An export adds transaction markers to a closed log, in a segment that has no indexes and no snapshot at its end.
+bool log_opener::has_added_segment() const {
+  if (content.segments.empty()) return false;
+  const offset last = content.segments.back();
+  if (!content.snapshots.empty() && content.snapshots.back() > last) return false;
+  if (std::binary_search(content.indexed.begin(), content.indexed.end(), last)) return false;
+  const auto size = d.file_size(segment_path(log.directory_, last, ".log"));
+  return size && *size != 0;
 }
 
 // The checkpoints may be from before the log moved to this data directory.

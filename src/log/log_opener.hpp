@@ -25,6 +25,7 @@ struct log_opener {
 
   result<void> open();
   result<void> check_metadata();
+  bool has_added_segment() const;
   result<void> take_handed_over();
   result<void> load_tiered_marker();
   void set_start_offsets();

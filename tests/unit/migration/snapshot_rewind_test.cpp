@@ -53,6 +53,18 @@ TEST_F(producer_retries, the_rewound_snapshot_has_the_earlier_state_and_replays_
   EXPECT_EQ(text(log->describe_producers()), last);
 }
 
+TEST_F(producer_retries, an_exported_abort_marker_is_indexed_despite_a_clean_shutdown) {
+  send(1, 0, true);
+  close();
+  auto marker = testing::make_marker(1, 0, false);
+  protocol::mutable_batch(marker).set_base_offset(offset{1});
+  protocol::mutable_batch(marker).set_leader_epoch(leader_epoch{2});
+  ASSERT_TRUE(replace_file(disk, dir + "/00000000000000000001.log", marker, false));
+  open(false, true, offset{1});
+  close();
+  EXPECT_EQ(size_of(dir + "/00000000000000000001.txnindex"), 34U);
+}
+
 TEST_F(producer_retries, idle_logs_are_unchanged_and_snapshots_stay_above_the_log_start) {
   for (int i = 0; i < 8; ++i) send(1, i);
   close();
