@@ -44,7 +44,7 @@ TEST_F(restore_snapshots, fall_back_only_if_corrupt) {
 TEST(restore_seed, continues_from_the_committed_state_and_is_used_once) {
   const auto id = make_cluster_id(uuid{5, 6});
   EXPECT_TRUE(parse_uuid(id) && is_restored_cluster_id(id));
-  std::vector<metadata::record> records{metadata::cluster_created{"source"},
+  std::vector<metadata::record> records{metadata::cluster_created{"source", 0, {}, 900},
                                         metadata::producer_ids_allocated{{}, {}, producer_id{5000}}};
   for (std::uint64_t i = 1; i <= 20'000; ++i) records.emplace_back(metadata::topic_created{std::to_string(i), {i, i}});
   testing::memory_store store;
@@ -59,6 +59,7 @@ TEST(restore_seed, continues_from_the_committed_state_and_is_used_once) {
   }
   EXPECT_GT(leaders, 2U);
   EXPECT_EQ(builder.current().topic_count(), 20'000U);
+  EXPECT_EQ(builder.current().import_index(), 1);
   EXPECT_EQ(builder.current().next_producer_id().value(), 5000);
   store.objects[tier::metadata_prefix(tier::make_root(id, 1)) + "snapshot"] = {};
   EXPECT_EQ(load_seed(store, id).error().code, errc::already_exists);
