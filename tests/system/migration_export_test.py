@@ -105,10 +105,12 @@ class Export(unittest.TestCase):
             done = jackdaw('storage', 'export-kafka', '--execute', *node.arguments)
             self.assertIn('has lost entries', done.stdout + done.stderr)
             segment.write_bytes(content)
+            (segment.parent / 'quorum-state').write_text('')   # a sole voter does not need it
 
             for command in ('export-kafka', 'import-kafka'):
                 done = jackdaw('storage', command, '--execute', *node.arguments)
                 self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+            self.assertIn('--discard', jackdaw('storage', 'export-kafka', *node.arguments).stdout)
             self.assertEqual(committed(node.start()), 5)
 
 

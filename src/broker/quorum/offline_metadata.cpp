@@ -146,6 +146,7 @@ result<bool> holds_voter_log(log::disk& d, const broker_config& config, const st
                              const std::vector<initial_controller>& voters) {
   const auto self = std::ranges::find(voters, config.node_id, &initial_controller::id);
   if (self == voters.end()) return false;
+  if (voters.size() == 1) return true;
   if (const auto path = directory + "/quorum-state"; d.exists(path)) {
     const auto text = log::read_whole(d, path);
     if (!text) return text.error();

@@ -25,11 +25,17 @@ result<std::unique_ptr<locked_node>> open_node(log::disk& d, const broker_config
   if (!node) return node;
   const auto state = (*node)->state();
   if (state == node_state::jackdaw) return node;
-  if (state == node_state::kafka || state == node_state::converted)
+  if (state == node_state::converted) {
+    return fail(errc::invalid_argument,
+                "Nothing to export: this node is converted, but has not cut over. If no node has cut over, run "
+                "`import-kafka --discard --execute`. Otherwise, undo any exports and start jackdawd on all nodes to "
+                "complete the import first");
+  }
+  if (state == node_state::kafka)
     return fail(errc::invalid_argument,
                 "Nothing to export: the data directories are Kafka's. If the other nodes have run Jackdaw since, do "
-                "not start Kafka here: its stale metadata could replace theirs. Import this node and let it catch up, "
-                "or replace its disks");
+                "not start Kafka here: its stale metadata could replace theirs. Undo their exports, import this node "
+                "and run Jackdaw until it has caught up");
   if (state == node_state::cutting_over)
     return fail(errc::invalid_argument,
                 "An import was interrupted. Start jackdawd to complete it, then stop it and export");

@@ -29,8 +29,7 @@ struct exported_state {
 // records. A topic that the image lacks has no partitions.
 exported_state export_state(coordinator::state_topic topic, const coordinator::state_source& from);
 
-// Passes the batches of a log that starts at offset 0 to `write`, and returns the log end offset. Write no index files
-// for it: their absence makes Kafka recover the segment, which rebuilds the state of the open transactions.
+// Passes the batches of a log that starts at offset 0 to `write`, and returns the log end offset.
 result<offset> write_state_batches(std::span<const exported_record> records, leader_epoch epoch, timestamp_ms now,
                                    const std::function<result<void>(bytes_view)>& write);
 
