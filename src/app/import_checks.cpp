@@ -1,11 +1,11 @@
 #include "import_checks.hpp"
 
 #include <fmt/format.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 
+#include "jackdaw/disk/owner_scope.hpp"
 #include "jackdaw/migration/layout.hpp"
 #include "jackdaw/net/log.hpp"
 
@@ -22,19 +22,11 @@ result<void> reject_import_blockers(const migration::findings& found) {
 
 result<void> check_import_user(const broker_config& config) {
   if (::geteuid() != 0) return {};
-  for (const auto& directory : migration::node_directories(config)) {
-    for (const auto& path :
-         {directory + '/' + migration::metadata_log_name, migration::migration_directory(directory)}) {
-      struct stat found {};
-      if (::lstat(path.c_str(), &found) != 0 || found.st_uid == 0) continue;
-      return fail(
-          errc::invalid_argument,
-          fmt::format("jackdawd is running as root, but {} belongs to the user with ID {}. Run jackdawd as that "
-                      "user, or change the owner of the data directories",
-                      path, found.st_uid));
-    }
-  }
-  return {};
+  const auto path = disk::find_other_owner(migration::node_directories(config));
+  if (path.empty()) return {};
+  return fail(errc::invalid_argument, "jackdawd is running as root, but " + path +
+                                          " belongs to another user. Use chown -R to give the data directories to one "
+                                          "user, and run jackdawd as that user");
 }
 
 result<void> check_nothing_to_import(log::disk& d, const broker_config& config) {

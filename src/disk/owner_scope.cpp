@@ -34,16 +34,6 @@ std::optional<struct stat> stat_owner(const std::vector<std::string>& directorie
   return log && log->st_uid != 0 ? log : stat_server_file(directories);
 }
 
-// The owner of one of these paths could redirect root's writes and deletions with a link.
-std::string find_other_owner(const std::vector<std::string>& directories) {
-  for (const auto& directory : directories) {
-    for (const char* name : {"", "/", "/__cluster_metadata-099", "/meta.properties", "/.lock"}) {
-      if (const auto found = stat_first({directory}, {name}); found && found->st_uid != 0) return directory + name;
-    }
-  }
-  return {};
-}
-
 // Users in containers often have no account.
 bool set_groups_of(uid_t user, gid_t group) {
   passwd account{};
@@ -55,6 +45,17 @@ bool set_groups_of(uid_t user, gid_t group) {
 }
 
 }  // namespace
+
+// The owner of one of these paths could redirect root's writes and deletions with a link.
+std::string find_other_owner(const std::vector<std::string>& data_directories) {
+  for (const auto& directory : data_directories) {
+    for (const char* name :
+         {"", "/", "/__cluster_metadata-0", "/__cluster_metadata-099", "/meta.properties", "/.lock"}) {
+      if (const auto found = stat_first({directory}, {name}); found && found->st_uid != 0) return directory + name;
+    }
+  }
+  return {};
+}
 
 private_files_scope::private_files_scope(const std::vector<std::string>& data_directories) {
   const auto file = stat_server_file(data_directories);

@@ -124,8 +124,9 @@ class FirstStart(unittest.TestCase):
             self.assertRegex(node.refusal()[1], '(?s)authorizer.class.name.*fix the errors above')
             node.config.write_text(original)
             if os.geteuid() == 0:
-                os.chown(node.data / 'a/__cluster_metadata-0', 4242, -1)
-                self.assertIn('running as root', node.refusal()[1])
+                for path in (node.data / 'b', node.data / 'a/__cluster_metadata-0'):
+                    os.chown(path, 4242, -1)
+                    self.assertIn(f'running as root, but {path} ', node.refusal()[1])
             configure(node, 'jackdaw.import.kafka.enable=true', f'log.dirs={node.data}')
             self.assertIn(f'is not a data directory, but {node.data}/', node.refusal()[1])
             configure(node, f'log.dirs={node.data}/empty')

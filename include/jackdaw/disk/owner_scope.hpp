@@ -9,6 +9,9 @@
 
 namespace jackdaw::disk {
 
+// A path that makes a migration as root unsafe because root does not own it; empty if there is none.
+std::string find_other_owner(const std::vector<std::string>& data_directories);
+
 // Both classes affect the whole process while they exist, and do nothing if no data directory is formatted.
 
 // New files are inaccessible to other users, and to the group unless it can read the metadata log.
