@@ -66,6 +66,9 @@ class Storage(unittest.TestCase):
         self.assertEqual(codes(report('export-kafka', '--execute', status=1, **image)), {'directory_in_use'})
         self.assertEqual(report('remove-migration-backup', '--execute', **image)['status'], 'removed')
         node.stop()
+        found = report('import-kafka', '--discard', status=1, **image)
+        self.assertIn('export-kafka', str(found))
+        self.assertNotIn('again', found['next_step'])
         saved = node.folder / 'cluster.metadata'
         self.assertEqual(report('export-kafka', '--save-metadata', saved, **image)['status'], 'saved')
         self.assertEqual(saved.stat().st_mode & 0o777, 0o600)
