@@ -67,7 +67,8 @@ class snapshot_rewinder {
       const auto seen = batches_seen_.find(batch.producer_id());
       if (seen == batches_seen_.end() || batch.is_control() || !kafka_can_start_at(next)) continue;
       if (!producers_.has_epoch(batch.producer_id(), batch.producer_epoch())) continue;
-      if (++seen->second > 1 && seen->second <= producer_entry::batches_kept) first = next;
+      const auto count = ++seen->second;
+      if (count > 1 && count <= producer_entry::batches_kept) first = next;
     }
     return first;
   }

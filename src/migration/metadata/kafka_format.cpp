@@ -72,8 +72,8 @@ result<std::int16_t> parse_metadata_version(std::string_view text) {
     if (text == r.name || text.starts_with(std::string(r.name) + ".")) return r.last_level;
   }
   std::int16_t level = 0;
-  const char* end = text.data() + text.size();
-  if (std::from_chars(text.data(), end, level).ptr == end && level >= kraft::since::oldest &&
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), level);
+  if (parsed.ptr == text.data() + text.size() && level >= kraft::since::oldest &&
       level <= controller::metadata_version_level)
     return level;
   return fail(
