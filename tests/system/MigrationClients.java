@@ -67,8 +67,10 @@ public class MigrationClients {
   /** Uses no transactions, so a lost membership or position shows as repeated records. */
   private static void copy(String protocol) {
     var name = "copy-" + protocol;
+    // A rebootstrap clears the client's metadata, which makes a classic member rejoin even if only Kafka restarts.
     var consumer = new KafkaConsumer<>(
-        Map.of("bootstrap.servers", servers, "group.id", name, "group.protocol", protocol, "auto.offset.reset", "earliest"),
+        Map.of("bootstrap.servers", servers, "group.id", name, "group.protocol", protocol, "auto.offset.reset", "earliest",
+            "metadata.recovery.strategy", "none"),
         new StringDeserializer(), new StringDeserializer());
     var producer = producer();
     consumer.subscribe(List.of(INPUT));
