@@ -161,9 +161,12 @@ class Restore(unittest.TestCase):
         cluster.brokers[1].arguments += ['--override', f'jackdaw.schema.registry.listeners={self.registry}']
         root = self.enterContext(cluster).root()
         self.populate()
+        populated = max(root.glob('metadata/*.snapshot'))
         trial = self.check_trial()
         fetched = [self.batches(partition, 25) for partition in PARTITIONS]
         wait_for(lambda: self.write_load(5) or min(end_offsets(restore(cluster.store, '--root', root.name), 'load')) >= 100)
+        # The newest snapshot is corrupted below, so it must not be the only one with the groups and the transaction.
+        wait_for(lambda: self.write_load(1) or max(root.glob('metadata/*.snapshot')) > populated)
         self.write_load(5)
         destroy(cluster.each_process())
         max((root / 'metadata').glob('*.snapshot')).write_bytes(b'corrupt')
