@@ -5,7 +5,7 @@
 # JACKDAW_COLD_<library> lists a library's cold sources, and JACKDAW_HOT_<library> lists the exceptions among them. Each entry
 # is a regular expression for the end of a path, without ".cpp". A library with both kinds parses its headers twice, so a
 # few cold files are not worth listing.
-foreach(library admin app cli console events http registry messages migration controller broker_events broker_handlers)
+foreach(library admin app cli console events http link registry messages migration controller broker_events broker_handlers broker_links)
   set(JACKDAW_COLD_${library} ".*")
 endforeach()
 
@@ -21,6 +21,8 @@ set(JACKDAW_HOT_broker_handlers
 set(JACKDAW_HOT_controller alter_partition broker_states brokers partition_change partition_steps silent_brokers walks)
 set(JACKDAW_HOT_admin batch_search json_scan page_builder record_requests)
 set(JACKDAW_HOT_registry schemas_by_id)
+set(JACKDAW_HOT_link "fetch.*" source_batches)
+set(JACKDAW_HOT_broker_links "mirror_fetch.*")
 set(JACKDAW_HOT_migration batch_file log_scan state_fold)
 
 set(JACKDAW_COLD_base "config/.*")

@@ -69,6 +69,15 @@ constexpr type_info rows[] = {
     {partition_offline, "partition_offline", "Partition offline", partitions, describe, warning},
     {partition_online, "partition_online", "Partition online", partitions},
     {log_truncated, "log_truncated", "Log truncated", partitions},
+    {link_created, "link_created", "Cluster link created", admin},
+    {link_changed, "link_changed", "Cluster link changed", admin},
+    {link_deleted, "link_deleted", "Cluster link deleted", admin},
+    {link_failing, "link_failing", "Cluster link failing", admin, describe, warning},
+    {link_lagging, "link_lagging", "Cluster link lagging", admin, describe, warning},
+    {link_recovered, "link_recovered", "Cluster link recovered", admin},
+    {mirror_started, "mirror_started", "Mirror started", admin},
+    {mirror_stopped, "mirror_stopped", "Mirror stopped", admin, describe, warning},
+    {mirror_promoted, "mirror_promoted", "Mirror promoted", admin},
     {events_dropped, "events_dropped", "Events dropped", admin, describe, warning},
 };
 

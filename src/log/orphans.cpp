@@ -24,6 +24,7 @@ std::string_view name_of(orphan_reason reason) noexcept {
     case orphan_reason::unfinished_copy: return "unfinished-copy";
     case orphan_reason::older_copy: return "older-copy";
     case orphan_reason::quorum_recovery: return "quorum-recovery";
+    case orphan_reason::failback: return "failback";
   }
   return "unknown";
 }

@@ -1,6 +1,7 @@
 #include "jackdaw/metadata/difference.hpp"
 
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "same_object.hpp"
 
 namespace jackdaw::metadata {
@@ -62,6 +63,13 @@ void name_remote_changes(const image& before, const image& after, delta& out) {
   compare(before.remote_deletions(), after.remote_deletions(), differs, differs, [](const auto&...) {});
 }
 
+void name_link_changes(const image& before, const image& after, delta& out) {
+  name_changed(before.links(), after.links(), out.links);
+  name_changed(before.mirrors(), after.mirrors(), out.mirrors);
+  std::erase_if(out.mirrors, [&after](const uuid& id) { return after.find_topic(id) == nullptr; });
+  for (const uuid& id : out.mirrors) out.configs.insert({config_resource::topic, after.find_topic(id)->name()});
+}
+
 }  // namespace
 
 delta difference(image_ptr before, image_ptr after) {
@@ -91,6 +99,7 @@ delta difference(image_ptr before, image_ptr after) {
   out.producer_ids = before->next_producer_id() != after->next_producer_id();
   out.features = before->features() != after->features();
   name_remote_changes(*before, *after, out);
+  name_link_changes(*before, *after, out);
   out.before = std::move(before);
   out.after = std::move(after);
   return out;

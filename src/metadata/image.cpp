@@ -2,6 +2,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "same_object.hpp"
 
@@ -87,7 +88,9 @@ bool image::operator==(const image& other) const {
          same_entries(acls_, other.acls_, [](const present&, const present&) { return true; }) &&
          same_entries(tokens_, other.tokens_, same_object) && remote_roots_ == other.remote_roots_ &&
          same_entries(remote_topics_, other.remote_topics_, same_remote_topic) &&
-         same_entries(remote_deletions_, other.remote_deletions_, std::equal_to<>{});
+         same_entries(remote_deletions_, other.remote_deletions_, std::equal_to<>{}) &&
+         same_entries(links_, other.links_, same_object) && same_entries(mirrors_, other.mirrors_, same_object) &&
+         skipped_producer_ids_ == other.skipped_producer_ids_;
 }
 
 void image::for_each_record(const std::function<void(record)>& yield) const {
@@ -122,6 +125,9 @@ void image::for_each_record(const std::function<void(record)>& yield) const {
   for (const auto& [entry, there] : acls_) yield(acl_changed{entry});
   for (const auto& [id, token] : tokens_) yield(delegation_token_changed{id, *token});
   for_each_remote_record(*this, yield);
+  for (const auto& [name, link] : links_) yield(link_changed{name, link});
+  for (const auto& [id, mirror] : mirrors_) yield(mirror_changed{id, mirror});
+  if (skipped_producer_ids_ != producer_ids_skipped{}) yield(skipped_producer_ids_);
   // A snapshot needn't say which broker got the last producer ids.
   if (next_producer_id_ > producer_id{0}) yield(producer_ids_allocated{broker_id{}, broker_epoch{}, next_producer_id_});
 }
@@ -137,6 +143,9 @@ void image::check() const {
   tokens_.check();
   remote_topics_.check();
   remote_deletions_.check();
+  links_.check();
+  mirrors_.check();
+  for (const auto& [id, mirror] : mirrors_) JD_ASSERT(find_topic(id));
   for (const auto& [id, remote] : remote_topics_)
     JD_ASSERT(find_topic(id) && (remote.is_tiered || remote.logs.empty()));
   JD_ASSERT(names_.size() == topics_.size(), names_.size(), topics_.size());

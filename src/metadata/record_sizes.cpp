@@ -1,5 +1,6 @@
 // About the bytes that a record takes in a payload.
 #include "jackdaw/metadata/group_changes.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/metadata/records.hpp"
 #include "jackdaw/metadata/registry_changes.hpp"
 
@@ -44,6 +45,13 @@ std::size_t text_bytes(const registry_change& change) noexcept {
   return 0;
 }
 
+std::size_t link_bytes(const cluster_link& link) noexcept {
+  constexpr std::size_t entry_bytes = 128;
+  std::size_t bytes = entry_bytes * (link.mirrored_acls.size() + link.mirrored_quotas.size());
+  for (const auto& [key, value] : link.settings) bytes += key.size() + value.size();
+  return bytes;
+}
+
 }  // namespace
 
 std::size_t roughly_bytes(const record& r) noexcept {
@@ -67,6 +75,8 @@ std::size_t roughly_bytes(const record& r) noexcept {
     for (const auto& t : stored->topics) bytes += sizeof(uuid) + 2 * t.slots.size();
   }
   if (const auto* c = std::get_if<remote_log_changed>(&r)) bytes += small * c->ranges.size();
+  if (const auto* c = std::get_if<link_changed>(&r); c != nullptr && c->link) bytes += link_bytes(*c->link);
+  if (const auto* c = std::get_if<mirror_changed>(&r)) bytes += small + sizeof(fork_point) * c->mirror->forks.size();
   if (const auto* c = std::get_if<group_changed>(&r)) bytes += roughly_bytes(*c->change);
   if (const auto* c = std::get_if<registry_changed>(&r)) bytes += text_bytes(*c->change);
   return bytes;

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "jackdaw/metadata/group_changes.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/metadata/records.hpp"
 #include "metadata.pb.h"
 
@@ -129,6 +130,12 @@ result<void> check(const wire::RegistryChange& change) {
   return fail(errc::unsupported, "this version does not support the schema registry record type");
 }
 
+result<void> check(const wire::MirrorChanged& change) {
+  if (!change.has_mirror()) return fail(errc::corrupt, "mirror record without a state");
+  if (is_between(change.mirror().state(), mirror_state::mirroring, mirror_state::invalid_source)) return {};
+  return fail(errc::unsupported, "unknown mirror state " + std::to_string(change.mirror().state()));
+}
+
 }  // namespace
 
 result<void> check_record(const wire::Record& message) {
@@ -147,6 +154,7 @@ result<void> check_record(const wire::Record& message) {
     case wire::Record::kTransactionStored: return check(message.transaction_stored());
     case wire::Record::kGroupChanged: return check(message.group_changed());
     case wire::Record::kRegistryChanged: return check(message.registry_changed());
+    case wire::Record::kMirrorChanged: return check(message.mirror_changed());
     default: return {};
   }
 }

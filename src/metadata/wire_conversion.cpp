@@ -7,6 +7,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/metadata/group_changes.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/metadata/registry_changes.hpp"
 #include "metadata.pb.h"
 

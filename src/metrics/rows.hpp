@@ -48,6 +48,7 @@ std::span<const metric_row> partition_rows() noexcept;
 std::span<const metric_row> group_rows() noexcept;
 std::span<const metric_row> replica_rows() noexcept;
 std::span<const metric_row> tiering_rows() noexcept;
+std::span<const metric_row> link_rows() noexcept;
 std::span<const metric_row> cluster_rows() noexcept;
 std::span<const metric_row> process_rows() noexcept;
 

@@ -21,6 +21,10 @@ constexpr std::string_view group_remarks =
     "with `sum`, or with `max` for metrics in seconds. As in Kafka, lag in records counts offsets, so a trailing "
     "transaction marker leaves a caught-up group with a lag of 1. Alert on lag in seconds, which is 0 in that "
     "case from the second scrape on. The active controller reports member and group counts.";
+constexpr std::string_view link_remarks =
+    "Only clusters with [cluster links](../operations/cluster-links.md) export these metrics. Each broker reports the "
+    "mirror partitions that it leads. The link coordinator reports the states of links and mirrors.";
+
 constexpr std::string_view tiering_remarks =
     "Only brokers with [tiered storage](../operations/tiered-storage.md) export these metrics. Each reports sizes and "
     "lag for the partitions that it leads. The series without a `topic` label is the broker total.";
@@ -46,6 +50,7 @@ std::span<const metric_section> sections() noexcept {
       {"Consumer groups", group_remarks, rows::group_rows()},
       {"Replication and storage", "", rows::replica_rows()},
       {"Tiered storage", tiering_remarks, rows::tiering_rows()},
+      {"Cluster links", link_remarks, rows::link_rows()},
       {"Cluster and metadata quorum", cluster_remarks, rows::cluster_rows()},
       {"Process", "", rows::process_rows()},
   };

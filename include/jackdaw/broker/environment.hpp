@@ -20,6 +20,8 @@
 namespace jackdaw::broker {
 
 class shard;
+class source_connection;  // source_connection.hpp
+struct source_address;
 
 // Unique in the process for all time; the low bits say nothing.
 using connection_id = strong<struct connection_id_tag, std::uint64_t>;
@@ -154,6 +156,9 @@ class environment {
   // Opens a TCP connection and closes it without sending anything. `done` runs once, on this thread, unless the shard
   // stops.
   virtual void probe_host(const peer_address& to, duration timeout, unique_function<void(host_state)> done) = 0;
+
+  // Starts a connection to a broker of another cluster. Null if this environment cannot reach any.
+  virtual std::shared_ptr<source_connection> connect_source(const source_address& /*to*/) { return nullptr; }
 
   // Calls shard::on_wake at `when` or soon after. A later call replaces an earlier one; time_point::max() is never.
   virtual void wake_at(time_point when) = 0;

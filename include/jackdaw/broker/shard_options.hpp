@@ -27,6 +27,7 @@ namespace jackdaw::broker {
 
 class environment;
 class metadata_feed;
+class schema_mirror;
 class shard_monitor;
 struct import_mode;
 struct node_pools;
@@ -63,6 +64,7 @@ struct server_info {
   std::function<result<void>(const config_map& tls)> check_tls;
   // Null without tiered storage. node::stop() shuts it down before it stops the shards.
   std::shared_ptr<tier::object_store> remote_store;
+  std::shared_ptr<schema_mirror> link_schemas;      // null if links cannot copy schemas
   std::shared_ptr<const import_mode> kafka_import;  // null except in import mode
 };
 

@@ -47,6 +47,7 @@ struct stored_offset {
   timestamp_ms committed_at;
   timestamp_ms expires_at;  // -1: by the group's retention
   jackdaw::leader_epoch leader_epoch;
+  bool is_mirrored = false;  // see metadata::committed_offset
   bool operator==(const stored_offset&) const = default;
 };
 

@@ -69,6 +69,15 @@ enum class event_type : std::uint8_t {
   partition_offline,
   partition_online,
   log_truncated,
+  link_created,
+  link_changed,
+  link_deleted,
+  link_failing,
+  link_lagging,
+  link_recovered,
+  mirror_started,
+  mirror_stopped,
+  mirror_promoted,
   events_dropped,
 };
 

@@ -23,6 +23,7 @@ enum class orphan_reason {
   unfinished_copy,  // of an unknown partition that was moving to this data directory
   older_copy,       // of a partition whose log in another data directory has more records
   quorum_recovery,  // not assigned to this node in the recovered metadata
+  failback,         // records that the new primary cluster never received
 };
 std::string_view name_of(orphan_reason reason) noexcept;
 

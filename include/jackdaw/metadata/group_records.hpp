@@ -55,6 +55,7 @@ struct committed_offset {
   std::string metadata;                // the client's own
   timestamp_ms committed_at;
   timestamp_ms expires_at{-1};  // -1: by the group's retention
+  bool is_mirrored = false;     // copied by a cluster link, which may replace it
   bool operator==(const committed_offset&) const = default;
 };
 

@@ -60,6 +60,8 @@ class image {
   using broker_map = persistent_map<broker_id, std::shared_ptr<const broker_registered>>;
   using remote_topic_map = persistent_map<uuid, remote_topic>;
   using remote_deletion_map = persistent_map<remote_deletion, std::string>;  // the value is the topic's name
+  using link_map = persistent_map<std::string, std::shared_ptr<const cluster_link>>;
+  using mirror_map = persistent_map<uuid, std::shared_ptr<const mirror_topic>>;
 
   static image_ptr empty();
 
@@ -120,6 +122,14 @@ class image {
   // The same, for a holder that outlives the image.
   remote_log_ptr share_remote_log(const uuid& topic_id, partition_id p) const noexcept;
 
+  // Cluster links by name, and mirror topics by topic ID, including promoted ones (link_records.hpp).
+  const link_map& links() const noexcept { return links_; }
+  const cluster_link* find_link(std::string_view name) const noexcept;
+  const mirror_map& mirrors() const noexcept { return mirrors_; }
+  const mirror_topic* find_mirror(const uuid& topic_id) const noexcept;
+  // Empty until the first link is created.
+  const producer_ids_skipped& skipped_producer_ids() const noexcept { return skipped_producer_ids_; }
+
   // The same state at the same position, whatever records led to it.
   bool operator==(const image& other) const;
 
@@ -153,6 +163,9 @@ class image {
   std::vector<std::string> remote_roots_;
   remote_topic_map remote_topics_;
   remote_deletion_map remote_deletions_;
+  link_map links_;
+  mirror_map mirrors_;
+  producer_ids_skipped skipped_producer_ids_;
 };
 
 }  // namespace jackdaw::metadata

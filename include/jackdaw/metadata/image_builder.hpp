@@ -42,6 +42,8 @@ struct delta {
   std::set<uuid> remote_topics;
   bool remote_roots = false;
   bool remote_deletions = false;
+  std::set<std::string> links;
+  std::set<uuid> mirrors;  // topics of `after`. They are also in `configs`.
 
   bool empty() const noexcept;
 };
@@ -82,6 +84,9 @@ class image_builder {
   result<void> on(const remote_topic_changed& r);
   result<void> on(const remote_log_changed& r);
   result<void> on(const remote_deletion_changed& r);
+  result<void> on(const link_changed& r);
+  result<void> on(const mirror_changed& r);
+  result<void> on(const producer_ids_skipped& r);
   // Records of groups and transactions are for the coordinator.
   result<void> on(const group_stored&) { return {}; }
   result<void> on(const group_removed&) { return {}; }

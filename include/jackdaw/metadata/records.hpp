@@ -263,13 +263,37 @@ struct registry_changed {
   bool operator==(const registry_changed& other) const;
 };
 
+struct cluster_link;  // link_records.hpp
+struct mirror_topic;
+
+// Without `link`, the link is deleted.
+struct link_changed {
+  std::string name;
+  std::shared_ptr<const cluster_link> link;
+  bool operator==(const link_changed& other) const;
+};
+
+struct mirror_changed {
+  uuid topic;
+  std::shared_ptr<const mirror_topic> mirror;  // never null
+  bool operator==(const mirror_changed& other) const;
+};
+
+// This cluster never issues the IDs from `first` to `end` - 1, so in a mirror topic they belong to the source.
+struct producer_ids_skipped {
+  producer_id first{0};
+  producer_id end{0};
+  bool operator==(const producer_ids_skipped&) const = default;
+};
+
 using record =
     std::variant<cluster_created, feature_level_set, topic_created, topic_deleted, partition_created, partition_changed,
                  config_changed, broker_registered, broker_changed, broker_removed, producer_ids_allocated,
                  client_quota_changed, group_stored, group_removed, offsets_committed, offsets_removed,
                  transaction_stored, transaction_removed, offsets_pending, offsets_settled, group_changed,
                  scram_credential_changed, acl_changed, delegation_token_changed, registry_changed, partitions_stored,
-                 remote_root_added, remote_topic_changed, remote_log_changed, remote_deletion_changed>;
+                 remote_root_added, remote_topic_changed, remote_log_changed, remote_deletion_changed, link_changed,
+                 mirror_changed, producer_ids_skipped>;
 
 // Records that were decided together, shared by later decisions, the log and the replay. Never null or empty.
 using record_batch = std::shared_ptr<const std::vector<record>>;

@@ -146,6 +146,14 @@ enum class metric : std::uint16_t {
   remote_marker_verified,
   remote_snapshot_age,
   remote_snapshot_errors,
+  // Cluster links
+  link_lag_records,
+  link_lag_seconds,
+  link_received_bytes,
+  link_failing_partitions,
+  link_mirrors,
+  link_paused,
+  link_sync_age,
   // The cluster and its quorum
   active_controllers,
   cluster_topics,

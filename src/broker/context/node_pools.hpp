@@ -19,6 +19,7 @@ class checked_passwords;
 
 namespace jackdaw::broker {
 
+class link_pools;
 class quota_meters;
 class remote_cache;
 class schema_cache;
@@ -92,6 +93,7 @@ struct node_pools {
   shared_budget telemetry_bytes{32 << 20};
 
   std::shared_ptr<quota_meters> quotas;
+  std::shared_ptr<link_pools> links;
   std::shared_ptr<schema_cache> schemas;
   std::shared_ptr<remote_cache> remote_objects;  // null without tiered storage
   std::shared_ptr<guarded<security::checked_passwords>> passwords;

@@ -15,6 +15,7 @@ enum class audience : std::uint8_t {
   clients,
   nodes,     // other nodes of the cluster, which know its versions: ApiVersions doesn't tell clients of it
   recovery,  // `jackdaw quorum recover`; broker listeners advertise it to no other client
+  tools,     // Jackdaw's CLI and cluster links; advertised only to them
   parts,     // other parts of this process, by shard::ask: a connection gets an answer to it only in an Envelope
 };
 

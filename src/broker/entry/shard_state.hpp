@@ -32,6 +32,7 @@
 namespace jackdaw::broker {
 
 class active_coordinator;
+class cluster_links;
 class cluster_member;
 class directory_watch;
 class end_gaps;
@@ -124,6 +125,7 @@ class shard_state final : public shard_context, private partition_events {
   std::unique_ptr<metadata_publisher> publisher;  // on shard 0
   // Created on first use.
   std::shared_ptr<end_gaps> gaps;
+  std::shared_ptr<cluster_links> links;
   std::shared_ptr<node_statistics> statistics;  // on shard 0
   // On shard 0: the raft node and the controller's decisions. Null elsewhere.
   std::unique_ptr<cluster_member> metadata;

@@ -49,6 +49,10 @@ constexpr api_entry by_coordinator(api_entry e) {
   e.by = answerer::coordinator;
   return e;
 }
+constexpr api_entry only_for(audience callers, api_entry e) {
+  e.callers = callers;
+  return e;
+}
 constexpr api_entry repeatable(api_entry e) {
   e.is_repeatable = true;
   return e;
@@ -213,6 +217,14 @@ constexpr api_entry api_rows[] = {
                                       0,
                                       {{describe, topic}, {describe, group}, {describe, cluster}},
                                       audience::parts}))),
+    only_for(audience::tools,
+             row(api_key::alter_cluster_link, 0, 0, spawned<handle_alter_cluster_link>, {{alter, cluster}})),
+    only_for(audience::tools,
+             row(api_key::describe_cluster_links, 0, 0, spawned<handle_describe_cluster_links>, {{describe, cluster}})),
+    only_for(audience::parts,
+             by_controller(row(api_key::update_cluster_link, 0, 0, handle_update_cluster_link, {{alter, cluster}}))),
+    only_for(audience::parts,
+             by_coordinator(row(api_key::mirror_offsets, 0, 0, handle_mirror_offsets, {{alter, cluster}}))),
 };
 
 }  // namespace rows

@@ -45,6 +45,7 @@ bool is_about_telemetry(const api_entry& e) {
 bool is_advertised(const api_entry& e, const connection& to, const shard_state& shard) {
   if (to.is_for_controller) return is_answered_on(e, to);
   if (e.callers == audience::recovery) return to.is_recovery_only;
+  if (e.callers == audience::tools) return to.software_name == "jackdaw";
   return e.callers == audience::clients && (shard.telemetry.wants_any() || !is_about_telemetry(e));
 }
 

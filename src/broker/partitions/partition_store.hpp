@@ -11,6 +11,7 @@
 //   partition_opener   how a log comes to be open             by need, in the background, or new
 //   partition_allocations  the first appends to unallocated partitions, which wait for the controller
 //   partition_appends  Produce                                validates, appends, asks for syncs
+//   mirror_appends     what cluster links append              and the aborts after a failover
 //   flush_rounds       syncs, several of a disk beside each other; repairs
 //   partition_progress high watermarks that rise: appends are acknowledged, fetches told, checkpoints
 //   partition_reads    Fetch
@@ -33,6 +34,7 @@
 #include "log_housekeeping.hpp"
 #include "log_mover.hpp"
 #include "lost_replicas.hpp"
+#include "mirror_appends.hpp"
 #include "partition_appends.hpp"
 #include "partition_changes.hpp"
 #include "partition_events.hpp"
@@ -59,6 +61,7 @@ class partition_store {
   void append(append_job_ptr job) { appends_.append(std::move(job)); }
   void read(read_job_ptr job) { reads_.read(std::move(job)); }
   partition_reads& reads() noexcept { return reads_; }
+  mirror_appends& mirrors() noexcept { return mirrors_; }
   void wake_remote_watchers(const partition_key& key) { progress_.wake_remote_watchers(key); }
   void unwatch(fetch_key key) { progress_.unwatch(key); }
   void unwatch(fetch_key session, const partition_key& key) { progress_.unwatch(session, key); }
@@ -185,6 +188,7 @@ class partition_store {
   log_mover mover_;
   log_cleaner cleaner_;
   partition_changes changes_;
+  mirror_appends mirrors_;
   partition_appends appends_;
   record_deletions deletions_;
   partition_reads reads_;

@@ -1,0 +1,34 @@
+// What a link's fetcher and the owner of a mirror partition tell each other.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "jackdaw/base/bytes.hpp"
+#include "jackdaw/base/ids.hpp"
+
+namespace jackdaw::link {
+
+struct mirror_position {
+  leader_epoch local_epoch;  // of this cluster's leader; a mirrored batch must have a lower one
+  offset log_start;
+  offset high_watermark;
+  offset last_stable;
+  offset log_end;
+  leader_epoch last_epoch;     // of the last record; -1 if the log is empty
+  bool is_backlogged = false;  // the followers or the disk must catch up first
+  bool operator==(const mirror_position&) const = default;
+};
+
+struct mirror_write {
+  offset from;            // the log end offset for which the batches were fetched
+  mutable_bytes batches;  // complete and in order; may be empty
+  offset source_log_start;
+};
+
+struct mirror_outcome {
+  std::optional<mirror_position> position;  // after the write
+  std::string problem{};                    // why the batches are corrupt, or could not be written
+};
+
+}  // namespace jackdaw::link

@@ -1,0 +1,75 @@
+// Cluster links and their mirror topics, as the image holds them. See docs/development/cluster-links.md.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "jackdaw/metadata/image.hpp"
+
+namespace jackdaw::metadata {
+
+inline constexpr std::int16_t cluster_links_level = 3;  // of jackdaw.metadata.version
+
+struct cluster_link {
+  uuid id;  // a name can be reused
+  std::string source_cluster_id;
+  config_map settings;  // link/settings.hpp parses them. They include credentials.
+  bool is_paused = false;
+  // What the link has copied, so that it can remove entries again without touching local ones.
+  std::vector<acl_changed> mirrored_acls{};
+  std::vector<client_quota_changed> mirrored_quotas{};
+  bool operator==(const cluster_link&) const = default;
+};
+
+// The numbers are stored. Every state but `promoted` rejects writes.
+enum class mirror_state : std::int8_t {
+  mirroring = 0,
+  promoted = 1,  // also by a failover
+  source_deleted = 2,
+  source_recreated = 3,
+  source_truncated = 4,
+  source_expired = 5,  // the source deleted records before they were copied
+  invalid_source = 6,  // the source returned records that cannot be stored
+};
+
+constexpr bool is_stopped(mirror_state state) noexcept { return state > mirror_state::promoted; }
+// As in JSON, metrics and events: "mirroring", "source_deleted".
+const char* name_of(mirror_state state) noexcept;
+
+// Where the source's own records begin in a partition that it once mirrored from this cluster.
+struct fork_point {
+  leader_epoch epoch;  // of the last common record
+  offset end;          // 0: unknown, so nothing is kept
+  bool operator==(const fork_point&) const = default;
+};
+
+// A topic that is a mirror, or once was. The entry outlives a promotion and the link, and is deleted with the topic.
+struct mirror_topic {
+  std::string link;
+  uuid link_id;
+  std::string source_cluster_id;
+  uuid source_topic_id;  // zero if the source has no topic IDs
+  mirror_state state = mirror_state::mirroring;
+  std::string detail{};  // why it stopped
+  timestamp_ms since{};  // when the topic became a mirror
+  // Once promoted: mirrored batches have lower leader epochs, and local ones have at least this one.
+  leader_epoch promoted_epoch{};
+  // After a failback: the source's `promoted_epoch`, and a fork point for each partition that existed here.
+  leader_epoch fork_epoch{};
+  std::vector<fork_point> forks{};
+
+  bool is_read_only() const noexcept { return state != mirror_state::promoted; }
+  bool operator==(const mirror_topic&) const = default;
+};
+
+// Whether the topic is a mirror that has not been promoted.
+inline bool is_read_only_mirror(const image& cluster, const uuid& topic) noexcept {
+  const auto* mirror = cluster.find_mirror(topic);
+  return mirror != nullptr && mirror->is_read_only();
+}
+
+// The broker that polls the sources and switches topics: the unfenced one with the lowest ID, or -1.
+broker_id link_coordinator(const image& cluster) noexcept;
+
+}  // namespace jackdaw::metadata

@@ -1,0 +1,46 @@
+// The appends of mirror partitions that this shard leads. A cluster link takes the place of the producers.
+#pragma once
+
+#include <optional>
+
+#include "context/shard_context.hpp"
+#include "hosted_partition.hpp"
+#include "jackdaw/link/mirror_position.hpp"
+
+namespace jackdaw::broker {
+
+class file_budget;
+class flush_rounds;
+class partition_opener;
+class partition_progress;
+class partition_roles;
+class partition_table;
+
+class mirror_appends {
+ public:
+  mirror_appends(shard_context& shard, partition_table& table, file_budget& files, partition_roles& roles,
+                 flush_rounds& flushes, partition_progress& progress, partition_opener& opener);
+
+  // Nothing unless this broker leads the partition as a mirror and its log is open. Starts to open the log.
+  std::optional<link::mirror_position> position(const partition_key& key);
+  // Appends the batches unchanged, and advances the log start offset as far as the high watermark allows. Does nothing
+  // if the log no longer ends at `write.from`, or the topic is no longer mirroring.
+  link::mirror_outcome append(const partition_key& key, const link::mirror_write& write);
+
+  // Aborts the source's open transactions in a promoted topic. No local batch may be appended until this succeeds.
+  bool abort_mirrored_transactions(hosted_partition& p);
+
+ private:
+  bool append_batches(hosted_partition& p, mutable_bytes batches, log::append_origin origin, std::string& problem);
+
+  shard_context& shard_;
+  partition_table& table_;
+  file_budget& files_;
+  partition_roles& roles_;
+  flush_rounds& flushes_;
+  partition_progress& progress_;
+  partition_opener& opener_;
+  log::append_scratch scratch_;
+};
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,35 @@
+# Jackdaw-specific: `jackdaw link`. The numbers are in link/requests.hpp. See docs/development/cluster-links.md.
+api alter_cluster_link 20011
+versions 0
+flexible 0
+
+request
+  name: string
+  action: int8
+  validate_only: boolean
+  timeout_ms: int32 = 25000
+  # For create and alter. A null value removes the setting.
+  settings: [link_setting]
+    key: string
+    value: bytes ?
+  # For promote, failover and failback: a regular expression. Null selects all topics.
+  topics: string ? = null
+  # For promote.
+  fence: boolean
+  quiet_ms: int32 = 2000
+
+response
+  error_code: int16 as error_code
+  error_message: string ? = null
+  coordinator_id: int32 as broker_id = -1
+  source_cluster_id: string
+  topics: [topic_outcome]
+    name: string
+    outcome: int8
+    message: string
+    partitions: int32
+    # -1: unknown. For failback, the number of local offsets to quarantine.
+    lag_records: int64 = -1
+    lag_ms: int64 = -1
+    open_transactions: int32
+  warnings: [string]

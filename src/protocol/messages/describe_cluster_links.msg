@@ -1,0 +1,58 @@
+# Jackdaw-specific: the state and lag of cluster links. See docs/development/cluster-links.md.
+api describe_cluster_links 20012
+versions 0
+flexible 0
+
+request
+  # Null: all links.
+  name: string ? = null
+  detail: int8
+
+response
+  error_code: int16 as error_code
+  error_message: string ? = null
+  coordinator_id: int32 as broker_id = -1
+  unreachable_brokers: [int32] as broker_id
+  links: [link_description]
+    name: string
+    source_cluster_id: string
+    is_paused: boolean
+    # Secrets have a null value.
+    settings: [visible_setting]
+      key: string
+      value: string ?
+    # -1: not since the coordinator started.
+    sync_age_ms: int64 = -1
+    sync_error: string
+    # Topics that match the link but are not mirrored.
+    skipped_topics: [skipped_topic]
+      name: string
+      reason: string
+  # Also those of deleted links.
+  mirrors: [mirror_description]
+    name: string
+    link: string
+    source_cluster_id: string
+    topic_id: uuid
+    source_topic_id: uuid
+    state: int8
+    detail: string
+    promoted_epoch: int32 as leader_epoch = -1
+    partition_count: int32
+    # The sum and the maximum over the partitions with a known lag; -1 if there is none.
+    lag_records: int64 = -1
+    lag_ms: int64 = -1
+    unknown_partitions: int32
+    # The error of one partition, or empty.
+    fetch_error: string
+    partitions: [partition_progress]
+      index: int32
+      leader_id: int32 as broker_id = -1
+      high_watermark: int64 as offset = -1
+      log_end_offset: int64 as offset = -1
+      last_stable_offset: int64 as offset = -1
+      source_high_watermark: int64 as offset = -1
+      lag_ms: int64 = -1
+      # For how long the source's high watermark is known not to have moved.
+      idle_ms: int64 = -1
+      error: string

@@ -1,0 +1,24 @@
+# Jackdaw-specific: the link coordinator stores a source's committed offsets. See docs/development/cluster-links.md.
+api mirror_offsets 20014
+versions 0
+flexible 0
+
+request
+  name: string
+  link_id: uuid
+  coordinator_id: int32 as broker_id = -1
+  # After a failback: first moves local offsets that lie beyond a fork point back to it.
+  rewind_to_forks: boolean
+  groups: [source_group]
+    group_id: string
+    offsets: [source_offset]
+      topic_id: uuid
+      index: int32
+      committed_offset: int64 as offset
+      committed_leader_epoch: int32 as leader_epoch = -1
+      metadata: string
+
+response
+  error_code: int16 as error_code
+  # Groups for which some offsets were not stored, because they have members or commits of their own here.
+  skipped_groups: [string]
