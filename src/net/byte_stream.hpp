@@ -31,8 +31,9 @@ struct io_result {
 
 // A certificate of the peer that was refused.
 struct refused_certificate {
-  std::string subject;  // written as RFC 2253 has it; empty: the peer showed no certificate
-  std::string why;      // and how an operator can mend it
+  std::string subject;    // written as RFC 2253 has it; empty: the peer showed no certificate
+  std::string why;        // and how an operator can mend it
+  std::string problem{};  // `why` without the advice, which names this node's settings
 };
 
 // Nothing here blocks. Nothing waits, either, until wait() says for what: each wait ends once.
@@ -44,6 +45,8 @@ class byte_stream {
   virtual bool has_refused() const noexcept { return false; }
   // Nothing if the peer's certificate, or the lack of one, isn't what broke the handshake.
   virtual std::optional<refused_certificate> certificate_refusal() const { return std::nullopt; }
+  // The peer sent a TLS alert about this side's certificate, or the lack of one.
+  virtual bool is_own_certificate_rejected() const noexcept { return false; }
   // greet() takes milliseconds. It may be called on any thread, while nothing else is.
   virtual bool has_handshake() const noexcept { return false; }
   // What comes before the peer's bytes, such as a TLS handshake. `some`: it is over, as where there is none; `full`:

@@ -15,14 +15,9 @@ namespace {
 
 // What one connection may read before others have a turn.
 constexpr std::size_t peer_turn_bytes = 1024 * 1024;
-// Covers the default replica.fetch.response.max.bytes.
-constexpr std::uint32_t trusted_response_bytes = 12 * 1024 * 1024;
 
 constexpr std::string_view same_protocol =
     "set the same protocol for that listener in both nodes' listener.security.protocol.map";
-
-// A server that speaks TLS answers plain text with an alert (RFC 8446, 5.1 and 6), which is read as a size.
-constexpr bool is_tls_alert(std::int32_t size) noexcept { return size >> 16 == 0x1503; }
 
 }  // namespace
 
@@ -141,7 +136,7 @@ bool peer_connection::is_for_login(const buffer& frame) const noexcept {
 }
 
 void peer_connection::become_up() {
-  reader_.trust(trusted_response_bytes);
+  reader_.trust(reading_.trusted_bytes);
   stage_ = stage::up;
   if (!is_readable_) wait(readiness::readable);
   user_->on_connected();
@@ -162,6 +157,7 @@ void peer_connection::read() {
     if (got.what == io_result::state::failed) return end(got.error, stream_->trouble(got));
     if (got.what == io_result::state::full) break;
     read_bytes += got.bytes;
+    received_bytes_ += got.bytes;
     reader_.received(got.bytes);
     if (!hand_over_answers()) return;
   }
@@ -176,7 +172,9 @@ bool peer_connection::hand_over_answers() {
     std::shared_ptr<buffer> frame;
     switch (reader_.next(frame)) {
       case frame_reader::status::frame: on_frame(std::move(frame)); break;
-      case frame_reader::status::need_more: return true;
+      case frame_reader::status::need_more:
+        if (reader_.claimed() != 0) user_->on_partial_response(reader_.claimed());
+        return user_ != nullptr;
       case frame_reader::status::bad_size:
         end(EPROTO, is_tls_alert(reader_.claimed())
                         ? "the peer uses TLS, but this node does not: " + std::string(same_protocol)

@@ -20,10 +20,15 @@ namespace jackdaw::net {
 // In place of an errno: another process has the address.
 inline constexpr int wrong_peer_error = -1;
 
+// A server that speaks TLS answers plain text with an alert (RFC 8446, 5.1 and 6), which is read as a size.
+constexpr bool is_tls_alert(std::int32_t size) noexcept { return size >> 16 == 0x1503; }
+
 // How much an answer may have, and where bytes are received first.
 struct peer_reading {
   std::uint32_t answer_bytes_max = 0;
   mutable_bytes scratch;  // shared by all connections of the shard
+  // Responses up to this size get their whole buffer immediately. Covers the default replica.fetch.response.max.bytes.
+  std::uint32_t trusted_bytes = 12 * 1024 * 1024;
 };
 
 struct peer_place {
@@ -43,6 +48,8 @@ class peer_connection final : public stream_watcher {
     // TCP has connected, or a step of the handshake has completed.
     virtual void on_reached() = 0;
     virtual void on_connected() = 0;
+    // Part of a response has arrived. First called before its buffer is allocated. It may close the connection.
+    virtual void on_partial_response(std::int32_t /*size*/) {}
     // One whole answer, without its size. It may close the connection.
     virtual void on_answer(std::shared_ptr<buffer> frame) = 0;
     // After on_connected: what was full takes more.
@@ -73,6 +80,9 @@ class peer_connection final : public stream_watcher {
   // Its user hears nothing more. It is destroyed at the end of the batch: it may be among the callers.
   void close() noexcept;
   std::size_t held_bytes() const noexcept { return reader_.held_bytes(); }
+  std::uint64_t received_bytes() const noexcept { return received_bytes_; }
+  // Until close(): lets on_end find out why TLS failed.
+  const byte_stream& stream() const noexcept { return *stream_; }
 
  private:
   peer_connection(const peer_reading& reading, user& of)
@@ -106,6 +116,7 @@ class peer_connection final : public stream_watcher {
   std::unique_ptr<peer_login> login_;  // while it logs in
   std::vector<std::byte> unsent_login_;
   duration login_lasts_{};
+  std::uint64_t received_bytes_ = 0;
   bool is_readable_ = false;
 };
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "listening_socket.hpp"
+#include "source_link.hpp"
 
 namespace jackdaw::net {
 
@@ -23,6 +24,7 @@ peer_links::peer_links(const peer_options& options, socket_set& sockets, timer_q
 peer_links::~peer_links() {
   knocks_.clear();
   for (const auto& [key, link] : links_) link->drop_connection();
+  for (const auto& source : std::exchange(sources_, {})) source->detach();
   destroy_ended();
 }
 
@@ -88,6 +90,20 @@ void peer_links::knock_ended(const peer_knock& it, unique_function<void()> then)
   tell_later([ended = std::move(ended), then = std::move(then)]() mutable { then(); });
 }
 
+std::shared_ptr<broker::source_connection> peer_links::connect_source(const broker::source_address& to) {
+  auto link = std::make_shared<source_link>(to, source_setup_);
+  if (!is_closed_) {
+    if (scratch_.empty()) scratch_ = buffer(peer_scratch_bytes);
+    sources_.push_back(link);
+    link->start(*this);
+  }
+  return std::make_shared<source_handle>(std::move(link));
+}
+
+void peer_links::forget_source(const source_link& link) {
+  std::erase_if(sources_, [&link](const auto& source) { return source.get() == &link; });
+}
+
 void peer_links::flush_later(peer_link& link) {
   if (!std::exchange(link.is_in_flush_list_, true)) flushes_.push_back(&link);
 }
@@ -127,6 +143,7 @@ void peer_links::close() {
   if (std::exchange(is_closed_, true)) return;
   knocks_.clear();
   for (const auto& [key, link] : links_) link->close("this node is shutting down");
+  for (const auto& source : std::exchange(sources_, {})) source->detach();
   for (auto& what : std::exchange(notifications_, {})) what();
 }
 

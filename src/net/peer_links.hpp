@@ -19,6 +19,9 @@
 
 namespace jackdaw::net {
 
+class source_link;
+class source_setup;
+
 // On its shard's thread. Nothing is told to anybody inside send, call and flush: that waits for the next batch.
 class peer_links {
  public:
@@ -45,6 +48,10 @@ class peer_links {
     return !is_closed_ && link_to(to, lane).connect(to);
   }
   void knock(const broker::peer_address& to, duration timeout, peer_knock::done_function done);
+
+  // As environment::connect_source. Sources with TLS or an OAuth token endpoint need a setup, which outlives this.
+  std::shared_ptr<broker::source_connection> connect_source(const broker::source_address& to);
+  void set_source_setup(source_setup& setup) noexcept { source_setup_ = &setup; }
 
   // What was left for this batch.
   bool has_turns() const noexcept { return !turns_.empty() || !notifications_.empty(); }
@@ -79,6 +86,7 @@ class peer_links {
   void tell_presence_later(broker_id id, presence_function what);
   // Forgets it, and runs `then` in the next batch.
   void knock_ended(const peer_knock& it, unique_function<void()> then);
+  void forget_source(const source_link& link);
   void bury_later(std::unique_ptr<peer_connection> closed) { closed_.push_back(std::move(closed)); }
 
  private:
@@ -100,7 +108,9 @@ class peer_links {
   now_t now_;
   buffer scratch_;  // made with the first link
   std::map<link_key, std::unique_ptr<peer_link>> links_;
-  std::vector<std::unique_ptr<peer_knock>> knocks_;  // under way
+  std::vector<std::unique_ptr<peer_knock>> knocks_;    // under way
+  std::vector<std::shared_ptr<source_link>> sources_;  // until their users destroy them
+  source_setup* source_setup_ = nullptr;
   std::vector<peer_link*> flushes_;
   std::vector<peer_link*> turns_;
   std::vector<unique_function<void()>> notifications_;

@@ -9,6 +9,7 @@
 #include "connection_table.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "peer_links.hpp"
+#include "source_credentials.hpp"
 
 namespace jackdaw::net {
 
@@ -48,6 +49,8 @@ void shard_thread::serve(request_handler& handler, const connection_options& opt
   peers_ = std::make_unique<peer_links>(peers, loop_.sockets(), timers_, handler, [this](auto work, auto done) {
     run_on_worker(broker::work_class::dns, std::move(work), std::move(done));
   });
+  source_credentials_ = std::make_unique<source_credentials>(*this);
+  peers_->set_source_setup(*source_credentials_);
 }
 
 void shard_thread::begin_batch() {
@@ -99,6 +102,7 @@ void shard_thread::finish_batch() {
   if (is_finishing_ && (!connections_->has_unsent() || give_up_at_ <= now_.steady)) {
     connections_->close_all("the server is shutting down");
     peers_->close();
+    source_credentials_->cancel();
     handler_->end_of_batch(now_);
     send_messages();
   }
@@ -200,6 +204,10 @@ void shard_thread::send_on_connection(broker::connection_id id, std::vector<std:
 void shard_thread::probe_host(const broker::peer_address& to, duration timeout,
                               unique_function<void(broker::host_state)> done) {
   peers_->knock(to, timeout, std::move(done));
+}
+
+std::shared_ptr<broker::source_connection> shard_thread::connect_source(const broker::source_address& to) {
+  return peers_->connect_source(to);
 }
 
 void shard_thread::log(broker::log_level level, broker::log_component component, const std::string& sentence) const {

@@ -22,6 +22,7 @@ namespace jackdaw::net {
 class connection_table;
 class connection_acceptor;
 class peer_links;
+class source_credentials;
 
 // Works in batches: whatever has happened by the time it looks, then handler.end_of_batch, then messages to other
 // shards, then answers to clients. An idle thread sleeps without a timer.
@@ -79,6 +80,7 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   void send_on_connection(broker::connection_id id, std::vector<std::byte> frame) override;
   void probe_host(const broker::peer_address& to, duration timeout,
                   unique_function<void(broker::host_state)> done) override;
+  std::shared_ptr<broker::source_connection> connect_source(const broker::source_address& to) override;
   void log(broker::log_level level, broker::log_component component, const std::string& sentence) const override;
   void log_event(const events::event& e) const override;
   bool is_logged(broker::log_level level, broker::log_component component) const override;
@@ -125,6 +127,7 @@ class shard_thread final : public broker::environment, private batch_loop::user 
   time_point give_up_at_ = time_point::max();
   request_handler* handler_ = nullptr;
   std::unique_ptr<connection_table> connections_;
+  std::unique_ptr<source_credentials> source_credentials_;
   std::unique_ptr<peer_links> peers_;
   const connection_acceptor* acceptor_ = nullptr;
 };

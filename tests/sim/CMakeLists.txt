@@ -11,7 +11,8 @@ target_link_libraries(jackdaw_sim PUBLIC jackdaw_broker jackdaw_test_support PRI
 set(net ${CMAKE_SOURCE_DIR}/src/net)
 file(GLOB transport CONFIGURE_DEPENDS ${net}/peer_*.cpp transport/*.cpp)
 list(REMOVE_ITEM transport ${net}/peer_socket.cpp)
-list(APPEND transport ${net}/frame_reader.cpp ${net}/ip_address.cpp ${net}/sasl_login.cpp)
+list(APPEND transport ${net}/frame_reader.cpp ${net}/ip_address.cpp ${net}/sasl_login.cpp
+  ${net}/source_link.cpp ${net}/source_errors.cpp)
 target_sources(jackdaw_sim PRIVATE ${transport})
 set_source_files_properties(${transport} PROPERTIES UNITY_GROUP transport)
 target_include_directories(jackdaw_sim PRIVATE ${CMAKE_SOURCE_DIR}/src)

@@ -61,9 +61,10 @@ class tls_stream final : public byte_stream {
       return refused_certificate{{}, "the peer presented no certificate; set ssl.keystore.location on the peer"};
     const auto fault = session_->fault_of_certificate();
     if (fault == X509_V_OK) return std::nullopt;
-    return refused_certificate{session_->refused_subject(),
-                               std::string(X509_verify_cert_error_string(fault)) + "; " + way_out_of(fault)};
+    const std::string problem = X509_verify_cert_error_string(fault);
+    return refused_certificate{session_->refused_subject(), problem + "; " + way_out_of(fault), problem};
   }
+  bool is_own_certificate_rejected() const noexcept override { return session_->is_own_certificate_refused(); }
   bool sends_files() const noexcept override { return session_->sends_files(); }
   io_result write_file(int file, std::uint64_t position, std::size_t bytes) override {
     return session_->write_file(file, position, bytes);

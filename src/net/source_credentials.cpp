@@ -1,0 +1,94 @@
+#include "source_credentials.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "jackdaw/net/tls.hpp"
+#include "oauth_token.hpp"
+
+namespace jackdaw::net {
+namespace {
+
+// Limits the rate of requests to a token endpoint that fails, or whose tokens the source rejects.
+constexpr duration token_retry_backoff = std::chrono::seconds(2);
+
+struct source_preparation {
+  std::shared_ptr<const tls_context> tls;
+  result<prepared_security> outcome = prepared_security{};
+  std::optional<duration> valid_for{};  // nothing: as long as the settings
+};
+
+result<std::shared_ptr<tls_context>> source_tls_context(const link::source_security& security) {
+  tls_options options;
+  options.keys = {security.keystore, security.keystore_password, security.key_password};
+  options.trust = {security.truststore, security.truststore_password, {}};
+  if (!security.tls_protocols.empty()) options.protocols = security.tls_protocols;
+  options.cipher_suites = security.cipher_suites;
+  options.checks_host = security.checks_host;
+  auto context = tls_context::for_client(options);
+  if (context) return context;
+  return fail(errc::invalid_argument,
+              context.error().detail + "; check the ssl.* settings in the link's source configuration");
+}
+
+void prepare_source(const link::source_security& security, const std::shared_ptr<const cancellation>& cancel,
+                    source_preparation& job) {
+  if (security.uses_tls && !job.tls) {
+    auto context = source_tls_context(security);
+    if (!context) {
+      job.outcome = context.error();
+      return;
+    }
+    job.tls = std::move(*context);
+  }
+  job.outcome = prepared_security{job.tls, {}};
+  if (!uses_token_endpoint(security)) return;
+  auto token = request_oauth_token(security, cancel);
+  // Connections are replaced after 85% of their session, and must then get a new token.
+  job.valid_for = token ? token->lifetime / 4 * 3 : token_retry_backoff;
+  if (token) {
+    job.outcome->token = std::move(token->value);
+  } else {
+    job.outcome = token.error();
+  }
+}
+
+}  // namespace
+
+void source_credentials::prepare(const std::shared_ptr<const link::source_security>& security, prepared_function done) {
+  std::erase_if(entries_, [](const auto& cached) { return cached.first.expired(); });
+  auto& cached = entries_[security];
+  if (environment_.read_clock() < cached.valid_until) return done(cached.outcome);
+  cached.waiting.push_back(std::move(done));
+  if (cached.waiting.size() > 1) return;
+  const bool needs_token = uses_token_endpoint(*security);
+  if (needs_token && !cancellation_) cancellation_ = std::make_shared<cancellation>();
+  auto job = std::make_shared<source_preparation>(source_preparation{cached.tls});
+  // A token request waits for the network, which must not hold up the handshakes of this broker's clients.
+  environment_.run_on_worker(
+      needs_token ? broker::work_class::dns : broker::work_class::logins,
+      [security, job, cancel = cancellation_] { prepare_source(*security, cancel, *job); },
+      [this, security, job] {
+        auto& ready = entries_[security];
+        ready.tls = job->tls;
+        ready.outcome = job->outcome;
+        ready.prepared_at = environment_.read_clock();
+        ready.valid_until = job->valid_for ? ready.prepared_at + *job->valid_for : time_point::max();
+        for (auto& waiter : std::exchange(ready.waiting, {})) waiter(job->outcome);
+      });
+}
+
+void source_credentials::reject_token(const std::shared_ptr<const link::source_security>& security) {
+  auto& cached = entries_[security];
+  cached.valid_until = std::min(cached.valid_until, cached.prepared_at + token_retry_backoff);
+}
+
+void source_credentials::run_sasl_step(unique_function<void()> work, unique_function<void()> done) {
+  environment_.run_on_worker(broker::work_class::logins, std::move(work), std::move(done));
+}
+
+void source_credentials::cancel() noexcept {
+  if (cancellation_) cancellation_->cancel();
+}
+
+}  // namespace jackdaw::net

@@ -1,0 +1,38 @@
+// One shard's TLS contexts and OAuth tokens for the sources of cluster links. Workers create them.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <vector>
+
+#include "jackdaw/broker/environment.hpp"
+#include "jackdaw/net/cancellation.hpp"
+#include "source_setup.hpp"
+
+namespace jackdaw::net {
+
+class source_credentials final : public source_setup {
+ public:
+  explicit source_credentials(broker::environment& environment) noexcept : environment_(environment) {}
+
+  void prepare(const std::shared_ptr<const link::source_security>& security, prepared_function done) override;
+  void reject_token(const std::shared_ptr<const link::source_security>& security) override;
+  void run_sasl_step(unique_function<void()> work, unique_function<void()> done) override;
+  // Interrupts token requests, which would delay the shutdown.
+  void cancel() noexcept;
+
+ private:
+  struct entry {
+    std::shared_ptr<const tls_context> tls;  // kept when the token is renewed
+    result<prepared_security> outcome = prepared_security{};
+    time_point prepared_at{};
+    time_point valid_until = time_point::min();
+    std::vector<prepared_function> waiting;  // not empty while a worker prepares it
+  };
+
+  broker::environment& environment_;
+  std::map<std::weak_ptr<const link::source_security>, entry, std::owner_less<>> entries_;
+  std::shared_ptr<cancellation> cancellation_;  // created with the first token request: it uses a file descriptor
+};
+
+}  // namespace jackdaw::net

@@ -1,0 +1,275 @@
+#include "source_link.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstring>
+
+#include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/endian.hpp"
+#include "peer_links.hpp"
+#include "source_errors.hpp"
+
+namespace jackdaw::net {
+namespace {
+
+constexpr duration source_step_timeout = std::chrono::seconds(10);
+// While the host has more addresses: one that drops packets should not use up the caller's request timeout.
+constexpr duration source_fallback_timeout = std::chrono::seconds(3);
+constexpr std::size_t source_correlation_id_at = 8;  // in a request frame with its size
+constexpr std::int32_t sasl_correlation_id = 0;      // no call has it
+constexpr std::size_t sasl_response_bytes_max = 64 * 1024;
+constexpr std::uint64_t sasl_responses_max = 8;  // SCRAM needs 3
+
+// The members are destroyed in reverse order, so the budget outlives the lease.
+struct leased_response {
+  std::shared_ptr<shared_budget> budget;
+  budget_lease lease;
+  buffer bytes;
+};
+
+}  // namespace
+
+// ---- connecting
+
+void source_link::start(peer_links& table) {
+  table_ = &table;
+  if (!to_.security->uses_tls && !uses_token_endpoint(*to_.security)) return resolve_host({});
+  if (setup_ == nullptr) return close(fail(errc::unsupported, "TLS and OAuth are not available"));
+  arm_timeout(source_step_timeout);
+  setup_->prepare(to_.security, [self = shared_from_this()](const result<prepared_security>& prepared) {
+    if (self->stage_ != stage::preparing) return;
+    prepared ? self->resolve_host(*prepared) : self->close(prepared.error());
+  });
+}
+
+void source_link::resolve_host(const prepared_security& prepared) {
+  transport_.tls = prepared.tls;
+  token_ = prepared.token;
+  stage_ = stage::resolving;
+  arm_timeout(source_step_timeout);
+  table_->names().find(to_.at.host, table_->now(), [self = shared_from_this()](const peer_names::found& found) {
+    if (self->stage_ != stage::resolving) return;
+    if (found) self->untried_.assign(found->begin(), found->end());
+    self->connect_to_next(found ? "cannot resolve the host name" : found.error().detail);
+  });
+}
+
+void source_link::connect_to_next(std::string last_failure) {
+  stage_ = stage::connecting;
+  // admit_response() checks each size before the buffer is allocated, so a response is received in place.
+  const peer_reading reading{INT32_MAX, table_->reading().scratch, INT32_MAX};
+  while (!untried_.empty()) {
+    disconnect();
+    const peer_place place{untried_.front(), to_.at.port, &to_.at.host, &transport_};
+    untried_.pop_front();
+    int code = 0;
+    connection_ = peer_connection::open(table_->sockets(), reading, *this, place, code);
+    if (connection_) return arm_timeout(untried_.empty() ? source_step_timeout : source_fallback_timeout);
+    last_failure = std::strerror(code);
+  }
+  close(fail(errc::unreachable, std::move(last_failure)));
+}
+
+void source_link::arm_timeout(duration timeout) {
+  table_->timers().cancel(timer_);
+  timer_ = table_->timers().schedule(table_->now() + timeout, [this] { on_timeout(); });
+}
+
+void source_link::on_timeout() {
+  if (stage_ == stage::connecting) return connect_to_next("connection timed out");
+  const char* step = "during SASL authentication";
+  if (stage_ == stage::preparing) step = "loading the TLS stores or requesting an OAuth token";
+  if (stage_ == stage::resolving) step = "resolving the host name";
+  if (stage_ == stage::tls_handshake)
+    step = "during the TLS handshake; check security.protocol in the link's source configuration";
+  close(fail(errc::timed_out, fmt::format("timed out {}", step)));
+}
+
+void source_link::on_reached() {
+  stage_ = stage::tls_handshake;
+  arm_timeout(source_step_timeout);
+}
+
+void source_link::on_connected() {
+  const auto& security = *to_.security;
+  if (security.mechanism.empty()) return become_up();
+  stage_ = stage::authenticating;
+  login_ =
+      std::make_shared<sasl_login>(security.mechanism, security.mechanism,
+                                   security::sasl_identity{security.user, token_.empty() ? security.password : token_,
+                                                           security.is_delegation_token});
+  send_sasl_request();
+}
+
+void source_link::send_sasl_request() {
+  if (responses_ >= sasl_responses_max) return close(fail(errc::corrupt, "the SASL exchange has too many steps"));
+  const auto frame = login_->next_frame(correlation_id{sasl_correlation_id}, "jackdaw-link");
+  if (!frame) return close(frame.error());
+  output_.insert(output_.end(), frame->begin(), frame->end());
+  awaits_sasl_response_ = true;
+  arm_timeout(source_step_timeout);
+  write();
+}
+
+void source_link::on_sasl_response(std::shared_ptr<buffer> frame) {
+  awaits_sasl_response_ = false;
+  if (setup_ == nullptr) return after_sasl_step(login_->on_response(frame->view()));
+  auto refusal = std::make_shared<std::optional<login_refusal>>();
+  setup_->run_sasl_step(
+      [login = login_, frame = std::move(frame), refusal] { *refusal = login->on_response(frame->view()); },
+      [self = shared_from_this(), refusal] { self->after_sasl_step(*refusal); });
+}
+
+void source_link::after_sasl_step(const std::optional<login_refusal>& refusal) {
+  if (refusal && refusal->what == login_refusal::cause::credentials && !token_.empty() && table_ != nullptr)
+    setup_->reject_token(to_.security);
+  if (refusal) return close(source_sasl_error(*to_.security, *refusal));
+  if (stage_ != stage::authenticating) return;
+  if (!login_->is_over()) return send_sasl_request();
+  // The source closes the connection at the first request after the session has expired (KIP-368).
+  const duration lifetime = std::min<duration>(login_->lasts(), std::chrono::hours(24 * 365));
+  if (lifetime > duration::zero()) usable_until_ = table_->now() + lifetime / 100 * 85;
+  login_.reset();
+  become_up();
+}
+
+void source_link::become_up() {
+  table_->timers().cancel(timer_);
+  stage_ = stage::up;
+  write();
+}
+
+// ---- requests
+
+bool source_link::is_usable() const {
+  return table_ != nullptr && stage_ != stage::closed && table_->now() < usable_until_;
+}
+
+void source_link::call(std::vector<std::byte> frame, answer_function done) {
+  JD_ASSERT(frame.size() >= source_correlation_id_at + sizeof last_correlation_id_, frame.size());
+  if (table_ == nullptr) return;
+  last_correlation_id_ = last_correlation_id_ == INT32_MAX ? 1 : last_correlation_id_ + 1;
+  store_be(frame.data() + source_correlation_id_at, last_correlation_id_);
+  calls_.push_back({last_correlation_id_, std::move(frame), std::move(done)});
+  if (stage_ == stage::closed) fail_calls_later();
+  if (stage_ == stage::up) write();
+}
+
+void source_link::write() {
+  while (connection_) {
+    if (output_written_ == output_.size()) {
+      output_.clear();
+      output_written_ = 0;
+      if (stage_ != stage::up || calls_sent_ == calls_.size()) return;
+      output_ = std::move(calls_[calls_sent_++].frame);
+    }
+    const iovec part{output_.data() + output_written_, output_.size() - output_written_};
+    const auto outcome = connection_->write({&part, 1});
+    if (outcome.what == io_result::state::full) return;
+    if (outcome.what != io_result::state::some) return on_end(outcome.error, connection_->stream().trouble(outcome));
+    output_written_ += outcome.bytes;
+  }
+}
+
+// ---- responses
+
+// Closes the connection unless the response is expected and fits in the budget.
+bool source_link::admit_response(std::size_t size) {
+  if (lease_) return true;
+  const bool is_sasl = stage_ == stage::authenticating;
+  const auto limit = is_sasl ? sasl_response_bytes_max : to_.memory->limit();
+  const auto other_protocol = responses_ == 0 ? source_protocol_error(static_cast<std::int32_t>(size)) : std::nullopt;
+  if (other_protocol) {
+    close(*other_protocol);
+  } else if (is_sasl ? !awaits_sasl_response_ : calls_sent_ == 0) {
+    close(fail(errc::corrupt, "received a response without a request"));
+  } else if (size < sizeof last_correlation_id_ || (is_sasl && size > limit)) {
+    close(fail(errc::corrupt, fmt::format("invalid response size of {} bytes", size)));
+  } else if (size > limit) {
+    close(fail(errc::too_large, fmt::format("a response of {} bytes exceeds the link's memory limit of {} bytes; "
+                                            "increase {}",
+                                            size, limit, link::key::memory)));
+  } else if (!is_sasl && !(lease_ = to_.memory->try_lease(size))) {
+    close(fail(errc::busy, fmt::format("not enough free link memory for a response of {} bytes", size)));
+  }
+  return stage_ != stage::closed;
+}
+
+void source_link::on_partial_response(std::int32_t size) { admit_response(static_cast<std::size_t>(size)); }
+
+void source_link::on_answer(std::shared_ptr<buffer> frame) {
+  if (!admit_response(frame->size())) return;
+  const bool is_sasl = stage_ == stage::authenticating;
+  const auto expected = is_sasl ? sasl_correlation_id : calls_.front().correlation_id;
+  if (const auto id = load_be<std::int32_t>(frame->data()); id != expected)
+    return close(fail(errc::corrupt, fmt::format("unexpected correlation ID {}; expected {}", id, expected)));
+  ++responses_;
+  if (is_sasl) return on_sasl_response(std::move(frame));
+  const auto response =
+      std::make_shared<leased_response>(leased_response{to_.memory, std::move(lease_), std::move(*frame)});
+  auto done = std::move(calls_.front().done);
+  calls_.pop_front();
+  --calls_sent_;
+  done(std::shared_ptr<buffer>(response, &response->bytes));  // may destroy this
+}
+
+void source_link::on_more_to_read() {
+  table_->tell_later([self = shared_from_this()] {
+    if (self->connection_) self->connection_->read();
+  });
+}
+
+// ---- closing
+
+void source_link::on_end(int /*error*/, const std::string& why) {
+  if (stage_ == stage::connecting) return connect_to_next(why);
+  // With TLS 1.3, the client learns only after its handshake that its certificate was rejected.
+  const auto& stream = connection_->stream();
+  const bool is_tls = stage_ == stage::tls_handshake || stream.is_own_certificate_rejected();
+  close(is_tls ? source_tls_error(stream) : source_closed_error(*to_.security, responses_, why));
+}
+
+void source_link::disconnect() {
+  table_->timers().cancel(timer_);
+  lease_.reset();
+  if (!connection_) return;
+  received_at_close_ = connection_->received_bytes();
+  connection_->close();
+  table_->bury_later(std::move(connection_));
+}
+
+void source_link::close(const error& why) {
+  if (std::exchange(stage_, stage::closed) == stage::closed) return;
+  failure_ = fail(why.code, fmt::format("Connection to source broker {} failed: {}", to_string(to_.at), why.detail));
+  disconnect();
+  fail_calls_later();
+}
+
+void source_link::fail_calls_later() {
+  if (calls_.empty()) return;
+  table_->tell_later([self = shared_from_this()] {
+    // A callback may abandon the link, which drops the other calls. Calls that it adds wait for the next batch.
+    for (auto left = self->calls_.size(); left != 0 && !self->calls_.empty(); --left) {
+      auto done = std::move(self->calls_.front().done);
+      self->calls_.pop_front();
+      done(self->failure_);
+    }
+  });
+}
+
+void source_link::detach() {
+  if (table_ == nullptr) return;
+  close(fail(errc::closed, "this broker is shutting down"));
+  table_ = nullptr;
+}
+
+void source_link::abandon() {
+  const auto dropped = std::exchange(calls_, {});
+  stage_ = stage::closed;
+  if (table_ == nullptr) return;
+  disconnect();
+  std::exchange(table_, nullptr)->forget_source(*this);
+}
+
+}  // namespace jackdaw::net
