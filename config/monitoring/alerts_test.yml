@@ -444,3 +444,88 @@ tests:
               summary: The metadata snapshot in tiered storage is 1h 0m 0s old
               description: A restore would lack newer topics, ACLs, users, schemas and group offsets.
               command: jackdaw storage check-remote
+
+  - name: healthy links, brief problems and a paused link whose mirrors are promoted fire no alert
+    interval: 1m
+    input_series:
+      - {series: 'jackdaw_link_mirrors{job="jackdaw", instance="a", link="dr", state="mirroring"}', values: '3x90'}
+      - {series: 'jackdaw_link_mirrors{job="jackdaw", instance="a", link="dr", state="source_deleted"}', values: '0x90'}
+      - {series: 'jackdaw_link_paused{job="jackdaw", instance="a", link="dr"}', values: '0x20 1x30 0x40'}
+      - series: 'jackdaw_link_lag_seconds{job="jackdaw", instance="a", link="dr", topic="t"}'
+        values: '0x9 400x2 0x80'
+      - {series: 'jackdaw_link_failing_partitions{job="jackdaw", instance="a", link="dr"}', values: '0x9 4x2 0x80'}
+      - {series: 'jackdaw_link_sync_age_seconds{job="jackdaw", instance="a", link="dr"}', values: '3x9 400x2 3x80'}
+      - {series: 'jackdaw_link_mirrors{job="jackdaw", instance="a", link="old", state="mirroring"}', values: '0x90'}
+      - {series: 'jackdaw_link_mirrors{job="jackdaw", instance="a", link="old", state="promoted"}', values: '5x90'}
+      - {series: 'jackdaw_link_paused{job="jackdaw", instance="a", link="old"}', values: '1x90'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 12m, exp_samples: []}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 50m, exp_samples: []}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 85m, exp_samples: []}
+
+  - name: a mirror stops, and then the source becomes unreachable
+    interval: 1m
+    input_series:
+      - {series: 'jackdaw_link_mirrors{job="jackdaw", instance="a", link="dr", state="mirroring"}', values: '3x9 2x50'}
+      - series: 'jackdaw_link_mirrors{job="jackdaw", instance="a", link="dr", state="source_deleted"}'
+        values: '_x10 1x50'
+      - {series: 'jackdaw_link_lag_seconds{job="jackdaw", instance="a", link="dr", topic="t"}', values: '0x19 0+60x40'}
+      - {series: 'jackdaw_link_lag_seconds{job="jackdaw", instance="b", link="dr", topic="u"}', values: '0x19 60+60x40'}
+      - {series: 'jackdaw_link_failing_partitions{job="jackdaw", instance="a", link="dr"}', values: '0x19 4x40'}
+      - {series: 'jackdaw_link_failing_partitions{job="jackdaw", instance="b", link="dr"}', values: '0x19 2x40'}
+      - {series: 'jackdaw_link_sync_age_seconds{job="jackdaw", instance="a", link="dr"}', values: '3x19 0+60x40'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: JackdawMirrorStopped, exp_alerts: []}
+      - eval_time: 10m
+        alertname: JackdawMirrorStopped
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jackdaw, link: dr, state: source_deleted}
+            exp_annotations:
+              summary: 1 mirror of link dr stopped (source_deleted)
+              description: A stopped mirror keeps its records, but receives no new ones until an operator intervenes.
+              command: jackdaw link describe dr
+      - {eval_time: 28m, alertname: JackdawLinkLag, exp_alerts: []}
+      - eval_time: 40m
+        alertname: JackdawLinkLag
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jackdaw, link: dr}
+            exp_annotations:
+              summary: Link dr is 21m 0s behind its source
+              description: A failover would lose the records that have not been copied.
+              command: jackdaw link describe dr
+      - eval_time: 26m
+        alertname: JackdawLinkFetchFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jackdaw, link: dr}
+            exp_annotations:
+              summary: Link dr cannot fetch 6 partitions
+              description: Check the source cluster, the network, and the link's credentials and ACLs.
+              command: jackdaw link describe dr --partitions
+      - eval_time: 40m
+        alertname: JackdawLinkSyncStale
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jackdaw, link: dr}
+            exp_annotations:
+              summary: Link dr has not synchronized for 20m 0s
+              description: New topics, partitions, configs and group offsets may be missing here.
+              command: jackdaw link describe dr
+
+  - name: a link stays paused while the link coordinator changes
+    interval: 1m
+    input_series:
+      - {series: 'jackdaw_link_paused{job="jackdaw", instance="a", link="dr"}', values: '1x30 stale'}
+      - {series: 'jackdaw_link_paused{job="jackdaw", instance="b", link="dr"}', values: '_x30 1x60'}
+      - series: 'jackdaw_link_mirrors{job="jackdaw", instance="a", link="dr", state="mirroring"}'
+        values: '2x30 stale'
+      - {series: 'jackdaw_link_mirrors{job="jackdaw", instance="b", link="dr", state="mirroring"}', values: '_x30 2x60'}
+      - {series: 'jackdaw_link_mirrors{job="jackdaw", instance="b", link="dr", state="promoted"}', values: '_x30 7x60'}
+    alert_rule_test:
+      - {eval_time: 55m, alertname: JackdawLinkPaused, exp_alerts: []}
+      - eval_time: 65m
+        alertname: JackdawLinkPaused
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jackdaw, link: dr}
+            exp_annotations:
+              summary: Link dr is paused with 2 mirrors
+              description: A mirror stops if the source's retention deletes records before they are copied.
+              command: jackdaw link describe dr

@@ -20,6 +20,7 @@ See [Monitoring](../operations/monitoring.md) for scrape setup and alerts.
 | Partitions | 14 each; none while [unallocated](../operations/storage.md#unallocated-partitions) | Exclude families by name prefix: `jackdaw.metrics.excludes=kafka_topic_partition_,kafka_log_log_` |
 | Groups x partitions consumed | 2 each, for up to 50,000 per node | Lower `jackdaw.metrics.group.partitions.max`; 0 keeps only per-topic totals |
 | Groups x topics | 5 each | `jackdaw.metrics.excludes=kafka_consumergroup_,jackdaw_consumergroup_` |
+| Mirror topics | 2 each, on every broker that leads one of their partitions | `jackdaw.metrics.excludes=jackdaw_link_lag_records` |
 | Metrics pushed by clients | Up to 10,000 | Narrow the subscription's `metrics`, or set `jackdaw.metrics.excludes=jackdaw_client_metric` |
 | Clients with a quota | 2 per quota, for up to 1,000 quotas | |
 
@@ -68,7 +69,7 @@ std::string letters_of(dialect known_from) {
   return out;
 }
 
-// Of the metrics whose only label has a fixed set of values. tests/system/metrics_test.py holds a scrape against them.
+// For metrics whose last label has a fixed set of values. tests/system/metrics_test.py compares a scrape with them.
 std::string_view label_values_of(metric m) noexcept {
   switch (m) {
     case metric::delayed_operations: return "`Fetch` `Produce`";
@@ -79,6 +80,9 @@ std::string_view label_values_of(metric m) noexcept {
     case metric::memory_used:
     case metric::memory_limit:
     case metric::memory_refusals: return "`connections` `fetch_sessions`, on the active controller `groups`";
+    case metric::link_mirrors:
+      return "some of `mirroring` `promoted` `source_deleted` `source_recreated` `source_truncated` `source_expired` "
+             "`invalid_source`";
     default: return "";
   }
 }

@@ -23,8 +23,8 @@ constexpr std::string_view group_remarks =
     "case from the second scrape on. The active controller reports member and group counts.";
 constexpr std::string_view link_remarks =
     "Only clusters with [cluster links](../operations/cluster-links.md) export these metrics. Each broker reports the "
-    "mirror partitions that it leads. The link coordinator reports the states of links and mirrors.";
-
+    "mirror partitions that it leads. The link coordinator reports the sync age and the states of links and mirrors. "
+    "A paused link has no lag, sync age or failing partitions.";
 constexpr std::string_view tiering_remarks =
     "Only brokers with [tiered storage](../operations/tiered-storage.md) export these metrics. Each reports sizes and "
     "lag for the partitions that it leads. The series without a `topic` label is the broker total.";

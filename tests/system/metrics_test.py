@@ -19,8 +19,9 @@ LAG_SECONDS = 'jackdaw_consumergroup_lag_seconds'
 
 
 def promised_values() -> dict[str, tuple[str, set[str], bool]]:
-    """By metric: its label, the label's values, and whether an active controller has all of them."""
-    rows = re.findall(r'^\| `(\w+)` \|[^|]*\| (\w+)[^|:]*: ([^|]*)\|', (ROOT / 'docs/reference/metrics.md').read_text(), re.M)
+    """By metric: its last label, the label's values, and whether an active controller has all of them."""
+    rows = re.findall(r'^\| `(\w+)` \|[^|]*\| (?:\w+, )*(\w+)[^|:]*: ([^|]*)\|',
+                      (ROOT / 'docs/reference/metrics.md').read_text(), re.M)
     return {name: (label, set(re.findall('`(.*?)`', values)), values.startswith('`')) for name, label, values in rows}
 
 
@@ -131,6 +132,7 @@ class Metrics(unittest.TestCase):
             client.metadata(['hers'])   # a denial
         page, promised = get(web, '/metrics')[2], promised_values()
         self.assertIn('kafka_server_delayedoperationpurgatory_purgatorysize', promised)
+        del promised['jackdaw_link_mirrors']   # needs a cluster link: see console_links_test.py
         for name, (label, values, has_all) in promised.items():
             seen = set(re.findall(rf'^{name}\{{{label}="(.*?)"', page, re.M))
             self.assertTrue(seen == values if has_all else seen and seen <= values, f'{name}: {seen}, not {values}')

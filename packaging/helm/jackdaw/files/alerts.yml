@@ -252,6 +252,58 @@ groups:
           description: A restore would lack newer topics, ACLs, users, schemas and group offsets.
           command: jackdaw storage check-remote
 
+  - name: jackdaw-cluster-links
+    # These fire per link, not per topic: an unreachable source affects all of its mirrors.
+    rules:
+      - alert: JackdawMirrorStopped
+        expr: max by (job, link, state) (jackdaw_link_mirrors{state!~"mirroring|promoted"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            {{ $value }} mirror{{ if ne $value 1.0 }}s{{ end }} of link {{ $labels.link }} stopped
+            ({{ $labels.state }})
+          description: A stopped mirror keeps its records, but receives no new ones until an operator intervenes.
+          command: "jackdaw link describe {{ $labels.link }}"
+
+      - alert: JackdawLinkLag
+        expr: max by (job, link) (jackdaw_link_lag_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} is {{ $value | humanizeDuration }} behind its source"
+          description: A failover would lose the records that have not been copied.
+          command: "jackdaw link describe {{ $labels.link }}"
+
+      - alert: JackdawLinkFetchFailing
+        expr: sum by (job, link) (jackdaw_link_failing_partitions) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} cannot fetch {{ $value }} partition{{ if ne $value 1.0 }}s{{ end }}"
+          description: Check the source cluster, the network, and the link's credentials and ACLs.
+          command: "jackdaw link describe {{ $labels.link }} --partitions"
+
+      - alert: JackdawLinkSyncStale
+        expr: max by (job, link) (jackdaw_link_sync_age_seconds) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} has not synchronized for {{ $value | humanizeDuration }}"
+          description: New topics, partitions, configs and group offsets may be missing here.
+          command: "jackdaw link describe {{ $labels.link }}"
+
+      - alert: JackdawLinkPaused
+        # A paused link exports no lag, sync age or failing partitions, so the three alerts above cannot fire.
+        expr: |
+          sum by (job, link) (max by (job, link, state) (jackdaw_link_mirrors{state!="promoted"})) > 0
+            and max by (job, link) (jackdaw_link_paused) == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} is paused with {{ $value }} mirror{{ if ne $value 1.0 }}s{{ end }}"
+          description: A mirror stops if the source's retention deletes records before they are copied.
+          command: "jackdaw link describe {{ $labels.link }}"
+
   - name: jackdaw-consumers
     rules:
       - alert: JackdawConsumerLag
