@@ -10,6 +10,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_topic.hpp"
 #include "jackdaw/controller/cordon.hpp"
+#include "link_parts.hpp"
 #include "partition_steps.hpp"
 #include "tiered_topics.hpp"
 
@@ -60,6 +61,7 @@ class config_changer {
     if (auto v = check_topic_resource(image_, r.name); !v.ok()) return v;
     edited after = edit(r, config_scope::topic);
     if (!after.outcome.ok()) return after.outcome;
+    if (auto v = check_mirror_configs(image_, *image_.find_topic(r.name), after.configs); !v.ok()) return v;
     if (auto checked = check_topic_config(without_imported(r, config_scope::topic, after.configs), layers_); !checked)
       return refuse(error_code::invalid_config, checked.error().detail);
     if (auto v = check_tiering(image_, r.name, after.configs, layers_, older_voter_); !v.ok()) return v;

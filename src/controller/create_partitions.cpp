@@ -4,6 +4,7 @@
 #include "assignments.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/topics.hpp"
+#include "link_parts.hpp"
 #include "partition_steps.hpp"
 #include "placement.hpp"
 #include "unallocated.hpp"
@@ -44,6 +45,7 @@ class topic_grower {
   verdict grow(const growing& t) {
     const metadata::topic* topic = image_.find_topic(t.name);
     if (topic == nullptr) return {error_code::unknown_topic_or_partition, std::nullopt};
+    if (auto v = check_mirror_growth(image_, *topic); !v.ok()) return v;
     const std::int32_t now = topic->partition_count();
     if (t.count == now)
       return refuse(error_code::invalid_partitions, "Topic already has " + std::to_string(now) + " partition(s).");
@@ -87,7 +89,10 @@ class topic_grower {
     if (auto v = take_from(quota_, static_cast<std::int64_t>(states.size())); !v.ok()) return v;
     JD_ASSERT(!states.empty(), topic.name());
     std::int32_t p = topic.partition_count();
+    const auto* promoted = image_.find_mirror(topic.id());
     for (auto& state : states) {
+      // Batches with a lower epoch would count as mirrored.
+      if (promoted != nullptr) state.leader_epoch = promoted->promoted_epoch;
       check_state(state);
       JD_ASSERT(state.replicas.size() == topic.partition(partition_id(0)).replicas.size(), topic.name(), p);
       out_.records.push_back(metadata::partition_created{topic.id(), partition_id(p++), std::move(state)});

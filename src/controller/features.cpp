@@ -6,8 +6,8 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
-#include "jackdaw/metadata/remote_updates.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -16,7 +16,7 @@ using protocol::error_code;
 
 constexpr feature_range supported[] = {{eligible_replicas_feature, 0, eligible_replicas_level},
                                        {groups_feature, 0, groups_level},
-                                       {metadata::format_feature, 0, metadata::tiered_storage_level},
+                                       {metadata::format_feature, 0, metadata::cluster_links_level},
                                        {voters_feature, 0, voters_level},
                                        {metadata_version_feature, 7, metadata_version_level},
                                        {share_groups_feature, 0, dead_letters_level},
@@ -181,7 +181,7 @@ decision<updated_features> update_features(const metadata::image& image,
 }
 
 std::vector<metadata::record> records_of_new_cluster(std::string cluster_id, const broker_config& config) {
-  std::vector<metadata::record> out{metadata::cluster_created{std::move(cluster_id), metadata::tiered_storage_level}};
+  std::vector<metadata::record> out{metadata::cluster_created{std::move(cluster_id), metadata::cluster_links_level}};
   for (const auto& f : supported) {
     if (f.name == metadata::format_feature) continue;  // raised when it is first needed
     const auto level = f.name == metadata_version_feature ? stored_metadata_version_level : f.max;

@@ -7,7 +7,7 @@ namespace jackdaw::events {
 namespace {
 
 std::string resource_name(const event& e) {
-  for (const auto* key : {"subject", "group", "topic", "resource", "user", "token_id"}) {
+  for (const auto* key : {"subject", "group", "topic", "resource", "user", "token_id", "link"}) {
     if (const auto* name = e.text(key)) return *name;
   }
   return {};
@@ -16,9 +16,9 @@ std::string resource_name(const event& e) {
 // The fields that say what was done and by whom, as opposed to those of the individual resource.
 std::vector<field> common_fields(const event& e) {
   static constexpr std::string_view keys[] = {
-      "principal", "reason",        "broker",       "key",       "new",       "permission",
-      "operation", "resource_type", "pattern_type", "mechanism", "deletion",  "compatibility",
-      "mode",      "owner",         "added",        "removed",   "old_leader"};
+      "principal",     "reason",       "broker",     "key",      "new",           "permission", "operation",
+      "resource_type", "pattern_type", "mechanism",  "deletion", "compatibility", "mode",       "owner",
+      "added",         "removed",      "old_leader", "link",     "state"};
   std::vector<field> common;
   for (const auto& f : e.fields) {
     const bool is_common = std::find(std::begin(keys), std::end(keys), f.key) != std::end(keys) ||

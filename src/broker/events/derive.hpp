@@ -32,6 +32,10 @@ using record_span = std::span<const metadata::record>;
 
 // Topics, configs, security, brokers and partitions.
 events::event_list derive_cluster_events(const cluster_before& before, record_span records, const events::origin& from);
+// For derive_cluster_events(). Each appends at most one event.
+void append_link_event(const metadata::image& before, const metadata::link_changed& r, events::event_list& out);
+void append_mirror_event(const metadata::image& before, const metadata::mirror_changed& r, std::string_view topic,
+                         events::event_list& out);
 // Deleted groups, and reset or deleted offsets. Not for the commits of group members.
 events::event_list derive_group_events(const metadata::image& image, const coordinator::group_table& before,
                                        record_span records, const events::origin& from);

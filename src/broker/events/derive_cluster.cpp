@@ -57,6 +57,7 @@ class cluster_event_builder {
   void operator()(const auto&) {}
 
   void operator()(const metadata::topic_created& r) {
+    created_names_[r.id] = r.name;
     auto& e = add(event_type::topic_created).with("topic", r.name).with("topic_id", to_string(r.id));
     if (const auto* last = last_created_[r.id]) {
       e.with("partition_count", last->partition.value() + 1);
@@ -175,6 +176,13 @@ class cluster_event_builder {
     add(event_type::broker_unregistered).with("broker", r.id.value());
   }
 
+  void operator()(const metadata::link_changed& r) { append_link_event(image_, r, out_); }
+
+  void operator()(const metadata::mirror_changed& r) {
+    const auto* topic = image_.find_topic(r.topic);
+    append_mirror_event(image_, r, topic != nullptr ? std::string_view(topic->name()) : created_names_[r.topic], out_);
+  }
+
  private:
   events::event& add(event_type type) { return out_.emplace_back(type); }
   // The initial feature levels and configs of a new cluster are not changes.
@@ -183,6 +191,7 @@ class cluster_event_builder {
   const cluster_before& before_;
   const metadata::image& image_;
   std::map<uuid, const metadata::partition_created*> last_created_;  // by topic
+  std::map<uuid, std::string_view> created_names_;
   partition_transitions transitions_;
   events::event_list out_;
 };

@@ -7,7 +7,7 @@
 #include "jackdaw/controller/quotas.hpp"
 #include "jackdaw/controller/topic_names.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
-#include "jackdaw/metadata/remote_updates.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "metadata/conversion.hpp"
 #include "metadata/kafka_format.hpp"
 
@@ -165,7 +165,7 @@ result<metadata::image_ptr> import_image(cluster_state& from, const std::string&
     import_index = std::max(import_index, broker.registration.epoch.value());
     import_broker(from, broker, found);
   }
-  store(from, metadata::cluster_created{cluster_id, metadata::tiered_storage_level, {}, import_index});
+  store(from, metadata::cluster_created{cluster_id, metadata::cluster_links_level, {}, import_index});
   for (auto& [id, topic] : from.topics) {
     if (auto imported = import_topic(from.rest, id, topic); !imported) return imported.error();
     if (topic.name == "_schemas") schemas_topic.report(found, topic.name);

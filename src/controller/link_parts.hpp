@@ -1,0 +1,35 @@
+// The parts of update_cluster_link(). `current` is the link that the request names.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "jackdaw/controller/cluster_links.hpp"
+#include "jackdaw/metadata/link_records.hpp"
+
+namespace jackdaw::controller {
+
+using link_request = protocol::update_cluster_link_request;
+using mirror_update = link_request::mirror_update;
+
+// Returns one verdict for each update.
+decision<std::vector<verdict>> update_mirrors(const link_context& context, const metadata::cluster_link& current,
+                                              const link_request& request);
+decision<verdict> update_mirrored_access(const metadata::image& image, const metadata::cluster_link& current,
+                                         const link_request& request);
+
+struct followed_configs {
+  verdict outcome;
+  config_map configs{};
+};
+// The source's configs that are followed and valid here. `update.configs` may be null.
+followed_configs select_followed_configs(const link_context& context, const mirror_update& update);
+// Adds the records that replace the topic's followed configs and keep its other configs.
+void set_followed_configs(const metadata::image& image, const std::string& topic, const config_map& configs,
+                          std::vector<metadata::record>& records);
+
+// Guards for admin requests. They succeed unless the topic is a read-only mirror.
+verdict check_mirror_configs(const metadata::image& image, const metadata::topic& topic, const config_map& proposed);
+verdict check_mirror_growth(const metadata::image& image, const metadata::topic& topic);
+
+}  // namespace jackdaw::controller
