@@ -1,7 +1,9 @@
 // UpdateClusterLink and MirrorOffsets: what the active controller stores for cluster links.
+#include "ask_coordinator.hpp"
 #include "decisions.hpp"
 #include "jackdaw/controller/cluster_links.hpp"
 #include "jackdaw/coordinator/broker_settings.hpp"
+#include "jackdaw/coordinator/offsets/mirrored_offsets.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -26,6 +28,44 @@ void respond_to_link_update(link_update& c) {
   c.r->respond(response);
 }
 
+struct mirrored_offsets_outcome {
+  protocol::error_code error = protocol::error_code::none;
+  std::vector<std::string_view> skipped_groups;  // views into the request
+};
+
+// On shard 0.
+struct offset_mirroring_run {
+  coordinator::offset_mirroring job;
+  unique_function<void(mirrored_offsets_outcome)> done;
+  protocol::error_code error = protocol::error_code::none;
+  std::size_t unfinished = 1;  // the steps that are not stored yet, and the last turn
+
+  void finish_one(protocol::error_code code) {
+    if (error == protocol::error_code::none) error = code;
+    if (--unfinished != 0) return;
+    if (error == protocol::error_code::none && job.is_out_of_memory())
+      error = protocol::error_code::coordinator_not_available;
+    done({error, job.skipped_groups()});
+  }
+};
+
+// The steps have no origin, so they cause no events.
+void mirror_offsets_in_turns(active_coordinator& host, const std::shared_ptr<offset_mirroring_run>& run) {
+  host.in_turns(
+      [&host, run] {
+        if (run->job.is_done() || run->error != protocol::error_code::none) return false;
+        ++run->unfinished;
+        host.decide<coordinator::rows_answer>(
+            &coordinator::group_coordinator::groups,
+            [&run](auto& groups, auto w, now_t now, auto& effects) { run->job.step(groups, w, now, effects); },
+            [run](const coordinator::rows_answer& a) { run->finish_one(a.error); });
+        return true;
+      },
+      [run](bool is_complete) {
+        run->finish_one(is_complete ? protocol::error_code::none : protocol::error_code::not_coordinator);
+      });
+}
+
 }  // namespace
 
 void handle_update_cluster_link(request_ptr r) {
@@ -40,6 +80,21 @@ void handle_update_cluster_link(request_ptr r) {
       respond_to_link_update);
 }
 
-void handle_mirror_offsets(request_ptr r) { r->close_connection("MirrorOffsets is not supported"); }
+void handle_mirror_offsets(request_ptr r) {
+  protocol::mirror_offsets_request message;
+  if (!r->decode(message)) return;
+  ask_coordinator<mirrored_offsets_outcome>(
+      std::move(r),
+      [message = std::move(message)](active_coordinator& host, request&, auto done) mutable {
+        mirror_offsets_in_turns(host, std::make_shared<offset_mirroring_run>(offset_mirroring_run{
+                                          coordinator::offset_mirroring(std::move(message)), std::move(done)}));
+      },
+      [](request& it, mirrored_offsets_outcome& outcome) {
+        protocol::mirror_offsets_response response;
+        response.error_code = outcome.error;
+        response.skipped_groups = std::move(outcome.skipped_groups);
+        it.respond(response);
+      });
+}
 
 }  // namespace jackdaw::broker

@@ -48,7 +48,7 @@ std::size_t cost_of(const std::string& group, const group_entry& entry) {
 }
 
 stored_offset stored_of(const metadata::committed_offset& o) {
-  return {o.topic_id, o.offset, o.metadata, o.committed_at, o.expires_at, o.leader_epoch};
+  return {o.topic_id, o.offset, o.metadata, o.committed_at, o.expires_at, o.leader_epoch, o.is_mirrored};
 }
 
 template <class Map, class Same>

@@ -11,7 +11,8 @@ namespace {
 constexpr std::size_t offsets_per_record = 256;
 
 metadata::committed_offset committed_of(const offset_key& key, const stored_offset& o) {
-  return {key.topic, o.topic_id, key.partition, o.offset, o.leader_epoch, o.metadata, o.committed_at, o.expires_at};
+  return {key.topic,  o.topic_id,     key.partition, o.offset,     o.leader_epoch,
+          o.metadata, o.committed_at, o.expires_at,  o.is_mirrored};
 }
 
 void yield_pending(const std::string& group, const group_entry::pending_map& pending,

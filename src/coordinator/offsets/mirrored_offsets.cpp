@@ -1,0 +1,151 @@
+#include "jackdaw/coordinator/offsets/mirrored_offsets.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "jackdaw/base/utf8.hpp"
+#include "jackdaw/coordinator/offsets/offset_requests.hpp"
+#include "jackdaw/coordinator/runtime/stored_kinds.hpp"
+#include "jackdaw/metadata/link_records.hpp"
+
+namespace jackdaw::coordinator {
+namespace {
+
+using metadata::committed_offset;
+using metadata::mirror_topic;
+
+constexpr std::size_t mirrored_groups_per_step = 256;
+// An unchanged offset is written again after this fraction of its retention, and so keeps the rest after a failover.
+constexpr std::int64_t refreshes_per_retention = 10;
+
+protocol::error_code check_mirroring_link(const metadata::image& image, const protocol::mirror_offsets_request& r) {
+  if (r.coordinator_id != broker_id{} && r.coordinator_id != metadata::link_coordinator(image))
+    return protocol::error_code::not_coordinator;
+  const auto* link = image.find_link(r.name);
+  return link != nullptr && link->id == r.link_id ? protocol::error_code::none
+                                                  : protocol::error_code::resource_not_found;
+}
+
+bool predates_failback(timestamp_ms committed_at, const mirror_topic& mirror) {
+  return !mirror.forks.empty() && committed_at < mirror.since;
+}
+
+bool has_local_commit(const group_entry& group, const committed_offset& o, const mirror_topic& mirror) {
+  const offset_key_view key{o.topic, o.partition};
+  if (const auto pending = group.newest_pending(key); pending && !predates_failback(*pending, mirror)) return true;
+  const auto* old = group.offsets().find(key);
+  const bool is_of_topic = old != nullptr && (old->topic_id.is_zero() || old->topic_id == o.topic_id);
+  return is_of_topic && !old->is_mirrored && !predates_failback(old->committed_at, mirror);
+}
+
+bool is_stored_since(const group_entry& group, const committed_offset& o, timestamp_ms since) {
+  const auto* old = group.offsets().find(offset_key_view{o.topic, o.partition});
+  return old != nullptr && old->is_mirrored && old->topic_id == o.topic_id && old->offset == o.offset &&
+         old->leader_epoch == o.leader_epoch && old->metadata == o.metadata && old->committed_at >= since;
+}
+
+// The source is not trusted. An offset is still useful without its metadata or epoch.
+committed_offset sanitized_offset(const protocol::mirror_offsets_request::source_offset& source,
+                                  const metadata::topic& topic, const coordinator_settings& settings) {
+  committed_offset o;
+  o.topic = topic.name();
+  o.topic_id = topic.id();
+  o.partition = partition_id{source.index};
+  o.offset = source.committed_offset;
+  // Clients would ignore all metadata with a lower leader epoch than the committed one.
+  if (source.committed_leader_epoch <= topic.partition(o.partition).leader_epoch)
+    o.leader_epoch = std::max(source.committed_leader_epoch, leader_epoch{});
+  if (std::ssize(source.metadata) <= settings.offset_metadata_max_bytes && is_utf8(source.metadata))
+    o.metadata = source.metadata;
+  o.is_mirrored = true;
+  return o;
+}
+
+// The nodes' clocks differ, and an offset from before `since` would be mistaken for one from before the failback.
+void stamp_mirrored(const metadata::image& image, const group_entry* group, metadata::offsets_committed& record,
+                    timestamp_ms now) {
+  stamp(group, record.offsets, false, now);
+  for (auto& o : record.offsets) o.committed_at = std::max(o.committed_at, image.find_mirror(o.topic_id)->since);
+}
+
+bool accepts_mirrored_offsets(const group_runtime& runtime, std::string_view group) {
+  const auto* live = runtime.find(group);
+  return (live == nullptr || is_idle(*live)) && stored_as<stored_share_group>(runtime.newest().find(group)) == nullptr;
+}
+
+}  // namespace
+
+void offset_mirroring::step(group_runtime& runtime, waiter w, now_t now, coordinator_effects& out) {
+  has_started_ = true;
+  std::vector<metadata::record> records;
+  if (const auto code = check_mirroring_link(*runtime.around().image, request_); code != protocol::error_code::none)
+    return runtime.propose({}, w, rows_answer{code, {}}, out);
+  if (is_rewinding_) {
+    rewind_some(runtime, now.wall, records);
+  } else {
+    const auto end = std::min(next_group_ + mirrored_groups_per_step, request_.groups.size());
+    while (next_group_ < end) copy_group(runtime, request_.groups[next_group_++], now.wall, records);
+  }
+  // An offset that seems unchanged may still be in flight.
+  if (records.empty()) return runtime.answer_when_stored(w, rows_answer{}, out);
+  runtime.propose(std::move(records), w, rows_answer{}, out);
+}
+
+void offset_mirroring::rewind_some(const group_runtime& runtime, timestamp_ms now,
+                                   std::vector<metadata::record>& records) {
+  const auto& image = *runtime.around().image;
+  const auto& groups = runtime.newest().groups();
+  auto at = groups.lower_bound(next_to_rewind_);
+  for (std::size_t count = 0; count < mirrored_groups_per_step && at != groups.end(); ++count, ++at) {
+    metadata::offsets_committed record{at.key(), {}};
+    for (const auto& [key, old] : at.value()->offsets()) {
+      const auto* topic = image.find_topic(key.topic);
+      const auto* mirror = topic != nullptr ? image.find_mirror(topic->id()) : nullptr;
+      const auto p = static_cast<std::size_t>(key.partition.value());
+      if (mirror == nullptr || mirror->link_id != request_.link_id || p >= mirror->forks.size()) continue;
+      const auto& fork = mirror->forks[p];
+      if (!predates_failback(old.committed_at, *mirror) || old.offset <= fork.end) continue;
+      // Without an epoch, because a replica that copies the whole log again may not have the fork's.
+      record.offsets.push_back({key.topic, topic->id(), key.partition, fork.end, leader_epoch{}, old.metadata, now});
+      record.offsets.back().is_mirrored = true;
+    }
+    stamp_mirrored(image, at.value().get(), record, now);
+    if (!record.offsets.empty()) records.emplace_back(std::move(record));
+  }
+  is_rewinding_ = at != groups.end();
+  if (is_rewinding_) next_to_rewind_ = at.key();
+}
+
+void offset_mirroring::copy_group(group_runtime& runtime, const source_group& group, timestamp_ms now,
+                                  std::vector<metadata::record>& records) {
+  if (group.group_id.empty() || !is_utf8(group.group_id)) return;
+  if (!accepts_mirrored_offsets(runtime, group.group_id)) return skipped_.push_back(group.group_id);
+  const auto& image = *runtime.around().image;
+  const auto* entry = runtime.newest().find(group.group_id);
+  const auto fresh_since = subtract_ms(now, runtime.settings().offsets_retention_ms / refreshes_per_retention);
+  metadata::offsets_committed record{std::string(group.group_id), {}};
+  bool is_skipped = false;
+  for (const auto& source : group.offsets) {
+    const auto* mirror = image.find_mirror(source.topic_id);
+    if (mirror == nullptr || mirror->link_id != request_.link_id || mirror->state != metadata::mirror_state::mirroring)
+      continue;
+    const auto& topic = *image.find_topic(source.topic_id);
+    if (!topic.has(partition_id{source.index}) || source.committed_offset < offset{0}) continue;
+    auto o = sanitized_offset(source, topic, runtime.settings());
+    if (entry != nullptr && has_local_commit(*entry, o, *mirror)) {
+      is_skipped = true;
+    } else if (entry == nullptr || !is_stored_since(*entry, o, std::max(fresh_since, mirror->since))) {
+      record.offsets.push_back(std::move(o));
+    }
+  }
+  if (is_skipped) skipped_.push_back(group.group_id);
+  if (record.offsets.empty()) return;
+  if (refuse_growth(runtime, record.group, record.offsets)) {
+    is_out_of_memory_ = true;
+    return;
+  }
+  stamp_mirrored(image, entry, record, now);
+  records.emplace_back(std::move(record));
+}
+
+}  // namespace jackdaw::coordinator
