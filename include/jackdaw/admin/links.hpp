@@ -121,6 +121,9 @@ struct link_result {
 // coordinator, and retries for up to the request timeout while it changes or restarts.
 link_result alter_link(net::client& client, const link_request& request);
 
+// Whether a later request may succeed. The failed one may have taken effect.
+bool is_transient_link_failure(const failure& why) noexcept;
+
 // As in JSON: "ready", "waiting", "rejected", "done".
 std::string_view outcome_name(link::topic_outcome outcome) noexcept;
 

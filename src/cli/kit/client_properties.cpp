@@ -18,9 +18,7 @@ namespace jackdaw::cli {
 namespace {
 
 result<std::shared_ptr<const net::tls_context>> tls_of(const client_settings& all) {
-  const auto options = net::read_tls_options([&all](const std::string& key) {
-    return setting_of(all, key, key == "ssl.endpoint.identification.algorithm" ? "https" : "");
-  });
+  const auto options = tls_options_of(all);
   if (!options) return options.error();
   return net::tls_context::for_client(*options);
 }
@@ -80,19 +78,6 @@ result<net::client_security> read_security(const client_settings& all, const std
 // The same file says a registry's settings with this in front, or without where nobody else has them.
 constexpr std::string_view registry_prefix = "schema.registry.";
 
-std::string registry_value(const client_settings& all, const std::string& key) {
-  return setting_of(all, std::string(registry_prefix) + key, setting_of(all, key));
-}
-
-// Its own ssl.* settings, without the prefix.
-client_settings registry_tls_settings(const client_settings& all) {
-  client_settings own;
-  const std::string first = std::string(registry_prefix) + "ssl.";
-  for (auto at = all.lower_bound(first); at != all.end() && at->first.starts_with(first); ++at)
-    own.emplace(at->first.substr(registry_prefix.size()), at->second);
-  return own;
-}
-
 result<registry_properties> read_registry(const std::string& path) {
   const auto all = read_properties(path);
   if (!all) return all.error();
@@ -121,6 +106,24 @@ std::string file_of(const std::string& path) {
 }
 
 }  // namespace
+
+result<net::tls_options> tls_options_of(const client_settings& all) {
+  return net::read_tls_options([&all](const std::string& key) {
+    return setting_of(all, key, key == "ssl.endpoint.identification.algorithm" ? "https" : "");
+  });
+}
+
+std::string registry_value(const client_settings& all, const std::string& key) {
+  return setting_of(all, std::string(registry_prefix) + key, setting_of(all, key));
+}
+
+client_settings registry_tls_settings(const client_settings& all) {
+  client_settings own;
+  const std::string first = std::string(registry_prefix) + "ssl.";
+  for (auto at = all.lower_bound(first); at != all.end() && at->first.starts_with(first); ++at)
+    own.emplace(at->first.substr(registry_prefix.size()), at->second);
+  return own;
+}
 
 std::string file_of_cluster(const std::string& name) {
   const char* const settings = std::getenv("XDG_CONFIG_HOME");

@@ -6,6 +6,7 @@
 
 #include "failure.hpp"
 #include "jackdaw/net/client_options.hpp"
+#include "jackdaw/net/tls.hpp"
 #include "login_settings.hpp"
 
 namespace jackdaw::cli {
@@ -19,6 +20,13 @@ client_settings read_client_properties(const std::string& path);
 client_settings read_untrimmed_properties(const std::string& path);
 // By security.protocol, sasl.* and ssl.*. Failures name `path` as the origin of the settings; it may be empty.
 net::client_security security_of(const client_settings& all, const std::string& path);
+
+// The ssl.* settings, with the content of the key stores that they name.
+result<net::tls_options> tls_options_of(const client_settings& all);
+// The value of schema.registry.KEY, or else of KEY.
+std::string registry_value(const client_settings& all, const std::string& key);
+// The schema.registry.ssl.* settings, renamed to ssl.*.
+client_settings registry_tls_settings(const client_settings& all);
 
 // The file's ssl.truststore.location, if that is PEM, which clients of all languages read; else empty.
 std::string pem_truststore_of(const std::string& path);

@@ -24,6 +24,7 @@ void add_security(command app, context& ctx);
 void add_cluster(command app, context& ctx);
 void add_quorum(command app, context& ctx);
 void add_reassign(command app, context& ctx);
+void add_link(command app, context& ctx);
 void add_top(command app, context& ctx);
 void add_log(command app, context& ctx);
 void add_bench(command app, context& ctx);

@@ -96,6 +96,7 @@ void add_nouns(const command& program, context& ctx) {
   add_quorum(program, ctx);
   add_storage(program, ctx);
   add_reassign(program, ctx);
+  add_link(program, ctx);
   add_top(program, ctx);
   add_log(program, ctx);
   add_bench(program, ctx);

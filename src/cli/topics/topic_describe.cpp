@@ -3,6 +3,7 @@
 #include "jackdaw/admin/broker_ids.hpp"
 #include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/data_directories.hpp"
+#include "jackdaw/admin/links.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "topic.hpp"
 
@@ -118,15 +119,26 @@ settings own_settings(context& ctx, const std::string& topic) {
   return out;
 }
 
-void print_people(context& ctx, const net::topic_metadata& topic, const settings& own, const table& rows) {
+// Empty for a Kafka cluster, and for a caller without DESCRIBE on the cluster.
+std::vector<mirror_description> read_only_mirrors(net::client& client) {
+  auto listing = attempt([&] { return describe_links(client, std::nullopt, link::detail_level::metadata); });
+  if (!listing) return {};
+  std::erase_if(listing->mirrors, [](const auto& m) { return m.state == metadata::mirror_state::promoted; });
+  return std::move(listing->mirrors);
+}
+
+void print_people(context& ctx, const net::topic_metadata& topic, const settings& own, const table& rows,
+                  const mirror_description* mirror) {
   std::string text = "topic " + topic.name + "  id " + to_string(topic.id);
   for (const auto& [key, value] : own) text += "  " + key + "=" + value;
+  if (mirror != nullptr)
+    text += "\nMirror: link " + mirror->link + ", state " + name_of(mirror->state) + " (read-only)";
   context::print(text + "\n");
   ctx.print(rows);
 }
 
-void append_json(protocol::json_printer& json, const net::topic_metadata& topic, const settings& own,
-                 const table& rows) {
+void append_json(protocol::json_printer& json, const net::topic_metadata& topic, const settings& own, const table& rows,
+                 const mirror_description* mirror) {
   json.begin_object();
   json.key("topic");
   json.value(std::string_view(topic.name));
@@ -141,6 +153,15 @@ void append_json(protocol::json_printer& json, const net::topic_metadata& topic,
     json.value(std::string_view(value));
   }
   json.end_object();
+  if (mirror != nullptr) {
+    json.key("mirror");
+    json.begin_object();
+    json.key("link");
+    json.value(std::string_view(mirror->link));
+    json.key("state");
+    json.value(std::string_view(name_of(mirror->state)));
+    json.end_object();
+  }
   json.key("partitions");
   rows.print(json);
   json.end_object();
@@ -162,6 +183,7 @@ std::vector<std::string> names_to_describe(net::client& client, const describe_t
 void describe(context& ctx, const describe_topics_options& o) {
   auto& client = ctx.client();
   auto names = names_to_describe(client, o);
+  const auto mirrors = read_only_mirrors(client);
   protocol::json_printer json;
   json.begin_array();
   bool first = true;
@@ -170,11 +192,13 @@ void describe(context& ctx, const describe_topics_options& o) {
     auto own = own_settings(ctx, name);
     const bool is_tiered = std::ranges::count(own, settings::value_type{"remote.storage.enable", "true"}) != 0;
     auto rows = partition_rows(ctx, topic, o.offsets, is_tiered);
+    const auto found = std::ranges::lower_bound(mirrors, name, {}, &mirror_description::topic);
+    const auto* mirror = found != mirrors.end() && found->topic == name ? &*found : nullptr;
     if (ctx.is_json()) {
-      append_json(json, topic, own, rows);
+      append_json(json, topic, own, rows, mirror);
     } else {
       if (!std::exchange(first, false)) context::print("\n");
-      print_people(ctx, topic, own, rows);
+      print_people(ctx, topic, own, rows, mirror);
     }
   }
   json.end_array();

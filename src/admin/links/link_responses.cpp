@@ -1,0 +1,44 @@
+#include "link_responses.hpp"
+
+#include <algorithm>
+
+namespace jackdaw::admin {
+
+void load_brokers(net::client& client) {
+  if (client.metadata().brokers().empty()) need(client.refresh_metadata(std::vector<std::string>{}));
+}
+
+failure link_call_failure(const error& why) {
+  if (why.code != errc::unsupported) return failure(why);
+  failure unsupported(failure_kind::failed,
+                      "Cluster links are not supported by this cluster: " + why.detail +
+                          ". The destination of a link must be a Jackdaw cluster; upgrade it if it is an older release",
+                      "--bootstrap-server is the destination, and --from is the source");
+  unsupported.code = protocol::error_code::unsupported_version;
+  return unsupported;
+}
+
+failure link_refusal(std::string_view what, protocol::error_code code, std::optional<std::string_view> message) {
+  auto why = refused(what, code, without_control_characters(message.value_or("")));
+  const auto as = [&why](failure_kind kind, std::string_view advice) {
+    failure specific(kind, std::string(why.reason()), advice);
+    specific.code = why.code;
+    specific.message = why.message;
+    return specific;
+  };
+  switch (code) {
+    case protocol::error_code::resource_not_found: return as(failure_kind::not_found, "see: jackdaw link list");
+    case protocol::error_code::duplicate_resource: return as(failure_kind::already_exists, "see: jackdaw link list");
+    case protocol::error_code::invalid_config: return as(failure_kind::usage, "see: jackdaw link create --help");
+    default: return why;
+  }
+}
+
+std::string without_control_characters(std::string_view text) {
+  std::string out(text);
+  std::ranges::replace_if(
+      out, [](unsigned char c) { return c < 0x20 || c == 0x7f; }, '?');
+  return out;
+}
+
+}  // namespace jackdaw::admin

@@ -1,0 +1,209 @@
+// jackdaw link promote|failover|failback
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/base/shell_words.hpp"
+#include "kit/terminal.hpp"
+#include "link_options.hpp"
+#include "switchover_attempts.hpp"
+
+namespace jackdaw::cli {
+namespace {
+
+struct switchover_options {
+  std::string name;
+  text_option topics;
+  bool fence = false;
+  std::string quiet_period = "2s";
+  std::string wait = "10s";
+  bool execute = false;
+};
+
+void print_switchover_table(context& ctx, const link_result& result, link::action action) {
+  const bool is_failback = action == link::action::failback;
+  std::vector<column> columns{{"topic"}, {"outcome"}, {"partitions"}};
+  if (is_failback) {
+    columns.push_back({"offsets_to_quarantine"});
+  } else {
+    columns.insert(columns.end(), {{"lag_records"}, {"lag", true}, {"open_transactions"}});
+  }
+  table rows(std::move(columns));
+  for (const auto& t : result.topics) {
+    std::vector<cell> row{t.topic, std::string(outcome_name(t.outcome)), std::int64_t{t.partitions},
+                          if_known(t.lag_records)};
+    if (!is_failback) row.insert(row.end(), {lag_in_seconds(t.lag_ms), std::int64_t{t.open_transactions}});
+    rows.add(std::move(row));
+  }
+  if (!rows.empty()) ctx.print(rows);
+  print_topic_messages(result);
+}
+
+// Sends the request until it settles, and prints its topics. Throws if there are none to print because of an error.
+switchover_outcome run_switchover(context& ctx, const switchover_options& o, link::action action,
+                                  std::string_view verb) {
+  link_request request{.name = o.name, .action = action, .validate_only = !o.execute, .fence = o.fence};
+  request.quiet_period = std::chrono::milliseconds(need(parse_duration_ms(o.quiet_period)));
+  const std::chrono::milliseconds wait(need(parse_duration_ms(o.wait)));
+  if (o.topics.is_given) {
+    check_topics_pattern(o.topics.value);
+    request.topics = o.topics.value;
+  }
+  auto out = repeat_switchover(ctx, request, wait);
+  if (out.result.topics.empty() && out.error) return out;
+  if (out.result.topics.empty() && (o.topics.is_given || action == link::action::failback)) {
+    throw failure(exit_status::not_found,
+                  fmt::format("No topic of link {} matches {}", o.name, word_for_shell(request.topics.value_or(".*"))),
+                  "see: jackdaw link describe " + o.name);
+  }
+  if (ctx.is_json()) {
+    print_link_json(request, verb, out.result);
+  } else {
+    print_switchover_table(ctx, out.result, action);
+    print_link_warnings(out.result.warnings);
+  }
+  return out;
+}
+
+// Why the switchover did not complete, with the reason of one topic. Nothing if it did, or if the plan is feasible.
+std::optional<failure> switchover_failure(const switchover_options& o, const switchover_outcome& out) {
+  if (out.error) return out.error;
+  const auto example = [&out](link::topic_outcome outcome) {
+    const auto found = std::ranges::find(out.result.topics, outcome, &link_topic_result::outcome);
+    return found == out.result.topics.end() ? std::string() : fmt::format(" ({}: {})", found->topic, found->message);
+  };
+  if (const auto rejected = out.result.count(link::topic_outcome::rejected); rejected != 0)
+    return failure(exit_status::failed, "Rejected " + count_topics(rejected) + example(link::topic_outcome::rejected));
+  if (!o.execute || out.result.count(link::topic_outcome::done) == out.result.topics.size()) return std::nullopt;
+  return failure(
+      exit_status::failed,
+      fmt::format("{} while waiting for {}{}", interrupted() ? "Interrupted" : "Timed out after " + o.wait,
+                  count_topics(out.result.count(link::topic_outcome::waiting)), example(link::topic_outcome::waiting)));
+}
+
+// Leaves out the topics that were promoted earlier, which must stay fenced.
+std::string unfence_advice(const link_result& result) {
+  constexpr std::size_t listed_max = 20;
+  std::vector<std::string> topics;
+  for (const auto& t : result.topics) {
+    if (t.outcome != link::topic_outcome::done) topics.push_back(word_for_shell(t.topic));
+  }
+  const bool is_listed = !topics.empty() && topics.size() <= listed_max;
+  return fmt::format(
+      ". If --fence created the ACL DENY User:* WRITE, it remains at the source on {}. To allow writes there again, "
+      "run{}: jackdaw -b SOURCE acl remove '*' write --deny --topic {}",
+      is_listed ? fmt::format("{}", fmt::join(topics, ", ")) : "the selected topics",
+      topics.size() == 1 ? "" : " for each topic", topics.size() == 1 ? topics.front() : "TOPIC");
+}
+
+// What a failed `promote --execute` leaves behind.
+std::string promotion_aftermath(const switchover_options& o, const switchover_outcome& out) {
+  // Removing the fence after a promotion would leave both clusters writable, so an unknown outcome gets no such advice.
+  if (out.error && (is_transient_link_failure(*out.error) || !out.result.topics.empty()))
+    return ". The outcome is unknown: run the command again, or see: jackdaw link describe " + o.name;
+  const bool has_begun = !out.error || out.error->code == protocol::error_code::invalid_request;
+  if (!has_begun) return {};
+  return ". Nothing was promoted; it is safe to run the command again" + (o.fence ? unfence_advice(out.result) : "");
+}
+
+void print_switchover_summary(const context& ctx, const std::string& text) {
+  if (!ctx.is_json()) context::print(text + "\n");
+}
+
+void run_link_promote(context& ctx, const switchover_options& o) {
+  const auto out = run_switchover(ctx, o, link::action::promote, "promote");
+  if (auto why = switchover_failure(o, out)) {
+    if (o.execute) why->text += promotion_aftermath(o, out);
+    throw failure(*why);
+  }
+  if (o.execute)
+    return print_switchover_summary(
+        ctx, "Promoted " + count_topics(out.result.topics.size()) + ": writable on this cluster.");
+  print_switchover_summary(
+      ctx, fmt::format("Nothing was changed. Add --execute to {}wait for zero lag and promote {}.",
+                       o.fence ? "block writes at the source, " : "",
+                       count_topics(out.result.topics.size() - out.result.count(link::topic_outcome::done))));
+}
+
+void run_link_failover(context& ctx, const switchover_options& o) {
+  const auto out = run_switchover(ctx, o, link::action::failover, "failover");
+  if (const auto why = switchover_failure(o, out)) throw failure(*why);
+  const auto& topics = out.result.topics;
+  if (std::ranges::any_of(topics, [](const auto& t) { return t.lag_records != 0; }))
+    print_switchover_summary(
+        ctx, "The lag is the last known one (-: unknown). Records that were not copied stay only at the source.");
+  if (std::ranges::any_of(topics, [](const auto& t) { return t.open_transactions != 0; }))
+    print_switchover_summary(ctx, "OPEN TRANSACTIONS counts the partitions whose open transactions a failover aborts.");
+  if (o.execute) {
+    return print_switchover_summary(
+        ctx, fmt::format("Failed over {}: writable on this cluster.{}", count_topics(topics.size()),
+                         o.topics.is_given ? "" : " The link is paused."));
+  }
+  print_switchover_summary(ctx, fmt::format("Nothing was changed. Add --execute to make {} writable{}.",
+                                            count_topics(topics.size() - out.result.count(link::topic_outcome::done)),
+                                            o.topics.is_given ? "" : " and pause the link"));
+}
+
+void run_link_failback(context& ctx, const switchover_options& o) {
+  const auto out = run_switchover(ctx, o, link::action::failback, "failback");
+  if (!out.result.topics.empty()) {
+    const auto done = out.result.count(link::topic_outcome::done);
+    const auto feasible = out.result.topics.size() - done - out.result.count(link::topic_outcome::rejected);
+    print_switchover_summary(
+        ctx, o.execute
+                 ? fmt::format("Failed back {}: read-only here, and mirrored by link {}.", count_topics(done), o.name)
+                 : fmt::format("Nothing was changed. Add --execute to turn {} into read-only mirrors.",
+                               count_topics(feasible)));
+    print_switchover_summary(ctx,
+                             "Records that the source never received are quarantined. To list them, run on each "
+                             "broker: jackdaw log orphans LOG_DIR");
+  }
+  if (const auto why = switchover_failure(o, out)) throw failure(*why);
+}
+
+// Returns --topics.
+option add_switchover_options(command verb, switchover_options& o, std::string_view topics_help) {
+  add_link_name(verb, o.name);
+  verb.add_flag("--execute", o.execute, "Carry out the plan (default: only print it)");
+  return verb.add_option("--topics", o.topics.value, topics_help).notes_given(o.topics.is_given);
+}
+
+void add_promote_options(command verb, switchover_options& o) {
+  o.wait = "60s";
+  add_switchover_options(verb, o, "Mirror topics to promote: a regular expression that matches whole names").required();
+  verb.add_flag("--fence", o.fence, "First block writes at the source with the ACL DENY User:* WRITE");
+  verb.add_option("--quiet-period", o.quiet_period, "How long the source's end offsets must not move").show_default();
+  verb.add_option("--wait", o.wait, "How long to wait for zero lag and for open transactions").show_default();
+  verb.footer("Promotes all selected topics or none. It is safe to run the command again.");
+}
+
+void add_failover_options(command verb, switchover_options& o) {
+  add_switchover_options(verb, o, "Mirror topics: a regular expression (default: all, and the link is paused)");
+  verb.footer(
+      "Does not contact the source. Records that were not copied are missing, and open transactions are aborted.\n"
+      "If the source is reachable, use promote.");
+}
+
+void add_failback_options(command verb, switchover_options& o) {
+  add_switchover_options(verb, o, "Topics: a regular expression that matches whole names (default: all)");
+  verb.add_option("--wait", o.wait, "How long to retry topics that are not ready").show_default();
+  verb.footer(
+      "Run it on the old primary, after creating a link there from the new primary. Records that the new primary\n"
+      "never received are quarantined; see: jackdaw log orphans");
+}
+
+}  // namespace
+
+void add_link_switchover(command noun, context& ctx) {
+  add_verb<switchover_options>(noun, ctx, "promote",
+                               "Make mirror topics writable once they have all of the source's records",
+                               add_promote_options, run_link_promote);
+  add_verb<switchover_options>(noun, ctx, "failover",
+                               "Make mirror topics writable immediately, when the source is lost", add_failover_options,
+                               run_link_failover);
+  add_verb<switchover_options>(noun, ctx, "failback", "Turn the old primary's topics into mirrors of the new primary",
+                               add_failback_options, run_link_failback);
+}
+
+}  // namespace jackdaw::cli
