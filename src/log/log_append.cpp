@@ -231,12 +231,12 @@ void partition_log::note_epoch(leader_epoch epoch, offset start) {
 void partition_log::note_producer(const protocol::batch_view& batch, timestamp_ms now,
                                   protocol::record_reader& reader) {
   if (!batch.is_control()) {
-    state_->producers.apply_data(batch, now);
+    state_->producers.apply_data(batch, now, config_->foreign);
     return;
   }
   auto marker = parse_marker(batch, reader);
   if (!marker || !*marker) return;
-  if (const auto aborted = state_->producers.apply_marker(**marker, now)) note_aborted(*aborted);
+  if (const auto aborted = state_->producers.apply_marker(**marker, now, config_->foreign)) note_aborted(*aborted);
 }
 
 void partition_log::note_aborted(const aborted_transaction& aborted) {

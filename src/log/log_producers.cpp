@@ -42,7 +42,8 @@ result<void> partition_log::replay_producers(offset from, timestamp_ms now, offs
   for (std::size_t i = state_->segment_of(from); i < state_->segments.size(); ++i) {
     auto v = state_->segments[i].view(disk_, directory_);
     if (!v) return v.error();
-    if (auto done = replay_segment(*v, directory_, from, now, state_->producers, on_abort); !done) return done;
+    if (auto done = replay_segment(*v, directory_, from, now, config_->foreign, state_->producers, on_abort); !done)
+      return done;
   }
   return {};
 }
@@ -56,7 +57,7 @@ result<void> partition_log::recall_batches(offset before) {
   for (const auto& stored : *tail) {
     const auto header = stored.view();
     if (header.last_offset() >= before) break;
-    if (header.has_producer_id() && !header.is_control()) state_->producers.recall(header);
+    if (header.has_producer_id() && !header.is_control()) state_->producers.recall(header, config_->foreign);
   }
   return {};
 }

@@ -20,7 +20,7 @@ result<std::optional<transaction_marker>> parse_marker(const protocol::batch_vie
   if (!coordinator_epoch) return coordinator_epoch.error();
   return std::optional{transaction_marker{batch.producer_id(), batch.producer_epoch(),
                                           type == protocol::control_type::commit, *coordinator_epoch, record.offset,
-                                          record.timestamp}};
+                                          record.timestamp, batch.leader_epoch()}};
 }
 
 }  // namespace jackdaw::log

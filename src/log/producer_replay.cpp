@@ -8,7 +8,7 @@
 namespace jackdaw::log {
 
 result<void> replay_segment(const segment_view& v, const std::string& directory, offset from, timestamp_ms now,
-                            producer_table& producers,
+                            const foreign_producers& foreign, producer_table& producers,
                             const std::function<void(const aborted_transaction&)>& on_abort) {
   protocol::record_reader reader;
   std::vector<std::byte> buffer;
@@ -23,7 +23,7 @@ result<void> replay_segment(const segment_view& v, const std::string& directory,
     const auto& header = headers.header();
     if (header.last_offset() < from || !header.has_producer_id()) continue;
     if (!header.is_control()) {
-      producers.apply_data(header, now);
+      producers.apply_data(header, now, foreign);
       continue;
     }
     auto batch = whole_batch(*v.log_file, headers, buffer);
@@ -31,7 +31,7 @@ result<void> replay_segment(const segment_view& v, const std::string& directory,
     auto marker = parse_marker(*batch, reader);
     if (!marker) return marker.error();
     if (!*marker) continue;
-    if (const auto aborted = producers.apply_marker(**marker, now)) on_abort(*aborted);
+    if (const auto aborted = producers.apply_marker(**marker, now, foreign)) on_abort(*aborted);
   }
 }
 
@@ -47,7 +47,8 @@ void add_snapshot(std::vector<offset>& snapshots, offset at) {
   if (place == snapshots.end() || *place != at) snapshots.insert(place, at);
 }
 
-snapshot_lookup::snapshot_lookup(const partition_log& log, offset last) : directory_(log.directory()) {
+snapshot_lookup::snapshot_lookup(const partition_log& log, offset last)
+    : directory_(log.directory()), foreign_(log.config().foreign) {
   const auto& s = *log_upkeep::state_of(log);
   snapshots_.assign(s.snapshots.begin(), std::upper_bound(s.snapshots.begin(), s.snapshots.end(), last));
   for (const segment& one : s.segments) {
@@ -73,7 +74,7 @@ result<snapshot_lookup::found> snapshot_lookup::find(disk& d, offset at) {
     const auto v = s.view(d, directory_);
     if (!v) return v.error();
     const auto replayed =
-        replay_segment(*v, directory_, from, s.last_arrival(), producers, [](const aborted_transaction&) {});
+        replay_segment(*v, directory_, from, s.last_arrival(), foreign_, producers, [](const aborted_transaction&) {});
     if (!replayed) return replayed.error();
     s.release_files();
   }

@@ -13,7 +13,8 @@ namespace jackdaw::log {
 
 // Applies the segment's batches from `from` on.
 result<void> replay_segment(const segment_view& v, const std::string& directory, offset from, timestamp_ms now,
-                            producer_table& producers, const std::function<void(const aborted_transaction&)>& on_abort);
+                            const foreign_producers& foreign, producer_table& producers,
+                            const std::function<void(const aborted_transaction&)>& on_abort);
 
 // Expires no producer. False, with an empty table, if the snapshot is missing or corrupt.
 result<bool> load_snapshot(disk& d, const std::string& directory, offset at, producer_table& into);
@@ -39,6 +40,7 @@ class snapshot_lookup {
 
  private:
   std::string directory_;
+  foreign_producers foreign_;
   std::vector<offset> snapshots_;
   std::vector<segment> segments_;
 };

@@ -1,6 +1,7 @@
 #include "producer_table.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace jackdaw::log {
 
@@ -130,7 +131,23 @@ producer_entry& producer_table::entry_of(producer_id id, producer_epoch epoch) {
   return entry;
 }
 
-void producer_table::apply_data(const protocol::batch_view& batch, timestamp_ms now) {
+// This also removes a local producer's state from before a failback, which the mirrored batches have made stale.
+void producer_table::forget_all_but_transaction(producer_id id) {
+  const auto found = entries_.find(id);
+  if (found == entries_.end()) return;
+  producer_entry& entry = found->second;
+  if (entry.transaction_start == no_offset) {
+    entries_.erase(found);
+    return;
+  }
+  entry.epoch = producer_epoch{};
+  entry.coordinator_epoch = -1;
+  entry.forget_batches();
+}
+
+void producer_table::apply_data(const protocol::batch_view& batch, timestamp_ms now, const foreign_producers& foreign) {
+  const bool is_foreign = foreign.contains(batch.leader_epoch(), batch.producer_id());
+  if (is_foreign && !batch.is_transactional()) return forget_all_but_transaction(batch.producer_id());
   producer_entry& entry = entry_of(batch.producer_id(), batch.producer_epoch());
   entry.remember({batch.last_sequence(), batch.last_offset_delta(), batch.last_offset(), batch.max_timestamp()});
   entry.last_timestamp = batch.max_timestamp();
@@ -139,9 +156,11 @@ void producer_table::apply_data(const protocol::batch_view& batch, timestamp_ms 
     entry.transaction_start = batch.base_offset();
     open_.emplace(batch.base_offset(), batch.producer_id());
   }
+  if (is_foreign) forget_all_but_transaction(batch.producer_id());
 }
 
-void producer_table::recall(const protocol::batch_view& batch) {
+void producer_table::recall(const protocol::batch_view& batch, const foreign_producers& foreign) {
+  if (foreign.contains(batch.leader_epoch(), batch.producer_id())) return;
   const auto found = entries_.find(batch.producer_id());
   if (found == entries_.end() || found->second.epoch != batch.producer_epoch()) return;
   found->second.recall({batch.last_sequence(), batch.last_offset_delta(), batch.last_offset(), batch.max_timestamp()});
@@ -158,15 +177,17 @@ void producer_table::undo(const protocol::batch_view& batch, offset to, offset a
   if (batch.base_sequence() > 0) entry.remember({batch.base_sequence() - 1, -1, to - 1, entry.last_timestamp});
 }
 
-std::optional<aborted_transaction> producer_table::apply_marker(const transaction_marker& marker, timestamp_ms now) {
+std::optional<aborted_transaction> producer_table::apply_marker(const transaction_marker& marker, timestamp_ms now,
+                                                                const foreign_producers& foreign) {
   producer_entry& entry = entry_of(marker.id, marker.epoch);
   entry.coordinator_epoch = marker.coordinator_epoch;
   ++entry.markers;
   entry.last_timestamp = marker.timestamp;
   entry.last_seen = now;
-  const offset start = entry.transaction_start;
+  const offset start = std::exchange(entry.transaction_start, no_offset);
+  // A marker without a producer epoch aborts a foreign transaction after a promotion.
+  if (marker.epoch.value() < 0 || foreign.contains(marker.written_in, marker.id)) entries_.erase(marker.id);
   if (start == no_offset) return std::nullopt;
-  entry.transaction_start = no_offset;
   open_.erase(start);
   unreplicated_.emplace(start, marker.at);
   if (start < segment_base_) unsure_.emplace(start, marker.at);

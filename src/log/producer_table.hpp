@@ -15,6 +15,7 @@
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/log/append.hpp"
+#include "jackdaw/log/log_config.hpp"
 #include "jackdaw/log/producers.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 
@@ -64,6 +65,7 @@ struct transaction_marker {
   std::int32_t coordinator_epoch = -1;
   offset at;  // the marker's own
   timestamp_ms timestamp;
+  leader_epoch written_in{};
 };
 
 // The batch from which a restart makes a producer's state again.
@@ -91,16 +93,18 @@ class producer_table {
   // Whether the last epoch of the producer, or of a marker for it, was this one here.
   bool has_epoch(producer_id id, producer_epoch epoch) const noexcept;
 
-  // The batch (with a producer id, no marker) is in the log now, with the offsets in its header.
-  void apply_data(const protocol::batch_view& batch, timestamp_ms now);
+  // The batch (with a producer id, no marker) is in the log now, with the offsets in its header. A foreign
+  // producer has an entry only while its transaction is open, without an epoch or batches.
+  void apply_data(const protocol::batch_view& batch, timestamp_ms now, const foreign_producers& foreign);
   // Snapshots have only the last batch of each producer: brings back an earlier one.
-  void recall(const protocol::batch_view& batch);
+  void recall(const protocol::batch_view& batch, const foreign_producers& foreign);
   // Reverts a batch, for a snapshot at offset `to`. Call it for all batches from there on, newest first; afterward,
   // only encode_snapshot() is valid. `aborted_from` is the first offset of the transaction that the batch aborts, if
   // any.
   void undo(const protocol::batch_view& batch, offset to, offset aborted_from);
   // Returns the entry for .txnindex, if the marker aborted a transaction.
-  std::optional<aborted_transaction> apply_marker(const transaction_marker& marker, timestamp_ms now);
+  std::optional<aborted_transaction> apply_marker(const transaction_marker& marker, timestamp_ms now,
+                                                  const foreign_producers& foreign);
 
   // The first offset of a transaction that is open, or finished with a marker that isn't below the high watermark yet;
   // nothing if there is none.
@@ -133,6 +137,7 @@ class producer_table {
 
  private:
   producer_entry& entry_of(producer_id id, producer_epoch epoch);
+  void forget_all_but_transaction(producer_id id);
   std::optional<offset> first_open_besides(producer_id id) const noexcept;
 
   std::unordered_map<producer_id, producer_entry> entries_;

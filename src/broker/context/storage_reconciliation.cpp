@@ -193,7 +193,8 @@ void storage::bring_back_orphans(reconciliation& out, const metadata::image& ima
   for (const auto& orphan : orphans_) {
     const auto& why = orphan.name.reason;
     if (why == log::name_of(log::orphan_reason::unfinished_copy) ||
-        why == log::name_of(log::orphan_reason::older_copy) || why == log::name_of(log::orphan_reason::quorum_recovery))
+        why == log::name_of(log::orphan_reason::older_copy) ||
+        why == log::name_of(log::orphan_reason::quorum_recovery) || why == log::name_of(log::orphan_reason::failback))
       continue;
     const auto id = log::topic_id_of(disk_, orphan.path);
     const auto* topic = id ? image.find_topic(*id) : nullptr;

@@ -114,14 +114,15 @@ task<> find_offset(shard_state& owner, offset_question* q) {
         co_return;
       }
       q->at = visible_end(*p, *q);
-      q->epoch = p->epoch;
+      q->epoch = p->is_mirror() ? p->log->epochs().latest().value_or(leader_epoch{}) : p->epoch;
       co_return;
     case earliest:
     case earliest_local:
     case latest_tiered:
     case earliest_pending_upload:
       q->at = tier_boundary(*owner.image, *p, q->requested_timestamp);
-      if (q->at != no_offset) q->epoch = p->log->epochs().epoch_at(q->at).value_or(p->epoch);
+      if (q->at != no_offset)
+        q->epoch = p->log->epochs().epoch_at(q->at).value_or(p->is_mirror() ? leader_epoch{} : p->epoch);
       co_return;
     default: break;
   }

@@ -27,7 +27,7 @@ task<> find_epoch_end(shard_state& owner, epoch_question* q) {
   const auto* p = co_await open_partition(owner, q);
   if (p == nullptr) co_return;
   q->error = check_leader_epoch(q->current_leader_epoch, p->epoch);
-  if (q->error == error_code::none) q->end = p->log->end_offset_for(q->epoch);
+  if (q->error == error_code::none) q->end = p->end_of_epoch(q->epoch);
 }
 
 }  // namespace

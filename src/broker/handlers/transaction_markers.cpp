@@ -6,6 +6,7 @@
 #include "entry/broker_calls.hpp"
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "partition_answers.hpp"
 #include "partitions/marker_batch.hpp"
@@ -213,8 +214,10 @@ void append_marker(shard_state& owner, marker_question& q, unique_function<void(
 }
 
 // Coordinators use the relay lane's client ID, or none.
+bool is_sent_by_operator(const request& r) { return !r.client_id().empty() && r.client_id() != relay_client_id; }
+
 void report_abort(const request& r, producer_id producer, std::string_view topic, partition_id partition) {
-  if (r.client_id().empty() || r.client_id() == relay_client_id) return;
+  if (!is_sent_by_operator(r)) return;
   events::event aborted(events::event_type::transaction_aborted);
   aborted.with("topic", topic).with("partition", partition.value()).with("producer_id", producer.value());
   r.home().report_event(aborted.with(origin_of(r)));
@@ -257,6 +260,9 @@ void handle_write_txn_markers(request_ptr r) {
         auto& q = items.emplace_back(ask_partition<marker_question>(*shard.image, t.name, partition));
         const bool is_possible = m.producer_id >= producer_id{0} && m.producer_epoch >= producer_epoch{0};
         if (!is_possible && q.error == error_code::none) q.error = error_code::invalid_request;
+        // A mirror ignores markers, so success would tell the operator of an abort that never happened.
+        if (is_sent_by_operator(*r) && metadata::is_read_only_mirror(*shard.image, q.topic_id))
+          q.error = error_code::policy_violation;
         if (q.error != error_code::none) continue;
         q.frame =
             marker_batch({m.producer_id, m.producer_epoch, m.coordinator_epoch, m.transaction_result}, shard.now.wall);

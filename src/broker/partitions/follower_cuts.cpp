@@ -24,14 +24,19 @@ std::string sentence_of_kept(const std::string& name, const result<std::string>&
 std::string quarantine_directory(const hosted_partition& p, const log_truncation& wanted, timestamp_ms now) {
   const auto end = p.log->log_end_offset();
   const auto start = p.log->local_log_start_offset();
-  if (p.damaged_at || end == start) return {};
+  if (end == start) return {};
+  const auto path_for = [&](log::orphan_reason reason) {
+    return log::parent_directory(p.log->directory()) + '/' + log::orphan_directory_name(p.name, reason, now);
+  };
+  if (wanted.is_failback) return path_for(log::orphan_reason::failback);
+  if (p.damaged_at) return {};
   // A restart discards the whole log, and the leader can no longer tell which of the records it ever had.
   const auto at = wanted.restarts ? end - 1 : std::max(wanted.to, start);
   const auto written_in = p.log->epochs().epoch_at(at).value_or(leader_epoch{});
-  const bool predates_recovery = recovery_generation(written_in) < recovery_generation(p.epoch);
+  // A mirror's records have the source's epochs, which say nothing about this cluster's recoveries.
+  const bool predates_recovery = !p.is_mirror() && recovery_generation(written_in) < recovery_generation(p.epoch);
   if (!predates_recovery && !wanted.is_unexpected) return {};
-  const auto reason = predates_recovery ? log::orphan_reason::quorum_recovery : log::orphan_reason::older_copy;
-  return log::parent_directory(p.log->directory()) + '/' + log::orphan_directory_name(p.name, reason, now);
+  return path_for(predates_recovery ? log::orphan_reason::quorum_recovery : log::orphan_reason::older_copy);
 }
 
 log_truncation truncation_for(const hosted_partition& p, const replica::follower_step& step) {
@@ -76,6 +81,7 @@ task<> follower_steps::truncate(hosted_partition* p, log_truncation wanted) {
   const auto role = p->is_following() ? p->as_following()->number : 0;
   const auto quarantine = quarantine_directory(*p, wanted, shard_.now.wall);
   const bool restarts = wanted.restarts;
+  const bool is_failback = wanted.is_failback;
   auto job = prepare_cut(*p, std::move(wanted));
   const bool keeps_records = p->damaged_at && p->damaged_at == p->odd_from;
   result<std::string> kept = std::string();
@@ -87,12 +93,14 @@ task<> follower_steps::truncate(hosted_partition* p, log_truncation wanted) {
   });
   if (!lease) co_return;
   if (keeps_records || !quarantine.empty())
-    shard_.log(log_level::error, sentence_of_kept(log::directory_name(p->name), kept));
+    shard_.log(is_failback && kept ? log_level::warning : log_level::error,
+               sentence_of_kept(log::directory_name(p->name), kept));
   const auto done = p->log->truncation_done(std::move(job), outcome);
   if (outcome && restarts) {
     p->damaged_at.reset();
     p->committed_before = p->log->log_end_offset();
   }
+  if (is_failback) p->trail.reset();  // it has the times of high watermarks that no longer exist
   on_cut(*p, role, done);
 }
 

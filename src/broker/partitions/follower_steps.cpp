@@ -36,9 +36,7 @@ restart_loader& follower_steps::loader() {
 }
 
 replica::follower_log follower_steps::log_of(const hosted_partition& p) const {
-  const auto start = p.log->log_start_offset();
-  const auto end = p.log->log_end_offset();
-  return {start, end, end > start ? p.log->epochs().epoch_at(end - 1).value_or(leader_epoch{}) : leader_epoch{}};
+  return {p.log->log_start_offset(), p.log->log_end_offset(), p.last_record_epoch()};
 }
 
 // ---- roles

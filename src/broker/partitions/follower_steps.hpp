@@ -42,6 +42,7 @@ struct log_truncation {
   const char* reason = "";
   std::optional<log::remote_prefix> prefix{};
   bool is_unexpected = false;  // no unclean election explains the loss of these records
+  bool is_failback = false;    // the new primary cluster never received them
 };
 
 class restart_loader;
@@ -62,7 +63,7 @@ class follower_steps {
   replica_fetchers& fetchers() noexcept { return fetchers_; }
   std::optional<double> least_requests_per_second(time_point now) { return fetchers_.least_requests_per_second(now); }
 
-  // Also for leader_reconciler, which changes a log before its broker leads.
+  // Also for leader_reconciler and failback_truncator, which change a log before its partition takes a role.
   restart_loader& loader();
   follower_needs& needs() noexcept { return needs_; }
   // The log must be idle, and housekeeping between rounds. Afterwards the partition continues with its current role.

@@ -122,6 +122,9 @@ struct hosted_partition {
   leader_epoch epoch;       // the leader epoch of the role
   offset committed_before;  // the high watermark as it was known when this broker didn't lead
 
+  leader_epoch applied_fork_epoch;   // of the failback that the log has been checked for since it was opened
+  bool must_abort_mirrored = false;  // this leader has not yet aborted the source's open transactions
+
   pending_bytes unseen;               // above the high watermark
   pending_bytes unstable;             // between the last stable offset and the high watermark
   offset counted_stable = no_offset;  // the last stable offset when the high watermark last moved
@@ -146,6 +149,22 @@ struct hosted_partition {
   append_notes appends;
 
   partition_key key() const noexcept { return {topic_id, name.partition}; }
+  // A promotion takes effect with its leader epoch, which the role gets just after the log gets its config.
+  bool is_mirror() const noexcept { return epoch < log->config().foreign.below_epoch; }
+  bool is_promoted() const noexcept { return !is_mirror() && log->config().foreign != log::foreign_producers{}; }
+  // -1 if the log is empty.
+  leader_epoch last_record_epoch() const noexcept {
+    const offset end = log->log_end_offset();
+    return end > log->log_start_offset() ? log->epochs().epoch_at(end - 1).value_or(leader_epoch{}) : leader_epoch{};
+  }
+  // As OffsetForLeaderEpoch returns it. A mirror's epoch history lacks the leader's epoch, so the last entry stands for
+  // all epochs up to that one.
+  log::epoch_end end_of_epoch(leader_epoch requested) const noexcept {
+    const auto latest = log->epochs().latest();
+    if (!is_mirror() || requested.value() < 0 || requested > epoch || latest >= requested)
+      return log->end_offset_for(requested);
+    return {latest.value_or(requested), log->log_end_offset()};
+  }
   bool is_repairing() const noexcept { return flushing.is_repairing; }
   offset_trail& trail_of_high_watermark() {
     if (trail) return *trail;

@@ -18,6 +18,7 @@ bool leader_reconciler::is_reconciled(const hosted_partition& p) const {
   const auto* remote = remote_log_of(p);
   if (remote == nullptr) return true;
   if (!tier::continues_remote_log(*p.log, *remote)) return false;
+  if (p.is_mirror()) return true;  // the link copies the missing markers again
   if (&p == taking_role_ || p.log->last_stable_offset(p.log->log_end_offset()) > remote->end) return true;
   return std::ranges::none_of(p.log->describe_producers(),
                               [&](const auto& producer) { return tier::lacks_marker(*remote, producer); });
@@ -73,7 +74,7 @@ task<> leader_reconciler::attempt(partition_key key, leader_epoch epoch, offset 
     p = find_writable(key, epoch, point->at);
   }
   if (p == nullptr || !tier::continues_remote_log(*p->log, *remote_log_of(*p))) co_return;
-  if (!complete_transactions(*p, *point)) co_return;
+  if (!p->is_mirror() && !complete_transactions(*p, *point)) co_return;
   taking_role_ = p;
   steps_.needs().new_role(*p);
   taking_role_ = nullptr;

@@ -40,29 +40,29 @@ bool is_failure(log::append_error e) noexcept {
          e != log::append_error::corrupt_message;
 }
 
-void count_failure(const hosted_partition& p) {
+bool must_be_checked(const append_item& item) noexcept {
+  return item.schemas ? !item.schemas->is_decided() : item.check && !item.check->is_finished();
+}
+
+}  // namespace
+
+void partition_appends::count_failure(const hosted_partition& p) {
   p.traffic->add<metric::produce_requests>();
   p.traffic->add<metric::failed_produce_requests>();
 }
 
 // The batch has not been validated yet.
-bool has_sequence(const append_item& item) noexcept {
+bool partition_appends::has_sequence(const append_item& item) noexcept {
   return item.records.size() >= protocol::batch_header_bytes && protocol::batch_view(item.records).base_sequence() >= 0;
 }
 
-bool must_be_checked(const append_item& item) noexcept {
-  return item.schemas ? !item.schemas->is_decided() : item.check && !item.check->is_finished();
-}
-
-void refuse(append_item& item, error_code code, std::string why) {
+void partition_appends::refuse(append_item& item, error_code code, std::string why) {
   item.error = code;
   item.error_message = std::move(why);
   item.check.reset();
   item.schemas.reset();
   item.must_be_verified = false;  // it may be set from the item's first try
 }
-
-}  // namespace
 
 void partition_appends::append(append_job_ptr job) {
   std::vector<std::size_t> apart;
@@ -234,7 +234,8 @@ bool partition_appends::may_be_appended(hosted_partition& p, append_item& item, 
 bool partition_appends::overtakes_retry(const hosted_partition& p, const append_item& item) const {
   if (!has_sequence(item) || !verifications_.follows_refused(item)) return false;
   // If another leader has written to the log, it may have accepted the retry.
-  if (item.transaction == transaction_part::none && p.log->epochs().epoch_at(offset{0}) != p.epoch) return false;
+  if (item.transaction == transaction_part::none && !p.is_promoted() && p.log->epochs().epoch_at(offset{0}) != p.epoch)
+    return false;
   const protocol::batch_view batch(item.records);
   return !p.log->progress_of(batch.producer_id(), batch.producer_epoch()).is_known;
 }
@@ -245,8 +246,8 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   item.must_be_verified = false;
   const bool is_marker =
       item.transaction == transaction_part::marker || item.transaction == transaction_part::last_marker;
-  const bool is_of_transaction = item.transaction == transaction_part::unverified;
-  if (is_of_transaction && !may_be_appended(p, item, job)) return;
+  if ((p.is_mirror() || p.must_abort_mirrored) && is_stopped_by_mirror(p, item, is_marker)) return;
+  if (item.transaction == transaction_part::unverified && !may_be_appended(p, item, job)) return;
   if (overtakes_retry(p, item))
     return refuse(item, error_code::out_of_order_sequence_number, "the preceding batch was rejected");
   if (job.wait_for_all && !l.core.has_enough_replicas()) {

@@ -18,11 +18,13 @@
 
 namespace jackdaw::broker {
 
+class mirror_appends;
+
 class partition_appends {
  public:
   partition_appends(shard_context& shard, partition_table& table, topic_configs& configs, file_budget& files,
                     partition_roles& roles, flush_rounds& flushes, partition_progress& progress,
-                    partition_opener& opener)
+                    partition_opener& opener, mirror_appends& mirrors)
       : shard_(shard),
         table_(table),
         files_(files),
@@ -30,6 +32,7 @@ class partition_appends {
         flushes_(flushes),
         progress_(progress),
         opener_(opener),
+        mirrors_(mirrors),
         schemas_(shard, configs) {}
 
   // Appends each item, those of one partition in the order of the calls. `job->done` is called once each item is
@@ -46,6 +49,9 @@ class partition_appends {
     protocol::error_code refusal;
   };
 
+  static void count_failure(const hosted_partition& p);
+  static bool has_sequence(const append_item& item) noexcept;
+  static void refuse(append_item& item, protocol::error_code code, std::string why);
   void append_apart(append_job_ptr job, const std::vector<std::size_t>& places);
   void append_piece(append_job_ptr piece);
   void check_apart(append_job_ptr piece);
@@ -54,6 +60,9 @@ class partition_appends {
   // False: the item is refused, or the coordinator must be asked first.
   bool may_be_appended(hosted_partition& p, append_item& item, const append_job& job);
   bool overtakes_retry(const hosted_partition& p, const append_item& item) const;
+  // True if the item is not to be appended: it has been rejected, or is a marker that a mirror ignores.
+  bool is_stopped_by_mirror(hosted_partition& p, append_item& item, bool is_marker);
+  std::optional<partition_problem> mirror_problem(hosted_partition& p);
   void append_one(hosted_partition& p, append_item& item, const append_job& job);
   void log_failed_write(hosted_partition& p, const std::string& why);
   void hold(hosted_partition& p, append_item& item, log::append_options how);
@@ -70,6 +79,7 @@ class partition_appends {
   flush_rounds& flushes_;
   partition_progress& progress_;
   partition_opener& opener_;
+  mirror_appends& mirrors_;
   verification_queue verifications_;
   schema_checks schemas_;
   log::append_scratch scratch_;

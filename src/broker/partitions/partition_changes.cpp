@@ -113,7 +113,7 @@ void partition_changes::count_election(const metadata::partition_state& before,
 }
 
 void partition_changes::apply_settings(const metadata::delta& change) {
-  bool of_all = false;
+  bool of_all = change.before->skipped_producer_ids() != change.after->skipped_producer_ids();
   for (const auto& c : change.configs) of_all = of_all || c.type == metadata::config_resource::broker;
   const auto changed = [this](hosted_partition& p, const metadata::topic& topic) { roles_.settings_changed(p, topic); };
   if (of_all) {

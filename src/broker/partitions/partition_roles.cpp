@@ -36,6 +36,7 @@ void partition_roles::follow(hosted_partition& p, const metadata::topic& topic) 
   if (state.is_unallocated) return lost_.claim(p);
   lost_.follow(p, state);
   p.is_balancing = state.is_balancing && state.adding_replicas.contains(shard_.node_id());
+  if (must_apply_fork(p, state)) return;
   if (state.leader == shard_.node_id()) return lead_on(p, topic, state);
   const auto* f = p.as_following();
   if (f != nullptr && f->leader == state.leader && p.epoch == state.leader_epoch) return;
@@ -137,7 +138,7 @@ void partition_roles::lead(hosted_partition& p, const metadata::topic& topic, co
     p.role.emplace<leading>(leading{std::move(core)});
   }
   p.epoch = state.leader_epoch;
-  p.log->assign_epoch(state.leader_epoch, start.log_end);
+  begin_epoch(p);
   p.log->high_watermark_moved(p.high_watermark());
   if (apply_remote_start(*shard_.image, p)) progress_.note_checkpoints(p);
   p.counted_stable = p.last_stable_offset();
@@ -146,6 +147,7 @@ void partition_roles::lead(hosted_partition& p, const metadata::topic& topic, co
   if (p.high_watermark() > known) progress_.moved(p);
   p.as_leading()->is_recovering = state.leader_recovering;
   if (state.leader_recovering) propose_isr(p);
+  if (p.must_abort_mirrored && leads_promoted_) leads_promoted_(p);
 }
 
 void partition_roles::resign(hosted_partition& p, error_code code, const std::string& why) {

@@ -8,7 +8,8 @@
 // One change it makes by itself: a replica with a damaged log gives up its role if another one is in sync, and the
 // controller decides (lost_replicas). The damaged records stay until the cluster's state shows that the controller
 // knows. While a worker cuts the log for a role that is over, the partition is offline; the new role begins when the
-// cut has ended. An elected leader is also offline until its log continues the remote log (leader_reconciler).
+// cut has ended. An elected leader is also offline until its log continues the remote log (leader_reconciler),
+// and every replica until it has applied the fork point of a failback (failback_truncator).
 #pragma once
 
 #include <memory>
@@ -30,6 +31,7 @@ namespace jackdaw::broker {
 // partition_store::isr_refused.
 using isr_proposer = unique_function<void(const partition_key&, leader_epoch, const replica::isr_proposal& wanted)>;
 
+class failback_truncator;
 class leader_reconciler;
 
 class partition_roles {
@@ -40,6 +42,8 @@ class partition_roles {
 
   // Leaders propose ISRs once this is set. Before that an ISR changes only when the controller changes it by itself.
   void set_isr_proposer(isr_proposer proposer) { proposer_ = std::move(proposer); }
+  // Called whenever this broker becomes the leader of a partition that was a mirror.
+  void when_leading_promoted(unique_function<void(hosted_partition&)> f) { leads_promoted_ = std::move(f); }
   void isr_refused(hosted_partition& p, leader_epoch epoch, std::uint64_t number);
   // Any AlterPartition request allocates a partition; this one changes nothing else.
   void propose_allocation(const partition_key& key, const metadata::partition_state& state);
@@ -68,6 +72,8 @@ class partition_roles {
   // A repair has ended; before it the log ended at `end_before`. If the repair found batches gone, this broker gives up
   // its role, and another one leads that may have them.
   void log_was_repaired(hosted_partition& p, offset end_before);
+  // The empty log of a mirror's leader has restarted at a higher offset.
+  void log_restarted(hosted_partition& p);
   // The batch with this offset isn't what was written. If another replica is in sync, this one gives up its role, and
   // copies the batch again.
   void found_damage(hosted_partition& p, offset at);
@@ -82,6 +88,8 @@ class partition_roles {
   void lead_on(hosted_partition& p, const metadata::topic& topic, const metadata::partition_state& state);
   void lead(hosted_partition& p, const metadata::topic& topic, const metadata::partition_state& state);
   bool must_reconcile(hosted_partition& p, const metadata::partition_state& state, const metadata::remote_log& remote);
+  bool must_apply_fork(hosted_partition& p, const metadata::partition_state& state);
+  void begin_epoch(hosted_partition& p);
   void replace_damaged(hosted_partition& p);
   void give_way(hosted_partition& p);
   void note_eligible(hosted_partition& p, leading& l) const;
@@ -97,6 +105,8 @@ class partition_roles {
   follower_steps& steps_;
   lost_replicas& lost_;
   isr_proposer proposer_;
+  unique_function<void(hosted_partition&)> leads_promoted_;
+  std::unique_ptr<failback_truncator> failbacks_;  // created on first use
   std::unique_ptr<leader_reconciler> reconciler_;  // created on first use
   std::set<partition_key> not_in_sync_;            // led here, and some replica isn't in the ISR
 };

@@ -1,4 +1,5 @@
 // Leadership of partitions that have a remote log.
+#include "failback_truncation.hpp"
 #include "leader_reconciler.hpp"
 #include "partition_roles.hpp"
 

@@ -25,7 +25,7 @@ void partition_roles::assign_placeholder(hosted_partition& p, const metadata::to
     start.replicas = start.isr = {&state.leader, 1};
     start.log_end = start.high_watermark = zero;
     p.role.emplace<leading>(leading{replica::partition_leader(start, configs_.of_leaders(topic), shard_.now.steady)});
-    p.log->assign_epoch(state.leader_epoch, zero);
+    if (!p.is_mirror()) p.log->assign_epoch(state.leader_epoch, zero);
   } else if (state.leader != broker_id{}) {
     p.role.emplace<following>(
         following{state.leader, replica::partition_follower(p.epoch, {zero, zero, {}}, zero, {})});

@@ -28,6 +28,11 @@ class pending_bytes {
     entries_.erase(entries_.begin(), kept);
     return bytes;
   }
+  std::int64_t total() const noexcept {
+    std::int64_t bytes = 0;
+    for (const auto& entry : entries_) bytes += entry.second;
+    return bytes;
+  }
   bool empty() const noexcept { return entries_.empty(); }
   void clear() noexcept { entries_.clear(); }
 

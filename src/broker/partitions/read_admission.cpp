@@ -1,4 +1,6 @@
 // Checks the leader epoch and the fetch offset of a read, for either tier.
+#include <algorithm>
+
 #include "partition_reads.hpp"
 
 namespace jackdaw::broker {
@@ -12,12 +14,27 @@ error_code check_epoch(leader_epoch asked, leader_epoch ours) {
   return asked < ours ? error_code::fenced_leader_epoch : error_code::unknown_leader_epoch;
 }
 
+// A mirror's leader can append in the epoch of a follower's longer log. A fetch that was told to truncate would then
+// match when it is read again, and count for the high watermark. So a follower's first fetch from a new leader must not
+// be beyond the records that the leader already had, or that are committed.
+offset first_fetch_limit(const hosted_partition& p, const reader_identity& reader) {
+  const auto* l = p.as_leading();
+  if (l == nullptr || !reader.is_replica() || l->core.follower_end(reader.replica)) return p.log->log_end_offset();
+  return std::max(l->core.epoch_start(), l->core.high_watermark());
+}
+
 // Finds where the reader's log and this one part (KIP-595). False: they don't, as far as the fetch tells.
-bool find_parting(const hosted_partition& p, read_item& item) {
-  if (item.target.last_fetched_epoch.value() < 0) return false;
-  const auto end = p.log->end_offset_for(item.target.last_fetched_epoch);
+bool find_parting(const hosted_partition& p, read_item& item, const reader_identity& reader) {
+  auto last = item.target.last_fetched_epoch;
+  if (last.value() < 0) return false;
+  auto end = p.end_of_epoch(last);
   if (end.end_offset.value() < 0) return false;  // this log doesn't know the epoch
-  if (end.end_offset >= item.target.fetch_offset && end.epoch >= item.target.last_fetched_epoch) return false;
+  if (p.is_mirror()) {
+    end.end_offset = std::min(end.end_offset, first_fetch_limit(p, reader));
+    // A consumer may have its epoch from metadata. A follower's is always that of a record.
+    if (!reader.is_replica() && p.log->epochs().latest() < last) last = end.epoch;
+  }
+  if (end.end_offset >= item.target.fetch_offset && end.epoch >= last) return false;
   item.diverging_epoch = end.epoch;
   item.diverging_end_offset = end.end_offset;
   return true;
@@ -26,7 +43,7 @@ bool find_parting(const hosted_partition& p, read_item& item) {
 // The client's last record may be of an epoch that this log doesn't know: then its position can't be found here.
 bool is_lost(const hosted_partition& p, const read_item& item, const read_job& job) {
   const auto last = item.target.last_fetched_epoch;
-  return !job.reader.is_replica() && last.value() >= 0 && p.log->end_offset_for(last).end_offset.value() < 0;
+  return !job.reader.is_replica() && last.value() >= 0 && p.end_of_epoch(last).end_offset.value() < 0;
 }
 
 }  // namespace
@@ -44,7 +61,7 @@ error_code partition_reads::admit(const hosted_partition& p, const fetch_target&
 bool partition_reads::find_place(hosted_partition& p, read_item& item, const read_job& job) {
   const offset from = item.target.fetch_offset;
   // A replica has the records before its fetch offset, unless its log and this one part before.
-  const bool parts = from >= p.log->log_start_offset() && find_parting(p, item);
+  const bool parts = from >= p.log->log_start_offset() && find_parting(p, item, job.reader);
   if (!parts && (from < p.log->log_start_offset() || from > p.log->log_end_offset() || is_lost(p, item, job))) {
     item.error = error_code::offset_out_of_range;
     item.high_watermark = item.last_stable_offset = item.log_start_offset = no_offset;

@@ -16,6 +16,10 @@ offset record_deletions::low_watermark(const hosted_partition& p) {
 void record_deletions::begin(hosted_partition& p, offset before, duration at_most, deletion_function done,
                              const events::origin& from) {
   JD_ASSERT(p.as_leading() != nullptr, p.name.topic, p.name.partition.value());
+  if (p.is_mirror()) {
+    return done(partition_problem{error_code::policy_violation,
+                                  "the topic is a read-only mirror; delete the records in the source cluster"});
+  }
   if (!p.log->config().cleanup_delete) {
     return done(partition_problem{error_code::policy_violation, "cleanup.policy of the topic does not contain delete"});
   }

@@ -4,6 +4,7 @@
 
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/controller/topic_names.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "topic_settings.hpp"
 
 namespace jackdaw::broker {
@@ -16,9 +17,14 @@ const topic_configs::made& topic_configs::of(const metadata::topic& topic) {
   auto validation = effective_record_validation(layers);
   if (validation.is_on() && !controller::is_internal_topic(topic.name()))
     m.validation = std::make_shared<const record_validation_config>(std::move(validation));
-  m.log = std::make_shared<const log::log_config>(
-      log::log_config{settings, shard_.dynamic.producer_id_expiration_ms, m.validation != nullptr,
-                      shard_.image->remote_generation_of(topic.id()).value()});
+  log::log_config of_log{settings, shard_.dynamic.producer_id_expiration_ms, m.validation != nullptr,
+                         shard_.image->remote_generation_of(topic.id()).value()};
+  if (const auto* mirror = shard_.image->find_mirror(topic.id())) {
+    const auto& skipped = shard_.image->skipped_producer_ids();
+    of_log.is_mirror = mirror->is_read_only();
+    of_log.foreign = {of_log.is_mirror ? leader_epoch{INT32_MAX} : mirror->promoted_epoch, skipped.first, skipped.end};
+  }
+  m.log = std::make_shared<const log::log_config>(std::move(of_log));
   m.leader.min_insync_replicas = settings.min_insync_replicas;
   m.leader.replica_lag_max = duration_of_ms(std::max<std::int64_t>(shard_.config().replica_lag_time_max_ms, 0));
   const auto& own = shard_.image->configs(metadata::config_resource::topic, topic.name());

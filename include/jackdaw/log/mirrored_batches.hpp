@@ -1,0 +1,28 @@
+// Prepares batches from another cluster for appends with append_origin::replication. The log trusts a leader's batches,
+// so everything that followers, recovery and the indexes rely on is checked here.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+#include "jackdaw/log/partition_log.hpp"
+
+namespace jackdaw::log {
+
+struct mirrored_append {
+  // The log is empty, and must first restart at this offset.
+  std::optional<offset> restart_at;
+  // One append each, in order. They may cover only the first batches: the caller then fetches the others again.
+  std::vector<mutable_bytes> pieces;
+  // Batches without records that `pieces` refers to. Segments must be contiguous and span at most 2^31 offsets, so one
+  // such batch ends each segment within a larger gap.
+  std::vector<std::vector<std::byte>> fillers;
+};
+
+// errc::corrupt if a batch does not continue the log, is malformed, or has a leader epoch of `local_epoch` or higher.
+// The appends verify the checksums.
+result<mirrored_append> plan_mirrored_append(const partition_log& log, mutable_bytes batches, offset source_log_start,
+                                             leader_epoch local_epoch, protocol::record_reader& reader);
+
+}  // namespace jackdaw::log

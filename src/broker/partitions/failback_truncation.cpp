@@ -1,0 +1,64 @@
+#include "failback_truncation.hpp"
+
+#include <algorithm>
+
+#include "jackdaw/base/pauses.hpp"
+#include "jackdaw/log/compaction.hpp"
+
+namespace jackdaw::broker {
+
+std::optional<log_truncation> failback_truncation_of(const log::partition_log& log,
+                                                     const metadata::mirror_topic& mirror) {
+  const auto index = static_cast<std::size_t>(log.partition().value());
+  if (index >= mirror.forks.size()) return std::nullopt;
+  const metadata::fork_point& fork = mirror.forks[index];
+  const offset start = log.log_start_offset();
+  const offset end = log.log_end_offset();
+  const auto last = end > start ? log.epochs().epoch_at(end - 1) : std::nullopt;
+  if (last >= mirror.fork_epoch) return std::nullopt;
+  // Once the topic is promoted, nothing can be copied again. Only records that certainly diverge are then removed.
+  if (!mirror.is_read_only() && (!last || fork.end == offset{0})) return std::nullopt;
+  offset to = fork.end;
+  if (last > fork.epoch) {
+    // A log that skips the common epoch diverged at an earlier, unknown offset.
+    const auto own = log.end_offset_for(fork.epoch);
+    to = own.epoch == fork.epoch ? std::clamp(own.end_offset, offset{0}, to) : offset{0};
+  }
+  if (end <= to) return std::nullopt;
+  // Compaction may have removed common records in favor of diverging ones.
+  const bool restarts = to <= start || to < log.local_log_start_offset() || log::cleaned_to(log) > to;
+  return log_truncation{
+      .to = restarts ? offset{0} : to, .restarts = restarts, .reason = "failback", .is_failback = true};
+}
+
+void failback_truncator::start(const hosted_partition& p) {
+  if (running_.insert(p.key()).second) tasks_.spawn(run(p.key()));
+}
+
+hosted_partition* failback_truncator::find_pending(const partition_key& key) const {
+  auto* p = table_.find(key);
+  const auto* mirror = shard_.image->find_mirror(key.topic_id);
+  if (p == nullptr || mirror == nullptr || steps_.is_closed()) return nullptr;
+  return p->applied_fork_epoch != mirror->fork_epoch && std::holds_alternative<offline>(p->role) ? p : nullptr;
+}
+
+task<> failback_truncator::run(partition_key key) {
+  co_await next_turn(shard_);
+  for (std::uint32_t attempts = 1; find_pending(key) != nullptr; ++attempts) {
+    co_await attempt(key);
+    if (find_pending(key) != nullptr) co_await pause(shard_, pause_after_failures(std::chrono::seconds(1), attempts));
+  }
+  running_.erase(key);
+}
+
+task<> failback_truncator::attempt(partition_key key) {
+  co_await steps_.needs().without_housekeeping();
+  auto* p = find_pending(key);
+  if (p == nullptr || p->log->is_truncating() || p->log->needs_repair() || p->is_held || p->must_sync_to != offset{0})
+    co_return;
+  auto wanted = failback_truncation_of(*p->log, *shard_.image->find_mirror(key.topic_id));
+  if (!wanted) co_return steps_.needs().new_role(*p);
+  co_await steps_.truncate(p, std::move(*wanted));
+}
+
+}  // namespace jackdaw::broker
