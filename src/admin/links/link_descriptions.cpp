@@ -60,8 +60,8 @@ std::string pattern_for_topic(std::string_view topic) {
 }  // namespace
 
 std::int64_t mirror_partition::lag_records() const noexcept {
-  if (source_high_watermark.value() < 0 || high_watermark.value() < 0) return -1;
-  return std::max<std::int64_t>(source_high_watermark - high_watermark, 0);
+  if (source_high_watermark.value() < 0 || log_end.value() < 0) return -1;
+  return std::max<std::int64_t>(source_high_watermark - log_end, 0);
 }
 
 std::string link_description::setting(std::string_view key) const {

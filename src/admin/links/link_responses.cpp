@@ -1,6 +1,6 @@
 #include "link_responses.hpp"
 
-#include <algorithm>
+#include "jackdaw/base/utf8.hpp"
 
 namespace jackdaw::admin {
 
@@ -35,9 +35,9 @@ failure link_refusal(std::string_view what, protocol::error_code code, std::opti
 }
 
 std::string without_control_characters(std::string_view text) {
-  std::string out(text);
-  std::ranges::replace_if(
-      out, [](unsigned char c) { return c < 0x20 || c == 0x7f; }, '?');
+  constexpr std::size_t bytes_max = 4096;
+  std::string out;
+  if (append_escaped(out, text, quote_escaping::off, bytes_max) < text.size()) out += "...";
   return out;
 }
 

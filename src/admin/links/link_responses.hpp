@@ -13,7 +13,8 @@ failure link_call_failure(const error& why);
 // For a response with an error code.
 failure link_refusal(std::string_view what, protocol::error_code code, std::optional<std::string_view> message);
 
-// Messages may quote the source cluster, which must not be able to send control characters to a terminal.
+// Messages may quote the source cluster, which must not be able to control a terminal. Returns one line of valid UTF-8
+// and of bounded length.
 std::string without_control_characters(std::string_view text);
 
 }  // namespace jackdaw::admin

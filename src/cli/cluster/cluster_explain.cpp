@@ -67,7 +67,7 @@ void explain_cluster(context& ctx, const explain_cluster_options& o) {
 
 void add_cluster_explain(command noun, context& ctx) {
   add_verb<explain_cluster_options>(
-      noun, ctx, "explain", "Diagnose problems with partitions, brokers, disks and certificates",
+      noun, ctx, "explain", "Diagnose problems with partitions, brokers, disks, certificates and links",
       [](command verb, explain_cluster_options& o) {
         verb.add_option("topics", o.topics, "Topics or partitions: topic or topic:0,2-4 (default: all)");
       },

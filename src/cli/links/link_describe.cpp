@@ -138,16 +138,16 @@ table mirror_partition_rows(const link_listing& listing) {
   table rows({{"topic"},
               {"partition"},
               {"leader"},
-              {"high_watermark"},
+              {"log_end_offset"},
               {"source_high_watermark"},
               {"lag_records"},
               {"lag", true},
               {"error"}});
   for (const auto& mirror : listing.mirrors) {
     for (const auto& p : mirror.partitions) {
-      rows.add({mirror.topic, std::int64_t{p.index.value()}, if_known(p.leader.value()),
-                if_known(p.high_watermark.value()), if_known(p.source_high_watermark.value()),
-                if_known(p.lag_records()), lag_in_seconds(p.lag_ms), p.error.empty() ? cell() : cell(p.error)});
+      rows.add({mirror.topic, std::int64_t{p.index.value()}, if_known(p.leader.value()), if_known(p.log_end.value()),
+                if_known(p.source_high_watermark.value()), if_known(p.lag_records()), lag_in_seconds(p.lag_ms),
+                p.error.empty() ? cell() : cell(p.error)});
     }
   }
   return rows;

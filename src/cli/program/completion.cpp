@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "jackdaw/admin/groups.hpp"
+#include "jackdaw/admin/links.hpp"
 #include "schemas/registry_client.hpp"
 
 namespace jackdaw::cli {
@@ -68,7 +69,7 @@ end
 complete -c jackdaw -f -a '(__jackdaw_complete)'
 )";
 
-enum class value_kind { nothing, topics, groups, subjects, files, words };
+enum class value_kind { nothing, topics, groups, subjects, links, files, words };
 
 struct value_rule {
   std::string_view verb;   // "group delete"; "group" for all its verbs; empty for every one
@@ -107,6 +108,10 @@ constexpr value_rule value_rules[] = {
     {"txn list", "state", value_kind::words, "empty ongoing preparecommit prepareabort completecommit completeabort"},
     {"txn", "partitions", value_kind::topics},
     {"txn", "partition", value_kind::topics},
+    {"link create", "name", value_kind::nothing},
+    {"link create", "topics", value_kind::nothing},  // they are the source's
+    {"link alter", "topics", value_kind::nothing},
+    {"link", "name", value_kind::links},
     {"link", "source-config", value_kind::files},
     {"link alter", "reset", value_kind::words,
      "topics groups acls quotas schema-registry bandwidth memory replicas sync-interval source-config"},
@@ -229,6 +234,11 @@ void add_subjects(context& ctx, printer& out) {
   }
 }
 
+void add_link_names(context& ctx, printer& out) {
+  for (const auto& one : describe_links(ctx.client(), std::nullopt, link::detail_level::metadata).links)
+    out.add(one.name, "link from " + one.setting(link::key::bootstrap_servers));
+}
+
 void add_words(std::string_view words, printer& out) {
   while (!words.empty()) {
     const auto space = std::min(words.find(' '), words.size());
@@ -250,6 +260,7 @@ void add_values(context& ctx, const position& at, const CLI::Option& value, prin
       case value_kind::topics: return add_topics(ctx, out);
       case value_kind::groups: return add_groups(ctx, out);
       case value_kind::subjects: return add_subjects(ctx, out);
+      case value_kind::links: return add_link_names(ctx, out);
       case value_kind::files: return out.files();
       case value_kind::words: return add_words(rule.words, out);
     }

@@ -5,6 +5,7 @@
 #include "jackdaw/admin/data_directories.hpp"
 #include "jackdaw/admin/links.hpp"
 #include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "topic.hpp"
 
 namespace jackdaw::cli {
@@ -119,8 +120,18 @@ settings own_settings(context& ctx, const std::string& topic) {
   return out;
 }
 
+// Unlike a denied request, this check is not logged as an authorization failure.
+bool is_authorized_for_links(net::client& client) {
+  protocol::describe_cluster_request request;
+  request.include_cluster_authorized_operations = true;
+  const auto response = client.call<protocol::describe_cluster_response>(request);
+  constexpr std::int32_t describe_bit = 1 << static_cast<int>(metadata::acl_operation::describe);
+  return response && (response->body.cluster_authorized_operations & describe_bit) != 0;
+}
+
 // Empty for a Kafka cluster, and for a caller without DESCRIBE on the cluster.
 std::vector<mirror_description> read_only_mirrors(net::client& client) {
+  if (!is_authorized_for_links(client)) return {};
   auto listing = attempt([&] { return describe_links(client, std::nullopt, link::detail_level::metadata); });
   if (!listing) return {};
   std::erase_if(listing->mirrors, [](const auto& m) { return m.state == metadata::mirror_state::promoted; });

@@ -118,6 +118,8 @@ TEST(completion, offers_values_where_they_are_known) {
   EXPECT_EQ(offered({"group", "list", "--type", "c"}), (word_list{"classic", "consumer"}));
   EXPECT_EQ(offered({"config", "set", "broker-"}), word_list{"broker-logger"});
   EXPECT_EQ(offered({"produce", "t", "-z", "z"}), word_list{"zstd"});
+  EXPECT_EQ(offered({"link", "create", "dr", "--source-config", ""}), word_list{":files"});
+  EXPECT_EQ(offered({"link", "alter", "dr", "--reset", "b"}), word_list{"bandwidth"});
   EXPECT_EQ(offered({"log", "dump", "x"}), word_list{":files"});
   EXPECT_EQ(offered({"group", "reset", "g", "--from-file", ""}), word_list{":files"});
 }
