@@ -8,14 +8,14 @@ namespace jackdaw::admin {
 
 // Critical: clients are failing. Info: the cluster is healthy nevertheless.
 enum class finding_severity { critical, warning, info };
-enum class affected_type { quorum, broker, disk, topic, group, transaction };
+enum class affected_type { quorum, broker, disk, topic, group, transaction, link };
 
 struct health_finding {
   std::string problem;  // as in `jackdaw cluster explain -o json`, where that has it
   finding_severity severity = finding_severity::warning;
   finding found;
   affected_type resource_type = affected_type::topic;
-  std::vector<std::string> resources;  // some of the affected topics, groups or broker IDs
+  std::vector<std::string> resources;  // some of the affected topics, groups, links or broker IDs
 };
 using health_findings = std::vector<health_finding>;
 

@@ -27,8 +27,8 @@ struct cluster_explanation {
   std::vector<partition_finding> partitions;
   std::vector<node_problem> nodes;
 };
-// Lists every affected partition, and works with any Kafka cluster. Brokers are checked only if `selection` is empty.
-// Checks that fail or are denied are skipped.
+// Lists every affected partition, and works with any Kafka cluster. Brokers and cluster links are checked only if
+// `selection` is empty. Checks that fail or are denied are skipped.
 cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection);
 
 }  // namespace jackdaw::admin

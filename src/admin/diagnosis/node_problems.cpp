@@ -7,6 +7,7 @@
 #include "jackdaw/admin/activity.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/cordon.hpp"
+#include "jackdaw/admin/link_findings.hpp"
 #include "jackdaw/admin/reassignments.hpp"
 #include "jackdaw/base/config.hpp"
 #include "jackdaw/protocol/controller_status.hpp"
@@ -148,6 +149,8 @@ cluster_explanation diagnose_cluster(net::client& client, const partition_select
     for (auto& problem : disk_and_certificate_problems(client, up, ignored)) out.nodes.push_back(std::move(problem));
     compare_settings(client, up, out.nodes);
     check_placement(client, up, out.nodes);
+    for (auto& problem : check_links(client, ignored))
+      out.nodes.push_back({problem.name, std::move(problem.found), problem.severity == finding_severity::info});
   }
   return out;
 }

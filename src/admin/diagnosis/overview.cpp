@@ -6,6 +6,7 @@
 #include <iterator>
 #include <tuple>
 
+#include "jackdaw/admin/link_findings.hpp"
 #include "jackdaw/admin/node_problems.hpp"
 #include "jackdaw/admin/nodes.hpp"
 #include "jackdaw/admin/quorum.hpp"
@@ -73,6 +74,7 @@ health_findings node_findings(net::client& client, const cluster_summary& cluste
   for (const auto& problem : disk_and_certificate_problems(client, responding, omitted))
     out.push_back(finding_from(problem));
   if (!no_controller && cluster.controller != broker_id{}) add_voter_findings(client, cluster, out, omitted);
+  for (const auto& problem : check_links(client, omitted)) out.push_back(finding_from(problem));
   return out;
 }
 

@@ -5,8 +5,10 @@
 #include <algorithm>
 
 #include "api_entry.hpp"
+#include "jackdaw/link/requests.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/alter_client_quotas.hpp"
+#include "jackdaw/protocol/messages/alter_cluster_link.hpp"
 #include "jackdaw/protocol/messages/call_schema_registry.hpp"
 #include "jackdaw/protocol/messages/create_partitions.hpp"
 #include "jackdaw/protocol/messages/create_topics.hpp"
@@ -48,6 +50,7 @@ constexpr protocol::api_key reads[] = {
     streams_group_describe,
     describe_share_group_offsets,
     describe_statistics,
+    describe_cluster_links,
 };
 // Each must cause a cluster event that has the caller's principal.
 constexpr protocol::api_key changes[] = {
@@ -94,6 +97,15 @@ request_traits registry_traits(protocol::reader& body, std::int16_t version) {
   return {.may_change = registry::may_change(call)};
 }
 
+// The console never sends a source's address or credentials, and does not switch topics over.
+std::optional<request_traits> link_change_traits(protocol::reader& body, std::int16_t version) {
+  const auto message = protocol::decode_message<protocol::alter_cluster_link_request>(body, version);
+  if (!message) return std::nullopt;
+  const link::action action{message->action};
+  if (action != link::action::pause && action != link::action::resume) return std::nullopt;
+  return request_traits{};
+}
+
 std::optional<request_traits> traits_of_body(protocol::api_key key, protocol::reader& body, std::int16_t version) {
   using protocol::api_key;
   if (std::ranges::count(delegated_apis::reads, key) != 0) return request_traits{.may_change = false};
@@ -108,6 +120,7 @@ std::optional<request_traits> traits_of_body(protocol::api_key key, protocol::re
       return traits_unless_validating<protocol::incremental_alter_configs_request>(body, version);
     case api_key::alter_client_quotas:
       return traits_unless_validating<protocol::alter_client_quotas_request>(body, version);
+    case api_key::alter_cluster_link: return link_change_traits(body, version);
     default: return std::nullopt;
   }
 }

@@ -108,21 +108,23 @@ inline json_type describe(tag<admin::affected_type>) {
                        {"disk", T::disk},
                        {"topic", T::topic},
                        {"group", T::group},
-                       {"transaction", T::transaction}});
+                       {"transaction", T::transaction},
+                       {"link", T::link}});
 }
 
 json_type describe(tag<admin::health_finding>) {
   using T = admin::health_finding;
-  return object_type("HealthFinding",
-                     {field("problem", &T::problem).example("broker_down"), field("severity", &T::severity),
-                      computed(
-                          "what", +[](const T& f) { return f.found.what; }, "The problem"),
-                      computed(
-                          "why", +[](const T& f) { return f.found.why; }, "Its cause, or empty"),
-                      computed(
-                          "fix", +[](const T& f) { return f.found.way_out; }),
-                      field("resource_type", &T::resource_type),
-                      field("resources", &T::resources, "Up to five of the affected topics, groups or broker IDs")});
+  return object_type(
+      "HealthFinding",
+      {field("problem", &T::problem).example("broker_down"), field("severity", &T::severity),
+       computed(
+           "what", +[](const T& f) { return f.found.what; }, "The problem"),
+       computed(
+           "why", +[](const T& f) { return f.found.why; }, "Its cause, or empty"),
+       computed(
+           "fix", +[](const T& f) { return f.found.way_out; }),
+       field("resource_type", &T::resource_type),
+       field("resources", &T::resources, "Up to five of the affected topics, groups, links or broker IDs")});
 }
 
 inline json_type describe(tag<admin::overview_totals>) {

@@ -31,6 +31,7 @@ const route_table& api_routes() {
     add_quota_routes(routes);
     add_cluster_routes(routes);
     add_transaction_routes(routes);
+    add_link_routes(routes);
     add_openapi_route(routes);
     return routes;
   }();

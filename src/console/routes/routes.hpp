@@ -3,6 +3,7 @@
 
 #include "api/route.hpp"
 #include "jackdaw/admin/health_findings.hpp"
+#include "jackdaw/admin/links.hpp"
 
 namespace jackdaw::console {
 
@@ -21,6 +22,7 @@ void add_acl_routes(route_table& routes);
 void add_quota_routes(route_table& routes);
 void add_cluster_routes(route_table& routes);
 void add_transaction_routes(route_table& routes);
+void add_link_routes(route_table& routes);
 
 struct topic_path {
   std::string topic;
@@ -28,5 +30,6 @@ struct topic_path {
 json_type describe(tag<topic_path>);
 json_type describe(tag<admin::finding>);
 json_type describe(tag<admin::health_finding>);
+json_type describe(tag<metadata::mirror_state>);
 
 }  // namespace jackdaw::console

@@ -1,7 +1,9 @@
 // Lists, creates and deletes topics.
 #include "topics.hpp"
 #include <fmt/format.h>
+#include <algorithm>
 #include "jackdaw/admin/health_findings.hpp"
+#include "jackdaw/admin/links.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/admin/statistics.hpp"
 #include "jackdaw/admin/topic_requests.hpp"
@@ -46,13 +48,25 @@ inline json_type describe(tag<topic_row>) {
        field("lag_seconds", &T::lag_seconds, "Age of the oldest unconsumed record")});
 }
 
+struct topic_mirror {
+  std::string link;
+  metadata::mirror_state state = metadata::mirror_state::mirroring;
+};
+
+inline json_type describe(tag<topic_mirror>) {
+  return object_type("TopicMirror", {field("link", &topic_mirror::link), field("state", &topic_mirror::state)});
+}
+
 struct topic_details : topic_row {
   admin::health_findings findings;
+  std::optional<topic_mirror> mirror;
 };
 
 inline json_type describe(tag<topic_details>) {
   auto fields = type_of<topic_row>().fields;  // the only base has the object's address
   fields.push_back(field("findings", &topic_details::findings));
+  fields.push_back(field("mirror", &topic_details::mirror,
+                         "Null unless the topic is a read-only mirror and the caller has DESCRIBE on the cluster"));
   return object_type("TopicDetails", std::move(fields));
 }
 
@@ -135,6 +149,19 @@ page<topic_row> list_topics(api_call& call, const topic_list_filter& filter) {
   return paginate(call.list, std::move(rows));
 }
 
+std::optional<topic_mirror> find_topic_mirror(api_call& call, const std::string& topic) {
+  const auto listing = admin::attempt(
+      [&call] { return admin::describe_links(call.client, std::nullopt, link::detail_level::metadata); });
+  if (!listing) {
+    if (listing.error().code != protocol::error_code::unsupported_version)
+      call.omitted.push_back({broker_id{}, std::string(listing.error().reason())});
+    return std::nullopt;
+  }
+  const auto found = std::ranges::find(listing->mirrors, topic, &admin::mirror_description::topic);
+  if (found == listing->mirrors.end() || found->state == metadata::mirror_state::promoted) return std::nullopt;
+  return topic_mirror{found->link, found->state};
+}
+
 topic_details get_topic(api_call& call, const topic_path& path) {
   const auto measured =
       admin::read_statistics(call.client, {.topics = true, .health = true, .topic = path.topic}, call.omitted);
@@ -142,7 +169,9 @@ topic_details get_topic(api_call& call, const topic_path& path) {
     admin::find_topic(call.client, path.topic);  // distinguishes 403 from 404
     throw admin::refused(admin::topic_named(path.topic), protocol::error_code::unknown_topic_or_partition);
   }
-  return {topic_row_of(measured.topics.front()), admin::degraded_findings(measured)};
+  // Without the permission, each refresh would log an authorization failure.
+  return {topic_row_of(measured.topics.front()), admin::degraded_findings(measured),
+          measured.cluster.may_describe ? find_topic_mirror(call, path.topic) : std::nullopt};
 }
 
 created_topic create_topic(api_call& call, const nothing&, const topic_creation& body) {

@@ -7,6 +7,7 @@ const paths = {
   schemas: 'M6 2C2 2 6 8 2 8c4 0 0 6 4 6m4-12c4 0 0 6 4 6-4 0 0 6-4 6',
   security: 'M8 1.5l5.5 2V8q0 4-5.5 6.5Q2.5 12 2.5 8V3.5z',
   cluster: 'M2 2h12v5H2zM2 9h12v5H2zM4.5 4.5H5m-.5 7H5',
+  links: 'M6.5 9.5l3-3M7 4.5l1.3-1.3a3.2 3.2 0 0 1 4.5 4.5L11.5 9M9 11.5l-1.3 1.3a3.2 3.2 0 0 1-4.5-4.5L4.5 7',
   events: `${circle}M8 4.5V8l2.5 1.5`,
   ok: `${circle}M5.3 8.2l1.9 1.9 3.5-4`,
   info: `${circle}M8 5v.01M8 7.5V11`,

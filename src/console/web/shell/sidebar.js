@@ -1,7 +1,9 @@
 // Navigation, the cluster and user, and the theme switch. At phone width it is a bar with a menu.
 import { api, badge, button, format, h, icon, muted, patch, session } from '../lib/kit.js';
 
-const names = /** @type {const} */ (['overview', 'topics', 'groups', 'schemas', 'security', 'cluster', 'events']);
+const names = /** @type {const} */ ([
+  'overview', 'topics', 'groups', 'schemas', 'security', 'cluster', 'links', 'events',
+]);
 const themes = /** @type {const} */ (['system', 'light', 'dark']);
 const themeKey = 'jackdaw.theme';
 const root = document.documentElement;

@@ -12,7 +12,7 @@ import { badge, format, h, href, link, muted, timeAgo } from '../../lib/kit.js';
  */
 
 /** The fields that identify a resource, with the section that shows it. @type {Record<string, string>} */
-const sections = { group: 'groups', subject: 'schemas', topic: 'topics' };
+const sections = { group: 'groups', link: 'links', subject: 'schemas', topic: 'topics' };
 const clientFields = ['principal', 'client', 'client_id'];
 const verboseFields = /_id$|epoch$|^member$|^listeners$|_offsets$/;
 

@@ -26,6 +26,7 @@ function links({ resource_type: type, resources }) {
   const section = type === 'quorum' ? type : `${type}s`;
   /** @param {string} list */
   const each = (list) => resources.map((name) => link(href([list, name]), name));
+  if (type === 'link') return [h('strong', null, 'Link:'), each(section)];
   const label = h('strong', null, resources.length < listedResources ? 'Affected:' : 'Examples:');
   if (type === 'topic' || type === 'group') return [label, each(section)];
   return [link(href(['cluster', section]), `View ${section}`), type === 'transaction' && each('topics')];

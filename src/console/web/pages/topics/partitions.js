@@ -1,7 +1,7 @@
 // The overview tab of a topic.
 import {
-  actionButton, api, badge, button, dialog, finding, format, h, href, keyValues, link, load, mono, muted, pagedTable,
-  row, setQuery, stat, stats,
+  actionButton, api, badge, button, dialog, finding, format, h, href, keyValues, link, load, mono, muted, notice,
+  pagedTable, row, setQuery, stat, stats,
 } from '../../lib/kit.js';
 import { brokerLink, brokerList, electLeaders } from '../cluster/replicas.js';
 import { changeReplicationFactor } from './dialogs.js';
@@ -43,6 +43,14 @@ function showFinding(described, found) {
   return finding(shown, row(actionButton('Elect leaders', () => electLeaders(topic))));
 }
 
+/** @param {string} topic @param {{ link: string, state: string }} mirror */
+function mirrorNotice(topic, { link: name, state }) {
+  const isStopped = state !== 'mirroring';
+  return notice(isStopped ? 'danger' : 'info', h('strong', null, isStopped ? 'Stopped mirror. ' : 'Mirror topic. '),
+    'It is read-only until it is promoted. See link ', link(href(['links', name], { q: topic }), name),
+    isStopped ? ' for the cause and the fixes.' : ' for its lag.');
+}
+
 /** @param {string} topic */
 const partitionTable = (topic) => pagedTable({
   label: 'Partitions', path: 'topics/{topic}/partitions', params: { topic }, search: false, sort: 'partition',
@@ -78,6 +86,7 @@ export function partitions(topic, { query }) {
   const selected = query.get('retention');
   if (selected) showRetention(topic, selected);
   return load((signal) => api.get('topics/{topic}', { topic }, signal), (t) => [
+    t.mirror && mirrorNotice(topic, t.mirror),
     t.findings.map((/** @type {any} */ f) => showFinding(t, f)),
     stats(
       stat({
