@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/metadata/group_changes.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 
 namespace jackdaw::restore {
 namespace {
@@ -70,11 +71,15 @@ class group_planner {
   void add(metadata::offsets_committed commit) {
     out_.groups.insert(commit.group);
     for (auto& entry : commit.offsets) {
-      entry.committed_at = now_;
+      const auto committed_at = std::exchange(entry.committed_at, now_);
       // Clients would detect a truncation if the restored log lacks that epoch.
       entry.leader_epoch = {};
-      if (const auto* topic = source_.image->find_topic(entry.topic))
-        clamp(commit.group, *topic, entry.partition, entry.offset);
+      const auto* topic = source_.image->find_topic(entry.topic);
+      if (topic == nullptr) continue;
+      clamp(commit.group, *topic, entry.partition, entry.offset);
+      // A link may replace an offset from before a failback, which the new timestamp would hide.
+      const auto* mirror = source_.image->find_mirror(topic->id());
+      if (mirror != nullptr && !mirror->forks.empty() && committed_at < mirror->since) entry.is_mirrored = true;
     }
     out_.records.emplace_back(std::move(commit));
   }

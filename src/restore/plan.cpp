@@ -9,7 +9,9 @@
 #include "group_plan.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/controller/topic_names.hpp"
+#include "jackdaw/link/settings.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "jackdaw/metadata/registry_changes.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
@@ -56,6 +58,7 @@ class image_planner {
     replace_brokers();
     for (const auto& [name, id] : source_.image->names()) assign(*source_.image->find_topic(id));
     omit_configs();
+    pause_links();
     if (!outcome_) return outcome_;
     builder_.finish(source_.image->position()).after->for_each_record([this](metadata::record r) {
       if (!std::holds_alternative<metadata::remote_log_changed>(r)) out_.records.push_back(std::move(r));
@@ -142,6 +145,21 @@ class image_planner {
       const auto* type = config->type == metadata::config_resource::topic ? "topic" : "broker";
       out_.omitted_configs.push_back(
           fmt::format("{} {}: {}", type, config->name.empty() ? "default" : config->name, config->key));
+    }
+  }
+
+  // A trial restore must not connect to a source, and the mirrors may have been promoted after the snapshot.
+  void pause_links() {
+    for (const auto& [name, stored] : source_.image->links()) {
+      auto paused = std::make_shared<metadata::cluster_link>(*stored);
+      paused->is_paused = true;
+      for (const auto& [key, value] : stored->settings) {
+        if (!link::is_secret(key)) continue;
+        paused->settings.erase(key);
+        out_.omitted_configs.push_back(fmt::format("link {}: {}", name, key));
+      }
+      apply(metadata::link_changed{name, std::move(paused)});
+      out_.paused_links.push_back(name);
     }
   }
 

@@ -53,6 +53,9 @@ seed make_seed(std::span<const metadata::record> records, const std::string& clu
       last.emplace_back(metadata::cluster_created{cluster_id, cluster->automatic_format_level, {}, import_index});
     } else if (const auto* allocated = std::get_if<metadata::producer_ids_allocated>(&r)) {
       next = std::max(next, allocated->next);
+    } else if (const auto* skipped = std::get_if<metadata::producer_ids_skipped>(&r)) {
+      last.push_back(r);  // it raises the next producer ID too
+      next = std::max(next, skipped->end);
     } else {
       batcher.add(r);
     }

@@ -10,7 +10,9 @@
 
 #include "jackdaw/base/config.hpp"
 #include "jackdaw/controller/configs.hpp"
+#include "jackdaw/link/settings.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/frame.hpp"
 #include "record_object.hpp"
@@ -58,7 +60,17 @@ result<std::vector<listed_snapshot>> list_snapshots(tier::object_store& store, c
   return found;
 }
 
+// The keys stay, so that a restore can list them.
+void clear_link_secrets(metadata::link_changed& r) {
+  auto cleared = std::make_shared<metadata::cluster_link>(*r.link);
+  for (auto& [key, value] : cleared->settings) {
+    if (link::is_secret(key)) value.clear();
+  }
+  r.link = std::move(cleared);
+}
+
 void remove_secrets(metadata::record& r) {
+  if (auto* changed = std::get_if<metadata::link_changed>(&r)) clear_link_secrets(*changed);
   if (auto* cluster = std::get_if<metadata::cluster_created>(&r)) cluster->session_key.clear();
   if (auto* broker = std::get_if<metadata::broker_registered>(&r)) broker->incarnation = {};
   // Clients can put anything in their subscriptions.

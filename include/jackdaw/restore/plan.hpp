@@ -35,6 +35,7 @@ struct plan {
   std::vector<moved_offset> moved_offsets;
   std::vector<std::string> open_transactions;
   std::vector<std::string> omitted_configs;  // "broker 1: ssl.key.password"
+  std::vector<std::string> paused_links;
 };
 
 // Without `brokers`, the original broker IDs are kept. A topic that had replicas on other brokers is assigned

@@ -22,12 +22,13 @@ struct uploaded_state {
   std::size_t schema_bytes = 0;
   time_point at;
 
-  // Without these changes, uploaded records would be unknown, undecodable or unprotected after a restore. Enabling or
-  // disabling tiering changes a config.
+  // Without these changes, uploaded records would be unknown, undecodable or unprotected after a restore, or a promoted
+  // topic would be a mirror again. Enabling or disabling tiering changes a config.
   bool lacks_definitions_of(const uploaded_state& next) const {
     return schema_bytes != next.schema_bytes || image->partition_count() != next.image->partition_count() ||
            !image->all_configs().is_same(next.image->all_configs()) || !image->acls().is_same(next.image->acls()) ||
-           !image->credentials().is_same(next.image->credentials());
+           !image->credentials().is_same(next.image->credentials()) || !image->links().is_same(next.image->links()) ||
+           !image->mirrors().is_same(next.image->mirrors());
   }
 };
 

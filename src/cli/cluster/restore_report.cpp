@@ -83,6 +83,8 @@ std::vector<restore_section> restore_sections(const restore_report& report) {
       {"open_transactions", "Transactions that were open in the snapshot. Their pending offsets are discarded",
        one_column_table("transactional_id", plan.open_transactions)},
       {"omitted_configs", "Dynamic configs that are not restored", one_column_table("config", plan.omitted_configs)},
+      {"paused_links", "Cluster links that are restored paused and without credentials",
+       one_column_table("link", plan.paused_links)},
       {"static_retention_topics",
        "Topics whose retention time depends on the new brokers' configuration files (default: 7 days)",
        one_column_table("topic", plan.static_retention_topics)},

@@ -64,6 +64,25 @@ TEST_F(restore_plan, omits_per_broker_configs_and_the_permission_to_delete) {
   EXPECT_TRUE(planned.static_retention_topics.empty());
 }
 
+TEST_F(restore_plan, pauses_links_and_keeps_their_mirrors) {
+  add_link();
+  auto after_failback = at("orders", 0);
+  after_failback.committed_at = timestamp_ms{60};
+  others = {metadata::offsets_committed{"g", {at("orders", 0), after_failback}}};
+  run();
+  EXPECT_TRUE(restored->find_link("dr")->is_paused);
+  EXPECT_EQ(restored->find_link("dr")->settings, (metadata::config_map{{"bootstrap.servers", "a:1"}}));
+  EXPECT_EQ(planned.paused_links, std::vector<std::string>{"dr"});
+  EXPECT_EQ(planned.omitted_configs,
+            (std::vector<std::string>{"link dr: sasl.password", "link dr: ssl.keystore.content"}));
+  EXPECT_TRUE(*restored->find_mirror(orders) == *builder.current().find_mirror(orders));
+  EXPECT_TRUE(restored->skipped_producer_ids() == builder.current().skipped_producer_ids());
+  EXPECT_GT(restored->next_producer_id(), restored->skipped_producer_ids().end);
+  const auto offsets = all<metadata::offsets_committed>().at(0).offsets;
+  EXPECT_TRUE(offsets.at(0).is_mirrored);
+  EXPECT_FALSE(offsets.at(1).is_mirrored);
+}
+
 TEST_F(restore_plan, clamps_offsets_and_commits_only_decided_transactions) {
   upload(10, 20);
   others = {metadata::offsets_committed{"g", {at("orders", 5), at("orders", 15), at("orders", 25), at("local", 5)}}};

@@ -10,6 +10,7 @@ using restore_snapshots = source_cluster;
 TEST_F(restore_snapshots, omit_secrets) {
   for (const auto* key : {"listener.name.a.ssl.key.password", "listener.name.a.plain.sasl.jaas.config", "unknown"})
     add(metadata::config_changed{metadata::config_resource::broker, "1", key, "config-secret"});
+  add_link();
   ASSERT_TRUE(take_snapshot(next_image()));
   EXPECT_EQ(as_text(store.objects.begin()->second).find("-secret"), std::string_view::npos);
 }
@@ -45,6 +46,7 @@ TEST(restore_seed, continues_from_the_committed_state_and_is_used_once) {
   const auto id = make_cluster_id(uuid{5, 6});
   EXPECT_TRUE(parse_uuid(id) && is_restored_cluster_id(id));
   std::vector<metadata::record> records{metadata::cluster_created{"source", 0, {}, 900},
+                                        metadata::producer_ids_skipped{producer_id{1000}, producer_id{4000}},
                                         metadata::producer_ids_allocated{{}, {}, producer_id{5000}}};
   for (std::uint64_t i = 1; i <= 20'000; ++i) records.emplace_back(metadata::topic_created{std::to_string(i), {i, i}});
   testing::memory_store store;
@@ -61,6 +63,7 @@ TEST(restore_seed, continues_from_the_committed_state_and_is_used_once) {
   EXPECT_EQ(builder.current().topic_count(), 20'000U);
   EXPECT_EQ(builder.current().import_index(), 1);
   EXPECT_EQ(builder.current().next_producer_id().value(), 5000);
+  EXPECT_EQ(builder.current().skipped_producer_ids().end.value(), 4000);
   store.objects[tier::metadata_prefix(tier::make_root(id, 1)) + "snapshot"] = {};
   EXPECT_EQ(load_seed(store, id).error().code, errc::already_exists);
   EXPECT_EQ(list_roots(store).value(), std::vector{tier::make_root(id, 1)});

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "jackdaw/metadata/image_builder.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/restore/plan.hpp"
 #include "jackdaw/tier/objects.hpp"
 #include "support/memory_store.hpp"
@@ -31,6 +32,19 @@ class source_cluster : public ::testing::Test {
   }
 
   void add(const metadata::record& r) { EXPECT_TRUE(builder.apply(r)) << metadata::name_of(r); }
+
+  // The link "dr". "orders" became its mirror by a failback at time 50.
+  void add_link() {
+    const metadata::config_map settings{
+        {"bootstrap.servers", "a:1"}, {"sasl.password", "link-secret"}, {"ssl.keystore.content", "key-secret"}};
+    add(metadata::producer_ids_skipped{producer_id{0}, producer_id{std::int64_t{1} << 44}});
+    add(metadata::link_changed{
+        "dr", std::make_shared<metadata::cluster_link>(metadata::cluster_link{{5, 5}, "primary", settings})});
+    auto mirror = std::make_shared<metadata::mirror_topic>(metadata::mirror_topic{"dr", {5, 5}, "primary", {}});
+    mirror->since = timestamp_ms{50};
+    mirror->forks.push_back({leader_epoch{0}, offset{10}});
+    add(metadata::mirror_changed{orders, std::move(mirror)});
+  }
 
   // One byte per offset.
   tier::remote_range upload(int base, int end, int epoch = 0, int previous_epoch = 0, int log_start = 0) {
