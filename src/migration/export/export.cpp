@@ -140,6 +140,7 @@ class export_job {
     report_.local_partitions = users->partitions;
     report_.metadata_version = logs_.metadata.metadata_version;
     add(check_tiered(image_, report_.node, *local_starts));
+    add(check_mirrors(image_));
     add(check_directories(image_, report_.node, node_.directory_ids()));
     add(check_quorum(from_, node_.meta().directory_id));
     add(check_export_settings(from_.config));

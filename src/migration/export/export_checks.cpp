@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 #include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/security/access.hpp"
 
 namespace jackdaw::migration::exporting {
@@ -178,6 +179,20 @@ std::optional<finding> check_schemas(const cluster_copy& copy) {
       severity::warning, "schemas",
       "The built-in registry's schemas are not exported, and the _schemas topic may be incomplete",
       "While Jackdaw is running, copy them with `jackdaw schema import --from JACKDAW_URL --registry EXTERNAL_URL`"};
+}
+
+std::optional<finding> check_mirrors(const metadata::image& image) {
+  std::size_t count = 0;
+  std::string example;
+  for (const auto& [id, mirror] : image.mirrors()) {
+    if (mirror->is_read_only() && count++ == 0)
+      example = fmt::format("{} of cluster link {}", image.find_topic(id)->name(), mirror->link);
+  }
+  if (count == 0) return std::nullopt;
+  return finding{severity::blocker, "mirror_topics",
+                 fmt::format("Kafka does not support mirror topics (topics={}), such as {}", count, example),
+                 "Start Jackdaw and make them writable with `jackdaw link promote` or `jackdaw link failover`, or "
+                 "pause the link and delete them"};
 }
 
 std::optional<finding> check_replication_factors(const metadata::image& image, const broker_config& config) {

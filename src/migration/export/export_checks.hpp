@@ -25,6 +25,9 @@ std::optional<finding> check_controller_access(const metadata::image& image, con
 
 std::optional<finding> check_schemas(const cluster_copy& copy);
 
+// Kafka would accept writes to a mirror, and would never complete the transactions that are open in it.
+std::optional<finding> check_mirrors(const metadata::image& image);
+
 // Unlike Jackdaw, Kafka does not create an internal topic with fewer replicas than configured.
 std::optional<finding> check_replication_factors(const metadata::image& image, const broker_config& config);
 

@@ -59,7 +59,10 @@ std::vector<std::byte> encode_saved_copy(const cluster_copy& copy, timestamp_ms 
     file.fixed(v.at.port);
     file.id(v.directory);
   }
-  const auto add = [&file](const metadata::record& r) { file.bytes(metadata::encode(std::span(&r, 1))); };
+  const auto add = [&file](const metadata::record& r) {
+    // Links are not exported, and hold the credentials of other clusters.
+    if (!std::holds_alternative<metadata::link_changed>(r)) file.bytes(metadata::encode(std::span(&r, 1)));
+  };
   copy.image->for_each_record(add);
   copy.groups.for_each_record(add);
   file.fixed<std::uint32_t>(crc32c(file.out));

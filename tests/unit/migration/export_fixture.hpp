@@ -2,6 +2,7 @@
 #pragma once
 
 #include "jackdaw/metadata/image_builder.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/migration/findings.hpp"
 #include "jackdaw/migration/stored_cluster.hpp"
 

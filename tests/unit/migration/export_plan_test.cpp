@@ -154,6 +154,16 @@ TEST(export_checks, rejects_a_missing_directory_with_an_in_sync_replica) {
   EXPECT_FALSE(check_directories(*stored.copy.image, b2, {uuid{9, 2}}));
 }
 
+TEST(saved_copy, omits_the_credentials_of_links) {
+  auto stored = stopped_cluster({1});
+  auto link = std::make_shared<metadata::cluster_link>();
+  link->settings = {{"sasl.password", "link-secret"}};
+  apply_at(stored, 3, 5001, {metadata::link_changed{"dr", link}});
+  const auto file = encode_saved_copy(stored.copy, timestamp_ms{99});
+  EXPECT_EQ(as_text(file).find("link-secret"), std::string_view::npos);
+  EXPECT_TRUE(decode_saved_copy(file));
+}
+
 TEST(saved_copy, round_trips_and_rejects_every_damaged_byte) {
   const auto stored = stopped_cluster({1, 2});
   const auto file = encode_saved_copy(stored.copy, timestamp_ms{99});

@@ -141,6 +141,19 @@ TEST_F(export_files, rejects_records_that_are_only_in_tiered_storage) {
   EXPECT_TRUE(run(disk).value().is_executed);
 }
 
+TEST_F(export_files, rejects_mirror_topics_until_they_are_promoted) {
+  auto stored = stopped_cluster({1, 2, 3});
+  metadata::mirror_topic mirror;
+  apply_at(stored, 3, 5001, {metadata::mirror_changed{orders_id, std::make_shared<metadata::mirror_topic>(mirror)}});
+  store(stored);
+  EXPECT_EQ(blocker_codes(run(disk).value().found), "mirror_topics");
+  EXPECT_EQ(read_tree(disk, "/n"), before);
+  mirror.state = metadata::mirror_state::promoted;
+  apply_at(stored, 3, 5002, {metadata::mirror_changed{orders_id, std::make_shared<metadata::mirror_topic>(mirror)}});
+  store(stored);
+  EXPECT_TRUE(run(disk).value().is_executed);
+}
+
 TEST_F(export_files, cannot_be_undone_or_repeated_after_kafka_elected_a_leader) {
   ASSERT_TRUE(run(disk).value().is_executed);
   const std::string path = "/n/a/__cluster_metadata-0/00000000000000000000.log";
