@@ -43,12 +43,12 @@ verdict check_links_level(const link_context& context) {
                             context.older_voter->value()));
 }
 
-// The end stays below 2^50. An export to Kafka keeps only the next ID, and a quorum recovery after a later import
-// derives leader epochs from it, which must not overflow.
+// The end stays below 2^49. A quorum recovery or a restore derives leader epochs from the next ID, and they must stay
+// well below link::source_epoch_max, so that this cluster can still be a source.
 void skip_producer_ids(const link_context& context, std::vector<metadata::record>& records) {
   constexpr std::int64_t block = std::int64_t{1} << 32;
   constexpr std::int64_t blocks_min = 1 << 12;
-  constexpr std::int64_t blocks_max = 1 << 18;
+  constexpr std::int64_t blocks_max = 1 << 17;
   const auto& skipped = context.image.skipped_producer_ids();
   const producer_id next = context.image.next_producer_id();
   if (skipped.first != skipped.end || next.value() > INT64_MAX / 2) return;
@@ -187,8 +187,9 @@ class link_updater {
     std::ranges::sort(names);
     names.resize(std::min(count, names_max));
     return refuse(error_code::invalid_request,
-                  fmt::format("Cluster link {0} still has {1} mirror topic(s): {2}{3}. Delete them, or make them "
-                              "writable with `jackdaw link promote {0}` or `jackdaw link failover {0}`.",
+                  fmt::format("Cluster link {0} still has {1} mirror topic(s): {2}{3}. Make them writable with "
+                              "`jackdaw link promote {0}` or `jackdaw link failover {0}`, or pause the link and delete "
+                              "them.",
                               request_.name, count, fmt::join(names, ", "), count > names_max ? ", ..." : ""));
   }
 

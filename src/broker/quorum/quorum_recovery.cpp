@@ -136,6 +136,11 @@ result<void> quorum_recovery::recover(raft::voter_set voters, raft_term highest_
   // A restore from the bucket skips leader epochs and producer IDs without raising the term.
   const auto skipped = (*image)->next_producer_id().value() / recovery_producer_id_step;
   highest_term = std::max(highest_term, raft_term{skipped * recovery_epoch_step});
+  // A mirror's leader epochs follow those of its source, which may have been recovered or restored.
+  for (const auto& [id, mirror] : (*image)->mirrors()) {
+    const auto generation = recovery_generation((*image)->find_partition(id, partition_id{0})->leader_epoch);
+    highest_term = std::max(highest_term, raft_term{generation * recovery_epoch_step});
+  }
   std::vector<std::int32_t> ids;
   for (const auto& v : voters.voters) ids.push_back(v.id.value());
   if (auto started = q.raft_->recover(std::move(voters), highest_term, member_.shard_.now.steady); !started)
