@@ -2,6 +2,7 @@
 
 #include "events/derive.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 
 namespace jackdaw::derive_events_test {
 namespace {
@@ -79,6 +80,33 @@ TEST_F(derive_events, hides_passwords_and_unknown_keys) {
     EXPECT_THAT(apply({metadata::config_changed{metadata::config_resource::broker, "1", key, "second"}}),
                 ElementsAre("Config changed (resource=broker:1 key=" + key + " old=[hidden] new=[hidden])"));
   }
+}
+
+TEST_F(derive_events, lists_the_keys_of_link_settings_but_not_their_values) {
+  metadata::cluster_link link{{5, 5}, "source", {{"sasl.password", "first"}}};
+  const auto store = [&] { return apply({metadata::link_changed{"dr", std::make_shared<decltype(link)>(link)}}); };
+  EXPECT_THAT(store(), ElementsAre("Cluster link created (link=dr source_cluster_id=source)"));
+  link.settings["sasl.password"] = "second";
+  link.is_paused = true;
+  EXPECT_THAT(store(), ElementsAre("Cluster link changed (link=dr keys=sasl.password state=paused)"));
+  link.mirrored_acls.emplace_back();
+  EXPECT_THAT(store(), IsEmpty());
+  EXPECT_THAT(apply({metadata::link_changed{"dr", nullptr}}), ElementsAre("Cluster link deleted (link=dr)"));
+}
+
+TEST_F(derive_events, reports_each_change_of_a_mirror_state) {
+  metadata::mirror_topic mirror{"dr", {5, 5}, "source", {}};
+  const auto enter = [&](metadata::mirror_state state) {
+    mirror.state = state;
+    return apply({metadata::mirror_changed{{1, 0}, std::make_shared<metadata::mirror_topic>(mirror)}});
+  };
+  using enum metadata::mirror_state;
+  EXPECT_THAT(enter(mirroring), ElementsAre("Mirror started (topic=t0 link=dr cause=failback)"));
+  EXPECT_THAT(enter(mirroring), IsEmpty());
+  EXPECT_THAT(enter(source_deleted), ElementsAre("Mirror stopped (topic=t0 link=dr state=source_deleted)"));
+  EXPECT_THAT(enter(mirroring), ElementsAre("Mirror started (topic=t0 link=dr cause=restart)"));
+  mirror.promoted_epoch = leader_epoch{11'000};
+  EXPECT_THAT(enter(promoted), ElementsAre("Mirror promoted (topic=t0 link=dr leader_epoch=11000)"));
 }
 
 TEST_F(derive_events, distinguishes_controlled_shutdown_from_an_unreachable_broker) {

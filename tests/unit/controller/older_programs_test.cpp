@@ -3,6 +3,7 @@
 #include "jackdaw/controller/partitions.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/group_changes.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/metadata/registry_changes.hpp"
 #include "support/formats/older_readers.hpp"
 #include "walk_support.hpp"
@@ -123,6 +124,9 @@ const std::map<std::string, std::string_view> needs{
     {"remote_topic_changed", metadata::format_feature},
     {"remote_log_changed", metadata::format_feature},
     {"remote_deletion_changed", metadata::format_feature},
+    {"link_changed", metadata::format_feature},
+    {"mirror_changed", metadata::format_feature},
+    {"producer_ids_skipped", metadata::format_feature},
 };
 
 TEST_F(older_programs, know_every_kind_of_record_that_no_feature_stands_for) {
@@ -132,6 +136,7 @@ TEST_F(older_programs, know_every_kind_of_record_that_no_feature_stands_for) {
     if (auto* g = std::get_if<metadata::group_changed>(&r)) g->change = std::make_shared<metadata::group_change>();
     if (auto* s = std::get_if<metadata::registry_changed>(&r))
       s->change = std::make_shared<metadata::registry_change>();
+    if (auto* m = std::get_if<metadata::mirror_changed>(&r)) m->mirror = std::make_shared<metadata::mirror_topic>();
     if (auto* c = std::get_if<metadata::config_changed>(&r)) c->name = "t";
     const auto why = why_first_stops(metadata::encode({&r, 1}));
     const auto feature = needs.find(name);

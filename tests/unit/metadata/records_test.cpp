@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "jackdaw/metadata/group_changes.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/metadata/registry_changes.hpp"
 
 namespace jackdaw::metadata {
@@ -185,12 +186,32 @@ std::vector<record> of_schemas() {
           of_the_registry(subject_set_aside{"orders-value", "why"})};
 }
 
+std::vector<record> of_links() {
+  cluster_link link{id, "source", {{"bootstrap.servers", "a:1"}, {"ssl.keystore.content", {"\0\xff", 2}}}, true};
+  link.mirrored_acls = {{{resource_type::topic, pattern_type::literal, "a", "User:ann", acl_permission::allow,
+                          acl_operation::read, "*"}}};
+  link.mirrored_quotas = {{{{{"user", "ann"}}}, "producer_byte_rate", 5.0}};
+  mirror_topic mirror{"dr", id, "source", {3, 4}, mirror_state::source_expired, "why", timestamp_ms{5}};
+  mirror.promoted_epoch = leader_epoch{11'000};
+  mirror.fork_epoch = leader_epoch{7};
+  mirror.forks = {{leader_epoch{3}, offset{5'000'000'000}}, {leader_epoch{-1}, offset{0}}};
+  committed_offset copied{"orders", id, partition_id{3}, offset{1}, leader_epoch{2}, "", timestamp_ms{9}};
+  copied.is_mirrored = true;
+  return {link_changed{"dr", std::make_shared<const cluster_link>(link)},
+          link_changed{"dr", nullptr},
+          mirror_changed{id, std::make_shared<const mirror_topic>(mirror)},
+          mirror_changed{id, std::make_shared<const mirror_topic>()},
+          producer_ids_skipped{producer_id{1000}, producer_id{std::int64_t{1} << 48}},
+          offsets_committed{"g", {copied}}};
+}
+
 std::vector<record> one_of_each() {
   auto all = of_the_cluster();
   for (auto& r : of_clients()) all.push_back(std::move(r));
   for (auto& r : of_transactions()) all.push_back(std::move(r));
   for (auto& r : of_assigned_groups()) all.push_back(std::move(r));
   for (auto& r : of_schemas()) all.push_back(std::move(r));
+  for (auto& r : of_links()) all.push_back(std::move(r));
   return all;
 }
 

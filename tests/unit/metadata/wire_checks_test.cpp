@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "jackdaw/metadata/group_changes.hpp"
+#include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/metadata/records.hpp"
 
 namespace jackdaw::metadata {
@@ -51,6 +52,14 @@ TEST(wire_checks, changes_of_no_known_kind_are_unsupported) {
                  "group g has a group type that this version does not support");
   expect_refusal(payload_of({0xd2, 0x01, 0}), errc::unsupported,
                  "this version does not support the schema registry record type");
+}
+
+TEST(wire_checks, a_mirror_record_requires_a_known_state) {
+  auto mirror = std::make_shared<mirror_topic>();
+  mirror->state = mirror_state{7};
+  expect_refusal(mirror_changed{{}, mirror}, errc::unsupported, "unknown mirror state 7");
+  // mirror_changed{}
+  expect_refusal(payload_of({0x8a, 0x02, 0}), errc::corrupt, "mirror record without a state");
 }
 
 TEST(wire_checks, a_port_beyond_16_bits_is_corrupt) {

@@ -1,0 +1,161 @@
+// Links, their feature level, and the ACLs and quotas that they copy.
+#include "jackdaw/base/quorum_recovery.hpp"
+#include "link_support.hpp"
+
+namespace jackdaw::controller::cluster_links_test {
+namespace {
+
+using link::action;
+using link::mirror_change;
+
+class cluster_links : public linked_cluster_test {
+ protected:
+  std::int16_t level() const { return finalized_level(c_.image(), metadata::format_feature); }
+
+  static metadata::acl acl_on(metadata::resource_type type, const char* name) {
+    using namespace metadata;
+    return {type, pattern_type::literal, name, "User:ann", acl_permission::allow, acl_operation::all, "*"};
+  }
+  std::vector<std::string> copy_acls(const std::vector<metadata::acl>& acls) {
+    auto request = request_for(action::update_access);
+    request.acls.emplace();
+    for (const auto& a : acls) {
+      request.acls->push_back({static_cast<std::int8_t>(a.type),
+                               a.name,
+                               static_cast<std::int8_t>(a.pattern),
+                               a.principal,
+                               a.host,
+                               static_cast<std::int8_t>(a.operation),
+                               static_cast<std::int8_t>(a.permission),
+                               {}});
+    }
+    EXPECT_TRUE(send(request).ok());
+    std::vector<std::string> names;
+    for (const auto& [entry, present] : c_.image().acls()) names.push_back(entry.name);
+    return names;
+  }
+  // Returns the local value, or 0.
+  double copy_quota(std::optional<double> value) {
+    auto request = request_for(action::update_access);
+    request.quotas.emplace();
+    if (value) request.quotas->push_back({{{"user", "ann", {}}}, "producer_byte_rate", *value, {}});
+    EXPECT_TRUE(send(request).ok());
+    const auto* stored = c_.image().quotas().find(ann_);
+    return stored != nullptr ? (*stored)->at("producer_byte_rate") : 0;
+  }
+
+  metadata::quota_entity ann_{{{"user", "ann"}}};
+};
+
+TEST_F(cluster_links, a_new_cluster_raises_the_feature_level_with_its_first_link) {
+  auto dry_run = request_for(action::create);
+  dry_run.validate_only = true;
+  EXPECT_TRUE(send(dry_run).ok());
+  EXPECT_EQ(level(), 0);
+  ASSERT_TRUE(send(action::create).ok());
+  EXPECT_TRUE(std::holds_alternative<metadata::feature_level_set>(records_.front()));
+  EXPECT_EQ(level(), 3);
+}
+
+TEST_F(cluster_links, an_upgraded_cluster_can_roll_back_until_the_operator_raises_the_level) {
+  c_ = {};
+  c_.apply({metadata::cluster_created{"abc"}}).brokers(1);
+  expect_rejected(send(action::create), error_code::invalid_request,
+                  "jackdaw cluster features jackdaw.metadata.version=3");
+  c_.apply({metadata::feature_level_set{std::string(metadata::format_feature), 3}});
+  EXPECT_TRUE(send(action::create).ok());
+}
+
+TEST_F(cluster_links, older_nodes_prevent_the_first_link) {
+  older_voter_ = broker_id{9};
+  expect_rejected(send(action::create), error_code::invalid_request, "controller 9");
+  older_voter_.reset();
+  auto older = *c_.image().find_broker(broker_id{3});
+  older.features.clear();
+  c_.apply({older});
+  expect_rejected(send(action::create), error_code::invalid_request, "Upgrade all nodes");
+}
+
+TEST_F(cluster_links, producer_ids_are_skipped_once_and_leave_room_for_a_recovery) {
+  c_.apply({metadata::producer_ids_allocated{{}, {}, producer_id{3000}}});
+  for (int i = 0; i < 200; ++i) {
+    const auto decided = update_cluster_link({c_.image(), config_, random_}, request_for(action::create));
+    const auto skipped = records_of<metadata::producer_ids_skipped>(decided.records).at(0);
+    EXPECT_EQ(skipped.first.value(), 3000);
+    EXPECT_GE(skipped.end.value(), std::int64_t{1} << 44);
+    EXPECT_LT(skipped.end.value() / recovery_producer_id_step + 100, recovery_generation(link::source_epoch_max));
+  }
+  ASSERT_TRUE(send(action::create).ok() && send(action::remove).ok() && send(action::create).ok());
+  EXPECT_TRUE(records_of<metadata::producer_ids_skipped>(records_).empty());
+}
+
+TEST_F(cluster_links, create_rejects_invalid_links) {
+  auto request = request_for(action::create);
+  request.source_cluster_id = "abc";
+  expect_rejected(send(request), error_code::invalid_request, "this cluster's ID");
+  request.settings.push_back({"ssl.keystore.location", as_bytes("/a"), {}});
+  expect_rejected(send(request), error_code::invalid_config, "ssl.keystore.location");
+  request.name = "a b";
+  expect_rejected(send(request), error_code::invalid_request, "Invalid link name");
+  ASSERT_TRUE(send(action::create).ok());
+  expect_rejected(send(action::create), error_code::duplicate_resource, "already exists");
+}
+
+TEST_F(cluster_links, stale_requests_and_another_source_are_rejected) {
+  ASSERT_TRUE(send(action::create).ok());
+  auto request = request_for(action::alter);
+  request.source_cluster_id = "other";
+  expect_rejected(send(request), error_code::invalid_request, "mirrors cluster source");
+  request.coordinator_id = broker_id{2};
+  expect_rejected(send(request), error_code::not_coordinator, "Broker 2");
+  const auto stale = request_for(action::pause);
+  ASSERT_TRUE(send(action::remove).ok() && send(action::create).ok());
+  expect_rejected(send(stale), error_code::resource_not_found, "re-created");
+}
+
+TEST_F(cluster_links, resume_restarts_stopped_mirrors_but_requires_credentials) {
+  ASSERT_TRUE(send(action::create).ok() && update(mirror_change::create).ok() && stop().ok());
+  ASSERT_TRUE(send(action::pause).ok() && send(action::resume).ok());
+  EXPECT_FALSE(c_.image().find_link("dr")->is_paused);
+  EXPECT_EQ(mirror().state, metadata::mirror_state::mirroring);
+  auto restored = std::make_shared<metadata::cluster_link>(*c_.image().find_link("dr"));
+  restored->settings["security.protocol"] = "SASL_SSL";
+  c_.apply({metadata::link_changed{"dr", restored}});
+  expect_rejected(send(action::resume), error_code::invalid_config, "Missing SASL credentials");
+  EXPECT_TRUE(update({update_of(mirror_change::fail_over)}, action::failover).ok());
+}
+
+TEST_F(cluster_links, a_link_is_deleted_only_without_read_only_mirrors) {
+  ASSERT_TRUE(send(action::create).ok() && update(mirror_change::create).ok());
+  expect_rejected(send(action::remove), error_code::invalid_request, "1 mirror topic(s): orders");
+  ASSERT_TRUE(update(mirror_change::promote).ok() && send(action::remove).ok());
+  EXPECT_TRUE(c_.image().links().empty());
+  EXPECT_EQ(mirror().source_cluster_id, "source");
+}
+
+TEST_F(cluster_links, acls_follow_without_removing_local_ones_or_granting_the_cluster) {
+  using enum metadata::resource_type;
+  using names = std::vector<std::string>;
+  ASSERT_TRUE(send(action::create).ok());
+  c_.apply({metadata::acl_changed{acl_on(topic, "local")}});
+  const std::vector source{acl_on(topic, "copied"), acl_on(topic, "local"), acl_on(cluster, "kafka-cluster")};
+  EXPECT_EQ(copy_acls(source), (names{"copied", "local"}));
+  copy_acls(source);
+  EXPECT_TRUE(records_.empty());
+  EXPECT_EQ(copy_acls({}), names{"local"});
+}
+
+TEST_F(cluster_links, quotas_follow_until_they_are_changed_here) {
+  ASSERT_TRUE(send(action::create).ok());
+  EXPECT_EQ(copy_quota(100), 100);
+  EXPECT_EQ(copy_quota(std::nullopt), 0);
+  EXPECT_EQ(copy_quota(-5), 0);
+  EXPECT_EQ(copy_quota(100), 100);
+  EXPECT_EQ(copy_quota(200), 200);
+  c_.apply({metadata::client_quota_changed{ann_, "producer_byte_rate", 50.0}});
+  EXPECT_EQ(copy_quota(300), 50);
+  EXPECT_EQ(copy_quota(std::nullopt), 50);
+}
+
+}  // namespace
+}  // namespace jackdaw::controller::cluster_links_test

@@ -1,0 +1,152 @@
+// The offsets that a cluster link copies never replace progress made in this cluster.
+#include "jackdaw/coordinator/offsets/mirrored_offsets.hpp"
+
+#include "coordinator_fixture.hpp"
+#include "jackdaw/metadata/image_builder.hpp"
+#include "jackdaw/metadata/link_records.hpp"
+
+namespace jackdaw::coordinator::mirrored_offsets_test {
+namespace {
+
+using group_names = std::vector<std::string_view>;
+
+constexpr uuid link_id{5, 5};
+constexpr uuid mirror_id{1, 1};
+
+// "t" is a mirror of the link "dr", with one partition at leader epoch 1000.
+class mirrored_offsets : public coordinator_fixture {
+ protected:
+  mirrored_offsets() { publish(); }
+
+  void publish() {
+    metadata::partition_state state;
+    state.leader_epoch = leader_epoch{1000};
+    const auto link = std::make_shared<metadata::cluster_link>(metadata::cluster_link{link_id, "source", {}});
+    const auto image = metadata::image_from_snapshot(
+        {}, {metadata::topic_created{"t", mirror_id}, metadata::partition_created{mirror_id, partition_id{0}, state},
+             metadata::link_changed{"dr", link},
+             metadata::mirror_changed{mirror_id, std::make_shared<metadata::mirror_topic>(mirror)}});
+    core->groups.cluster_changed(image.value(), true);
+  }
+  static protocol::mirror_offsets_request source_offset(std::int64_t value) {
+    protocol::mirror_offsets_request r;
+    r.name = "dr";
+    r.link_id = link_id;
+    r.groups.push_back({"g", {{mirror_id, 0, offset{value}, leader_epoch{7}, "m", {}}}, {}});
+    return r;
+  }
+  // Returns the skipped groups. The records stay in flight.
+  group_names send(protocol::mirror_offsets_request r) {
+    offset_mirroring job(std::move(r));
+    while (!job.is_done()) {
+      coordinator_effects out;
+      job.step(core->groups, ++last, now, out);
+      take(out);
+    }
+    return job.skipped_groups();
+  }
+  group_names copy(std::int64_t value) {
+    auto skipped = send(source_offset(value));
+    store();
+    EXPECT_EQ(outcome(last), error_code::none);
+    return skipped;
+  }
+  stored_offset stored() const { return *table.find("g")->offsets().find(offset_key{"t", partition_id{0}}); }
+
+  metadata::mirror_topic mirror{"dr", link_id, "source", {}};
+};
+
+TEST_F(mirrored_offsets, follow_the_source_in_both_directions_after_a_snapshot) {
+  EXPECT_EQ(copy(10), group_names{});
+  EXPECT_EQ(stored().leader_epoch.value(), 7);
+  EXPECT_EQ(stored().metadata, "m");
+  group_table loaded;
+  table.for_each_record([&loaded](const metadata::record& r) { loaded.replay(r); });
+  core.reset();
+  table = loaded;
+  lead();
+  publish();
+  copy(4);
+  EXPECT_EQ(committed("g", 0), 4);
+}
+
+TEST_F(mirrored_offsets, never_replace_a_local_commit_even_if_it_is_in_flight) {
+  copy(10);
+  commit(commit_of("g", 0, 12));
+  EXPECT_EQ(copy(20), group_names{"g"});
+  EXPECT_EQ(copy(30), group_names{"g"});
+  EXPECT_EQ(committed("g", 0), 12);
+}
+
+TEST_F(mirrored_offsets, skip_a_group_with_members) {
+  join(request(""), "a");
+  EXPECT_EQ(copy(10), group_names{"g"});
+  EXPECT_EQ(committed("g", 0), std::nullopt);
+}
+
+TEST_F(mirrored_offsets, stop_when_the_topic_is_promoted) {
+  copy(10);
+  mirror.state = metadata::mirror_state::promoted;
+  publish();
+  copy(20);
+  EXPECT_EQ(committed("g", 0), 10);
+}
+
+TEST_F(mirrored_offsets, are_rewritten_only_to_prevent_their_expiry) {
+  copy(10);
+  send(source_offset(10));
+  EXPECT_TRUE(in_flight.empty());
+  now.wall.value += settings.offsets_retention_ms / 2;
+  copy(10);
+  EXPECT_EQ(stored().committed_at, now.wall);
+}
+
+TEST_F(mirrored_offsets, reject_a_stale_link_or_coordinator) {
+  auto stale = source_offset(10);
+  stale.link_id = {5, 6};
+  send(stale);
+  EXPECT_EQ(outcome(last), error_code::resource_not_found);
+  stale.coordinator_id = broker_id{2};
+  send(stale);
+  EXPECT_EQ(outcome(last), error_code::not_coordinator);
+  EXPECT_TRUE(in_flight.empty());
+}
+
+TEST_F(mirrored_offsets, drop_invalid_values_from_the_source) {
+  auto invalid = source_offset(10);
+  auto& offsets = invalid.groups[0].offsets;
+  offsets[0].committed_leader_epoch = leader_epoch{1001};
+  offsets[0].metadata = "\xff";
+  offsets.push_back({mirror_id, 1, offset{5}, {}, "", {}});
+  offsets.push_back({mirror_id, 0, offset{-7}, {}, "", {}});
+  offsets.push_back({uuid{9, 9}, 0, offset{5}, {}, "", {}});
+  send(invalid);
+  store();
+  EXPECT_EQ(table.find("g")->offsets().size(), 1U);
+  EXPECT_EQ(committed("g", 0), 10);
+  EXPECT_EQ(stored().leader_epoch, leader_epoch{});
+  EXPECT_EQ(stored().metadata, "");
+}
+
+TEST_F(mirrored_offsets, a_failback_rewinds_and_replaces_only_earlier_local_commits) {
+  for (int i = 0; i < 300; ++i) commit(commit_of("beyond" + std::to_string(i), 0, 50));
+  commit(commit_of("below", 0, 30));
+  commit(commit_of("g", 0, 30));
+  store();
+  now.wall.value += 1000;
+  mirror.since = now.wall;
+  mirror.forks.push_back({leader_epoch{0}, offset{40}});
+  publish();
+  commit(commit_of("later", 0, 60));
+  auto rewinding = source_offset(45);
+  rewinding.rewind_to_forks = true;
+  send(rewinding);
+  store();
+  for (int i = 0; i < 300; ++i) EXPECT_EQ(committed("beyond" + std::to_string(i), 0), 40) << i;
+  EXPECT_EQ(committed("below", 0), 30);
+  EXPECT_EQ(committed("later", 0), 60);
+  EXPECT_EQ(committed("g", 0), 45);
+}
+
+}  // namespace
+}  // namespace jackdaw::coordinator::mirrored_offsets_test
