@@ -1,7 +1,6 @@
 // The limits of each cluster link, which all shards of a node share. Thread-safe.
 #pragma once
 
-#include <atomic>
 #include <map>
 #include <memory>
 
@@ -9,14 +8,19 @@
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/shared_rate.hpp"
+#include "jackdaw/link/settings.hpp"
 
 namespace jackdaw::broker {
 
 struct link_limits {
   shared_rate bandwidth;
-  shared_budget memory;
-  std::atomic<std::int32_t> fetch_connections = 0;
-  std::atomic<std::uint64_t> received_bytes = 0;
+  shared_budget memory;  // responses
+  // Fetches ask for at most three quarters of the memory: one divided among all connections, and these two for the
+  // connections that have a backlog. The rest is for batches that exceed a request's limit.
+  shared_budget backlog_bytes;
+  shared_budget fetch_connections;
+
+  void apply(const link::settings& settings, time_point now);
 };
 
 class link_pools {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "group_metrics.hpp"
+#include "link_metrics.hpp"
 #include "pushed_metrics.hpp"
 #include "shard_metrics.hpp"
 #include "tiering_metrics.hpp"
@@ -53,6 +54,7 @@ task<shard_metrics> walk_metrics(shard_state& shard, chosen_metrics chosen,
   }
   partitions.add_sums();
   tiers.add_totals();
+  add_link_metrics(shard, out);
   co_return shard_metrics{out.take(), partitions.take_ends(),
                           shard.partitions.least_fetches_per_second(shard.now.steady)};
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "jackdaw/broker/shard.hpp"
+#include "links/link_shards.hpp"
 
 namespace jackdaw::broker {
 
@@ -59,6 +60,11 @@ shard_set metadata_publisher::affected_by(const metadata::delta& change) const {
       std::ranges::any_of(change.configs, is_broker_config)) {
     for (std::uint32_t i = 0; i < shard_.shard_count(); ++i) affected.emplace(i);
     return affected;
+  }
+  if (concerns_links(change)) {
+    for (std::uint32_t i = 0; i < shard_.shard_count(); ++i) {
+      if (runs_links(shard_id{i}, shard_.shard_count())) affected.emplace(i);
+    }
   }
   for (const auto& topic : change.deleted_topics) add_owners(affected, change.before->find_topic(topic.id));
   for (const auto& c : change.configs) {

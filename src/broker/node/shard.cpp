@@ -22,6 +22,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/broker/import_mode.hpp"
+#include "links/cluster_links.hpp"
 #include "metadata_publisher.hpp"
 #include "process_pause.hpp"
 #include "quorum/active_coordinator.hpp"
@@ -322,6 +323,7 @@ void shard::stop(unique_function<void()> done) {
   s.forwarding->stop();
   s.internal->writer.stop();
   if (s.tiering) s.tiering->stop();
+  if (s.links) s.links->stop();
   // Members of a group that wait for each other needn't hold up the end.
   if (s.metadata) s.metadata->end_coordinating();
   s.tasks.spawn(then_call(close_shard_logs(s), std::move(done)));

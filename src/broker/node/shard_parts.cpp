@@ -17,6 +17,7 @@
 #include "handlers/share_fetch.hpp"
 #include "handlers/transaction_markers.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "links/cluster_links.hpp"
 #include "metadata_publisher.hpp"
 #include "partitions/topic_settings.hpp"
 #include "quorum/active_coordinator.hpp"
@@ -132,6 +133,8 @@ void shard_state::apply(const std::shared_ptr<const metadata::delta>& change) {
     if (is_in_service) server().feed->allow_coalescing(id());
   }
   if (tiering && is_in_service) tiering->apply(*change);
+  if (is_in_service && !links && !image->links().empty()) links = std::make_shared<cluster_links>(*this);
+  if (links) links->apply(*change);
   internal->writer.apply(*image);
   forwarding->leaders().look_again();
   next_image.wake_all();

@@ -1,0 +1,131 @@
+// The mirror partitions of one fetcher: where each is fetched from, and what each response means.
+//
+//   due --position--> in the session of its source leader --row--> write --position--> ...
+//    ^------------- error, backlog or no position: after a backoff -------------'
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "jackdaw/link/fetch_lag.hpp"
+#include "jackdaw/link/fetch_session.hpp"
+#include "jackdaw/link/source_batches.hpp"
+#include "jackdaw/link/source_metadata.hpp"
+#include "jackdaw/protocol/messages/fetch.hpp"
+
+namespace jackdaw::link {
+
+struct mirror_source {
+  std::string name;
+  uuid id;                 // at the source
+  bool is_active = false;  // false: paused or stopped, so only the last known lag is kept
+  bool operator==(const mirror_source&) const = default;
+};
+
+// For the partition's owner. Without `write`, it only asks for the position.
+struct owner_call {
+  mirror_key key;
+  std::optional<mirror_write> write{};
+  std::vector<std::byte> own_batch{};  // if not empty, it replaces the batches of `write`
+};
+
+struct fetch_effects {
+  std::vector<owner_call> writes;  // views into the response
+  std::vector<std::pair<mirror_key, fetch_point>> out_of_range;
+  std::map<uuid, mirror_stop> stops;
+  std::size_t record_bytes = 0;
+};
+
+struct fetch_status {
+  mirror_key key;
+  offset mirror_end;
+  offset source_end;  // -1: unknown
+  duration lag;
+  duration idle_time;
+  std::string_view error;
+  bool is_active;
+};
+
+class fetch_state {
+ public:
+  // ---- the local cluster. `add` also updates the topic, and reads the partition's position again.
+  void add(const mirror_key& key, const mirror_source& source, time_point now);
+  void remove(const mirror_key& key);
+  void remove_topic(const uuid& topic);
+  bool empty() const noexcept { return topics_.empty(); }
+  // After the connections were replaced.
+  void restart(time_point now);
+
+  // ---- the owners
+  time_point next_due() const noexcept { return due_.empty() ? time_point::max() : due_.begin()->first; }
+  std::vector<owner_call> take_due(time_point now);
+  void on_outcome(const mirror_key& key, const mirror_outcome& outcome, time_point now);
+
+  // ---- the source's metadata
+  bool needs_metadata() const noexcept { return needs_metadata_; }
+  // The topics to request.
+  std::vector<std::string> begin_metadata();
+  void on_metadata(const source_metadata& metadata);
+  void on_metadata_failure(const std::string& why);
+  const std::string& name_of(const uuid& id) const { return topics_.at(id).source.name; }
+
+  // ---- one source broker
+  std::vector<broker_id> busy_brokers() const;
+  bool has_partitions(broker_id broker) const;
+  bool has_topic_ids() const noexcept { return by_source_id_.size() == topics_.size(); }
+  // The request has views into this object.
+  protocol::fetch_request next_request(broker_id broker, std::int32_t max_bytes, time_point now);
+  fetch_effects on_response(broker_id broker, const protocol::fetch_response& response, time_point now);
+  void on_failure(broker_id broker, const std::string& why);
+  // The source's offsets for a fetch that was out of range; -1 if it did not return them.
+  std::optional<mirror_stop> on_range(const mirror_key& key, const fetch_point& fetched, offset start, offset end,
+                                      time_point now);
+
+  void for_each_status(time_point now, const std::function<void(const fetch_status&)>& visit) const;
+
+ private:
+  struct partition {
+    explicit partition(time_point now) : lag(now) {}
+    std::optional<mirror_position> position;
+    source_partition source;
+    broker_id session;          // that fetches it
+    bool is_confirmed = false;  // that session has returned a row without an error
+    bool is_backing_off = false;
+    std::optional<time_point> due;
+    duration backoff{};
+    offset source_start{0};
+    fetch_lag lag;
+    std::string error;
+  };
+  struct topic {
+    mirror_source source;
+    std::map<partition_id, partition> partitions;
+  };
+  struct source_broker {
+    fetch_session session;
+    time_point responded_at{};
+  };
+  using row = protocol::fetch_response::partition_data;
+
+  partition* find(const mirror_key& key);
+  // Puts the partition into the session in which it belongs, if any.
+  void place(const mirror_key& key, partition& p);
+  void leave_session(const mirror_key& key, partition& p);
+  void schedule(const mirror_key& key, partition& p, std::optional<time_point> when);
+  void back_off(const mirror_key& key, partition& p, duration least, time_point now);
+  void fail(const mirror_key& key, partition& p, std::string why, time_point now);
+  void on_row(const mirror_key& key, partition& p, const row& data, fetch_effects& out, time_point now);
+  void on_records(const mirror_key& key, partition& p, const row& data, fetch_effects& out, time_point now);
+
+  std::map<uuid, topic> topics_;
+  std::map<std::string, uuid, std::less<>> by_name_;
+  std::map<uuid, uuid> by_source_id_;
+  std::map<broker_id, source_broker> brokers_;
+  std::set<std::pair<time_point, mirror_key>> due_;
+  bool needs_metadata_ = false;
+};
+
+}  // namespace jackdaw::link

@@ -1,0 +1,64 @@
+// What the link coordinator copies from a source's metadata, configs, committed offsets, ACLs and quotas. The results
+// have views into the arguments.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "jackdaw/link/requests.hpp"
+#include "jackdaw/link/source_metadata.hpp"
+#include "jackdaw/metadata/link_records.hpp"
+#include "jackdaw/protocol/messages/describe_acls.hpp"
+#include "jackdaw/protocol/messages/describe_client_quotas.hpp"
+#include "jackdaw/protocol/messages/describe_configs.hpp"
+#include "jackdaw/protocol/messages/mirror_offsets.hpp"
+#include "jackdaw/protocol/messages/update_cluster_link.hpp"
+
+namespace jackdaw::link {
+
+using mirror_update = protocol::update_cluster_link_request::mirror_update;
+
+// A link's own view of the image.
+struct linked_topic {
+  const metadata::topic* topic;
+  const metadata::mirror_topic* mirror;
+};
+// By name, including promoted topics.
+std::map<std::string_view, linked_topic> topics_of_link(const metadata::image& image, const uuid& link);
+
+mirror_update update_of(mirror_change change, const metadata::topic& topic);
+
+struct topic_selection {
+  std::vector<std::string> added;
+  std::map<std::string, std::string> skipped;  // with the reason
+};
+// The source's topics that match `pattern` and are not yet mirrors of this link.
+topic_selection select_topics(const metadata::image& image, const uuid& link, const name_pattern& pattern,
+                              const source_metadata& source);
+
+// The source's overrides, and its effective values for the configs that decide which records are kept.
+metadata::config_map followed_configs(const protocol::describe_configs_response::describe_configs_result& described);
+
+// For create and attach. `configs` can be null, which leaves them unchanged.
+mirror_update update_from_source(mirror_change change, std::string_view name, const source_topic& source,
+                                 const metadata::config_map* configs);
+// Nothing if the mirror is up to date. `source` is the result of a request that named the topic.
+std::optional<mirror_update> next_update(const metadata::image& image, const linked_topic& local,
+                                         const source_topic& source, const metadata::config_map* configs);
+
+// Nothing if the source has no commit or the mirror's end is unknown. A consumer may repeat records that the mirror
+// lacked, but never skips any.
+std::optional<protocol::mirror_offsets_request::source_offset> capped_offset(
+    protocol::mirror_offsets_request::source_offset committed, offset mirror_end);
+
+// The ACL with which a promotion blocks writes at the source.
+metadata::acl fence_of(std::string_view topic);
+std::vector<metadata::acl> acls_in(const protocol::describe_acls_response& response);
+// Without the fences of mirrored topics, which would block the producers here too.
+std::vector<metadata::acl> acls_to_copy(const metadata::image& image, std::vector<metadata::acl> of_source);
+std::vector<protocol::update_cluster_link_request::source_quota> quotas_in(
+    const protocol::describe_client_quotas_response& response);
+
+}  // namespace jackdaw::link

@@ -1,0 +1,40 @@
+// A broker's requests to the active controller about a link.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "entry/broker_calls.hpp"
+#include "entry/own_requests.hpp"
+#include "jackdaw/controller/decision.hpp"
+#include "jackdaw/link/sync_plan.hpp"
+
+namespace jackdaw::broker {
+
+struct link_identity {
+  std::string name;
+  uuid id;
+};
+
+template <class Request, class Response = typename Request::response>
+task<result<decoded_answer<Response>>> ask_controller(shard_state& shard, const asker* sender, const Request* request) {
+  auto frame = co_await wait_for<std::vector<std::byte>>([&](auto done) {
+    ask_here(shard, *sender, 0, protocol::message_ref::of(*request), with_copy_of_frame(std::move(done)));
+  });
+  co_return decode_answer<Response>(std::move(frame), 0);
+}
+
+// It has a view of the link's name.
+protocol::update_cluster_link_request link_request(const shard_state& shard, const link_identity& of,
+                                                   link::action what);
+
+struct link_verdicts {
+  controller::verdict whole;
+  std::vector<controller::verdict> mirrors;  // one for each update, also if the whole request failed
+};
+// When it returns without an error, this shard's image has the change.
+task<link_verdicts> update_link(shard_state& shard, asker sender, protocol::update_cluster_link_request request);
+
+std::string describe_verdict(const controller::verdict& v);
+
+}  // namespace jackdaw::broker

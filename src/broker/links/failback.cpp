@@ -1,0 +1,178 @@
+// Failback: topics that the source once mirrored from this cluster become its mirrors.
+#include <fmt/format.h>
+
+#include "jackdaw/protocol/messages/describe_cluster_links.hpp"
+#include "jackdaw/protocol/messages/list_offsets.hpp"
+#include "source_offsets.hpp"
+#include "switchover.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+using link::topic_outcome;
+using source_mirror = protocol::describe_cluster_links_response::mirror_description;
+
+constexpr std::int16_t local_list_offsets_version = 5;
+
+class failback {
+ public:
+  failback(const link_session& session, const link_command& command, const link::source_metadata& source)
+      : session_(session), command_(command), source_(source), image_(session.shard.image) {}
+
+  task<link_result> run(const std::vector<source_mirror>* origins) {
+    select(*origins);
+    if (out_.topics.empty()) {
+      co_return source_failure("No local topic matches a topic that the source has mirrored from this cluster");
+    }
+    co_await find_forks();
+    co_await count_diverged_offsets();
+    std::vector<std::string> names;
+    for (const auto& [name, topic] : attached_) names.push_back(name);
+    const auto configs = co_await describe_source_configs(&session_.source, std::move(names));
+    if (!configs) co_return source_failure(configs.error().detail);
+    // The controller decides each topic separately, so all are validated first.
+    co_await attach(&*configs, true);
+    const bool is_ready = out_.outcome.ok() && !out_.has(topic_outcome::waiting) && !out_.has(topic_outcome::rejected);
+    if (is_ready && !command_.validate_only) co_await attach(&*configs, false);
+    co_return std::move(out_);
+  }
+
+ private:
+  struct attached_topic {
+    std::size_t row = 0;
+    const metadata::topic* local = nullptr;
+    leader_epoch fork_epoch;
+    std::vector<metadata::fork_point> forks{};
+  };
+
+  void select(const std::vector<source_mirror>& origins) {
+    std::map<std::string_view, const source_mirror*> copies;
+    for (const auto& m : origins) copies[m.name] = &m;
+    std::vector<std::string> unrelated;
+    for (const auto& [name, theirs] : source_.topics) {
+      const auto* local = image_->find_topic(name);
+      if (local == nullptr || !theirs.is_usable() || !link::can_be_mirrored(name)) continue;
+      if (!session_.source.settings().topics.matches(name) || !command_.selects(name)) continue;
+      const auto copy = copies.find(name);
+      std::optional<link::source_origin> origin;
+      if (copy != copies.end() && copy->second->topic_id == theirs.id) {
+        const auto& m = *copy->second;
+        origin = {m.source_cluster_id, m.source_topic_id, metadata::mirror_state{m.state}, m.promoted_epoch};
+      }
+      const auto verdict = link::failback_verdict(*image_, *local, session_.link.id, origin);
+      if (!verdict) {
+        unrelated.push_back(name);
+        continue;
+      }
+      if (verdict->outcome == topic_outcome::ready)
+        attached_[name] = {out_.topics.size(), local, origin->promoted_epoch};
+      out_.topics.push_back({name, *verdict, local->partition_count()});
+    }
+    if (unrelated.empty()) return;
+    out_.warnings.push_back("The source did not mirror these topics from this cluster, so they are left unchanged: " +
+                            some_names(unrelated));
+  }
+
+  task<> find_forks() {
+    source_partition_list partitions;
+    std::vector<leader_epoch> epochs;
+    for (const auto& [name, topic] : attached_) {
+      add_partitions(partitions, name, *source_.find(name));
+      epochs.resize(partitions.size(), topic.fork_epoch + -1);
+    }
+    const auto ends = co_await find_epoch_ends(&session_.source, &partitions, &epochs);
+    const auto ranges = co_await list_source_offsets(&session_.source, &partitions, offset_kinds::start_and_end);
+    for (std::size_t i = 0; i < partitions.size(); ++i) {
+      auto& topic = attached_.at(partitions[i].topic);
+      if (!topic.local->has(partitions[i].index)) continue;
+      if (const auto fork = link::fork_point_of(ends[i], ranges[i])) {
+        topic.forks.push_back(*fork);
+      } else {
+        out_.topics[topic.row].verdict = {
+            topic_outcome::waiting,
+            fmt::format("partition {}: the source did not return its fork point", partitions[i].index.value())};
+      }
+    }
+    std::erase_if(attached_, [this](const auto& t) { return !is_ready(t.second); });
+  }
+
+  bool is_ready(const attached_topic& topic) const {
+    return out_.topics[topic.row].verdict.outcome == topic_outcome::ready;
+  }
+
+  task<> count_diverged_offsets() {
+    std::map<broker_id, protocol::list_offsets_request> requests;
+    for (const auto& [name, topic] : attached_) {
+      out_.topics[topic.row].lag.unknown_partitions = static_cast<std::int32_t>(topic.forks.size());
+      for (std::int32_t p = 0; p < std::ssize(topic.forks); ++p) {
+        auto& rows = requests[topic.local->partition(partition_id{p}).leader].topics;
+        if (rows.empty() || rows.back().name != name) rows.emplace_back().name = name;
+        rows.back().partitions.push_back({partition_id{p}, leader_epoch{}, -1, {}});
+      }
+    }
+    std::vector<task<>> parts;
+    for (auto& [leader, request] : requests) parts.push_back(count_at(leader, std::move(request)));
+    co_await when_all(std::move(parts));
+    for (auto& topic : out_.topics) {
+      if (topic.lag.unknown_partitions > 0) topic.lag.records = -1;
+    }
+  }
+
+  task<> count_at(broker_id leader, protocol::list_offsets_request request) {
+    request.replica_id = broker_id{-1};
+    const auto response = co_await ask_broker(session_.shard, leader, local_list_offsets_version, std::move(request));
+    if (!response) co_return;
+    for (const auto& row : response->body.topics) {
+      const auto& topic = attached_.at(std::string(row.name));
+      auto& lag = out_.topics[topic.row].lag;
+      for (const auto& p : row.partitions) {
+        if (p.error_code != protocol::error_code::none) continue;
+        const auto fork = topic.forks.at(static_cast<std::size_t>(p.partition_index.value())).end;
+        lag.records = std::max<std::int64_t>(lag.records, 0) + std::max<std::int64_t>(p.offset - fork, 0);
+        --lag.unknown_partitions;
+      }
+    }
+  }
+
+  task<> attach(const source_configs* configs, bool validate_only) {
+    auto request = session_.request(link::action::update_mirrors);
+    request.validate_only = validate_only;
+    for (const auto& [name, topic] : attached_) {
+      const auto& own = configs->at(name);
+      if (!own) out_.topics[topic.row].verdict = {topic_outcome::rejected, own.error().detail};
+      if (!is_ready(topic)) continue;
+      auto update = link::update_from_source(link::mirror_change::attach, name, *source_.find(name), &*own);
+      update.topic_id = topic.local->id();
+      update.fork_epoch = topic.fork_epoch;
+      for (const auto& fork : topic.forks) update.forks.push_back({fork.epoch, fork.end, {}});
+      request.mirrors.push_back(std::move(update));
+    }
+    co_await apply_to_ready_topics(session_.shard, &command_, std::move(request), &out_);
+  }
+
+  const link_session& session_;
+  const link_command& command_;
+  const link::source_metadata& source_;
+  metadata::image_ptr image_;
+  std::map<std::string, attached_topic> attached_;
+  link_result out_;
+};
+
+}  // namespace
+
+task<link_result> fail_back_topics(const link_session* session, const link_command* command) {
+  const auto source = co_await session->source.fetch_metadata(nullptr);
+  if (!source) co_return source_failure(source.error().detail);
+  const protocol::describe_cluster_links_request request;
+  const version_range first_version;
+  const auto origins = co_await session->source.call(source_client::any_broker, first_version, &request);
+  if (!origins && origins.error().code == errc::unsupported)
+    co_return source_failure("A failback requires a source that is a Jackdaw cluster with cluster links");
+  if (!origins) co_return source_failure(origins.error().detail);
+  if (origins->body.error_code != protocol::error_code::none)
+    co_return source_failure(link::source_error("DescribeClusterLinks", origins->body.error_code));
+  failback attempt(*session, *command, *source);
+  co_return co_await attempt.run(&origins->body.mirrors);
+}
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,215 @@
+#include "mirror_fetcher.hpp"
+
+#include <fmt/format.h>
+
+#include "context/node_pools.hpp"
+#include "entry/shard_calls.hpp"
+#include "source_offsets.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+constexpr std::int16_t fetch_with_epochs = 12;
+constexpr std::int16_t fetch_latest = 15;
+constexpr std::size_t fetch_bytes_min = 4 << 10;
+constexpr std::size_t fair_fetch_bytes_max = 1 << 20;
+constexpr std::size_t backlog_fetch_bytes_max = 15 << 20;
+// Finds new leaders while a fetch waits for a host that has disappeared.
+constexpr duration metadata_age_max = seconds(5);
+
+duration next_backoff(duration last) { return std::clamp<duration>(2 * last, milliseconds(20), seconds(1)); }
+
+// Runs on the owner, and owns the response: it may still run after the fetcher has stopped waiting.
+struct owner_job {
+  std::shared_ptr<std::vector<link::owner_call>> calls;
+  std::shared_ptr<buffer> frame;
+
+  std::vector<link::mirror_outcome> operator()(shard_state& owner) const {
+    std::vector<link::mirror_outcome> outcomes;
+    auto& mirrors = owner.partitions.mirrors();
+    for (auto& call : *calls) {
+      const partition_key key{call.key.topic, call.key.partition};
+      if (!call.own_batch.empty()) call.write->batches = call.own_batch;
+      outcomes.push_back(call.write ? mirrors.append(key, *call.write) : link::mirror_outcome{mirrors.position(key)});
+    }
+    return outcomes;
+  }
+};
+
+}  // namespace
+
+void mirror_fetcher::connect(std::unique_ptr<source_client> client) {
+  tasks_.cancel();
+  fetching_.clear();
+  stopping_.clear();
+  owners_wake_at_ = time_point::min();
+  client_ = std::move(client);
+  state_.restart(shard_.now.steady);
+  if (!client_) return;
+  tasks_.spawn(poll_owners());
+  tasks_.spawn(follow_metadata());
+}
+
+void mirror_fetcher::resume() {
+  if (!client_) return;
+  if (state_.next_due() < owners_wake_at_) owners_due_.wake_all();
+  if (state_.needs_metadata()) metadata_due_.wake_all();
+  for (const auto broker : state_.busy_brokers()) {
+    if (fetching_.insert(broker).second) tasks_.spawn(fetch_from(broker));
+  }
+}
+
+task<> mirror_fetcher::poll_owners() {
+  while (true) {
+    owners_wake_at_ = std::min(state_.next_due(), shard_.now.steady + std::chrono::hours(1));
+    co_await owners_due_.wait_until(shard_, owners_wake_at_);
+    owners_wake_at_ = time_point::min();
+    co_await call_owners(state_.take_due(shard_.now.steady), nullptr);
+  }
+}
+
+task<> mirror_fetcher::follow_metadata() {
+  duration backoff{};
+  while (true) {
+    // Also lets a metadata change add all its partitions first.
+    co_await pause(shard_, backoff);
+    const auto names = state_.begin_metadata();
+    if (!names.empty()) {
+      const auto found = co_await client_->fetch_metadata(&names);
+      if (found) {
+        state_.on_metadata(*found);
+      } else {
+        state_.on_metadata_failure(found.error().detail);
+        log_failure(found.error().detail);
+      }
+      resume();
+    }
+    backoff = next_backoff(backoff);
+    if (state_.needs_metadata()) continue;
+    const auto idle_since = shard_.now.steady;
+    co_await metadata_due_.wait_until(shard_, idle_since + metadata_age_max);
+    if (shard_.now.steady - idle_since > seconds(1)) backoff = {};
+  }
+}
+
+std::size_t mirror_fetcher::fair_fetch_bytes() const {
+  const auto& limits = client_->limits();
+  const auto share = limits.memory.limit() / 4 / std::max<std::size_t>(limits.fetch_connections.used(), 1);
+  return std::clamp(share, fetch_bytes_min, fair_fetch_bytes_max);
+}
+
+task<> mirror_fetcher::fetch_from(broker_id broker) {
+  // A cancelled task can outlive the client, so it keeps the pools alive itself.
+  const auto limits = shard_.pools().links->of(link_.id);
+  const auto counted = limits->fetch_connections.force_lease(1);
+  co_await next_turn(shard_);
+  duration backoff{};
+  std::size_t wanted = 0;  // beyond the fair share; doubles while the source fills the responses
+  while (state_.has_partitions(broker)) {
+    while (limits->bandwidth.wait(shard_.now.steady) > duration::zero())
+      co_await pause(shard_, std::min<duration>(limits->bandwidth.wait(shard_.now.steady), seconds(1)));
+    const auto extra = wanted != 0 ? limits->backlog_bytes.lease_up_to(wanted) : budget_lease();
+    const auto per_second = static_cast<std::size_t>(client_->settings().bytes_per_second);
+    const auto paced = std::max(per_second / 4 / limits->fetch_connections.used(), fetch_bytes_min);
+    const auto max_bytes = std::min(fair_fetch_bytes() + extra.amount(), paced);
+    const auto received = co_await fetch_once(broker, max_bytes);
+    wanted = received && *received > max_bytes / 2 ? std::min(2 * max_bytes, backlog_fetch_bytes_max) : 0;
+    backoff = received ? duration::zero() : next_backoff(backoff);
+    if (received) continue;
+    state_.on_failure(broker, received.error().detail);
+    log_failure(received.error().detail);
+    resume();
+    co_await pause(shard_, backoff);
+  }
+  fetching_.erase(broker);
+}
+
+task<result<std::size_t>> mirror_fetcher::fetch_once(broker_id broker, std::size_t max_bytes) {
+  const version_range versions{fetch_with_epochs, fetch_latest};
+  const auto offered = co_await client_->negotiate(broker, protocol::fetch_request::api_key, versions);
+  if (!offered) co_return offered.error();
+  const auto version = state_.has_topic_ids() ? *offered : fetch_with_epochs;
+  const auto request = state_.next_request(broker, static_cast<std::int32_t>(max_bytes), shard_.now.steady);
+  const auto sent_at = shard_.now.steady;
+  const auto response = co_await client_->send(broker, version, &request);
+  if (!response) co_return response.error();
+  received_bytes_ += response->frame->size();
+  client_->limits().bandwidth.charge(static_cast<std::int64_t>(response->frame->size()), shard_.now.steady);
+  const auto code = response->body.error_code;
+  if (code != protocol::error_code::none) {
+    // The source may evict a session at any time.
+    co_return fail(errc::closed, request.session_epoch > 0 ? std::string() : link::source_error("Fetch", code));
+  }
+  auto effects = state_.on_response(broker, response->body, shard_.now.steady);
+  // A source that responds immediately without records must not keep this shard busy.
+  const auto idle_until = sent_at + (effects.record_bytes == 0 ? milliseconds(5) : milliseconds(0));
+  const auto throttle = milliseconds(std::clamp(response->body.throttle_time_ms, 0, 30'000));
+  const auto next_at = std::max(idle_until, shard_.now.steady + throttle);
+  co_await call_owners(std::move(effects.writes), response->frame);
+  if (!effects.out_of_range.empty()) co_await check_ranges(broker, &effects);
+  std::erase_if(effects.stops, [this](const auto& stop) { return !stopping_.insert(stop.first).second; });
+  if (!effects.stops.empty()) tasks_.spawn(report_stops(std::move(effects.stops)));
+  resume();
+  if (next_at > shard_.now.steady) co_await pause_until(shard_, next_at);
+  co_return effects.record_bytes;
+}
+
+task<> mirror_fetcher::call_owners(std::vector<link::owner_call> calls, std::shared_ptr<buffer> frame) {
+  std::map<shard_id, std::vector<link::owner_call>> by_owner;
+  for (auto& call : calls) by_owner[shard_.owner_of(call.key.topic, call.key.partition)].push_back(std::move(call));
+  std::vector<task<>> parts;
+  for (auto& [owner, own_calls] : by_owner) parts.push_back(call_owner(owner, std::move(own_calls), frame));
+  co_await when_all(std::move(parts));
+  resume();
+}
+
+task<> mirror_fetcher::call_owner(shard_id owner, std::vector<link::owner_call> calls, std::shared_ptr<buffer> frame) {
+  const owner_job job{std::make_shared<std::vector<link::owner_call>>(std::move(calls)), std::move(frame)};
+  const auto outcomes = co_await unless_stalled(shard_, owner, job);
+  for (std::size_t i = 0; i < job.calls->size(); ++i) {
+    const auto outcome = outcomes ? (*outcomes)[i] : link::mirror_outcome{};
+    if (!outcome.problem.empty()) log_failure(outcome.problem);
+    state_.on_outcome((*job.calls)[i].key, outcome, shard_.now.steady);
+  }
+}
+
+// Kafka's response does not say on which side of its log the offset lies.
+task<> mirror_fetcher::check_ranges(broker_id broker, link::fetch_effects* effects) {
+  std::vector<source_partition_ref> asked;
+  std::erase_if(effects->out_of_range,
+                [this](const auto& entry) { return !shard_.image->find_topic(entry.first.topic); });
+  for (const auto& [key, point] : effects->out_of_range)
+    asked.push_back({shard_.image->find_topic(key.topic)->name(), key.partition, {broker, point.source_epoch}});
+  const auto found = co_await list_source_offsets(client_.get(), &asked, offset_kinds::start_and_end);
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    const auto& [key, point] = effects->out_of_range[i];
+    if (auto stop = state_.on_range(key, point, found[i].start, found[i].end, shard_.now.steady))
+      effects->stops.emplace(key.topic, std::move(*stop));
+  }
+}
+
+// If this fails, the next fetch finds the same problem again.
+task<> mirror_fetcher::report_stops(std::map<uuid, link::mirror_stop> stops) {
+  const auto image = shard_.image;
+  auto request = link_request(shard_, link_, link::action::update_mirrors);
+  for (const auto& [id, stop] : stops) {
+    const auto* topic = image->find_topic(id);
+    if (topic == nullptr) continue;
+    auto& update = request.mirrors.emplace_back(link::update_of(link::mirror_change::stop, *topic));
+    update.state = static_cast<std::int8_t>(stop.state);
+    update.detail = stop.detail;
+  }
+  co_await update_link(shard_, asker(), std::move(request));
+  for (const auto& [id, stop] : stops) stopping_.erase(id);
+}
+
+void mirror_fetcher::log_failure(const std::string& why) {
+  if (why.empty() || shard_.now.steady < quiet_until_) return;
+  quiet_until_ = shard_.now.steady + std::chrono::minutes(1);
+  shard_.log(log_level::warning, fmt::format("Cluster link fetch failed, retrying (link={}): {}", link_.name, why));
+}
+
+}  // namespace jackdaw::broker

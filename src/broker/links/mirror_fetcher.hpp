@@ -1,0 +1,53 @@
+// Fetches from a link's source for the mirror partitions of a group of shards. link::fetch_state decides; this class
+// runs one task for the owners, one for the source's metadata, and one for each source broker.
+#pragma once
+
+#include <memory>
+#include <set>
+
+#include "controller_calls.hpp"
+#include "jackdaw/link/fetch_state.hpp"
+#include "source_client.hpp"
+
+namespace jackdaw::broker {
+
+class mirror_fetcher {
+ public:
+  mirror_fetcher(shard_state& shard, link_identity link, std::uint64_t& received_bytes)
+      : shard_(shard), link_(std::move(link)), received_bytes_(received_bytes) {}
+
+  // Replaces all connections. Without a client, nothing is fetched.
+  void connect(std::unique_ptr<source_client> client);
+  link::fetch_state& partitions() noexcept { return state_; }
+  const link::fetch_state& partitions() const noexcept { return state_; }
+  // After a change of partitions().
+  void resume();
+
+ private:
+  task<> poll_owners();
+  task<> follow_metadata();
+  task<> fetch_from(broker_id broker);
+  // The size of the records, or why the fetch failed.
+  task<result<std::size_t>> fetch_once(broker_id broker, std::size_t max_bytes);
+  task<> call_owners(std::vector<link::owner_call> calls, std::shared_ptr<buffer> frame);
+  task<> call_owner(shard_id owner, std::vector<link::owner_call> calls, std::shared_ptr<buffer> frame);
+  task<> check_ranges(broker_id broker, link::fetch_effects* effects);
+  task<> report_stops(std::map<uuid, link::mirror_stop> stops);
+  std::size_t fair_fetch_bytes() const;
+  void log_failure(const std::string& why);
+
+  shard_state& shard_;
+  link_identity link_;
+  std::uint64_t& received_bytes_;
+  link::fetch_state state_;
+  std::unique_ptr<source_client> client_;
+  std::set<broker_id> fetching_;
+  std::set<uuid> stopping_;
+  wait_list owners_due_;
+  time_point owners_wake_at_ = time_point::min();  // while the task waits
+  wait_list metadata_due_;
+  time_point quiet_until_{};  // of the log
+  task_scope tasks_{shard_.tasks};
+};
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,180 @@
+#include "source_client.hpp"
+
+#include <fmt/format.h>
+
+#include "jackdaw/protocol/messages/api_versions.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+// Without a single byte of the response.
+constexpr auto source_timeout = std::chrono::seconds(15);
+// No further address is tried after this, so that the CLI gets the reason before its own timeout.
+constexpr auto bootstrap_time = std::chrono::seconds(12);
+constexpr std::int16_t named_api_versions = 3;
+
+struct pending_response {
+  std::optional<result<std::shared_ptr<buffer>>> frame;
+  wait_list arrived;
+};
+
+}  // namespace
+
+source_client::source_client(shard_context& shard, link::settings settings, std::string cluster_id,
+                             std::shared_ptr<link_limits> limits)
+    : shard_(shard), settings_(std::move(settings)), cluster_id_(std::move(cluster_id)), limits_(std::move(limits)) {
+  limits_->apply(settings_, shard.now.steady);
+}
+
+result<std::int16_t> source_client::channel::version_of(std::int16_t api_key, version_range wanted) const {
+  const auto offered = versions.find(api_key);
+  if (offered != versions.end() && offered->second.max >= wanted.min && offered->second.min <= wanted.max)
+    return std::min(offered->second.max, wanted.max);
+  return fail(errc::unsupported, fmt::format("{} does not support {} version {}: the source must be Kafka 2.8 or later",
+                                             to_string(at), protocol::find_api(api_key)->name, wanted.min));
+}
+
+source_client::channel_ptr source_client::find_verified(broker_id to) const {
+  const auto found = channels_.find(to);
+  return found != channels_.end() && found->second->is_verified ? found->second : nullptr;
+}
+
+task<result<std::int16_t>> source_client::negotiate(broker_id to, std::int16_t api_key, version_range wanted) {
+  result<channel_ptr> found = fail(errc::not_found, fmt::format("the source has no broker {}", to.value()));
+  if (to == any_broker) {
+    found = co_await connect_to_any();
+  } else if (brokers_.contains(to)) {
+    found = co_await connect(to, brokers_.at(to));
+  }
+  if (!found) co_return found.error();
+  co_return (*found)->version_of(api_key, wanted);
+}
+
+task<result<source_client::channel_ptr>> source_client::connect(broker_id to, link::source_endpoint at) {
+  auto current = channels_[to];
+  if (!current || current->at != at || !current->is_usable()) {
+    const std::shared_ptr<shared_budget> memory(limits_, &limits_->memory);
+    current = std::make_shared<channel>(channel{at, shard_.env.connect_source({at, settings_.security, memory})});
+    channels_[to] = current;
+    tasks_.spawn(verify(current));
+  }
+  while (!current->is_verified && !current->failure) co_await current->settled.wait();
+  if (current->failure) co_return *current->failure;
+  co_return current;
+}
+
+// The bootstrap servers come first, because their names can follow a source whose brokers were all replaced.
+task<result<source_client::channel_ptr>> source_client::connect_to_any() {
+  if (const auto current = channels_.find(any_broker); current != channels_.end() && current->second->is_usable())
+    co_return co_await connect(any_broker, current->second->at);
+  auto addresses = settings_.bootstrap;
+  for (const auto& [id, at] : brokers_) {
+    if (std::ranges::count(settings_.bootstrap, at) == 0) addresses.push_back(at);
+  }
+  const auto deadline = shard_.now.steady + bootstrap_time;
+  std::optional<error> first;
+  for (std::size_t i = 0; i < addresses.size() && shard_.now.steady < deadline; ++i) {
+    auto found = co_await connect(any_broker, addresses[next_address_++ % addresses.size()]);
+    if (found) co_return found;
+    if (!first || found.error().code == errc::fenced) first = found.error();
+  }
+  co_return *first;
+}
+
+task<> source_client::verify(channel_ptr to) {
+  auto checked = co_await read_versions(to);
+  if (checked) checked = co_await check_cluster_id(to);
+  if (checked) {
+    to->is_verified = true;
+  } else {
+    to->failure = checked.error();
+    to->connection.reset();
+  }
+  to->settled.wake_all();
+}
+
+task<result<void>> source_client::read_versions(channel_ptr to) {
+  protocol::api_versions_request request;
+  request.client_software_name = "jackdaw";
+  request.client_software_version = "link";
+  auto frame = co_await exchange(to, named_api_versions, protocol::message_ref::of(request));
+  if (!frame) co_return frame.error();
+  const auto response = decode<protocol::api_versions_response>(std::move(frame), named_api_versions);
+  if (!response || response->body.error_code != protocol::error_code::none)
+    co_return fail(errc::unsupported, to_string(to->at) + " is not a broker of Kafka 2.8 or later (check the port)");
+  for (const auto& api : response->body.api_keys) to->versions[api.api_key] = {api.min_version, api.max_version};
+  co_return result<void>();
+}
+
+task<result<void>> source_client::check_cluster_id(channel_ptr to) {
+  const auto version = to->version_of(protocol::metadata_request::api_key, source_metadata_versions);
+  if (!version) co_return version.error();
+  protocol::metadata_request request;
+  request.topics.emplace();
+  request.allow_auto_topic_creation = false;
+  auto frame = co_await exchange(to, *version, protocol::message_ref::of(request));
+  const auto response = decode<protocol::metadata_response>(std::move(frame), *version);
+  if (!response) co_return response.error();
+  const auto id = response->body.cluster_id.value_or("");
+  if (id.empty() || link::sanitized(id) != id)
+    co_return fail(errc::corrupt, to_string(to->at) + " did not return a valid cluster ID");
+  if (cluster_id_.empty()) cluster_id_ = id;
+  if (id == cluster_id_) co_return result<void>();
+  co_return fail(errc::fenced, fmt::format("{} belongs to cluster {}, but the link's source is cluster {}",
+                                           to_string(to->at), id, cluster_id_));
+}
+
+task<source_client::frame_result> source_client::exchange(channel_ptr over, std::int16_t version,
+                                                          protocol::message_ref request) {
+  protocol::request_header header;
+  header.api_version = version;
+  header.client_id = "jackdaw-link";
+  return transmit(std::move(over), protocol::encode_request_frame(std::move(header), request), request.name);
+}
+
+task<source_client::frame_result> source_client::transmit(channel_ptr over, result<std::vector<std::byte>> frame,
+                                                          const char* name) {
+  if (!over || !over->connection) co_return fail(errc::closed, "no connection to the source");
+  if (!frame) co_return frame.error();
+  const auto pending = std::make_shared<pending_response>();
+  const auto connection = over->connection;
+  connection->call(std::move(*frame), [pending](frame_result response) {
+    pending->frame = std::move(response);
+    pending->arrived.wake_all();
+  });
+  while (!pending->frame) {
+    const auto received = connection->received_bytes();
+    co_await pending->arrived.wait_until(shard_, shard_.now.steady + source_timeout);
+    if (!pending->frame && connection->received_bytes() == received) {
+      pending->frame = fail(errc::timed_out, fmt::format("{}: {} timed out after {} s", to_string(over->at), name,
+                                                         source_timeout.count()));
+    }
+  }
+  if (!*pending->frame) {
+    over->failure = pending->frame->error();
+    over->connection.reset();
+  }
+  co_return std::move(*pending->frame);
+}
+
+task<result<link::source_metadata>> source_client::fetch_metadata(const std::vector<std::string>* topics) {
+  protocol::metadata_request request;
+  request.allow_auto_topic_creation = false;
+  request.topics.reset();
+  if (topics != nullptr) {
+    request.topics.emplace();
+    for (const auto& name : *topics) request.topics->emplace_back().name = name;
+  }
+  const auto response = co_await call(any_broker, source_metadata_versions, &request);
+  if (!response) co_return response.error();
+  auto read = link::read_metadata(response->body);
+  if (read.brokers.empty()) {
+    disconnect(any_broker);
+    co_return fail(errc::not_found, "the source's metadata lists no brokers");
+  }
+  brokers_ = read.brokers;
+  std::erase_if(channels_, [this](const auto& c) { return c.first != any_broker && !brokers_.contains(c.first); });
+  co_return read;
+}
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,115 @@
+#include "source_offsets.hpp"
+
+#include "jackdaw/protocol/messages/list_offsets.hpp"
+#include "jackdaw/protocol/messages/offset_for_leader_epoch.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+constexpr std::int64_t latest_timestamp = -1;
+constexpr std::int64_t earliest_timestamp = -2;
+// Gets the log end offset instead of the high watermark, with the permissions of a consumer.
+constexpr broker_id debugging_replica{-2};
+constexpr version_range list_offsets_versions{4, 7};
+constexpr version_range epoch_end_versions{3, 4};
+
+// The partitions of one leader, with their positions in the caller's list.
+using leader_partitions = std::map<std::pair<std::string_view, partition_id>, std::size_t>;
+
+std::map<broker_id, leader_partitions> by_leader(const source_partition_list& asked) {
+  std::map<broker_id, leader_partitions> leaders;
+  for (std::size_t i = 0; i < asked.size(); ++i) {
+    if (asked[i].at.leader.value() >= 0) leaders[asked[i].at.leader][{asked[i].topic, asked[i].index}] = i;
+  }
+  return leaders;
+}
+
+struct offset_query {
+  std::int64_t timestamp;
+  bool is_read_committed;
+  bool includes_unreplicated;
+  offset link::source_offsets::*into;
+};
+
+task<bool> list_at_leader(source_client* client, const source_partition_list* asked, const leader_partitions* led,
+                          offset_query query, std::vector<link::source_offsets>* out) {
+  protocol::list_offsets_request request;
+  request.replica_id = query.includes_unreplicated ? debugging_replica : broker_id{-1};
+  request.isolation_level = query.is_read_committed ? 1 : 0;
+  for (const auto& [name, i] : *led) {
+    if (request.topics.empty() || request.topics.back().name != name.first)
+      request.topics.emplace_back().name = name.first;
+    request.topics.back().partitions.push_back({name.second, (*asked)[i].at.epoch, query.timestamp, {}});
+  }
+  const auto response =
+      co_await client->call((*asked)[led->begin()->second].at.leader, list_offsets_versions, &request);
+  if (!response) co_return false;
+  for (const auto& topic : response->body.topics) {
+    for (const auto& p : topic.partitions) {
+      const auto found = led->find({topic.name, p.partition_index});
+      if (found != led->end() && p.error_code == protocol::error_code::none)
+        (*out)[found->second].*query.into = std::max(p.offset, no_offset);
+    }
+  }
+  co_return true;
+}
+
+// The end comes last, so that it is never below the other offset.
+task<> list_both_at_leader(source_client* client, const source_partition_list* asked, const leader_partitions* led,
+                           offset_kinds kinds, std::vector<link::source_offsets>* out) {
+  const bool is_for_promotion = kinds == offset_kinds::last_stable_and_log_end;
+  offset_query first{earliest_timestamp, false, false, &link::source_offsets::start};
+  if (is_for_promotion) first = {latest_timestamp, true, false, &link::source_offsets::last_stable};
+  const offset_query end{latest_timestamp, false, is_for_promotion, &link::source_offsets::end};
+  const bool has_responded = co_await list_at_leader(client, asked, led, first, out);
+  if (has_responded) co_await list_at_leader(client, asked, led, end, out);
+}
+
+task<> find_at_leader(source_client* client, const source_partition_list* asked, const leader_partitions* led,
+                      const std::vector<leader_epoch>* epochs, std::vector<metadata::fork_point>* out) {
+  protocol::offset_for_leader_epoch_request request;
+  request.replica_id = broker_id{-1};
+  for (const auto& [name, i] : *led) {
+    if (request.topics.empty() || request.topics.back().topic != name.first)
+      request.topics.emplace_back().topic = name.first;
+    request.topics.back().partitions.push_back({name.second, (*asked)[i].at.epoch, (*epochs)[i], {}});
+  }
+  const auto response = co_await client->call((*asked)[led->begin()->second].at.leader, epoch_end_versions, &request);
+  if (!response) co_return;
+  for (const auto& topic : response->body.topics) {
+    for (const auto& p : topic.partitions) {
+      const auto found = led->find({topic.topic, p.partition});
+      if (found != led->end() && p.error_code == protocol::error_code::none)
+        (*out)[found->second] = {p.leader_epoch, p.end_offset};
+    }
+  }
+}
+
+}  // namespace
+
+void add_partitions(source_partition_list& to, const std::string& name, const link::source_topic& topic) {
+  std::int32_t index = 0;
+  for (const auto& p : topic.partitions) to.push_back({name, partition_id{index++}, p});
+}
+
+task<std::vector<link::source_offsets>> list_source_offsets(source_client* client, const source_partition_list* asked,
+                                                            offset_kinds kinds) {
+  std::vector<link::source_offsets> out(asked->size());
+  const auto leaders = by_leader(*asked);
+  std::vector<task<>> parts;
+  for (const auto& [id, led] : leaders) parts.push_back(list_both_at_leader(client, asked, &led, kinds, &out));
+  co_await when_all(std::move(parts));
+  co_return out;
+}
+
+task<std::vector<metadata::fork_point>> find_epoch_ends(source_client* client, const source_partition_list* asked,
+                                                        const std::vector<leader_epoch>* epochs) {
+  std::vector<metadata::fork_point> out(asked->size(), {leader_epoch{}, no_offset});
+  const auto leaders = by_leader(*asked);
+  std::vector<task<>> parts;
+  for (const auto& [id, led] : leaders) parts.push_back(find_at_leader(client, asked, &led, epochs, &out));
+  co_await when_all(std::move(parts));
+  co_return out;
+}
+
+}  // namespace jackdaw::broker

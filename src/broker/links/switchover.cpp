@@ -1,0 +1,202 @@
+// Promotion and failover.
+#include "switchover.hpp"
+
+#include <fmt/format.h>
+
+#include "access_sync.hpp"
+#include "link_progress.hpp"
+#include "source_offsets.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+using link::topic_outcome;
+
+// By name. The results of a command are in the same order.
+using selected_mirrors = std::map<std::string_view, link::linked_topic>;
+
+selected_mirrors select_mirrors(const metadata::image& image, const uuid& link, const link_command& command) {
+  auto selected = link::topics_of_link(image, link);
+  std::erase_if(selected, [&command](const auto& entry) { return !command.selects(entry.first); });
+  return selected;
+}
+
+link_result no_matching_mirror(const link_command& command) {
+  return link_failure(
+      protocol::error_code::invalid_request,
+      fmt::format("No mirror topic matches. To list them, run: jackdaw link describe {}", command.name));
+}
+
+std::span<const link::partition_progress> progress_of(const link_progress& all, const link::linked_topic& local) {
+  const auto found = all.mirrors.find(local.topic->id());
+  return found != all.mirrors.end() ? std::span(found->second) : std::span<const link::partition_progress>();
+}
+
+void add_switches(protocol::update_cluster_link_request& request, link::mirror_change change,
+                  const selected_mirrors& selected, const link_result& results) {
+  for (const auto& topic : results.topics) {
+    if (topic.verdict.outcome == topic_outcome::ready)
+      request.mirrors.push_back(link::update_of(change, *selected.at(topic.name).topic));
+  }
+}
+
+// A topic that was moved away with a fence, and has come back by a failback, still has it.
+void warn_of_local_fences(const metadata::image& image, link_result& out) {
+  std::vector<std::string> fenced;
+  for (const auto& topic : out.topics) {
+    if (image.acls().find(link::fence_of(topic.name)) != nullptr) fenced.push_back(topic.name);
+  }
+  if (fenced.empty()) return;
+  out.warnings.push_back(
+      "An ACL in this cluster denies WRITE to User:* on these topics. Remove it for producers to "
+      "write here: " +
+      some_names(fenced));
+}
+
+using source_ends = std::map<std::string, std::vector<link::source_offsets>, std::less<>>;
+
+class promotion {
+ public:
+  promotion(const link_session& session, const link_command& command, metadata::image_ptr image)
+      : session_(session),
+        command_(command),
+        image_(std::move(image)),
+        selected_(select_mirrors(*image_, session.link.id, command)) {}
+
+  task<link_result> run(const link::source_metadata* source, const topic_sync* topics, offset_sync* offsets) {
+    select(*topics);
+    if (out_.topics.empty()) co_return no_matching_mirror(command_);
+    if (out_.has(topic_outcome::rejected) || !out_.has(topic_outcome::ready)) co_return std::move(out_);
+    if (command_.fences) co_await fence_ready_topics(&session_, source, command_.validate_only, &out_);
+    const auto ends = co_await read_ends(source);
+    co_await compare_with(&ends);
+    if (command_.validate_only || is_ready()) co_await sync_once_more(source, offsets);
+    if (!is_ready()) co_return std::move(out_);
+    co_await check_unchanged(&ends);
+    if (!is_ready()) co_return std::move(out_);
+    auto request = session_.request(link::action::update_mirrors);
+    add_switches(request, link::mirror_change::promote, selected_, out_);
+    co_await apply_to_ready_topics(session_.shard, &command_, std::move(request), &out_);
+    co_return std::move(out_);
+  }
+
+ private:
+  bool is_ready() const { return !out_.has(topic_outcome::waiting) && !out_.has(topic_outcome::rejected); }
+
+  void select(const topic_sync& topics) {
+    for (const auto& [name, local] : selected_)
+      out_.topics.push_back({std::string(name), link::state_verdict(*local.mirror), local.topic->partition_count()});
+    std::vector<std::string> left_behind;
+    for (const auto& [name, reason] : topics.skipped()) {
+      if (command_.selects(name)) left_behind.push_back(name);
+    }
+    if (!left_behind.empty())
+      out_.warnings.push_back("These source topics match, but are not mirrored: " + some_names(left_behind));
+    warn_of_local_fences(*image_, out_);
+  }
+
+  task<source_ends> read_ends(const link::source_metadata* source) {
+    source_partition_list partitions;
+    for (const auto& [name, local] : selected_) {
+      const auto* theirs = source->find(name);
+      if (local.mirror->is_read_only() && theirs != nullptr && theirs->may_be(local.mirror->source_topic_id))
+        add_partitions(partitions, std::string(name), *theirs);
+    }
+    const auto found =
+        co_await list_source_offsets(&session_.source, &partitions, offset_kinds::last_stable_and_log_end);
+    source_ends ends;
+    for (std::size_t i = 0; i < partitions.size(); ++i) ends[partitions[i].topic].push_back(found[i]);
+    co_return ends;
+  }
+
+  static std::span<const link::source_offsets> ends_of(const source_ends& ends, std::string_view topic) {
+    const auto found = ends.find(topic);
+    return found != ends.end() ? std::span(found->second) : std::span<const link::source_offsets>();
+  }
+
+  task<> compare_with(const source_ends* ends) {
+    const auto progress = co_await progress_of_cluster(session_.shard, session_.link.name);
+    for (auto& topic : out_.topics) {
+      const auto& local = selected_.at(topic.name);
+      const auto partitions = progress_of(progress, local);
+      topic.lag = link::lag_of(partitions);
+      if (topic.verdict.outcome == topic_outcome::ready)
+        topic.verdict = link::promotion_verdict(partitions, ends_of(*ends, topic.name), command_.quiet);
+    }
+  }
+
+  task<> sync_once_more(const link::source_metadata* source, offset_sync* offsets) {
+    const auto schemas = co_await sync_schemas(session_.shard, session_.source.settings().registry, false);
+    if (!schemas)
+      out_.hold_ready_topics({topic_outcome::waiting, "cannot copy the schemas: " + schemas.error().detail});
+    const auto access = co_await sync_access(&session_);
+    if (!access)
+      out_.hold_ready_topics({topic_outcome::waiting, "cannot copy ACLs or quotas: " + access.error().detail});
+    const auto synced = co_await offsets->run(&session_, source, &command_);
+    if (!synced.error.empty()) out_.hold_ready_topics({topic_outcome::waiting, "cannot copy offsets: " + synced.error});
+    if (!synced.active_at_source.empty()) {
+      out_.warnings.push_back(
+          "These groups still have members at the source. Offsets that they commit after the "
+          "promotion are not copied: " +
+          some_names(synced.active_at_source));
+    }
+    if (!synced.active_here.empty()) {
+      out_.warnings.push_back("These groups have members or commits here, so they keep their local offsets: " +
+                              some_names(synced.active_here));
+    }
+  }
+
+  // With new metadata, which also shows a partition that was added meanwhile.
+  task<> check_unchanged(const source_ends* before) {
+    std::vector<std::string> names;
+    for (const auto& [name, ends] : *before) names.push_back(name);
+    const auto source = co_await session_.source.fetch_metadata(&names);
+    if (!source) co_return out_.hold_ready_topics({topic_outcome::waiting, source.error().detail});
+    const auto after = co_await read_ends(&*source);
+    for (auto& topic : out_.topics) {
+      if (!std::ranges::equal(ends_of(*before, topic.name), ends_of(after, topic.name)))
+        topic.verdict = {topic_outcome::waiting, "the source's end offsets changed during the promotion"};
+    }
+  }
+
+  const link_session& session_;
+  const link_command& command_;
+  metadata::image_ptr image_;
+  selected_mirrors selected_;
+  link_result out_;
+};
+
+}  // namespace
+
+task<link_result> promote_mirrors(const link_session* session, topic_sync* topics, offset_sync* offsets,
+                                  const link_command* command) {
+  const auto source = co_await topics->run(session, command);
+  if (!source) {
+    co_return link_failure(
+        protocol::error_code::coordinator_not_available,
+        fmt::format("{}. If the source is lost, run: jackdaw link failover {}", source.error().detail, command->name));
+  }
+  promotion attempt(*session, *command, session->shard.image);
+  co_return co_await attempt.run(&*source, topics, offsets);
+}
+
+task<link_result> fail_over_mirrors(shard_state& shard, link_identity link, const link_command* command) {
+  const auto progress = co_await progress_of_cluster(shard, link.name);
+  const auto image = shard.image;
+  const auto selected = select_mirrors(*image, link.id, *command);
+  if (selected.empty() && command->topics) co_return no_matching_mirror(*command);
+  link_result out;
+  for (const auto& [name, local] : selected) {
+    out.topics.push_back({std::string(name), link::failover_verdict(*local.mirror), local.topic->partition_count(),
+                          link::lag_of(progress_of(progress, local))});
+  }
+  if (std::ranges::any_of(out.topics, [](const auto& t) { return t.lag.unknown_partitions > 0; }))
+    out.warnings.emplace_back("The lag of some partitions is unknown, so more records may be missing.");
+  warn_of_local_fences(*image, out);
+  auto request = link_request(shard, link, command->topics ? link::action::update_mirrors : link::action::failover);
+  add_switches(request, link::mirror_change::fail_over, selected, out);
+  co_await apply_to_ready_topics(shard, command, std::move(request), &out);
+  co_return out;
+}
+
+}  // namespace jackdaw::broker

@@ -1,0 +1,124 @@
+#include "topic_sync.hpp"
+
+#include <fmt/format.h>
+
+#include "jackdaw/controller/topics.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+constexpr std::int8_t topic_config_resource = 2;
+constexpr version_range describe_configs_versions{1, 4};
+// A topic's configs take about 2 KiB in a response.
+constexpr std::size_t configs_per_request = 250;
+constexpr std::size_t configs_per_round = 1000;
+constexpr std::size_t mirror_updates_per_request = 1000;
+
+// A listing of all topics also omits those that the link may not describe, so only a request by name proves a deletion.
+task<result<link::source_metadata>> read_source_topics(const link_session* session) {
+  auto source = co_await session->source.fetch_metadata(nullptr);
+  if (!source) co_return source;
+  std::vector<std::string> missing;
+  for (const auto& [name, local] : link::topics_of_link(*session->shard.image, session->link.id)) {
+    if (local.mirror->state == metadata::mirror_state::mirroring && source->find(name) == nullptr)
+      missing.emplace_back(name);
+  }
+  if (missing.empty()) co_return source;
+  auto named = co_await session->source.fetch_metadata(&missing);
+  if (!named) co_return named;
+  source->topics.merge(named->topics);
+  co_return source;
+}
+
+const metadata::config_map* find_configs(const source_configs& configs, std::string_view topic) {
+  const auto found = configs.find(topic);
+  return found != configs.end() && found->second ? &*found->second : nullptr;
+}
+
+}  // namespace
+
+task<result<source_configs>> describe_source_configs(source_client* source, std::vector<std::string> topics) {
+  source_configs out;
+  for (const auto& name : topics) out.emplace(name, fail(errc::not_found, "the source did not return the configs"));
+  for (std::size_t first = 0; first < topics.size(); first += configs_per_request) {
+    protocol::describe_configs_request request;
+    for (std::size_t i = first; i < std::min(first + configs_per_request, topics.size()); ++i)
+      request.resources.push_back({topic_config_resource, topics[i], std::nullopt, {}});
+    const auto response = co_await source->call(source_client::any_broker, describe_configs_versions, &request);
+    if (!response) co_return response.error();
+    for (const auto& row : response->body.results) {
+      const auto found = out.find(row.resource_name);
+      if (found == out.end()) continue;
+      found->second = link::followed_configs(row);
+      if (row.error_code != protocol::error_code::none)
+        found->second = fail(errc::not_found, link::source_error("DescribeConfigs", row.error_code));
+    }
+  }
+  co_return out;
+}
+
+std::vector<std::string> topic_sync::topics_to_describe(const link_session& session, const link_command* complete) {
+  std::vector<std::string> names;
+  for (const auto& [name, local] : link::topics_of_link(*session.shard.image, session.link.id)) {
+    if (local.mirror->state != metadata::mirror_state::mirroring) continue;
+    const bool is_due = name > last_described_ && names.size() < configs_per_round;
+    if (complete != nullptr ? complete->selects(name) : is_due) names.emplace_back(name);
+  }
+  if (complete == nullptr) last_described_ = names.size() < configs_per_round ? std::string() : names.back();
+  return names;
+}
+
+task<result<link::source_metadata>> topic_sync::run(const link_session* session, const link_command* complete) {
+  auto source = co_await read_source_topics(session);
+  if (!source) co_return source;
+  auto selection =
+      link::select_topics(*session->shard.image, session->link.id, session->source.settings().topics, *source);
+  auto names = topics_to_describe(*session, complete);
+  names.insert(names.end(), selection.added.begin(), selection.added.end());
+  const auto configs = co_await describe_source_configs(&session->source, std::move(names));
+  if (!configs) co_return configs.error();
+  error_.clear();
+  skipped_ = std::move(selection.skipped);
+  const auto image = session->shard.image;
+  std::vector<link::mirror_update> updates;
+  for (const auto& [name, local] : link::topics_of_link(*image, session->link.id)) {
+    const auto* theirs = source->find(name);
+    if (theirs == nullptr) continue;
+    if (auto update = link::next_update(*image, local, *theirs, find_configs(*configs, name)))
+      updates.push_back(std::move(*update));
+    if (const auto own = configs->find(name); own != configs->end() && !own->second && theirs->is_usable())
+      error_ = fmt::format("topic {}: {}", name, own->second.error().detail);
+  }
+  for (const auto& name : selection.added) {
+    if (const auto& own = configs->at(name)) {
+      updates.push_back(link::update_from_source(link::mirror_change::create, name, *source->find(name), &*own));
+    } else {
+      skipped_[name] = own.error().detail;
+      error_ = fmt::format("topic {}: {}", name, own.error().detail);
+    }
+  }
+  co_await send_updates(session, std::move(updates));
+  co_return source;
+}
+
+task<> topic_sync::send_updates(const link_session* session, std::vector<link::mirror_update> updates) {
+  for (std::size_t first = 0; first < updates.size();) {
+    auto request = session->request(link::action::update_mirrors);
+    std::int64_t partitions = 0;
+    for (std::size_t i = first; i < std::min(updates.size(), first + mirror_updates_per_request); ++i) {
+      partitions += updates[i].partition_count;
+      if (i > first && partitions > controller::partitions_per_request_max) break;
+      request.mirrors.push_back(updates[i]);
+    }
+    const auto verdicts = co_await update_link(session->shard, asker(), std::move(request));
+    for (const auto& v : verdicts.mirrors) {
+      const auto& update = updates[first++];
+      if (v.ok()) continue;
+      error_ = fmt::format("topic {}: {}", update.name, describe_verdict(v));
+      if (update.change == static_cast<std::int8_t>(link::mirror_change::create))
+        skipped_[std::string(update.name)] = describe_verdict(v);
+    }
+  }
+}
+
+}  // namespace jackdaw::broker

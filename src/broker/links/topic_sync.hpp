@@ -1,0 +1,34 @@
+// Makes a link's mirrors follow the source's topics, partitions and configs.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "link_command.hpp"
+
+namespace jackdaw::broker {
+
+// By topic; an error says why the source did not return them.
+using source_configs = std::map<std::string, result<metadata::config_map>, std::less<>>;
+task<result<source_configs>> describe_source_configs(source_client* source, std::vector<std::string> topics);
+
+class topic_sync {
+ public:
+  // One round. It reads the configs of new topics and of a rotating part of the others, or of those that `complete`
+  // selects. It fails only if the source does not respond; error() has the problems of single topics.
+  task<result<link::source_metadata>> run(const link_session* session, const link_command* complete);
+
+  const std::string& error() const noexcept { return error_; }
+  const std::map<std::string, std::string>& skipped() const noexcept { return skipped_; }
+
+ private:
+  std::vector<std::string> topics_to_describe(const link_session& session, const link_command* complete);
+  task<> send_updates(const link_session* session, std::vector<link::mirror_update> updates);
+
+  std::string error_;
+  std::map<std::string, std::string> skipped_;
+  std::string last_described_;
+};
+
+}  // namespace jackdaw::broker

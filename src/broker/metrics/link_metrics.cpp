@@ -1,0 +1,62 @@
+#include "link_metrics.hpp"
+
+#include <array>
+
+#include "links/cluster_links.hpp"
+#include "links/link_sync.hpp"
+#include "links/mirror_fetcher.hpp"
+
+namespace jackdaw::broker {
+namespace {
+
+void add_fetcher_metrics(const shard_state& shard, const std::string& name, const mirror_fetcher& fetcher,
+                         chosen_samples& out) {
+  struct lag {
+    double records = 0;
+    duration time{};
+  };
+  std::map<uuid, lag> topics;
+  std::int64_t failing = 0;
+  fetcher.partitions().for_each_status(shard.now.steady, [&](const link::fetch_status& s) {
+    if (!s.is_active) return;
+    auto& sum = topics[s.key.topic];
+    if (s.mirror_end != no_offset && s.source_end > s.mirror_end)
+      sum.records += static_cast<double>(s.source_end - s.mirror_end);
+    sum.time = std::max(sum.time, s.lag);
+    failing += s.error.empty() ? 0 : 1;
+  });
+  for (const auto& [id, sum] : topics) {
+    const auto labels = out.keep({name, fetcher.partitions().name_of(id)});
+    out.add(metric::link_lag_records, sum.records, labels);
+    out.add(metric::link_lag_seconds, std::chrono::duration<double>(sum.time).count(), labels);
+  }
+  out.add(metric::link_failing_partitions, failing, out.keep({name}));
+}
+
+void add_coordinator_metrics(const shard_state& shard, const std::string& name, const cluster_links::link_parts& parts,
+                             chosen_samples& out) {
+  using metadata::mirror_state;
+  std::array<std::int64_t, static_cast<std::size_t>(mirror_state::invalid_source) + 1> counts{};
+  for (const auto& [id, mirror] : shard.image->mirrors()) {
+    if (mirror->link_id == parts.stored->id) ++counts.at(static_cast<std::size_t>(mirror->state));
+  }
+  for (std::size_t i = 0; i < counts.size(); ++i)
+    out.add(metric::link_mirrors, counts[i], out.keep({name, std::string_view(name_of(static_cast<mirror_state>(i)))}));
+  const auto labels = out.keep({name});
+  out.add(metric::link_paused, parts.stored->is_paused, labels);
+  if (!parts.stored->is_paused)
+    out.add(metric::link_sync_age, std::chrono::duration<double>(parts.sync->time_without_sync()).count(), labels);
+}
+
+}  // namespace
+
+void add_link_metrics(shard_state& shard, chosen_samples& out) {
+  if (!shard.links) return;
+  for (const auto& [name, parts] : shard.links->links()) {
+    out.add(metric::link_received_bytes, parts.received_bytes, out.keep({name}));
+    if (parts.fetcher && !parts.stored->is_paused) add_fetcher_metrics(shard, name, *parts.fetcher, out);
+    if (parts.sync) add_coordinator_metrics(shard, name, parts, out);
+  }
+}
+
+}  // namespace jackdaw::broker

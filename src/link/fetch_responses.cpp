@@ -1,0 +1,169 @@
+// The Fetch requests of a fetcher, and the meaning of the source's responses.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "jackdaw/link/fetch_state.hpp"
+
+namespace jackdaw::link {
+namespace {
+
+using metadata::mirror_state;
+using protocol::error_code;
+
+constexpr std::int64_t fetch_wait_ms = 500;
+// Far beyond any real log, and far from overflowing.
+constexpr offset source_offset_max{std::int64_t{1} << 62};
+
+template <class Topic>
+Topic& entry_for(std::vector<Topic>& topics, const mirror_source& source) {
+  if (topics.empty() || topics.back().topic != source.name) {
+    topics.emplace_back().topic = source.name;
+    topics.back().topic_id = source.id;
+  }
+  return topics.back();
+}
+
+mirror_stop in_partition(partition_id id, mirror_stop stop) {
+  stop.detail = fmt::format("partition {}: {}", id.value(), stop.detail);
+  return stop;
+}
+
+mirror_stop truncated_to(offset source_end, offset mirror_end) {
+  return {mirror_state::source_truncated,
+          fmt::format("the source lost records from offset {} on; the mirror ends at {}", source_end.value(),
+                      mirror_end.value())};
+}
+
+}  // namespace
+
+protocol::fetch_request fetch_state::next_request(broker_id broker, std::int32_t max_bytes, time_point now) {
+  const auto next = brokers_.at(broker).session.next();
+  protocol::fetch_request request;
+  // A partition that returns from a backoff cannot join a fetch that waits at the source.
+  const auto until_due = std::chrono::ceil<std::chrono::milliseconds>(std::min(next_due(), now + longest_wait) - now);
+  request.max_wait_ms = static_cast<std::int32_t>(std::clamp<std::int64_t>(until_due.count(), 5, fetch_wait_ms));
+  if (!next.forgotten.empty()) request.max_wait_ms = 0;
+  request.min_bytes = 1;
+  request.max_bytes = max_bytes;
+  request.session_id = next.id;
+  request.session_epoch = next.epoch;
+  for (const auto& [key, point] : next.changed) {
+    auto& entry = entry_for(request.topics, topics_.at(key.topic).source).partitions.emplace_back();
+    entry.partition = key.partition;
+    entry.current_leader_epoch = point.source_epoch;
+    entry.fetch_offset = point.from;
+    entry.last_fetched_epoch = point.last_epoch;
+    entry.partition_max_bytes = max_bytes;
+  }
+  for (const auto& key : next.forgotten)
+    entry_for(request.forgotten_topics_data, topics_.at(key.topic).source).partitions.push_back(key.partition);
+  return request;
+}
+
+fetch_effects fetch_state::on_response(broker_id broker, const protocol::fetch_response& response, time_point now) {
+  auto& from = brokers_.at(broker);
+  from.session.succeeded(response.session_id);
+  fetch_effects out;
+  std::set<mirror_key> seen;
+  for (const auto& entry : response.responses) {
+    const auto by_id = by_source_id_.find(entry.topic_id);
+    const auto by_name = by_name_.find(entry.topic);
+    if (by_id == by_source_id_.end() && by_name == by_name_.end()) continue;
+    for (const auto& data : entry.partitions) {
+      const mirror_key key{by_id != by_source_id_.end() ? by_id->second : by_name->second, data.partition_index};
+      if (from.session.is_current(key) && seen.insert(key).second) {
+        on_row(key, *find(key), data, out, now);
+      } else if (auto* p = find(key); p != nullptr && p->session == broker) {
+        // The source will not repeat what this row said, unless the partition joins the session again.
+        p->is_confirmed = false;
+        leave_session(key, *p);
+        place(key, *p);
+      }
+    }
+  }
+  from.responded_at = now;
+  return out;
+}
+
+void fetch_state::on_row(const mirror_key& key, partition& p, const row& data, fetch_effects& out, time_point now) {
+  auto& broker = brokers_.at(p.session);
+  if (p.is_confirmed) p.lag.confirm(broker.responded_at);
+  if (data.error_code == error_code::offset_out_of_range) {
+    out.out_of_range.emplace_back(key, broker.session.partitions().at(key));
+    return fail(key, p, p.error, now);
+  }
+  if (data.error_code != error_code::none) {
+    needs_metadata_ = true;
+    return fail(key, p, source_error("Fetch", data.error_code), now);
+  }
+  if (data.diverging_epoch.end_offset >= offset{0}) {
+    const auto stop = in_partition(key.partition, truncated_to(data.diverging_epoch.end_offset, p.position->log_end));
+    out.stops.emplace(key.topic, stop);
+    return fail(key, p, stop.detail, now);
+  }
+  if (data.high_watermark < offset{0} || data.high_watermark > source_offset_max ||
+      data.log_start_offset > data.high_watermark)
+    return fail(key, p, "the source returned an invalid high watermark or log start offset", now);
+  p.lag.source_ends_at(data.high_watermark, now);
+  p.is_confirmed = true;
+  p.error.clear();
+  on_records(key, p, data, out, now);
+}
+
+void fetch_state::on_records(const mirror_key& key, partition& p, const row& data, fetch_effects& out, time_point now) {
+  const auto& mirror = *p.position;
+  const auto usable = check_batches(data.records ? data.records->bytes() : bytes_view{}, mirror, data.high_watermark);
+  if (usable.stop) out.stops.emplace(key.topic, in_partition(key.partition, *usable.stop));
+  if (usable.stop || !usable.problem.empty())
+    return fail(key, p, usable.stop ? usable.stop->detail : usable.problem, now);
+  // Records that the mirror lacks must not be skipped, so a start beyond the fetch offset waits for the next response.
+  const auto from = brokers_.at(p.session).session.partitions().at(key).from;
+  p.source_start = std::max(p.source_start, std::min(data.log_start_offset, from));
+  // The response belongs to the fetcher, and the log does not change replicated batches.
+  const mutable_bytes batches(const_cast<std::byte*>(usable.bytes.data()), usable.bytes.size());
+  owner_call call{key, mirror_write{mirror.log_end, batches, p.source_start}};
+  if (batches.empty() && mirror.log_end < from && data.high_watermark == from)
+    call.own_batch = empty_batch_before(from);
+  out.record_bytes += batches.size();
+  if (batches.empty() && call.own_batch.empty()) {
+    p.backoff = {};
+    if (mirror.log_start >= p.source_start) return;
+  }
+  out.writes.push_back(std::move(call));
+}
+
+void fetch_state::on_failure(broker_id broker, const std::string& why) {
+  auto& from = brokers_.at(broker);
+  from.session.reset();
+  needs_metadata_ |= !why.empty();
+  for (const auto& [key, point] : from.session.partitions()) {
+    auto& p = *find(key);
+    if (std::exchange(p.is_confirmed, false)) p.lag.confirm(from.responded_at);
+    p.error = why;
+  }
+}
+
+std::optional<mirror_stop> fetch_state::on_range(const mirror_key& key, const fetch_point& fetched, offset start,
+                                                 offset end, time_point now) {
+  auto* p = find(key);
+  if (p == nullptr || !p->position || !topics_.at(key.topic).source.is_active) return std::nullopt;
+  const offset mirror_end = p->position->log_end;
+  const bool is_known = start >= offset{0} && end >= start && end <= source_offset_max;
+  if (is_known && mirror_end == offset{0}) {
+    p->source_start = start;
+    schedule(key, *p, now);
+    return std::nullopt;
+  }
+  needs_metadata_ = true;
+  p->error = source_error("Fetch", error_code::offset_out_of_range);
+  if (!is_known || fetched.from != mirror_end) return std::nullopt;
+  if (end < mirror_end) return in_partition(key.partition, truncated_to(end, mirror_end));
+  if (start <= mirror_end) return std::nullopt;
+  p->lag.source_ends_at(end, now);
+  return in_partition(key.partition, {mirror_state::source_expired,
+                                      fmt::format("the source deleted offsets {} to {} before they were copied",
+                                                  mirror_end.value(), start.value() - 1)});
+}
+
+}  // namespace jackdaw::link

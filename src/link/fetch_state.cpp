@@ -1,0 +1,217 @@
+// Which session fetches each partition. fetch_responses.cpp has the requests and responses.
+#include "jackdaw/link/fetch_state.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace jackdaw::link {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr duration longest_backoff = milliseconds(1000);
+
+// Why the partition cannot be fetched, or an empty string.
+std::string obstacle_at_source(const source_metadata& metadata, const mirror_source& mirror, partition_id id) {
+  const auto* topic = metadata.find(mirror.name);
+  if (topic == nullptr) return "the source's metadata lacks the topic";
+  if (topic->error != protocol::error_code::none) return source_error("Metadata", topic->error);
+  if (!topic->may_be(mirror.id)) return "the source's topic has another topic ID";
+  if (id.value() >= std::ssize(topic->partitions)) return "the source's topic lacks the partition";
+  const auto leader = topic->partitions[static_cast<std::size_t>(id.value())].leader;
+  return metadata.brokers.contains(leader) ? "" : "the source partition has no leader";
+}
+
+}  // namespace
+
+fetch_state::partition* fetch_state::find(const mirror_key& key) {
+  const auto t = topics_.find(key.topic);
+  if (t == topics_.end()) return nullptr;
+  const auto p = t->second.partitions.find(key.partition);
+  return p != t->second.partitions.end() ? &p->second : nullptr;
+}
+
+void fetch_state::add(const mirror_key& key, const mirror_source& source, time_point now) {
+  if (const auto known = topics_.find(key.topic); known != topics_.end() && known->second.source.id != source.id)
+    remove_topic(key.topic);
+  auto& t = topics_[key.topic];
+  t.source = source;
+  by_name_[source.name] = key.topic;
+  if (!source.id.is_zero()) by_source_id_[source.id] = key.topic;
+  auto& p = t.partitions.try_emplace(key.partition, now).first->second;
+  if (!source.is_active) {
+    p.source = {};
+    p.error.clear();
+  }
+  needs_metadata_ |= source.is_active && p.source.leader == broker_id{};
+  schedule(key, p, source.is_active ? std::optional(now) : std::nullopt);
+  place(key, p);
+}
+
+void fetch_state::remove(const mirror_key& key) {
+  auto* p = find(key);
+  if (p == nullptr) return;
+  leave_session(key, *p);
+  schedule(key, *p, std::nullopt);
+  auto& t = topics_.at(key.topic);
+  t.partitions.erase(key.partition);
+  if (!t.partitions.empty()) return;
+  // Forgetting a partition takes its topic's name.
+  for (auto& [id, broker] : brokers_) broker.session.reset();
+  if (const auto named = by_name_.find(t.source.name); named != by_name_.end() && named->second == key.topic)
+    by_name_.erase(named);
+  if (const auto known = by_source_id_.find(t.source.id); known != by_source_id_.end() && known->second == key.topic)
+    by_source_id_.erase(known);
+  topics_.erase(key.topic);
+}
+
+void fetch_state::remove_topic(const uuid& id) {
+  while (topics_.contains(id)) remove({id, topics_.at(id).partitions.begin()->first});
+}
+
+void fetch_state::restart(time_point now) {
+  for (auto& [id, t] : topics_) {
+    for (auto& [index, p] : t.partitions) {
+      leave_session({id, index}, p);
+      p.source = {};
+      if (t.source.is_active) schedule({id, index}, p, now);
+    }
+  }
+  brokers_.clear();
+  needs_metadata_ = true;
+}
+
+void fetch_state::leave_session(const mirror_key& key, partition& p) {
+  if (p.session == broker_id{}) return;
+  auto& broker = brokers_.at(std::exchange(p.session, broker_id{}));
+  broker.session.set(key, std::nullopt);
+  if (std::exchange(p.is_confirmed, false)) p.lag.confirm(broker.responded_at);
+}
+
+void fetch_state::place(const mirror_key& key, partition& p) {
+  // A leader from before the mirror's last record would report that the logs diverge.
+  const bool is_stale = p.position && p.source.leader != broker_id{} && p.source.epoch < p.position->last_epoch;
+  if (is_stale) {
+    p.error = fmt::format("the source's leader epoch {} is below the mirror's last one, {}", p.source.epoch.value(),
+                          p.position->last_epoch.value());
+    needs_metadata_ = true;
+  }
+  const bool is_ready = topics_.at(key.topic).source.is_active && p.position && !p.is_backing_off && !is_stale;
+  const auto leader = is_ready ? p.source.leader : broker_id{};
+  if (leader != p.session) leave_session(key, p);
+  if (leader == broker_id{}) return;
+  p.session = leader;
+  const auto from = p.position->log_end == offset{0} ? p.source_start : p.position->log_end;
+  // Below its log start offset the source knows no epochs, and the mirror may have only its own empty batch.
+  const auto last_epoch = from > p.source_start ? p.position->last_epoch : leader_epoch{};
+  brokers_[leader].session.set(key, fetch_point{from, last_epoch, p.source.epoch});
+}
+
+void fetch_state::schedule(const mirror_key& key, partition& p, std::optional<time_point> when) {
+  if (p.due) due_.erase({*p.due, key});
+  p.due = when;
+  if (when) due_.emplace(*when, key);
+}
+
+void fetch_state::back_off(const mirror_key& key, partition& p, duration least, time_point now) {
+  p.backoff = std::clamp(2 * p.backoff, least, longest_backoff);
+  p.is_backing_off = true;
+  schedule(key, p, now + p.backoff);
+  place(key, p);
+}
+
+void fetch_state::fail(const mirror_key& key, partition& p, std::string why, time_point now) {
+  p.error = std::move(why);
+  p.is_confirmed = false;
+  back_off(key, p, milliseconds(20), now);
+}
+
+std::vector<owner_call> fetch_state::take_due(time_point now) {
+  std::vector<owner_call> calls;
+  while (next_due() <= now) {
+    auto& call = calls.emplace_back(owner_call{due_.begin()->second});
+    auto& p = *find(call.key);
+    schedule(call.key, p, std::nullopt);
+    p.is_backing_off = false;
+    if (p.position && p.position->log_start < p.source_start)
+      call.write = mirror_write{p.position->log_end, {}, p.source_start};
+  }
+  return calls;
+}
+
+void fetch_state::on_outcome(const mirror_key& key, const mirror_outcome& outcome, time_point now) {
+  auto* p = find(key);
+  if (p == nullptr) return;
+  const bool has_grown = p->position && outcome.position && outcome.position->log_end > p->position->log_end;
+  p->position = outcome.position;
+  if (p->position) p->lag.mirror_ends_at(p->position->log_end);
+  if (!topics_.at(key.topic).source.is_active) return;
+  if (!outcome.problem.empty()) return fail(key, *p, outcome.problem, now);
+  if (has_grown) p->backoff = {};
+  if (!p->position || p->position->is_backlogged) return back_off(key, *p, milliseconds(2), now);
+  place(key, *p);
+  // The log start offset cannot pass the high watermark, and the source may send no further row.
+  if (!p->due && p->position->log_start < std::min(p->source_start, p->position->log_end))
+    schedule(key, *p, now + milliseconds(100));
+}
+
+std::vector<std::string> fetch_state::begin_metadata() {
+  needs_metadata_ = false;
+  std::vector<std::string> names;
+  for (const auto& [id, t] : topics_) {
+    if (t.source.is_active) names.push_back(t.source.name);
+  }
+  return names;
+}
+
+void fetch_state::on_metadata(const source_metadata& metadata) {
+  for (auto& [id, t] : topics_) {
+    if (!t.source.is_active) continue;
+    for (auto& [index, p] : t.partitions) {
+      if (auto obstacle = obstacle_at_source(metadata, t.source, index); obstacle.empty()) {
+        p.source = metadata.find(t.source.name)->partitions[static_cast<std::size_t>(index.value())];
+      } else {
+        p.source = {};
+        p.error = std::move(obstacle);
+        needs_metadata_ = true;
+      }
+      place({id, index}, p);
+    }
+  }
+}
+
+void fetch_state::on_metadata_failure(const std::string& why) {
+  needs_metadata_ = true;
+  for (auto& [id, t] : topics_) {
+    for (auto& [index, p] : t.partitions) {
+      if (t.source.is_active && p.source.leader == broker_id{}) p.error = why;
+    }
+  }
+}
+
+std::vector<broker_id> fetch_state::busy_brokers() const {
+  std::vector<broker_id> busy;
+  for (const auto& [id, broker] : brokers_) {
+    if (!broker.session.partitions().empty()) busy.push_back(id);
+  }
+  return busy;
+}
+
+bool fetch_state::has_partitions(broker_id broker) const {
+  const auto found = brokers_.find(broker);
+  return found != brokers_.end() && !found->second.session.partitions().empty();
+}
+
+void fetch_state::for_each_status(time_point now, const std::function<void(const fetch_status&)>& visit) const {
+  for (const auto& [id, t] : topics_) {
+    for (const auto& [index, p] : t.partitions) {
+      auto lag = p.lag;
+      if (p.is_confirmed) lag.confirm(brokers_.at(p.session).responded_at);
+      visit({mirror_key{id, index}, p.position ? p.position->log_end : no_offset, lag.source_end(), lag.lag(now),
+             lag.idle_time(now), p.error, t.source.is_active});
+    }
+  }
+}
+
+}  // namespace jackdaw::link

@@ -1,0 +1,63 @@
+#include "jackdaw/link/source_batches.hpp"
+
+#include <fmt/format.h>
+
+#include "jackdaw/protocol/record_builder.hpp"
+
+namespace jackdaw::link {
+namespace {
+
+using metadata::mirror_state;
+
+std::optional<mirror_stop> why_not_next(const protocol::batch_view& batch, offset next, leader_epoch last_epoch) {
+  const auto at = batch.base_offset().value();
+  if (batch.magic() != protocol::batch_magic) {
+    return mirror_stop{mirror_state::invalid_source,
+                       fmt::format("offset {} has message format v{}, but only v2 can be mirrored", at, batch.magic())};
+  }
+  if (at < 0 || batch.last_offset_delta() < 0 || batch.leader_epoch() < leader_epoch{0})
+    return mirror_stop{mirror_state::invalid_source, fmt::format("the batch at offset {} has an invalid header", at)};
+  if (batch.base_offset() >= next && batch.leader_epoch() >= last_epoch) return std::nullopt;
+  return mirror_stop{
+      mirror_state::source_truncated,
+      fmt::format("the source's batch at offset {} (leader epoch {}) does not continue the mirror, which "
+                  "ends at offset {} (leader epoch {})",
+                  at, batch.leader_epoch().value(), next.value(), last_epoch.value())};
+}
+
+}  // namespace
+
+usable_batches check_batches(bytes_view records, const mirror_position& mirror, offset source_high_watermark) {
+  usable_batches out;
+  offset next = mirror.log_end;
+  leader_epoch last_epoch = mirror.last_epoch;
+  for (protocol::batch_iterator batches(records); !out.stop && out.problem.empty();) {
+    const auto found = batches.next();
+    if (!found) out.problem = "the source returned a corrupt batch: " + found.error().detail;
+    if (!found || !*found) break;
+    const auto& batch = **found;
+    out.stop = why_not_next(batch, next, last_epoch);
+    if (out.stop || batch.base_offset() >= source_high_watermark || batch.last_offset() >= source_high_watermark) break;
+    if (batch.leader_epoch() >= mirror.local_epoch) {
+      out.problem = "waiting for the controller to raise the leader epoch above the source's";
+      break;
+    }
+    next = batch.next_offset();
+    last_epoch = batch.leader_epoch();
+    out.bytes = records.first(batches.position());
+  }
+  // The next fetch starts at the batch that has the problem.
+  return out.bytes.empty() ? out : usable_batches{out.bytes};
+}
+
+std::vector<std::byte> empty_batch_before(offset next) {
+  protocol::batch_options options;
+  options.base_offset = next - 1;
+  options.leader_epoch = leader_epoch{0};
+  protocol::batch_builder builder(options);
+  builder.set_last_offset_delta(0);
+  const auto bytes = builder.finish()->bytes();
+  return {bytes.begin(), bytes.end()};
+}
+
+}  // namespace jackdaw::link

@@ -1,0 +1,182 @@
+#include "jackdaw/link/sync_plan.hpp"
+
+#include <algorithm>
+
+namespace jackdaw::link {
+namespace {
+
+using metadata::mirror_state;
+using protocol::error_code;
+
+constexpr std::int8_t dynamic_topic_config = 1;
+
+// A different default in this cluster must not delete records that the source keeps, or reject ones that it accepts.
+bool is_followed_by_default(std::string_view key) {
+  constexpr std::string_view keys[] = {
+      "cleanup.policy",        "delete.retention.ms", "max.message.bytes", "message.timestamp.type",
+      "min.compaction.lag.ms", "retention.bytes",     "retention.ms"};
+  return std::ranges::count(keys, key) != 0;
+}
+
+bool has_configs(const metadata::image& image, const metadata::topic& topic, const metadata::config_map& wanted) {
+  auto own = image.configs(metadata::config_resource::topic, topic.name());
+  std::erase_if(own, [](const auto& config) { return !is_followed_config(config.first); });
+  return own == wanted;
+}
+
+bool has_low_epoch(const metadata::topic& topic, leader_epoch source) {
+  for (std::int32_t p = 0; p < topic.partition_count(); ++p) {
+    if (needs_higher_epoch(topic.partition(partition_id{p}).leader_epoch, source)) return true;
+  }
+  return false;
+}
+
+mirror_update stop_of(const metadata::topic& topic, mirror_state state, std::string_view detail) {
+  auto update = update_of(mirror_change::stop, topic);
+  update.state = static_cast<std::int8_t>(state);
+  update.detail = detail;
+  return update;
+}
+
+}  // namespace
+
+std::map<std::string_view, linked_topic> topics_of_link(const metadata::image& image, const uuid& link) {
+  std::map<std::string_view, linked_topic> topics;
+  for (const auto& [id, mirror] : image.mirrors()) {
+    const auto* topic = image.find_topic(id);
+    if (mirror->link_id == link) topics.emplace(topic->name(), linked_topic{topic, mirror.get()});
+  }
+  return topics;
+}
+
+mirror_update update_of(mirror_change change, const metadata::topic& topic) {
+  mirror_update update;
+  update.name = topic.name();
+  update.topic_id = topic.id();
+  update.change = static_cast<std::int8_t>(change);
+  return update;
+}
+
+topic_selection select_topics(const metadata::image& image, const uuid& link, const name_pattern& pattern,
+                              const source_metadata& source) {
+  topic_selection out;
+  for (const auto& [name, topic] : source.topics) {
+    if (!topic.is_usable() || !can_be_mirrored(name) || !pattern.matches(name)) continue;
+    const auto* local = image.find_topic(name);
+    const auto* mirror = local != nullptr ? image.find_mirror(local->id()) : nullptr;
+    if (local == nullptr) {
+      out.added.push_back(name);
+    } else if (mirror == nullptr || mirror->link_id != link) {
+      const bool is_taken = mirror != nullptr && mirror->is_read_only();
+      out.skipped[name] =
+          is_taken ? "link " + mirror->link + " mirrors a topic with this name" : "a local topic with this name exists";
+    }
+  }
+  return out;
+}
+
+metadata::config_map followed_configs(const protocol::describe_configs_response::describe_configs_result& described) {
+  metadata::config_map configs;
+  for (const auto& c : described.configs) {
+    const bool is_set = c.config_source == dynamic_topic_config || is_followed_by_default(c.name);
+    if (c.value && is_set && is_followed_config(c.name)) configs.emplace(c.name, *c.value);
+  }
+  return configs;
+}
+
+mirror_update update_from_source(mirror_change change, std::string_view name, const source_topic& source,
+                                 const metadata::config_map* configs) {
+  mirror_update update;
+  update.name = name;
+  update.change = static_cast<std::int8_t>(change);
+  update.source_topic_id = source.id;
+  update.partition_count = static_cast<std::int32_t>(source.partitions.size());
+  update.source_epoch = source.highest_epoch();
+  update.source_replication_factor = source.replication_factor;
+  if (configs == nullptr) return update;
+  update.configs.emplace();
+  for (const auto& [key, value] : *configs) update.configs->push_back({key, value, {}});
+  return update;
+}
+
+std::optional<mirror_update> next_update(const metadata::image& image, const linked_topic& local,
+                                         const source_topic& source, const metadata::config_map* configs) {
+  const auto& topic = *local.topic;
+  const auto state = local.mirror->state;
+  if (state != mirror_state::mirroring) {
+    // A source broker with outdated metadata can report a topic as missing, or with an earlier ID.
+    const bool was_missing = state == mirror_state::source_deleted || state == mirror_state::source_recreated;
+    const bool is_back = source.is_usable() && !source.id.is_zero() && source.id == local.mirror->source_topic_id;
+    return was_missing && is_back ? std::optional(update_of(mirror_change::restart, topic)) : std::nullopt;
+  }
+  if (source.error == error_code::unknown_topic_or_partition)
+    return stop_of(topic, mirror_state::source_deleted, "the topic no longer exists at the source");
+  if (!source.is_usable()) return std::nullopt;
+  if (!source.may_be(local.mirror->source_topic_id))
+    return stop_of(topic, mirror_state::source_recreated, "the source has a new topic with this name");
+  if (source.highest_epoch() > source_epoch_max)
+    return stop_of(topic, mirror_state::invalid_source, "the source's leader epoch is too high");
+  if (configs != nullptr && has_configs(image, topic, *configs)) configs = nullptr;
+  if (configs == nullptr && std::ssize(source.partitions) <= topic.partition_count() &&
+      !has_low_epoch(topic, source.highest_epoch()))
+    return std::nullopt;
+  auto update = update_from_source(mirror_change::follow, topic.name(), source, configs);
+  update.topic_id = topic.id();
+  return update;
+}
+
+std::optional<protocol::mirror_offsets_request::source_offset> capped_offset(
+    protocol::mirror_offsets_request::source_offset committed, offset mirror_end) {
+  if (committed.committed_offset < offset{0} || mirror_end < offset{0}) return std::nullopt;
+  if (committed.committed_offset <= mirror_end) return committed;
+  committed.committed_offset = mirror_end;
+  committed.committed_leader_epoch = leader_epoch{};
+  return committed;
+}
+
+metadata::acl fence_of(std::string_view topic) {
+  using namespace metadata;
+  return {resource_type::topic, pattern_type::literal, std::string(topic),   "User:*",
+          acl_permission::deny, acl_operation::write,  std::string(any_name)};
+}
+
+std::vector<metadata::acl> acls_in(const protocol::describe_acls_response& response) {
+  using namespace metadata;
+  std::vector<acl> all;
+  for (const auto& resource : response.resources) {
+    // Each entry repeats the name, so a long one would multiply the response's size.
+    if (resource.resource_name.size() > 1000) continue;
+    for (const auto& entry : resource.acls) {
+      all.push_back({resource_type{resource.resource_type}, pattern_type{resource.pattern_type},
+                     std::string(resource.resource_name), std::string(entry.principal),
+                     acl_permission{entry.permission_type}, acl_operation{entry.operation}, std::string(entry.host)});
+    }
+  }
+  return all;
+}
+
+std::vector<metadata::acl> acls_to_copy(const metadata::image& image, std::vector<metadata::acl> of_source) {
+  std::erase_if(of_source, [&image](const metadata::acl& entry) {
+    const auto* topic = entry == fence_of(entry.name) ? image.find_topic(entry.name) : nullptr;
+    return topic != nullptr && image.find_mirror(topic->id()) != nullptr;
+  });
+  return of_source;
+}
+
+std::vector<protocol::update_cluster_link_request::source_quota> quotas_in(
+    const protocol::describe_client_quotas_response& response) {
+  std::vector<protocol::update_cluster_link_request::source_quota> all;
+  if (!response.entries) return all;
+  for (const auto& entry : *response.entries) {
+    if (entry.entity.size() > 2 || entry.values.size() > 16) continue;
+    for (const auto& value : entry.values) {
+      auto& quota = all.emplace_back();
+      for (const auto& part : entry.entity) quota.entity.push_back({part.entity_type, part.entity_name, {}});
+      quota.key = value.key;
+      quota.value = value.value;
+    }
+  }
+  return all;
+}
+
+}  // namespace jackdaw::link
