@@ -1,0 +1,190 @@
+// What a fetcher requests, and what it makes of the source's responses.
+#include "jackdaw/link/fetch_state.hpp"
+
+#include <gtest/gtest.h>
+
+#include "test_batch.hpp"
+
+namespace jackdaw::link::fetch_state_test {
+namespace {
+
+using metadata::mirror_state;
+using protocol::error_code;
+using std::chrono::seconds;
+
+constexpr broker_id source_leader{1};
+constexpr uuid source_id{7, 7};
+constexpr mirror_key key{{1, 1}, partition_id{0}};
+
+std::vector<std::byte> batch_at(std::int64_t base, int count, std::int32_t epoch = 3) {
+  protocol::batch_options options;
+  options.base_offset = offset{base};
+  options.leader_epoch = leader_epoch{epoch};
+  return testing::make_batch(count, "v", 1000, options);
+}
+
+class link_fetching : public ::testing::Test {
+ protected:
+  link_fetching() {
+    state_.add(key, {"orders", source_id, true}, now_);
+    state_.take_due(now_);
+    mirror_ends_at(10);
+    source_has(source_id, leader_epoch{3});
+  }
+
+  void mirror_ends_at(std::int64_t end, bool is_backlogged = false) {
+    const offset at{end};
+    const leader_epoch last{end == 0 ? -1 : 3};
+    state_.on_outcome(key, {mirror_position{leader_epoch{1003}, offset{0}, at, at, at, last, is_backlogged}}, now_);
+  }
+  void source_has(const uuid& id, leader_epoch epoch) {
+    source_metadata metadata;
+    metadata.brokers[source_leader] = {"source", 9092};
+    metadata.topics["orders"] = {error_code::none, id, 1, {{source_leader, epoch}}};
+    state_.on_metadata(metadata);
+  }
+  // A response with one row, which has `records_` and this high watermark.
+  protocol::fetch_response::partition_data& row(std::int64_t high_watermark) {
+    response_ = {};
+    response_.session_id = 5;
+    response_.responses.emplace_back().topic_id = source_id;
+    auto& data = response_.responses[0].partitions.emplace_back();
+    data.partition_index = key.partition;
+    data.high_watermark = offset{high_watermark};
+    data.log_start_offset = offset{0};
+    data.records = protocol::records_view::of(records_);
+    return data;
+  }
+  fetch_effects fetch() {
+    request_ = state_.next_request(source_leader, 1 << 20, now_);
+    return state_.on_response(source_leader, response_, now_);
+  }
+  fetch_status status() const {
+    fetch_status out{};
+    state_.for_each_status(now_, [&out](const fetch_status& s) { out = s; });
+    return out;
+  }
+  std::optional<mirror_stop> out_of_range(std::int64_t start, std::int64_t end) {
+    row(-1).error_code = error_code::offset_out_of_range;
+    return state_.on_range(key, fetch().out_of_range.at(0).second, offset{start}, offset{end}, now_);
+  }
+
+  time_point now_ = time_point{} + seconds(100);
+  fetch_state state_;
+  std::vector<std::byte> records_;
+  protocol::fetch_request request_;
+  protocol::fetch_response response_;
+};
+
+TEST_F(link_fetching, continues_at_the_mirrors_end_with_its_last_epoch) {
+  records_ = batch_at(10, 5);
+  row(15);
+  const auto effects = fetch();
+  const auto& asked = request_.topics.at(0).partitions.at(0);
+  EXPECT_EQ(asked.fetch_offset, offset{10});
+  EXPECT_EQ(asked.last_fetched_epoch, leader_epoch{3});
+  EXPECT_EQ(effects.writes.at(0).write->from, offset{10});
+  EXPECT_TRUE(std::ranges::equal(effects.writes.at(0).write->batches, records_));
+}
+
+TEST_F(link_fetching, an_idle_partition_is_not_named_again) {
+  row(10);
+  fetch();
+  fetch();
+  EXPECT_EQ(request_.session_id, 5);
+  EXPECT_TRUE(request_.topics.empty());
+}
+
+TEST_F(link_fetching, drops_a_partial_batch_and_records_above_the_high_watermark) {
+  const auto first = batch_at(12, 3);  // after a compaction gap
+  records_ = first;
+  std::ranges::copy(batch_at(15, 2), std::back_inserter(records_));
+  row(15);
+  EXPECT_EQ(fetch().writes.at(0).write->batches.size(), first.size());
+  records_.pop_back();
+  row(17);
+  EXPECT_EQ(fetch().writes.at(0).write->batches.size(), first.size());
+}
+
+TEST_F(link_fetching, a_batch_that_overlaps_the_mirror_stops_it) {
+  records_ = batch_at(8, 5);
+  row(13);
+  const auto effects = fetch();
+  EXPECT_TRUE(effects.writes.empty());
+  EXPECT_EQ(effects.stops.at(key.topic).state, mirror_state::source_truncated);
+}
+
+TEST_F(link_fetching, a_diverging_epoch_stops_the_mirror) {
+  row(20).diverging_epoch.end_offset = offset{7};
+  EXPECT_EQ(fetch().stops.at(key.topic).detail,
+            "partition 0: the source lost records from offset 7 on; the mirror ends at 10");
+}
+
+TEST_F(link_fetching, waits_until_the_local_epoch_is_above_a_batchs) {
+  records_ = batch_at(10, 1, 1003);
+  row(11);
+  const auto effects = fetch();
+  EXPECT_TRUE(effects.writes.empty() && effects.stops.empty());
+  EXPECT_NE(status().error.find("raise the leader epoch"), std::string::npos);
+}
+
+TEST_F(link_fetching, retention_that_overtakes_the_link_stops_the_mirror) {
+  const auto stop = out_of_range(15, 20);
+  EXPECT_EQ(stop->state, mirror_state::source_expired);
+  EXPECT_EQ(stop->detail, "partition 0: the source deleted offsets 10 to 14 before they were copied");
+}
+
+TEST_F(link_fetching, a_shorter_source_stops_the_mirror) {
+  EXPECT_EQ(out_of_range(0, 4)->state, mirror_state::source_truncated);
+}
+
+TEST_F(link_fetching, an_unknown_range_is_not_taken_for_zero) { EXPECT_FALSE(out_of_range(-1, -1)); }
+
+TEST_F(link_fetching, an_empty_mirror_starts_at_the_sources_log_start) {
+  mirror_ends_at(0);
+  EXPECT_FALSE(out_of_range(40, 40));
+  state_.take_due(now_);
+  mirror_ends_at(0);
+  row(40).log_start_offset = offset{40};
+  fetch();  // forgets the partition's old offset
+  const auto effects = fetch();
+  EXPECT_EQ(request_.topics.at(0).partitions.at(0).fetch_offset, offset{40});
+  EXPECT_EQ(effects.writes.at(0).own_batch, empty_batch_before(offset{40}));
+}
+
+TEST_F(link_fetching, the_log_start_follows_without_new_records) {
+  row(10).log_start_offset = offset{6};
+  EXPECT_EQ(fetch().writes.at(0).write->source_log_start, offset{6});
+}
+
+TEST_F(link_fetching, does_not_fetch_from_another_topic_or_an_older_leader) {
+  source_has({9, 9}, leader_epoch{3});
+  EXPECT_FALSE(state_.has_partitions(source_leader));
+  source_has(source_id, leader_epoch{2});
+  EXPECT_FALSE(state_.has_partitions(source_leader));
+  source_has(source_id, leader_epoch{4});
+  EXPECT_TRUE(state_.has_partitions(source_leader));
+}
+
+TEST_F(link_fetching, pauses_while_the_followers_are_behind) {
+  mirror_ends_at(10, true);
+  EXPECT_FALSE(state_.has_partitions(source_leader));
+  now_ = state_.next_due();
+  EXPECT_EQ(state_.take_due(now_).size(), 1U);
+  mirror_ends_at(10);
+  EXPECT_TRUE(state_.has_partitions(source_leader));
+}
+
+TEST_F(link_fetching, the_lag_grows_while_the_source_is_unreachable) {
+  row(10);
+  fetch();
+  EXPECT_EQ(status().lag, duration::zero());
+  state_.on_failure(source_leader, "unreachable");
+  now_ += seconds(30);
+  EXPECT_EQ(status().lag, seconds(30));
+  EXPECT_EQ(status().source_end, offset{10});
+  EXPECT_EQ(status().error, "unreachable");
+}
+
+}  // namespace
+}  // namespace jackdaw::link::fetch_state_test
