@@ -41,7 +41,7 @@ error source_tls_error(const byte_stream& stream) {
                                "check security.protocol, ssl.enabled.protocols and ssl.keystore.location");
 }
 
-error source_sasl_error(const link::source_security& security, const login_refusal& refusal) {
+error source_sasl_error(const link::source_security& security, std::string_view token, const login_refusal& refusal) {
   using cause = login_refusal::cause;
   const auto failed = fmt::format("SASL {} authentication failed: ", security.mechanism);
   if (refusal.what == cause::no_logins)
@@ -51,7 +51,12 @@ error source_sasl_error(const link::source_security& security, const login_refus
     const auto enabled = escaped_source_text(fmt::format("{}", fmt::join(refusal.mechanisms, ", ")));
     return source_settings_error(failed + "the source enables only [" + enabled + "]", "check sasl.mechanism");
   }
-  const auto problem = failed + escaped_source_text(refusal.why.detail);
+  const auto& message = refusal.why.detail;
+  const auto repeats = [&](std::string_view secret) {
+    return !secret.empty() && message.find(secret) != std::string::npos;
+  };
+  const bool has_secret = repeats(security.password) || repeats(token);
+  const auto problem = failed + (has_secret ? "the source rejected the credentials" : escaped_source_text(message));
   if (refusal.what == cause::unreadable) return fail(errc::corrupt, problem);
   return source_settings_error(problem, uses_token_endpoint(security)
                                             ? "check sasl.oauthbearer.token.endpoint.url and sasl.jaas.config"

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "byte_stream.hpp"
 #include "jackdaw/base/result.hpp"
@@ -13,7 +14,8 @@
 namespace jackdaw::net {
 
 error source_tls_error(const byte_stream& stream);
-error source_sasl_error(const link::source_security& security, const login_refusal& refusal);
+// Omits the source's message if it repeats the password or `token`.
+error source_sasl_error(const link::source_security& security, std::string_view token, const login_refusal& refusal);
 // Nothing unless `size`, the first four bytes from the source, shows that it speaks another protocol.
 std::optional<error> source_protocol_error(std::int32_t size);
 // For a connection that ended after `responses` responses, including those of SASL.

@@ -124,7 +124,7 @@ void source_link::on_sasl_response(std::shared_ptr<buffer> frame) {
 void source_link::after_sasl_step(const std::optional<login_refusal>& refusal) {
   if (refusal && refusal->what == login_refusal::cause::credentials && !token_.empty() && table_ != nullptr)
     setup_->reject_token(to_.security);
-  if (refusal) return close(source_sasl_error(*to_.security, *refusal));
+  if (refusal) return close(source_sasl_error(*to_.security, token_, *refusal));
   if (stage_ != stage::authenticating) return;
   if (!login_->is_over()) return send_sasl_request();
   // The source closes the connection at the first request after the session has expired (KIP-368).
