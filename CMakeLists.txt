@@ -93,7 +93,7 @@ jackdaw_module(object_store LINKS jackdaw_tier jackdaw_net jackdaw_disk OpenSSL:
 jackdaw_module(admin       LINKS jackdaw_link jackdaw_net jackdaw_placement jackdaw_events jackdaw_security jackdaw_schema Boost::json)
 jackdaw_module(console     LINKS jackdaw_admin jackdaw_http Boost::json)
 include(cmake/console.cmake)
-jackdaw_module(app         LINKS jackdaw_object_store jackdaw_console jackdaw_http jackdaw_metrics jackdaw_net jackdaw_disk jackdaw_broker spdlog::spdlog)
+jackdaw_module(app         LINKS jackdaw_admin jackdaw_object_store jackdaw_console jackdaw_http jackdaw_metrics jackdaw_net jackdaw_disk jackdaw_broker spdlog::spdlog)
 jackdaw_module(cli         LINKS jackdaw_broker jackdaw_migration jackdaw_restore jackdaw_object_store jackdaw_admin jackdaw_net_client jackdaw_placement jackdaw_events jackdaw_net jackdaw_disk jackdaw_security jackdaw_schema jackdaw_protocol CLI11::CLI11 Boost::json PkgConfig::RE2)
 jackdaw_tools()
 if(JACKDAW_SANITIZE MATCHES address)

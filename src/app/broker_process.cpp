@@ -26,6 +26,7 @@
 #include "jackdaw/net/log.hpp"
 #include "jackdaw/net/server.hpp"
 #include "key_fetcher.hpp"
+#include "link_schemas.hpp"
 #include "listener_addresses.hpp"
 #include "logging.hpp"
 #include "machine_fit.hpp"
@@ -96,6 +97,7 @@ struct broker_process::parts final : broker::node_host {
   std::unique_ptr<broker::node> node;
   std::vector<std::unique_ptr<shard_handler>> handlers;
   registry_service registry{*this, http_callers};
+  std::shared_ptr<link_schemas> schema_copies = std::make_shared<link_schemas>(*this);
   std::unique_ptr<http_service> http;
   std::unique_ptr<console_host> console;  // null if it is disabled
   bool are_listeners_open = false;
@@ -119,6 +121,7 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
   auto opened = broker::node::open(std::move(options), disk, *this);
   if (!opened) return opened.error();
   node = std::move(*opened);
+  schema_copies->set_node(*node);
   record_image_rules(node->info().storage->metadata_directory());
   std::vector<net::request_handler*> all;
   for (std::uint32_t i = 0; i < server.shard_count(); ++i) {
@@ -155,6 +158,7 @@ broker::node_options broker_process::parts::options_of(broker_config config, con
   o.open_files_max = open_files_max() - descriptors_for_connections();
   o.loggers = std::move(loggers);
   o.remote_store = std::move(remote_store);
+  o.link_schemas = schema_copies;
   o.advertised_listeners = with_host_names(with_bound_ports(config, config.advertised_listeners, server));
   o.quorum_endpoint = quorum_endpoint_of(
       config, with_host_names(with_bound_ports(config, config.controller_listeners, server)), o.advertised_listeners);
@@ -272,6 +276,7 @@ void broker_process::stop() {
   if (parts_->http) parts_->http->stops();
   if (parts_->node) parts_->hand_over();
   const bool has_stuck_handler = parts_->console && !parts_->console->service().stop();
+  parts_->schema_copies->stop();
   parts_->http_callers.stops();
   if (parts_->http) parts_->http->stop();
   parts_->server.stop();

@@ -38,7 +38,7 @@ refusable<rest_decision> delete_version(const inquiry& q) {
   const auto found = find_version(q.table, subject, *asked, true);
   if (!found) return why_no_version(q.table, subject, *asked);
   if (!is_permanent && found->stored->is_deleted) return version_soft_deleted(name, found->version);
-  if (const auto writable = check_writable(q.table, subject); !writable) return writable.error();
+  if (const auto writable = check_writable(q.table, subject); !writable && !q.is_mirroring()) return writable.error();
   if (const auto free = check_unreferenced(q.table, name, found->version); !free) return free.error();
   if (is_permanent && !found->stored->is_deleted) return version_not_soft_deleted(name, found->version);
   rest_decision decision = answer_json(found->version);

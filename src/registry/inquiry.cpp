@@ -4,6 +4,8 @@
 #include <boost/json/serialize.hpp>
 #include <charconv>
 
+#include "jackdaw/registry/mirroring.hpp"
+
 namespace jackdaw::registry {
 namespace {
 
@@ -19,11 +21,13 @@ std::string in_context(const inquiry& q, std::string_view name) {
 
 }  // namespace
 
+bool inquiry::is_mirroring() const noexcept { return !may && is_set(mirror_parameter); }
+
 subject_name inquiry::scope() const {
   return parse_subject(in_context(*this, names.empty() ? std::string_view() : names.front()));
 }
 
-subject_name inquiry::subject() const { return with_alias(names.front()); }
+subject_name inquiry::subject() const { return is_mirroring() ? scope() : with_alias(names.front()); }
 
 subject_name inquiry::with_alias(std::string_view name) const {
   const subject_name named = parse_subject(in_context(*this, name));

@@ -30,6 +30,9 @@ struct inquiry {
     return right == needed_right::none || !may || may(right, topic_of(subject));
   }
 
+  // See mirror_parameter.
+  bool is_mirroring() const noexcept;
+
   // ---- the first name as a subject
 
   // A subject that another one is an alias of.

@@ -8,6 +8,7 @@
 #include "contracts.hpp"
 #include "jackdaw/base/guid.hpp"
 #include "jackdaw/registry/headers.hpp"
+#include "reserved_ids.hpp"
 #include "scopes.hpp"
 #include "stored_versions.hpp"
 
@@ -85,21 +86,21 @@ std::optional<std::int32_t> known_id(const context_entry& context, const metadat
 }
 
 // The one that was given, the one that the schema has in this context, or the next.
-refusable<std::int32_t> id_for(const registry_table& table, const subject_name& subject,
-                               const metadata::registered_schema& schema, std::optional<std::int32_t> given) {
-  const context_entry* context = table.find_context(subject.context);
+refusable<std::int32_t> id_for(const inquiry& q, const subject_name& subject, const metadata::registered_schema& schema,
+                               std::optional<std::int32_t> given) {
+  const context_entry* context = q.table.find_context(subject.context);
   if (given) {
     const schema_entry* there = context ? context->schemas.find(*given) : nullptr;
     if (!there || *there->schema == schema) return *given;
     return not_permitted("Overwrite new schema with id " + std::to_string(*given) + " in context " + subject.context +
                          " is not permitted.");
   }
-  if (!context) return 1;
+  if (!context) return last_unavailable_id(q, 0) + 1;
   if (const auto known = known_id(*context, schema)) return *known;
   if (context->last_schema_id == number_max)
     return not_permitted("Context " + subject.context +
                          " has reached the maximum schema ID; register in another context");
-  return context->last_schema_id + 1;
+  return last_unavailable_id(q, context->last_schema_id) + 1;
 }
 
 // Older versions with the same schema that were deleted make room for it, unless an import brought somebody who refers
@@ -120,7 +121,7 @@ refusable<rest_decision> stored(const inquiry& q, const registration& r, const c
                                 const schema_request& request) {
   const auto version = version_for(r, request.version);
   if (!version) return version.error();
-  const auto id = id_for(q.table, r.subject, *brought.schema, request.id);
+  const auto id = id_for(q, r.subject, *brought.schema, request.id);
   if (!id) return id.error();
   const std::string name = r.subject.full();
   const bool is_known = q.table.find_schema(r.subject.context, *id);
@@ -166,10 +167,38 @@ bool adds_contracts(const metadata::registry_settings& settings) {
          settings.override_rule_set;
 }
 
+// Repeating it changes nothing, even after the version was soft-deleted.
+refusable<rest_decision> register_mirrored(const inquiry& q, const registration& r, const schema_request& request) {
+  if (request.id.value_or(-1) < 0 || request.version < 1)
+    return invalid_schema("A mirrored schema requires an ID and a version");
+  const auto brought = parse_candidate(q, r.subject, request, schema_age::old, false);
+  if (!brought) return brought.error();
+  if (const auto there = find_version(q.table, r.subject, request.version, true)) {
+    const auto id = there->stored->schema_id;
+    if (id == *request.id &&
+        find_same(q.table, r.subject, *brought->schema, {.with_deleted = true, .number = request.version}))
+      return answered_with(r, id, there->version, *there->schema);
+    return not_permitted("This version already exists with a different schema or ID (ID " + std::to_string(id) + ")");
+  }
+  if (!id_for(q, r.subject, *brought->schema, request.id))
+    return not_permitted("This ID already belongs to a different schema");
+  const bool is_known = q.table.find_schema(r.subject.context, *request.id);
+  rest_decision decision = answered_with(r, *request.id, request.version, *brought->schema);
+  decision.changes.push_back({metadata::subject_version_stored{r.subject.full(), request.version, *request.id,
+                                                               is_known ? nullptr : brought->schema, q.now, false}});
+  // A known ID may be a local one that returns through a link in the opposite direction.
+  if (is_known) return decision;
+  const context_entry* context = q.table.find_context(r.subject.context);
+  if (const auto last_id = reservation_after(q, context ? context->last_schema_id : 0, *request.id))
+    decision.changes.push_back({metadata::registry_context_stored{r.subject.context, *last_id, false}});
+  return decision;
+}
+
 refusable<rest_decision> register_request(const inquiry& q, registration r, schema_request request) {
   const std::string name = r.subject.full();
   const subject_entry* entry = q.table.find_subject(name);
   if (entry && !entry->why_set_aside.empty()) return subject_is_set_aside(name, entry->why_set_aside);
+  if (q.is_mirroring()) return register_mirrored(q, r, request);
   // What is in the registry may be registered again in every mode, and is held against nothing.
   const auto there = look_up(q, r.subject, request, {.number = request.version});
   if (!there) return there.error();

@@ -138,7 +138,7 @@ refusable<rest_decision> put_settings(const inquiry& q) {
   const auto* old = q.table.find_settings(name);
   auto settings = updated(old ? *old : metadata::registry_settings(), *sent);
   if (!settings) return settings.error();
-  if (const auto writable = check_writable(q.table, scope); !writable) return writable.error();
+  if (const auto writable = check_writable(q.table, scope); !writable && !q.is_mirroring()) return writable.error();
   rest_decision decision = answer_json(json_of_settings(*settings, policy, sent_level));
   // Settings that say nothing would still hide those of the context and of everybody.
   if (policy || *settings != metadata::registry_settings()) {

@@ -30,6 +30,10 @@ inline constexpr const char* scope_of_all_contexts = ":.__GLOBAL:";
 // ":.sales:" of ":.sales:orders-value"; empty in the default context.
 std::string context_scope_of(const std::string& subject);
 
+struct schema_reference;
+// The version that a reference in the subject `referrer` names.
+version_key reference_target(const schema_reference& reference, const std::string& referrer);
+
 // What a registry has to be sent to have this version, id included.
 boost::json::object registration_of(const listed_version& version);
 

@@ -54,6 +54,7 @@ struct node_options {
   std::function<std::vector<shown_certificate>()> certificates = {};  // the same
   std::function<result<void>(const config_map& tls)> check_tls = {};  // the same
   std::shared_ptr<tier::object_store> remote_store = {};              // the same
+  std::shared_ptr<schema_mirror> link_schemas = {};                   // the same
   // As in shard_options; on shard 0's thread.
   unique_function<void(const dynamic_config&)> settings_changed = {};
   unique_function<void(const connection_rates&)> connection_rates_changed = {};
@@ -88,6 +89,9 @@ class node {
   void gather_metrics(metrics::name_choice chosen, unique_function<void(finish_metrics)> done);
   // Whether the node has caught up with the quorum and its ISRs. Threads and lifetime as for gather_metrics.
   void check_sync(unique_function<void(sync_status)> done);
+  // Handles a request as this broker, to which no ACL applies. `message` must be valid until this returns. On shard 0's
+  // thread, between ready and stop.
+  void execute_as_broker(std::int16_t version, const protocol::message_ref& message, reply_sink done);
   // When the threads have ended: writes the checkpoints and the mark of a clean shutdown, if everything was closed
   // well. False: the next start checks the logs.
   result<bool> close();

@@ -18,32 +18,30 @@ std::string type_name_of(const listed_version& version) {
   return name.empty() ? "AVRO" : name;  // which older registries leave out
 }
 
-// References of a schema mean its own context, unless they name one.
-version_key target_of(const schema_reference& reference, const std::string& referrer) {
-  const bool names_context = reference.subject.starts_with(":.");
-  return {names_context ? reference.subject : context_scope_of(referrer) + reference.subject, reference.version};
-}
-
-void add_with_references(const registry_contents& all, const version_key& key, std::set<version_key>& seen,
-                         std::vector<version_key>& ordered) {
-  const auto found = all.versions.find(key);
-  if (found == all.versions.end() || !seen.insert(key).second) return;
-  for (const auto& reference : references_in(found->second.body))
-    add_with_references(all, target_of(reference, key.first), seen, ordered);
-  ordered.push_back(key);
-}
-
+// No recursion, because the source chooses the length of a chain.
 std::vector<version_key> in_order_of_references(const registry_contents& all) {
   std::set<version_key> seen;
   std::vector<version_key> ordered;
-  for (const auto& [key, version] : all.versions) add_with_references(all, key, seen, ordered);
+  std::vector<std::pair<version_key, bool>> stack;  // true: its references have been visited
+  for (auto it = all.versions.rbegin(); it != all.versions.rend(); ++it) stack.emplace_back(it->first, false);
+  while (!stack.empty()) {
+    const auto [key, is_expanded] = stack.back();
+    stack.pop_back();
+    if (is_expanded) ordered.push_back(key);
+    const auto found = all.versions.find(key);
+    if (found == all.versions.end() || !seen.insert(key).second) continue;
+    stack.emplace_back(key, true);
+    const auto references = references_in(found->second.body);
+    for (auto it = references.rbegin(); it != references.rend(); ++it)
+      stack.emplace_back(reference_target(*it, key.first), false);
+  }
   return ordered;
 }
 
 schema::schema_ptr parse_version(const registry_contents& all, const listed_version& version) {
   const auto type = schema::type_named(type_name_of(version));
   const auto look_up = [&](const schema_reference& reference) -> json::value {
-    const auto found = all.versions.find(target_of(reference, version.subject));
+    const auto found = all.versions.find(reference_target(reference, version.subject));
     if (found == all.versions.end()) throw failure{failure_kind::not_found, reference.subject};
     return found->second.body;
   };
@@ -91,6 +89,12 @@ bool is_same(const Value* a, const Value* b) {
 std::string context_scope_of(const std::string& subject) {
   if (!subject.starts_with(":.")) return {};
   return subject.substr(0, subject.find(':', 1) + 1);
+}
+
+// References of a schema mean its own context, unless they name one.
+version_key reference_target(const schema_reference& reference, const std::string& referrer) {
+  const bool names_context = reference.subject.starts_with(":.");
+  return {names_context ? reference.subject : context_scope_of(referrer) + reference.subject, reference.version};
 }
 
 json::object registration_of(const listed_version& version) {

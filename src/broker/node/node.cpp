@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "context/node_pools.hpp"
+#include "entry/own_requests.hpp"
 #include "entry/shard_state.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/random.hpp"
@@ -37,6 +38,7 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
   info->certificates = std::move(options.certificates);
   info->check_tls = std::move(options.check_tls);
   info->remote_store = std::move(options.remote_store);
+  info->link_schemas = std::move(options.link_schemas);
   info->kafka_import = std::move(options.kafka_import);
   info->config = std::move(options.config);
   info->pools = std::make_shared<node_pools>(
@@ -85,6 +87,10 @@ void node::gather_metrics(metrics::name_choice chosen, unique_function<void(fini
   host_.run_at(shard_id{0}, [this, shared = std::move(shared), done = std::move(done)]() mutable {
     gather_node_metrics(shards_[0]->state(), std::move(shared), std::move(done));
   });
+}
+
+void node::execute_as_broker(std::int16_t version, const protocol::message_ref& message, reply_sink done) {
+  ask_for_all(shards_[0]->state(), asker{}, version, message, std::move(done));
 }
 
 void node::stop(unique_function<void()> done) {

@@ -8,6 +8,9 @@
 #include "events/derive.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/features.hpp"
+#include "jackdaw/link/settings.hpp"
+#include "jackdaw/metadata/link_records.hpp"
+#include "jackdaw/registry/mirroring.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -29,6 +32,16 @@ error_code code_of(const error& why) {
     case errc::closed: return error_code::not_controller;
     case errc::unsupported: return error_code::unsupported_version;
     default: return error_code::kafka_storage_error;
+  }
+}
+
+void set_linked_parameter(registry::rest_call& call, const metadata::image& cluster) {
+  std::erase_if(call.query, [](const auto& parameter) { return parameter.first == registry::linked_parameter; });
+  for (const auto& [name, entry] : cluster.links()) {
+    const auto url = entry->settings.find(link::key::registry_url);
+    if (url == entry->settings.end() || url->second.empty()) continue;
+    call.query.emplace_back(registry::linked_parameter, "true");
+    return;
   }
 }
 
@@ -68,6 +81,7 @@ registry_requests::~registry_requests() {
 void registry_requests::ask(registry::rest_call call, registry::right_check may, answer_function done,
                             const events::origin& from) {
   JD_ASSERT(log_ != nullptr || !registry::may_change(call), call.method);
+  if (log_ != nullptr) set_linked_parameter(call, *state_.committed());
   waiting_.push_back({std::move(call), std::move(may), std::move(done), from});
   if (!running_) begin();
 }

@@ -1,0 +1,125 @@
+#include "link_schemas.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <system_error>
+
+#include "jackdaw/admin/registry_mirror.hpp"
+#include "jackdaw/base/utf8.hpp"
+#include "jackdaw/disk/threads.hpp"
+#include "jackdaw/net/server.hpp"
+#include "link_registries.hpp"
+
+namespace jackdaw::app {
+namespace {
+
+// Longer than any sync interval: the link was deleted, paused or altered.
+constexpr duration unused_registry_expiry = std::chrono::minutes(5);
+
+time_point registry_clock() { return net::system_now().steady; }
+
+std::shared_ptr<const net::tls_context> registry_tls_context(const link::registry_settings& settings) {
+  net::tls_options options;
+  options.trust = {settings.truststore, settings.truststore_password, {}};
+  return admin::need(net::tls_context::for_client(options));
+}
+
+// The reason can contain a message or a subject name from the source.
+error schema_sync_error(std::string_view reason, bool may_be_truststore) {
+  constexpr std::size_t bytes_max = 700;
+  std::string text = "Schema synchronization failed: ";
+  if (append_escaped(text, reason, quote_escaping::off, bytes_max) < reason.size()) text += "...";
+  if (may_be_truststore) text += "; check schema.registry.ssl.truststore.location in the link's source configuration";
+  return fail(errc::invalid_argument, std::move(text));
+}
+
+}  // namespace
+
+struct link_schemas::source {
+  link::registry_settings settings;
+  std::shared_ptr<const net::tls_context> tls;
+  admin::registry_mirror mirror{registry_clock};
+  time_point used_at{};
+};
+
+link_schemas::link_schemas(broker::node_host& host) : host_(host) {}
+link_schemas::~link_schemas() { stop(); }
+
+void link_schemas::sync(link::registry_settings from, bool validate_only, unique_function<void(result<void>)> done) {
+  std::unique_lock lock(mutex_);
+  if (is_stopped_) {
+    lock.unlock();
+    return done(schema_sync_error("this broker is shutting down", false));
+  }
+  if (!cancellation_) cancellation_ = std::make_shared<net::cancellation>();
+  std::erase_if(rounds_, [](const auto& round) { return round.wait_for(duration{}) == std::future_status::ready; });
+  const auto callback = std::make_shared<unique_function<void(result<void>)>>(std::move(done));
+  try {
+    rounds_.push_back(std::async(std::launch::async, [this, from = std::move(from), validate_only, callback] {
+      disk::configure_thread("link-schemas", 0);
+      std::exchange(*callback, nullptr)(run_round(from, validate_only));
+    }));
+  } catch (const std::system_error&) {
+    lock.unlock();
+    (*callback)(schema_sync_error(fmt::format("cannot start a thread; {}", disk::thread_limit_advice), false));
+  }
+}
+
+result<void> link_schemas::run_round(const link::registry_settings& from, bool validate_only) {
+  auto state = take_source(from);
+  result<void> outcome;
+  try {
+    copy_schemas(*state, validate_only);
+  } catch (const admin::failure& why) {
+    const bool is_tls = why.reason().find("certificate") != std::string::npos || why.text.starts_with("cannot load");
+    outcome = schema_sync_error(why.reason(), is_tls);
+  } catch (const std::exception& why) {  // otherwise the future would hide it, and the link would wait forever
+    outcome = schema_sync_error(why.what(), false);
+  }
+  if (validate_only) return outcome;  // the link is new or altered, so its next round checks everything
+  state->used_at = registry_clock();
+  const std::lock_guard lock(mutex_);
+  idle_sources_.push_back(std::move(state));
+  return outcome;
+}
+
+void link_schemas::copy_schemas(source& from, bool validate_only) {
+  if (!from.tls && from.settings.url.find("https://") != std::string::npos)
+    from.tls = registry_tls_context(from.settings);
+  auto remote = source_registry(from.settings, from.tls, cancellation_);
+  if (validate_only && !remote.get({.path = {"subjects"}, .query = {{"limit", "1"}}}).is_array())
+    throw admin::failure(admin::failure_kind::failed, remote.url() + " does not appear to be a schema registry");
+  if (validate_only) return;
+  auto local = local_registry(*node_, host_, *cancellation_);
+  from.mirror.sync(remote, local);
+}
+
+// A round owns its state, so two links with the same registry need no further locking.
+std::unique_ptr<link_schemas::source> link_schemas::take_source(const link::registry_settings& settings) {
+  std::unique_ptr<source> taken;
+  std::vector<std::unique_ptr<source>> expired;  // destroyed outside the lock, which shard 0 also takes
+  const std::lock_guard lock(mutex_);
+  for (auto& idle : std::exchange(idle_sources_, {})) {
+    if (!taken && idle->settings == settings) {
+      taken = std::move(idle);
+    } else {
+      (registry_clock() - idle->used_at > unused_registry_expiry ? expired : idle_sources_).push_back(std::move(idle));
+    }
+  }
+  if (taken) return taken;
+  taken = std::make_unique<source>();
+  taken->settings = settings;
+  return taken;
+}
+
+void link_schemas::stop() {
+  std::unique_lock lock(mutex_);
+  is_stopped_ = true;
+  if (cancellation_) cancellation_->cancel();
+  const auto rounds = std::exchange(rounds_, {});
+  lock.unlock();
+  for (const auto& round : rounds) round.wait();
+}
+
+}  // namespace jackdaw::app
