@@ -175,22 +175,22 @@ class link_updater {
 
   verdict remove() {
     constexpr std::size_t names_max = 5;
-    std::vector<std::string_view> names;
+    std::vector<std::string_view> topics;
     for (const auto& [id, mirror] : image_.mirrors()) {
-      if (mirror->link_id == current_->id && mirror->is_read_only()) names.push_back(image_.find_topic(id)->name());
+      if (mirror->link_id == current_->id && mirror->is_read_only()) topics.push_back(image_.find_topic(id)->name());
     }
-    if (names.empty()) {
+    if (topics.empty()) {
       out_.records.emplace_back(metadata::link_changed{std::string(request_.name), nullptr});
       return {};
     }
-    const auto count = names.size();
-    std::ranges::sort(names);
-    names.resize(std::min(count, names_max));
+    const auto count = topics.size();
+    std::ranges::sort(topics);
+    topics.resize(std::min(count, names_max));
     return refuse(error_code::invalid_request,
                   fmt::format("Cluster link {0} still has {1} mirror topic(s): {2}{3}. Make them writable with "
                               "`jackdaw link promote {0}` or `jackdaw link failover {0}`, or pause the link and delete "
                               "them.",
-                              request_.name, count, fmt::join(names, ", "), count > names_max ? ", ..." : ""));
+                              request_.name, count, fmt::join(topics, ", "), count > names_max ? ", ..." : ""));
   }
 
   verdict change_mirrors() {

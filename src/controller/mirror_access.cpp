@@ -14,10 +14,10 @@ namespace {
 using quota_name = std::pair<metadata::quota_entity, std::string>;
 
 // The source must not be able to grant itself control of this cluster.
-bool may_copy_acl(const metadata::acl& entry) {
+bool may_copy_acl(const metadata::acl& binding) {
   using enum metadata::resource_type;
-  if (entry.type == cluster) return entry.operation == metadata::acl_operation::idempotent_write;
-  return entry.type == topic || entry.type == group || entry.type == transactional_id;
+  if (binding.type == cluster) return binding.operation == metadata::acl_operation::idempotent_write;
+  return binding.type == topic || binding.type == group || binding.type == transactional_id;
 }
 
 // On an empty image, the records of an admin request are exactly its valid entries.
@@ -29,8 +29,8 @@ std::set<metadata::acl> valid_source_acls(const std::vector<link_request::source
   }
   std::set<metadata::acl> valid;
   for (auto& r : create_acls(*metadata::image::empty(), request).records) {
-    auto& entry = std::get<metadata::acl_changed>(r).entry;
-    if (may_copy_acl(entry)) valid.insert(std::move(entry));
+    auto& binding = std::get<metadata::acl_changed>(r).entry;
+    if (may_copy_acl(binding)) valid.insert(std::move(binding));
   }
   return valid;
 }
@@ -40,9 +40,9 @@ std::map<quota_name, double> valid_source_quotas(const std::vector<link_request:
   std::map<quota_name, double> valid;
   for (const auto& q : quotas) {
     protocol::alter_client_quotas_request request;
-    auto& entry = request.entries.emplace_back();
-    for (const auto& part : q.entity) entry.entity.push_back({part.entity_type, part.entity_name, {}});
-    entry.ops.push_back({q.key, q.value, false, {}});
+    auto& row = request.entries.emplace_back();
+    for (const auto& part : q.entity) row.entity.push_back({part.entity_type, part.entity_name, {}});
+    row.ops.push_back({q.key, q.value, false, {}});
     for (auto& r : alter_client_quotas(*empty, request).records) {
       auto& quota = std::get<metadata::client_quota_changed>(r);
       valid.emplace(quota_name{std::move(quota.entity), std::move(quota.key)}, q.value);
@@ -66,10 +66,10 @@ void follow_acls(const metadata::image& image, const std::set<metadata::acl>& wa
     if (!wanted.contains(old.entry)) records.emplace_back(metadata::acl_changed{old.entry, false});
     written.insert(std::move(old.entry));
   }
-  for (const auto& entry : wanted) {
-    const bool is_missing = image.acls().find(entry) == nullptr;
-    if (is_missing) records.emplace_back(metadata::acl_changed{entry});
-    if (is_missing || written.contains(entry)) owned.push_back({entry});
+  for (const auto& binding : wanted) {
+    const bool is_missing = image.acls().find(binding) == nullptr;
+    if (is_missing) records.emplace_back(metadata::acl_changed{binding});
+    if (is_missing || written.contains(binding)) owned.push_back({binding});
   }
 }
 

@@ -80,11 +80,11 @@ class mirror_updater {
       : context_(context), image_(context.image), link_(current), request_(request) {}
 
   decision<std::vector<verdict>> decide() {
-    std::set<std::string_view> names;
+    std::set<std::string_view> seen;
     bool is_atomic = false;
     for (const auto& u : request_.mirrors) {
       is_atomic |= change_of(u) == mirror_change::promote || change_of(u) == mirror_change::fail_over;
-      out_.reply.push_back(names.insert(u.name).second ? update(u) : reject_update("Duplicate topic name."));
+      out_.reply.push_back(seen.insert(u.name).second ? update(u) : reject_update("Duplicate topic name."));
     }
     create_pending();
     // At the end, so that the partition records before them merge into one.
