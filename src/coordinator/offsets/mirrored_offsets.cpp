@@ -78,8 +78,11 @@ bool accepts_mirrored_offsets(const group_runtime& runtime, std::string_view gro
 void offset_mirroring::step(group_runtime& runtime, waiter w, now_t now, coordinator_effects& out) {
   has_started_ = true;
   std::vector<metadata::record> records;
-  if (const auto code = check_mirroring_link(*runtime.around().image, request_); code != protocol::error_code::none)
+  if (const auto code = check_mirroring_link(*runtime.around().image, request_); code != protocol::error_code::none) {
+    is_rewinding_ = false;
+    next_group_ = request_.groups.size();
     return runtime.propose({}, w, rows_answer{code, {}}, out);
+  }
   if (is_rewinding_) {
     rewind_some(runtime, now.wall, records);
   } else {

@@ -210,8 +210,8 @@ std::vector<record> one_of_each() {
   for (auto& r : of_clients()) all.push_back(std::move(r));
   for (auto& r : of_transactions()) all.push_back(std::move(r));
   for (auto& r : of_assigned_groups()) all.push_back(std::move(r));
-  for (auto& r : of_schemas()) all.push_back(std::move(r));
   for (auto& r : of_links()) all.push_back(std::move(r));
+  for (auto& r : of_schemas()) all.push_back(std::move(r));
   return all;
 }
 
