@@ -20,8 +20,10 @@ failure link_call_failure(const error& why) {
 
 failure link_refusal(std::string_view what, protocol::error_code code, std::optional<std::string_view> message) {
   auto why = refused(what, code, without_control_characters(message.value_or("")));
-  const auto as = [&why](failure_kind kind, std::string_view advice) {
-    failure specific(kind, std::string(why.reason()), advice);
+  // These codes have their own meaning for links, so their names and the usual advice would mislead.
+  const auto as = [&](failure_kind kind, std::string_view advice) {
+    failure specific(kind, why.message.empty() ? std::string(why.reason()) : std::string(what) + ": " + why.message,
+                     advice);
     specific.code = why.code;
     specific.message = why.message;
     return specific;
@@ -30,6 +32,9 @@ failure link_refusal(std::string_view what, protocol::error_code code, std::opti
     case protocol::error_code::resource_not_found: return as(failure_kind::not_found, "see: jackdaw link list");
     case protocol::error_code::duplicate_resource: return as(failure_kind::already_exists, "see: jackdaw link list");
     case protocol::error_code::invalid_config: return as(failure_kind::usage, "see: jackdaw link create --help");
+    case protocol::error_code::invalid_request:
+    case protocol::error_code::coordinator_not_available:
+    case protocol::error_code::request_timed_out: return as(failure_kind::failed, {});
     default: return why;
   }
 }

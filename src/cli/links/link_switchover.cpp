@@ -40,7 +40,7 @@ void print_switchover_table(context& ctx, const link_result& result, link::actio
   print_topic_messages(result);
 }
 
-// Sends the request until it settles, and prints its topics. Throws if there are none to print because of an error.
+// Sends the request until it settles, and prints the topics of the last response.
 switchover_outcome run_switchover(context& ctx, const switchover_options& o, link::action action,
                                   std::string_view verb) {
   link_request request{.name = o.name, .action = action, .validate_only = !o.execute, .fence = o.fence};
@@ -52,11 +52,6 @@ switchover_outcome run_switchover(context& ctx, const switchover_options& o, lin
   }
   auto out = repeat_switchover(ctx, request, wait);
   if (out.result.topics.empty() && out.error) return out;
-  if (out.result.topics.empty() && (o.topics.is_given || action == link::action::failback)) {
-    throw failure(exit_status::not_found,
-                  fmt::format("No topic of link {} matches {}", o.name, word_for_shell(request.topics.value_or(".*"))),
-                  "see: jackdaw link describe " + o.name);
-  }
   if (ctx.is_json()) {
     print_link_json(request, verb, out.result);
   } else {
@@ -99,12 +94,14 @@ std::string unfence_advice(const link_result& result) {
 
 // What a failed `promote --execute` leaves behind.
 std::string promotion_aftermath(const switchover_options& o, const switchover_outcome& out) {
-  // Removing the fence after a promotion would leave both clusters writable, so an unknown outcome gets no such advice.
-  if (out.error && (is_transient_link_failure(*out.error) || !out.result.topics.empty()))
-    return ". The outcome is unknown: run the command again, or see: jackdaw link describe " + o.name;
-  const bool has_begun = !out.error || out.error->code == protocol::error_code::invalid_request;
-  if (!has_begun) return {};
-  return ". Nothing was promoted; it is safe to run the command again" + (o.fence ? unfence_advice(out.result) : "");
+  if (!out.error)
+    return ". Nothing was promoted; it is safe to run the command again" + (o.fence ? unfence_advice(out.result) : "");
+  if (!is_transient_link_failure(*out.error) && out.result.topics.empty()) return {};
+  // A lost attempt may have succeeded. Removing the fence would then leave both clusters writable, so it is not
+  // advised.
+  return fmt::format(
+      ". It is safe to run the command again{}. To check which topics are promoted: jackdaw link describe {}",
+      o.fence ? "; an ACL that --fence created remains at the source" : "", o.name);
 }
 
 void print_switchover_summary(const context& ctx, const std::string& text) {

@@ -109,6 +109,23 @@ std::string source_protocol(const client_settings& properties) {
   throw invalid_source_config("security.protocol is " + name + "; expected PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL");
 }
 
+// Unknown properties are ignored, which for these would silently drop a credential or a CA.
+void reject_librdkafka_properties(const client_settings& properties) {
+  struct counterpart {
+    std::string_view theirs, java, example;
+  };
+  constexpr counterpart counterparts[] = {
+      {"sasl.mechanisms", "sasl.mechanism", "=MECHANISM"},
+      {"sasl.username", "sasl.jaas.config", R"(=... required username="..." password="...";)"},
+      {"ssl.ca.location", "ssl.truststore.location", "=FILE and ssl.truststore.type=PEM"},
+      {"ssl.key.location", "ssl.keystore.location",
+       "=FILE, with the key and its certificate, and ssl.keystore.type=PEM"}};
+  for (const auto& [theirs, java, example] : counterparts) {
+    if (properties.contains(theirs) && !properties.contains(java))
+      throw invalid_source_config(fmt::format("{} is a librdkafka property; use {}{}", theirs, java, example));
+  }
+}
+
 std::string registry_user_info(const client_settings& properties) {
   if (registry_value(properties, "basic.auth.credentials.source") != "SASL_INHERIT")
     return registry_value(properties, "basic.auth.user.info");
@@ -142,7 +159,11 @@ bool link_changes::has(std::string_view key) const {
 
 link_changes source_connection_settings(const std::string& bootstrap, const client_settings& properties) {
   link_changes out;
+  reject_librdkafka_properties(properties);
   const auto name = source_protocol(properties);
+  if (!name.starts_with("SASL") && properties.contains("sasl.jaas.config"))
+    out.warnings.push_back("sasl.jaas.config is not used for the source's brokers, because security.protocol is " +
+                           name + ".");
   out.set(link::key::bootstrap_servers, bootstrap);
   out.set(link::key::security_protocol, name);
   if (name.ends_with("SSL")) add_source_tls(properties, out);

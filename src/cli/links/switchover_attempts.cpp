@@ -21,14 +21,15 @@ class waiting_reporter {
     if (kind == last_kind_ || now < next_line_) return;
     last_kind_ = std::move(kind);
     next_line_ = now + std::chrono::milliseconds(500);
-    ctx.note("Waiting for " + subject + ": " + reason);
+    ctx.note(subject + ": " + reason);
   }
 
   void report(const context& ctx, const link_result& result) {
     const auto first = std::ranges::find(result.topics, link::topic_outcome::waiting, &link_topic_result::outcome);
     if (first == result.topics.end()) return;
     const auto others = result.count(link::topic_outcome::waiting) - 1;
-    report(ctx, others == 0 ? first->topic : first->topic + " and " + std::to_string(others) + " more", first->message);
+    report(ctx, "Waiting for " + first->topic + (others == 0 ? "" : " and " + std::to_string(others) + " more"),
+           first->message);
   }
 
  private:
@@ -72,7 +73,7 @@ switchover_outcome repeat_switchover(context& ctx, const link_request& request, 
     } else {
       out.error = tried.error();
       if (!is_transient_link_failure(*out.error)) return out;
-      reporter.report(ctx, "the link coordinator", std::string(out.error->reason()));
+      reporter.report(ctx, "Retrying", std::string(out.error->reason()));
     }
     const auto elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(net::client::clock::now() - start);
     if (elapsed >= wait) return out;
