@@ -268,7 +268,9 @@ result<void> log_opener::finish_opening() {
   log.size_bytes_ = 0;
   for (const auto& one : s.segments) log.size_bytes_ += one.size_bytes();
   s.tail.restart(log.log_end_ - s.last().base());
-  if (log.epochs_.truncate_from_end(log.log_end_)) s.epochs_changed = ++s.sequence;
+  // An empty mirror keeps the epoch of its last, deleted record (see plan_failback).
+  const bool keeps_epoch = log.config_->is_mirror && log.log_start_ == log.log_end_;
+  if (log.epochs_.truncate_from_end(log.log_end_ + (keeps_epoch ? 1 : 0))) s.epochs_changed = ++s.sequence;
   if (!options.clean_shutdown) s.epochs_changed = ++s.sequence;
   log.recovery_point_ = std::min(options.recovery_point, log.log_end_);
   const offset rebuild_from = options.clean_shutdown ? log.log_end_ : log.recovery_point_;

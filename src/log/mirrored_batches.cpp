@@ -14,6 +14,8 @@ constexpr std::int64_t mirrored_offset_max = std::int64_t{1} << 62;
 constexpr std::int64_t mirrored_gap_max = std::int64_t{1} << 44;
 // Each piece may roll a segment on the shard's thread, whose files then stay open until the next flush.
 constexpr std::size_t mirrored_pieces_max = 40;
+// A compressed marker is decompressed on the shard's thread.
+constexpr std::uint64_t mirrored_marker_bytes_max = 64 << 10;
 
 // Where the next batch must continue the log.
 struct mirrored_end {
@@ -24,6 +26,7 @@ struct mirrored_end {
 // Recovery fails on a marker that it cannot parse, and the transaction index must be ordered by the markers' offsets.
 bool has_invalid_marker(const protocol::batch_view& batch, protocol::record_reader& reader) {
   if (!batch.is_control()) return false;
+  reader.limit_unpacked(mirrored_marker_bytes_max);
   const auto marker = parse_marker(batch, reader);
   reader.close();
   return !marker || (*marker && (*marker)->at != batch.last_offset());
@@ -99,6 +102,11 @@ class piece_builder {
   bool is_open_ = false;
 };
 
+bool marks_start(const protocol::batch_view& batch, offset source_log_start) {
+  return batch.magic() == protocol::batch_magic && batch.record_count() == 0 && batch.last_offset_delta() == 0 &&
+         source_log_start > offset{0} && batch.base_offset() == source_log_start - 1;
+}
+
 // The offset from which the batches continue an empty log.
 offset start_of_empty(const partition_log& log, const protocol::batch_view& first, offset source_log_start) {
   const offset end = log.log_end_offset();
@@ -111,13 +119,13 @@ offset start_of_empty(const partition_log& log, const protocol::batch_view& firs
 
 }  // namespace
 
-result<mirrored_append> plan_mirrored_append(const partition_log& log, mutable_bytes batches, offset source_log_start,
-                                             leader_epoch local_epoch, protocol::record_reader& reader) {
+result<mirrored_append> plan_mirrored_append(const partition_log& log, mutable_bytes batches,
+                                             const mirror_bounds& bounds, protocol::record_reader& reader) {
   mirrored_append plan;
   mirrored_end end{log.log_end_offset(), log.epochs().latest().value_or(leader_epoch{})};
   if (log.size_bytes() == 0 && log.log_start_offset() == end.next) {
     if (const auto first = protocol::batch_iterator(batches).next(); first && *first)
-      end.next = start_of_empty(log, **first, source_log_start);
+      end.next = start_of_empty(log, **first, bounds.source_log_start);
     if (end.next > log.log_end_offset()) plan.restart_at = end.next;
   }
   piece_builder pieces(plan, end.next, log.config().segment_bytes);
@@ -127,9 +135,12 @@ result<mirrored_append> plan_mirrored_append(const partition_log& log, mutable_b
     if (!found) return found.error();
     if (!*found) return fail(errc::corrupt, "the last record batch is incomplete");
     const protocol::batch_view& batch = **found;
-    if (const auto defect = defect_of(batch, end, local_epoch, reader); !defect.empty())
+    const auto bytes = batches.subspan(position, batch.size_bytes());
+    if (marks_start(batch, bounds.source_log_start))
+      protocol::mutable_batch(bytes).set_leader_epoch(std::max({batch.leader_epoch(), end.epoch, bounds.fork_epoch}));
+    if (const auto defect = defect_of(batch, end, bounds.local_epoch, reader); !defect.empty())
       return fail(errc::corrupt, "the batch at offset " + std::to_string(batch.base_offset().value()) + ' ' + defect);
-    if (!pieces.add(batches.subspan(position, batch.size_bytes()))) break;
+    if (!pieces.add(bytes)) break;
     end = {batch.next_offset(), batch.leader_epoch()};
   }
   return plan;

@@ -10,6 +10,12 @@
 
 namespace jackdaw::log {
 
+struct mirror_bounds {
+  offset source_log_start;
+  leader_epoch local_epoch;   // every mirrored batch must have a lower one
+  leader_epoch fork_epoch{};  // after a failback, the source writes in this epoch or a later one
+};
+
 struct mirrored_append {
   // The log is empty, and must first restart at this offset.
   std::optional<offset> restart_at;
@@ -20,9 +26,10 @@ struct mirrored_append {
   std::vector<std::vector<std::byte>> fillers;
 };
 
-// errc::corrupt if a batch does not continue the log, is malformed, or has a leader epoch of `local_epoch` or higher.
-// The appends verify the checksums.
-result<mirrored_append> plan_mirrored_append(const partition_log& log, mutable_bytes batches, offset source_log_start,
-                                             leader_epoch local_epoch, protocol::record_reader& reader);
+// errc::corrupt if a batch does not continue the log, is malformed, or has too high a leader epoch. The appends verify
+// the checksums. An empty batch that ends at the source's log start offset only marks that offset: its leader epoch is
+// raised in place, so that it continues the log.
+result<mirrored_append> plan_mirrored_append(const partition_log& log, mutable_bytes batches,
+                                             const mirror_bounds& bounds, protocol::record_reader& reader);
 
 }  // namespace jackdaw::log

@@ -1,9 +1,7 @@
 #include "failback_truncation.hpp"
 
-#include <algorithm>
-
 #include "jackdaw/base/pauses.hpp"
-#include "jackdaw/log/compaction.hpp"
+#include "jackdaw/log/failback.hpp"
 
 namespace jackdaw::broker {
 
@@ -12,23 +10,15 @@ std::optional<log_truncation> failback_truncation_of(const log::partition_log& l
   const auto index = static_cast<std::size_t>(log.partition().value());
   if (index >= mirror.forks.size()) return std::nullopt;
   const metadata::fork_point& fork = mirror.forks[index];
-  const offset start = log.log_start_offset();
-  const offset end = log.log_end_offset();
-  const auto last = end > start ? log.epochs().epoch_at(end - 1) : std::nullopt;
-  if (last >= mirror.fork_epoch) return std::nullopt;
-  // Once the topic is promoted, nothing can be copied again. Only records that certainly diverge are then removed.
-  if (!mirror.is_read_only() && (!last || fork.end == offset{0})) return std::nullopt;
-  offset to = fork.end;
-  if (last > fork.epoch) {
-    // A log that skips the common epoch diverged at an earlier, unknown offset.
-    const auto own = log.end_offset_for(fork.epoch);
-    to = own.epoch == fork.epoch ? std::clamp(own.end_offset, offset{0}, to) : offset{0};
-  }
-  if (end <= to) return std::nullopt;
-  // Compaction may have removed common records in favor of diverging ones.
-  const bool restarts = to <= start || to < log.local_log_start_offset() || log::cleaned_to(log) > to;
-  return log_truncation{
-      .to = restarts ? offset{0} : to, .restarts = restarts, .reason = "failback", .is_failback = true};
+  const auto plan = log::plan_failback(log, {fork.epoch, fork.end, mirror.fork_epoch, mirror.is_read_only()});
+  if (!plan) return std::nullopt;
+  return log_truncation{.to = plan->to, .restarts = plan->restarts, .reason = "failback", .is_failback = true};
+}
+
+void drop_unused_epoch(hosted_partition& p) {
+  const offset end = p.log->log_end_offset();
+  const bool is_empty_mirror = p.is_mirror() && p.log->log_start_offset() == end;
+  if (!is_empty_mirror || p.log->epochs().latest() < p.applied_fork_epoch) static_cast<void>(p.log->truncate_to(end));
 }
 
 void failback_truncator::start(const hosted_partition& p) {

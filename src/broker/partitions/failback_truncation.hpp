@@ -14,6 +14,10 @@ namespace jackdaw::broker {
 std::optional<log_truncation> failback_truncation_of(const log::partition_log& log,
                                                      const metadata::mirror_topic& mirror);
 
+// Removes a last leader epoch that has no records, because the next batch may have an earlier one. An empty mirror
+// keeps the source's epoch: nothing else shows that its log end offset is from after the failback.
+void drop_unused_epoch(hosted_partition& p);
+
 class failback_truncator {
  public:
   failback_truncator(shard_context& shard, partition_table& table, follower_steps& steps)

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "failback_truncation.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 #include "restart_loader.hpp"
@@ -43,8 +44,7 @@ replica::follower_log follower_steps::log_of(const hosted_partition& p) const {
 
 void follower_steps::begin(hosted_partition& p, broker_id leader) {
   JD_ASSERT(p.as_following() == nullptr && !p.log->is_truncating(), p.name.topic, p.name.partition.value());
-  // If this broker led before and appended nothing, the log forgets that leader epoch.
-  static_cast<void>(p.log->truncate_to(p.log->log_end_offset()));
+  drop_unused_epoch(p);  // this broker may have led without appending anything
   // Consumers must not read diverged records while the leader has not yet told this replica where to truncate.
   const auto* remote = shard_.image->find_remote_log(p.topic_id, p.name.partition);
   if (remote != nullptr &&

@@ -79,7 +79,8 @@ link::mirror_outcome mirror_appends::append(const partition_key& key, const link
 }
 
 bool mirror_appends::append_mirrored(hosted_partition& p, const link::mirror_write& write, std::string& problem) {
-  const auto plan = log::plan_mirrored_append(*p.log, write.batches, write.source_log_start, p.epoch, scratch_.reader);
+  const log::mirror_bounds bounds{write.source_log_start, p.epoch, p.applied_fork_epoch};
+  const auto plan = log::plan_mirrored_append(*p.log, write.batches, bounds, scratch_.reader);
   if (!plan) {
     problem = plan.error().detail;
     return false;

@@ -18,14 +18,13 @@ bool partition_roles::must_apply_fork(hosted_partition& p, const metadata::parti
   return true;
 }
 
-// A mirror's epoch history has only the source's epochs. An entry without records is from before a failback.
+// A mirror's epoch history has only the source's epochs.
 void partition_roles::begin_epoch(hosted_partition& p) {
-  const offset end = p.log->log_end_offset();
   p.must_abort_mirrored = p.is_promoted();
   if (p.is_mirror()) {
-    static_cast<void>(p.log->truncate_to(end));
+    drop_unused_epoch(p);
   } else {
-    p.log->assign_epoch(p.epoch, end);
+    p.log->assign_epoch(p.epoch, p.log->log_end_offset());
   }
 }
 
