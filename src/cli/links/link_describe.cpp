@@ -26,8 +26,14 @@ void note_unreachable_brokers(const context& ctx, const link_listing& listing) {
 void run_link_list(context& ctx, const link_list_options&) {
   ctx.use = "describe cluster kafka-cluster";
   const auto listing = describe_links(ctx.client(), std::nullopt, link::detail_level::topics);
-  std::vector<column> columns{{"name"},    {"state"},    {"source"},      {"mirroring"},
-                              {"stopped"}, {"promoted"}, {"lag_records"}, {ctx.is_json() ? "lag_ms" : "lag", true}};
+  std::vector<column> columns{{"name"},
+                              {"state"},
+                              {"source"},
+                              {"mirroring"},
+                              {"stopped"},
+                              {"promoted"},
+                              {"lag_records", true},
+                              {ctx.is_json() ? "lag_ms" : "lag", true}};
   if (ctx.is_json()) columns.insert(columns.end(), {{"source_cluster_id"}, {"sync_error"}});
   table rows(std::move(columns));
   for (const auto& one : listing.links) {
@@ -112,14 +118,18 @@ void print_link_description_json(const link_listing& listing, const link_descrip
   context::print(json);
 }
 
+std::string last_sync_text(const link_description& one) {
+  if (one.sync_age_ms < 0) return one.is_paused ? "unknown" : "none since the coordinator started";
+  if (one.sync_age_ms < 60'000) return fmt::format("{:.1f} s ago", static_cast<double>(one.sync_age_ms) / 1000);
+  return format_long_duration(one.sync_age_ms) + " ago";
+}
+
 std::string link_heading(const link_listing& listing, const link_description& one) {
-  const auto age = one.sync_age_ms == 0 ? "0 ms" : format_long_duration(one.sync_age_ms);
   auto text = fmt::format("Link:            {} ({})\n", one.name, link_state(one));
   text += fmt::format("Source cluster:  {}\n", one.source_cluster_id);
   text += fmt::format("Coordinator:     {}\n",
                       listing.coordinator.value() < 0 ? "none" : fmt::format("broker {}", listing.coordinator.value()));
-  text +=
-      fmt::format("Last sync:       {}\n", one.sync_age_ms < 0 ? "none since the coordinator started" : age + " ago");
+  text += fmt::format("Last sync:       {}\n", last_sync_text(one));
   if (!one.sync_error.empty()) text += fmt::format("Sync error:      {}\n", one.sync_error);
   text += "Settings:\n";
   for (const auto& [key, value] : one.settings) text += fmt::format("  {}={}\n", key, value.value_or("[hidden]"));
@@ -127,7 +137,7 @@ std::string link_heading(const link_listing& listing, const link_description& on
 }
 
 table mirror_topic_rows(const link_listing& listing) {
-  table rows({{"topic"}, {"state"}, {"partitions"}, {"lag_records"}, {"lag", true}});
+  table rows({{"topic"}, {"state"}, {"partitions"}, {"lag_records", true}, {"lag", true}});
   for (const auto& m : listing.mirrors)
     rows.add({m.topic, name_of(m.state), std::int64_t{m.partition_count}, if_known(m.lag_records),
               lag_in_seconds(m.lag_ms)});
@@ -156,7 +166,7 @@ table mirror_partition_rows(const link_listing& listing) {
 std::string mirror_problems(const mirror_description& mirror, bool is_paused) {
   if (is_stopped(mirror.state)) {
     auto text = fmt::format("{} is stopped ({}). {}\n", mirror.topic, name_of(mirror.state), stop_cause(mirror.state));
-    if (!mirror.detail.empty()) text += fmt::format("  {}\n", mirror.detail);
+    if (!mirror.detail.empty()) text += fmt::format("  Detail: {}\n", mirror.detail);
     for (const auto& remedy : stop_remedies(mirror)) text += fmt::format("  - {}\n", remedy);
     return text;
   }
@@ -165,6 +175,17 @@ std::string mirror_problems(const mirror_description& mirror, bool is_paused) {
   if (mirror.unknown_partitions == 0 || is_paused) return {};
   return fmt::format("{}: the lag of {} of {} partitions is unknown\n", mirror.topic, mirror.unknown_partitions,
                      mirror.partition_count);
+}
+
+// A failover pauses the link on purpose, so resuming is not suggested then.
+std::string link_next_step(const link_listing& listing, const link_description& one) {
+  const auto totals = total_mirrors(listing, one.name);
+  if (totals.promoted != 0 && totals.mirroring + totals.stopped == 0)
+    return fmt::format("All topics are promoted. If the link is no longer needed: jackdaw link delete {}\n", one.name);
+  if (!one.is_paused) return {};
+  return fmt::format(
+      "The link is paused, so the lag in records is the last known one. To continue: jackdaw link resume {}\n",
+      one.name);
 }
 
 void run_link_describe(context& ctx, const link_describe_options& o) {
@@ -184,7 +205,7 @@ void run_link_describe(context& ctx, const link_describe_options& o) {
   for (const auto& mirror : listing.mirrors) notes += mirror_problems(mirror, one.is_paused);
   for (const auto& skipped : one.skipped_topics)
     notes += fmt::format("Skipped {}: {}\n", skipped.topic, skipped.reason);
-  if (one.is_paused) notes += fmt::format("The link is paused. To continue: jackdaw link resume {}\n", one.name);
+  notes += link_next_step(listing, one);
   if (!notes.empty()) context::print("\n" + notes);
   note_unreachable_brokers(ctx, listing);
 }

@@ -25,9 +25,9 @@ void print_switchover_table(context& ctx, const link_result& result, link::actio
   const bool is_failback = action == link::action::failback;
   std::vector<column> columns{{"topic"}, {"outcome"}, {"partitions"}};
   if (is_failback) {
-    columns.push_back({"offsets_to_quarantine"});
+    columns.push_back({"offsets_to_quarantine", true});
   } else {
-    columns.insert(columns.end(), {{"lag_records"}, {"lag", true}, {"open_transactions"}});
+    columns.insert(columns.end(), {{"lag_records", true}, {"lag", true}, {"open_transactions"}});
   }
   table rows(std::move(columns));
   for (const auto& t : result.topics) {
@@ -108,6 +108,14 @@ void print_switchover_summary(const context& ctx, const std::string& text) {
   if (!ctx.is_json()) context::print(text + "\n");
 }
 
+// Also true of the topics that an earlier command switched: "2 topics are".
+std::string topics_are(std::size_t count) { return count_topics(count) + (count == 1 ? " is" : " are"); }
+
+// The count is also unknown for a topic that was a mirror already.
+bool may_have_diverged(const link_topic_result& topic) {
+  return topic.lag_records > 0 || (topic.lag_records < 0 && topic.outcome != link::topic_outcome::done);
+}
+
 void run_link_promote(context& ctx, const switchover_options& o) {
   const auto out = run_switchover(ctx, o, link::action::promote, "promote");
   if (auto why = switchover_failure(o, out)) {
@@ -115,8 +123,8 @@ void run_link_promote(context& ctx, const switchover_options& o) {
     throw failure(*why);
   }
   if (o.execute)
-    return print_switchover_summary(
-        ctx, "Promoted " + count_topics(out.result.topics.size()) + ": writable on this cluster.");
+    return print_switchover_summary(ctx,
+                                    topics_are(out.result.topics.size()) + " promoted and writable on this cluster.");
   print_switchover_summary(
       ctx, fmt::format("Nothing was changed. Add --execute to {}wait for zero lag and promote {}.",
                        o.fence ? "block writes at the source, " : "",
@@ -127,14 +135,12 @@ void run_link_failover(context& ctx, const switchover_options& o) {
   const auto out = run_switchover(ctx, o, link::action::failover, "failover");
   if (const auto why = switchover_failure(o, out)) throw failure(*why);
   const auto& topics = out.result.topics;
-  if (std::ranges::any_of(topics, [](const auto& t) { return t.lag_records != 0; }))
-    print_switchover_summary(
-        ctx, "The lag is the last known one (-: unknown). Records that were not copied stay only at the source.");
+  print_switchover_summary(ctx, "The lag is the last known one. Records that were not copied stay only at the source.");
   if (std::ranges::any_of(topics, [](const auto& t) { return t.open_transactions != 0; }))
     print_switchover_summary(ctx, "OPEN TRANSACTIONS counts the partitions whose open transactions a failover aborts.");
   if (o.execute) {
     return print_switchover_summary(
-        ctx, fmt::format("Failed over {}: writable on this cluster.{}", count_topics(topics.size()),
+        ctx, fmt::format("{} promoted and writable on this cluster.{}", topics_are(topics.size()),
                          o.topics.is_given ? "" : " The link is paused."));
   }
   print_switchover_summary(ctx, fmt::format("Nothing was changed. Add --execute to make {} writable{}.",
@@ -144,19 +150,19 @@ void run_link_failover(context& ctx, const switchover_options& o) {
 
 void run_link_failback(context& ctx, const switchover_options& o) {
   const auto out = run_switchover(ctx, o, link::action::failback, "failback");
-  if (!out.result.topics.empty()) {
-    const auto done = out.result.count(link::topic_outcome::done);
-    const auto feasible = out.result.topics.size() - done - out.result.count(link::topic_outcome::rejected);
-    print_switchover_summary(
-        ctx, o.execute
-                 ? fmt::format("Failed back {}: read-only here, and mirrored by link {}.", count_topics(done), o.name)
-                 : fmt::format("Nothing was changed. Add --execute to turn {} into read-only mirrors.",
-                               count_topics(feasible)));
-    print_switchover_summary(ctx,
-                             "Records that the source never received are quarantined. To list them, run on each "
-                             "broker: jackdaw log orphans LOG_DIR");
-  }
   if (const auto why = switchover_failure(o, out)) throw failure(*why);
+  const auto& topics = out.result.topics;
+  if (std::ranges::any_of(topics, may_have_diverged)) {
+    print_switchover_summary(ctx, o.execute
+                                      ? "The records that the source never received are quarantined. To list them, run "
+                                        "on each broker: jackdaw log orphans LOG_DIR"
+                                      : "The records that the source never received will be quarantined, not deleted.");
+  }
+  if (o.execute)
+    return print_switchover_summary(
+        ctx, fmt::format("{} read-only here and mirrored by link {}.", topics_are(topics.size()), o.name));
+  print_switchover_summary(ctx, fmt::format("Nothing was changed. Add --execute to mirror {} from the new primary.",
+                                            count_topics(topics.size() - out.result.count(link::topic_outcome::done))));
 }
 
 // Returns --topics.

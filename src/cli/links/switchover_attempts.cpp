@@ -1,7 +1,6 @@
 #include "switchover_attempts.hpp"
 
 #include <algorithm>
-#include <map>
 #include <thread>
 
 #include "kit/terminal.hpp"
@@ -37,23 +36,10 @@ class waiting_reporter {
   net::client::clock::time_point next_line_{};
 };
 
-// Only the attempt that switches a topic reports its lag, or the offsets that it quarantines.
-link_result with_earlier_done_topics(link_result latest, const link_result& earlier) {
-  std::map<std::string, link_topic_result> topics;
-  for (const auto& t : earlier.topics) {
-    if (t.outcome == link::topic_outcome::done) topics.emplace(t.topic, t);
-  }
-  for (const auto& t : latest.topics) topics.emplace(t.topic, t);
-  latest.topics.clear();
-  for (auto& [name, t] : topics) latest.topics.push_back(std::move(t));
-  return latest;
-}
-
-bool is_switchover_settled(const link_request& request, const link_result& result) {
-  const auto rejected = result.count(link::topic_outcome::rejected);
-  // Only a failback switches some topics without the others.
-  if (rejected != 0 && request.action != link::action::failback) return true;
-  return rejected + result.count(link::topic_outcome::done) == result.topics.size();
+// One rejected topic holds back all others, so waiting for them is pointless.
+bool is_switchover_settled(const link_result& result) {
+  return result.count(link::topic_outcome::rejected) != 0 ||
+         result.count(link::topic_outcome::done) == result.topics.size();
 }
 
 }  // namespace
@@ -67,8 +53,8 @@ switchover_outcome repeat_switchover(context& ctx, const link_request& request, 
   waiting_reporter reporter;
   while (true) {
     if (auto tried = attempt([&] { return send_link_request(ctx, request); })) {
-      out = {with_earlier_done_topics(std::move(*tried), out.result), std::nullopt};
-      if (is_switchover_settled(request, out.result)) return out;
+      out = {std::move(*tried), std::nullopt};
+      if (is_switchover_settled(out.result)) return out;
       reporter.report(ctx, out.result);
     } else {
       out.error = tried.error();

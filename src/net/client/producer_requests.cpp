@@ -19,6 +19,8 @@ std::string hint_for(error_code code) {
   switch (code) {
     case error_code::message_too_large: return "; raise the topic's max.message.bytes or send smaller batches";
     case error_code::not_enough_replicas:
+      return "; the ISR is smaller than min.insync.replicas, or the topic is a read-only mirror, see: jackdaw topic "
+             "describe";
     case error_code::not_enough_replicas_after_append:
       return "; the ISR is smaller than min.insync.replicas, see: jackdaw topic describe";
     case error_code::topic_authorization_failed:
