@@ -30,6 +30,8 @@ PLAIN_BROKER = ['super.users=User:admin;User:node;User:app', 'sasl.enabled.mecha
                 ('listener.name.clients.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule '
                  'required user_app="app-secret";')]
 PLAIN_CLIENT = {'security.protocol': 'SASL_PLAINTEXT', 'sasl.mechanism': 'PLAIN', 'sasl.username': 'app', 'sasl.password': 'app-secret'}
+# A setting for one side of a cluster link. It works only without `secured`, which formats the nodes.
+OTHER_CLUSTER_ID = 'jackdaw.cluster.id=c3RhbmRieS1jbHVzdGVyIQ'
 
 Response = collections.namedtuple('Response', 'status headers body')   # a JSON body is parsed
 

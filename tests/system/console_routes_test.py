@@ -7,19 +7,20 @@ import unittest
 
 import kafka
 import rdkafka
-from console import PLAIN_BROKER, PLAIN_CLIENT, Consoles, wait_until
+from console import OTHER_CLUSTER_ID, PLAIN_BROKER, PLAIN_CLIENT, Consoles, wait_until
 from console_examples import RECORD_VALUE, commit_example_offset, create_examples, create_topic_on, set_replicas
 
 PUBLIC = {'getSession', 'signIn', 'signOut'}
 # These respond to a user without permissions, with only what Kafka's APIs show that user.
 FILTERED = {'getOpenApi', 'getOverview', 'listEvents', 'listTopics', 'listGroups', 'listSubjects', 'listBrokers', 'listTransactions',
             'listPartitionTransactions'}
-SECRETS = ('orders', 'billing', 'payments', 'ledger', 'User:admin', RECORD_VALUE)
+SECRETS = ('orders', 'billing', 'payments', 'ledger', 'standby', 'User:admin', RECORD_VALUE)
 # They delete what other routes need.
 LAST = ['deleteRecords', 'deleteGroupOffsets', 'deleteGroup', 'deleteSchema', 'deleteSubject', 'deleteTopic']
 STATE = {'/topics': ('topic', 'partitions'), '/topics/orders/partitions': ('records', 'end', 'replicas', 'leader'),
          '/topics/orders/configs': ('value',), '/groups/billing/offsets': ('current',), '/reassignments': ('topic',),
-         '/transactions/partitions': ('producer_id',), '/subjects': (), '/users': (), '/acls': (), '/quotas': ()}
+         '/links': ('paused',), '/transactions/partitions': ('producer_id',),
+         '/subjects': (), '/users': (), '/acls': (), '/quotas': ()}
 
 
 def examples(fields):
@@ -58,6 +59,8 @@ class EveryRoute(unittest.TestCase):
         cls.create_hanging_transaction()
         cls.begin_transaction()
         create_examples(cls.cluster)
+        source = cls.enterClassContext(Consoles(nodes=1, settings=[OTHER_CLUSTER_ID]))
+        cls.cluster.jackdaw('link', 'create', 'standby', '--from', source.servers())
 
     @classmethod
     def create_hanging_transaction(cls):
@@ -132,7 +135,7 @@ class EveryRoute(unittest.TestCase):
         self.check_status(response, 200 if route.name in FILTERED else 403)
         if route.name not in FILTERED:
             # The status must not reveal which objects exist.
-            self.check_status(route.call(self.alice, topic='absent', group='absent', subject='absent-value'), 403)
+            self.check_status(route.call(self.alice, topic='absent', group='absent', subject='absent-value', link='absent'), 403)
         elif route.name != 'getOpenApi':
             self.assertEqual([secret for secret in SECRETS if secret in json.dumps(response.body)], [])
             self.assertFalse(route.name != 'listBrokers' and response.body.get('total'))

@@ -87,11 +87,14 @@ export function prose(text) {
 }
 
 /**
- * A diagnosis: what is wrong, why, and how to fix it.
- * @param {{ what: string, why?: string | null, fix?: string | null, tone?: Tone }} options @param {Child[]} details
+ * A diagnosis: what is wrong, why, and how to fix it. If `why` is `untrusted`, none of it is styled as a command.
+ * @param {{ what: string, why?: string | null, fix?: string | null, tone?: Tone, untrusted?: boolean }} options
+ * @param {Child[]} details
  */
-export function finding({ what, why, fix, tone = 'warning' }, ...details) {
-  return notice(tone, h('strong', null, prose(format.sentence(what))), why && h('p', null, prose(format.sentence(why))),
+export function finding({ what, why, fix, tone = 'warning', untrusted = false }, ...details) {
+  const cause = why && format.sentence(why);
+  return notice(tone, h('strong', null, prose(format.sentence(what))),
+    cause && h('p', null, untrusted ? cause : prose(cause)),
     fix && h('p', null, h('strong', null, 'Fix: '), prose(fix)), details.length > 0 && stack(details));
 }
 

@@ -93,7 +93,10 @@ const summary = (l) => stats(
     label: 'Mirroring', value: format.count(l.mirroring, 'topic'),
     hint: `${l.stopped} stopped, ${l.promoted} promoted, ${l.skipped} skipped`,
   }),
-  stat({ label: 'Lag', value: format.number(l.lag), hint: 'Records not yet copied' }),
+  stat({
+    label: 'Lag', value: format.number(l.lag),
+    hint: l.paused || l.failing || l.stopped ? 'Records; the source may have more by now' : 'Records not yet copied',
+  }),
   stat({ label: 'Time lag', value: format.seconds(l.lag_seconds), hint: 'Of the slowest mirror' }),
   stat({
     label: 'Last sync', value: lastSync(l), tone: l.sync_error ? 'warning' : undefined,
@@ -128,7 +131,7 @@ export default function links({ path }) {
     header(name, described),
     // The mirror table explains each stopped mirror.
     described.findings.filter(({ problem }) => problem !== 'mirror_stopped')
-      .map((found) => finding({ ...found, tone: found.severity })),
+      .map((found) => finding({ ...found, tone: found.severity, untrusted: true })),
     summary(described),
     tabs(views.map((each) => ({ ...each, href: href(['links', name, ...each.path]), current: each === view }))),
     list ?? view.render?.(described),

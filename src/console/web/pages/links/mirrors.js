@@ -43,7 +43,7 @@ function stoppedMirrors({ items }) {
   return [
     stopped.slice(0, explainedMax).map(({ topic, cause, detail, fixes }) => finding(
       { tone: 'danger', what: `Mirror ${topic} is stopped`, why: cause },
-      detail && muted(detail),
+      detail && muted(`Detail: ${detail}`),
       h('div', null, h('strong', null, 'Choose a fix:'), fixes.map((fix) => h('p', null, prose(fix)))))),
     stopped.length > explainedMax && muted('Search for another stopped mirror to see its fixes.'),
   ];

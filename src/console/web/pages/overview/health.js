@@ -33,7 +33,8 @@ function links({ resource_type: type, resources }) {
 }
 
 /** @param {Finding} problem */
-const show = (problem) => finding({ ...problem, tone: tones[problem.severity] }, row(links(problem)));
+const show = (problem) => finding(
+  { ...problem, tone: tones[problem.severity], untrusted: problem.resource_type === 'link' }, row(links(problem)));
 
 /** Such a consumer may be failing, although the status is not affected. @param {Finding} found */
 const hasUnknownLag = ({ problem }) => problem === 'group_without_offsets';
