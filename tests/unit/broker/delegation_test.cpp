@@ -2,7 +2,9 @@
 #include <gmock/gmock.h>
 
 #include "jackdaw/broker/delegated_request.hpp"
+#include "jackdaw/link/requests.hpp"
 #include "jackdaw/protocol/messages/alter_client_quotas.hpp"
+#include "jackdaw/protocol/messages/alter_cluster_link.hpp"
 #include "jackdaw/protocol/messages/alter_partition.hpp"
 #include "jackdaw/protocol/messages/create_acls.hpp"
 #include "jackdaw/protocol/messages/find_coordinator.hpp"
@@ -92,6 +94,19 @@ TEST_P(delegation, super_user_cannot_act_as_a_node) {
     user.type = "Node";
     EXPECT_THAT(delegate(to, 12, fetch_all()).error().detail, ::testing::HasSubstr("on behalf of a node"));
   }
+}
+
+TEST_P(delegation, link_can_only_be_paused_or_resumed) {
+  using link::action;
+  protocol::alter_cluster_link_request request;
+  request.name = "absent";
+  for (const auto other : {action::create, action::alter, action::remove, action::sync, action::promote,
+                           action::failover, action::failback}) {
+    request.action = static_cast<std::int8_t>(other);
+    EXPECT_EQ(delegate(n1, 0, request).error().code, errc::unsupported);
+  }
+  request.action = static_cast<std::int8_t>(action::resume);
+  EXPECT_EQ(delegate(n1, 0, request).value().error_code, error_code::resource_not_found);
 }
 
 TEST_P(delegation, oversized_batch_is_truncated) {
