@@ -188,8 +188,7 @@ class link_updater {
     topics.resize(std::min(count, names_max));
     return refuse(error_code::invalid_request,
                   fmt::format("Cluster link {0} still has {1} mirror topic(s): {2}{3}. Make them writable with "
-                              "`jackdaw link promote {0}` or `jackdaw link failover {0}`, or pause the link and delete "
-                              "them.",
+                              "`jackdaw link promote` or `jackdaw link failover`, or pause the link and delete them.",
                               request_.name, count, fmt::join(topics, ", "), count > names_max ? ", ..." : ""));
   }
 

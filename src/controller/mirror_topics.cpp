@@ -47,7 +47,8 @@ verdict check_source_numbers(const mirror_update& u) {
 }
 
 verdict check_failback(const metadata::image& image, const metadata::topic& topic, const mirror_update& u) {
-  constexpr std::string_view fix = "Delete the local topic; the link then copies it in full.";
+  constexpr std::string_view fix =
+      "Save the records that you need. Delete the local topic; the link then copies it in full.";
   if (const auto highest = highest_leader_epoch(topic); highest >= u.fork_epoch) {
     return reject_update("Local leader epoch {} is not below epoch {}, at which the source promoted the topic. {}",
                          highest.value(), u.fork_epoch.value(), fix);

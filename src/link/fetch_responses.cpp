@@ -12,6 +12,8 @@ using metadata::mirror_state;
 using protocol::error_code;
 
 constexpr std::int64_t fetch_wait_ms = 500;
+// A topic with a very short delete.retention.ms could otherwise never be copied.
+constexpr duration tolerated_compaction_lag = std::chrono::hours(1);
 // Far beyond any real log, and far from overflowing.
 constexpr offset source_offset_max{std::int64_t{1} << 62};
 
@@ -33,6 +35,17 @@ mirror_stop truncated_to(offset source_end, offset mirror_end) {
   return {mirror_state::source_truncated,
           fmt::format("the source lost records from offset {} on; the mirror ends at {}", source_end.value(),
                       mirror_end.value())};
+}
+
+// The source removes tombstones and markers `delete.retention.ms` after it first compacts them. A mirror that lacks one
+// keeps a deleted key, or commits an aborted transaction with its producer's next marker.
+std::optional<mirror_stop> missed_deletions(const mirror_source& source, duration lag, offset mirror_end) {
+  if (!source.delete_retention || lag <= std::max(*source.delete_retention, tolerated_compaction_lag))
+    return std::nullopt;
+  return mirror_stop{mirror_state::source_expired,
+                     fmt::format("the link lagged by more than delete.retention.ms, so the source may have removed "
+                                 "tombstones or transaction markers after offset {}",
+                                 mirror_end.value() - 1)};
 }
 
 }  // namespace
@@ -113,7 +126,13 @@ void fetch_state::on_row(const mirror_key& key, partition& p, const row& data, f
 
 void fetch_state::on_records(const mirror_key& key, partition& p, const row& data, fetch_effects& out, time_point now) {
   const auto& mirror = *p.position;
-  const auto usable = check_batches(data.records ? data.records->bytes() : bytes_view{}, mirror, data.high_watermark);
+  const auto records = data.records ? data.records->bytes() : bytes_view{};
+  auto usable = check_batches(records, mirror, data.high_watermark);
+  // Only the first batch of a response is always complete.
+  if (!records.empty() && usable.bytes.empty() && usable.problem.empty() && out.record_bytes == 0)
+    usable.problem = "the source returned an incomplete batch";
+  if (usable.has_gap && mirror.log_end > mirror.log_start)
+    usable.stop = missed_deletions(topics_.at(key.topic).source, p.lag.lag(now), mirror.log_end);
   if (usable.stop) out.stops.emplace(key.topic, in_partition(key.partition, *usable.stop));
   if (usable.stop || !usable.problem.empty())
     return fail(key, p, usable.stop ? usable.stop->detail : usable.problem, now);
@@ -150,20 +169,22 @@ std::optional<mirror_stop> fetch_state::on_range(const mirror_key& key, const fe
   if (p == nullptr || !p->position || !topics_.at(key.topic).source.is_active) return std::nullopt;
   const offset mirror_end = p->position->log_end;
   const bool is_known = start >= offset{0} && end >= start && end <= source_offset_max;
-  if (is_known && mirror_end == offset{0}) {
+  // A new mirror starts wherever the source does. Once a fetch has succeeded, a later start means lost records.
+  const bool is_empty = mirror_end == offset{0};
+  if (is_known && is_empty && (p->lag.source_end() == no_offset || start <= fetched.from)) {
     p->source_start = start;
     schedule(key, *p, now);
     return std::nullopt;
   }
   needs_metadata_ = true;
   p->error = source_error("Fetch", error_code::offset_out_of_range);
-  if (!is_known || fetched.from != mirror_end) return std::nullopt;
+  if (!is_known || (!is_empty && fetched.from != mirror_end)) return std::nullopt;
   if (end < mirror_end) return in_partition(key.partition, truncated_to(end, mirror_end));
   if (start <= mirror_end) return std::nullopt;
   p->lag.source_ends_at(end, now);
   return in_partition(key.partition, {mirror_state::source_expired,
                                       fmt::format("the source deleted offsets {} to {} before they were copied",
-                                                  mirror_end.value(), start.value() - 1)});
+                                                  fetched.from.value(), start.value() - 1)});
 }
 
 }  // namespace jackdaw::link

@@ -37,17 +37,22 @@ usable_batches check_batches(bytes_view records, const mirror_position& mirror, 
     if (!found || !*found) break;
     const auto& batch = **found;
     out.stop = why_not_next(batch, next, last_epoch);
-    if (out.stop || batch.base_offset() >= source_high_watermark || batch.last_offset() >= source_high_watermark) break;
+    if (out.stop) break;
+    if (batch.base_offset() >= source_high_watermark || batch.last_offset() >= source_high_watermark) {
+      out.problem = "the source returned a batch above its high watermark";
+      break;
+    }
     if (batch.leader_epoch() >= mirror.local_epoch) {
       out.problem = "waiting for the controller to raise the leader epoch above the source's";
       break;
     }
+    out.has_gap = out.has_gap || batch.next_offset() - next != batch.record_count();
     next = batch.next_offset();
     last_epoch = batch.leader_epoch();
     out.bytes = records.first(batches.position());
   }
   // The next fetch starts at the batch that has the problem.
-  return out.bytes.empty() ? out : usable_batches{out.bytes};
+  return out.bytes.empty() ? out : usable_batches{out.bytes, out.has_gap};
 }
 
 std::vector<std::byte> empty_batch_before(offset next) {

@@ -114,6 +114,11 @@ std::optional<topic_verdict> failback_verdict(const metadata::image& image, cons
     return topic_verdict{topic_outcome::rejected,
                          "the source's topic is still a mirror of this one. Promote it or fail over there first."};
   }
+  if (mirror != nullptr && !mirror->is_read_only() && mirror->promoted_epoch > origin->promoted_epoch) {
+    return topic_verdict{
+        topic_outcome::rejected,
+        "the topic was promoted here last, so this cluster is its primary. Run the failback on the other cluster."};
+  }
   if (origin->promoted_epoch < leader_epoch{1})
     return topic_verdict{topic_outcome::rejected, "the source returned an invalid leader epoch"};
   return topic_verdict{};

@@ -1,6 +1,7 @@
 #include "jackdaw/link/sync_plan.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 namespace jackdaw::link {
 namespace {
@@ -82,6 +83,19 @@ metadata::config_map followed_configs(const protocol::describe_configs_response:
     if (c.value && is_set && is_followed_config(c.name)) configs.emplace(c.name, *c.value);
   }
   return configs;
+}
+
+bool is_compacted(const metadata::config_map& configs) {
+  const auto policy = configs.find("cleanup.policy");
+  return policy != configs.end() && policy->second.find("compact") != std::string::npos;
+}
+
+std::optional<duration> delete_retention_of(const metadata::config_map& configs) {
+  const auto text = configs.find("delete.retention.ms");
+  if (text == configs.end() || !is_compacted(configs)) return std::nullopt;
+  std::int64_t ms = 0;
+  std::from_chars(text->second.data(), text->second.data() + text->second.size(), ms);
+  return duration_of_ms(ms);
 }
 
 mirror_update update_from_source(mirror_change change, std::string_view name, const source_topic& source,

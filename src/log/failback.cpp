@@ -8,9 +8,11 @@ namespace jackdaw::log {
 namespace {
 
 // The cleaner offset lags behind the replaced segments, so every inactive segment of a compacted log is suspect.
-bool may_be_compacted_beyond(const partition_log& log, offset end) {
+bool may_be_compacted(const partition_log& log) {
   const auto* state = log_upkeep::state_of(log);
-  return state != nullptr && (state->cleaned_to > end || (log.config().cleanup_compact && state->last().base() > end));
+  if (state == nullptr) return false;
+  return std::max(state->cleaned_to, log.config().cleanup_compact ? state->last().base() : offset{0}) >
+         log.log_start_offset();
 }
 
 // A log that skips the common epoch diverged at an earlier, unknown offset.
@@ -33,8 +35,9 @@ std::optional<failback_plan> plan_failback(const partition_log& log, const failb
   if (end <= to) return std::nullopt;
   const bool keeps_nothing = to <= start || to < log.local_log_start_offset();
   if (!fork.can_copy) return failback_plan{to, keeps_nothing};
-  // Compaction may have removed common records in favor of diverged ones.
-  if (keeps_nothing || may_be_compacted_beyond(log, to)) return failback_plan{offset{0}, true};
+  // Compaction may have removed common records in favor of diverged ones, or of a transaction that only this log
+  // committed. The second can happen entirely below the fork.
+  if (keeps_nothing || may_be_compacted(log)) return failback_plan{offset{0}, true};
   return failback_plan{to, false};
 }
 

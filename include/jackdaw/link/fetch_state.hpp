@@ -22,6 +22,8 @@ struct mirror_source {
   std::string name;
   uuid id;                 // at the source
   bool is_active = false;  // false: paused or stopped, so only the last known lag is kept
+  bool is_stopped = false;
+  std::optional<duration> delete_retention{};  // of a compacted topic
   bool operator==(const mirror_source&) const = default;
 };
 
@@ -94,6 +96,7 @@ class fetch_state {
     broker_id session;          // that fetches it
     bool is_confirmed = false;  // that session has returned a row without an error
     bool is_backing_off = false;
+    bool was_stopped = false;
     std::optional<time_point> due;
     duration backoff{};
     offset source_start{0};

@@ -17,7 +17,8 @@ struct mirror_stop {
 };
 
 struct usable_batches {
-  bytes_view bytes;  // a prefix of the fetched records
+  bytes_view bytes;      // a prefix of the fetched records
+  bool has_gap = false;  // compaction has removed records among them, or before them
   // Set only if `bytes` is empty.
   std::optional<mirror_stop> stop{};
   std::string problem{};  // a retry may succeed

@@ -41,6 +41,11 @@ topic_selection select_topics(const metadata::image& image, const uuid& link, co
 // The source's overrides, and its effective values for the configs that decide which records are kept.
 metadata::config_map followed_configs(const protocol::describe_configs_response::describe_configs_result& described);
 
+// Of a mirror's followed configs.
+bool is_compacted(const metadata::config_map& configs);
+// Nothing unless the topic is compacted.
+std::optional<duration> delete_retention_of(const metadata::config_map& configs);
+
 // For create and attach. `configs` can be null, which leaves them unchanged.
 mirror_update update_from_source(mirror_change change, std::string_view name, const source_topic& source,
                                  const metadata::config_map* configs);

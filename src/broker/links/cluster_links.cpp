@@ -25,6 +25,10 @@ void cluster_links::apply(const metadata::delta& change) {
     }
   }
   for (const auto& id : change.mirrors) update_topic(id);
+  for (const auto& c : change.configs) {
+    const auto* topic = c.type == metadata::config_resource::topic ? shard_.image->find_topic(c.name) : nullptr;
+    if (topic != nullptr && shard_.image->find_mirror(topic->id()) != nullptr) update_topic(topic->id());
+  }
   for (const auto& [id, p] : change.allocated_partitions) update_partition(id, p);
   for (auto& [name, parts] : links_) {
     if (parts.fetcher && parts.fetcher->partitions().empty()) parts.fetcher.reset();
@@ -65,9 +69,13 @@ void cluster_links::update_syncs() {
   if (shard_.id() != link_sync_shard(shard_.shard_count())) return;
   const bool coordinates = metadata::link_coordinator(*shard_.image) == shard_.node_id();
   for (auto& [name, parts] : links_) {
-    if (!coordinates) parts.sync.reset();
+    if (!coordinates) {
+      parts.sync.reset();
+      parts.synced_at.reset();
+    }
     if (coordinates && !parts.sync)
-      parts.sync = std::make_unique<link_sync>(shard_, link_identity{name, parts.stored->id}, client_of(*parts.stored));
+      parts.sync = std::make_unique<link_sync>(shard_, link_identity{name, parts.stored->id}, client_of(*parts.stored),
+                                               parts.synced_at);
   }
 }
 
@@ -93,7 +101,11 @@ void cluster_links::update_partition(const uuid& id, partition_id p) {
     parts.fetcher->connect(client_of(*parts.stored));
   }
   const bool is_active = mirror->state == metadata::mirror_state::mirroring && !parts.stored->is_paused;
-  parts.fetcher->partitions().add({id, p}, {topic.name(), mirror->source_topic_id, is_active}, shard_.now.steady);
+  const auto& configs = shard_.image->configs(metadata::config_resource::topic, topic.name());
+  parts.fetcher->partitions().add(
+      {id, p},
+      {topic.name(), mirror->source_topic_id, is_active, is_stopped(mirror->state), link::delete_retention_of(configs)},
+      shard_.now.steady);
 }
 
 }  // namespace jackdaw::broker

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "jackdaw/metadata/image_builder.hpp"
@@ -24,6 +25,7 @@ class cluster_links {
     ~link_parts();
     std::shared_ptr<const metadata::cluster_link> stored;
     std::uint64_t received_bytes = 0;
+    std::optional<time_point> synced_at;      // outlives a pause: after a failover, it is the age of the group offsets
     std::unique_ptr<mirror_fetcher> fetcher;  // null unless this shard fetches for a partition
     std::unique_ptr<link_sync> sync;          // null except on the link coordinator
   };

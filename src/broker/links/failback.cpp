@@ -3,6 +3,7 @@
 
 #include "jackdaw/protocol/messages/describe_cluster_links.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
+#include "jackdaw/protocol/messages/offset_for_leader_epoch.hpp"
 #include "source_offsets.hpp"
 #include "switchover.hpp"
 
@@ -13,6 +14,8 @@ using link::topic_outcome;
 using source_mirror = protocol::describe_cluster_links_response::mirror_description;
 
 constexpr std::int16_t local_list_offsets_version = 5;
+constexpr std::int16_t local_epoch_end_version = 4;
+constexpr std::size_t fork_checks_in_flight = 16;
 
 class failback {
  public:
@@ -24,12 +27,12 @@ class failback {
     if (out_.topics.empty()) {
       co_return source_failure("No local topic matches a topic that the source has mirrored from this cluster");
     }
-    co_await find_forks();
-    co_await count_diverged_offsets();
     std::vector<std::string> names;
     for (const auto& [name, topic] : attached_) names.push_back(name);
     const auto configs = co_await describe_source_configs(&session_.source, std::move(names));
     if (!configs) co_return source_failure(configs.error().detail);
+    co_await find_forks(&*configs);
+    co_await compare_with_local_logs();
     // The controller decides each topic separately, so all are validated first.
     co_await attach(&*configs, true);
     const bool is_ready = out_.outcome.ok() && !out_.has(topic_outcome::waiting) && !out_.has(topic_outcome::rejected);
@@ -73,7 +76,7 @@ class failback {
                             some_names(unrelated));
   }
 
-  task<> find_forks() {
+  task<> find_forks(const source_configs* configs) {
     source_partition_list partitions;
     std::vector<leader_epoch> epochs;
     for (const auto& [name, topic] : attached_) {
@@ -82,25 +85,44 @@ class failback {
     }
     const auto ends = co_await find_epoch_ends(&session_.source, &partitions, &epochs);
     const auto ranges = co_await list_source_offsets(&session_.source, &partitions, offset_kinds::start_and_end);
+    std::vector<std::optional<metadata::fork_point>> forks(partitions.size());
+    std::vector<task<>> checks;
     for (std::size_t i = 0; i < partitions.size(); ++i) {
-      auto& topic = attached_.at(partitions[i].topic);
-      if (!topic.local->has(partitions[i].index)) continue;
-      if (const auto fork = link::fork_point_of(ends[i], ranges[i])) {
-        topic.forks.push_back(*fork);
-      } else {
-        out_.topics[topic.row].verdict = {
-            topic_outcome::waiting,
-            fmt::format("partition {}: the source did not return its fork point", partitions[i].index.value())};
-      }
+      forks[i] = link::fork_point_of(ends[i], ranges[i]);
+      const auto& own = configs->at(partitions[i].topic);
+      if (forks[i] && forks[i]->end > offset{0} && own && link::is_compacted(*own))
+        checks.push_back(check_compacted_fork(&partitions[i], &forks[i]));
+      if (checks.size() == fork_checks_in_flight) co_await when_all(std::exchange(checks, std::vector<task<>>()));
     }
+    co_await when_all(std::move(checks));
+    for (std::size_t i = 0; i < partitions.size(); ++i) add_fork(partitions[i], forks[i]);
     std::erase_if(attached_, [this](const auto& t) { return !is_ready(t.second); });
+  }
+
+  // A replica that copied a compacted log starts each epoch at its first remaining batch, which can be too late.
+  task<> check_compacted_fork(const source_partition_ref* partition, std::optional<metadata::fork_point>* fork) {
+    const auto epoch = co_await find_batch_epoch(&session_.source, partition, (*fork)->end - 1);
+    if (!epoch) {
+      fork->reset();
+    } else if (*epoch != (*fork)->epoch) {
+      *fork = metadata::fork_point{leader_epoch(), offset{0}};
+    }
+  }
+
+  void add_fork(const source_partition_ref& partition, const std::optional<metadata::fork_point>& fork) {
+    auto& topic = attached_.at(partition.topic);
+    if (!topic.local->has(partition.index)) return;
+    if (fork) return topic.forks.push_back(*fork);
+    out_.topics[topic.row].verdict = {
+        topic_outcome::waiting,
+        fmt::format("partition {}: the source did not return its fork point", partition.index.value())};
   }
 
   bool is_ready(const attached_topic& topic) const {
     return out_.topics[topic.row].verdict.outcome == topic_outcome::ready;
   }
 
-  task<> count_diverged_offsets() {
+  task<> compare_with_local_logs() {
     std::map<broker_id, protocol::list_offsets_request> requests;
     for (const auto& [name, topic] : attached_) {
       out_.topics[topic.row].lag.unknown_partitions = static_cast<std::int32_t>(topic.forks.size());
@@ -118,16 +140,41 @@ class failback {
     }
   }
 
+  // A local log that lost its tail and was written again diverges before the source's fork point.
+  task<> lower_forks_at(broker_id leader, const protocol::list_offsets_request* led) {
+    protocol::offset_for_leader_epoch_request request;
+    request.replica_id = broker_id{-1};
+    for (const auto& row : led->topics) {
+      request.topics.emplace_back().topic = row.name;
+      for (const auto& p : row.partitions)
+        request.topics.back().partitions.push_back(
+            {p.partition_index, leader_epoch(), fork_of(row.name, p.partition_index).epoch, {}});
+    }
+    const auto response = co_await ask_broker(session_.shard, leader, local_epoch_end_version, std::move(request));
+    if (!response) co_return;
+    for (const auto& row : response->body.topics) {
+      for (const auto& p : row.partitions) {
+        auto& fork = fork_of(row.topic, p.partition);
+        if (p.error_code == protocol::error_code::none && p.end_offset >= offset{0})
+          fork.end = std::min(fork.end, p.end_offset);
+      }
+    }
+  }
+
+  metadata::fork_point& fork_of(std::string_view topic, partition_id p) {
+    return attached_.at(std::string(topic)).forks.at(static_cast<std::size_t>(p.value()));
+  }
+
   task<> count_at(broker_id leader, protocol::list_offsets_request request) {
+    co_await lower_forks_at(leader, &request);
     request.replica_id = broker_id{-1};
     const auto response = co_await ask_broker(session_.shard, leader, local_list_offsets_version, std::move(request));
     if (!response) co_return;
     for (const auto& row : response->body.topics) {
-      const auto& topic = attached_.at(std::string(row.name));
-      auto& lag = out_.topics[topic.row].lag;
+      auto& lag = out_.topics[attached_.at(std::string(row.name)).row].lag;
       for (const auto& p : row.partitions) {
         if (p.error_code != protocol::error_code::none) continue;
-        const auto fork = topic.forks.at(static_cast<std::size_t>(p.partition_index.value())).end;
+        const auto fork = fork_of(row.name, p.partition_index).end;
         lag.records = std::max<std::int64_t>(lag.records, 0) + std::max<std::int64_t>(p.offset - fork, 0);
         --lag.unknown_partitions;
       }

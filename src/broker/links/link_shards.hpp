@@ -26,9 +26,9 @@ constexpr bool runs_links(shard_id shard, std::uint32_t shards) noexcept {
 }
 
 inline bool concerns_links(const metadata::delta& change) noexcept {
-  return !change.links.empty() ||
-         (!change.after->links().empty() &&
-          !(change.mirrors.empty() && change.allocated_partitions.empty() && change.deleted_topics.empty()));
+  if (!change.links.empty()) return true;
+  return !change.after->links().empty() && !(change.mirrors.empty() && change.configs.empty() &&
+                                             change.allocated_partitions.empty() && change.deleted_topics.empty());
 }
 
 }  // namespace jackdaw::broker

@@ -40,8 +40,9 @@ events::event health_event(const std::string& name, link::health state, const li
 
 }  // namespace
 
-link_sync::link_sync(shard_state& shard, link_identity link, std::unique_ptr<source_client> source)
-    : shard_(shard), link_(std::move(link)), source_(std::move(source)) {
+link_sync::link_sync(shard_state& shard, link_identity link, std::unique_ptr<source_client> source,
+                     std::optional<time_point>& synced_at)
+    : shard_(shard), link_(std::move(link)), source_(std::move(source)), synced_at_(synced_at) {
   if (!source_) {
     const auto settings = link::parse_settings(shard.image->find_link(link_.name)->settings);
     if (!settings) round_error_ = settings.error().detail;

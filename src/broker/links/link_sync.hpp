@@ -16,7 +16,8 @@ namespace jackdaw::broker {
 class link_sync {
  public:
   // `source` is null if the link is paused, or its settings are invalid.
-  link_sync(shard_state& shard, link_identity link, std::unique_ptr<source_client> source);
+  link_sync(shard_state& shard, link_identity link, std::unique_ptr<source_client> source,
+            std::optional<time_point>& synced_at);
   link_sync(const link_sync&) = delete;
   link_sync& operator=(const link_sync&) = delete;
   ~link_sync();
@@ -54,7 +55,7 @@ class link_sync {
   std::string round_error_;
   std::string schema_error_;
   time_point started_at_ = shard_.now.steady;
-  std::optional<time_point> synced_at_;
+  std::optional<time_point>& synced_at_;
   task_scope tasks_{shard_.tasks};
 };
 

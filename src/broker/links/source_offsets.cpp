@@ -1,7 +1,9 @@
 #include "source_offsets.hpp"
 
+#include "jackdaw/protocol/messages/fetch.hpp"
 #include "jackdaw/protocol/messages/list_offsets.hpp"
 #include "jackdaw/protocol/messages/offset_for_leader_epoch.hpp"
+#include "jackdaw/protocol/record_batch.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -11,6 +13,7 @@ constexpr std::int64_t earliest_timestamp = -2;
 // Gets the log end offset instead of the high watermark, with the permissions of a consumer.
 constexpr broker_id debugging_replica{-2};
 constexpr version_range list_offsets_versions{4, 7};
+constexpr version_range fetch_by_name_versions{12, 12};
 constexpr version_range epoch_end_versions{3, 4};
 
 // The partitions of one leader, with their positions in the caller's list.
@@ -110,6 +113,26 @@ task<std::vector<metadata::fork_point>> find_epoch_ends(source_client* client, c
   for (const auto& [id, led] : leaders) parts.push_back(find_at_leader(client, asked, &led, epochs, &out));
   co_await when_all(std::move(parts));
   co_return out;
+}
+
+task<std::optional<leader_epoch>> find_batch_epoch(source_client* client, const source_partition_ref* asked,
+                                                   offset at) {
+  protocol::fetch_request request;
+  request.max_wait_ms = request.min_bytes = 0;
+  request.max_bytes = 1;
+  request.topics.emplace_back().topic = asked->topic;
+  auto& entry = request.topics.back().partitions.emplace_back();
+  entry.partition = asked->index;
+  entry.current_leader_epoch = asked->at.epoch;
+  entry.fetch_offset = at;
+  entry.partition_max_bytes = 1;
+  const auto response = co_await client->call(asked->at.leader, fetch_by_name_versions, &request);
+  if (!response || response->body.responses.empty() || response->body.responses[0].partitions.empty())
+    co_return std::nullopt;
+  const auto& row = response->body.responses[0].partitions[0];
+  if (row.error_code != protocol::error_code::none) co_return std::nullopt;
+  const auto batch = protocol::batch_iterator(row.records ? row.records->bytes() : bytes_view()).next();
+  co_return batch&&* batch && (*batch)->base_offset() <= at ? (*batch)->leader_epoch() : leader_epoch();
 }
 
 }  // namespace jackdaw::broker

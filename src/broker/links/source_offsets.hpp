@@ -29,4 +29,7 @@ task<std::vector<link::source_offsets>> list_source_offsets(source_client* clien
 task<std::vector<metadata::fork_point>> find_epoch_ends(source_client* client, const source_partition_list* asked,
                                                         const std::vector<leader_epoch>* epochs);
 
+// The leader epoch of the batch that contains this offset: -1 if compaction has removed it, nothing after an error.
+task<std::optional<leader_epoch>> find_batch_epoch(source_client* client, const source_partition_ref* asked, offset at);
+
 }  // namespace jackdaw::broker

@@ -17,7 +17,7 @@ std::optional<partition_problem> partition_appends::mirror_problem(hosted_partit
   const auto* mirror = shard_.image->find_mirror(p.topic_id);
   return partition_problem{protocol::error_code::not_enough_replicas,
                            fmt::format("topic {0} is a read-only mirror of cluster link {1}. To make it writable, run: "
-                                       "jackdaw link promote {1}",
+                                       "jackdaw link promote {1} --topics {0}",
                                        p.name.topic, mirror != nullptr ? mirror->link : std::string())};
 }
 

@@ -7,7 +7,7 @@ namespace jackdaw::broker {
 bool partition_roles::must_apply_fork(hosted_partition& p, const metadata::partition_state& state) {
   const auto* mirror = shard_.image->find_mirror(p.topic_id);
   if (mirror == nullptr || mirror->fork_epoch == p.applied_fork_epoch) return false;
-  if (!p.log->is_truncating() && !failback_truncation_of(*p.log, *mirror)) {
+  if (!p.log->is_truncating() && !failback_truncation_of(shard_, p)) {
     p.applied_fork_epoch = mirror->fork_epoch;
     return false;
   }

@@ -24,6 +24,13 @@ const topic_configs::made& topic_configs::of(const metadata::topic& topic) {
     of_log.is_mirror = mirror->is_read_only();
     of_log.foreign = {of_log.is_mirror ? leader_epoch{INT32_MAX} : mirror->promoted_epoch, skipped.first, skipped.end};
   }
+  if (of_log.is_mirror) {
+    // Only the source's log start offset deletes records. Other segment boundaries or outdated configs would make local
+    // retention delete records that the source still has.
+    of_log.local_retention_ms = of_log.effective_local_retention_ms();
+    of_log.local_retention_bytes = of_log.effective_local_retention_bytes();
+    of_log.retention_ms = of_log.retention_bytes = -1;
+  }
   m.log = std::make_shared<const log::log_config>(std::move(of_log));
   m.leader.min_insync_replicas = settings.min_insync_replicas;
   m.leader.replica_lag_max = duration_of_ms(std::max<std::int64_t>(shard_.config().replica_lag_time_max_ms, 0));

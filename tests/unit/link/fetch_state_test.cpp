@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "test_batch.hpp"
+#include "support/test_batch.hpp"
 
 namespace jackdaw::link::fetch_state_test {
 namespace {
@@ -150,6 +150,37 @@ TEST_F(link_fetching, an_empty_mirror_starts_at_the_sources_log_start) {
   const auto effects = fetch();
   EXPECT_EQ(request_.topics.at(0).partitions.at(0).fetch_offset, offset{40});
   EXPECT_EQ(effects.writes.at(0).own_batch, empty_batch_before(offset{40}));
+}
+
+TEST_F(link_fetching, an_empty_mirror_that_has_fetched_before_skips_nothing) {
+  mirror_ends_at(0);
+  row(0);
+  fetch();
+  EXPECT_EQ(out_of_range(50, 100)->detail, "partition 0: the source deleted offsets 0 to 49 before they were copied");
+}
+
+TEST_F(link_fetching, a_gap_after_a_lag_beyond_delete_retention_stops_the_mirror_until_it_is_resumed) {
+  mirror_source compacted{"orders", source_id, true, false, std::chrono::hours(24)};
+  state_.add(key, compacted, now_);
+  records_ = batch_at(12, 3);
+  row(15);
+  now_ += std::chrono::hours(23);
+  EXPECT_TRUE(fetch().stops.empty());
+  now_ += std::chrono::hours(2);
+  EXPECT_EQ(fetch().stops.at(key.topic).state, mirror_state::source_expired);
+  state_.add(key, {"orders", source_id, false, true}, now_);
+  state_.add(key, compacted, now_);
+  state_.take_due(now_);
+  source_has(source_id, leader_epoch{3});
+  fetch();  // forgets the partition
+  EXPECT_EQ(fetch().writes.size(), 1U);
+}
+
+TEST_F(link_fetching, a_response_without_a_usable_batch_is_an_error) {
+  records_ = batch_at(10, 5);
+  row(12);
+  EXPECT_TRUE(fetch().writes.empty());
+  EXPECT_EQ(status().error, "the source returned a batch above its high watermark");
 }
 
 TEST_F(link_fetching, the_log_start_follows_without_new_records) {

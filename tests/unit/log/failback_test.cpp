@@ -57,11 +57,11 @@ TEST_F(failback, discards_a_log_that_starts_beyond_the_fork) {
   }
 }
 
-TEST_F(failback, discards_a_log_that_may_be_compacted_beyond_the_fork) {
+TEST_F(failback, discards_a_log_that_may_be_compacted) {
   put(2, "v", 1000, 3);
   roll();
   EXPECT_EQ(plan(), failback_plan{offset{6}});
-  set_cleaned_to(*log, offset{8});
+  set_cleaned_to(*log, offset{3});
   EXPECT_EQ(plan(), whole_log) << "the topic is no longer compacted";
   set_cleaned_to(*log, offset{0});
   config.cleanup_compact = true;

@@ -1,0 +1,153 @@
+#!/usr/bin/env python3
+"""Retention, compaction and lost writes on either side of a cluster link must not make the two logs differ."""
+import os
+import pathlib
+import struct
+import unittest
+
+import kafka
+from links import LinkTest, Producer, ThreeNodes, keyed_batch, now_ms, numbers
+from tiered import wait_for
+
+EAGER = ('log.cleaner.backoff.ms=50', 'log.retention.check.interval.ms=50', 'log.initial.task.delay.ms=0')
+COMPACTED = {'cleanup_policy': 'compact', 'min_cleanable_dirty_ratio': 0.001, 'segment_ms': 1000}
+
+
+def put(site, key, value, producer=None, seconds_later=0):
+    """A later timestamp rolls the segment."""
+    batch = bytearray(keyed_batch([(key, value)]))
+    struct.pack_into('>qq', batch, 27, *[now_ms() + 1000 * seconds_later] * 2)
+    if producer:
+        site.request('add_partitions_to_txn', 3, v3_and_below_transactional_id=producer.transactional_id,
+                     v3_and_below_producer_id=producer.id, v3_and_below_producer_epoch=producer.epoch,
+                     v3_and_below_topics=[{'name': 'table', 'partitions': [0]}])
+        struct.pack_into('>h', batch, 21, kafka.TRANSACTIONAL)
+        struct.pack_into('>qhi', batch, 43, producer.id, producer.epoch, 0)
+    struct.pack_into('>I', batch, 17, kafka.crc32c(bytes(batch[21:])))
+    site.produce('table', bytes(batch), 0, producer and producer.transactional_id)
+
+
+def table(site):
+    return {record.key: record.value for record in site.log('table').committed()}
+
+
+def is_compacted_away(value, segment):
+    try:
+        return value not in segment.read_bytes()
+    except FileNotFoundError:   # while the cleaner replaces it
+        return False
+
+
+def lose_power(broker, segment, flushed):
+    """Drops the unflushed tail, and changes the boot ID by which the broker tells a reboot from a crash."""
+    os.truncate(segment, flushed)
+    boot = pathlib.Path('/proc/sys/kernel/random/boot_id').read_bytes().strip()
+    for file in filter(pathlib.Path.is_file, broker.data.rglob('*')):
+        if file.stat().st_size < 100_000 and boot in file.read_bytes():
+            file.write_bytes(file.read_bytes().replace(boot, b'0' * 8 + boot[8:]))
+
+
+class Retention(LinkTest):
+    def test_mirror_keeps_what_the_source_keeps_until_it_is_promoted(self):
+        source, target = self.start(), self.start(*EAGER)
+        source.create('orders', retention_ms=60_000)
+        source.write('orders', numbers(5), timestamp_ms=now_ms() - 3_600_000)
+        target.link_to(source)
+        self.assert_mirrored(source, target, 'orders')
+        target.create('local', retention_ms=60_000)
+        target.write('local', numbers(5), timestamp_ms=now_ms() - 3_600_000)
+        wait_for(lambda: target.bounds('local'), (5, 5))
+        self.assertEqual(target.bounds('orders'), (0, 5))
+        target.promote()
+        wait_for(lambda: target.bounds('orders'), (5, 5))
+
+
+class Failback(LinkTest):
+    def fail_back(self, primary, standby, topic):
+        primary.link_to(standby)
+        primary.link('failback', '--execute')
+        self.wait_for(primary, lambda: primary.offset(topic), standby.offset(topic))
+
+    def test_key_that_a_diverged_commit_superseded_is_copied_again(self):
+        primary, standby = self.start(*EAGER), self.start()
+        primary.create('table', **COMPACTED)
+        producer = Producer(primary, 'writer')
+        put(primary, b'key', b'committed')
+        put(primary, b'key', b'open at the failover', producer)
+        put(primary, b'other', b'', seconds_later=10)
+        standby.link_to(primary)
+        self.assert_mirrored(primary, standby, 'table')
+        standby.link('failover', '--execute')
+        producer.end(True)
+        wait_for(lambda: b'committed' in primary.values('table'), False)
+        put(standby, b'new', b'')
+        self.fail_back(primary, standby, 'table')
+        self.wait_for(primary, lambda: table(primary), {b'key': b'committed', b'other': b'', b'new': b''})
+
+    def test_fork_point_of_a_rebuilt_compacted_replica_is_not_trusted(self):
+        primary, standby = self.start(), self.enterContext(ThreeNodes(EAGER))
+        primary.create('table', **COMPACTED)
+        put(primary, b'common', b'')
+        standby.link_to(primary, '--replicas', '1')
+        self.assert_mirrored(primary, standby, 'table')
+        standby.link('failover', '--execute')
+        put(primary, b'diverged', b'')
+        for step in range(4):
+            put(standby, b'key', b'%d' % step, seconds_later=10 * (step // 3))
+        wait_for(lambda: standby.values('table'), [b'', b'2', b'3'])
+        other = standby.partitions('table')[0]['leader_id'] % 3 + 1
+        standby.request('alter_partition_reassignments', 0, timeout_ms=20_000,
+                        topics=[{'name': 'table', 'partitions': [{'partition_index': 0, 'replicas': [other]}]}])
+        wait_for(lambda: standby.partitions('table')[0]['replica_nodes'], [other])
+        self.fail_back(primary, standby, 'table')
+        self.assertEqual(table(primary), table(standby))
+
+    def test_replica_that_was_down_until_after_the_promotion_copies_its_compacted_log_again(self):
+        primary, standby = self.enterContext(ThreeNodes(EAGER)), self.start()
+        primary.create('table', **COMPACTED)
+        put(primary, b'other', b'')
+        put(primary, b'key', b'common')
+        standby.link_to(primary)
+        self.assert_mirrored(primary, standby, 'table')
+        standby.link('failover', '--execute')
+        put(primary, b'key', b'diverged')
+        put(primary, b'roll', b'', seconds_later=10)
+        segment = primary.brokers[3].data / 'table-0' / f'{0:020}.log'
+        wait_for(lambda: is_compacted_away(b'common', segment))
+        primary.brokers[3].stop()
+        primary.leaders('table', [1, 2])
+        self.fail_back(primary, standby, 'table')
+        primary.promote()
+        primary.launch(3)
+        primary.request('alter_partition_reassignments', 0, timeout_ms=20_000,
+                        topics=[{'name': 'table', 'partitions': [{'partition_index': 0, 'replicas': [3]}]}])
+        wait_for(lambda: primary.partitions('table')[0]['replica_nodes'], [3])
+        self.assertEqual(table(primary), {b'other': b'', b'key': b'common'})
+
+    def test_groups_are_rewound_to_where_a_rewritten_log_diverges(self):
+        primary, standby = self.linked()
+        segment = next(primary.broker.data.glob('orders-0/*.log'))
+        flushed = segment.stat().st_size
+        primary.write('orders', numbers(10, 100))
+        self.assert_mirrored(primary, standby, 'orders')
+        standby.link('failover', '--execute')
+        primary.broker.kill()
+        lose_power(primary.broker, segment, flushed)
+        primary.broker.start()
+        primary.write('orders', numbers(30, prefix=b'rewritten'))
+        primary.commit('billing', 'orders', 40)
+        self.fail_back(primary, standby, 'orders')
+        self.assertEqual((primary.values('orders'), primary.committed('billing', 'orders')), (numbers(100), 10))
+
+    def test_failback_on_the_current_primary_names_the_other_cluster(self):
+        primary, standby = self.linked()
+        standby.link('failover', '--execute')
+        self.assertGreaterEqual(standby.link_status()['links'][0]['sync_age_ms'], 0)
+        self.fail_back(primary, standby, 'orders')
+        primary.promote()
+        rejected = primary.link('failback', '--execute', check=False)
+        self.assertIn('Run the failback on the other cluster', rejected.stdout + rejected.stderr)
+
+
+if __name__ == '__main__':
+    unittest.main(warnings='ignore')
