@@ -14,8 +14,8 @@
 namespace jackdaw::app {
 namespace {
 
-// Longer than any sync interval: the link was deleted, paused or altered.
-constexpr duration unused_registry_expiry = std::chrono::minutes(5);
+// Longer than a round and a sync interval: the link was deleted, paused or altered.
+constexpr duration unused_registry_expiry = std::chrono::minutes(15);
 
 time_point registry_clock() { return net::system_now().steady; }
 
@@ -37,10 +37,14 @@ error schema_sync_error(std::string_view reason, bool may_be_truststore) {
 }  // namespace
 
 struct link_schemas::source {
-  link::registry_settings settings;
+  explicit source(link::registry_settings from) : settings(std::move(from)) {}
+
+  const link::registry_settings settings;
+  time_point used_at{};  // guarded by link_schemas::mutex_
+  // Guards the rest. A promotion's round waits for the periodic one: with new state, it would compare every version.
+  std::mutex round_mutex;
   std::shared_ptr<const net::tls_context> tls;
   admin::registry_mirror mirror{registry_clock};
-  time_point used_at{};
 };
 
 link_schemas::link_schemas(broker::node_host& host) : host_(host) {}
@@ -67,21 +71,17 @@ void link_schemas::sync(link::registry_settings from, bool validate_only, unique
 }
 
 result<void> link_schemas::run_round(const link::registry_settings& from, bool validate_only) {
-  auto state = take_source(from);
-  result<void> outcome;
   try {
+    const auto state = validate_only ? std::make_shared<source>(from) : find_source(from);
+    const std::lock_guard lock(state->round_mutex);
     copy_schemas(*state, validate_only);
+    return {};
   } catch (const admin::failure& why) {
     const bool is_tls = why.reason().find("certificate") != std::string::npos || why.text.starts_with("cannot load");
-    outcome = schema_sync_error(why.reason(), is_tls);
+    return schema_sync_error(why.reason(), is_tls);
   } catch (const std::exception& why) {  // otherwise the future would hide it, and the link would wait forever
-    outcome = schema_sync_error(why.what(), false);
+    return schema_sync_error(why.what(), false);
   }
-  if (validate_only) return outcome;  // the link is new or altered, so its next round checks everything
-  state->used_at = registry_clock();
-  const std::lock_guard lock(mutex_);
-  idle_sources_.push_back(std::move(state));
-  return outcome;
 }
 
 void link_schemas::copy_schemas(source& from, bool validate_only) {
@@ -95,22 +95,19 @@ void link_schemas::copy_schemas(source& from, bool validate_only) {
   from.mirror.sync(remote, local);
 }
 
-// A round owns its state, so two links with the same registry need no further locking.
-std::unique_ptr<link_schemas::source> link_schemas::take_source(const link::registry_settings& settings) {
-  std::unique_ptr<source> taken;
-  std::vector<std::unique_ptr<source>> expired;  // destroyed outside the lock, which shard 0 also takes
+std::shared_ptr<link_schemas::source> link_schemas::find_source(const link::registry_settings& settings) {
+  std::shared_ptr<source> found;
+  std::vector<std::shared_ptr<source>> expired;  // destroyed outside the lock, which shard 0 also takes
+  const auto now = registry_clock();
   const std::lock_guard lock(mutex_);
-  for (auto& idle : std::exchange(idle_sources_, {})) {
-    if (!taken && idle->settings == settings) {
-      taken = std::move(idle);
-    } else {
-      (registry_clock() - idle->used_at > unused_registry_expiry ? expired : idle_sources_).push_back(std::move(idle));
-    }
+  for (auto& known : std::exchange(sources_, {})) {
+    if (known->settings == settings) found = known;
+    const bool is_expired = known.use_count() == 1 && now - known->used_at > unused_registry_expiry;
+    (is_expired ? expired : sources_).push_back(std::move(known));
   }
-  if (taken) return taken;
-  taken = std::make_unique<source>();
-  taken->settings = settings;
-  return taken;
+  if (!found) found = sources_.emplace_back(std::make_shared<source>(settings));
+  found->used_at = now;
+  return found;
 }
 
 void link_schemas::stop() {

@@ -28,14 +28,14 @@ class link_schemas final : public broker::schema_mirror {
 
   result<void> run_round(const link::registry_settings& from, bool validate_only);
   void copy_schemas(source& from, bool validate_only);
-  std::unique_ptr<source> take_source(const link::registry_settings& settings);
+  std::shared_ptr<source> find_source(const link::registry_settings& settings);
 
   broker::node_host& host_;
   broker::node* node_ = nullptr;
   std::mutex mutex_;
   bool is_stopped_ = false;
   std::shared_ptr<net::cancellation> cancellation_;  // created with the first round: it uses a file descriptor
-  std::vector<std::unique_ptr<source>> idle_sources_;
+  std::vector<std::shared_ptr<source>> sources_;
   std::vector<std::future<void>> rounds_;
 };
 
