@@ -47,6 +47,14 @@ def java() -> str:
     return f'{home}/bin/java' if home else 'java'
 
 
+def maven_jars(name: str, pom: pathlib.Path, fix: str = 'Check access to Maven Central.') -> pathlib.Path:
+    """The directory with the runtime dependencies of `pom`."""
+    return cached(f'{name}-{hashlib.sha256(pom.read_bytes()).hexdigest()[:8]}', lambda directory: run(
+        ['mvn', '--batch-mode', '--quiet', '--strict-checksums', '--file', str(pom), f'-Dmaven.repo.local={CACHE}/maven',
+         f'{DEPENDENCY_PLUGIN}:copy-dependencies', '-DincludeScope=runtime', f'-DoutputDirectory={directory}/libs'], directory,
+        fix)) / 'libs'
+
+
 def kafka_jars() -> pathlib.Path:
     if home := os.environ.get('KAFKA_HOME'):
         jars = pathlib.Path(home, 'libs').resolve()
@@ -54,11 +62,16 @@ def kafka_jars() -> pathlib.Path:
             sys.exit(f'Invalid KAFKA_HOME: no Kafka broker jar in {jars}. '
                      'Point it to an extracted Kafka release, or unset it to download Kafka.')
         return jars
-    pom = SETUP / 'pom.xml'
-    return cached(f'kafka-{hashlib.sha256(pom.read_bytes()).hexdigest()[:8]}', lambda directory: run(
-        ['mvn', '--batch-mode', '--quiet', '--strict-checksums', '--file', str(pom), f'-Dmaven.repo.local={CACHE}/maven',
-         f'{DEPENDENCY_PLUGIN}:copy-dependencies', '-DincludeScope=runtime', f'-DoutputDirectory={directory}/libs'], directory,
-        'Check access to Maven Central, or set KAFKA_HOME to an extracted Kafka release.')) / 'libs'
+    return maven_jars('kafka', SETUP / 'pom.xml', 'Check access to Maven Central, or set KAFKA_HOME to an extracted Kafka release.')
+
+
+def zookeeper_kafka_jars() -> pathlib.Path:
+    """Kafka 2.8 and ZooKeeper: the oldest source that a cluster link supports."""
+    return maven_jars('kafka-2.8', SETUP / 'kafka-2.8.xml')
+
+
+def mirror_maker_jars() -> pathlib.Path:
+    return maven_jars('mirror-maker', SETUP / 'mirror-maker.xml')
 
 
 def kafka_release() -> str:
