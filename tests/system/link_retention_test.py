@@ -10,7 +10,7 @@ from links import LinkTest, Producer, ThreeNodes, keyed_batch, now_ms, numbers
 from tiered import wait_for
 
 EAGER = ('log.cleaner.backoff.ms=50', 'log.retention.check.interval.ms=50', 'log.initial.task.delay.ms=0')
-COMPACTED = {'cleanup_policy': 'compact', 'min_cleanable_dirty_ratio': 0.001, 'segment_ms': 1000}
+COMPACTED = {'cleanup_policy': 'compact', 'min_cleanable_dirty_ratio': 0.001, 'segment_ms': 9000}
 
 
 def put(site, key, value, producer=None, seconds_later=0):
