@@ -13,10 +13,10 @@ namespace {
 
 using quota_name = std::pair<metadata::quota_entity, std::string>;
 
-// The source must not be able to grant itself control of this cluster.
+// The source must not be able to grant itself control of this cluster. Even a harmless ACL could be the cluster's
+// first, which locks out its administrators under allow.everyone.if.no.acl.found.
 bool may_copy_acl(const metadata::acl& binding) {
   using enum metadata::resource_type;
-  if (binding.type == cluster) return binding.operation == metadata::acl_operation::idempotent_write;
   return binding.type == topic || binding.type == group || binding.type == transactional_id;
 }
 

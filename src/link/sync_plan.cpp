@@ -32,6 +32,13 @@ bool has_low_epoch(const metadata::topic& topic, leader_epoch source) {
   return false;
 }
 
+bool names_local_topic(const metadata::image& image, const metadata::acl& entry) {
+  if (entry.type != metadata::resource_type::topic || entry.pattern != metadata::pattern_type::literal) return false;
+  if (entry.name == metadata::any_name) return false;
+  const auto* topic = image.find_topic(entry.name);
+  return !can_be_mirrored(entry.name) || (topic != nullptr && image.find_mirror(topic->id()) == nullptr);
+}
+
 mirror_update stop_of(const metadata::topic& topic, mirror_state state, std::string_view detail) {
   auto update = update_of(mirror_change::stop, topic);
   update.state = static_cast<std::int8_t>(state);
@@ -154,6 +161,12 @@ metadata::acl fence_of(std::string_view topic) {
           acl_permission::deny, acl_operation::write,  std::string(any_name)};
 }
 
+metadata::acl fence_marker_of(std::string_view topic) {
+  auto marker = fence_of(topic);
+  marker.principal = "User:jackdaw-link-fence";
+  return marker;
+}
+
 std::vector<metadata::acl> acls_in(const protocol::describe_acls_response& response) {
   using namespace metadata;
   std::vector<acl> all;
@@ -170,11 +183,26 @@ std::vector<metadata::acl> acls_in(const protocol::describe_acls_response& respo
 }
 
 std::vector<metadata::acl> acls_to_copy(const metadata::image& image, std::vector<metadata::acl> of_source) {
-  std::erase_if(of_source, [&image](const metadata::acl& entry) {
-    const auto* topic = entry == fence_of(entry.name) ? image.find_topic(entry.name) : nullptr;
-    return topic != nullptr && image.find_mirror(topic->id()) != nullptr;
-  });
-  return of_source;
+  std::ranges::sort(of_source);
+  std::vector<metadata::acl> copied;
+  for (const auto& entry : of_source) {
+    const auto marker = fence_marker_of(entry.name);
+    const bool is_fence =
+        entry == marker || (entry == fence_of(entry.name) && std::ranges::binary_search(of_source, marker));
+    if (!is_fence && !names_local_topic(image, entry)) copied.push_back(entry);
+  }
+  return copied;
+}
+
+std::vector<metadata::acl> acls_only_here(const metadata::image& image, const std::vector<metadata::acl>& copied) {
+  using enum metadata::resource_type;
+  std::vector<metadata::acl> own;
+  for (const auto& [entry, present] : image.acls()) {
+    const bool is_copyable = entry.type == topic || entry.type == group || entry.type == transactional_id;
+    if (is_copyable && !names_local_topic(image, entry) && !std::ranges::binary_search(copied, entry))
+      own.push_back(entry);
+  }
+  return own;
 }
 
 std::vector<protocol::update_cluster_link_request::source_quota> quotas_in(

@@ -188,7 +188,7 @@ bool source_link::admit_response(std::size_t size) {
     close(fail(errc::corrupt, fmt::format("invalid response size of {} bytes", size)));
   } else if (size > limit) {
     close(fail(errc::too_large, fmt::format("a response of {} bytes exceeds the link's memory limit of {} bytes; "
-                                            "increase {}",
+                                            "increase {} (--memory)",
                                             size, limit, link::key::memory)));
   } else if (!is_sasl && !(lease_ = to_.memory->try_lease(size))) {
     close(fail(errc::busy, fmt::format("not enough free link memory for a response of {} bytes", size)));

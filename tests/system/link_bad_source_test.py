@@ -8,7 +8,7 @@ import inventory
 import kafka
 from broker import free_port
 from link_proxy import Proxy, fetched_partitions, framed
-from links import LinkTest, keyed_batch, numbers
+from links import LINK, LinkTest, keyed_batch, numbers
 
 LEADER_EPOCH, MAGIC, CRC, LAST_OFFSET_DELTA = 12, 16, 17, 23   # positions in a batch
 
@@ -92,6 +92,16 @@ class BadSource(LinkTest):
         for topic in CORRUPT_BATCHES:
             self.assert_mirrored(self.source, self.target, topic)
         self.assert_target_serves()
+
+    def test_alter_that_waits_for_the_source_does_not_undo_another_one(self):
+        def alter_meanwhile(_):
+            del self.proxy.on_request['describe_client_quotas']
+            self.target.link('alter', '--groups', 'billing')
+        self.link()
+        self.proxy.on_request['describe_client_quotas'] = alter_meanwhile
+        self.target.link('alter', '--quotas')
+        settings = self.target.json('link', 'describe', LINK)['settings']
+        self.assertEqual((settings.get('groups'), settings['sync.quotas']), ('billing', 'true'))
 
     def test_link_recovers_from_huge_and_malformed_responses(self):
         self.link()

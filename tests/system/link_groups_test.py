@@ -95,6 +95,18 @@ class Groups(LinkTest):
         target.link('sync')
         self.assertEqual(target.committed('billing', 'orders'), 7)
 
+    def test_offsets_beyond_the_memory_limit_are_reported(self):
+        source, target = self.start(), self.start()
+        source.create('orders', partitions=30)
+        entries = [{'partition_index': index, 'committed_offset': 0, 'committed_metadata': 'x' * 4000} for index in range(30)]
+        for group in range(75):
+            source.request('offset_commit', 8, group_id=f'group-{group}', topics=[{'name': 'orders', 'partitions': entries}])
+        target.link_to(source, '--memory', '4M', '--sync-interval', '60s')
+        self.assertIn('memory', target.link('sync', check=False).stderr)
+        target.link('alter', '--memory', '64M')
+        self.wait_for(target, lambda: target.link('sync', check=False).returncode, 0)
+        self.assertEqual(target.committed('group-74', 'orders', 29), 0)
+
 
 if __name__ == '__main__':
     unittest.main(warnings='ignore')

@@ -203,7 +203,41 @@ class AccessRules(LinkTest):
         target.promote('--fence')
         target.link('sync')
         self.assertEqual([acl['principal'] for acl in target.json('acl', 'list')], ['User:alice'])
-        self.assertEqual(len(source.json('acl', 'list')), 3)
+        self.assertEqual(len(source.json('acl', 'list')), 4)
+
+    def test_own_deny_is_copied_but_no_acl_on_the_cluster_or_a_local_topic(self):
+        source, target = (self.start(AUTHORIZER, 'super.users=User:ANONYMOUS') for _ in range(2))
+        source.create('orders')
+        target.create('payroll')
+        source.run('acl', 'add', '*', 'write', '--deny', '--topic', 'orders')
+        source.run('acl', 'add', 'alice', 'idempotent_write', '--cluster')
+        for topic in 'payroll', '_schemas':
+            source.run('acl', 'add', 'alice', 'read', '--topic', topic)
+        target.link_to(source, '--acls')
+        target.link('sync')
+        self.assertEqual([acl['principal'] for acl in target.json('acl', 'list')], ['User:*'])
+
+    def test_failback_names_the_acls_that_were_revoked_meanwhile(self):
+        primary, standby = (self.start(AUTHORIZER, 'super.users=User:ANONYMOUS') for _ in range(2))
+        primary.create('orders')
+        primary.run('acl', 'add', 'bob', 'read', '--topic', 'orders')
+        standby.link_to(primary, '--acls')
+        standby.link('sync')
+        standby.link('failover', '--execute')
+        standby.run('acl', 'remove', 'bob', 'read', '--topic', 'orders')
+        primary.link_to(standby, '--acls')
+        done = primary.link('failback', '--execute')
+        self.assertIn('User:bob on orders', done.stdout + done.stderr)
+
+    def test_group_that_the_link_may_no_longer_describe_does_not_block_a_promotion(self):
+        source, target = self.start(AUTHORIZER, 'allow.everyone.if.no.acl.found=true'), self.start()
+        source.create('orders')
+        source.commit('retired', 'orders', 0)
+        target.link_to(source)
+        self.wait_for(target, lambda: target.committed('retired', 'orders'), 0)
+        source.run('acl', 'add', 'alice', 'read', '--group', 'retired')
+        target.promote('--wait', '5s')
+        self.assertEqual(target.state('orders'), 'promoted')
 
 
 if __name__ == '__main__':

@@ -48,25 +48,6 @@ task<result<void>> store_access(const link_session* session, protocol::update_cl
   co_return result<void>();
 }
 
-task<result<void>> sync_acls(const link_session* session) {
-  auto read = co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::any);
-  if (!read) co_return read.error();
-  const auto acls = link::acls_to_copy(*session->shard.image, std::move(*read));
-  auto request = session->request(link::action::update_access);
-  request.acls.emplace();
-  for (const auto& a : acls) {
-    request.acls->push_back({static_cast<std::int8_t>(a.type),
-                             a.name,
-                             static_cast<std::int8_t>(a.pattern),
-                             a.principal,
-                             a.host,
-                             static_cast<std::int8_t>(a.operation),
-                             static_cast<std::int8_t>(a.permission),
-                             {}});
-  }
-  co_return co_await store_access(session, std::move(request));
-}
-
 task<result<void>> sync_quotas(const link_session* session) {
   const auto read = co_await read_source_quotas(&session->source);
   if (!read) co_return read.error();
@@ -114,7 +95,41 @@ task<> verify_fences(source_client* source, broker_id broker, link_result* promo
 
 }  // namespace
 
-task<result<void>> sync_access(const link_session* session) {
+task<result<void>> access_sync::sync_acls(const link_session* session) {
+  auto read = co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::any);
+  if (!read) co_return read.error();
+  auto acls = link::acls_to_copy(*session->shard.image, std::move(*read));
+  // Comparing a long list would occupy the controller's shard in every round.
+  const auto local_version = session->shard.image->acls_made_by();
+  if (local_version == local_version_ && acls == acls_) co_return result<void>();
+  auto request = session->request(link::action::update_access);
+  request.acls.emplace();
+  for (const auto& a : acls) {
+    request.acls->push_back({static_cast<std::int8_t>(a.type),
+                             a.name,
+                             static_cast<std::int8_t>(a.pattern),
+                             a.principal,
+                             a.host,
+                             static_cast<std::int8_t>(a.operation),
+                             static_cast<std::int8_t>(a.permission),
+                             {}});
+  }
+  const auto stored = co_await store_access(session, std::move(request));
+  local_version_ = stored ? std::optional(local_version) : std::nullopt;
+  acls_ = std::move(acls);
+  co_return stored;
+}
+
+void access_sync::warn_of_local_acls(const link_session& session, link_result& out) const {
+  if (!local_version_) return;
+  std::vector<std::string> own;
+  for (const auto& a : link::acls_only_here(*session.shard.image, acls_)) own.push_back(a.principal + " on " + a.name);
+  if (own.empty()) return;
+  out.warnings.push_back("These ACLs exist only in this cluster. Remove those that were revoked at the source: " +
+                         some_names(own));
+}
+
+task<result<void>> access_sync::run(const link_session* session) {
   result<void> acls;
   result<void> quotas;
   if (session->source.settings().syncs_acls) acls = co_await sync_acls(session);
@@ -166,6 +181,7 @@ task<> fence_ready_topics(const link_session* session, const link::source_metada
   for (auto& topic : promotion->topics) {
     if (topic.verdict.outcome != topic_outcome::ready || acls.has_fence(topic.name)) continue;
     topic.verdict = link::fence_verdict(acls, topic.name);
+    missing.push_back(link::fence_marker_of(topic.name));
     missing.push_back(link::fence_of(topic.name));
   }
   if (validate_only || promotion->has(topic_outcome::rejected)) co_return;

@@ -1,6 +1,7 @@
 // Copies a source's ACLs, quotas and schemas, and blocks writes at the source for a promotion.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -8,10 +9,23 @@
 
 namespace jackdaw::broker {
 
-// Each does nothing unless the link's settings ask for it.
-task<result<void>> sync_access(const link_session* session);
+class access_sync {
+ public:
+  // Copies ACLs and quotas, if the link's settings ask for them.
+  task<result<void>> run(const link_session* session);
+  // After a failback, this cluster still has its own ACLs from before the failover, which the link does not remove.
+  void warn_of_local_acls(const link_session& session, link_result& out) const;
+
+ private:
+  task<result<void>> sync_acls(const link_session* session);
+
+  std::vector<metadata::acl> acls_;
+  std::optional<metadata::edit_id> local_version_;  // of this cluster's ACLs, when `acls_` were sent
+};
+
+// Does nothing without a registry URL.
 task<result<void>> sync_schemas(shard_state& shard, link::registry_settings from, bool validate_only);
-// Only reads what sync_access() would copy.
+// Only reads what access_sync would copy.
 task<result<void>> check_access_permissions(source_client* source);
 
 // Denies writes to the ready topics of `promotion`, unless `validate_only`. A topic remains ready once every source

@@ -2,9 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "access_sync.hpp"
-#include "switchover.hpp"
-
 namespace jackdaw::broker {
 namespace {
 
@@ -84,7 +81,7 @@ std::string link_sync::error() const { return round_error_.empty() ? schema_erro
 
 sync_status link_sync::status() const {
   const auto age = std::chrono::duration_cast<std::chrono::milliseconds>(time_without_sync());
-  return {synced_at_ ? age.count() : -1, error(), topics_.skipped()};
+  return {synced_at_ ? age.count() : -1, error(), parts_.topics.skipped()};
 }
 
 task<> link_sync::run() {
@@ -107,22 +104,23 @@ task<> link_sync::run() {
 }
 
 task<link_result> link_sync::execute(const link_command* command) {
-  if (command->what == link::action::promote)
-    co_return co_await promote_mirrors(&*session_, &topics_, &offsets_, command);
+  if (command->what == link::action::promote) co_return co_await promote_mirrors(&*session_, &parts_, command);
   if (command->what == link::action::sync) co_return co_await sync_round(command);
   // First, because the controller may commit a failback whose response is lost.
-  offsets_.on_failback();
+  parts_.offsets.on_failback();
   auto out = co_await fail_back_topics(&*session_, command);
-  if (out.has(link::topic_outcome::done)) co_await sync_round(nullptr);
+  if (!out.has(link::topic_outcome::done)) co_return out;
+  co_await sync_round(nullptr);
+  parts_.access.warn_of_local_acls(*session_, out);
   co_return out;
 }
 
 task<link_result> link_sync::sync_round(const link_command* command) {
-  const auto source = co_await topics_.run(&*session_, command);
-  auto problem = source ? topics_.error() : source.error().detail;
+  const auto source = co_await parts_.topics.run(&*session_, command);
+  auto problem = source ? parts_.topics.error() : source.error().detail;
   if (source) {
-    const auto offsets = co_await offsets_.run(&*session_, &*source, nullptr);
-    const auto access = co_await sync_access(&*session_);
+    const auto offsets = co_await parts_.offsets.run(&*session_, &*source, nullptr);
+    const auto access = co_await parts_.access.run(&*session_);
     if (problem.empty()) problem = access ? offsets.error : access.error().detail;
   }
   if (source && command != nullptr) {

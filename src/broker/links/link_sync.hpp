@@ -8,8 +8,7 @@
 
 #include "jackdaw/link/health.hpp"
 #include "link_progress.hpp"
-#include "offset_sync.hpp"
-#include "topic_sync.hpp"
+#include "switchover.hpp"
 
 namespace jackdaw::broker {
 
@@ -47,8 +46,7 @@ class link_sync {
   link_identity link_;
   std::unique_ptr<source_client> source_;
   std::optional<link_session> session_;
-  topic_sync topics_;
-  offset_sync offsets_;
+  sync_parts parts_;
   link::health_monitor health_;
   std::deque<std::shared_ptr<job>> jobs_;  // the first one may be running
   wait_list submitted_;

@@ -76,12 +76,18 @@ class source_client {
   using channel_ptr = std::shared_ptr<channel>;
   using frame_result = result<std::shared_ptr<buffer>>;
 
+  // Decoded rows are larger than their bytes, so the link's memory limits them too.
   template <class Response>
-  static result<source_response<Response>> decode(frame_result frame, std::int16_t version) {
+  result<source_response<Response>> decode(frame_result frame, std::int16_t version) const {
     if (!frame) return frame.error();
-    auto decoded = protocol::decode_response<Response>((*frame)->view(), version);
-    if (!decoded) return fail(errc::corrupt, "invalid response from the source: " + decoded.error().detail);
-    return source_response<Response>{std::move(*frame), version, std::move(decoded->body)};
+    source_response<Response> out{std::move(*frame), version, {}};
+    protocol::reader in(out.frame->view(), limits_->memory.limit());
+    const auto header = protocol::decode_response_header(in, *protocol::find_api(Response::api_key), version);
+    if (header) out.body.decode(in, version);
+    in.expect_end();
+    if (header && in.ok()) return out;
+    const auto why = header ? protocol::wire_failure(in, Response::message_name, version) : header.error();
+    return fail(errc::corrupt, "invalid response from the source, or too large for the link's --memory: " + why.detail);
   }
 
   channel_ptr find_verified(broker_id to) const;

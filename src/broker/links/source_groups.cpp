@@ -22,6 +22,11 @@ constexpr std::size_t group_requests_in_flight = 16;
 constexpr std::size_t groups_per_request = 16;
 constexpr std::size_t commit_metadata_bytes_max = 4096;
 
+// A group that the link may no longer describe is hidden, like one that it never could.
+bool is_gone(error_code code) {
+  return code == error_code::group_id_not_found || code == error_code::group_authorization_failed;
+}
+
 class group_reader {
  public:
   group_reader(source_client& source, const group_query& query) : source_(source), query_(query) {}
@@ -37,7 +42,9 @@ class group_reader {
     }
     co_await when_all(std::exchange(parts, std::vector<task<>>()));
     std::map<broker_id, std::vector<std::string>> by_coordinator;
-    for (const auto& [name, group] : out_.groups) by_coordinator[group.coordinator].push_back(name);
+    for (const auto& [name, group] : out_.groups) {
+      if (!group.is_read) by_coordinator[group.coordinator].push_back(name);
+    }
     for (const auto& [id, names] : by_coordinator) parts.push_back(fetch_at(id, &names));
     co_await when_all(std::move(parts));
     co_return std::move(out_);
@@ -54,6 +61,15 @@ class group_reader {
     return static_cast<bool>(response);
   }
 
+  // The results of a round are kept until its end, outside the budget for responses.
+  bool reserve(std::size_t bytes) {
+    kept_bytes_ += bytes;
+    if (!is_full()) return true;
+    out_.error = "the source has too many groups or offsets for the link's memory: raise --memory, or narrow --groups";
+    return false;
+  }
+  bool is_full() const { return kept_bytes_ > 2 * source_.limits().memory.limit(); }
+
   task<> list_at(broker_id broker) {
     const protocol::list_groups_request request;
     const auto response = co_await source_.call(broker, list_groups_versions, &request);
@@ -62,6 +78,7 @@ class group_reader {
       out_.error = link::source_error("ListGroups", response->body.error_code);
     for (const auto& row : response->body.groups) {
       if (row.protocol_type == "share" || !source_.settings().groups.matches(row.group_id)) continue;
+      if (!reserve(2 * (sizeof(source_group) + row.group_id.size()))) break;
       const bool has_members = !row.group_state.empty() && row.group_state != "Empty" && row.group_state != "Dead";
       out_.groups[std::string(row.group_id)] = {broker, has_members};
     }
@@ -72,6 +89,10 @@ class group_reader {
     request.key = name;
     const auto response = co_await source_.call(source_client::any_broker, find_coordinator_versions, &request);
     if (!has_responded(response)) co_return;
+    if (is_gone(response->body.error_code)) {
+      out_.groups[name].is_read = true;
+      co_return;
+    }
     if (response->body.error_code != error_code::none)
       co_return note_error(name, "FindCoordinator", response->body.error_code);
     out_.groups[name] = {response->body.node_id};
@@ -79,7 +100,7 @@ class group_reader {
 
   task<> fetch_at(broker_id broker, const std::vector<std::string>* names) {
     std::span<const std::string> left(*names);
-    while (!left.empty()) {
+    while (!left.empty() && !is_full()) {
       const auto version =
           co_await source_.negotiate(broker, protocol::offset_fetch_request::api_key, offset_fetch_versions);
       if (!has_responded(version)) co_return;
@@ -112,7 +133,7 @@ class group_reader {
   void add_commits(std::string_view name, const Row& row) {
     const auto found = out_.groups.find(name);
     if (found == out_.groups.end() || found->second.is_read) return;
-    if (row.error_code != error_code::none && row.error_code != error_code::group_id_not_found)
+    if (row.error_code != error_code::none && !is_gone(row.error_code))
       return note_error(name, "OffsetFetch", row.error_code);
     auto& group = found->second;
     group.is_read = true;
@@ -126,6 +147,8 @@ class group_reader {
           continue;
         }
         const auto text = p.metadata.value_or("");
+        group.is_read = reserve(sizeof(source_commit) + text.size()) && group.is_read;
+        if (is_full()) return;
         group.commits.push_back({mirror->second, p.partition_index, p.committed_offset, p.committed_leader_epoch,
                                  std::string(text.size() <= commit_metadata_bytes_max ? text : "")});
       }
@@ -135,6 +158,7 @@ class group_reader {
   source_client& source_;
   const group_query& query_;
   source_groups out_;
+  std::size_t kept_bytes_ = 0;
 };
 
 }  // namespace

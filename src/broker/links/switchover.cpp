@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "access_sync.hpp"
 #include "link_progress.hpp"
 #include "source_offsets.hpp"
 
@@ -63,14 +62,14 @@ class promotion {
         image_(std::move(image)),
         selected_(select_mirrors(*image_, session.link.id, command)) {}
 
-  task<link_result> run(const link::source_metadata* source, const topic_sync* topics, offset_sync* offsets) {
-    select(*topics);
+  task<link_result> run(const link::source_metadata* source, sync_parts* parts) {
+    select(parts->topics);
     if (out_.topics.empty()) co_return no_matching_mirror(command_);
     if (out_.has(topic_outcome::rejected) || !out_.has(topic_outcome::ready)) co_return std::move(out_);
     if (command_.fences) co_await fence_ready_topics(&session_, source, command_.validate_only, &out_);
     const auto ends = co_await read_ends(source);
     co_await compare_with(&ends);
-    if (command_.validate_only || is_ready()) co_await sync_once_more(source, offsets);
+    if (command_.validate_only || is_ready()) co_await sync_once_more(source, parts);
     if (!is_ready()) co_return std::move(out_);
     co_await check_unchanged(&ends);
     if (!is_ready()) co_return std::move(out_);
@@ -125,14 +124,16 @@ class promotion {
     }
   }
 
-  task<> sync_once_more(const link::source_metadata* source, offset_sync* offsets) {
+  task<> sync_once_more(const link::source_metadata* source, sync_parts* parts) {
     const auto schemas = co_await sync_schemas(session_.shard, session_.source.settings().registry, false);
     if (!schemas)
       out_.hold_ready_topics({topic_outcome::waiting, "cannot copy the schemas: " + schemas.error().detail});
-    const auto access = co_await sync_access(&session_);
+    const auto access = co_await parts->access.run(&session_);
     if (!access)
       out_.hold_ready_topics({topic_outcome::waiting, "cannot copy ACLs or quotas: " + access.error().detail});
-    const auto synced = co_await offsets->run(&session_, source, &command_);
+    if (std::ranges::any_of(selected_, [](const auto& entry) { return !entry.second.mirror->forks.empty(); }))
+      parts->access.warn_of_local_acls(session_, out_);
+    const auto synced = co_await parts->offsets.run(&session_, source, &command_);
     if (!synced.error.empty()) out_.hold_ready_topics({topic_outcome::waiting, "cannot copy offsets: " + synced.error});
     if (!synced.active_at_source.empty()) {
       out_.warnings.push_back(
@@ -168,16 +169,15 @@ class promotion {
 
 }  // namespace
 
-task<link_result> promote_mirrors(const link_session* session, topic_sync* topics, offset_sync* offsets,
-                                  const link_command* command) {
-  const auto source = co_await topics->run(session, command);
+task<link_result> promote_mirrors(const link_session* session, sync_parts* parts, const link_command* command) {
+  const auto source = co_await parts->topics.run(session, command);
   if (!source) {
     co_return link_failure(
         protocol::error_code::coordinator_not_available,
         fmt::format("{}. If the source is lost, run: jackdaw link failover {}", source.error().detail, command->name));
   }
   promotion attempt(*session, *command, session->shard.image);
-  co_return co_await attempt.run(&*source, topics, offsets);
+  co_return co_await attempt.run(&*source, parts);
 }
 
 task<link_result> fail_over_mirrors(shard_state& shard, link_identity link, const link_command* command) {

@@ -102,6 +102,12 @@ task<result<link::source_metadata>> topic_sync::run(const link_session* session,
 }
 
 task<> topic_sync::send_updates(const link_session* session, std::vector<link::mirror_update> updates) {
+  for (auto& update : updates) {
+    // A larger topic grows in the next rounds.
+    const auto* local = session->shard.image->find_topic(update.topic_id);
+    const auto existing = local != nullptr ? local->partition_count() : 0;
+    update.partition_count = std::min(update.partition_count, existing + controller::partitions_per_request_max);
+  }
   for (std::size_t first = 0; first < updates.size();) {
     auto request = session->request(link::action::update_mirrors);
     std::int64_t partitions = 0;

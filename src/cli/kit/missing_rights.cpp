@@ -19,7 +19,7 @@ failure with_way_to_rights(context& ctx, failure why) {
   constexpr std::string_view end_of_codes = "_AUTHORIZATION_FAILED";  // Kafka has one for each type of resource
   if (why.text.find(end_of_codes) == std::string::npos) return why;
   // The message quotes the source of a cluster link, whose ACLs this cluster cannot explain.
-  if (why.code == protocol::error_code::invalid_request) return why;
+  if (why.text.find("failed at the source") != std::string::npos) return why;
   const auto client = attempt([&] { return &ctx.client(); });
   if (!client) return why;
   why.text += "; an administrator can find the missing ACLs with: jackdaw acl explain " +
