@@ -3,6 +3,7 @@
 import os
 import pathlib
 import struct
+import time
 import unittest
 
 import kafka
@@ -10,13 +11,11 @@ from links import LinkTest, Producer, ThreeNodes, keyed_batch, now_ms, numbers
 from tiered import wait_for
 
 EAGER = ('log.cleaner.backoff.ms=50', 'log.retention.check.interval.ms=50', 'log.initial.task.delay.ms=0')
-COMPACTED = {'cleanup_policy': 'compact', 'min_cleanable_dirty_ratio': 0.001, 'segment_ms': 9000}
+COMPACTED = {'cleanup_policy': 'compact', 'min_cleanable_dirty_ratio': 0.001, 'segment_ms': 3_600_000}
 
 
-def put(site, key, value, producer=None, seconds_later=0):
-    """A later timestamp rolls the segment."""
+def put(site, key, value, producer=None):
     batch = bytearray(keyed_batch([(key, value)]))
-    struct.pack_into('>qq', batch, 27, *[now_ms() + 1000 * seconds_later] * 2)
     if producer:
         site.request('add_partitions_to_txn', 3, v3_and_below_transactional_id=producer.transactional_id,
                      v3_and_below_producer_id=producer.id, v3_and_below_producer_epoch=producer.epoch,
@@ -25,6 +24,16 @@ def put(site, key, value, producer=None, seconds_later=0):
         struct.pack_into('>qhi', batch, 43, producer.id, producer.epoch, 0)
     struct.pack_into('>I', batch, 17, kafka.crc32c(bytes(batch[21:])))
     site.produce('table', bytes(batch), 0, producer and producer.transactional_id)
+
+
+def put_into_new_segment(site, key, value):
+    def set_segment_ms(ms):
+        site.request('incremental_alter_configs', 1, resources=[{'resource_type': 2, 'resource_name': 'table', 'configs': [
+            {'name': 'segment.ms', 'config_operation': 0, 'value': str(ms)}]}])
+        time.sleep(0.1)
+    set_segment_ms(1)
+    put(site, key, value)
+    set_segment_ms(COMPACTED['segment_ms'])
 
 
 def table(site):
@@ -74,7 +83,7 @@ class Failback(LinkTest):
         producer = Producer(primary, 'writer')
         put(primary, b'key', b'committed')
         put(primary, b'key', b'open at the failover', producer)
-        put(primary, b'other', b'', seconds_later=10)
+        put_into_new_segment(primary, b'other', b'')
         standby.link_to(primary)
         self.assert_mirrored(primary, standby, 'table')
         standby.link('failover', '--execute')
@@ -92,9 +101,10 @@ class Failback(LinkTest):
         self.assert_mirrored(primary, standby, 'table')
         standby.link('failover', '--execute')
         put(primary, b'diverged', b'')
-        for step in range(4):
-            put(standby, b'key', b'%d' % step, seconds_later=10 * (step // 3))
-        wait_for(lambda: standby.values('table'), [b'', b'2', b'3'])
+        for value in numbers(3):
+            put(standby, b'key', value)
+        put_into_new_segment(standby, b'roll', b'')
+        wait_for(lambda: standby.values('table'), [b'', b'2', b''])
         other = standby.partitions('table')[0]['leader_id'] % 3 + 1
         standby.request('alter_partition_reassignments', 0, timeout_ms=20_000,
                         topics=[{'name': 'table', 'partitions': [{'partition_index': 0, 'replicas': [other]}]}])
@@ -111,7 +121,7 @@ class Failback(LinkTest):
         self.assert_mirrored(primary, standby, 'table')
         standby.link('failover', '--execute')
         put(primary, b'key', b'diverged')
-        put(primary, b'roll', b'', seconds_later=10)
+        put_into_new_segment(primary, b'roll', b'')
         segment = primary.brokers[3].data / 'table-0' / f'{0:020}.log'
         wait_for(lambda: is_compacted_away(b'common', segment))
         primary.brokers[3].stop()

@@ -63,7 +63,6 @@ task<link_result> change_link_state(shard_state& shard, link_identity link, cons
 }
 
 task<link_result> run_link_command(shard_state& shard, const link_command* command) {
-  shard.catch_up();
   const auto* found = shard.image->links().find(command->name);
   const auto current = found != nullptr ? *found : nullptr;
   if (command->what == link::action::create) {
@@ -194,7 +193,6 @@ task<> handle_describe_cluster_links(request_ptr r) {
     response.error_code = error_code::cluster_authorization_failed;
     co_return r->respond(response);
   }
-  shard.catch_up();
   link_progress progress;
   if (detail == link::detail_level::this_broker) {
     progress = co_await progress_of_broker(shard, name);

@@ -31,7 +31,7 @@ task<link_verdicts> update_link(shard_state& shard, asker sender, protocol::upda
     }
   }
   out.mirrors.resize(request.mirrors.size(), out.whole);
-  shard.catch_up();
+  co_await next_turn(shard);  // a new batch of events first applies the change to this shard's image
   co_return out;
 }
 

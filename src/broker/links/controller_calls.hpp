@@ -32,7 +32,6 @@ struct link_verdicts {
   controller::verdict whole;
   std::vector<controller::verdict> mirrors;  // one for each update, also if the whole request failed
 };
-// When it returns without an error, this shard's image has the change.
 task<link_verdicts> update_link(shard_state& shard, asker sender, protocol::update_cluster_link_request request);
 
 std::string describe_verdict(const controller::verdict& v);

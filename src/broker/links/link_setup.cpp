@@ -73,7 +73,6 @@ task<link_result> set_up_link(shard_state& shard, std::shared_ptr<const metadata
     const auto schemas = co_await sync_schemas(shard, settings->registry, true);
     if (!schemas) co_return source_failure(schemas.error().detail);
   }
-  shard.catch_up();
   if (const auto* now = shard.image->find_link(command->name);
       current && now != nullptr && now->settings != before.settings) {
     // The CLI retries, and so applies its change to the new settings.

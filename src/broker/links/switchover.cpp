@@ -64,6 +64,7 @@ class promotion {
 
   task<link_result> run(const link::source_metadata* source, sync_parts* parts) {
     select(parts->topics);
+    if (wait_for_new_topics(*source, parts->topics)) co_return std::move(out_);
     if (out_.topics.empty()) co_return no_matching_mirror(command_);
     if (out_.has(topic_outcome::rejected) || !out_.has(topic_outcome::ready)) co_return std::move(out_);
     if (command_.fences) co_await fence_ready_topics(&session_, source, command_.validate_only, &out_);
@@ -92,6 +93,17 @@ class promotion {
     if (!left_behind.empty())
       out_.warnings.push_back("These source topics match, but are not mirrored: " + some_names(left_behind));
     warn_of_local_fences(*image_, out_);
+  }
+
+  // This shard's image may not yet have the mirrors that were just created.
+  bool wait_for_new_topics(const link::source_metadata& source, const topic_sync& topics) {
+    const auto known = out_.topics.size();
+    const auto selection = link::select_topics(*image_, session_.link.id, session_.source.settings().topics, source);
+    for (const auto& name : selection.added) {
+      if (command_.selects(name) && !topics.skipped().contains(name))
+        out_.topics.push_back({name, {topic_outcome::waiting, "the mirror is being created"}});
+    }
+    return out_.topics.size() > known;
   }
 
   task<source_ends> read_ends(const link::source_metadata* source) {
