@@ -88,6 +88,8 @@ class Failback(LinkTest):
         self.assert_mirrored(primary, standby, 'table')
         standby.link('failover', '--execute')
         producer.end(True)
+        wait_for(lambda: primary.offset('table'), 4)
+        primary.restart()   # starts the cleaner without rolling the segment
         wait_for(lambda: b'committed' in primary.values('table'), False)
         put(standby, b'new', b'')
         self.fail_back(primary, standby, 'table')
