@@ -44,6 +44,9 @@ set(local_retention _ZN7jackdaw3log19local_retention_jobC1ERKNS0_13partition_log
 set(relation_to _ZN7jackdaw4tier11relation_toERKNS_8metadata10remote_logERKNS_3log13leader_epochsENS_14strong_ordinalINS_10offset_tagElLl0EEE)
 set(load_index _ZN7jackdaw4tier10load_indexERNS0_12object_storeERKNS0_12log_locationERKNS_8metadata12remote_rangeE)
 set(of_orphans _ZN7jackdaw4tier11cleanup_job10of_orphansERKNS0_12log_locationENS0_10sweep_viewENS_14strong_ordinalINS_10offset_tagElLl0EEERm)
+set(promotion_verdict _ZN7jackdaw4link17promotion_verdictESt4spanIKNS0_18partition_progressELm18446744073709551615EES1_IKNS0_14source_offsetsELm18446744073709551615EENSt6chrono8durationIlSt5ratioILl1ELl1000000000EEEE)
+set(capped_offset _ZN7jackdaw4link13capped_offsetENS_8protocol22mirror_offsets_request13source_offsetENS_14strong_ordinalINS_10offset_tagElLl0EEE)
+set(fork_point_of _ZN7jackdaw4link13fork_point_ofERKNS_8metadata10fork_pointERKNS0_14source_offsetsE)
 target_link_options(jackdaw_sim INTERFACE LINKER:--wrap=${alter_partition} LINKER:--wrap=${eligible}
   LINKER:--wrap=${last_stable} LINKER:--wrap=${share_write} LINKER:--wrap=${reconcile}
   LINKER:--wrap=${place_to_compare} LINKER:--wrap=${find_difference}
@@ -53,11 +56,14 @@ target_link_options(jackdaw_sim INTERFACE LINKER:--wrap=${alter_partition} LINKE
   LINKER:--wrap=${propose_isr} LINKER:--wrap=${restore_client_batch} LINKER:--wrap=${assign_replicas}
   LINKER:--wrap=${alter_reassignments}
   LINKER:--wrap=${local_retention} LINKER:--wrap=${relation_to} LINKER:--wrap=${load_index} LINKER:--wrap=${of_orphans}
+  LINKER:--wrap=${promotion_verdict} LINKER:--wrap=${capped_offset} LINKER:--wrap=${fork_point_of}
   LINKER:--wrap=${settings_of_brokers} LINKER:--wrap=${coordinator_ids})
 set_source_files_properties(plants_of_schemas.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "JACKDAW_REGISTRY_ANSWER=\"${registry_answer}\";JACKDAW_REGISTRY_REPLAY=\"${registry_replay}\";JACKDAW_REGISTRY_RECORDS=\"${registry_records}\";JACKDAW_REGISTRY_MAY_CHANGE=\"${registry_may_change}\"")
 set_source_files_properties(plants_of_tiering.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "JACKDAW_LOCAL_RETENTION=\"${local_retention}\";JACKDAW_RELATION_TO=\"${relation_to}\";JACKDAW_LOAD_INDEX=\"${load_index}\";JACKDAW_OF_ORPHANS=\"${of_orphans}\"")
+set_source_files_properties(plants_of_links.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
+  COMPILE_DEFINITIONS "JACKDAW_PROMOTION_VERDICT=\"${promotion_verdict}\";JACKDAW_CAPPED_OFFSET=\"${capped_offset}\";JACKDAW_FORK_POINT_OF=\"${fork_point_of}\"")
 set_source_files_properties(plants_of_starts.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "JACKDAW_RECONCILE=\"${reconcile}\"")
 set_source_files_properties(plants_of_disks.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
@@ -100,6 +106,9 @@ add_test(NAME sim_tiered COMMAND jackdaw-sim --seeds 8 --as-found
 add_test(NAME sim_tiered_retries COMMAND jackdaw-sim --once --as-found --seeds 20 --scenario tiered-retries)
 # A failed upload takes effect after a sweep has passed its offsets.
 add_test(NAME sim_late_upload COMMAND jackdaw-sim --once --as-found --seed 18 --scenario tiered-unclean)
+
+add_test(NAME sim_links COMMAND jackdaw-sim --seeds 10 --once --as-found --scenario link-migration link-failover link-truncated
+  link-expired link-recreated link-compacted link-compacted-transactions link-compacted-failover link-trimmed link-tiered)
 
 file(GLOB unit_tests CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/unit/sim/*.cpp)
 jackdaw_test(unit_sim SOURCES ${unit_tests} LINKS jackdaw_sim)

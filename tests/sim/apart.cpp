@@ -9,6 +9,8 @@
 #include <deque>
 #include <exception>
 
+#include "linked_run.hpp"
+
 namespace jackdaw::sim {
 namespace {
 
@@ -45,9 +47,10 @@ void on_abort(int) {
 }
 
 run_outcome run_here(const run_plan& plan) {
-  world w(plan);
+  shared_run shared;
+  world w(plan, shared);
   running = &w;
-  auto o = w.run();
+  auto o = plan.scenario.link ? run_linked(plan, w) : w.run();
   running = nullptr;
   return o;
 }

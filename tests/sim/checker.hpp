@@ -8,6 +8,7 @@
 
 #include "facts.hpp"
 #include "jackdaw/base/unique_function.hpp"
+#include "link_facts.hpp"
 
 namespace jackdaw::sim {
 
@@ -66,6 +67,9 @@ class checker {
   virtual void on(const schema_deleted&) {}
   virtual void on(const schema_shown&) {}
   virtual void on(const schema_looked_for&) {}
+  virtual void on(const local_commit&) {}
+  virtual void on(const mirrored_offset_fetched&) {}
+  virtual void on(const mirror_compared&) {}
   virtual void on(const work_unfinished&) {}
   // After the last fact.
   virtual void at_end() {}
@@ -96,5 +100,6 @@ void add_transaction_checkers(checker_list& to);
 void add_schema_checkers(checker_list& to);
 void add_cluster_checkers(checker_list& to);
 void add_error_checkers(checker_list& to);
+void add_link_checkers(checker_list& to);
 
 }  // namespace jackdaw::sim

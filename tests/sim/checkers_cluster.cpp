@@ -156,6 +156,7 @@ checker_list all_checkers(checker::violation_function& violated) {
   add_cluster_checkers(all);
   add_error_checkers(all);
   add_transaction_checkers(all);
+  add_link_checkers(all);
   for (auto& c : all) c->tell(&violated);
   return all;
 }

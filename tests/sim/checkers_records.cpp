@@ -1,6 +1,7 @@
 // What becomes of records.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <unordered_map>
@@ -13,6 +14,18 @@ namespace {
 
 using place = std::pair<log_number, std::int64_t>;
 
+// A record can be deleted before its producer receives the acknowledgement.
+class deleted_prefixes {
+ public:
+  void on(const records_deleted& f) { ends_[f.log] = std::max(ends_[f.log], f.before); }
+  void on(const records_gone& f) { ends_[f.log] = std::min(ends_[f.log], f.from); }
+  void on(const log_deleted& f) { ends_.erase(f.log); }
+  bool contains(log_number log, offset at) { return at < ends_[log]; }
+
+ private:
+  std::map<log_number, offset> ends_;
+};
+
 // What was acknowledged is there at the end, where the answer said, unless somebody has deleted it.
 class acknowledged_records_are_kept final : public checker {
  public:
@@ -22,21 +35,25 @@ class acknowledged_records_are_kept final : public checker {
   void on(const records_acknowledged& f) override {
     if (!f.is_durable || compacted_.contains(f.log)) return;
     for (std::uint32_t i = 0; i < f.count; ++i) {
+      if (f.base != no_offset && deleted_.contains(f.log, f.base + i)) continue;
       promised_[f.first + i] = {f.log, f.base == no_offset ? -1 : f.base.value() + i};
     }
   }
   void on(const records_deleted& f) override {
+    deleted_.on(f);
     std::erase_if(promised_,
                   [&f](const auto& p) { return p.second.first == f.log && p.second.second < f.before.value(); });
   }
   // Where an answer didn't say the offset, the record may be among them.
   void on(const records_gone& f) override {
+    deleted_.on(f);
     std::erase_if(promised_, [&f](const auto& p) {
       const auto [log, at] = p.second;
       return log == f.log && (at < 0 || at >= f.from.value());
     });
   }
   void on(const log_deleted& f) override {
+    deleted_.on(f);
     std::erase_if(promised_, [&f](const auto& p) { return p.second.first == f.log; });
   }
   void on(const record_kept& f) override {
@@ -57,6 +74,7 @@ class acknowledged_records_are_kept final : public checker {
  private:
   std::map<std::uint64_t, place> promised_;
   std::set<log_number> compacted_;
+  deleted_prefixes deleted_;
 };
 
 // The same whenever somebody looks at a whole log.
@@ -67,17 +85,24 @@ class acknowledged_records_are_everywhere final : public checker {
   void on(const log_compacted& f) override { compacted_.insert(f.log); }
   void on(const records_acknowledged& f) override {
     if (!f.is_durable || f.base == no_offset || compacted_.contains(f.log)) return;
-    for (std::uint32_t i = 0; i < f.count; ++i) promised_[f.log].emplace(f.base + i, f.first + i);
+    for (std::uint32_t i = 0; i < f.count; ++i) {
+      if (!deleted_.contains(f.log, f.base + i)) promised_[f.log].emplace(f.base + i, f.first + i);
+    }
   }
   void on(const records_deleted& f) override {
+    deleted_.on(f);
     auto& promised = promised_[f.log];
     promised.erase(promised.begin(), promised.lower_bound(f.before));
   }
   void on(const records_gone& f) override {
+    deleted_.on(f);
     auto& promised = promised_[f.log];
     promised.erase(promised.lower_bound(f.from), promised.end());
   }
-  void on(const log_deleted& f) override { promised_.erase(f.log); }
+  void on(const log_deleted& f) override {
+    deleted_.on(f);
+    promised_.erase(f.log);
+  }
   void on(const log_read& f) override {
     auto found = f.records.begin();
     for (const auto& [at, record] : promised_[f.log]) {
@@ -92,6 +117,7 @@ class acknowledged_records_are_everywhere final : public checker {
  private:
   std::map<log_number, std::map<offset, std::uint64_t>> promised_;
   std::set<log_number> compacted_;
+  deleted_prefixes deleted_;
 };
 
 // No record is there twice, or read at two offsets: the simulator's producers repeat only what is idempotent.

@@ -15,6 +15,7 @@ const char* name_of(transaction_fate fate) {
     case transaction_fate::committed: return "was committed";
     case transaction_fate::aborted: return "was aborted";
     case transaction_fate::unknown: return "may have been committed";
+    case transaction_fate::split: return "a failover interrupted";
   }
   return "";
 }
@@ -60,7 +61,8 @@ class transactions_are_whole final : public checker {
     for (const auto& [number, t] : all_) {
       const auto found = read.find(number);
       const std::uint32_t count = found == read.end() ? 0 : found->second;
-      const bool is_right = (count == t.records && t.fate != transaction_fate::aborted) ||
+      const bool is_right = t.fate == transaction_fate::split ||
+                            (count == t.records && t.fate != transaction_fate::aborted) ||
                             (count == 0 && t.fate != transaction_fate::committed);
       if (is_right) {
         if (t.fate == transaction_fate::unknown && count != 0) came_about_.insert(number);

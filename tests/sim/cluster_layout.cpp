@@ -18,7 +18,9 @@ std::string to_string(node_roles roles) {
   return roles.is_broker ? "broker" : "controller";
 }
 
-std::string host_name(broker_id id) { return "node" + std::to_string(id.value()); }
+std::string cluster_layout::host_name(broker_id id) const {
+  return (is_second ? "standby" : "node") + std::to_string(id.value());
+}
 
 std::optional<int> cluster_layout::node_named(const std::string& host) const {
   for (int id = 1; id <= size(); ++id) {

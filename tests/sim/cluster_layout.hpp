@@ -19,15 +19,13 @@ struct node_roles {
 // The value of process.roles.
 std::string to_string(node_roles roles);
 
-inline constexpr const char* cluster_id = "4L6g3nShT-eMCtK--X86sw";
-
 // Nodes listen at the same ports, each at its own host.
 inline constexpr std::uint16_t client_port = 9092;
 inline constexpr std::uint16_t quorum_port = 9093;
-std::string host_name(broker_id id);
 
 // Brokers have the ids from 1 on, in every shape: clients and replicas are theirs. Controllers without a broker follow.
 struct cluster_layout {
+  bool is_second = false;  // the destination of a cluster link, which has its own ID, host names and subnet
   cluster_shape shape = cluster_shape::combined;
   int brokers = 1;
   int lone_controllers = 0;
@@ -40,6 +38,8 @@ struct cluster_layout {
   int size() const noexcept { return brokers + lone_controllers; }
   node_roles first_roles(broker_id id) const;
   std::vector<broker_id> first_voters() const;
+  const char* cluster_id() const noexcept { return is_second ? "bGlua2VkLWNsdXN0ZXItMg" : "4L6g3nShT-eMCtK--X86sw"; }
+  std::string host_name(broker_id id) const;
   std::optional<int> node_named(const std::string& host) const;
 };
 

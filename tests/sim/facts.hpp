@@ -81,8 +81,8 @@ struct offset_in_transaction {
   transaction_number transaction = 0;
   std::uint32_t group = 0;
 };
-// `unknown`: its producer never learned it, and went on as another one.
-enum class transaction_fate : std::uint8_t { committed, aborted, unknown };
+// `unknown`: its producer never learned it, and went on as another one. `split`: a failover may have kept a part of it.
+enum class transaction_fate : std::uint8_t { committed, aborted, unknown, split };
 struct transaction_ended {
   transaction_number transaction = 0;
   transaction_fate fate = transaction_fate::unknown;

@@ -155,7 +155,7 @@ class wrong_identities final : public fault {
   void end(world& w) {
     if (ill_ == nullptr) return;
     auto& n = *std::exchange(ill_, nullptr);
-    if (n.is_serving()) w.violated("disks are known by their ids", host_name(n.id()) + " serves without knowing one");
+    if (n.is_serving()) w.violated("disks are known by their ids", n.host_name() + " serves without knowing one");
     n.crash(testing::crash_kind::process, false);
     if (!is_copied_) (void)n.disk().rename("/kept-identity", identity_);
     if (is_copied_) std::erase(n.log_directories(), other_);

@@ -47,6 +47,42 @@ class cut final : public fault {
   option_values options_;
 };
 
+constexpr option_rule link_cut_options[] = {fault_every,
+                                            fault_odds,
+                                            {"lasts", option_type::wait, "50ms-2s"},
+                                            {"whole", option_type::percent, "30%"},
+                                            {"resets", option_type::percent, "30%"}};
+
+// Cuts or resets the connections that one broker of the other cluster, or all of them, have opened to this one.
+class link_cut final : public fault {
+ public:
+  explicit link_cut(const option_values& o) : options_(o) {}
+  bool strike(world& w, random_source& random) override {
+    if (w.peer() == nullptr) return false;
+    const auto chosen = w.peer()->any_broker(random);
+    const bool is_whole = options_.happens("whole", random);
+    const bool resets = options_.happens("resets", random);
+    const auto lasts = options_.wait("lasts", random);
+    for (const auto& remote : w.peer()->brokers()) {
+      if (!is_whole && remote->id() != chosen) continue;
+      const auto from = remote_hosts + remote->id().value();
+      for (const auto& local : w.brokers()) {
+        if (resets) {
+          w.net().break_between(from, local->id().value());
+          continue;
+        }
+        block(w, from, local->id().value(), lasts);
+        block(w, local->id().value(), from, lasts);
+      }
+    }
+    w.struck(resets ? "reset between clusters" : "cut between clusters");
+    return true;
+  }
+
+ private:
+  option_values options_;
+};
+
 constexpr option_rule vanish_options[] = {fault_every, fault_odds, {"lasts", option_type::wait, "200ms-8s"}};
 
 // A machine without its cable: its process goes on, alone.
@@ -141,6 +177,7 @@ std::unique_ptr<fault> made_network(const option_values& o) {
 
 std::span<const fault_kind> network_faults() {
   static const fault_kind kinds[] = {{{"cut", cut_options}, made_network<cut>},
+                                     {{"link_cut", link_cut_options}, made_network<link_cut>},
                                      {{"vanish", vanish_options}, made_network<vanish>},
                                      {{"split", split_options}, made_network<split>},
                                      {{"break", break_options}, made_network<break_connections>},

@@ -75,7 +75,7 @@ class recovery_operator {
       auto& voter = r.voters.emplace_back();
       voter.node_id = id;
       voter.directory_id = s.directory_id;
-      voter.host = hosts[id] = host_name(id);
+      voter.host = hosts[id] = world_.layout().host_name(id);
       voter.port = quorum_port;
     }
     call(source.node_id, r, [this, from = source.node_id](const response* outcome) {

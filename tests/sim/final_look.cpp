@@ -135,6 +135,14 @@ void look_at_replicas(world& w) {
   });
 }
 
+log_summary summary_of(world& w, log_number log) {
+  log_summary out;
+  for_each_log(w, [&](const led_log& l) {
+    if (l.number == log) out = summarize(whole_log_on(w, l.leader, l), l.begin, l.end);
+  });
+  return out;
+}
+
 void look_at_disks(world& w) {
   for (auto& n : w.nodes()) look_at_metadata(w, *n);
   for_each_log(w, [&w](const led_log& l) {

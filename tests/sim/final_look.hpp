@@ -1,6 +1,9 @@
 // What lies on the disks: now and then, and when all is done.
 #pragma once
 
+#include "facts.hpp"
+#include "log_summary.hpp"
+
 namespace jackdaw::sim {
 
 class world;
@@ -10,5 +13,8 @@ void look_at_replicas(world& w);
 
 // Adds batch_kept and record_kept to the history. All nodes are up.
 void look_at_disks(world& w);
+
+// The committed batches on the leader's disk and in tiered storage. All nodes are up.
+log_summary summary_of(world& w, log_number log);
 
 }  // namespace jackdaw::sim

@@ -19,7 +19,10 @@ class history {
   void add(const Fact& fact) {
     ++facts_;
     for (auto& c : checkers_) c->on(fact);
+    for (auto* listener : listeners_) listener->on(fact);
   }
+  // It also gets every later fact, and must exist while facts are added.
+  void add_listener(checker& listener) { listeners_.push_back(&listener); }
   void end() {
     for (auto& c : checkers_) c->at_end();
   }
@@ -28,6 +31,7 @@ class history {
  private:
   checker::violation_function violated_;
   checker_list checkers_;
+  std::vector<checker*> listeners_;
   std::uint64_t facts_ = 0;
 };
 

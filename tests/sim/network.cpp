@@ -56,7 +56,7 @@ duration network::draw_delay(host_id from, host_id to) {
   if (random_.below(1000) < odds.late_permille) {
     delay += duration(static_cast<std::int64_t>(random_.below(static_cast<std::uint64_t>(odds.late_max.count()))));
   }
-  return delay + conditions.latency(from, to);
+  return delay + (is_remote(from, to) ? remote_latency : duration{}) + conditions.latency(from, to);
 }
 
 void network::move(link& l, bool is_answer, frame_ptr frame) {
@@ -171,6 +171,13 @@ void network::bring_back(host_id id) {
 void network::unblock_all() {
   for (const auto id : std::set(away_)) bring_back(id);
   for (const auto& [from, to] : std::set(blocked_)) block(from, to, false);
+}
+
+void network::set_isolated(bool is_isolated) {
+  if (!std::exchange(is_isolated_, is_isolated) || is_isolated) return;
+  for (const auto& [number, l] : std::map(links_)) {
+    if (is_remote(l->from, l->to)) break_link(*l);
+  }
 }
 
 void network::server_changed(host_id id) {

@@ -22,6 +22,8 @@ namespace jackdaw::sim {
 // Nodes have their broker ids, clients the numbers from first_client on.
 using host_id = int;
 inline constexpr host_id first_client = 100;
+// Node N of the other cluster connects as the client remote_hosts + N.
+inline constexpr host_id remote_hosts = 200;
 
 using frame_ptr = std::shared_ptr<buffer>;  // without its size
 
@@ -109,6 +111,7 @@ class network {
   network_odds odds;
   infrastructure conditions;
   name_service names;
+  duration remote_latency{};  // one way, to and from the other cluster
 
   void add_server(host_id id, link_server& s) {
     servers_[id] = &s;
@@ -132,12 +135,15 @@ class network {
   void block(host_id from, host_id to, bool is_blocked);
   void unblock_all();
   bool is_blocked(host_id from, host_id to) const {
-    return is_away(from) || is_away(to) || (!blocked_.empty() && blocked_.contains({from, to}));
+    return (is_isolated_ && is_remote(from, to)) || is_away(from) || is_away(to) ||
+           (!blocked_.empty() && blocked_.contains({from, to}));
   }
   // Nothing passes between this host and all others, clients included, and nobody is told.
   void take_away(host_id id) { away_.insert(id); }
   void bring_back(host_id id);
   bool is_away(host_id id) const { return !away_.empty() && away_.contains(id); }
+  // Drops all traffic with the other cluster, even after unblock_all(). Its connections are reset when this ends.
+  void set_isolated(bool is_isolated);
   // A process has ended, or one has begun where connections to an earlier one are left.
   void server_changed(host_id id);
   // Breaks every connection between the two; how many there were.
@@ -146,6 +152,7 @@ class network {
   duration draw_delay(host_id from, host_id to);
 
  private:
+  static bool is_remote(host_id a, host_id b) noexcept { return a > remote_hosts || b > remote_hosts; }
   void move(link& l, bool is_answer, frame_ptr frame);
   void arrive(const link_ptr& l, bool is_answer, frame_ptr frame);
   void arrive_at_server(const link_ptr& l, frame_ptr frame);
@@ -167,6 +174,7 @@ class network {
   std::set<std::pair<host_id, host_id>> blocked_;
   std::set<host_id> away_;
   std::uint64_t last_link_ = 0;
+  bool is_isolated_ = false;
 };
 
 }  // namespace jackdaw::sim

@@ -213,10 +213,11 @@ constexpr plant plants[] = {
 std::span<const plant> all_plants() {
   static const std::vector<plant> all = [] {
     std::vector<plant> out(std::begin(plants), std::end(plants));
-    for (const auto part : {plants_of_replicas(), plants_of_controllers(), plants_of_transactions(),
-                            plants_of_answers(), plants_of_starts(), plants_of_shares(), plants_of_comparisons(),
-                            plants_of_groups(), plants_of_coordinators(), plants_of_rights(), plants_of_schemas(),
-                            plants_of_disks(), plants_of_questions(), plants_of_networks(), plants_of_tiering()})
+    for (const auto part :
+         {plants_of_replicas(), plants_of_controllers(), plants_of_transactions(), plants_of_answers(),
+          plants_of_starts(), plants_of_shares(), plants_of_comparisons(), plants_of_groups(), plants_of_coordinators(),
+          plants_of_rights(), plants_of_schemas(), plants_of_disks(), plants_of_questions(), plants_of_networks(),
+          plants_of_tiering(), plants_of_links()})
       out.insert(out.end(), part.begin(), part.end());
     return out;
   }();

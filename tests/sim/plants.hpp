@@ -57,6 +57,7 @@ std::span<const plant> plants_of_replicas();
 std::span<const plant> plants_of_controllers();
 std::span<const plant> plants_of_coordinators();
 std::span<const plant> plants_of_groups();
+std::span<const plant> plants_of_links();
 std::span<const plant> plants_of_networks();
 std::span<const plant> plants_of_shares();
 std::span<const plant> plants_of_rights();

@@ -37,6 +37,11 @@ constexpr option_rule infrastructure_options[] = {{"round_trip", option_type::wa
                                                   {"fsync", option_type::wait, "0ms-1s"},
                                                   {"firewall", option_type::percent, "50%"}};
 
+constexpr option_rule link_options[] = {
+    {"plan", option_type::word, "migration", "migration failover truncated expired recreated"},
+    {"round_trip", option_type::wait, "0ms-80ms"},
+    {"trimmed", option_type::percent, "0%"}};
+
 result<option_values> parse_options(std::span<const option_rule> rules, std::span<const std::string_view> given) {
   option_values values;
   for (const auto& rule : rules) values.set(rule.name, *parse_option(rule, rule.otherwise));
@@ -110,6 +115,30 @@ result<void> parse_infrastructure(scenario& s, const words& line) {
   return {};
 }
 
+result<void> parse_link(scenario& s, const words& line) {
+  auto options = parse_options(link_options, std::span(line).subspan(1));
+  if (!options) return options.error();
+  s.link = std::move(*options);
+  return {};
+}
+
+std::optional<line_scope> scope_named(std::string_view word) {
+  if (word == "source") return line_scope::source;
+  if (word == "destination") return line_scope::destination;
+  return word == "later" ? std::optional(line_scope::later) : std::nullopt;
+}
+
+result<void> parse_scoped(scenario& s, int number, line_scope scope, const words& line) {
+  if (!s.link) return bad(fmt::format("'{}' requires an earlier 'link' line", line[0]));
+  const bool may_be_fault = scope != line_scope::later;
+  const bool is_fault = may_be_fault && line.size() > 1 && line[1] == "fault";
+  if (!is_fault && (line.size() < 2 || line[1] != "workload"))
+    return bad(fmt::format("expected 'workload'{} after '{}'", may_be_fault ? " or 'fault'" : "", line[0]));
+  auto parsed = parse_kind(s, number, is_fault, words(line.begin() + 1, line.end()));
+  if (parsed) s.lines.back().scope = scope;
+  return parsed;
+}
+
 result<std::int64_t> parse_single(const words& line, option_type type) {
   if (line.size() != 2) return bad(fmt::format("{} takes one value", line[0]));
   auto v = parse_option({line[0], type, {}}, line[1]);
@@ -130,6 +159,8 @@ bool* question(scenario& s, std::string_view what) {
 result<void> parse_line(scenario& s, int number, const words& line) {
   const auto what = line[0];
   if (what == "workload" || what == "fault") return parse_kind(s, number, what == "fault", line);
+  if (const auto scope = scope_named(what)) return parse_scoped(s, number, *scope, line);
+  if (what == "link") return parse_link(s, line);
   if (what == "topic") return parse_topic(s, line);
   if (what == "infrastructure") return parse_infrastructure(s, line);
   if (what == "network") return parse_network(s, line);

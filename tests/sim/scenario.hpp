@@ -82,11 +82,20 @@ struct topic_plan {
   std::vector<std::pair<std::string, std::string>> configs;
 };
 
+// Where a line applies in a scenario with a cluster link.
+enum class line_scope : std::uint8_t {
+  both,
+  source,
+  destination,
+  later,  // a workload that starts at the source after a failback, or after its topics are re-created
+};
+
 struct scenario_line {
   int number = 0;  // in the file
   bool is_fault = false;
   std::string kind;
   option_values options;
+  line_scope scope = line_scope::both;
 };
 
 // Which nodes are controllers (cluster_layout.hpp).
@@ -115,6 +124,7 @@ struct scenario {
   bool must_keep_acks_one = false;             // its faults lose no record that was acknowledged with acks=1
   network_odds network;
   std::optional<option_values> infrastructure{};
+  std::optional<option_values> link{};       // set: a second cluster mirrors the topics
   std::vector<std::string> settings;         // in the files of all nodes
   std::vector<std::string> broker_settings;  // in those of brokers, not of controllers that run apart
   std::vector<topic_plan> topics;

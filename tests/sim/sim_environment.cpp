@@ -157,6 +157,10 @@ void sim_environment::probe_host(const broker::peer_address& to, duration timeou
   if (is_online()) transport_->links().knock(to, timeout, std::move(done));
 }
 
+std::shared_ptr<broker::source_connection> sim_environment::connect_source(const broker::source_address& to) {
+  return transport_ ? transport_->links().connect_source(to) : nullptr;
+}
+
 void sim_environment::leave(bool is_told) {
   if (transport_) transport_->is_host_up = is_told;
   transport_.reset();

@@ -35,6 +35,7 @@ class sim_environment final : public broker::environment {
   void expect_shutdown(broker_id peer) override;
   void probe_host(const broker::peer_address& to, duration timeout,
                   unique_function<void(broker::host_state)> done) override;
+  std::shared_ptr<broker::source_connection> connect_source(const broker::source_address& to) override;
   void wake_at(time_point when) override;
   time_point read_clock() const override;
   broker::network_use network() const override { return {}; }

@@ -172,7 +172,7 @@ void sim_node::fail(const std::string& why) {
   if (has_failed_) return;
   has_failed_ = true;
   say("can't go on: " + why);
-  if (!may_fail_) world_.violated("no node fails without a fault", host_name(id_) + ": " + why);
+  if (!may_fail_) world_.violated("no node fails without a fault", host_name() + ": " + why);
   world_.time.after({}, [this, life = life_] {
     if (life == life_ && is_up()) crash(testing::crash_kind::process, false);
   });
@@ -288,8 +288,8 @@ void sim_node::check_address(const broker::peer_address& to, broker::peer_lane l
   const bool is_ever_controller = host > layout.brokers || layout.shape != cluster_shape::apart;
   if (is_known && to.port == client_port && host <= layout.brokers) return;
   if (is_known && to.port == quorum_port && is_ever_controller && !broker::is_for_brokers(lane)) return;
-  world_.violated("addresses of nodes", fmt::format("{} sends to {} at {}:{}, lane {}", host_name(id_),
-                                                    host_name(to.id), to.host, to.port, static_cast<int>(lane)));
+  world_.violated("addresses of nodes", fmt::format("{} sends to {} at {}:{}, lane {}", host_name(),
+                                                    layout.host_name(to.id), to.host, to.port, static_cast<int>(lane)));
 }
 
 }  // namespace jackdaw::sim

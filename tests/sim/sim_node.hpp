@@ -48,6 +48,7 @@ struct surroundings {
   // A node removes a partition's log.
   unique_function<void(broker_id node, const uuid& topic, partition_id partition)> log_removed;
   std::shared_ptr<sim_store> store{};  // null without tiered storage
+  surroundings* peer = nullptr;        // the other cluster, if there are two
 };
 
 // Defined in transport/transport.cpp.
@@ -59,6 +60,7 @@ class sim_node final : broker::node_host, link_server {
   ~sim_node() { forget(); }
 
   broker_id id() const noexcept { return id_; }
+  std::string host_name() const { return world_.layout.host_name(id_); }
   // What it is now, or will be when it starts.
   node_roles roles() const noexcept { return roles_; }
   // Changes process.roles, as an operator does between a stop and a start.

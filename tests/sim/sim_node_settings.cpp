@@ -20,7 +20,7 @@ namespace {
 std::string static_voters(const cluster_layout& layout) {
   std::vector<std::string> all;
   for (const auto id : layout.first_voters())
-    all.push_back(fmt::format("{}@{}:{}", id.value(), host_name(id), quorum_port));
+    all.push_back(fmt::format("{}@{}:{}", id.value(), layout.host_name(id), quorum_port));
   return fmt::format("controller.quorum.voters={}", fmt::join(all, ","));
 }
 
@@ -28,7 +28,7 @@ std::string static_voters(const cluster_layout& layout) {
 std::string bootstrap_servers(const cluster_layout& layout) {
   std::vector<std::string> all;
   for (int i = layout.shape == cluster_shape::apart ? layout.brokers + 1 : 1; i <= layout.size(); ++i)
-    all.push_back(fmt::format("{}:{}", host_name(broker_id{i}), quorum_port));
+    all.push_back(fmt::format("{}:{}", layout.host_name(broker_id{i}), quorum_port));
   return fmt::format("controller.quorum.bootstrap.servers={}", fmt::join(all, ","));
 }
 
@@ -53,7 +53,7 @@ uuid first_directory_of(broker_id id) { return {7, static_cast<std::uint64_t>(id
 void sim_node::format() {
   std::vector<initial_controller> all;
   for (const auto id : world_.layout.first_voters())
-    all.push_back({id, {host_name(id), quorum_port}, first_directory_of(id)});
+    all.push_back({id, {world_.layout.host_name(id), quorum_port}, first_directory_of(id)});
   const bool votes = std::any_of(all.begin(), all.end(), [this](const auto& c) { return c.id == id_; });
   const auto& own = disks_.metadata_directory();
   format(own.empty() ? disks_.log_directories().front() : own, first_directory_of(id_),
@@ -62,7 +62,7 @@ void sim_node::format() {
 
 void sim_node::format(const std::string& directory, const uuid& id,
                       const std::optional<std::vector<initial_controller>>& with) {
-  const bool is_formatted = log::log_directory::open(disk_, directory, {cluster_id, id_, id}, uuid{}) &&
+  const bool is_formatted = log::log_directory::open(disk_, directory, {world_.layout.cluster_id(), id_, id}, uuid{}) &&
                             (!with || log::replace_file(disk_, directory + std::string(initial_controllers_file),
                                                         as_bytes(encode_initial_controllers(*with)), true));
   JD_ASSERT(is_formatted, id_.value());
@@ -112,7 +112,7 @@ result<broker::node_options> sim_node::options() {
   if (!loaded) return loaded.error();
   broker::node_options o;
   o.config = loaded->config;
-  o.config.cluster_id = cluster_id;
+  o.config.cluster_id = world_.layout.cluster_id();
   o.version = "simulated";
   // Chosen at every start, because a node can restart on another machine.
   constexpr std::array<std::uint32_t, 6> shard_counts{1, 2, 2, 3, 5, 9};
@@ -122,8 +122,8 @@ result<broker::node_options> sim_node::options() {
   o.open_files_max = 1000;
   if (roles_.is_broker) o.remote_store = world_.store;
   if (roles_.is_broker)
-    o.advertised_listeners = {{"PLAINTEXT", host_name(id_), client_port, security_protocol::plaintext}};
-  o.quorum_endpoint = {host_name(id_), roles_.is_controller ? quorum_port : client_port};
+    o.advertised_listeners = {{"PLAINTEXT", host_name(), client_port, security_protocol::plaintext}};
+  o.quorum_endpoint = {host_name(), roles_.is_controller ? quorum_port : client_port};
   return o;
 }
 

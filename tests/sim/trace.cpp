@@ -45,8 +45,8 @@ void trace::note(int who, duration at, const char* what, std::uint64_t a, std::u
 void trace::say(int who, duration at, std::string sentence) {
   mix(static_cast<std::uint64_t>(at.count()));
   mix(as_bytes(sentence));
-  if (is_aloud_) {
-    fmt::print("{} {}: {}\n", in_seconds(at), who == 0 ? "-" : std::to_string(who), sentence);
+  if (aloud_prefix_ != nullptr) {
+    fmt::print("{} {}{}: {}\n", in_seconds(at), aloud_prefix_, who == 0 ? "-" : std::to_string(who), sentence);
     std::fflush(stdout);  // the process may end any time
   }
   auto& l = of(who).next();

@@ -20,7 +20,7 @@ class trace {
   // Bytes that somebody was sent.
   void mix(bytes_view bytes);
   // From now on sentences are also printed, when they are said.
-  void speak() noexcept { is_aloud_ = true; }
+  void speak(const char* prefix = "") noexcept { aloud_prefix_ = prefix; }
 
   std::uint64_t hash() const noexcept { return hash_; }
   // Oldest first.
@@ -46,7 +46,7 @@ class trace {
 
   std::uint64_t hash_ = 0x243f6a8885a308d3ULL;
   std::vector<ring> rings_;
-  bool is_aloud_ = false;
+  const char* aloud_prefix_ = nullptr;  // null: silent
 };
 
 // "12.345678"

@@ -22,6 +22,10 @@ class workload {
   virtual bool is_finished() const = 0;
   // None of its transactions is open, nor will one begin.
   virtual bool are_transactions_over() const { return true; }
+  // It changes records or offsets, so it must finish before a mirror is promoted.
+  virtual bool is_writer() const { return false; }
+  // A consumer closes, wherever it is, and counts as finished.
+  virtual void close() {}
   // What it waits for, if it isn't finished; for people.
   virtual std::string what_is_left() const = 0;
 };
@@ -52,5 +56,7 @@ extern const workload_kind limits_workload;
 extern const workload_kind recreate_workload;
 extern const workload_kind rights_workload;
 extern const workload_kind schemas_workload;
+extern const workload_kind delete_records_workload;
+extern const workload_kind mirrored_offsets_workload;
 
 }  // namespace jackdaw::sim

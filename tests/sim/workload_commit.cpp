@@ -147,6 +147,7 @@ class commits final : public workload {
   void finish() override {
     for (auto& c : committers_) c->finish();
   }
+  bool is_writer() const override { return true; }
   bool is_finished() const override {
     return std::all_of(committers_.begin(), committers_.end(), [](const auto& c) { return c->is_finished(); });
   }

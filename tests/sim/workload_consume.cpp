@@ -53,10 +53,14 @@ class reader {
     });
   }
   void finish() { is_finishing_ = true; }
+  void close() {
+    is_closed_ = true;
+    client_.close();
+  }
   // One that it hasn't read to the end.
   std::optional<log_number> unfinished() const {
     const auto found = std::find(caught_up_.begin(), caught_up_.end(), false);
-    if (found == caught_up_.end()) return std::nullopt;
+    if (is_closed_ || found == caught_up_.end()) return std::nullopt;
     return static_cast<log_number>(found - caught_up_.begin());
   }
 
@@ -73,6 +77,7 @@ class reader {
     world_.time().after(options_.wait("every", random_), [this, from] { fetch(from); });
   }
   void fetch(broker_id from) {
+    if (is_closed_) return;
     auto& s = sessions_[from];
     std::vector<log_number> led;
     for (log_number log = 0; log < world_.log_count(); ++log) {
@@ -202,6 +207,7 @@ class reader {
   std::map<broker_id, session> sessions_;
   protocol::record_reader records_;
   bool is_finishing_ = false;
+  bool is_closed_ = false;
 };
 
 class consume final : public workload {
@@ -217,6 +223,9 @@ class consume final : public workload {
   }
   void finish() override {
     for (auto& r : readers_) r->finish();
+  }
+  void close() override {
+    for (auto& r : readers_) r->close();
   }
   bool is_finished() const override {
     return std::all_of(readers_.begin(), readers_.end(), [](const auto& r) { return !r->unfinished(); });

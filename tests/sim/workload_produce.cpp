@@ -239,6 +239,7 @@ class produce final : public workload {
   void finish() override {
     for (auto& p : producers_) p->finish();
   }
+  bool is_writer() const override { return true; }
   bool is_finished() const override {
     return std::all_of(producers_.begin(), producers_.end(), [](const auto& p) { return p->unfinished() == nullptr; });
   }

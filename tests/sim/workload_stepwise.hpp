@@ -38,7 +38,12 @@ class stepwise : public workload {
   broker_id somebody() { return world_.any_broker(random_); }
   template <class Response, class Request>
   void ask(std::int16_t version, const Request& request, unique_function<void(const Response*)> answered) {
-    client_.call<Response>(somebody(), version, request, std::chrono::seconds(3), std::move(answered));
+    ask_broker<Response>(somebody(), version, request, std::move(answered));
+  }
+  template <class Response, class Request>
+  void ask_broker(broker_id to, std::int16_t version, const Request& request,
+                  unique_function<void(const Response*)> answered) {
+    client_.call<Response>(to, version, request, std::chrono::seconds(3), std::move(answered));
   }
 
   world& world_;

@@ -35,6 +35,7 @@ class transact final : public workload {
   void finish() override {
     for (auto& t : transactors_) t->finish();
   }
+  bool is_writer() const override { return true; }
   bool is_finished() const override {
     return std::all_of(transactors_.begin(), transactors_.end(), [](const auto& t) { return t->is_finished(); });
   }

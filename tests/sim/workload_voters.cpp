@@ -64,7 +64,7 @@ class voter_steps : public stepwise {
     request.voter_id = id;
     request.voter_directory_id = directory;
     request.timeout_ms = 2'000;
-    const auto host = host_name(id);
+    const auto host = world_.layout().host_name(id);
     auto& l = request.listeners.emplace_back();
     l.name = "CONTROLLER";
     l.host = host;

@@ -22,11 +22,15 @@ bool has_stored_commits(const std::unique_ptr<sim_node>& node) {
 }
 }  // namespace
 
-world::world(const run_plan& plan)
+world::world(const run_plan& plan, shared_run& shared, world* source_cluster)
     : plan_(plan),
-      seed_(random_source(plan.seed).next()),
-      layout_(draw_layout(plan.scenario, plan.seed)),
+      shared_(shared),
+      violations_(shared.violations),
+      peer_(source_cluster),
+      seed_(random_source(peer_ == nullptr ? plan.seed : ~plan.seed).next()),
+      layout_(draw_layout(plan.scenario, peer_ == nullptr ? plan.seed : ~plan.seed)),
       electorate_(layout_.first_voters()),
+      time_(shared.time),
       network_(time_, trace_, source(1)),
       planted_(plan.planted != nullptr ? plan.planted->make() : nullptr),
       surroundings_{time_,
@@ -36,10 +40,15 @@ world::world(const run_plan& plan)
                     layout_,
                     planted_.get(),
                     [this](const std::string& rule, const std::string& what) { violated(rule, what); },
-                    [this](broker_id node, const uuid& topic, partition_id p) { removed_log(node, topic, p); }},
-      history_(std::make_unique<sim::history>(
-          [this](std::string_view rule, const std::string& what) { violated(rule, what); })) {
-  if (plan_.is_aloud) trace_.speak();
+                    [this](broker_id node, const uuid& topic, partition_id p) { removed_log(node, topic, p); }} {
+  renew_history();
+  if (peer_ != nullptr) {
+    layout_.is_second = true;
+    peer_->peer_ = this;
+    surroundings_.peer = &peer_->surroundings_;
+    peer_->surroundings_.peer = &surroundings_;
+  }
+  if (plan_.is_aloud) trace_.speak(layout_.is_second ? "standby " : "");
   if (plan_.scenario.has_object_store) {
     surroundings_.store = std::make_shared<sim_store>(*this);
     audit_ = std::make_unique<store_audit>(*this);
@@ -62,6 +71,20 @@ world::world(const run_plan& plan)
 }
 
 world::~world() {
+  // The other cluster's nodes have sockets in this network.
+  if (peer_ != nullptr) {
+    peer_->shut_down();
+    peer_->peer_ = nullptr;
+  }
+  shut_down();
+}
+
+void world::renew_history() {
+  history_ =
+      std::make_unique<sim::history>([this](std::string_view rule, const std::string& what) { violated(rule, what); });
+}
+
+void world::shut_down() {
   workloads_.clear();
   troubles_.clear();
   nodes_.clear();
@@ -69,7 +92,8 @@ world::~world() {
 
 void world::violated(std::string_view rule, const std::string& what) {
   trace_.say(0, time_.now(), fmt::format("VIOLATED: {}: {}", rule, what));
-  if (violations_.size() < 5) violations_.push_back({std::string(rule), what, time_.now()});
+  const auto* where = peer_ == nullptr ? "" : layout_.is_second ? "second cluster: " : "first cluster: ";
+  if (violations_.size() < 5) violations_.push_back({std::string(rule), where + what, time_.now()});
 }
 
 std::pair<std::size_t, std::int32_t> world::partition_of(log_number log) const {
@@ -88,12 +112,14 @@ void world::forget_topic(const uuid& id) {
   std::erase_if(topics_, [&](const auto& t) { return t.id == id; });
 }
 
-void world::add_topics_of_scenario() {
-  const auto& image = *nodes_.front()->state(0).image;
-  for (std::size_t i = 0; i < scenario().topics.size(); ++i) {
-    const auto& plan = scenario().topics[i];
-    topics_.push_back({plan.name, image.find_topic(plan.name)->id(), first_logs_[i], plan.partitions});
-  }
+void world::adopt_topic(std::size_t topic, const uuid& id) {
+  const auto& plan = scenario().topics[topic];
+  topics_.push_back({plan.name, id, first_logs_[topic], plan.partitions});
+}
+
+bool world::applies_here(const scenario_line& line) const {
+  if (plan_.without.contains(line.number)) return false;
+  return line.scope == line_scope::both || (line.scope == line_scope::destination) == layout_.is_second;
 }
 
 bool world::run_until(const std::function<bool()>& done, duration at_most) {
@@ -118,7 +144,7 @@ bool world::boot() {
       [this] { return std::all_of(nodes_.begin(), nodes_.end(), [](const auto& n) { return n->is_serving(); }); },
       boot_max);
   if (!is_up) violated("a cluster begins", "not every node serves within a minute, without any fault");
-  return is_up && make_topics();
+  return is_up && (layout_.is_second || make_topics());
 }
 
 bool world::make_topics() {
@@ -153,15 +179,43 @@ bool world::make_topics() {
   // What is still planned of it comes before it is gone.
   run_until([] { return false; }, std::chrono::milliseconds(20));
   if (!are_made) violated("a cluster begins", "its topics can't be made within a minute, without any fault");
-  if (are_made) add_topics_of_scenario();
+  for (std::size_t i = 0; are_made && i < scenario().topics.size(); ++i)
+    adopt_topic(i, nodes_.front()->state(0).image->find_topic(scenario().topics[i].name)->id());
   return are_made;
+}
+
+// ---- clients
+
+void world::start_workloads(bool are_later) {
+  const auto first = workloads_.size();
+  for (const auto& line : plan_.scenario.lines) {
+    if (line.is_fault || !applies_here(line) || (line.scope == line_scope::later) != are_later) continue;
+    workloads_.push_back(find_workload(line.kind)->make(*this, line));
+    workload_names_.push_back(fmt::format("{} (line {})", line.kind, line.number));
+  }
+  for (auto i = first; i < workloads_.size(); ++i) workloads_[i]->start();
+}
+
+void world::finish_writers() {
+  trace_.say(0, time_.now(), "writers finish");
+  for (auto& load : workloads_) {
+    if (load->is_writer()) load->finish();
+  }
+}
+
+bool world::are_writers_finished() const {
+  return std::ranges::all_of(workloads_, [](const auto& load) { return !load->is_writer() || load->is_finished(); });
+}
+
+void world::close_consumers() {
+  for (auto& load : workloads_) load->close();
 }
 
 // ---- faults
 
 void world::begin_trouble() {
   for (const auto& line : plan_.scenario.lines) {
-    if (!line.is_fault || plan_.without.contains(line.number)) continue;
+    if (!line.is_fault || !applies_here(line)) continue;
     auto random = source(10'000 + static_cast<std::uint64_t>(line.number));
     if (!line.options.happens("odds", random)) continue;
     troubles_.push_back({find_fault(line.kind)->make(line.options), line, random});
@@ -172,8 +226,8 @@ void world::begin_trouble() {
 void world::plan_strike(std::size_t i) {
   auto& t = troubles_[i];
   time_.after(t.line.options.wait("every", t.random), [this, i] {
-    if (are_faults_over_ || strikes_ >= plan_.strikes_max) return;
-    if (troubles_[i].what->strike(*this, troubles_[i].random)) ++strikes_;
+    if (are_faults_over_ || shared_.strikes >= plan_.strikes_max) return;
+    if (troubles_[i].what->strike(*this, troubles_[i].random)) ++shared_.strikes;
     plan_strike(i);
   });
 }
@@ -228,19 +282,22 @@ bool world::are_transactions_over() const {
 
 run_outcome world::run() {
   if (boot()) {
-    for (const auto& line : plan_.scenario.lines) {
-      if (line.is_fault || plan_.without.contains(line.number)) continue;
-      workloads_.push_back(find_workload(line.kind)->make(*this, line));
-      workload_names_.push_back(fmt::format("{} (line {})", line.kind, line.number));
-    }
-    for (auto& load : workloads_) load->start();
+    start_workloads();
     begin_trouble();
     run_until([] { return false; }, plan_.time.value_or(scenario().time));
     heal();
     settle();
   }
+  check_at_end();
+  return outcome();
+}
+
+void world::check_at_end() {
   if (violations_.empty()) look_at_disks(*this);
   if (violations_.empty()) history_->end();
+}
+
+run_outcome world::outcome() const {
   auto out = interrupted();
   if (violations_.empty()) out.last_events.clear();
   return out;
@@ -250,19 +307,24 @@ run_outcome world::interrupted() const {
   run_outcome out;
   out.hash = trace_.hash();
   out.violations = violations_;
-  out.faults = faults_;
-  out.strikes = strikes_;
+  out.faults = shared_.faults;
+  out.strikes = shared_.strikes;
   out.steps = time_.steps();
   out.facts = history_->facts();
   out.simulated = time_.now();
   out.last_events = last_events();
+  if (peer_ == nullptr) return out;
+  out.hash ^= peer_->trace_.hash() * 3;
+  out.facts += peer_->history_->facts();
+  for (const auto& line : peer_->last_events()) out.last_events.push_back(line);
   return out;
 }
 
 std::vector<std::string> world::last_events() const {
   std::vector<std::string> out;
   for (int who = 0; who <= static_cast<int>(nodes_.size()); ++who) {
-    out.push_back(who == 0 ? "clients and faults:" : fmt::format("node {}:", who));
+    const auto* cluster = layout_.is_second ? "second cluster, " : "";
+    out.push_back(cluster + (who == 0 ? "clients and faults:" : fmt::format("node {}:", who)));
     for (const auto& line : trace_.last_of(who)) out.push_back("  " + line);
   }
   return out;

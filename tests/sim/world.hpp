@@ -27,6 +27,7 @@
 
 namespace jackdaw::sim {
 
+class mirror_watch;
 class store_audit;
 
 // One run, and how it is shortened.
@@ -65,15 +66,51 @@ struct numbered_topic {
   std::int32_t partitions = 0;
 };
 
+// What the clusters of a run share. It outlives them.
+struct shared_run {
+  timeline time;
+  std::vector<violation> violations;
+  std::map<std::string, std::uint64_t> faults;
+  std::uint64_t strikes = 0;
+  // Numbers are unique across clusters, because a link copies records and offsets.
+  std::uint32_t readers = 0;
+  std::uint64_t producers = 0;
+  std::uint32_t groups = 0;
+  std::uint32_t transactions = 0;
+  mirror_watch* mirrors = nullptr;  // at the second cluster; null if there is none
+};
+
+// One cluster, with its clients, faults and checkers.
 class world {
  public:
-  explicit world(const run_plan& plan);
+  // With `source_cluster`, this is the destination of a cluster link. It creates no topics.
+  world(const run_plan& plan, shared_run& shared, world* source_cluster = nullptr);
   ~world();
   run_outcome run();
   // What there is to tell if the run ends here.
   run_outcome interrupted() const;
 
+  // ---- the phases of run(), which linked_run.cpp interleaves for two clusters
+  // False: a rule was violated, or the time ran out.
+  bool run_until(const std::function<bool()>& done, duration at_most);
+  bool boot();
+  void start_workloads(bool are_later = false);
+  void begin_trouble();
+  void finish_writers();
+  bool are_writers_finished() const;
+  void close_consumers();
+  // Forgets all facts and listeners, when the logs are about to be replaced.
+  void renew_history();
+  void heal();
+  void settle();
+  void check_at_end();
+  run_outcome outcome() const;
+  // Registers a topic of the scenario, once it exists in this cluster.
+  void adopt_topic(std::size_t topic, const uuid& id);
+
   // ---- for workloads and faults
+  world* peer() const noexcept { return peer_; }  // the other cluster; null if there is none
+  shared_run& shared() noexcept { return shared_; }
   const sim::scenario& scenario() const noexcept { return plan_.scenario; }
   timeline& time() noexcept { return time_; }
   const timeline& time() const noexcept { return time_; }
@@ -104,11 +141,11 @@ class world {
   bool can_be_spared(const sim_node& n) const;
   sim_node& node(broker_id id) { return *nodes_.at(static_cast<std::size_t>(id.value() - 1)); }
   host_id next_client() noexcept { return first_client + clients_++; }
-  std::uint32_t next_reader() noexcept { return readers_++; }
+  std::uint32_t next_reader() noexcept { return shared_.readers++; }
   // Its records are numbered from here on; 2^32 of them.
-  std::uint64_t next_producer() noexcept { return ++producers_ << 32; }
-  std::uint32_t next_group() noexcept { return groups_++; }
-  std::uint32_t next_transaction() noexcept { return ++transactions_; }
+  std::uint64_t next_producer() noexcept { return ++shared_.producers << 32; }
+  std::uint32_t next_group() noexcept { return shared_.groups++; }
+  std::uint32_t next_transaction() noexcept { return ++shared_.transactions; }
   log_number log_of(std::size_t topic, std::int32_t partition) const {
     return first_logs_.at(topic) + static_cast<log_number>(partition);
   }
@@ -137,11 +174,12 @@ class world {
   // The quorum keeps all that is committed if this node loses its metadata log: every other voter has its own.
   bool can_vote_without(const sim_node& n) const;
   // A fault has struck: counts it.
-  void struck(const std::string& name) { ++faults_[name]; }
+  void struck(const std::string& name) { ++shared_.faults[name]; }
   void violated(std::string_view rule, const std::string& what);
 
  private:
-  void add_topics_of_scenario();
+  bool applies_here(const scenario_line& line) const;
+  void shut_down();
   bool knows_what_is_committed(const metadata::topic& topic, partition_id p) const;
 
   struct trouble {
@@ -150,13 +188,8 @@ class world {
     random_source random;
   };
 
-  bool run_until(const std::function<bool()>& done, duration at_most);
-  bool boot();
   bool make_topics();
-  void begin_trouble();
   void plan_strike(std::size_t i);
-  void heal();
-  void settle();
   void settle_store();
   void watch();
   void watch_node(sim_node& n);
@@ -166,10 +199,13 @@ class world {
   std::vector<std::string> last_events() const;
 
   run_plan plan_;
+  shared_run& shared_;
+  std::vector<violation>& violations_;
+  world* peer_;
   std::uint64_t seed_;
   cluster_layout layout_;
   std::vector<broker_id> electorate_;
-  timeline time_;
+  timeline& time_;
   trace trace_;
   sim::network network_;
   std::unique_ptr<mistake> planted_;
@@ -190,14 +226,7 @@ class world {
   std::int64_t moves_seen_ = 0;
   duration next_replica_look_{};
   int clients_ = 0;
-  std::uint32_t readers_ = 0;
-  std::uint64_t producers_ = 0;
-  std::uint32_t groups_ = 0;
-  std::uint32_t transactions_ = 0;
   bool are_faults_over_ = false;
-  std::uint64_t strikes_ = 0;
-  std::map<std::string, std::uint64_t> faults_;
-  std::vector<violation> violations_;
 };
 
 }  // namespace jackdaw::sim

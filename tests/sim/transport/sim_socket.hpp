@@ -14,11 +14,13 @@
 namespace jackdaw::sim {
 
 class transport;
+struct surroundings;
 
 class sim_socket final : public net::byte_stream, link_user {
  public:
   // Starts to connect. `host` is the name that resolved to `address`; it is empty for a probe.
-  sim_socket(transport& owner, int address, sim::port port, std::string host);
+  // `cluster` is the cluster that has the address.
+  sim_socket(transport& owner, const surroundings& cluster, int address, sim::port port, std::string host);
   ~sim_socket() override;
 
   int descriptor() const noexcept { return descriptor_; }
@@ -46,6 +48,7 @@ class sim_socket final : public net::byte_stream, link_user {
   void after(duration delay, timeline::task task);
 
   transport& owner_;
+  const surroundings& cluster_;
   network& network_;
   host_id self_;
   int descriptor_;

@@ -12,12 +12,19 @@
 
 namespace jackdaw::net {
 
+// The first cluster has 10.0.0.N, the second 10.0.1.N.
+constexpr std::size_t subnet_byte = 14;
+
 std::string byte_stream::trouble(const io_result& outcome) const { return std::strerror(outcome.error); }
 
 std::unique_ptr<byte_stream> open_peer_socket(socket_set&, const peer_place& place, int& socket, int& error) {
-  const auto port = place.port == sim::quorum_port ? sim::port::quorum : sim::port::brokers;
-  auto stream = std::make_unique<sim::sim_socket>(sim::transport::current(), place.ip.bytes.back(), port,
-                                                  place.host != nullptr ? *place.host : std::string());
+  const auto& own = sim::transport::current().node().around();
+  const bool is_remote = (place.ip.bytes[subnet_byte] != 0) != own.layout.is_second;
+  const auto broker_port = is_remote ? sim::port::clients : sim::port::brokers;
+  const auto port = place.port == sim::quorum_port ? sim::port::quorum : broker_port;
+  auto stream =
+      std::make_unique<sim::sim_socket>(sim::transport::current(), is_remote ? *own.peer : own, place.ip.bytes.back(),
+                                        port, place.host != nullptr ? *place.host : std::string());
   socket = stream->descriptor();
   error = 0;
   return stream;
@@ -27,13 +34,17 @@ int connect_outcome(int fd) { return sim::transport::current().socket_of(fd).con
 
 result<std::vector<ip_address>> resolve(const std::string& host) {
   auto& node = sim::transport::current().node();
-  const auto& world = node.around();
+  const auto& own = node.around();
+  const bool is_remote = own.peer != nullptr && own.peer->layout.node_named(host);
+  const auto& world = is_remote ? *own.peer : own;
   const auto named = world.layout.node_named(host);
   if (!named) return fail(errc::not_found, "unknown host");
-  const auto address = world.network.names.resolve(node.id().value(), *named, world.time.now());
+  const auto address =
+      world.network.names.resolve(node.id().value() + (is_remote ? sim::remote_hosts : 0), *named, world.time.now());
+  const std::uint8_t subnet = world.layout.is_second ? 1 : 0;
   if (address)
     return std::vector{
-        ip_address{{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, 10, 0, 0, static_cast<std::uint8_t>(*address)}}};
+        ip_address{{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, 10, 0, subnet, static_cast<std::uint8_t>(*address)}}};
   const bool forgets = world.planted != nullptr && world.planted->forgets_addresses();
   return fail(forgets ? errc::not_found : errc::unreachable, "the name server does not respond");
 }

@@ -36,7 +36,7 @@ transport& transport::current() {
 
 broker::shard& transport::shard() { return node_.at(shard_.value()); }
 
-std::string_view transport::cluster_id() const { return sim::cluster_id; }
+std::string_view transport::cluster_id() const { return node_.around().layout.cluster_id(); }
 
 void transport::begin_batch(now_t now) {
   running_transport = this;

@@ -79,6 +79,20 @@ TEST(scenario, errors_name_file_line_and_what_is_wrong) {
   EXPECT_EQ(failure_of("shape round\n"), "s.txt:1: shape is 'round', not one of: combined apart mixed any");
 }
 
+TEST(scenario, lines_of_a_link_name_their_cluster) {
+  const auto s = parse_scenario("s", "s.txt",
+                                "link plan=failover\nfault cut\nsource fault link_cut\n"
+                                "destination workload consume\nlater workload produce\n");
+  ASSERT_TRUE(s) << s.error().detail;
+  EXPECT_EQ(s->link->word("plan"), "failover");
+  std::vector<line_scope> scopes;
+  for (const auto& line : s->lines) scopes.push_back(line.scope);
+  EXPECT_EQ(scopes, (std::vector{line_scope::both, line_scope::source, line_scope::destination, line_scope::later}));
+  EXPECT_EQ(failure_of("source fault cut\n"), "s.txt:1: 'source' requires an earlier 'link' line");
+  EXPECT_EQ(failure_of("link\nlater fault cut\n"), "s.txt:2: expected 'workload' after 'later'");
+  EXPECT_EQ(failure_of("link\nsource\n"), "s.txt:2: expected 'workload' or 'fault' after 'source'");
+}
+
 TEST(scenario, those_that_come_along_can_be_read) {
   const auto names = scenario_names();
   EXPECT_GE(names.size(), 4u);

@@ -1,0 +1,58 @@
+// Samples the mirror topics of a link's destination every few milliseconds, and checks their states and epochs.
+#pragma once
+
+#include <vector>
+
+#include "jackdaw/metadata/link_records.hpp"
+#include "world.hpp"
+
+namespace jackdaw::sim {
+
+class mirror_watch final : public checker {
+ public:
+  explicit mirror_watch(world& destination);
+  using checker::on;
+  std::string_view rule() const override { return "a mirror accepts no writes"; }
+  void on(const records_acknowledged& f) override;
+
+  void sample();
+  // Any other reason for stopping is a violation.
+  void allow(metadata::mirror_state stopped) { allowed_.push_back(stopped); }
+  // From now on, the source's topics are not the ones that were mirrored.
+  void ignore_source() noexcept { compares_epochs_ = false; }
+
+  // In the newest committed metadata. Null until the topic is a mirror.
+  const metadata::mirror_topic* mirror_of(log_number log) const;
+  bool is_stopped() const;
+  // The highest values that any leader has had: the high watermark while it was a mirror, and the others at any time.
+  offset committed(log_number log) const { return logs_[log].committed; }
+  offset log_start(log_number log) const { return logs_[log].start; }
+  offset log_end(log_number log) const { return logs_[log].end; }
+
+  bool is_promoted = false;  // an operator's promotion, not a failover, has succeeded
+
+ private:
+  struct progress {
+    offset committed;
+    offset start;
+    offset end;
+    leader_epoch epoch;
+    bool was_writable = false;
+  };
+
+  void sample_later();
+  void check_state(log_number log, const metadata::mirror_topic& mirror, const metadata::partition_state& state);
+  void sample_replica(log_number log, sim_node& n, const uuid& topic, partition_id p);
+
+  world& world_;
+  std::vector<progress> logs_;
+  std::vector<metadata::mirror_state> allowed_;
+  bool compares_epochs_ = true;
+};
+
+// The partition in the cluster's newest committed metadata; null if it does not exist.
+const metadata::partition_state* partition_state_of(const world& w, log_number log);
+// The log at that partition's leader; null if it is not open.
+const broker::hosted_partition* leader_log_of(world& w, log_number log);
+
+}  // namespace jackdaw::sim
