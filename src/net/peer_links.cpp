@@ -19,7 +19,10 @@ peer_links::peer_links(const peer_options& options, socket_set& sockets, timer_q
       sockets_(sockets),
       timers_(timers),
       handler_(handler),
-      names_(timers, std::move(run_on_worker), resolve, options.addresses) {}
+      names_(timers, std::move(run_on_worker), resolve, options.addresses),
+      source_names_(
+          timers, [this](auto work, auto done) { source_setup_->run_lookup(std::move(work), std::move(done)); },
+          resolve, options.addresses) {}
 
 peer_links::~peer_links() {
   knocks_.clear();

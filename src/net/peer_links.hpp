@@ -72,6 +72,7 @@ class peer_links {
   socket_set& sockets() noexcept { return sockets_; }
   timer_queue& timers() noexcept { return timers_; }
   peer_names& names() noexcept { return names_; }
+  peer_names& source_names() noexcept { return source_setup_ != nullptr ? source_names_ : names_; }
   logged_refusals& refusals() const noexcept { return *options_.refusals; }
   peer_reading reading() noexcept { return {options_.answer_bytes_max, scratch_.span()}; }
   // Takes a copy of the address, which the handler may change.
@@ -105,6 +106,7 @@ class peer_links {
   timer_queue& timers_;
   request_handler& handler_;
   peer_names names_;
+  peer_names source_names_;
   now_t now_;
   buffer scratch_;  // made with the first link
   std::map<link_key, std::unique_ptr<peer_link>> links_;

@@ -64,18 +64,22 @@ void source_credentials::prepare(const std::shared_ptr<const link::source_securi
   const bool needs_token = uses_token_endpoint(*security);
   if (needs_token && !cancellation_) cancellation_ = std::make_shared<cancellation>();
   auto job = std::make_shared<source_preparation>(source_preparation{cached.tls});
+  auto work = [security, job, cancel = cancellation_] { prepare_source(*security, cancel, *job); };
+  auto store = [this, security, job] {
+    auto& ready = entries_[security];
+    ready.tls = job->tls;
+    ready.outcome = job->outcome;
+    ready.prepared_at = environment_.read_clock();
+    ready.valid_until = job->valid_for ? ready.prepared_at + *job->valid_for : time_point::max();
+    for (auto& waiter : std::exchange(ready.waiting, {})) waiter(job->outcome);
+  };
   // A token request waits for the network, which must not hold up the handshakes of this broker's clients.
-  environment_.run_on_worker(
-      needs_token ? broker::work_class::dns : broker::work_class::logins,
-      [security, job, cancel = cancellation_] { prepare_source(*security, cancel, *job); },
-      [this, security, job] {
-        auto& ready = entries_[security];
-        ready.tls = job->tls;
-        ready.outcome = job->outcome;
-        ready.prepared_at = environment_.read_clock();
-        ready.valid_until = job->valid_for ? ready.prepared_at + *job->valid_for : time_point::max();
-        for (auto& waiter : std::exchange(ready.waiting, {})) waiter(job->outcome);
-      });
+  if (needs_token) return network_.run_token_request(std::move(work), std::move(store));
+  environment_.run_on_worker(broker::work_class::logins, std::move(work), std::move(store));
+}
+
+void source_credentials::run_lookup(unique_function<void()> work, unique_function<void()> done) {
+  network_.run_lookup(std::move(work), std::move(done));
 }
 
 void source_credentials::reject_token(const std::shared_ptr<const link::source_security>& security) {
@@ -88,6 +92,7 @@ void source_credentials::run_sasl_step(unique_function<void()> work, unique_func
 }
 
 void source_credentials::cancel() noexcept {
+  network_.close();
   if (cancellation_) cancellation_->cancel();
 }
 

@@ -48,7 +48,7 @@ void source_link::resolve_host(const prepared_security& prepared) {
   token_ = prepared.token;
   stage_ = stage::resolving;
   arm_timeout(source_step_timeout);
-  table_->names().find(to_.at.host, table_->now(), [self = shared_from_this()](const peer_names::found& found) {
+  table_->source_names().find(to_.at.host, table_->now(), [self = shared_from_this()](const peer_names::found& found) {
     if (self->stage_ != stage::resolving) return;
     if (found) self->untried_.assign(found->begin(), found->end());
     self->connect_to_next(found ? "cannot resolve the host name" : found.error().detail);

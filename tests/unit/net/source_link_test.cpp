@@ -199,5 +199,27 @@ TEST_F(source_link_test, caches_the_oauth_token_and_expires_with_the_sasl_sessio
   EXPECT_TRUE(outcome());
 }
 
+TEST_F(source_link_test, hanging_token_endpoints_leave_a_dns_worker_for_the_cluster) {
+  other_node issuer;
+  link::source_security security;
+  security.mechanism = "OAUTHBEARER";
+  security.oauth_endpoint = "http://127.0.0.1:" + std::to_string(issuer.port()) + "/token";
+  std::vector<std::shared_ptr<broker::source_connection>> links;
+  for (const char* scope : {"a", "b", "c"}) {  // more than the two workers
+    security.oauth_scope = scope;
+    connect({"request"}, security);
+    shard.server().run(0, [&] { links.push_back(std::move(connection)); });
+  }
+  const auto unanswered = issuer.accept();
+  watched<bool> has_run;
+  shard.server().run(0, [&] {
+    shard.env().run_on_worker(
+        broker::work_class::dns, [] {}, [&] { has_run.change([](bool& value) { value = true; }); });
+  });
+  EXPECT_TRUE(has_run.wait([](bool value) { return value; }));
+  EXPECT_TRUE(outcomes.get().empty()) << "the lookup waited for a token request to time out";
+  shard.server().stop();
+}
+
 }  // namespace
 }  // namespace jackdaw::net
