@@ -1,6 +1,8 @@
 // How a producer's transactions end.
 #include "transactor.hpp"
 
+#include <algorithm>
+
 namespace jackdaw::sim {
 
 using protocol::error_code;
@@ -8,6 +10,13 @@ using protocol::error_code;
 void transactor::check_reason(error_code code) {
   const bool is_young = world_.time().now() - began_ < duration(options_.range("timeout").low) / 2;
   if (!is_young || world_.time().now() < shared_until_) return;
+  // As in Kafka: a replica that is added after DeleteRecords may have a producer's marker but none of its records, and
+  // then expects sequence 0.
+  const auto deletes_records = [this](const scenario_line& line) {
+    return line.kind == "delete_records" && world_.applies_here(line);
+  };
+  if (code == error_code::out_of_order_sequence_number && std::ranges::any_of(world_.scenario().lines, deletes_records))
+    return;
   world_.violated("transactions aren't ended without a reason",
                   fmt::format("{} in transaction {} heard {}", who_.id, transaction_, protocol::name_of(code)));
 }

@@ -176,9 +176,9 @@ class world {
   // A fault has struck: counts it.
   void struck(const std::string& name) { ++shared_.faults[name]; }
   void violated(std::string_view rule, const std::string& what);
+  bool applies_here(const scenario_line& line) const;
 
  private:
-  bool applies_here(const scenario_line& line) const;
   void shut_down();
   bool knows_what_is_committed(const metadata::topic& topic, partition_id p) const;
 
