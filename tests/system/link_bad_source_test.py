@@ -103,6 +103,18 @@ class BadSource(LinkTest):
         settings = self.target.json('link', 'describe', LINK)['settings']
         self.assertEqual((settings.get('groups'), settings['sync.quotas']), ('billing', 'true'))
 
+    def test_partition_that_is_added_during_a_promotion_is_copied_first(self):
+        def grow_meanwhile(_):
+            del self.proxy.on_request['list_groups']
+            self.source.request('create_partitions', 2, timeout_ms=20_000, topics=[{'name': 'orders', 'count': 2, 'assignments': None}])
+            self.source.write('orders', [b'late'], partition=1)
+        self.target.link_to(f'127.0.0.1:{self.proxy.port}', '--sync-interval', '60s')
+        self.assert_mirrored(self.source, self.target, 'orders')
+        self.target.link('sync')
+        self.proxy.on_request['list_groups'] = grow_meanwhile
+        self.target.promote()
+        self.assertEqual(self.target.values('orders', 1), [b'late'])
+
     def test_link_recovers_from_huge_and_malformed_responses(self):
         self.link()
         self.assert_mirrored(self.source, self.target, 'orders')

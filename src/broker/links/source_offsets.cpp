@@ -33,6 +33,10 @@ struct offset_query {
   bool includes_unreplicated;
   offset link::source_offsets::*into;
 };
+constexpr offset_query start_query{earliest_timestamp, false, false, &link::source_offsets::start};
+constexpr offset_query high_watermark_query{latest_timestamp, false, false, &link::source_offsets::end};
+constexpr offset_query last_stable_query{latest_timestamp, true, false, &link::source_offsets::last_stable};
+constexpr offset_query log_end_query{latest_timestamp, false, true, &link::source_offsets::end};
 
 task<bool> list_at_leader(source_client* client, const source_partition_list* asked, const leader_partitions* led,
                           offset_query query, std::vector<link::source_offsets>* out) {
@@ -57,15 +61,16 @@ task<bool> list_at_leader(source_client* client, const source_partition_list* as
   co_return true;
 }
 
-// The end comes last, so that it is never below the other offset.
-task<> list_both_at_leader(source_client* client, const source_partition_list* asked, const leader_partitions* led,
-                           offset_kinds kinds, std::vector<link::source_offsets>* out) {
-  const bool is_for_promotion = kinds == offset_kinds::last_stable_and_log_end;
-  offset_query first{earliest_timestamp, false, false, &link::source_offsets::start};
-  if (is_for_promotion) first = {latest_timestamp, true, false, &link::source_offsets::last_stable};
-  const offset_query end{latest_timestamp, false, is_for_promotion, &link::source_offsets::end};
-  const bool has_responded = co_await list_at_leader(client, asked, led, first, out);
-  if (has_responded) co_await list_at_leader(client, asked, led, end, out);
+// The end comes last, so that it is never below the start.
+task<> list_bounds_at_leader(source_client* client, const source_partition_list* asked, const leader_partitions* led,
+                             std::vector<link::source_offsets>* out) {
+  const bool has_responded = co_await list_at_leader(client, asked, led, start_query, out);
+  if (has_responded) co_await list_at_leader(client, asked, led, high_watermark_query, out);
+}
+
+task<> list_one_at_leader(source_client* client, const source_partition_list* asked, const leader_partitions* led,
+                          offset_query query, std::vector<link::source_offsets>* out) {
+  co_await list_at_leader(client, asked, led, query, out);
 }
 
 task<> find_at_leader(source_client* client, const source_partition_list* asked, const leader_partitions* led,
@@ -100,7 +105,15 @@ task<std::vector<link::source_offsets>> list_source_offsets(source_client* clien
   std::vector<link::source_offsets> out(asked->size());
   const auto leaders = by_leader(*asked);
   std::vector<task<>> parts;
-  for (const auto& [id, led] : leaders) parts.push_back(list_both_at_leader(client, asked, &led, kinds, &out));
+  for (const auto& [id, led] : leaders) {
+    if (kinds != offset_kinds::last_stable_and_log_end) {
+      parts.push_back(list_bounds_at_leader(client, asked, &led, &out));
+      continue;
+    }
+    // Pipelined: their order does not matter, because a promotion reads both again and requires the same values.
+    parts.push_back(list_one_at_leader(client, asked, &led, last_stable_query, &out));
+    parts.push_back(list_one_at_leader(client, asked, &led, log_end_query, &out));
+  }
   co_await when_all(std::move(parts));
   co_return out;
 }

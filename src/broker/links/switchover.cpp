@@ -72,7 +72,7 @@ class promotion {
     co_await compare_with(&ends);
     if (command_.validate_only || is_ready()) co_await sync_once_more(source, parts);
     if (!is_ready()) co_return std::move(out_);
-    co_await check_unchanged(&ends);
+    co_await check_unchanged(source, &ends);
     if (!is_ready()) co_return std::move(out_);
     auto request = session_.request(link::action::update_mirrors);
     add_switches(request, link::mirror_change::promote, selected_, out_);
@@ -159,16 +159,33 @@ class promotion {
     }
   }
 
-  // With new metadata, which also shows a partition that was added meanwhile.
-  task<> check_unchanged(const source_ends* before) {
+  // Both checks share one round trip.
+  task<> check_unchanged(const link::source_metadata* source, const source_ends* before) {
+    std::vector<task<>> checks;
+    checks.push_back(check_same_ends(source, before));
+    checks.push_back(check_same_topics(before));
+    co_await when_all(std::move(checks));
+  }
+
+  task<> check_same_ends(const link::source_metadata* source, const source_ends* before) {
+    const auto after = co_await read_ends(source);
+    for (auto& topic : out_.topics) {
+      if (!std::ranges::equal(ends_of(*before, topic.name), ends_of(after, topic.name)))
+        topic.verdict = {topic_outcome::waiting, "the source's end offsets changed during the promotion"};
+    }
+  }
+
+  task<> check_same_topics(const source_ends* before) {
     std::vector<std::string> names;
     for (const auto& [name, ends] : *before) names.push_back(name);
     const auto source = co_await session_.source.fetch_metadata(&names);
     if (!source) co_return out_.hold_ready_topics({topic_outcome::waiting, source.error().detail});
-    const auto after = co_await read_ends(&*source);
     for (auto& topic : out_.topics) {
-      if (!std::ranges::equal(ends_of(*before, topic.name), ends_of(after, topic.name)))
-        topic.verdict = {topic_outcome::waiting, "the source's end offsets changed during the promotion"};
+      if (topic.verdict.outcome != topic_outcome::ready) continue;
+      const auto* theirs = source->find(topic.name);
+      if (theirs == nullptr || !theirs->may_be(selected_.at(topic.name).mirror->source_topic_id) ||
+          theirs->partitions.size() != ends_of(*before, topic.name).size())
+        topic.verdict = {topic_outcome::waiting, "the source topic changed during the promotion"};
     }
   }
 
