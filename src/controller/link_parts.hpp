@@ -18,6 +18,10 @@ decision<std::vector<verdict>> update_mirrors(const link_context& context, const
 decision<verdict> update_mirrored_access(const metadata::image& image, const metadata::cluster_link& current,
                                          const link_request& request);
 
+// The source is not trusted, and must not be able to exhaust this cluster with partitions.
+std::int64_t mirror_partitions_left(const metadata::image& image, const metadata::cluster_link& current);
+verdict too_many_mirror_partitions(std::string_view link_name);
+
 struct followed_configs {
   verdict outcome;
   config_map configs{};

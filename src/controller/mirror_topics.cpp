@@ -153,7 +153,9 @@ class mirror_updater {
       return refuse(error_code::policy_violation,
                     fmt::format("Too many new partitions in one request: the limit is {}", partitions_per_request_max));
     }
+    if (count > link_partitions_left_) return too_many_mirror_partitions(request_.name);
     partitions_left_ -= count;
+    link_partitions_left_ -= count;
     return {};
   }
 
@@ -321,6 +323,7 @@ class mirror_updater {
   const std::vector<placement_broker> brokers_ = brokers_for_placement(image_);
   std::optional<std::int16_t> configured_replication_factor_;
   std::int32_t partitions_left_ = partitions_per_request_max;
+  std::int64_t link_partitions_left_ = mirror_partitions_left(image_, link_);
   std::map<std::string_view, pending_creation> pending_;
   protocol::create_topics_request creations_;
   std::vector<metadata::record> states_;

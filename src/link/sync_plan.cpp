@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
+
+#include "jackdaw/base/utf8.hpp"
 
 namespace jackdaw::link {
 namespace {
@@ -10,6 +13,9 @@ using metadata::mirror_state;
 using protocol::error_code;
 
 constexpr std::int8_t dynamic_topic_config = 1;
+constexpr std::size_t mirror_updates_per_request = 1000;
+// Each ACL repeats its resource name, so a long one would multiply the size of a response.
+constexpr std::size_t acl_name_bytes_max = 1000;
 
 // A different default in this cluster must not delete records that the source keeps, or reject ones that it accepts.
 bool is_followed_by_default(std::string_view key) {
@@ -37,6 +43,25 @@ bool names_local_topic(const metadata::image& image, const metadata::acl& entry)
   if (entry.name == metadata::any_name) return false;
   const auto* topic = image.find_topic(entry.name);
   return !can_be_mirrored(entry.name) || (topic != nullptr && image.find_mirror(topic->id()) == nullptr);
+}
+
+// The topic name prefixes for which wildcard and prefixed ACLs allow something. A wildcard is the empty prefix.
+std::set<std::string_view> allowed_topic_prefixes(const std::vector<metadata::acl>& acls) {
+  std::set<std::string_view> prefixes;
+  for (const auto& entry : acls) {
+    if (entry.type != metadata::resource_type::topic || entry.permission != metadata::acl_permission::allow) continue;
+    if (entry.pattern == metadata::pattern_type::prefixed) prefixes.insert(entry.name);
+    if (entry.pattern == metadata::pattern_type::literal && entry.name == metadata::any_name) prefixes.insert("");
+  }
+  return prefixes;
+}
+
+bool is_exception_to(const std::set<std::string_view>& allowed_prefixes, const metadata::acl& entry) {
+  if (entry.permission != metadata::acl_permission::deny) return false;
+  for (std::size_t size = 0; size <= entry.name.size(); ++size) {
+    if (allowed_prefixes.contains(std::string_view(entry.name).substr(0, size))) return true;
+  }
+  return false;
 }
 
 mirror_update stop_of(const metadata::topic& topic, mirror_state state, std::string_view detail) {
@@ -146,6 +171,24 @@ std::optional<mirror_update> next_update(const metadata::image& image, const lin
   return update;
 }
 
+std::vector<std::vector<mirror_update>> split_updates(const metadata::image& image, std::vector<mirror_update> updates,
+                                                      std::int32_t partitions_max) {
+  std::vector<std::vector<mirror_update>> requests;
+  std::int64_t partitions = 0;
+  for (auto& update : updates) {
+    const auto* local = image.find_topic(update.topic_id);
+    const auto existing = local != nullptr ? local->partition_count() : 0;
+    update.partition_count = std::min(update.partition_count, existing + partitions_max);
+    partitions += update.partition_count;
+    if (requests.empty() || requests.back().size() == mirror_updates_per_request || partitions > partitions_max) {
+      requests.emplace_back();
+      partitions = update.partition_count;
+    }
+    requests.back().push_back(std::move(update));
+  }
+  return requests;
+}
+
 std::optional<protocol::mirror_offsets_request::source_offset> capped_offset(
     protocol::mirror_offsets_request::source_offset committed, offset mirror_end) {
   if (committed.committed_offset < offset{0} || mirror_end < offset{0}) return std::nullopt;
@@ -171,11 +214,13 @@ std::vector<metadata::acl> acls_in(const protocol::describe_acls_response& respo
   using namespace metadata;
   std::vector<acl> all;
   for (const auto& resource : response.resources) {
-    // Each entry repeats the name, so a long one would multiply the response's size.
-    if (resource.resource_name.size() > 1000) continue;
+    // Shortening a name must never widen access, so only a DENY survives it, as a prefix.
+    const auto name = utf8_prefix(resource.resource_name, acl_name_bytes_max);
+    const bool is_shortened = name.size() < resource.resource_name.size();
+    const auto pattern = is_shortened ? pattern_type::prefixed : pattern_type{resource.pattern_type};
     for (const auto& entry : resource.acls) {
-      all.push_back({resource_type{resource.resource_type}, pattern_type{resource.pattern_type},
-                     std::string(resource.resource_name), std::string(entry.principal),
+      if (is_shortened && acl_permission{entry.permission_type} != acl_permission::deny) continue;
+      all.push_back({resource_type{resource.resource_type}, pattern, std::string(name), std::string(entry.principal),
                      acl_permission{entry.permission_type}, acl_operation{entry.operation}, std::string(entry.host)});
     }
   }
@@ -184,12 +229,15 @@ std::vector<metadata::acl> acls_in(const protocol::describe_acls_response& respo
 
 std::vector<metadata::acl> acls_to_copy(const metadata::image& image, std::vector<metadata::acl> of_source) {
   std::ranges::sort(of_source);
+  const auto allowed_prefixes = allowed_topic_prefixes(of_source);
   std::vector<metadata::acl> copied;
   for (const auto& entry : of_source) {
     const auto marker = fence_marker_of(entry.name);
     const bool is_fence =
         entry == marker || (entry == fence_of(entry.name) && std::ranges::binary_search(of_source, marker));
-    if (!is_fence && !names_local_topic(image, entry)) copied.push_back(entry);
+    // A wildcard ACL also applies to local topics, so it must bring its exceptions along.
+    if (!is_fence && (!names_local_topic(image, entry) || is_exception_to(allowed_prefixes, entry)))
+      copied.push_back(entry);
   }
   return copied;
 }

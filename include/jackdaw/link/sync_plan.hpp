@@ -52,6 +52,9 @@ mirror_update update_from_source(mirror_change change, std::string_view name, co
 // Nothing if the mirror is up to date. `source` is the result of a request that named the topic.
 std::optional<mirror_update> next_update(const metadata::image& image, const linked_topic& local,
                                          const source_topic& source, const metadata::config_map* configs);
+// Divides the updates into requests that add at most `partitions_max` partitions. A larger topic grows in later rounds.
+std::vector<std::vector<mirror_update>> split_updates(const metadata::image& image, std::vector<mirror_update> updates,
+                                                      std::int32_t partitions_max);
 
 // Nothing if the source has no commit or the mirror's end is unknown. A consumer may repeat records that the mirror
 // lacked, but never skips any.
@@ -63,7 +66,8 @@ metadata::acl fence_of(std::string_view topic);
 // Accompanies a fence, to tell it from an operator's own ACL. It denies a principal that does not exist.
 metadata::acl fence_marker_of(std::string_view topic);
 std::vector<metadata::acl> acls_in(const protocol::describe_acls_response& response);
-// Sorted. Without fences, which would block the producers here too, and without the ACLs that name a local topic.
+// Sorted. Without fences, which would block the producers here too, and without the ACLs that name a local topic,
+// except a DENY that restricts a copied ALLOW.
 std::vector<metadata::acl> acls_to_copy(const metadata::image& image, std::vector<metadata::acl> of_source);
 // This cluster's ACLs on mirrors, groups and transactional IDs that the sorted list `copied` lacks.
 std::vector<metadata::acl> acls_only_here(const metadata::image& image, const std::vector<metadata::acl>& copied);

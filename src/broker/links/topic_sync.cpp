@@ -12,7 +12,6 @@ constexpr version_range describe_configs_versions{1, 4};
 // A topic's configs take about 2 KiB in a response.
 constexpr std::size_t configs_per_request = 250;
 constexpr std::size_t configs_per_round = 1000;
-constexpr std::size_t mirror_updates_per_request = 1000;
 
 // A listing of all topics also omits those that the link may not describe, so only a request by name proves a deletion.
 task<result<link::source_metadata>> read_source_topics(const link_session* session) {
@@ -102,23 +101,15 @@ task<result<link::source_metadata>> topic_sync::run(const link_session* session,
 }
 
 task<> topic_sync::send_updates(const link_session* session, std::vector<link::mirror_update> updates) {
-  for (auto& update : updates) {
-    // A larger topic grows in the next rounds.
-    const auto* local = session->shard.image->find_topic(update.topic_id);
-    const auto existing = local != nullptr ? local->partition_count() : 0;
-    update.partition_count = std::min(update.partition_count, existing + controller::partitions_per_request_max);
-  }
-  for (std::size_t first = 0; first < updates.size();) {
+  const auto requests =
+      link::split_updates(*session->shard.image, std::move(updates), controller::partitions_per_request_max);
+  for (const auto& part : requests) {
     auto request = session->request(link::action::update_mirrors);
-    std::int64_t partitions = 0;
-    for (std::size_t i = first; i < std::min(updates.size(), first + mirror_updates_per_request); ++i) {
-      partitions += updates[i].partition_count;
-      if (i > first && partitions > controller::partitions_per_request_max) break;
-      request.mirrors.push_back(updates[i]);
-    }
+    request.mirrors = part;
     const auto verdicts = co_await update_link(session->shard, asker(), std::move(request));
-    for (const auto& v : verdicts.mirrors) {
-      const auto& update = updates[first++];
+    for (std::size_t i = 0; i < part.size(); ++i) {
+      const auto& update = part[i];
+      const auto& v = verdicts.mirrors[i];
       if (v.ok()) continue;
       error_ = fmt::format("topic {}: {}", update.name, describe_verdict(v));
       if (update.change == static_cast<std::int8_t>(link::mirror_change::create))

@@ -92,6 +92,22 @@ TEST_F(mirror_topics, reject_invalid_values_from_the_source) {
   expect_rejected(update({follow}), error_code::inconsistent_topic_id, "re-created");
 }
 
+TEST_F(mirror_topics, have_a_partition_limit_that_promoted_topics_do_not_count_toward) {
+  const auto create = [this](const std::string& name, std::int32_t partitions) {
+    auto wide = update_of(mirror_change::create, name);
+    wide.partition_count = partitions;
+    return update({wide});
+  };
+  for (int i = 0; i < 9; ++i) ASSERT_TRUE(create("wide-" + std::to_string(i), 10'000).ok());
+  expect_rejected(create("last", 9'999), error_code::policy_violation, "the limit for link dr is 100000");
+  ASSERT_TRUE(create("last", 9'998).ok());
+  auto follow = update_of(mirror_change::follow);
+  follow.partition_count = 3;
+  expect_rejected(update({follow}), error_code::policy_violation, "Too many mirror partitions");
+  ASSERT_TRUE(update(mirror_change::promote).ok());
+  EXPECT_TRUE(create("more", 2).ok());
+}
+
 TEST_F(mirror_topics, follow_epochs_partitions_and_configs_but_keep_local_configs) {
   ASSERT_TRUE(set_config("min.insync.replicas", "2").ok());
   EXPECT_TRUE(update(mirror_change::follow).ok() && records_.empty());
