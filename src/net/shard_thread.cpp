@@ -49,7 +49,7 @@ void shard_thread::serve(request_handler& handler, const connection_options& opt
   peers_ = std::make_unique<peer_links>(peers, loop_.sockets(), timers_, handler, [this](auto work, auto done) {
     run_on_worker(broker::work_class::dns, std::move(work), std::move(done));
   });
-  source_credentials_ = std::make_unique<source_credentials>(*this);
+  source_credentials_ = std::make_unique<source_credentials>(*this, [this](task done) { run_here(std::move(done)); });
   peers_->set_source_setup(*source_credentials_);
 }
 

@@ -11,6 +11,16 @@ namespace {
 
 // Limits the rate of requests to a token endpoint that fails, or whose tokens the source rejects.
 constexpr duration token_retry_backoff = std::chrono::seconds(2);
+// Enough for all brokers of an unreachable source, so that other links need not wait for them.
+constexpr std::size_t source_lookups_max = 64;
+// At most five shards work for links, which leaves some `dns` workers to this cluster.
+constexpr std::size_t token_requests_max = 1;
+
+peer_names::run_function on_dns_worker(broker::environment& environment) {
+  return [&environment](auto work, auto done) {
+    environment.run_on_worker(broker::work_class::dns, std::move(work), std::move(done));
+  };
+}
 
 struct source_preparation {
   std::shared_ptr<const tls_context> tls;
@@ -55,6 +65,13 @@ void prepare_source(const link::source_security& security, const std::shared_ptr
 
 }  // namespace
 
+source_credentials::source_credentials(broker::environment& environment, detached_jobs::post_function post)
+    : environment_(environment),
+      lookup_threads_(std::move(post), on_dns_worker(environment)),
+      lookups_(source_lookups_max,
+               [this](auto work, auto done) { lookup_threads_.run(std::move(work), std::move(done)); }),
+      token_requests_(token_requests_max, on_dns_worker(environment)) {}
+
 void source_credentials::prepare(const std::shared_ptr<const link::source_security>& security, prepared_function done) {
   std::erase_if(entries_, [](const auto& cached) { return cached.first.expired(); });
   auto& cached = entries_[security];
@@ -74,12 +91,12 @@ void source_credentials::prepare(const std::shared_ptr<const link::source_securi
     for (auto& waiter : std::exchange(ready.waiting, {})) waiter(job->outcome);
   };
   // A token request waits for the network, which must not hold up the handshakes of this broker's clients.
-  if (needs_token) return network_.run_token_request(std::move(work), std::move(store));
+  if (needs_token) return token_requests_.run(std::move(work), std::move(store));
   environment_.run_on_worker(broker::work_class::logins, std::move(work), std::move(store));
 }
 
 void source_credentials::run_lookup(unique_function<void()> work, unique_function<void()> done) {
-  network_.run_lookup(std::move(work), std::move(done));
+  lookups_.run(std::move(work), std::move(done));
 }
 
 void source_credentials::reject_token(const std::shared_ptr<const link::source_security>& security) {
@@ -92,7 +109,9 @@ void source_credentials::run_sasl_step(unique_function<void()> work, unique_func
 }
 
 void source_credentials::cancel() noexcept {
-  network_.close();
+  lookups_.close();
+  lookup_threads_.close();
+  token_requests_.close();
   if (cancellation_) cancellation_->cancel();
 }
 

@@ -7,20 +7,20 @@
 
 #include "jackdaw/broker/environment.hpp"
 #include "jackdaw/net/cancellation.hpp"
+#include "source_jobs.hpp"
 #include "source_setup.hpp"
-#include "source_work_queue.hpp"
 
 namespace jackdaw::net {
 
 class source_credentials final : public source_setup {
  public:
-  explicit source_credentials(broker::environment& environment) : environment_(environment), network_(environment) {}
+  source_credentials(broker::environment& environment, detached_jobs::post_function post);
 
   void prepare(const std::shared_ptr<const link::source_security>& security, prepared_function done) override;
   void reject_token(const std::shared_ptr<const link::source_security>& security) override;
   void run_lookup(unique_function<void()> work, unique_function<void()> done) override;
   void run_sasl_step(unique_function<void()> work, unique_function<void()> done) override;
-  // Interrupts token requests and drops queued lookups, which would delay the shutdown.
+  // Interrupts token requests and abandons lookups, which would delay the shutdown.
   void cancel() noexcept;
 
  private:
@@ -33,7 +33,9 @@ class source_credentials final : public source_setup {
   };
 
   broker::environment& environment_;
-  source_work_queue network_;
+  detached_jobs lookup_threads_;
+  limited_jobs lookups_;
+  limited_jobs token_requests_;
   std::map<std::weak_ptr<const link::source_security>, entry, std::owner_less<>> entries_;
   std::shared_ptr<cancellation> cancellation_;  // created with the first token request: it uses a file descriptor
 };

@@ -30,7 +30,7 @@ class source_setup {
   virtual void prepare(const std::shared_ptr<const link::source_security>& security, prepared_function done) = 0;
   // The source has rejected the token, so it should not be cached until it expires.
   virtual void reject_token(const std::shared_ptr<const link::source_security>& security) = 0;
-  // Runs `work` on a worker without delaying the lookups of this cluster's nodes.
+  // Runs `work` on another thread without delaying the lookups of this cluster's nodes.
   virtual void run_lookup(unique_function<void()> work, unique_function<void()> done) = 0;
   // Runs `work` on a worker: the source chooses SCRAM's iteration count.
   virtual void run_sasl_step(unique_function<void()> work, unique_function<void()> done) = 0;

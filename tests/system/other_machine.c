@@ -1,7 +1,8 @@
-// Preloaded by machines_test.py: shows a program another machine, as its variables describe it.
+// Preloaded by system tests: shows a program another machine, as its variables describe it.
 //   OTHER_PROC     a directory whose files cgroup and mountinfo stand for those of /proc/self
 //   OTHER_THREADS  the most threads that the process may have
 //   OTHER_HOSTS    set: each address of a name is found twice, as with two lines in /etc/hosts
+// The lookup of a name that contains ".blocked" never returns, and reaches no name server.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -11,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define REAL(function) ((__typeof__(&function))dlsym(RTLD_NEXT, #function))
 
@@ -31,6 +33,7 @@ int pthread_create(pthread_t* thread, const pthread_attr_t* attributes, void* (*
 }
 
 int getaddrinfo(const char* name, const char* service, const struct addrinfo* hints, struct addrinfo** found) {
+  while (name && strstr(name, ".blocked")) sleep(1);
   const int problem = REAL(getaddrinfo)(name, service, hints, found);
   if (problem || !getenv("OTHER_HOSTS")) return problem;
   struct addrinfo* last = *found;

@@ -32,7 +32,7 @@ EVERYWHERE = [
 
 DETACH = [(r'\.detach\s*\(\s*\)', 'a detached thread outlives what it uses: join it')]
 # A DNS lookup or a call on a hung NFS mount cannot be interrupted, and must not block shutdown. These threads own their state.
-MAY_DETACH = {'src/net/tcp_connect.cpp', 'src/object_store/deadline_store.cpp'}
+MAY_DETACH = {'src/net/source_jobs.cpp', 'src/net/tcp_connect.cpp', 'src/object_store/deadline_store.cpp'}
 
 # The first knows only on which thread an invariant broke. The second is the lock of the node-wide pools.
 NO_CORES = {'src/base/containment.cpp', 'include/jackdaw/base/guarded.hpp'}
