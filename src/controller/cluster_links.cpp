@@ -98,10 +98,10 @@ class link_updater {
     }
   }
 
-  config_map requested_settings() const {
+  template <class Rows>
+  static config_map to_settings(const Rows& rows) {
     config_map settings;
-    for (const auto& s : request_.settings)
-      settings.insert_or_assign(std::string(s.key), std::string(as_text(s.value)));
+    for (const auto& s : rows) settings.insert_or_assign(std::string(s.key), std::string(as_text(s.value)));
     return settings;
   }
 
@@ -120,7 +120,7 @@ class link_updater {
       return refuse(error_code::policy_violation,
                     fmt::format("Too many cluster links: the limit is {}. Delete one first.", cluster_links_max));
     }
-    auto settings = requested_settings();
+    auto settings = to_settings(request_.settings);
     if (auto v = check_link_settings(settings); !v.ok()) return v;
     const auto source = request_.source_cluster_id;
     if (source.empty() || source.size() > source_cluster_id_bytes_max)
@@ -147,7 +147,10 @@ class link_updater {
                                 request_.source_cluster_id, request_.name, current_->source_cluster_id));
     }
     auto next = *current_;
-    next.settings = requested_settings();
+    next.settings = to_settings(request_.settings);
+    // The CLI retries, and so applies its change to the new settings.
+    if (current_->settings != next.settings && current_->settings != to_settings(request_.previous_settings))
+      return refuse(error_code::coordinator_not_available, "Another request has changed the link");
     if (auto v = check_link_settings(next.settings); !v.ok()) return v;
     store(std::move(next));
     return {};

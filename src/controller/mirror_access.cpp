@@ -58,18 +58,31 @@ std::optional<double> local_quota(const metadata::image& image, const quota_name
   return found != (*values)->end() ? std::optional(found->second) : std::nullopt;
 }
 
-void follow_acls(const metadata::image& image, const std::set<metadata::acl>& wanted,
-                 std::vector<metadata::acl_changed>& owned, std::vector<metadata::record>& records) {
+// Several sources can have the same ACL. Each of their links owns it, and the last one removes it.
+std::set<metadata::acl> acls_of_other_links(const metadata::image& image, const uuid& own) {
+  std::set<metadata::acl> shared;
+  for (const auto& [name, other] : image.links()) {
+    if (other->id == own) continue;
+    for (const auto& copied : other->mirrored_acls) shared.insert(copied.entry);
+  }
+  return shared;
+}
+
+void follow_acls(const metadata::image& image, const std::set<metadata::acl>& wanted, metadata::cluster_link& link,
+                 std::vector<metadata::record>& records) {
+  const auto shared = acls_of_other_links(image, link.id);
+  auto& owned = link.mirrored_acls;
   std::set<metadata::acl> written;
   for (auto& old : std::exchange(owned, {})) {
     if (image.acls().find(old.entry) == nullptr) continue;
-    if (!wanted.contains(old.entry)) records.emplace_back(metadata::acl_changed{old.entry, false});
+    if (!wanted.contains(old.entry) && !shared.contains(old.entry))
+      records.emplace_back(metadata::acl_changed{old.entry, false});
     written.insert(std::move(old.entry));
   }
   for (const auto& binding : wanted) {
     const bool is_missing = image.acls().find(binding) == nullptr;
     if (is_missing) records.emplace_back(metadata::acl_changed{binding});
-    if (is_missing || written.contains(binding)) owned.push_back({binding});
+    if (is_missing || written.contains(binding) || shared.contains(binding)) owned.push_back({binding});
   }
 }
 
@@ -106,7 +119,7 @@ decision<verdict> update_mirrored_access(const metadata::image& image, const met
   }
   decision<verdict> out;
   auto next = std::make_shared<metadata::cluster_link>(current);
-  if (request.acls) follow_acls(image, valid_source_acls(*request.acls), next->mirrored_acls, out.records);
+  if (request.acls) follow_acls(image, valid_source_acls(*request.acls), *next, out.records);
   if (request.quotas) follow_quotas(image, valid_source_quotas(*request.quotas), next->mirrored_quotas, out.records);
   if (*next != current) out.records.emplace_back(metadata::link_changed{std::string(request.name), std::move(next)});
   return out;

@@ -61,12 +61,13 @@ verdict check_failback(const metadata::image& image, const metadata::topic& topi
     return reject_update("Expected {} fork points, found {}. Try again.", topic.partition_count(), u.forks.size());
   for (std::int32_t p = 0; p < topic.partition_count(); ++p) {
     const auto& fork = u.forks[static_cast<std::size_t>(p)];
-    if (fork.end_offset < offset{0} || fork.epoch >= u.fork_epoch)
+    if (fork.missing_offsets < 0 || fork.end_offset.value() < fork.missing_offsets || fork.epoch >= u.fork_epoch)
       return reject_update("The source returned an invalid fork point for partition {}. {}", p, fix);
     const auto* remote = image.find_remote_log(topic.id(), partition_id{p});
-    if (remote != nullptr && remote->end > fork.end_offset) {
+    const offset common_end = fork.end_offset - fork.missing_offsets;
+    if (remote != nullptr && remote->end > common_end) {
       return reject_update("Partition {} has diverged records in tiered storage: offsets {} to {}. {}", p,
-                           fork.end_offset.value(), remote->end.value() - 1, fix);
+                           common_end.value(), remote->end.value() - 1, fix);
     }
     // Allocating it would leave no replica that is eligible to lead.
     if (const auto& state = topic.partition(partition_id{p}); state.is_unallocated && state.leader == broker_id{})
@@ -311,7 +312,7 @@ class mirror_updater {
     if (u.configs) set_followed_configs(image_, topic.name(), followed.configs, out_.records);
     auto mirror = new_mirror(u);
     mirror.fork_epoch = u.fork_epoch;
-    for (const auto& fork : u.forks) mirror.forks.push_back({fork.epoch, fork.end_offset});
+    for (const auto& fork : u.forks) mirror.forks.push_back({fork.epoch, fork.end_offset, fork.missing_offsets});
     store(topic.id(), std::move(mirror));
     return followed.outcome;
   }

@@ -2,9 +2,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <set>
-
-#include "jackdaw/base/utf8.hpp"
 
 namespace jackdaw::link {
 namespace {
@@ -14,8 +11,6 @@ using protocol::error_code;
 
 constexpr std::int8_t dynamic_topic_config = 1;
 constexpr std::size_t mirror_updates_per_request = 1000;
-// Each ACL repeats its resource name, so a long one would multiply the size of a response.
-constexpr std::size_t acl_name_bytes_max = 1000;
 
 // A different default in this cluster must not delete records that the source keeps, or reject ones that it accepts.
 bool is_followed_by_default(std::string_view key) {
@@ -34,32 +29,6 @@ bool has_configs(const metadata::image& image, const metadata::topic& topic, con
 bool has_low_epoch(const metadata::topic& topic, leader_epoch source) {
   for (std::int32_t p = 0; p < topic.partition_count(); ++p) {
     if (needs_higher_epoch(topic.partition(partition_id{p}).leader_epoch, source)) return true;
-  }
-  return false;
-}
-
-bool names_local_topic(const metadata::image& image, const metadata::acl& entry) {
-  if (entry.type != metadata::resource_type::topic || entry.pattern != metadata::pattern_type::literal) return false;
-  if (entry.name == metadata::any_name) return false;
-  const auto* topic = image.find_topic(entry.name);
-  return !can_be_mirrored(entry.name) || (topic != nullptr && image.find_mirror(topic->id()) == nullptr);
-}
-
-// The topic name prefixes for which wildcard and prefixed ACLs allow something. A wildcard is the empty prefix.
-std::set<std::string_view> allowed_topic_prefixes(const std::vector<metadata::acl>& acls) {
-  std::set<std::string_view> prefixes;
-  for (const auto& entry : acls) {
-    if (entry.type != metadata::resource_type::topic || entry.permission != metadata::acl_permission::allow) continue;
-    if (entry.pattern == metadata::pattern_type::prefixed) prefixes.insert(entry.name);
-    if (entry.pattern == metadata::pattern_type::literal && entry.name == metadata::any_name) prefixes.insert("");
-  }
-  return prefixes;
-}
-
-bool is_exception_to(const std::set<std::string_view>& allowed_prefixes, const metadata::acl& entry) {
-  if (entry.permission != metadata::acl_permission::deny) return false;
-  for (std::size_t size = 0; size <= entry.name.size(); ++size) {
-    if (allowed_prefixes.contains(std::string_view(entry.name).substr(0, size))) return true;
   }
   return false;
 }
@@ -196,61 +165,6 @@ std::optional<protocol::mirror_offsets_request::source_offset> capped_offset(
   committed.committed_offset = mirror_end;
   committed.committed_leader_epoch = leader_epoch{};
   return committed;
-}
-
-metadata::acl fence_of(std::string_view topic) {
-  using namespace metadata;
-  return {resource_type::topic, pattern_type::literal, std::string(topic),   "User:*",
-          acl_permission::deny, acl_operation::write,  std::string(any_name)};
-}
-
-metadata::acl fence_marker_of(std::string_view topic) {
-  auto marker = fence_of(topic);
-  marker.principal = "User:jackdaw-link-fence";
-  return marker;
-}
-
-std::vector<metadata::acl> acls_in(const protocol::describe_acls_response& response) {
-  using namespace metadata;
-  std::vector<acl> all;
-  for (const auto& resource : response.resources) {
-    // Shortening a name must never widen access, so only a DENY survives it, as a prefix.
-    const auto name = utf8_prefix(resource.resource_name, acl_name_bytes_max);
-    const bool is_shortened = name.size() < resource.resource_name.size();
-    const auto pattern = is_shortened ? pattern_type::prefixed : pattern_type{resource.pattern_type};
-    for (const auto& entry : resource.acls) {
-      if (is_shortened && acl_permission{entry.permission_type} != acl_permission::deny) continue;
-      all.push_back({resource_type{resource.resource_type}, pattern, std::string(name), std::string(entry.principal),
-                     acl_permission{entry.permission_type}, acl_operation{entry.operation}, std::string(entry.host)});
-    }
-  }
-  return all;
-}
-
-std::vector<metadata::acl> acls_to_copy(const metadata::image& image, std::vector<metadata::acl> of_source) {
-  std::ranges::sort(of_source);
-  const auto allowed_prefixes = allowed_topic_prefixes(of_source);
-  std::vector<metadata::acl> copied;
-  for (const auto& entry : of_source) {
-    const auto marker = fence_marker_of(entry.name);
-    const bool is_fence =
-        entry == marker || (entry == fence_of(entry.name) && std::ranges::binary_search(of_source, marker));
-    // A wildcard ACL also applies to local topics, so it must bring its exceptions along.
-    if (!is_fence && (!names_local_topic(image, entry) || is_exception_to(allowed_prefixes, entry)))
-      copied.push_back(entry);
-  }
-  return copied;
-}
-
-std::vector<metadata::acl> acls_only_here(const metadata::image& image, const std::vector<metadata::acl>& copied) {
-  using enum metadata::resource_type;
-  std::vector<metadata::acl> own;
-  for (const auto& [entry, present] : image.acls()) {
-    const bool is_copyable = entry.type == topic || entry.type == group || entry.type == transactional_id;
-    if (is_copyable && !names_local_topic(image, entry) && !std::ranges::binary_search(copied, entry))
-      own.push_back(entry);
-  }
-  return own;
 }
 
 std::vector<protocol::update_cluster_link_request::source_quota> quotas_in(

@@ -1,7 +1,11 @@
 #!/usr/bin/env python3
 """A link treats the source's responses as untrusted input. A proxy in front of the source rewrites them."""
+import pathlib
 import struct
+import subprocess
+import tempfile
 import threading
+import time
 import unittest
 
 import inventory
@@ -114,6 +118,51 @@ class BadSource(LinkTest):
         self.proxy.on_request['list_groups'] = grow_meanwhile
         self.target.promote()
         self.assertEqual(self.target.values('orders', 1), [b'late'])
+
+    def test_leader_change_during_a_promotion_is_noticed(self):
+        """The former leader may be isolated, and then keeps returning its old end offset."""
+        def raise_epoch(response):
+            for partition in (partition for topic in response['topics'] for partition in topic['partitions']):
+                partition['leader_epoch'] += 1
+        self.target.link_to(f'127.0.0.1:{self.proxy.port}', '--sync-interval', '60s')
+        self.assert_mirrored(self.source, self.target, 'orders')
+        self.target.link('sync')
+        self.proxy.on_request['list_groups'] = lambda _: self.proxy.on_response.update(metadata=raise_epoch)
+        done = self.target.link('promote', '--topics', 'orders', '--quiet-period', '0ms', '--wait', '0ms', '--execute', check=False)
+        self.assertIn('changed during the promotion', done.stdout)
+        self.assertEqual(self.target.state('orders'), 'mirroring')
+
+    def test_trickling_response_times_out(self):
+        def trickle(frame):
+            for byte in framed(frame):
+                time.sleep(1)
+                yield bytes([byte])
+
+        def trickle_once(_):
+            del self.proxy.on_response['list_groups']
+            is_trickling.set()
+            return lambda frame: trickle(frame + bytes(1000))
+        is_trickling = threading.Event()
+        self.link()
+        self.proxy.on_response['list_groups'] = trickle_once
+        self.wait_for(self.target, is_trickling.is_set)
+        self.source.create('later')
+        self.wait_for(self.target, lambda: self.target.state('later'), 'mirroring')
+
+    def test_blocked_lookups_delay_neither_other_lookups_nor_a_shutdown(self):
+        def add_brokers(response):
+            response['brokers'] += [{'node_id': node, 'host': f'{node}.blocked', 'port': 1, 'rack': None} for node in range(2, 32)]
+        library = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-test-')), 'other_machine.so')
+        subprocess.run(['cc', '-shared', '-fPIC', '-o', library, pathlib.Path(__file__).with_name('other_machine.c'), '-ldl'], check=True)
+        self.target.broker.environment = {**self.target.broker.environment, 'LD_PRELOAD': str(library)}
+        self.target.restart()
+        is_listing = threading.Event()
+        self.proxy.on_response['metadata'] = add_brokers
+        self.proxy.on_request['list_groups'] = lambda _: is_listing.set()
+        self.link()
+        self.wait_for(self.target, is_listing.is_set)
+        self.target.run('link', 'create', 'other', '--from', f'localhost:{self.proxy.port}', '--dry-run')
+        self.assert_target_serves()
 
     def test_link_recovers_from_huge_and_malformed_responses(self):
         self.link()

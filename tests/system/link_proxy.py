@@ -27,7 +27,8 @@ def fetched_partitions(response):
 
 class Proxy:
     """The broker advertises `port`. The hooks are keyed by API name and change the decoded message in place. A response hook
-    can instead return a function from the original frame to the bytes to send. Hooks may change while the proxy runs."""
+    can instead return a function from the original frame to the bytes to send, or to an iterator of pieces. Hooks may change
+    while the proxy runs."""
 
     def __init__(self, broker_port):
         self.broker_port, self.port = broker_port, free_port()
@@ -55,7 +56,9 @@ class Proxy:
                     request = read_frame(requests)
                     key, version = struct.unpack_from('>hh', request)
                     broker.sendall(self.rewrite_request(self.apis[key], version, request))
-                    client.sendall(self.rewrite_response(self.apis[key], version, read_frame(responses)))
+                    response = self.rewrite_response(self.apis[key], version, read_frame(responses))
+                    for piece in [response] if isinstance(response, bytes) else response:
+                        client.sendall(piece)
 
     def rewrite_request(self, description, version, frame):
         if not (hook := self.on_request.get(description.name)):

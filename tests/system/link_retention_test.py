@@ -40,6 +40,12 @@ def table(site):
     return {record.key: record.value for record in site.log('table').committed()}
 
 
+def reassign(site, replicas):
+    site.request('alter_partition_reassignments', 0, timeout_ms=20_000,
+                 topics=[{'name': 'table', 'partitions': [{'partition_index': 0, 'replicas': replicas}]}])
+    wait_for(lambda: site.partitions('table')[0]['replica_nodes'], replicas)
+
+
 def is_compacted_away(value, segment):
     try:
         return value not in segment.read_bytes()
@@ -107,16 +113,15 @@ class Failback(LinkTest):
             put(standby, b'key', value)
         put_into_new_segment(standby, b'roll', b'')
         wait_for(lambda: standby.values('table'), [b'', b'2', b''])
-        other = standby.partitions('table')[0]['leader_id'] % 3 + 1
-        standby.request('alter_partition_reassignments', 0, timeout_ms=20_000,
-                        topics=[{'name': 'table', 'partitions': [{'partition_index': 0, 'replicas': [other]}]}])
-        wait_for(lambda: standby.partitions('table')[0]['replica_nodes'], [other])
+        reassign(standby, [standby.partitions('table')[0]['leader_id'] % 3 + 1])
         self.fail_back(primary, standby, 'table')
         self.assertEqual(table(primary), table(standby))
 
-    def test_replica_that_was_down_until_after_the_promotion_copies_its_compacted_log_again(self):
+    def promote_while_a_compacted_replica_is_down(self):
+        """Returns the primary cluster, whose partition has replicas on node 1 and on node 3, which is down."""
         primary, standby = self.enterContext(ThreeNodes(EAGER)), self.start()
-        primary.create('table', **COMPACTED)
+        primary.create('table', min_insync_replicas=1, **COMPACTED)
+        reassign(primary, [1, 3])
         put(primary, b'other', b'')
         put(primary, b'key', b'common')
         standby.link_to(primary)
@@ -130,11 +135,47 @@ class Failback(LinkTest):
         primary.leaders('table', [1, 2])
         self.fail_back(primary, standby, 'table')
         primary.promote()
+        return primary
+
+    def test_replica_that_was_down_until_after_the_promotion_copies_its_compacted_log_again(self):
+        primary = self.promote_while_a_compacted_replica_is_down()
         primary.launch(3)
-        primary.request('alter_partition_reassignments', 0, timeout_ms=20_000,
-                        topics=[{'name': 'table', 'partitions': [{'partition_index': 0, 'replicas': [3]}]}])
-        wait_for(lambda: primary.partitions('table')[0]['replica_nodes'], [3])
+        reassign(primary, [3])
         self.assertEqual(table(primary), {b'other': b'', b'key': b'common'})
+
+    def test_replica_that_returns_before_the_leader_also_copies_its_compacted_log_again(self):
+        primary = self.promote_while_a_compacted_replica_is_down()
+        primary.brokers[1].stop()
+        primary.brokers[3].start()
+        wait_for(lambda: primary.request('metadata', 12, allowed=['LEADER_NOT_AVAILABLE'], allow_auto_topic_creation=False,
+                                         topics=[{'name': 'table'}])['topics'][0]['partitions'][0]['offline_replicas'], [1])
+        primary.launch(1)
+        reassign(primary, [3])
+        self.assertEqual(table(primary), {b'other': b'', b'key': b'common'})
+
+    def test_lost_records_that_were_copied_back_survive_a_restart(self):
+        primary, standby = self.linked()
+        segment = next(primary.broker.data.glob('orders-0/*.log'))
+        flushed = segment.stat().st_size
+        primary.write('orders', numbers(10, 20))
+        self.assert_mirrored(primary, standby, 'orders')
+        standby.link('failover', '--execute')
+        primary.broker.kill()
+        lose_power(primary.broker, segment, flushed)
+        primary.broker.start()
+        self.fail_back(primary, standby, 'orders')
+        standby.stop()
+        primary.restart()
+        primary.link('failover', '--execute')
+        self.assertEqual(primary.values('orders'), numbers(20))
+
+    def test_plan_warns_of_records_that_only_the_source_has_kept(self):
+        primary, standby = self.linked()
+        standby.link('failover', '--execute')
+        primary.link_to(standby)
+        self.assertNotIn('older records', primary.link('failback').stderr)
+        primary.delete_records('orders', 4)
+        self.assertIn('orders (4 offsets)', primary.link('failback').stderr)
 
     def test_groups_are_rewound_to_where_a_rewritten_log_diverges(self):
         primary, standby = self.linked()

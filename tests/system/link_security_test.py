@@ -217,6 +217,35 @@ class AccessRules(LinkTest):
         target.link('sync')
         self.assertEqual([acl['principal'] for acl in target.json('acl', 'list')], ['User:*'])
 
+    def test_acl_on_the_mirror_of_another_source_is_not_copied(self):
+        source, target = (self.start(AUTHORIZER, 'super.users=User:ANONYMOUS') for _ in range(2))
+        other = self.start()
+        other.create('payroll')
+        target.run('link', 'create', 'hr', '--from', other.servers())
+        self.wait_for(target, target.topics, ['payroll'])
+        source.create('orders')
+        source.run('acl', 'add', 'alice', 'read', '--topic', 'orders')
+        source.run('acl', 'add', 'bob', 'read', '--topic', 'payroll')
+        target.link_to(source, '--acls')
+        target.link('sync')
+        self.assertEqual([acl['principal'] for acl in target.json('acl', 'list')], ['User:alice'])
+
+    def test_promotion_waits_until_the_configs_can_be_copied(self):
+        """An outdated retention.ms would delete records as soon as the topic is promoted."""
+        source, target = self.start(AUTHORIZER, 'allow.everyone.if.no.acl.found=true'), self.start()
+        source.create('orders', retention_ms=60_000)
+        source.run('acl', 'add', '*', 'all', '--topic', 'orders')
+        target.link_to(source)
+        self.assert_mirrored(source, target, 'orders')
+        source.run('acl', 'add', '*', 'describe_configs', '--deny', '--topic', 'orders')
+        source.request('incremental_alter_configs', 1, resources=[{'resource_type': 2, 'resource_name': 'orders', 'configs': [
+            {'name': 'retention.ms', 'config_operation': 0, 'value': '-1'}]}])
+        self.assertIn('TOPIC_AUTHORIZATION_FAILED', target.promote('--wait', '500ms', check=False).stdout)
+        self.assertEqual(target.state('orders'), 'mirroring')
+        source.run('acl', 'remove', '*', 'describe_configs', '--deny', '--topic', 'orders')
+        target.promote()
+        self.assertEqual(target.config('orders', 'retention.ms'), '-1')
+
     def test_failback_names_the_acls_that_were_revoked_meanwhile(self):
         primary, standby = (self.start(AUTHORIZER, 'super.users=User:ANONYMOUS') for _ in range(2))
         primary.create('orders')

@@ -65,12 +65,14 @@ std::optional<protocol::mirror_offsets_request::source_offset> capped_offset(
 metadata::acl fence_of(std::string_view topic);
 // Accompanies a fence, to tell it from an operator's own ACL. It denies a principal that does not exist.
 metadata::acl fence_marker_of(std::string_view topic);
-std::vector<metadata::acl> acls_in(const protocol::describe_acls_response& response);
+result<std::vector<metadata::acl>> acls_in(const protocol::describe_acls_response& response, std::size_t bytes_max);
 // Sorted. Without fences, which would block the producers here too, and without the ACLs that name a local topic,
 // except a DENY that restricts a copied ALLOW.
-std::vector<metadata::acl> acls_to_copy(const metadata::image& image, std::vector<metadata::acl> of_source);
+std::vector<metadata::acl> acls_to_copy(const metadata::image& image, std::string_view source_cluster_id,
+                                        std::vector<metadata::acl> of_source);
 // This cluster's ACLs on mirrors, groups and transactional IDs that the sorted list `copied` lacks.
-std::vector<metadata::acl> acls_only_here(const metadata::image& image, const std::vector<metadata::acl>& copied);
+std::vector<metadata::acl> acls_only_here(const metadata::image& image, std::string_view source_cluster_id,
+                                          const std::vector<metadata::acl>& copied);
 std::vector<protocol::update_cluster_link_request::source_quota> quotas_in(
     const protocol::describe_client_quotas_response& response);
 

@@ -41,6 +41,10 @@ const char* name_of(mirror_state state) noexcept;
 struct fork_point {
   leader_epoch epoch;  // of the last common record
   offset end;          // 0: unknown, so nothing is kept
+  // The offsets before `end` that this cluster had lost. They are copied again, so only consumers go back to them.
+  std::int64_t missing = 0;
+
+  offset common_end() const noexcept { return end - missing; }
   bool operator==(const fork_point&) const = default;
 };
 

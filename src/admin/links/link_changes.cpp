@@ -100,8 +100,9 @@ link_result alter_link(net::client& client, const link_request& request) {
     if (may_have_applied && why.status == failure_kind::already_exists)
       why.text.insert(why.reason().size(), "; an earlier attempt of this request may have created it");
     // A promotion cannot reach the source. The caller decides whether to wait for it.
-    if (why.code == protocol::error_code::coordinator_not_available && request.action == link::action::promote)
-      throw failure(why);
+    const bool is_source_unavailable = why.code == protocol::error_code::coordinator_not_available ||
+                                       why.code == protocol::error_code::request_timed_out;
+    if (is_source_unavailable && request.action == link::action::promote) throw failure(why);
     if (!is_transient_link_failure(why) || net::client::clock::now() >= deadline || client.has_expired())
       throw failure(why);
     const bool is_redirect = why.code == protocol::error_code::not_coordinator;

@@ -28,7 +28,7 @@ task<result<std::vector<metadata::acl>>> read_source_acls(source_client* source,
   const auto response = co_await source->call(broker, acl_versions, &request);
   if (!response) co_return response.error();
   const auto code = response->body.error_code;
-  if (code == error_code::none) co_return link::acls_in(response->body);
+  if (code == error_code::none) co_return link::acls_in(response->body, source->limits().memory.limit());
   if (code == error_code::security_disabled) co_return fail(errc::unsupported, "the source has no authorizer for ACLs");
   co_return fail(code == error_code::cluster_authorization_failed ? errc::unsupported : errc::busy,
                  link::source_error("DescribeAcls", code));
@@ -98,7 +98,7 @@ task<> verify_fences(source_client* source, broker_id broker, link_result* promo
 task<result<void>> access_sync::sync_acls(const link_session* session) {
   auto read = co_await read_source_acls(&session->source, source_client::any_broker, metadata::resource_type::any);
   if (!read) co_return read.error();
-  auto acls = link::acls_to_copy(*session->shard.image, std::move(*read));
+  auto acls = link::acls_to_copy(*session->shard.image, session->source.cluster_id(), std::move(*read));
   // Comparing a long list would occupy the controller's shard in every round.
   const auto local_version = session->shard.image->acls_made_by();
   if (local_version == local_version_ && acls == acls_) co_return result<void>();
@@ -123,7 +123,8 @@ task<result<void>> access_sync::sync_acls(const link_session* session) {
 void access_sync::warn_of_local_acls(const link_session& session, link_result& out) const {
   if (!local_version_) return;
   std::vector<std::string> own;
-  for (const auto& a : link::acls_only_here(*session.shard.image, acls_)) own.push_back(a.principal + " on " + a.name);
+  for (const auto& a : link::acls_only_here(*session.shard.image, session.source.cluster_id(), acls_))
+    own.push_back(a.principal + " on " + a.name);
   if (own.empty()) return;
   out.warnings.push_back("These ACLs exist only in this cluster. Remove those that were revoked at the source: " +
                          some_names(own));

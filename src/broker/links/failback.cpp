@@ -15,6 +15,7 @@ using source_mirror = protocol::describe_cluster_links_response::mirror_descript
 
 constexpr std::int16_t local_list_offsets_version = 5;
 constexpr std::int16_t local_epoch_end_version = 4;
+constexpr std::int64_t local_earliest_timestamp = -2;
 constexpr std::size_t fork_checks_in_flight = 16;
 
 class failback {
@@ -46,6 +47,8 @@ class failback {
     const metadata::topic* local = nullptr;
     leader_epoch fork_epoch;
     std::vector<metadata::fork_point> forks{};
+    std::vector<offset> source_starts{};  // for each fork
+    std::int64_t expired_here = 0;
   };
 
   void select(const std::vector<source_mirror>& origins) {
@@ -95,7 +98,7 @@ class failback {
       if (checks.size() == fork_checks_in_flight) co_await when_all(std::exchange(checks, std::vector<task<>>()));
     }
     co_await when_all(std::move(checks));
-    for (std::size_t i = 0; i < partitions.size(); ++i) add_fork(partitions[i], forks[i]);
+    for (std::size_t i = 0; i < partitions.size(); ++i) add_fork(partitions[i], forks[i], ranges[i].start);
     std::erase_if(attached_, [this](const auto& t) { return !is_ready(t.second); });
   }
 
@@ -109,9 +112,11 @@ class failback {
     }
   }
 
-  void add_fork(const source_partition_ref& partition, const std::optional<metadata::fork_point>& fork) {
+  void add_fork(const source_partition_ref& partition, const std::optional<metadata::fork_point>& fork,
+                offset source_start) {
     auto& topic = attached_.at(partition.topic);
     if (!topic.local->has(partition.index)) return;
+    topic.source_starts.push_back(source_start);
     if (fork) return topic.forks.push_back(*fork);
     out_.topics[topic.row].verdict = {
         topic_outcome::waiting,
@@ -133,15 +138,20 @@ class failback {
       }
     }
     std::vector<task<>> parts;
-    for (auto& [leader, request] : requests) parts.push_back(count_at(leader, std::move(request)));
+    for (const auto& [leader, request] : requests) {
+      parts.push_back(count_at(leader, request));
+      parts.push_back(compare_starts_at(leader, request));
+    }
     co_await when_all(std::move(parts));
+    warn_of_missing_starts();
     for (auto& topic : out_.topics) {
       if (topic.lag.unknown_partitions > 0) topic.lag.records = -1;
     }
   }
 
-  // A local log that lost its tail and was written again diverges before the source's fork point.
-  task<> lower_forks_at(broker_id leader, const protocol::list_offsets_request* led) {
+  // A local log that lost its tail and was written again diverges before the source's fork point. The fork point
+  // itself must stay: replicas apply it again after a restart, when they may have copied the lost records.
+  task<> find_missing_at(broker_id leader, const protocol::list_offsets_request* led) {
     protocol::offset_for_leader_epoch_request request;
     request.replica_id = broker_id{-1};
     for (const auto& row : led->topics) {
@@ -156,7 +166,7 @@ class failback {
       for (const auto& p : row.partitions) {
         auto& fork = fork_of(row.topic, p.partition);
         if (p.error_code == protocol::error_code::none && p.end_offset >= offset{0})
-          fork.end = std::min(fork.end, p.end_offset);
+          fork.missing = std::max<std::int64_t>(fork.end - p.end_offset, 0);
       }
     }
   }
@@ -166,7 +176,7 @@ class failback {
   }
 
   task<> count_at(broker_id leader, protocol::list_offsets_request request) {
-    co_await lower_forks_at(leader, &request);
+    co_await find_missing_at(leader, &request);
     request.replica_id = broker_id{-1};
     const auto response = co_await ask_broker(session_.shard, leader, local_list_offsets_version, std::move(request));
     if (!response) co_return;
@@ -174,11 +184,41 @@ class failback {
       auto& lag = out_.topics[attached_.at(std::string(row.name)).row].lag;
       for (const auto& p : row.partitions) {
         if (p.error_code != protocol::error_code::none) continue;
-        const auto fork = fork_of(row.name, p.partition_index).end;
+        const auto fork = fork_of(row.name, p.partition_index).common_end();
         lag.records = std::max<std::int64_t>(lag.records, 0) + std::max<std::int64_t>(p.offset - fork, 0);
         --lag.unknown_partitions;
       }
     }
+  }
+
+  // Retention ran here during the outage, perhaps with an outdated config. A mirror only grows at its end.
+  task<> compare_starts_at(broker_id leader, protocol::list_offsets_request request) {
+    request.replica_id = broker_id{-1};
+    for (auto& row : request.topics) {
+      for (auto& p : row.partitions) p.timestamp = local_earliest_timestamp;
+    }
+    const auto response = co_await ask_broker(session_.shard, leader, local_list_offsets_version, std::move(request));
+    if (!response) co_return;
+    for (const auto& row : response->body.topics) {
+      auto& topic = attached_.at(std::string(row.name));
+      for (const auto& p : row.partitions) {
+        const auto i = static_cast<std::size_t>(p.partition_index.value());
+        const bool is_kept = p.error_code == protocol::error_code::none && p.offset <= topic.forks.at(i).end;
+        if (is_kept) topic.expired_here += std::max<std::int64_t>(p.offset - topic.source_starts.at(i), 0);
+      }
+    }
+  }
+
+  void warn_of_missing_starts() {
+    std::vector<std::string> names;
+    for (const auto& [name, topic] : attached_) {
+      if (topic.expired_here > 0) names.push_back(fmt::format("{} ({} offsets)", name, topic.expired_here));
+    }
+    if (names.empty()) return;
+    out_.warnings.push_back(
+        "The source has older records that this cluster has deleted, and a failback does not copy them. If you need "
+        "them, delete the local topic, which the link then copies in full: " +
+        some_names(names));
   }
 
   task<> attach(const source_configs* configs, bool validate_only) {
@@ -191,7 +231,7 @@ class failback {
       auto update = link::update_from_source(link::mirror_change::attach, name, *source_.find(name), &*own);
       update.topic_id = topic.local->id();
       update.fork_epoch = topic.fork_epoch;
-      for (const auto& fork : topic.forks) update.forks.push_back({fork.epoch, fork.end, {}});
+      for (const auto& fork : topic.forks) update.forks.push_back({fork.epoch, fork.end, fork.missing, {}});
       request.mirrors.push_back(std::move(update));
     }
     co_await apply_to_ready_topics(session_.shard, &command_, std::move(request), &out_);

@@ -73,17 +73,13 @@ task<link_result> set_up_link(shard_state& shard, std::shared_ptr<const metadata
     const auto schemas = co_await sync_schemas(shard, settings->registry, true);
     if (!schemas) co_return source_failure(schemas.error().detail);
   }
-  if (const auto* now = shard.image->find_link(command->name);
-      current && now != nullptr && now->settings != before.settings) {
-    // The CLI retries, and so applies its change to the new settings.
-    co_return link_failure(protocol::error_code::coordinator_not_available, "Another request has changed the link");
-  }
   out.source_cluster_id = source.cluster_id();
   const link_identity identity{command->name, before.id};
   auto request = link_request(shard, identity, command->what);
   request.validate_only = command->validate_only;
   request.source_cluster_id = source.cluster_id();
   for (const auto& [key, value] : stored) request.settings.push_back({key, as_bytes(value), {}});
+  for (const auto& [key, value] : before.settings) request.previous_settings.push_back({key, as_bytes(value), {}});
   const auto verdicts = co_await update_link(shard, command->sender, std::move(request));
   out.outcome = verdicts.whole;
   co_return out;

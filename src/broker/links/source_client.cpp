@@ -7,8 +7,9 @@
 namespace jackdaw::broker {
 namespace {
 
-// Without a single byte of the response.
+// A request times out once its connection receives less than `source_progress_bytes_min` in this time.
 constexpr auto source_timeout = std::chrono::seconds(15);
+constexpr std::uint64_t source_progress_bytes_min = 4096;
 // No further address is tried after this, so that the CLI gets the reason before its own timeout.
 constexpr auto bootstrap_time = std::chrono::seconds(12);
 constexpr std::int16_t named_api_versions = 3;
@@ -145,7 +146,7 @@ task<source_client::frame_result> source_client::transmit(channel_ptr over, resu
   while (!pending->frame) {
     const auto received = connection->received_bytes();
     co_await pending->arrived.wait_until(shard_, shard_.now.steady + source_timeout);
-    if (!pending->frame && connection->received_bytes() == received) {
+    if (!pending->frame && connection->received_bytes() < received + source_progress_bytes_min) {
       pending->frame = fail(errc::timed_out, fmt::format("{}: {} timed out after {} s", to_string(over->at), name,
                                                          source_timeout.count()));
     }

@@ -84,8 +84,14 @@ class promotion {
   bool is_ready() const { return !out_.has(topic_outcome::waiting) && !out_.has(topic_outcome::rejected); }
 
   void select(const topic_sync& topics) {
-    for (const auto& [name, local] : selected_)
-      out_.topics.push_back({std::string(name), link::state_verdict(*local.mirror), local.topic->partition_count()});
+    for (const auto& [name, local] : selected_) {
+      auto verdict = link::state_verdict(*local.mirror);
+      // An outdated retention config could delete records as soon as the topic is promoted.
+      const auto failure = topics.failed().find(std::string(name));
+      if (verdict.outcome == topic_outcome::ready && failure != topics.failed().end())
+        verdict = {topic_outcome::waiting, "cannot copy the configs or partitions: " + failure->second};
+      out_.topics.push_back({std::string(name), std::move(verdict), local.topic->partition_count()});
+    }
     std::vector<std::string> left_behind;
     for (const auto& [name, reason] : topics.skipped()) {
       if (command_.selects(name)) left_behind.push_back(name);
@@ -163,7 +169,7 @@ class promotion {
   task<> check_unchanged(const link::source_metadata* source, const source_ends* before) {
     std::vector<task<>> checks;
     checks.push_back(check_same_ends(source, before));
-    checks.push_back(check_same_topics(before));
+    checks.push_back(check_same_topics(source, before));
     co_await when_all(std::move(checks));
   }
 
@@ -175,17 +181,20 @@ class promotion {
     }
   }
 
-  task<> check_same_topics(const source_ends* before) {
+  // An isolated former leader would keep returning its old end offset, so the leader epochs must be the same too.
+  task<> check_same_topics(const link::source_metadata* source, const source_ends* ends) {
     std::vector<std::string> names;
-    for (const auto& [name, ends] : *before) names.push_back(name);
-    const auto source = co_await session_.source.fetch_metadata(&names);
-    if (!source) co_return out_.hold_ready_topics({topic_outcome::waiting, source.error().detail});
+    for (const auto& [name, offsets] : *ends) names.push_back(name);
+    const auto current = co_await session_.source.fetch_metadata(&names);
+    if (!current) co_return out_.hold_ready_topics({topic_outcome::waiting, current.error().detail});
+    constexpr auto epoch = &link::source_partition::epoch;
     for (auto& topic : out_.topics) {
       if (topic.verdict.outcome != topic_outcome::ready) continue;
-      const auto* theirs = source->find(topic.name);
-      if (theirs == nullptr || !theirs->may_be(selected_.at(topic.name).mirror->source_topic_id) ||
-          theirs->partitions.size() != ends_of(*before, topic.name).size())
-        topic.verdict = {topic_outcome::waiting, "the source topic changed during the promotion"};
+      const auto* before = source->find(topic.name);
+      const auto* after = current->find(topic.name);
+      if (after == nullptr || !after->may_be(before->id) ||
+          !std::ranges::equal(before->partitions, after->partitions, {}, epoch, epoch))
+        topic.verdict = {topic_outcome::waiting, "the source's partitions or leaders changed during the promotion"};
     }
   }
 

@@ -56,6 +56,10 @@ task<result<source_configs>> describe_source_configs(source_client* source, std:
   co_return out;
 }
 
+std::string topic_sync::error() const {
+  return failed_.empty() ? "" : fmt::format("topic {}: {}", failed_.begin()->first, failed_.begin()->second);
+}
+
 std::vector<std::string> topic_sync::topics_to_describe(const link_session& session, const link_command* complete) {
   std::vector<std::string> names;
   for (const auto& [name, local] : link::topics_of_link(*session.shard.image, session.link.id)) {
@@ -76,7 +80,7 @@ task<result<link::source_metadata>> topic_sync::run(const link_session* session,
   names.insert(names.end(), selection.added.begin(), selection.added.end());
   const auto configs = co_await describe_source_configs(&session->source, std::move(names));
   if (!configs) co_return configs.error();
-  error_.clear();
+  failed_.clear();
   skipped_ = std::move(selection.skipped);
   const auto image = session->shard.image;
   std::vector<link::mirror_update> updates;
@@ -86,14 +90,13 @@ task<result<link::source_metadata>> topic_sync::run(const link_session* session,
     if (auto update = link::next_update(*image, local, *theirs, find_configs(*configs, name)))
       updates.push_back(std::move(*update));
     if (const auto own = configs->find(name); own != configs->end() && !own->second && theirs->is_usable())
-      error_ = fmt::format("topic {}: {}", name, own->second.error().detail);
+      failed_[std::string(name)] = own->second.error().detail;
   }
   for (const auto& name : selection.added) {
     if (const auto& own = configs->at(name)) {
       updates.push_back(link::update_from_source(link::mirror_change::create, name, *source->find(name), &*own));
     } else {
-      skipped_[name] = own.error().detail;
-      error_ = fmt::format("topic {}: {}", name, own.error().detail);
+      failed_[name] = skipped_[name] = own.error().detail;
     }
   }
   co_await send_updates(session, std::move(updates));
@@ -111,7 +114,7 @@ task<> topic_sync::send_updates(const link_session* session, std::vector<link::m
       const auto& update = part[i];
       const auto& v = verdicts.mirrors[i];
       if (v.ok()) continue;
-      error_ = fmt::format("topic {}: {}", update.name, describe_verdict(v));
+      failed_[std::string(update.name)] = describe_verdict(v);
       if (update.change == static_cast<std::int8_t>(link::mirror_change::create))
         skipped_[std::string(update.name)] = describe_verdict(v);
     }

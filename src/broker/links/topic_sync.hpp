@@ -16,17 +16,19 @@ task<result<source_configs>> describe_source_configs(source_client* source, std:
 class topic_sync {
  public:
   // One round. It reads the configs of new topics and of a rotating part of the others, or of those that `complete`
-  // selects. It fails only if the source does not respond; error() has the problems of single topics.
+  // selects. It fails only if the source does not respond; failed() has the problems of single topics.
   task<result<link::source_metadata>> run(const link_session* session, const link_command* complete);
 
-  const std::string& error() const noexcept { return error_; }
+  const std::map<std::string, std::string>& failed() const noexcept { return failed_; }
+  // Of one such topic, or empty.
+  std::string error() const;
   const std::map<std::string, std::string>& skipped() const noexcept { return skipped_; }
 
  private:
   std::vector<std::string> topics_to_describe(const link_session& session, const link_command* complete);
   task<> send_updates(const link_session* session, std::vector<link::mirror_update> updates);
 
-  std::string error_;
+  std::map<std::string, std::string> failed_;
   std::map<std::string, std::string> skipped_;
   std::string last_described_;
 };

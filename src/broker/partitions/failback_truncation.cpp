@@ -7,18 +7,32 @@
 
 namespace jackdaw::broker {
 
-std::optional<log_truncation> failback_truncation_of(const shard_context& shard, const hosted_partition& p) {
-  const auto& mirror = *shard.image->find_mirror(p.topic_id);
+namespace {
+
+std::optional<log::failback_plan> plan_for(const metadata::mirror_topic& mirror, const hosted_partition& p,
+                                           bool can_copy) {
   const auto index = static_cast<std::size_t>(p.log->partition().value());
   if (index >= mirror.forks.size()) return std::nullopt;
   const metadata::fork_point& fork = mirror.forks[index];
+  return log::plan_failback(*p.log, {fork.epoch, fork.end, mirror.fork_epoch, can_copy});
+}
+
+}  // namespace
+
+std::optional<log_truncation> failback_truncation_of(const shard_context& shard, const hosted_partition& p) {
+  const auto& mirror = *shard.image->find_mirror(p.topic_id);
   // A replica that was down until after the next promotion copies from the local leader instead of the source.
   const auto& state = *shard.image->find_partition(p.topic_id, p.log->partition());
   const bool has_other_leader = state.leader != broker_id{} && std::ranges::count(state.isr, shard.node_id()) == 0;
-  const bool can_copy = mirror.is_read_only() || has_other_leader;
-  const auto plan = log::plan_failback(*p.log, {fork.epoch, fork.end, mirror.fork_epoch, can_copy});
+  const auto plan = plan_for(mirror, p, mirror.is_read_only() || has_other_leader);
   if (!plan) return std::nullopt;
   return log_truncation{.to = plan->to, .restarts = plan->restarts, .reason = "failback", .is_failback = true};
+}
+
+bool failback_needs_leader(const shard_context& shard, const hosted_partition& p) {
+  const auto& mirror = *shard.image->find_mirror(p.topic_id);
+  const auto leader = shard.image->find_partition(p.topic_id, p.log->partition())->leader;
+  return !mirror.is_read_only() && leader == broker_id{} && !p.log->is_truncating() && plan_for(mirror, p, true);
 }
 
 void drop_unused_epoch(hosted_partition& p) {
@@ -52,6 +66,7 @@ task<> failback_truncator::attempt(partition_key key) {
   auto* p = find_pending(key);
   if (p == nullptr || p->log->is_truncating() || p->log->needs_repair() || p->is_held || p->must_sync_to != offset{0})
     co_return;
+  if (failback_needs_leader(shard_, *p)) co_return;
   auto wanted = failback_truncation_of(shard_, *p);
   if (!wanted) co_return steps_.needs().new_role(*p);
   co_await steps_.truncate(p, std::move(*wanted));

@@ -12,6 +12,9 @@ namespace jackdaw::broker {
 
 // Nothing if the log has no records beyond the partition's fork point.
 std::optional<log_truncation> failback_truncation_of(const shard_context& shard, const hosted_partition& p);
+// After the next promotion, the truncation depends on whether another replica leads. Truncating only the diverged tail
+// too early would hide that a compacted log must be copied again.
+bool failback_needs_leader(const shard_context& shard, const hosted_partition& p);
 
 // Removes a last leader epoch that has no records, because the next batch may have an earlier one. An empty mirror
 // keeps the source's epoch: nothing else shows that its log end offset is from after the failback.

@@ -7,12 +7,14 @@ namespace jackdaw::broker {
 bool partition_roles::must_apply_fork(hosted_partition& p, const metadata::partition_state& state) {
   const auto* mirror = shard_.image->find_mirror(p.topic_id);
   if (mirror == nullptr || mirror->fork_epoch == p.applied_fork_epoch) return false;
-  if (!p.log->is_truncating() && !failback_truncation_of(shard_, p)) {
+  const bool needs_leader = failback_needs_leader(shard_, p);
+  if (!needs_leader && !p.log->is_truncating() && !failback_truncation_of(shard_, p)) {
     p.applied_fork_epoch = mirror->fork_epoch;
     return false;
   }
   resign(p, protocol::error_code::not_leader_or_follower, "this replica is truncating its log for a failback");
   p.epoch = state.leader_epoch;
+  if (needs_leader) return true;
   if (!failbacks_) failbacks_ = std::make_unique<failback_truncator>(shard_, table_, steps_);
   failbacks_->start(p);
   return true;

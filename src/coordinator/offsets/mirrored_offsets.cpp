@@ -106,10 +106,10 @@ void offset_mirroring::rewind_some(const group_runtime& runtime, timestamp_ms no
       const auto* mirror = topic != nullptr ? image.find_mirror(topic->id()) : nullptr;
       const auto p = static_cast<std::size_t>(key.partition.value());
       if (mirror == nullptr || mirror->link_id != request_.link_id || p >= mirror->forks.size()) continue;
-      const auto& fork = mirror->forks[p];
-      if (!predates_failback(old.committed_at, *mirror) || old.offset <= fork.end) continue;
+      const offset fork = mirror->forks[p].common_end();
+      if (!predates_failback(old.committed_at, *mirror) || old.offset <= fork) continue;
       // Without an epoch, because a replica that copies the whole log again may not have the fork's.
-      record.offsets.push_back({key.topic, topic->id(), key.partition, fork.end, leader_epoch{}, old.metadata, now});
+      record.offsets.push_back({key.topic, topic->id(), key.partition, fork, leader_epoch{}, old.metadata, now});
       record.offsets.back().is_mirrored = true;
     }
     stamp_mirrored(image, at.value().get(), record, now);

@@ -17,6 +17,10 @@ request
   settings: [stored_setting]
     key: string
     value: bytes
+  # For alter: the settings to which the change was applied. The request is rejected if the link has others.
+  previous_settings: [previous_setting]
+    key: string
+    value: bytes
   # For the action update_mirrors.
   mirrors: [mirror_update]
     name: string
@@ -40,6 +44,7 @@ request
     forks: [fork]
       epoch: int32 as leader_epoch
       end_offset: int64 as offset
+      missing_offsets: int64
   # For the action update_access: all entries of the source that are to be copied. Null: no change.
   acls: [source_acl] ? = null
     resource_type: int8

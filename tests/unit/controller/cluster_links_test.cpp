@@ -113,6 +113,20 @@ TEST_F(cluster_links, stale_requests_and_another_source_are_rejected) {
   expect_rejected(send(stale), error_code::resource_not_found, "re-created");
 }
 
+TEST_F(cluster_links, concurrent_changes_do_not_undo_each_other) {
+  ASSERT_TRUE(send(action::create).ok());
+  const auto adding = [this](std::string_view key) {
+    auto request = request_for(action::alter);
+    request.previous_settings.push_back({"bootstrap.servers", as_bytes("a:1"), {}});
+    request.settings.push_back({key, as_bytes("orders"), {}});
+    return request;
+  };
+  EXPECT_TRUE(send(adding("topics")).ok());
+  EXPECT_TRUE(send(adding("topics")).ok()) << "a retry";
+  expect_rejected(send(adding("groups")), error_code::coordinator_not_available, "Another request");
+  EXPECT_EQ(c_.image().find_link("dr")->settings, (config_map{{"bootstrap.servers", "a:1"}, {"topics", "orders"}}));
+}
+
 TEST_F(cluster_links, resume_restarts_stopped_mirrors_but_requires_credentials) {
   ASSERT_TRUE(send(action::create).ok() && update(mirror_change::create).ok() && stop().ok());
   ASSERT_TRUE(send(action::pause).ok() && send(action::resume).ok());
@@ -143,6 +157,21 @@ TEST_F(cluster_links, acls_follow_without_removing_local_ones_or_granting_the_cl
   copy_acls(source);
   EXPECT_TRUE(records_.empty());
   EXPECT_EQ(copy_acls({}), names{"local"});
+}
+
+TEST_F(cluster_links, an_acl_stays_while_another_link_has_it) {
+  using names = std::vector<std::string>;
+  const auto shared = acl_on(metadata::resource_type::topic, "shared");
+  ASSERT_TRUE(send(action::create).ok());
+  auto other = std::make_shared<metadata::cluster_link>(*c_.image().find_link("dr"));
+  other->id = {5, 5};
+  other->mirrored_acls.push_back({shared});
+  copy_acls({shared});
+  c_.apply({metadata::link_changed{"other", other}});
+  EXPECT_EQ(copy_acls({}), names{"shared"});
+  copy_acls({shared});
+  c_.apply({metadata::link_changed{"other", nullptr}});
+  EXPECT_EQ(copy_acls({}), names{});
 }
 
 TEST_F(cluster_links, quotas_follow_until_they_are_changed_here) {

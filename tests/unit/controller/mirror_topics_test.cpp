@@ -25,7 +25,7 @@ class mirror_topics : public linked_cluster_test {
   mirror_update failback_of_t() const {
     auto attach = update_of(mirror_change::attach, "t");
     attach.source_epoch = attach.fork_epoch = leader_epoch{11'000};
-    attach.forks.push_back({leader_epoch{0}, offset{40}, {}});
+    attach.forks.push_back({leader_epoch{0}, offset{40}, 0, {}});
     return attach;
   }
   epoch_list epochs(const std::string& name = "orders") const {

@@ -68,43 +68,6 @@ TEST(link_fence, must_not_be_a_topics_first_acl) {
   EXPECT_FALSE(acls.has_fence("orders"));
 }
 
-TEST(link_acls, keep_a_deny_on_an_internal_topic_if_a_copied_allow_covers_it) {
-  const auto image = metadata::image::empty();
-  const auto deny = fence_of("_schemas");
-  const auto copies_deny = [&](std::string_view name, metadata::pattern_type pattern) {
-    auto allow = fence_of(name);
-    allow.permission = metadata::acl_permission::allow;
-    allow.pattern = pattern;
-    return std::ranges::count(acls_to_copy(*image, {allow, deny}), deny) == 1;
-  };
-  EXPECT_TRUE(copies_deny("*", metadata::pattern_type::literal));
-  EXPECT_TRUE(copies_deny("_", metadata::pattern_type::prefixed));
-  EXPECT_TRUE(copies_deny("_schemas", metadata::pattern_type::prefixed));
-  EXPECT_FALSE(copies_deny("orders", metadata::pattern_type::prefixed));
-  EXPECT_FALSE(copies_deny("_schemas", metadata::pattern_type::literal));
-}
-
-TEST(link_acls, with_a_long_name_never_widen_access) {
-  using namespace metadata;
-  const std::string name(2000, 'g');
-  protocol::describe_acls_response response;
-  auto& resource = response.resources.emplace_back();
-  resource.resource_type = static_cast<std::int8_t>(resource_type::group);
-  resource.resource_name = name;
-  resource.pattern_type = static_cast<std::int8_t>(pattern_type::literal);
-  const auto read = static_cast<std::int8_t>(acl_operation::read);
-  for (const auto permission : {acl_permission::allow, acl_permission::deny})
-    resource.acls.push_back({"User:ann", "*", read, static_cast<std::int8_t>(permission), {}});
-  const acl denied_prefix{resource_type::group,
-                          pattern_type::prefixed,
-                          name.substr(0, 1000),
-                          "User:ann",
-                          acl_permission::deny,
-                          acl_operation::read,
-                          "*"};
-  EXPECT_EQ(acls_in(response), std::vector{denied_prefix});
-}
-
 TEST(link_updates, stay_within_the_controllers_limit_for_one_request) {
   std::vector<mirror_update> updates;
   for (const std::int32_t partitions : {4, 6, 1, 25, 3}) updates.emplace_back().partition_count = partitions;

@@ -194,7 +194,7 @@ std::vector<record> of_links() {
   mirror_topic mirror{"dr", id, "source", {3, 4}, mirror_state::source_expired, "why", timestamp_ms{5}};
   mirror.promoted_epoch = leader_epoch{11'000};
   mirror.fork_epoch = leader_epoch{7};
-  mirror.forks = {{leader_epoch{3}, offset{5'000'000'000}}, {leader_epoch{-1}, offset{0}}};
+  mirror.forks = {{leader_epoch{3}, offset{5'000'000'000}, 7}, {leader_epoch{-1}, offset{0}}};
   committed_offset copied{"orders", id, partition_id{3}, offset{1}, leader_epoch{2}, "", timestamp_ms{9}};
   copied.is_mirrored = true;
   return {link_changed{"dr", std::make_shared<const cluster_link>(link)},
