@@ -75,7 +75,8 @@ task<result<source_client::channel_ptr>> source_client::connect_to_any() {
   const auto deadline = shard_.now.steady + bootstrap_time;
   std::optional<error> first;
   for (std::size_t i = 0; i < addresses.size() && shard_.now.steady < deadline; ++i) {
-    auto found = co_await connect(any_broker, addresses[next_address_++ % addresses.size()]);
+    const auto& address = addresses[next_address_++ % addresses.size()];
+    auto found = co_await connect(any_broker, address);
     if (found) co_return found;
     if (!first || found.error().code == errc::fenced) first = found.error();
   }
