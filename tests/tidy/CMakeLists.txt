@@ -10,7 +10,7 @@ add_test(NAME tidy_selftest_messages COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRE
 add_test(NAME tidy_changes COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/changes_test.py)
 
 file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/link.cpp CONTENT "int main() { return 0; }\n")
-foreach(module base metrics protocol events log raft replica schema metadata tier migration registry controller coordinator security broker disk net http
+foreach(module base metrics protocol events log raft replica schema metadata link tier migration registry controller coordinator security broker disk net http
     object_store admin console app cli)
   file(GLOB headers CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/include ${CMAKE_SOURCE_DIR}/include/jackdaw/${module}/*.hpp)
   set(sources)
