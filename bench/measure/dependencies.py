@@ -78,14 +78,25 @@ def kafka_release() -> str:
     return min((jar.stem for jar in kafka_jars().glob('kafka_2.*.jar')), key=len).partition('-')[2]
 
 
+def copy_artifact(artifact: str, directory: pathlib.Path, fix: str) -> None:
+    run(['mvn', '--batch-mode', '--quiet', '--strict-checksums', f'-Dmaven.repo.local={CACHE}/maven', f'{DEPENDENCY_PLUGIN}:copy',
+         f'-Dartifact={artifact}', f'-DoutputDirectory={directory}'], directory, fix)
+
+
 def kafka_artifact(name: str, classifier: str = '') -> pathlib.Path:
     """A jar of the broker's Kafka release, without its dependencies."""
     release = kafka_release()
     artifact = f'org.apache.kafka:{name}:{release}:jar:{classifier}'.rstrip(':')
-    return next(cached(f'{name}-{release}', lambda directory: run(
-        ['mvn', '--batch-mode', '--quiet', '--strict-checksums', f'-Dmaven.repo.local={CACHE}/maven', f'{DEPENDENCY_PLUGIN}:copy',
-         f'-Dartifact={artifact}', f'-DoutputDirectory={directory}'], directory,
-        'Check access to Maven Central. This benchmark needs Kafka 4.4 or later.')).glob('*.jar'))
+    return next(cached(f'{name}-{release}', lambda directory: copy_artifact(
+        artifact, directory, 'Check access to Maven Central. This benchmark needs Kafka 4.4 or later.')).glob('*.jar'))
+
+
+def java_client_jars(release: str) -> pathlib.Path:
+    """The directory with this release of kafka-clients and a logger, without compression codecs."""
+    def install(directory: pathlib.Path) -> None:
+        for artifact in f'org.apache.kafka:kafka-clients:{release}', 'org.slf4j:slf4j-api:1.7.36', 'org.slf4j:slf4j-simple:1.7.36':
+            copy_artifact(artifact, directory, 'Check access to Maven Central.')
+    return cached(f'java-client-{release}', install)
 
 
 def kafka_directory_store() -> pathlib.Path:

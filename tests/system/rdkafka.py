@@ -1,5 +1,6 @@
 """Producers and consumers of librdkafka, the library behind most clients that aren't written in Java, by its C interface: every Python
 can load it, and any version of it. JACKDAW_LIBRDKAFKA names another one than the system's."""
+import contextlib
 import ctypes
 import os
 
@@ -7,6 +8,7 @@ ERROR_TEXT_BYTES = 512
 PRODUCER, CONSUMER = 0, 1
 COPY = 0x2   # RD_KAFKA_MSG_F_COPY
 QUEUE_FULL = -184
+NO_OFFSET = -1001   # RD_KAFKA_OFFSET_INVALID
 API_TIMEOUT_MS = 2000   # a commit waits so long for records that can't be sent any more before it says that
 
 
@@ -42,6 +44,9 @@ def load():
             ('begin_transaction', pointer, [pointer]),
             ('commit_transaction', pointer, [pointer, number]),
             ('abort_transaction', pointer, [pointer, number]),
+            ('send_offsets_to_transaction', pointer, [pointer, pointer, pointer, number]),
+            ('consumer_group_metadata_new', pointer, [text]),
+            ('consumer_group_metadata_destroy', None, [pointer]),
             ('error_string', text, [pointer]),
             ('error_is_fatal', number, [pointer]),
             ('error_is_retriable', number, [pointer]),
@@ -49,9 +54,12 @@ def load():
             ('error_destroy', None, [pointer]),
             ('topic_partition_list_new', pointer, [number]),
             ('topic_partition_list_add', pointer, [pointer, text, ctypes.c_int32]),
+            ('topic_partition_list_set_offset', number, [pointer, text, ctypes.c_int32, ctypes.c_int64]),
             ('topic_partition_list_destroy', None, [pointer]),
             ('poll_set_consumer', number, [pointer]),
             ('subscribe', number, [pointer, pointer]),
+            ('assign', number, [pointer, pointer]),
+            ('commit', number, [pointer, pointer, number]),
             ('consumer_poll', ctypes.POINTER(Message), [pointer, number]),
             ('consumer_close', number, [pointer]),
             ('message_destroy', None, [ctypes.POINTER(Message)])):
@@ -82,6 +90,24 @@ def new_client(kind, conf):
     if not handle:
         raise ValueError(text.value.decode())
     return handle
+
+
+@contextlib.contextmanager
+def partition_list(topic, offsets):
+    """An rd_kafka_topic_partition_list_t from {partition: offset}."""
+    entries = LIBRARY.rd_kafka_topic_partition_list_new(len(offsets))
+    try:
+        for partition, offset in offsets.items():
+            LIBRARY.rd_kafka_topic_partition_list_add(entries, topic.encode(), partition)
+            LIBRARY.rd_kafka_topic_partition_list_set_offset(entries, topic.encode(), partition, offset)
+        yield entries
+    finally:
+        LIBRARY.rd_kafka_topic_partition_list_destroy(entries)
+
+
+def raise_for(error):
+    if error:
+        raise ValueError(LIBRARY.rd_kafka_err2str(error).decode())
 
 
 class Producer:
@@ -150,6 +176,19 @@ class TransactionalProducer(Producer):
     def begin(self):
         self.step('begin_transaction')
 
+    def send_offsets(self, group, topic, offsets):
+        metadata = LIBRARY.rd_kafka_consumer_group_metadata_new(group.encode())
+        try:
+            with partition_list(topic, offsets) as entries:
+                self.step('send_offsets_to_transaction', entries, metadata, -1)
+        finally:
+            LIBRARY.rd_kafka_consumer_group_metadata_destroy(metadata)
+
+    def start_commit(self, wait_ms):
+        """Does not wait for the outcome."""
+        if error := LIBRARY.rd_kafka_commit_transaction(self.handle, wait_ms):
+            LIBRARY.rd_kafka_error_destroy(error)
+
     def commit(self):
         self.step('commit_transaction', API_TIMEOUT_MS)
 
@@ -158,17 +197,23 @@ class TransactionalProducer(Producer):
 
 
 class Consumer:
-    """A member of a group; its settings have a group.id."""
+    """A member of a group; its settings have a group.id. With `assignment`, {partition: first offset}, it does not join the group."""
 
-    def __init__(self, servers, topic, settings):
+    def __init__(self, servers, topic, settings, assignment=None):
+        self.topic = topic
         self.handle = new_client(CONSUMER, configured({'bootstrap.servers': servers, **settings}))
         LIBRARY.rd_kafka_poll_set_consumer(self.handle)
-        topics = LIBRARY.rd_kafka_topic_partition_list_new(1)
-        LIBRARY.rd_kafka_topic_partition_list_add(topics, topic.encode(), -1)
-        error = LIBRARY.rd_kafka_subscribe(self.handle, topics)
-        LIBRARY.rd_kafka_topic_partition_list_destroy(topics)
-        if error:
-            raise ValueError(LIBRARY.rd_kafka_err2str(error).decode())
+        if assignment is None:
+            with partition_list(topic, {-1: NO_OFFSET}) as entries:
+                raise_for(LIBRARY.rd_kafka_subscribe(self.handle, entries))
+        else:
+            with partition_list(topic, assignment) as entries:
+                raise_for(LIBRARY.rd_kafka_assign(self.handle, entries))
+
+    def commit(self, offsets):
+        """Commits {partition: offset} synchronously."""
+        with partition_list(self.topic, offsets) as entries:
+            raise_for(LIBRARY.rd_kafka_commit(self.handle, entries, 0))
 
     def poll(self, wait_ms):
         """(partition, offset, value), words about an error, or None."""

@@ -47,7 +47,8 @@ class SiteNetwork(network.Network):
     def __enter__(self) -> 'SiteNetwork':
         super().__enter__()
         try:
-            self.add_delay()
+            if self.round_trip_ms:
+                self.add_delay()
             original = self.cleanup.enter_context(open('/proc/thread-self/ns/net', 'rb'))
             with open(f'/run/netns/{self.space(network.CLIENTS)}', 'rb') as clients:
                 join_namespace(clients.fileno())
@@ -83,6 +84,11 @@ class SiteNetwork(network.Network):
         self.nft(f'add rule ip cuts forward ip saddr {inside} ip daddr != {inside} drop; '
                  f'add rule ip cuts forward ip saddr != {inside} ip daddr {inside} drop')
 
+    def cut_path(self, senders: Iterable[int], receivers: Iterable[int], reset: bool = False) -> None:
+        """Drops the packets in one direction, until mend(). With `reset`, a firewall responds to each with a TCP reset."""
+        self.nft(f'add rule ip cuts forward ip saddr {self.address_set(senders)} ip daddr {self.address_set(receivers)} '
+                 + ('meta l4proto tcp reject with tcp reset' if reset else 'drop'))
+
     def block_connections(self, senders: Iterable[int], receivers: Iterable[int]) -> None:
         """A permanent firewall: the senders cannot open connections to the receivers, but can use those that the receivers open."""
         self.nft('add chain ip cuts firewall { type filter hook forward priority 1; }; '
@@ -97,8 +103,8 @@ class SiteNetwork(network.Network):
 class StretchedCluster(Jackdaws):
     """Nodes use TLS and SCRAM with each other, and default timeouts. Clients use a plaintext listener."""
 
-    def __init__(self, net: SiteNetwork, dedicated: bool = False, settings: Iterable[str] = ()) -> None:
-        self.net, self.is_apart, self.settings = net, dedicated, tuple(settings)
+    def __init__(self, net: SiteNetwork, dedicated: bool = False, settings: Iterable[str] = (), programs: pathlib.Path = BIN) -> None:
+        self.net, self.is_apart, self.settings, self.programs = net, dedicated, tuple(settings), programs
         self.hosts = {node: network.host(node) for node in NODES}
         self.ports = dict.fromkeys(NODES, CLIENT_PORT)
         self.voters = CONTROLLERS if dedicated else NODES
@@ -110,6 +116,12 @@ class StretchedCluster(Jackdaws):
     def __exit__(self, *_: object) -> None:
         super().__exit__()
         self.keys.cleanup()
+
+    def write_logs_to(self, directory: pathlib.Path) -> None:
+        directory.mkdir(parents=True, exist_ok=True)
+        for role, processes in ('broker', self.brokers), ('controller', self.controllers):
+            for site, process in processes.items():
+                process.output_path = directory / f'{role}-{site}.log'
 
     def create_certificate(self) -> None:
         key, certificate, both = (pathlib.Path(self.keys.name, f'{name}.pem') for name in ('key', 'certificate', 'node'))
@@ -137,10 +149,10 @@ class StretchedCluster(Jackdaws):
         return [*lines, f'process.roles={",".join(listeners)}', f'listeners={",".join(listeners.values())}', *self.settings]
 
     def create_node(self, node: int) -> Broker:
-        process = Broker(properties='\n'.join(self.properties(node)), port=CLIENT_PORT)
+        process = Broker(properties='\n'.join(self.properties(node)), port=CLIENT_PORT, program=self.programs / 'jackdawd')
         process.command = self.net.inside(node)
         if node in self.voters:
-            subprocess.run([BIN / 'jackdaw', 'storage', 'format', '--config', 'server.properties', '--cluster-id', CLUSTER_ID,
+            subprocess.run([self.programs / 'jackdaw', 'storage', 'format', '--config', 'server.properties', '--cluster-id', CLUSTER_ID,
                             '--add-scram', f'{MECHANISM}=[name=node,password=node-secret]'],
                            cwd=process.folder, check=True, stdout=subprocess.DEVNULL)
         return process
