@@ -26,6 +26,7 @@ bool raft_node::follow(const message& m) {
 void raft_node::on(const message& m, const append_request& request) {
   if (!follow(m)) return;
   follow_.leader_commit = request.commit;
+  follow_.leader_time = std::max(follow_.leader_time, m.leader_time);
   // The leader knows the newest set of voters, which the log here may not have yet.
   const bool is_known = !request.voter_directory.is_zero() && !config_.directory.is_zero();
   if (is_known && request.voter_directory != config_.directory && !hard_state_.is_replaced) {

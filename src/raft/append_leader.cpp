@@ -25,6 +25,7 @@ log_position raft_node::append_own(entry_kind kind, payload_ptr payload, const v
 }
 
 void raft_node::send_appends() {
+  const bool wants_echoes = std::exchange(lead_.wants_echoes, false);
   for (auto& [id, p] : lead_.followers) {
     if (p.state == progress::mode::probe && !p.probe_sent) {
       if (send_entries(id, p, probe_bytes_max)) p.probe_sent = true;
@@ -34,9 +35,9 @@ void raft_node::send_appends() {
            p.in_flight.size() < config_.appends_in_flight_max) {
       if (!send_entries(id, p, config_.append_bytes_max)) break;
     }
-    if (p.state == progress::mode::replicate && p.commit_sent < commit_) {
+    // Unlike entries, a heartbeat is acknowledged without an fsync.
+    if (p.state == progress::mode::replicate && (p.commit_sent < commit_ || (wants_echoes && p.voter)))
       send_empty(id, p);
-    }
   }
 }
 
@@ -92,6 +93,22 @@ bool has_quorum(const raft_node& n, const raft_config& config, time_point now) {
   return n.voters().size() - silent.size() >= n.voters().majority();
 }
 
+// Returns whether the follower must be probed at an earlier position.
+bool step_back(progress& p, const append_response& response, const log_view& log) {
+  if (p.state == progress::mode::snapshot) return false;
+  // Only a node that has lost its disk refuses entries that it has acknowledged. An old answer may look like that; then
+  // the next answer corrects it.
+  if (!p.voter || response.refused == p.match) p.match = std::min(p.match, response.hint.index);
+  if (response.refused <= p.match) return false;
+  if (p.state == progress::mode::probe && response.refused != p.next - 1) return false;
+  // The last position up to which both logs can be equal, looking at terms instead of trying entry by entry (3.5).
+  const log_position shared =
+      log.has(response.hint) ? response.hint : log.last_at_most(response.hint.index, response.hint.term);
+  p.become_probe(std::max(p.match + 1, std::min(shared.index + 1, response.refused)));
+  JD_ASSERT(p.next > p.match && p.next <= log.last_index() + 1, p.next.value(), p.match.value());
+  return true;
+}
+
 }  // namespace
 
 void raft_node::heartbeat() {
@@ -132,10 +149,12 @@ void raft_node::on(const message& m, const append_response& response) {
   if (!is_leader() || found == lead_.followers.end()) return;
   progress& p = found->second;
   p.heard = now_;
+  if (m.leader_time) p.echoed = std::max(p.echoed, *m.leader_time);
   if (response.accepted) {
+    p.lacks_echo = !m.leader_time;
     on_accepted(p, response.match, response.received);
-  } else {
-    on_refused(p, response);
+  } else if (step_back(p, response, log_)) {
+    sends_due_ = true;
   }
 }
 
@@ -158,19 +177,13 @@ void raft_node::on_accepted(progress& p, raft_index match, raft_index received) 
   try_transfer();
 }
 
-void raft_node::on_refused(progress& p, const append_response& response) {
-  if (p.state == progress::mode::snapshot) return;
-  // Only a node that has lost its disk refuses entries that it has acknowledged. An old answer may look like that; then
-  // the next answer corrects it.
-  if (!p.voter || response.refused == p.match) p.match = std::min(p.match, response.hint.index);
-  if (response.refused <= p.match) return;
-  if (p.state == progress::mode::probe && response.refused != p.next - 1) return;
-  // The last position up to which both logs can be equal, looking at terms instead of trying entry by entry (3.5).
-  const log_position shared =
-      log_.has(response.hint) ? response.hint : log_.last_at_most(response.hint.index, response.hint.term);
-  p.become_probe(std::max(p.match + 1, std::min(shared.index + 1, response.refused)));
-  JD_ASSERT(p.next > p.match && p.next <= log_.last_index() + 1, p.next.value(), p.match.value());
-  sends_due_ = true;
+bool has_led_since(const raft_node& n, time_point mark) noexcept {
+  const auto has_echoed = [&](const voter& v) {
+    const auto p = n.followers().find(v.id);
+    return v.id == n.leader() || (p != n.followers().end() && p->second.voter && p->second.echoed >= mark);
+  };
+  return n.is_leader() &&
+         static_cast<std::size_t>(std::ranges::count_if(n.voters().voters, has_echoed)) >= n.voters().majority();
 }
 
 void raft_node::advance_commit() {

@@ -33,6 +33,7 @@ void raft_node::become_follower(raft_term term, broker_id leader) {
   leader_ = leader;
   if (leader != broker_id{}) times_.leader_heard = now_;
   follow_.matched = raft_index{0};
+  follow_.leader_time.reset();
   tally_ = {};
   lead_.followers.clear();
   lead_.transfer.reset();

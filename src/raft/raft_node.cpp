@@ -275,6 +275,8 @@ void raft_node::send(broker_id to, raft_term term, message_body body) {
                             std::holds_alternative<observe_response>(body);
   message m{config_.self, to, term, std::move(body), config_.directory};
   if (is_leader()) m = with_history(std::move(m), *this);
+  if (std::holds_alternative<append_request>(m.body)) m.leader_time = lead_.time = std::max(lead_.time, now_);
+  if (std::holds_alternative<append_response>(m.body) && to == leader_) m.leader_time = follow_.leader_time;
   if (!is_about_log && !writes_.is_vote_durable()) {
     JD_ASSERT(writes_.held.empty() || writes_.held.back().after <= writes_.vote_id, writes_.held.back().after,
               writes_.vote_id);

@@ -237,6 +237,7 @@ std::vector<std::byte> encode(const message& m) {
   if (!m.log.is_zero()) put(to->mutable_log(), m.log);
   for (const log_fork& fork : m.forks) put(to->add_forks(), fork);
   for (const term_identity& term : m.terms) put(to->add_terms(), term);
+  if (m.leader_time) to->set_leader_time(m.leader_time->time_since_epoch().count());
   std::visit([to](const auto& body) { put(to, body); }, m.body);
   return serialize(*to);
 }
@@ -247,8 +248,10 @@ result<message> decode_message(bytes_view bytes) {
   if (!parse(from, bytes)) return fail(errc::corrupt, "cannot parse the Raft message");
   auto body = get_body(*from);
   if (!body) return body.error();
-  return message{broker_id{from->from()}, broker_id{from->to()}, raft_term{from->term()}, std::move(*body),
-                 get(from->directory()),  get(from->log()),      get(from->forks()),      get(from->terms())};
+  message m{broker_id{from->from()}, broker_id{from->to()}, raft_term{from->term()}, std::move(*body),
+            get(from->directory()),  get(from->log()),      get(from->forks()),      get(from->terms())};
+  if (from->has_leader_time()) m.leader_time = time_point(duration(from->leader_time()));
+  return m;
 }
 
 std::vector<std::byte> encode(const voter_set& voters) {

@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "jackdaw/base/time.hpp"
 #include "jackdaw/raft/types.hpp"
 
 namespace jackdaw::raft {
@@ -102,6 +103,9 @@ struct message {
   std::vector<log_fork> forks{};
   // In append and snapshot requests: the end of the leader's term history. Empty if unknown.
   std::vector<term_identity> terms{};
+  // In an append request: the leader's monotonic clock. In a response: the latest such time that the sender has
+  // received in this term (6.4). Absent from the messages of 0.2.0 and earlier.
+  std::optional<time_point> leader_time{};
 };
 
 // The id of the sender's disk; zero: it doesn't say.

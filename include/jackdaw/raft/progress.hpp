@@ -30,7 +30,9 @@ struct progress {
   // When the node last answered, and when it last had all entries of the leader (KIP-595's last caught-up time).
   time_point heard{};
   time_point caught_up{};
-  time_point found_dead{};  // when the transport last said so
+  time_point found_dead{};                // when the transport last said so
+  time_point echoed = time_point::min();  // the latest message::leader_time in its responses
+  bool lacks_echo = false;                // it runs a release that does not return that time
 
   // In mode snapshot: the one that is sent. It stays the same, and the shell keeps it, until the node has it whole or
   // is gone: a large one takes longer than the next one takes to come.

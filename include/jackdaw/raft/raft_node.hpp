@@ -18,6 +18,7 @@
 // left memory: to bring up a follower that lags far behind, and to replay the log at start.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -87,6 +88,19 @@ struct incoming_snapshot {
   bool complete = false;         // all handed out: only its installation may change state now
 };
 
+// What is being written. `last` is the end of the log once it is durable, as far as it wasn't truncated since.
+struct write_in_flight {
+  std::uint64_t id = 0;
+  raft_index last;
+  time_point started;
+};
+
+// Messages that wait for a hard state to be durable, in order.
+struct held_message {
+  std::uint64_t after = 0;
+  message m;
+};
+
 class raft_node {
  public:
   // `reader` outlives the node. `random` gives the jitter of elections.
@@ -117,6 +131,11 @@ class raft_node {
   // Leads without an election, with the voters and log ID of `next`, in a term above `highest_term`. Only for a quorum
   // that is permanently lost, on the node with the most recent log. errc::already_exists: there is a leader.
   result<void> recover(voter_set next, raft_term highest_term, time_point now);
+  // Leadership checks (6.4). Messages sent from now on carry at least the returned time, and earlier ones less, so this
+  // node led after the call once a majority has echoed it (has_led_since).
+  time_point mark_time(time_point now) noexcept { return lead_.time = std::max(now, lead_.time + duration(1)); }
+  // Sends the voters a heartbeat immediately.
+  void request_echoes() noexcept { sends_due_ = lead_.wants_echoes = true; }
   // The shell has a durable snapshot of the state after entry `index`, which was in `committed`. Of the older ones it
   // keeps those that followers() are being sent.
   void snapshot_taken(raft_index index, time_point now);
@@ -198,7 +217,6 @@ class raft_node {
   // append_leader.cpp
   void on(const message& m, const append_response& response);
   void on_accepted(progress& p, raft_index match, raft_index received);
-  void on_refused(progress& p, const append_response& response);
   log_position append_own(entry_kind kind, payload_ptr payload, const voter_set* voters = nullptr);
   void send_appends();
   bool send_entries(broker_id to, progress& p, std::size_t bytes_max);
@@ -265,7 +283,8 @@ class raft_node {
     raft_index matched;
     // What the leader said last that it had committed.
     raft_index leader_commit = raft_index{std::numeric_limits<std::int64_t>::max()};
-    std::size_t ask_next = 0;  // observers: the next node to ask
+    std::size_t ask_next = 0;               // observers: the next node to ask
+    std::optional<time_point> leader_time;  // the latest from this term's leader
   } follow_;
 
   vote_tally tally_;
@@ -282,6 +301,8 @@ class raft_node {
     std::map<broker_id, progress> followers;
     std::optional<transfer_state> transfer;
     raft_index term_start;  // the first entry of the own term
+    time_point time{};      // for message::leader_time; never decreases
+    bool wants_echoes = false;
   } lead_;
 
   std::optional<incoming_snapshot> incoming_;
@@ -291,17 +312,6 @@ class raft_node {
   bool sends_due_ = false;
   raft::leadership told_leadership_;
 
-  // What is being written. `last` is the end of the log once it is durable, as far as it wasn't truncated since.
-  struct write_in_flight {
-    std::uint64_t id = 0;
-    raft_index last;
-    time_point started;
-  };
-  // Messages that wait for a hard state to be durable, in order.
-  struct held_message {
-    std::uint64_t after = 0;
-    message m;
-  };
   struct {
     std::deque<write_in_flight> in_flight;
     std::uint64_t last_id = 0;
@@ -316,6 +326,9 @@ class raft_node {
     duration catch_up_time() const noexcept { return 2 * latency; }
   } writes_;
 };
+
+// Whether the node leads, and a majority of the voters has acknowledged that since mark_time() returned `mark`.
+bool has_led_since(const raft_node& n, time_point mark) noexcept;
 
 // The ID of the log as of its last entry, committed or not; zero if unknown.
 uuid latest_log_id(const raft_node& n) noexcept;
