@@ -9,6 +9,7 @@
 #include "caller.hpp"
 #include "client_login.hpp"
 #include "client_quotas.hpp"
+#include "context/request_stamp.hpp"
 #include "jackdaw/broker/shard.hpp"
 #include "known_rights.hpp"
 #include "produce_turns.hpp"
@@ -42,6 +43,8 @@ struct connection {
   // goes. And the last one that was sent there.
   std::vector<std::uint64_t> forwarded{};
   std::uint64_t last_forwarded = 0;
+  std::uint64_t last_sequence = 0;  // of request_stamp
+  send_time_bound send_times{};
   // For the client of a forwarded request: the peak_latency that its broker reported.
   duration forwarding_latency{};
   std::unique_ptr<const mapped_names> certificate_names{};  // null unless the two differ

@@ -11,6 +11,7 @@
 #include "jackdaw/base/say_once.hpp"
 #include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/shared_rate.hpp"
+#include "request_stamp.hpp"
 #include "session_pools.hpp"
 
 namespace jackdaw::security {
@@ -91,6 +92,8 @@ struct node_pools {
 
   shared_budget telemetry_clients{16'384};
   shared_budget telemetry_bytes{32 << 20};
+
+  guarded<broker::leader_clock> leader_clock;
 
   std::shared_ptr<quota_meters> quotas;
   std::shared_ptr<link_pools> links;

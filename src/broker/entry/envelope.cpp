@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "api_entry.hpp"
+#include "context/node_pools.hpp"
 #include "delegation.hpp"
 #include "forwarding.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -16,6 +17,7 @@
 #include "jackdaw/protocol/messages/envelope.hpp"
 #include "jackdaw/protocol/messages/forwarded_answer.hpp"
 #include "jackdaw/protocol/messages/forwarded_caller.hpp"
+#include "jackdaw/protocol/messages/forwarded_stamp.hpp"
 #include "rights.hpp"
 #include "shard_state.hpp"
 
@@ -30,6 +32,7 @@ constexpr std::uint32_t answer_tag = 10000;
 constexpr std::uint32_t caller_tag = 10000;
 constexpr std::uint32_t latency_tag = 10001;
 constexpr std::uint32_t delegation_tag = 10002;
+constexpr std::uint32_t stamp_tag = 10003;
 
 // As Kafka's DefaultKafkaPrincipalBuilder writes it: a version, then the message.
 std::vector<std::byte> to_bytes(const principal& identity) {
@@ -60,11 +63,34 @@ std::vector<std::byte> envelope_frame(const protocol::envelope_request& message)
   return std::move(*frame);
 }
 
-}  // namespace
+std::vector<std::byte> encode_stamp(const shard_state& shard, const request_stamp& local) {
+  const auto clock = *shard.pools().leader_clock.lock();
+  const auto stamp = clock.translate(local);
+  protocol::forwarded_stamp message;
+  message.controller_epoch = clock.term().value();
+  message.connection = static_cast<std::int64_t>(stamp.connection);
+  message.sequence = static_cast<std::int64_t>(stamp.sequence);
+  message.arrived_ns = stamp.arrived.time_since_epoch().count();
+  message.sent_after_ns = stamp.sent_after.time_since_epoch().count();
+  message.is_rechecked = stamp.is_rechecked;
+  return protocol::encode_message(message, 0);
+}
 
-std::vector<std::byte> to_envelope(const request& r) { return to_envelope(r, r.frame()->view()); }
+std::optional<fenced_request> decode_stamp(const protocol::envelope_request& envelope) {
+  const auto* tag = envelope.unknown_tags.find(stamp_tag);
+  if (tag == nullptr) return fenced_request{};
+  const auto m = protocol::decode_message<protocol::forwarded_stamp>(tag->value, 0);
+  if (!m) return std::nullopt;
+  // The limit keeps the arithmetic on these times from overflowing.
+  const auto time_of = [](std::int64_t ns) {
+    return time_point(duration(std::clamp(ns, INT64_MIN / 4, INT64_MAX / 4)));
+  };
+  const request_stamp stamp{static_cast<std::uint64_t>(m->connection), static_cast<std::uint64_t>(m->sequence),
+                            time_of(m->arrived_ns), time_of(m->sent_after_ns), m->is_rechecked};
+  return fenced_request{.stamp = stamp, .term = raft_term{m->controller_epoch}};
+}
 
-std::vector<std::byte> to_envelope(const request& r, bytes_view instead) {
+std::vector<std::byte> forwarding_envelope(const request& r, bytes_view instead, bytes_view stamp) {
   const auto* client = r.client();
   JD_ASSERT(client != nullptr, r.connection().value());
   const auto identity = to_bytes(r.from().identity);
@@ -84,8 +110,17 @@ std::vector<std::byte> to_envelope(const request& r, bytes_view instead) {
     store_be(latency_ms.data(), static_cast<std::int32_t>(latency / std::chrono::milliseconds(1)));
     message.unknown_tags.add({latency_tag, latency_ms});
   }
+  if (!stamp.empty()) message.unknown_tags.add({stamp_tag, stamp});
   return envelope_frame(message);
 }
+
+}  // namespace
+
+std::vector<std::byte> to_envelope(const request& r, const request_stamp& stamp) {
+  return forwarding_envelope(r, r.frame()->view(), encode_stamp(r.home(), stamp));
+}
+
+std::vector<std::byte> to_envelope(const request& r, bytes_view instead) { return forwarding_envelope(r, instead, {}); }
 
 // request_principal stays null, so that a node that does not know the tag executes nothing.
 std::vector<std::byte> to_delegating_envelope(const principal& identity, std::string_view address, bytes_view encoded) {
@@ -199,7 +234,8 @@ void execute(const outer_ptr& outer, const protocol::envelope_request& asked, co
   protocol::reader in(frame->view());
   auto header = protocol::decode_request_header(in);
   const auto* entry = header ? find_enveloped(shard, *header) : nullptr;
-  if (entry == nullptr) return refuse_envelope(**outer, error_code::invalid_request);
+  auto fencing = decode_stamp(asked);
+  if (entry == nullptr || !fencing) return refuse_envelope(**outer, error_code::invalid_request);
   const auto identity = asked.request_principal ? to_principal(*asked.request_principal) : std::nullopt;
   if (!identity) return refuse_envelope(**outer, error_code::principal_deserialization_failure);
   auto client = client_of(shard, asked, from, *identity, entry->by);
@@ -209,7 +245,11 @@ void execute(const outer_ptr& outer, const protocol::envelope_request& asked, co
                                          body_at, [outer, entry](reply r) { answer_with(**outer, *entry, r); });
   inner->on_behalf_of(std::move(client));
   inner->skip_quotas();
-  inner->on_no_controller([outer](const request_ptr&) { refuse_envelope(**outer, error_code::not_controller); });
+  inner->fencing() = std::move(*fencing);
+  inner->on_no_controller([outer](const request_ptr& r) {
+    const bool is_outdated = r->fencing().verdict == fence_verdict::outdated;
+    refuse_envelope(**outer, is_outdated ? outdated_request_error : error_code::not_controller);
+  });
   entry->handle(std::move(inner));
 }
 

@@ -13,8 +13,9 @@
 namespace jackdaw::broker {
 
 // A frame, size included, with the request as it came, its sender's principal and its sender's address.
-std::vector<std::byte> to_envelope(const request& r);
-// The same with another request (`instead`, without its frame's size) by the same client.
+// `stamp` is of this node's clock.
+std::vector<std::byte> to_envelope(const request& r, const request_stamp& stamp);
+// The same with another request (`instead`, without its frame's size) by the same client, which is not fenced.
 std::vector<std::byte> to_envelope(const request& r, bytes_view instead);
 
 // The same for a delegated request (delegation.hpp), which the receiving broker executes itself.
@@ -23,6 +24,9 @@ std::vector<std::byte> to_delegating_envelope(const principal& identity, std::st
 // The tag of a LeaveGroup request that spares members that have been part of a generation
 // (docs/development/formats/forwarding.md).
 inline constexpr std::uint32_t only_newcomers_tag = 10000;
+
+// The request was not executed, because its client may have sent a later one (quorum/request_fence.hpp).
+inline constexpr auto outdated_request_error = protocol::error_code::request_timed_out;
 
 struct enveloped_answer {
   // Whether the request was executed at all. NOT_CONTROLLER: it wasn't.

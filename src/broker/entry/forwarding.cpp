@@ -109,7 +109,8 @@ void forwarding::pass_on(request_ptr r, const api_entry& entry) {
     return refuse(n, {std::move(r), &entry});
   }
   const auto give_up = shard_.now.steady + longest_wait(*r, entry.key, controller_wait_max);
-  passed p{std::move(r), &entry, give_up};
+  const auto stamp = stamp_of(n, *r, entry);
+  passed p{std::move(r), &entry, give_up, stamp};
   // Requests that wait already go first.
   const bool waits = !waiting_.empty() || !is_controller_known();
   if (!waits && shard_.controller.is_here) return route(n, std::move(p));
@@ -133,10 +134,12 @@ void forwarding::route(number n, passed p) {
 void forwarding::handle_here(number n, passed p) {
   forget(n, *p.r);
   const auto* entry = p.entry;
-  const auto give_up = p.give_up;
-  p.r->on_no_controller([this, n, entry, give_up](request_ptr r) {
-    passed back{std::move(r), entry, give_up};
+  p.r->fencing() = {.stamp = p.stamp};
+  p.r->on_no_controller([this, n, entry, give_up = p.give_up](request_ptr r) {
+    const auto fencing = std::exchange(r->fencing(), {});
+    passed back{std::move(r), entry, give_up, fencing.stamp.value_or(request_stamp{})};
     if (auto* c = back.r->client()) c->forwarded.push_back(n);
+    if (fencing.verdict == fence_verdict::outdated) return on_outdated(n, std::move(back));
     retry(n, std::move(back));
   });
   if (auto* c = p.r->client()) c->last_forwarded = std::max(c->last_forwarded, n);
@@ -150,7 +153,7 @@ void forwarding::send(number n, passed p) {
   c->last_forwarded = std::max(c->last_forwarded, n);
   p.sent_to = shard_.controller.elsewhere->id;
   p.sent = shard_.now.steady;
-  auto frame = to_envelope(*p.r);
+  auto frame = to_envelope(*p.r, p.stamp);
   // The controller would close the connection that all clients of this broker share.
   if (std::cmp_greater(frame.size() - sizeof(std::int32_t), shard_.config().socket_request_max_bytes)) {
     forget(n, *p.r);
@@ -181,6 +184,7 @@ void forwarding::on_response(number n, passed p, std::shared_ptr<buffer> frame) 
   if (!answer) return on_response_lost(n, std::move(p));
   if (answer->error == protocol::error_code::not_controller) return retry(n, std::move(p));
   pause_ = {};
+  if (answer->error == outdated_request_error) return on_outdated(n, std::move(p));
   if (answer->error != protocol::error_code::none) {
     forget(n, *p.r);
     return p.r->close_connection("the active controller rejected the forwarded request: " +
@@ -259,6 +263,7 @@ void forwarding::closed(const connection& c) {
   needs_full_heartbeat_.erase(c.info.id);
   for (const auto n : c.forwarded) {
     if (auto gone = waiting_.extract(n)) shard_.timers.cancel(gone.mapped().timer);
+    if (auto gone = rechecking_.extract(n)) shard_.timers.cancel(gone.mapped().timer);
     if (auto gone = away_.extract(n)) shard_.timers.cancel(gone.mapped().timer);
   }
 }
@@ -315,6 +320,7 @@ void forwarding::stop() {
   has_stopped_ = true;
   leaders_.stop();
   outage_.end();
+  waiting_.merge(rechecking_);
   for (auto& [n, p] : std::exchange(waiting_, {})) {
     shard_.timers.cancel(p.timer);
     refuse(n, std::move(p));

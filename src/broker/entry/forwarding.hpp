@@ -4,12 +4,13 @@
 //
 //             .--> handled here --no active controller--> waiting
 //   pass_on --+--> away --answered--> settling --this node has seen what was changed--> answered
-//             |     |  '--not sent, or no active controller there--> waiting
+//             |     |  |--not sent, or no active controller there--> waiting
+//             |     |  '--outdated--> rechecking --the connection stays open--> waiting, once; else refused
 //             |     '--answer lost--> waiting, if it may be done twice; else refused
 //             '--> waiting --a controller is active--> handled here, or away
 //                     '--too long--> refused: its handler answers with the error that says so
 //
-// A request is executed at most once, unless it is repeatable, and never after a later one of its connection.
+// A request is executed at most once, unless it is repeatable, and never after a later one of its client.
 #pragma once
 
 #include <chrono>
@@ -68,6 +69,7 @@ class forwarding {
     request_ptr r;
     const api_entry* entry = nullptr;
     time_point give_up{};
+    request_stamp stamp{};  // of this node's clock
     broker_id sent_to{};
     time_point sent{};
     // While the request settles: the answer, and the frame that has it.
@@ -100,6 +102,10 @@ class forwarding {
   void try_later();
   void route_waiting();
   void give_up(number n);
+  // forwarding_fence.cpp
+  request_stamp stamp_of(number n, const request& r, const api_entry& entry) const;
+  void on_outdated(number n, passed p);
+  void recheck(number n);
   // forwarding_outage.cpp
   time_point deadline_of(const passed& p) const;
   void begin_outage();
@@ -113,6 +119,7 @@ class forwarding {
   std::unordered_set<connection_id> needs_full_heartbeat_;
   number last_ = 0;
   std::map<number, passed> waiting_;
+  std::map<number, passed> rechecking_;
   std::unordered_map<number, passed> away_;  // sent to a controller, or settling
   duration pause_{};                         // before the next try; grows while tries are in vain
   timer_queue::handle again_{};

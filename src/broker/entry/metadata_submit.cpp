@@ -1,10 +1,34 @@
 #include "metadata_submit.hpp"
 
+#include <memory>
+#include <utility>
+
 #include "jackdaw/base/assert.hpp"
 #include "quorum/cluster_member.hpp"
+#include "request_checks.hpp"
 #include "shard_state.hpp"
 
 namespace jackdaw::broker {
+namespace {
+
+// A decision without records, such as a rejection, commits nothing that would confirm the leadership.
+void submit_confirmed(shard_state& control_shard, decide_function decide, unique_function<void(result<void>)> done,
+                      const events::origin& from) {
+  const auto has_records = std::make_shared<bool>(false);
+  control_shard.metadata->submit(
+      [has_records, decide = std::move(decide)](const metadata::image& image, random_source& random) mutable {
+        auto records = decide(image, random);
+        *has_records = !records.empty();
+        return records;
+      },
+      [&control_shard, has_records, done = std::move(done)](result<void> outcome) mutable {
+        if (!outcome || *has_records) return done(std::move(outcome));
+        confirm_leadership(control_shard, std::move(done));
+      },
+      from);
+}
+
+}  // namespace
 
 void submit_metadata(shard_state& shard, decide_function decide, unique_function<void(result<void>)> done) {
   submit_metadata(
@@ -19,8 +43,8 @@ void submit_metadata(shard_state& shard, const events::origin& from,
     auto& control_shard = s.state();
     JD_ASSERT(control_shard.metadata != nullptr, to.value());
     prepare(control_shard);
-    control_shard.metadata->submit(
-        std::move(decide),
+    submit_confirmed(
+        control_shard, std::move(decide),
         [&control_shard, to, done = std::move(done)](result<void> outcome) mutable {
           control_shard.env.post(to, [done = std::move(done), outcome = std::move(outcome)](broker::shard&) mutable {
             done(std::move(outcome));

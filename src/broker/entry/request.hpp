@@ -20,6 +20,7 @@
 #include "jackdaw/protocol/error_fields.hpp"
 #include "jackdaw/protocol/headers.hpp"
 #include "jackdaw/protocol/wire.hpp"
+#include "quorum/request_fence.hpp"
 #include "rights.hpp"
 
 namespace jackdaw::broker {
@@ -171,6 +172,7 @@ class request {
     requeue_ = nullptr;
   }
   bool is_refused() const noexcept { return is_refused_; }
+  fenced_request& fencing() noexcept { return fencing_; }
 
   // Keeps text alive until the answer is written; messages only hold views.
   std::string_view keep(std::string text) { return kept_.emplace_back(std::move(text)); }
@@ -247,6 +249,7 @@ class request {
   duration waited_{};
   std::unique_ptr<broker::connection> spoken_for_;
   unique_function<void(std::unique_ptr<request>)> requeue_;
+  fenced_request fencing_;
   bool is_exempt_ = false;
   bool skips_activity_ = false;
   bool is_of_follower_ = false;

@@ -141,8 +141,8 @@ constexpr api_entry api_rows[] = {
                                      {{alter_configs, topic}, {alter_configs, group}, {alter_configs, cluster}})))),
     on_both(by_controller(
         row(api_key::alter_partition_reassignments, 0, 1, handle_alter_partition_reassignments, {{alter, cluster}}))),
-    on_both(repeatable(by_controller(
-        row(api_key::list_partition_reassignments, 0, 0, handle_list_partition_reassignments, {{describe, cluster}})))),
+    on_both(repeatable(by_controller(row(api_key::list_partition_reassignments, 0, 0,
+                                         spawned<handle_list_partition_reassignments>, {{describe, cluster}})))),
     by_coordinator(row(api_key::offset_delete, 0, 0, handle_offset_delete, {{remove, group}, {read, topic}})),
     row(api_key::describe_client_quotas, 0, 1, handle_describe_client_quotas, {{describe_configs, cluster}}),
     on_both(

@@ -99,6 +99,7 @@ void handle_consumer_group_heartbeat(request_ptr r) {
   auto core = to_core(*r, asked);
   if (is_local_heartbeat(*r))
     return answer_locally<consumer_answer>(std::move(r), asked.group_id, std::move(core), answer_heartbeat);
+  fence_by_member(*r, fence_rule::exclusive, "heartbeat", asked.group_id, asked.member_id);
   ask_of<&coordinator::group_coordinator::consumer, consumer_answer>(
       std::move(r),
       [core = std::move(core)](coordinator::consumer_requests& groups, coordinator::waiter w, now_t now,

@@ -8,6 +8,7 @@
 
 #include "entry/api_entry.hpp"
 #include "entry/metadata_submit.hpp"
+#include "entry/request_checks.hpp"
 #include "entry/shard_state.hpp"
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
@@ -23,6 +24,7 @@ struct change {
   Request asked;
   Reply reply;
   bool is_decided = false;
+  bool has_records = false;
 
   const broker_config& config() const { return r->home().config(); }
   // Runs on shard 0 just before the decision, to fetch what only shard 0 has.
@@ -99,15 +101,15 @@ void refuse_change(Change& c, Decide& decide, const error& why) {
 }
 
 // `decide(change&, image, random)` yields a controller::decision<Reply>; it runs on shard 0. `answer(change&)` runs at
-// home, with every good verdict turned bad if the records could not be committed. A request that no controller decided
-// on goes back to be forwarded, if it can (request::requeue).
+// home, with every good verdict turned bad if the records could not be committed. A request that had no effect, for
+// lack of a controller or because it is outdated, goes back to be forwarded, if it can (request::requeue).
 template <class Change, class Decide, class Answer>
 void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
   auto& shard = c->r->home();
   auto* raw = c.get();
   auto finish = [c = std::move(c), decide, answer](const result<void>& outcome) mutable {
-    const bool is_undecided = !outcome && !c->is_decided;
-    if (is_undecided && c->r->can_requeue()) return request::requeue(std::move(c->r));
+    const bool had_no_effect = c->r->fencing().verdict != fence_verdict::admitted || (!outcome && !c->has_records);
+    if (had_no_effect && c->r->can_requeue()) return request::requeue(std::move(c->r));
     if (!outcome) refuse_change(*c, decide, outcome.error());
     JD_ASSERT(c->is_decided || !outcome, c->r->api().name);
     if constexpr (with_quota<Change>) c->throttle();
@@ -119,11 +121,15 @@ void run_change(std::unique_ptr<Change> c, Decide decide, Answer answer) {
   const bool is_from_node = shard.find_api(static_cast<std::int16_t>(raw->r->api().key))->callers == audience::nodes;
   submit_metadata(
       shard, is_from_node ? events::origin{} : origin_of(*raw->r),
-      [raw](shard_state& control_shard) { raw->prepare(control_shard); },
+      [raw](shard_state& control_shard) {
+        if (passes_fence(control_shard, *raw->r)) raw->prepare(control_shard);
+      },
       [raw, decide](const metadata::image& image, random_source& random) {
+        if (raw->r->fencing().verdict != fence_verdict::admitted) return std::vector<metadata::record>();
         auto decided = decide(*raw, image, random);
         raw->reply = std::move(decided.reply);
         raw->is_decided = true;
+        raw->has_records = !decided.records.empty();
         return std::move(decided.records);
       },
       std::move(finish));

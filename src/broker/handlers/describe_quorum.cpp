@@ -4,6 +4,7 @@
 #include <chrono>
 #include <optional>
 
+#include "entry/request_checks.hpp"
 #include "entry/shard_calls.hpp"
 #include "handlers.hpp"
 #include "quorum/cluster_member.hpp"
@@ -148,6 +149,10 @@ task<> handle_describe_quorum(request_ptr r) {
   describe_quorum_request asked;
   if (!r->decode(asked)) co_return;
   if (!is_about_metadata(asked)) co_return refuse(*r, asked);
+  // A replaced leader steps down instead of confirming its leadership.
+  if (!r->is_refused() && r->home().controller.is_here) {
+    co_await is_leadership_confirmed(r->home());
+  }
   const auto state =
       co_await on_shard(r->home(), control_shard_id, [](shard_state& there) { return read_quorum(there); });
   if (!state.is_leader && r->can_requeue()) co_return request::requeue(std::move(r));

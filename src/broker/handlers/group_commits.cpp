@@ -38,6 +38,16 @@ coordinator::commit_request to_core(request& r, commit_work& work) {
   return c;
 }
 
+// Consumers that assign their own partitions have no member ID, and can share a group and a client ID.
+void fence_commit(request& r, const coordinator::commit_request& commit) {
+  if (!commit.member_id.empty())
+    return fence_by_member(r, fence_rule::exclusive, "commit", commit.group, commit.member_id);
+  const auto client = fence_key_of(r, "partition", commit.group, r.client_id());
+  r.fencing().keys.reserve(commit.offsets.size());
+  for (const auto& o : commit.offsets)
+    fence_by(r, fence_rule::exclusive, mix_hash(mix_hash(client, o.topic), o.partition));
+}
+
 void answer_commit(request& r, const commit_work& work, const rows_answer& a) {
   protocol::offset_commit_response response;
   const auto committed =
@@ -57,6 +67,7 @@ void handle_offset_commit(request_ptr r) {
   // After NOT_COORDINATOR, clients suspend their heartbeats to look for another coordinator. There is none to find.
   if (r->is_refused() && r->home().forwarding->outage().status().verdict == outage_verdict::confirmed)
     return answer_commit(*r, work, {error_code::coordinator_load_in_progress, {}});
+  fence_commit(*r, core);
   const auto submitted = r->home().now.steady;
   ask_coordinator<rows_answer>(
       std::move(r),

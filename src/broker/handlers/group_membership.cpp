@@ -79,11 +79,18 @@ unique_function<void(Answer)> as_wait(const active_coordinator& groups, request&
   };
 }
 
+// Some clients join and leave through different connections. A static member keeps its key across restarts.
+template <class Member>
+void fence_membership(request& r, std::string_view group, const Member& m) {
+  fence_by_member(r, fence_rule::shared, "member", group, m.group_instance_id.value_or(m.member_id));
+}
+
 }  // namespace
 
 void handle_join_group(request_ptr r) {
   protocol::join_group_request asked;
   if (!r->decode(asked)) return;
+  fence_membership(*r, asked.group_id, asked);
   auto core = to_core(*r, asked);
   ask_coordinator<join_answer>(
       std::move(r),
@@ -102,6 +109,7 @@ void handle_sync_group(request_ptr r) {
     refused.error = error_code::inconsistent_group_protocol;
     return answer_sync(*r, refused);
   }
+  fence_membership(*r, asked.group_id, asked);
   coordinator::sync_request core;
   core.member_id = asked.member_id;
   core.instance_id = text_of(asked.group_instance_id);
@@ -190,6 +198,8 @@ void leave(active_coordinator& groups, std::int16_t version, const protocol::lea
 void handle_leave_group(request_ptr r) {
   protocol::leave_group_request asked;
   if (!r->decode(asked)) return;
+  fence_by_member(*r, fence_rule::shared, "member", asked.group_id, asked.member_id);
+  for (const auto& m : asked.members) fence_membership(*r, asked.group_id, m);
   ask_coordinator<leave_answer>(
       std::move(r),
       [asked](active_coordinator& groups, request& it, auto done) mutable {

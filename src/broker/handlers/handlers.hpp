@@ -102,7 +102,7 @@ void handle_alter_client_quotas(request_ptr r);
 // leaders and replicas of partitions; the cluster's features and brokers
 task<> handle_elect_leaders(request_ptr r);
 void handle_alter_partition_reassignments(request_ptr r);
-void handle_list_partition_reassignments(request_ptr r);
+task<> handle_list_partition_reassignments(request_ptr r);
 void handle_update_features(request_ptr r);
 void handle_unregister_broker(request_ptr r);
 void handle_describe_user_scram_credentials(request_ptr r);

@@ -29,6 +29,7 @@ void ask_for(request_ptr r, const init_producer_id_request& asked, producer_id n
   core.claim = {std::string(*asked.transactional_id), asked.producer_id, asked.producer_epoch};
   core.timeout_ms = asked.transaction_timeout_ms;
   core.new_id = new_id;
+  fence_by(*r, fence_rule::exclusive, fence_key_of(*r, "producer", *asked.transactional_id));
   ask_of<&coordinator::group_coordinator::transactions, producer_answer>(
       std::move(r),
       [core = std::move(core)](coordinator::transaction_requests& decider, coordinator::waiter w, now_t now,

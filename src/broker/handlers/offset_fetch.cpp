@@ -38,7 +38,6 @@ std::vector<group_question> questions_of(const protocol::offset_fetch_request& a
 // The answer is made at home from the offsets that are committed at one moment: they survive a failure of the
 // coordinator, and commits that come meanwhile don't change them.
 struct committed_offsets {
-  using answered_by_any_coordinator = void;
   error_code error = error_code::none;
   std::vector<error_code> errors{};  // of each group that was asked for
   coordinator::group_table groups{};

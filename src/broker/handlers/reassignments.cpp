@@ -102,15 +102,20 @@ void handle_alter_partition_reassignments(request_ptr r) {
       answer_reassignments);
 }
 
-void handle_list_partition_reassignments(request_ptr r) {
+task<> handle_list_partition_reassignments(request_ptr r) {
   protocol::list_partition_reassignments_request asked;
-  if (!r->decode(asked)) return;
+  if (!r->decode(asked)) co_return;
+  bool is_current = false;
+  if (!r->is_refused()) {
+    is_current = co_await is_leadership_confirmed(r->home());
+  }
+  if (!is_current && r->can_requeue()) co_return request::requeue(std::move(r));
   const auto image = r->home().image;
   moving_partitions message;
   message.error_message.reset();
-  if (r->is_refused() || !r->home().controller.is_here) {
+  if (!is_current) {
     message.error_code = error_code::not_controller;
-    return r->respond(message);
+    co_return r->respond(message);
   }
   if (!asked.topics) {
     for (const auto& [name, id] : image->names()) {

@@ -2,6 +2,7 @@
 // shard 0.
 #include <optional>
 
+#include "entry/request_checks.hpp"
 #include "handler_waits.hpp"
 #include "handlers.hpp"
 #include "jackdaw/protocol/messages/call_schema_registry.hpp"
@@ -93,6 +94,8 @@ task<> handle_schema_registry(request_ptr r) {
   // followed it.
   const bool is_newest = asked.is_for_newest || registry::may_change(call);
   const auto given = co_await wait_on_control_shard<registry_answer>(shard, [&](shard_state& there, auto done) {
+    if (registry::may_change(call) && !passes_fence(there, *r))
+      return done(registry_answer{error_code::not_controller, {}});
     there.metadata->call_registry(std::move(call), asked.is_for_newest, std::move(may), std::move(done), origin_of(*r));
   });
   if (given.error == error_code::not_controller && !given.may_be_done && r->can_requeue())

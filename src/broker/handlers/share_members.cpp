@@ -65,6 +65,7 @@ void handle_share_group_heartbeat(request_ptr r) {
   const auto respond = [id = asked.member_id](request& it, const share_answer& a) { answer_beat(it, id, a); };
   if (is_local_heartbeat(*r))
     return answer_locally<share_answer>(std::move(r), asked.group_id, std::move(core), respond);
+  fence_by_member(*r, fence_rule::exclusive, "heartbeat", asked.group_id, asked.member_id);
   ask_of<&coordinator::group_coordinator::share, share_answer>(
       std::move(r),
       [group = std::string(asked.group_id), core = std::move(core)](
@@ -79,7 +80,6 @@ void handle_share_group_heartbeat(request_ptr r) {
 namespace {
 
 struct described_shares {
-  using answered_by_any_coordinator = void;
   error_code error = error_code::none;
   std::vector<std::pair<std::string, share_description>> groups;
   // The coordinator's image, which knows all topics of these groups: this shard's own may be older.

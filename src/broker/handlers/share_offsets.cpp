@@ -33,7 +33,6 @@ struct share_progress_of_group {
 };
 
 struct shares_progress {
-  using answered_by_any_coordinator = void;
   error_code error = error_code::none;
   std::vector<share_progress_of_group> groups;
   // The coordinator's image, which knows all topics of these groups: this shard's own may be older.

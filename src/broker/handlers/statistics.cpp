@@ -75,7 +75,6 @@ task<> respond_with_history(request_ptr r, std::int64_t since_ms) {
 
 // The groups that are not Empty, with their member counts.
 struct active_groups {
-  using answered_by_any_coordinator = void;
   protocol::error_code error = protocol::error_code::none;
   std::vector<std::pair<coordinator::group_listing, std::size_t>> groups;
   std::optional<std::string> cursor;

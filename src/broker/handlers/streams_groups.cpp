@@ -224,6 +224,7 @@ void handle_streams_group_heartbeat(request_ptr r) {
   }
   if (is_local_heartbeat(*r))
     return answer_locally<streams_answer>(std::move(r), asked.group_id, std::move(core), answer_streams_heartbeat);
+  fence_by_member(*r, fence_rule::exclusive, "heartbeat", asked.group_id, asked.member_id);
   ask_of<&coordinator::group_coordinator::streams, streams_answer>(
       std::move(r),
       [group = std::string(asked.group_id), core = std::move(core)](

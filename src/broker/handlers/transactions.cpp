@@ -36,6 +36,15 @@ constexpr std::int16_t offsets_version_abortable = 4;
 constexpr std::int16_t offsets_version_adds = 5;
 constexpr std::int16_t offsets_version_topic_ids = 6;
 
+// With one epoch for many transactions, only their order tells these requests apart.
+fence_key key_of_producer(const request& r, std::string_view scope, const producer_claim& claim) {
+  return fence_key_of(r, scope, claim.transactional_id, claim.id, claim.epoch);
+}
+
+void fence_transaction(request& r, const producer_claim& claim) {
+  fence_by(r, fence_rule::transaction, key_of_producer(r, "transaction", claim));
+}
+
 // ---- AddPartitionsToTxn
 
 // The partitions that are to be added to one transaction, and the outcome for each.
@@ -173,6 +182,8 @@ void handle_add_partitions_to_txn(request_ptr r) {
     return r->respond(message);
   }
   auto all = wanted(*r, asked);
+  // A broker only verifies partitions, or adds them in an epoch that ends with the transaction.
+  r->version() >= add_version_many ? skip_fence(*r) : fence_transaction(*r, all.front().claim);
   ask_coordinator<added>(
       std::move(r),
       [all = std::move(all)](active_coordinator& host, request&, auto done) mutable {
@@ -199,6 +210,7 @@ void handle_add_offsets_to_txn(request_ptr r) {
   protocol::add_offsets_to_txn_request asked;
   if (!r->decode(asked)) return;
   producer_claim claim{std::string(asked.transactional_id), asked.producer_id, asked.producer_epoch};
+  fence_transaction(*r, claim);
   ask_of<&coordinator::group_coordinator::transactions, rows_answer>(
       std::move(r),
       [claim = std::move(claim), group = std::string(asked.group_id)](transaction_requests& core, waiter w, now_t now,
@@ -261,6 +273,9 @@ void handle_txn_offset_commit(request_ptr r) {
   auto core = to_core(*r, work);
   if (core.offsets.empty()) return answer_offsets(*r, work, {});
   if (core.group.empty()) return answer_offsets(*r, work, {error_code::invalid_group_id, {}});
+  // Producers send this request to the group's coordinator, on another connection than the rest of the transaction.
+  fence_by(*r, fence_rule::transaction, mix_hash(key_of_producer(*r, "offsets", core.claim), core.group));
+  r->fencing().superseded_by = key_of_producer(*r, "end", core.claim);
   ask_of<&coordinator::group_coordinator::transactions, rows_answer>(
       std::move(r),
       [core = std::move(core)](transaction_requests& decider, waiter w, now_t now, coordinator_effects& out) mutable {
@@ -287,6 +302,8 @@ void end_transaction(request_ptr r, const protocol::end_txn_request& asked, prod
   core.commit = asked.committed;
   core.version = r->version() >= end_version_new_epoch ? coordinator::epoch_per_transaction : std::int16_t{0};
   core.new_id = new_id;
+  fence_transaction(*r, core.claim);
+  r->fencing().keys.push_back(key_of_producer(*r, "end", core.claim));
   ask_of<&coordinator::group_coordinator::transactions, producer_answer>(
       std::move(r),
       [core = std::move(core)](transaction_requests& decider, waiter w, now_t now, coordinator_effects& out) mutable {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "entry/request_checks.hpp"
 #include "handler_waits.hpp"
 #include "handlers.hpp"
 #include "jackdaw/protocol/messages/add_raft_voter.hpp"
@@ -50,10 +51,15 @@ task<> change_voters(request_ptr r, voter_change change, voter_reply respond) {
   if (r->is_refused()) co_return respond(*r, no_controller);
   const auto changed = co_await wait_on_control_shard<result<void>>(r->home(), [&](shard_state& there, auto done) {
     JD_ASSERT(there.metadata != nullptr);
+    if (!passes_fence(there, *r)) return done(result<void>(fail(errc::not_leader, "the request is outdated")));
     there.metadata->change_voters(change, std::move(done), origin_of(*r));
   });
   if (changed) co_return respond(*r, {});
   if (changed.error().code == errc::not_leader && r->can_requeue()) co_return request::requeue(std::move(r));
+  if (changed.error().code == errc::already_exists || changed.error().code == errc::not_found) {
+    const bool is_current = co_await is_leadership_confirmed(r->home());
+    if (!is_current) co_return respond(*r, no_controller);
+  }
   respond(*r, to_outcome(change, changed.error()));
 }
 

@@ -156,7 +156,9 @@ void active_coordinator::commit(coordinator::commit_request request, unique_func
 }
 
 void active_coordinator::confirm(unique_function<void(code)> done) {
-  log_.confirm([done = std::move(done)](const result<void>& outcome) mutable { done(code_of(outcome)); });
+  log_.confirm([done = std::move(done), alive = std::weak_ptr<char>(alive_)](const result<void>& outcome) mutable {
+    done(alive.expired() ? error_code::not_coordinator : code_of(outcome));
+  });
 }
 
 void active_coordinator::remove_offsets(const std::string& group, const std::vector<coordinator::offset_key>& offsets,

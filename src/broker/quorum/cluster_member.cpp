@@ -125,6 +125,7 @@ void cluster_member::give_up_roles(const error& why) {
   }
   gone->controller.abandon(why);
   gone->appends.abandon(why);
+  gone->checks.abandon(why);
   announce_controller();
 }
 
@@ -142,6 +143,7 @@ void cluster_member::announce_controller() {
 // ---- what comes out of the quorum
 
 void cluster_member::before_work() {
+  if (roles_) roles_->checks.complete_confirmed();
   if (roles_) roles_->appends.before_work();
 }
 

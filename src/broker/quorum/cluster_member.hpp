@@ -17,6 +17,8 @@
 //   active_coordinator   decisions on groups and offsets
 //   record_appends       records of groups into the log
 //   event_outbox         cluster events into the log
+//   leadership_checks    whether this node still leads
+//   request_fence        which forwarded requests are outdated
 //   registry_requests    requests to the schema registry
 //   broker_requests      what brokers ask of the controller
 //   broker_watch         which brokers are alive, and what follows
@@ -42,11 +44,13 @@
 #include "context/waits.hpp"
 #include "crash_detector.hpp"
 #include "events/event_recorder.hpp"
+#include "leadership_checks.hpp"
 #include "pause_recovery.hpp"
 #include "peer_silence.hpp"
 #include "quorum.hpp"
 #include "record_appends.hpp"
 #include "registry_requests.hpp"
+#include "request_fence.hpp"
 #include "reverse_calls.hpp"
 #include "state_publication.hpp"
 #include "state_snapshots.hpp"
@@ -162,6 +166,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
   void compare_clocks();
   // Null unless this node leads.
   broker_watch* watch() const noexcept { return roles_ ? &roles_->watch : nullptr; }
+  leadership_checks* checks() const noexcept { return roles_ ? &roles_->checks : nullptr; }
+  request_fence* fence() const noexcept { return roles_ ? &roles_->fence : nullptr; }
 
  private:
   friend class quorum_recovery;
@@ -172,10 +178,12 @@ class cluster_member final : quorum::listener, peer_silence::listener {
           const std::set<broker_id>& down, const stopping_nodes& stopping, active_coordinator::marker_function& markers)
         : term(in_term),
           outbox(control_shard, q),
+          checks(q, outbox),
+          fence(in_term, q.activity().last_data),
           controller(control_shard, q, state, outbox, stopping),
           watch(control_shard, q, state, controller, down),
           balancer(control_shard, state, controller, outbox),
-          appends(control_shard, q, outbox),
+          appends(control_shard, q, outbox, checks),
           schemas(control_shard, state, &appends),
           coordinator(std::make_unique<active_coordinator>(
               coordinator_host(control_shard, clock, coordinator::limits_of_node(control_shard.config())),
@@ -185,6 +193,8 @@ class cluster_member final : quorum::listener, peer_silence::listener {
     raft_term term;
     bool has_written_session_key = false;
     event_outbox outbox;
+    leadership_checks checks;
+    request_fence fence;
     active_controller controller;
     broker_watch watch;
     auto_balancer balancer;

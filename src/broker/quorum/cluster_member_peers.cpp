@@ -116,18 +116,12 @@ bool cluster_member::is_quorum_down() const {
   return static_cast<std::size_t>(alive) < raft->voters().majority();
 }
 
-// An entry that is committed now shows that no other node leads: a leader that stood still may have been replaced.
 void cluster_member::confirm_lead(unique_function<void(result<void>)> done) {
-  submit(
-      [id = shard_.node_id()](const metadata::image& image, random_source&) {
-        std::vector<metadata::record> same;
-        const auto* self = image.find_broker(id);
-        if (self != nullptr)
-          same.push_back(
-              metadata::broker_changed{id, self->epoch, self->fenced, self->shutting_down, self->unreachable});
-        return same;
-      },
-      std::move(done));
+  if (!roles_) return done(fail(errc::not_leader, "this node is not the active controller"));
+  roles_->checks.wait(roles_->checks.begin(), [this, done = std::move(done)](result<void> outcome) mutable {
+    if (!outcome) return done(std::move(outcome));
+    when_published(state_.committed()->position().index, [done = std::move(done)]() mutable { done({}); });
+  });
 }
 
 }  // namespace jackdaw::broker

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "context/node_pools.hpp"
 #include "first_voters.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
@@ -76,6 +77,7 @@ result<loaded_snapshot> quorum::open() {
   if (!restored.state.is_synced) persist_taken_ = persist_wanted_ = 1;
   loaded_snapshot state{restored.state.snapshot, std::move(restored.image), std::move(restored.parts),
                         restored.snapshot_bytes};
+  if (restored.state.log.last_index() > raft_index{0}) activity_.last_data = shard_.now.steady;
   activity_.voted_for = restored.state.hard_state.voted_for;
   raft_ = std::make_unique<raft::raft_node>(settings(), std::move(restored.state), *log_,
                                             random_source(shard_.random.next()), shard_.now.steady);
@@ -143,6 +145,9 @@ void quorum::on_message(const peer_address& from, const peer_origin& origin, byt
   if (asks_for_log && m->to == broker_id{}) m->to = shard_.node_id();
   if (asks_for_log && !raft_->is_leader()) return pass_on(from, origin, std::move(*m));
   raft_->step(*m, shard_.now.steady);
+  // The event batch may have started before the message was sent, so this reads the clock.
+  if (m->leader_time && m->from == raft_->leader() && m->term == raft_->term())
+    shard_.pools().leader_clock.lock()->on_message(m->term, *m->leader_time, shard_.env.read_clock());
 }
 
 void quorum::tell_of_stranger(broker_id leader) {

@@ -91,6 +91,10 @@ class quorum {
   // Whether a second process with this id is being turned away.
   bool has_double(broker_id id) const { return claims_.has_double(id, shard_.now.steady); }
 
+  // As in raft_node; only while the log is open.
+  time_point mark_time() noexcept { return raft_->mark_time(shard_.now.steady); }
+  void request_echoes() noexcept { raft_->request_echoes(); }
+
   // Performs what raft wants: writes, syncs on a worker, sends, hands out what is committed.
   void pump();
   void on_wake();

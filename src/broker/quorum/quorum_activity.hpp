@@ -1,6 +1,7 @@
 // What the metadata quorum did on this node, in numbers. Shard 0's.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <deque>
 
@@ -26,6 +27,8 @@ class quorum_activity {
   }
   void note(const raft::ready& r, bool leads, time_point now) {
     if (r.hard_state) voted_for = r.hard_state->voted_for;
+    const auto is_data = [](const raft::entry& e) { return e.kind == raft::entry_kind::data; };
+    if (r.reset_log || std::ranges::any_of(r.append, is_data)) last_data = now;
     if (!r.append.empty()) {
       const auto count = static_cast<double>(r.append.size());
       (leads ? appended : fetched).add(count, now);
@@ -52,7 +55,8 @@ class quorum_activity {
   metrics::counters_of<metric::quorum_bytes_in, metric::quorum_bytes_out, metric::quorum_requests,
                        metric::quorum_responses, metric::quorum_elections>
       messages;
-  broker_id voted_for;  // in this term; -1: no vote
+  broker_id voted_for;                       // in this term; -1: no vote
+  time_point last_data = time_point::min();  // every data entry in the log was appended by then
   metrics::recent_sum appended;
   metrics::recent_sum fetched;
   metrics::time_histogram syncs;

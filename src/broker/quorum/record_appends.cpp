@@ -30,8 +30,15 @@ record_appends::entry& record_appends::next_entry() {
 
 void record_appends::confirm(unique_function<void(result<void>)> done) {
   if (const auto refused = refusal()) return done(*refused);
-  if (quorum_.raft()->voters().size() == 1 || quorum_.disk_trouble()) return done({});
-  next_entry().done.push_back(std::move(done));
+  const auto began = checks_.begin();
+  auto& pending = waiting_.empty() ? in_flight_ : waiting_;
+  // Reads continue while the disk takes no writes.
+  if (pending.empty() || quorum_.raft()->voters().size() == 1 || quorum_.disk_trouble())
+    return checks_.wait(began, std::move(done));
+  pending.back().done.push_back([this, began, done = std::move(done)](result<void> outcome) mutable {
+    if (!outcome) return done(std::move(outcome));
+    checks_.wait(began, std::move(done));
+  });
 }
 
 void record_appends::append(metadata::record_batch records, events::event_list derived,

@@ -10,6 +10,7 @@
 #include "event_outbox.hpp"
 #include "group_commit_delay.hpp"
 #include "jackdaw/metadata/records.hpp"
+#include "leadership_checks.hpp"
 #include "proposer.hpp"
 #include "quorum.hpp"
 
@@ -18,8 +19,8 @@ namespace jackdaw::broker {
 // Shard 0's thread only. Made and destroyed with the leadership.
 class record_appends final : public proposer {
  public:
-  record_appends(shard_context& control_shard, quorum& q, event_outbox& outbox)
-      : shard_(control_shard), quorum_(q), outbox_(outbox) {}
+  record_appends(shard_context& control_shard, quorum& q, event_outbox& outbox, leadership_checks& checks)
+      : shard_(control_shard), quorum_(q), outbox_(outbox), checks_(checks) {}
   ~record_appends();
 
   // `done` runs once, at once or later: when the records are replayed, or with why they can't be: errc::not_leader
@@ -27,9 +28,7 @@ class record_appends final : public proposer {
   void append(metadata::record_batch records, events::event_list derived,
               unique_function<void(result<void>)> done) override;
   void report(events::event e) override { outbox_.add(std::move(e)); }
-  // A committed entry of this term shows that this node leads; it has no records if none are waiting (Raft, section 8).
-  // Another node may have been elected, and have answered commits, before this one hears of it. A node that votes alone
-  // knows at once, and one whose disk takes no writes goes on answering reads without an entry.
+  // Also waits for the records that were appended before the call, so that a client reads its pipelined writes.
   void confirm(unique_function<void(result<void>)> done) override;
   bool takes_requests() const noexcept override { return quorum_.takes_proposals(); }
   // Raft is about to work: the next entries go along, unless it pays to wait.
@@ -64,6 +63,7 @@ class record_appends final : public proposer {
   shard_context& shard_;
   quorum& quorum_;
   event_outbox& outbox_;
+  leadership_checks& checks_;
   std::deque<entry> waiting_;    // the next entries
   std::deque<entry> in_flight_;  // positions ascend
   group_commit_delay group_commit_delay_;

@@ -1,0 +1,93 @@
+// Requests that arrive after their client has moved to another broker, and responses of a replaced controller.
+#include "forwarding_fixture.hpp"
+#include "jackdaw/protocol/messages/add_offsets_to_txn.hpp"
+#include "jackdaw/protocol/messages/end_txn.hpp"
+#include "jackdaw/protocol/messages/init_producer_id.hpp"
+
+namespace jackdaw::testing {
+namespace {
+
+class outdated_requests : public forwarding {
+ protected:
+  void init_producer(broker_id at) {
+    protocol::init_producer_id_request init;
+    init.transactional_id = "tx";
+    init.transaction_timeout_ms = 60'000;
+    const auto response = ask<protocol::init_producer_id_response>(at, 0, 4, init);
+    ASSERT_EQ(response->body.error_code, error_code::none);
+    end.transactional_id = begin.transactional_id = "tx";
+    end.producer_id = begin.producer_id = response->body.producer_id;
+    end.producer_epoch = begin.producer_epoch = response->body.producer_epoch;
+    end.committed = true;
+    begin.group_id = "g";
+  }
+  error_code begin_at(broker_id at) {
+    return ask<protocol::add_offsets_to_txn_response>(at, 0, 3, begin)->body.error_code;
+  }
+  error_code end_at(broker_id at) { return ask<protocol::end_txn_response>(at, 0, 3, end)->body.error_code; }
+  void commit_at(broker_id at, std::int64_t next) {
+    const auto response = ask<protocol::offset_commit_response>(at, 0, 8, commit("g", "t", next));
+    EXPECT_EQ(response->body.topics.at(0).partitions.at(0).error_code, error_code::none);
+  }
+  void wait() { cluster.run_for(std::chrono::seconds(2)); }
+
+  protocol::add_offsets_to_txn_request begin;
+  protocol::end_txn_request end;
+};
+
+TEST_F(outdated_requests, a_late_end_txn_does_not_commit_the_next_transaction) {
+  ASSERT_NO_FATAL_FAILURE(init_producer(far));
+  ASSERT_EQ(begin_at(far), error_code::none);
+  wait();
+  ASSERT_EQ(end_at(near), error_code::none);
+  wait();
+  ASSERT_EQ(begin_at(near), error_code::none);
+  EXPECT_EQ(end_at(far), error_code::not_coordinator);
+  const auto* stored = cluster.state(*leader()).groups()->groups().committed().transactions().find("tx");
+  ASSERT_NE(stored, nullptr);
+  EXPECT_EQ(stored->state, metadata::transaction_state::ongoing);
+}
+
+TEST_F(outdated_requests, a_late_commit_from_a_closed_connection_does_not_rewind_the_group) {
+  ASSERT_NO_FATAL_FAILURE(make_topic("t"));
+  for (const auto late : {far, *leader()}) {
+    commit_at(late, 50);
+    wait();
+    commit_at(near, 200);
+    client.send<protocol::offset_commit_response>(late, 0, 8, commit("g", "t", 100));
+    cluster.run_for(std::chrono::milliseconds(50));
+    client.disconnect(late, 0);
+    wait();
+    EXPECT_EQ(committed(near, 0, "g"), 200);
+  }
+}
+
+TEST_F(outdated_requests, a_client_that_returns_to_an_idle_connection_is_served_in_order) {
+  ASSERT_NO_FATAL_FAILURE(make_topic("t"));
+  commit_at(far, 50);
+  wait();
+  commit_at(near, 200);
+  wait();
+  const auto first = client.send<protocol::offset_commit_response>(far, 0, 8, commit("g", "t", 90));
+  commit_at(far, 100);
+  ASSERT_TRUE(cluster.run_until([&] { return first->arrived; }));
+  EXPECT_EQ(first->body.topics.at(0).partitions.at(0).error_code, error_code::none);
+  EXPECT_EQ(committed(near, 0, "g"), 100);
+}
+
+TEST_F(outdated_requests, an_isolated_controller_does_not_respond_from_its_own_state) {
+  const auto old = *leader();
+  ASSERT_NO_FATAL_FAILURE(make_topic("t"));
+  ASSERT_NO_FATAL_FAILURE(init_producer(old));
+  ASSERT_EQ(begin_at(old), error_code::none);
+  ASSERT_EQ(end_at(old), error_code::none);
+  wait();
+  cluster.cut_off(old);
+  const auto created = client.send<protocol::create_topics_response>(old, 1, 7, create("t"));
+  EXPECT_EQ(end_at(old), error_code::not_coordinator);
+  ASSERT_TRUE(cluster.run_until([&] { return created->arrived; }));
+  EXPECT_EQ(created->body.topics.at(0).error_code, error_code::not_controller);
+}
+
+}  // namespace
+}  // namespace jackdaw::testing
