@@ -16,7 +16,7 @@ set(JACKDAW_HOT_messages
 set(JACKDAW_HOT_broker_handlers
   api_table api_versions metadata find_coordinator "produce.*" "fetch.*" list_offsets schema_lookups nodes
   group_commits offset_fetch group_membership consumer_groups streams_groups
-  init_producer_id transactions transaction_markers transaction_verification
+  init_producer_id transactions marker_queue transaction_markers transaction_verification
   share_fetch share_acknowledge share_groups share_members share_state)
 set(JACKDAW_HOT_controller alter_partition broker_states brokers partition_change partition_steps silent_brokers walks)
 set(JACKDAW_HOT_admin batch_search json_scan page_builder record_requests)

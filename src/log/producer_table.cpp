@@ -119,7 +119,7 @@ transaction_progress producer_table::progress_of(producer_id id, producer_epoch 
   const auto found = entries_.find(id);
   if (found == entries_.end()) return {};
   const producer_entry& entry = found->second;
-  return {true, epoch == entry.epoch && entry.transaction_start != no_offset, entry.markers};
+  return {true, epoch == entry.epoch && entry.transaction_start != no_offset};
 }
 
 producer_entry& producer_table::entry_of(producer_id id, producer_epoch epoch) {
@@ -181,7 +181,6 @@ std::optional<aborted_transaction> producer_table::apply_marker(const transactio
                                                                 const foreign_producers& foreign) {
   producer_entry& entry = entry_of(marker.id, marker.epoch);
   entry.coordinator_epoch = marker.coordinator_epoch;
-  ++entry.markers;
   entry.last_timestamp = marker.timestamp;
   entry.last_seen = now;
   const offset start = std::exchange(entry.transaction_start, no_offset);

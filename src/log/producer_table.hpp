@@ -41,7 +41,6 @@ class producer_entry {
   timestamp_ms last_timestamp{-1};
   timestamp_ms last_seen{-1};  // when it last appended here, by the broker's clock: what expiry counts from
   offset transaction_start = no_offset;
-  std::uint32_t markers = 0;  // since the producer was first seen; not stored
 
   bool has_batches() const noexcept { return count_ != 0; }
   const batch_memory& last_batch() const noexcept { return batches_[count_ - 1]; }

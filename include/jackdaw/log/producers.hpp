@@ -26,9 +26,8 @@ result<std::vector<producer_description>> describe_snapshot(bytes_view snapshot)
 
 // How far a producer is with its transactions in a partition.
 struct transaction_progress {
-  bool is_known = false;      // the producer has written to the partition, and hasn't expired
-  bool is_open = false;       // a transaction is open in that epoch: the coordinator needn't verify it
-  std::uint32_t markers = 0;  // that the producer has got since it was first seen
+  bool is_known = false;  // the producer has written to the partition, and hasn't expired
+  bool is_open = false;   // a transaction is open in that epoch: the coordinator needn't verify it
 };
 
 // A transaction that was aborted, as a read_committed reader must know it and as .txnindex stores it.

@@ -6,8 +6,11 @@
 #include "entry/broker_calls.hpp"
 #include "handlers.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/endian.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/protocol/frames.hpp"
+#include "jackdaw/protocol/messages/write_txn_markers.hpp"
+#include "marker_tag.hpp"
 #include "partition_answers.hpp"
 #include "partitions/marker_batch.hpp"
 #include "quorum/active_coordinator.hpp"
@@ -24,8 +27,9 @@ constexpr std::int16_t markers_version = 2;
 // A leader that is gone is followed by another one within milliseconds.
 constexpr duration try_again_after = std::chrono::milliseconds(20);
 constexpr duration marker_leader_check_interval = std::chrono::milliseconds(200);
-// Partitions of one transaction that are asked at a time: their leaders have other requests to serve, too.
-constexpr std::size_t sent_at_a_time = 1'000;
+
+constexpr std::size_t tag_attempt_bytes = 16;
+constexpr std::size_t tag_partition_bytes = 20;
 
 // Whether the partition has the marker, or needs none any more.
 bool is_settled(error_code code) {
@@ -33,155 +37,148 @@ bool is_settled(error_code code) {
          code == error_code::transaction_coordinator_fenced;
 }
 
+// In the order of the request. Empty if the response is missing or invalid.
+std::vector<error_code> marker_results(bytes_view frame) {
+  std::vector<error_code> codes;
+  const auto response = protocol::decode_response<write_txn_markers_response>(frame, markers_version);
+  if (!response) return codes;
+  for (const auto& marker : response->body.markers) {
+    for (const auto& topic : marker.topics) {
+      for (const auto& p : topic.partitions) codes.push_back(p.error_code);
+    }
+  }
+  return codes;
+}
+
 }  // namespace
 
-std::int64_t transaction_markers::term() const {
-  return static_cast<std::int64_t>(control_shard_.metadata->raft()->term().value());
+std::vector<std::byte> marker_tag::encode() const {
+  std::vector<std::byte> bytes(tag_attempt_bytes + partitions.size() * tag_partition_bytes);
+  store_be(bytes.data(), attempt.term.value());
+  store_be(bytes.data() + 8, attempt.number);
+  auto* at = bytes.data() + tag_attempt_bytes;
+  for (const auto& p : partitions) {
+    store_be(at, p.topic_id.high);
+    store_be(at + 8, p.topic_id.low);
+    store_be(at + 16, p.epoch.value());
+    at += tag_partition_bytes;
+  }
+  return bytes;
+}
+
+std::optional<marker_tag> marker_tag::decode(bytes_view bytes, std::size_t partition_count) {
+  if (bytes.size() < tag_attempt_bytes + partition_count * tag_partition_bytes) return std::nullopt;
+  marker_tag tag{{raft_term{load_be<std::int64_t>(bytes.data())}, load_be<std::int64_t>(bytes.data() + 8)}, {}};
+  for (std::size_t i = 0; i < partition_count; ++i) {
+    const auto* at = bytes.data() + tag_attempt_bytes + i * tag_partition_bytes;
+    tag.partitions.push_back(
+        {{load_be<std::uint64_t>(at), load_be<std::uint64_t>(at + 8)}, leader_epoch{load_be<std::int32_t>(at + 16)}});
+  }
+  return tag;
 }
 
 void transaction_markers::write(coordinator::marker_order order) {
-  const order_key key{term(), order.transactional_id, order.epoch};
-  std::erase_if(open_, [&key](const auto& o) { return o.first.term != key.term; });
-  open_order o;
-  o.unsent.insert(order.partitions.begin(), order.partitions.end());
-  o.what = std::move(order);
-  open_[key] = std::move(o);
-  to_send_.insert(key);
+  const auto term = control_shard_.metadata->raft()->term();
+  if (std::exchange(term_, term) != term) forget_all();
+  if (!queue_) queue_ = std::make_shared<marker_queue>();
+  queue_->add(std::move(order));
+}
+
+// This abandons the requests in flight.
+void transaction_markers::forget_all() {
+  queue_.reset();
+  for (auto& [leader, attempt] : attempts_) ++attempt;
 }
 
 void transaction_markers::end_of_batch() {
-  if (to_send_.empty()) return;
-  if (control_shard_.groups() == nullptr) {
-    open_.clear();
-    to_send_.clear();
-    return;
-  }
-  std::map<broker_id, share> shares;
-  for (const auto& key : std::exchange(to_send_, {})) {
-    const auto at = open_.find(key);
-    if (at != open_.end()) add_to_shares(key, at->second, shares);
-  }
-  for (auto& [leader, s] : shares) send(leader, std::move(s));
-}
-
-void transaction_markers::add_to_shares(const order_key& key, open_order& o, std::map<broker_id, share>& shares) {
+  if (!queue_) return;
+  if (control_shard_.groups() == nullptr || control_shard_.metadata->raft()->term() != term_) return forget_all();
+  if (!queue_->has_ready()) return;
   // The committed image, because this shard's own may be older: after a restart a topic that isn't in it yet would pass
   // for a deleted one, and get no marker.
   const auto image = control_shard_.metadata->committed();
-  std::map<broker_id, std::vector<partition>> by_leader;
-  auto at = o.unsent.begin();
-  while (at != o.unsent.end() && o.sent.size() < sent_at_a_time) {
-    const auto* topic = image->find_topic(at->topic_id);
-    if (topic == nullptr || !topic->has(at->partition)) {
-      at = o.unsent.erase(at);  // the partition is deleted
-      continue;
-    }
-    const broker_id leader = topic->partition(at->partition).leader;
-    if (leader == broker_id{}) {
-      ++at;
-      continue;
-    }
-    by_leader[leader].push_back(*at);
-    o.sent.insert(*at);
-    at = o.unsent.erase(at);
-  }
-  if (o.unsent.empty() && o.sent.empty()) return complete_order(key);
-  if (!o.unsent.empty() && at == o.unsent.end()) try_later();  // else the next partitions follow when these answer
-  for (auto& [leader, partitions] : by_leader) {
-    auto& s = shares[leader];
-    auto& m = s.request.markers.emplace_back();
-    m.producer_id = o.what.id;
-    m.producer_epoch = o.what.epoch;
-    m.transaction_result = o.what.commit;
-    m.coordinator_epoch = static_cast<std::int32_t>(term());
-    m.transaction_version = static_cast<std::int8_t>(o.what.version);
-    for (const auto& p : partitions) {
-      const auto* topic = image->find_topic(p.topic_id);
-      if (m.topics.empty() || m.topics.back().name != topic->name()) m.topics.emplace_back().name = topic->name();
-      m.topics.back().partition_indexes.push_back(p.partition);
-    }
-    s.parts.emplace_back(key, std::move(partitions));
-  }
+  for (auto& [leader, markers] : queue_->take(*image))
+    send(*image, std::make_shared<call>(call{leader, std::move(markers), queue_}));
+  report_completed();
+  schedule_next();
 }
 
-void transaction_markers::send(broker_id leader, share s) {
-  auto shared = std::make_shared<share>(std::move(s));
-  check_leader_later(leader, shared);
-  call_broker(control_shard_, leader, markers_version, protocol::message_ref::of(shared->request),
-              [this, shared](bytes_view frame) {
-                control_shard_.timers.cancel(shared->leader_check);
-                if (!shared->is_abandoned) on_response(*shared, frame);
+void transaction_markers::send(const metadata::image& image, const std::shared_ptr<call>& c) {
+  write_txn_markers_request message;
+  marker_tag tag{{term_, attempts_[c->leader]}, {}};
+  const marker_queue::transaction* previous = nullptr;
+  for (const auto& [of, key] : c->markers) {
+    if (std::exchange(previous, of.get()) != of.get()) {
+      auto& m = message.markers.emplace_back();
+      m.producer_id = of->order.id;
+      m.producer_epoch = of->order.epoch;
+      m.transaction_result = of->order.commit;
+      m.coordinator_epoch = static_cast<std::int32_t>(term_.value());
+      m.transaction_version = static_cast<std::int8_t>(of->order.version);
+    }
+    auto& topics = message.markers.back().topics;
+    const auto& topic = *image.find_topic(key.topic_id);
+    if (topics.empty() || topics.back().name != topic.name()) topics.emplace_back().name = topic.name();
+    topics.back().partition_indexes.push_back(key.partition);
+    tag.partitions.push_back({key.topic_id, topic.partition(key.partition).leader_epoch});
+  }
+  const auto encoded = tag.encode();
+  message.unknown_tags.add({marker_tag::number, encoded});
+  check_leader_later(c);
+  call_broker(control_shard_, c->leader, markers_version, protocol::message_ref::of(message),
+              [this, c](bytes_view frame) {
+                control_shard_.timers.cancel(c->leader_check);
+                on_response(*c, frame);
               });
 }
 
 // A request to a lost broker fails only after a long timeout, but its partitions get new leaders much sooner.
-void transaction_markers::check_leader_later(broker_id leader, const std::shared_ptr<share>& s) {
-  s->leader_check =
-      control_shard_.timers.schedule(control_shard_.now.steady + marker_leader_check_interval, [this, leader, s] {
-        if (control_shard_.groups() == nullptr) return;
-        if (!is_replaced(leader, *s)) return check_leader_later(leader, s);
-        s->is_abandoned = true;
-        on_response(*s, {});
-      });
+void transaction_markers::check_leader_later(const std::shared_ptr<call>& c) {
+  c->leader_check = control_shard_.timers.schedule(control_shard_.now.steady + marker_leader_check_interval, [this, c] {
+    if (c->queue.expired()) return;
+    is_replaced(*c) ? on_response(*c, {}) : check_leader_later(c);
+  });
 }
 
-bool transaction_markers::is_replaced(broker_id leader, const share& s) const {
+bool transaction_markers::is_replaced(const call& c) const {
   const auto& image = *control_shard_.metadata->committed();
-  const auto* broker = image.find_broker(leader);
+  const auto* broker = image.find_broker(c.leader);
   if (broker != nullptr && !broker->fenced && !broker->unreachable) return false;
-  const auto has_moved = [&](const partition& p) {
-    const auto* state = image.find_partition(p.topic_id, p.partition);
-    return state == nullptr || (state->leader != leader && state->leader != broker_id{});
-  };
-  return std::any_of(s.parts.begin(), s.parts.end(),
-                     [&](const auto& part) { return std::any_of(part.second.begin(), part.second.end(), has_moved); });
+  return std::ranges::any_of(c.markers, [&](const marker_queue::marker& m) {
+    const auto* state = image.find_partition(m.partition.topic_id, m.partition.partition);
+    return state == nullptr || (state->leader != c.leader && state->leader != broker_id{});
+  });
 }
 
-// Rows are in the order asked. Without an answer all markers are sent again.
-void transaction_markers::on_response(const share& s, bytes_view frame) {
-  const auto answer = protocol::decode_response<write_txn_markers_response>(frame, markers_version);
-  for (std::size_t i = 0; i < s.parts.size(); ++i) {
-    const auto& [key, partitions] = s.parts[i];
-    const auto at = open_.find(key);
-    if (at == open_.end()) continue;
-    std::vector<error_code> codes;
-    if (answer && i < answer->body.markers.size()) {
-      for (const auto& topic : answer->body.markers[i].topics) {
-        for (const auto& p : topic.partitions) codes.push_back(p.error_code);
-      }
-    }
-    auto& o = at->second;
-    bool is_refused = false;
-    for (std::size_t j = 0; j < partitions.size(); ++j) {
-      if (o.sent.erase(partitions[j]) == 0) continue;
-      if (j < codes.size() && is_settled(codes[j])) continue;
-      o.unsent.insert(partitions[j]);
-      is_refused = true;
-    }
-    if (is_refused) {
-      try_later();
-    } else if (!o.unsent.empty()) {
-      to_send_.insert(key);
-    } else if (o.sent.empty()) {
-      complete_order(key);
-    }
+void transaction_markers::on_response(call& c, bytes_view frame) {
+  const auto markers = std::exchange(c.markers, {});
+  if (markers.empty() || c.queue.expired()) return;
+  const auto codes = marker_results(frame);
+  const bool has_response = codes.size() == markers.size();
+  // The request may still arrive.
+  if (!has_response) ++attempts_[c.leader];
+  for (std::size_t i = 0; i < markers.size(); ++i)
+    queue_->finish(c.leader, markers[i], has_response && is_settled(codes[i]));
+  report_completed();
+  schedule_next();
+}
+
+void transaction_markers::report_completed() {
+  for (const auto& t : queue_->take_completed()) {
+    auto* active = control_shard_.groups();
+    if (active != nullptr && term_ == control_shard_.metadata->raft()->term())
+      active->markers_written(t->order.transactional_id, t->order.epoch);
   }
 }
 
-void transaction_markers::complete_order(const order_key& key) {
-  const order_key done = key;
-  open_.erase(key);
-  auto* active = control_shard_.groups();
-  if (active != nullptr && done.term == term()) active->markers_written(done.transactional_id, done.epoch);
-}
-
-void transaction_markers::try_later() {
-  if (again_ != timer_queue::handle{}) return;
-  again_ = control_shard_.timers.schedule(control_shard_.now.steady + try_again_after, [this] {
-    again_ = {};
-    for (const auto& [key, o] : open_) {
-      if (!o.unsent.empty()) to_send_.insert(key);
-    }
+// end_of_batch() follows each message and timer.
+void transaction_markers::schedule_next() {
+  const auto now = control_shard_.now.steady;
+  if (queue_->has_ready()) control_shard_.env.post(control_shard_id, [](broker::shard&) {});
+  if (!queue_->has_delayed() || retry_ != timer_queue::handle{}) return;
+  retry_ = control_shard_.timers.schedule(now + try_again_after, [this] {
+    retry_ = {};
+    if (queue_) queue_->retry_some();
   });
 }
 
@@ -192,7 +189,26 @@ namespace {
 struct marker_question : partition_question {
   std::shared_ptr<buffer> frame{};  // the batch
   transaction_part part = transaction_part::marker;
+  std::optional<marker_origin> origin{};
 };
+
+// Operators and earlier releases send no tag.
+void apply_marker_tag(const write_txn_markers_request& asked, std::vector<marker_question>& items) {
+  const auto* raw = asked.unknown_tags.find(marker_tag::number);
+  if (raw == nullptr) return;
+  const auto tag = marker_tag::decode(raw->value, items.size());
+  for (std::size_t i = 0; i < items.size(); ++i) {
+    auto& q = items[i];
+    if (q.error != error_code::none) continue;
+    if (!tag) {
+      q.error = error_code::invalid_request;
+    } else if (tag->partitions[i].topic_id != q.topic_id) {
+      q.error = error_code::unknown_topic_id;
+    } else {
+      q.origin = marker_origin{tag->attempt, tag->partitions[i].epoch};
+    }
+  }
+}
 
 // Finished once every in-sync replica has the marker: the next leader has it then, too, whichever replica that is.
 void append_marker(shard_state& owner, marker_question& q, unique_function<void()> finished) {
@@ -206,6 +222,7 @@ void append_marker(shard_state& owner, marker_question& q, unique_function<void(
   item.partition = q.partition;
   item.records = {q.frame->data(), q.frame->size()};
   item.transaction = q.part;
+  job->marker_from = q.origin;
   job->done = [&q, finished = std::move(finished)](const append_job_ptr& filled) mutable {
     q.error = filled->items.front().error;
     finished();
@@ -270,6 +287,7 @@ void handle_write_txn_markers(request_ptr r) {
       }
     }
   }
+  apply_marker_tag(asked, items);
   scatter<marker_question>::run(shard, std::move(items), append_marker,
                                 [r = std::move(r), asked = std::move(asked)](std::vector<marker_question> filled) {
                                   answer_markers(*r, asked, filled);

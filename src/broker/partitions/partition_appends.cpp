@@ -98,6 +98,7 @@ void partition_appends::append_apart(append_job_ptr job, const std::vector<std::
     piece->timeout_ms = d->whole->timeout_ms;
     piece->zstd_allowed = d->whole->zstd_allowed;
     piece->has_epoch_per_transaction = d->whole->has_epoch_per_transaction;
+    piece->marker_from = d->whole->marker_from;
     for (const auto i : of) piece->items.push_back(std::move(d->whole->items[i]));
     piece->done = [d, of = std::move(of)](append_job_ptr back) {
       for (std::size_t i = 0; i < of.size(); ++i) d->whole->items[of[i]] = std::move(back->items[i]);
@@ -223,11 +224,10 @@ bool partition_appends::may_be_appended(hosted_partition& p, append_item& item, 
                        batch.producer_id().value(), batch.base_sequence()));
     return false;
   }
-  if (item.verdict && item.markers == now.markers) return true;
+  if (item.verdict && verifications_.is_current(item, p.epoch)) return true;
   item.verdict.reset();
-  item.markers = now.markers;
   item.must_be_verified = true;
-  verifications_.begin(item);
+  verifications_.begin(item, p.epoch);
   return false;
 }
 
@@ -247,6 +247,8 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   const bool is_marker =
       item.transaction == transaction_part::marker || item.transaction == transaction_part::last_marker;
   if ((p.is_mirror() || p.must_abort_mirrored) && is_stopped_by_mirror(p, item, is_marker)) return;
+  if (job.marker_from) item.error = marker_fence_.admit(*job.marker_from, p.epoch);
+  if (item.error != error_code::none) return;
   if (item.transaction == transaction_part::unverified && !may_be_appended(p, item, job)) return;
   if (overtakes_retry(p, item))
     return refuse(item, error_code::out_of_order_sequence_number, "the preceding batch was rejected");
@@ -257,10 +259,8 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   if (is_refused_for_schemas(p, item)) return;
   files_.use(p);
   log::append_options how;
-  if (is_marker) {
-    how.origin = log::append_origin::coordinator;
-    how.marker_epoch_rises = item.transaction == transaction_part::last_marker;
-  }
+  if (is_marker) how.origin = log::append_origin::coordinator;
+  how.marker_epoch_rises = item.transaction == transaction_part::last_marker;
   how.epoch = p.epoch;
   how.now = shard_.now.wall;
   how.zstd_allowed = job.zstd_allowed;
@@ -274,6 +274,7 @@ void partition_appends::append_one(hosted_partition& p, append_item& item, const
   if (outcome.unpacks_to_much || (how.guard != nullptr && schemas_.must_wait())) return hold(p, item, how);
   item.error = to_error_code(outcome.error);
   if (outcome.ok()) {
+    if (is_marker) verifications_.marker_appended(item);
     verifications_.forget_refused(item);
     return record_outcome(p, item, job, outcome, size);
   }

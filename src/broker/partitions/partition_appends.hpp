@@ -81,6 +81,7 @@ class partition_appends {
   partition_opener& opener_;
   mirror_appends& mirrors_;
   verification_queue verifications_;
+  marker_fence marker_fence_;
   schema_checks schemas_;
   log::append_scratch scratch_;
 };

@@ -17,6 +17,7 @@
 #include "jackdaw/log/batch_check.hpp"
 #include "jackdaw/log/producers.hpp"
 #include "jackdaw/protocol/error_codes.hpp"
+#include "marker_fence.hpp"
 
 namespace jackdaw::broker {
 
@@ -42,10 +43,8 @@ struct append_item {
   partition_id partition;
   mutable_bytes records;  // into the job's frame; offsets are patched there
   transaction_part transaction = transaction_part::none;
-  // Of an unverified batch: it was not appended, and the coordinator is to be asked. The coordinator's answer holds as
-  // long as the producer gets no marker meanwhile: the next try has to bring `markers` back.
+  // Of an unverified batch: it was not appended, and the coordinator is to be asked.
   bool must_be_verified = false;
-  std::uint32_t markers = 0;
   std::optional<protocol::error_code> verdict{};  // the coordinator's answer, once it was asked
   std::size_t answer_at = 0;                      // for the home shard: the item's place in the response
   std::shared_ptr<log::batch_check> check{};      // of a batch that unpacks to much, or
@@ -71,6 +70,7 @@ struct append_job {
   bool zstd_allowed = true;  // since version 7
   // Each transaction has an epoch of its own (transactions v2, KIP-890): Produce since version 12.
   bool has_epoch_per_transaction = false;
+  std::optional<marker_origin> marker_from{};  // if the only item is a coordinator's marker
   // On the owner's thread, once every item is refused or as durable and replicated as asked.
   unique_function<void(std::unique_ptr<append_job>)> done;
 };

@@ -24,16 +24,25 @@ bool verification_queue::must_wait(const append_item& item) const {
          in_flight_.contains(key_of(item));
 }
 
+void verification_queue::marker_appended(const append_item& marker) {
+  if (const auto found = in_flight_.find(key_of(marker)); found != in_flight_.end()) found->second.valid_in.reset();
+}
+
+bool verification_queue::is_current(const append_item& item, leader_epoch epoch) const {
+  const auto found = in_flight_.find(key_of(item));
+  return found != in_flight_.end() && found->second.valid_in == epoch;
+}
+
 void verification_queue::wait(append_job_ptr piece) {
   JD_ASSERT(piece->items.size() == 1, piece->items.size());
   const auto found = in_flight_.find(key_of(piece->items.front()));
   JD_ASSERT(found != in_flight_.end(), piece->items.front().partition.value());
-  found->second.push_back(std::move(piece));
+  found->second.waiting.push_back(std::move(piece));
 }
 
 std::vector<append_job_ptr> verification_queue::end(const producer_key& key) {
   auto found = in_flight_.extract(key);
-  return found ? std::move(found.mapped()) : std::vector<append_job_ptr>();
+  return found ? std::move(found.mapped().waiting) : std::vector<append_job_ptr>();
 }
 
 void verification_queue::refused(const append_item& item, time_point now) {

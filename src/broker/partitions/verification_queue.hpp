@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "context/partition_key.hpp"
@@ -31,7 +32,11 @@ class verification_queue {
 
   // Whether the coordinator is being asked about an earlier batch of that producer.
   bool must_wait(const append_item& item) const;
-  void begin(const append_item& item) { in_flight_.try_emplace(key_of(item)); }
+  void begin(const append_item& item, leader_epoch epoch) { in_flight_[key_of(item)].valid_in = epoch; }
+  // The marker may have ended the transaction that the coordinator is about to confirm.
+  void marker_appended(const append_item& marker);
+  // Whether the coordinator's response still holds: no marker came since begin(), here or at another leader.
+  bool is_current(const append_item& item, leader_epoch epoch) const;
   // `piece` has one item, for which must_wait is true.
   void wait(append_job_ptr piece);
   // The first batch was appended or refused. Gives the batches that waited behind it.
@@ -49,9 +54,13 @@ class verification_queue {
     std::int32_t sequence = 0;
     time_point since;
   };
+  struct verification {
+    std::optional<leader_epoch> valid_in;  // empty after a marker
+    std::vector<append_job_ptr> waiting;
+  };
   void forget_old(time_point now);
 
-  std::map<producer_key, std::vector<append_job_ptr>> in_flight_;
+  std::map<producer_key, verification> in_flight_;
   std::map<producer_key, hole> refused_;
   std::size_t many_ = 1000;  // entries of refused_ at which old ones are removed
 };
