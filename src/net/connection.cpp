@@ -204,6 +204,7 @@ void connection::complete_reply(reply_queue::ticket ticket, broker::reply answer
   JD_ASSERT(!slot.is_ready, ticket);
   if (answer.mute_for > duration::zero()) mute(answer.mute_for);
   if (answer.admits) admit();
+  if (answer.is_from_node && !is_stranger_) reader_.allow(INT32_MAX);
   const std::size_t cost = cost_of(answer);
   release_memory(slot.cost);
   hold(cost);

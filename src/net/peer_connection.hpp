@@ -79,6 +79,8 @@ class peer_connection final : public stream_watcher {
   void renew_login();
   // Its user hears nothing more. It is destroyed at the end of the batch: it may be among the callers.
   void close() noexcept;
+  // For a node of this cluster, which cannot split a metadata log entry.
+  void allow_any_size() noexcept { reader_.allow(INT32_MAX); }
   std::size_t held_bytes() const noexcept { return reader_.held_bytes(); }
   std::uint64_t received_bytes() const noexcept { return received_bytes_; }
   // Until close(): lets on_end find out why TLS failed.

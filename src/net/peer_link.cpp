@@ -167,7 +167,10 @@ void peer_link::on_writable() {
 void peer_link::on_answer(std::shared_ptr<buffer> frame) {
   const auto id = frame->size() < sizeof last_correlation_id_ ? 0 : load_be<std::int32_t>(frame->data());
   static const auto message_key = protocol::peer_message{}.api_key;
-  if (is_quorum() && id >> 16 == message_key) return table_.deliver(to_, std::move(frame));
+  if (is_quorum() && id >> 16 == message_key) {
+    connection_->allow_any_size();
+    return table_.deliver(to_, std::move(frame));
+  }
   const auto given_end = calls_.begin() + static_cast<std::ptrdiff_t>(calls_given_);
   const auto found = std::find_if(calls_.begin(), given_end, [id](const auto& c) { return c.correlation_id == id; });
   if (id == broker::reply::refusal_id) return on_end(EACCES, refusal_in(*frame));

@@ -62,6 +62,8 @@ struct reply {
   duration mute_for{};
   // The client has logged in: the limits for clients without a login don't hold for it.
   bool admits = false;
+  // The peer is a node of this cluster. Its messages may have any size, because it cannot split a metadata log entry.
+  bool is_from_node = false;
   answer_mark about{};
   std::string reason;
 

@@ -81,7 +81,9 @@ void take_peer_message(shard_state& shard, const connection& c, std::shared_ptr<
   if (!m) return sink(reply::close_connection(m.error().detail));
   if (auto why = identity_mismatch(shard, m->cluster_id, m->to_id); !why.empty())
     return sink(reply::refuse_node(std::move(why)));
-  sink(reply::nothing());
+  auto accepted = reply::nothing();
+  accepted.is_from_node = true;
+  sink(std::move(accepted));
   peer_origin origin{!c.from->proof.empty() && !m->is_stranger, m->accepts_replies};
   if (m->accepts_replies && c.is_for_controller)
     origin.connection = inbound_connection{shard.id(), c.info.id, origin.is_authenticated};

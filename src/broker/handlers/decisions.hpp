@@ -93,7 +93,8 @@ void refuse_change(Change& c, Decide& decide, const error& why) {
     if constexpr (with_quota<Change>) c.budget.reset();
   }
   const bool disk = why.code == errc::no_space || why.code == errc::io;
-  const auto code = disk ? protocol::error_code::kafka_storage_error : protocol::error_code::not_controller;
+  auto code = disk ? protocol::error_code::kafka_storage_error : protocol::error_code::not_controller;
+  if (why.code == errc::too_large) code = protocol::error_code::policy_violation;
   // With its leadership this node also lost the records in flight: a refusal because of them ("it exists already") is
   // wrong.
   const bool is_undecided = !c.is_decided || why.code == errc::not_leader;

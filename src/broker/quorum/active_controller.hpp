@@ -28,8 +28,8 @@ class active_controller {
                     const stopping_nodes& stopping)
       : shard_(control_shard), quorum_(q), state_(state), outbox_(outbox), stopping_(stopping) {}
 
-  // `done` runs once, at once or later: with errc::not_leader, errc::closed, errc::io or errc::no_space if the decision
-  // failed.
+  // `done` runs once, at once or later: with errc::not_leader, errc::closed, errc::io, errc::no_space or
+  // errc::too_large if the decision failed.
   void submit(decide_function decide, unique_function<void(result<void>)> done, const events::origin& from = {});
   // Waits for an entry that was proposed otherwise: `done` as in submit().
   void wait_for(raft_index index, unique_function<void(result<void>)> done);

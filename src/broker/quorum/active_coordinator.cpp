@@ -33,6 +33,13 @@ error_code code_of(const result<void>& outcome) {
   return outcome.error().code == errc::not_leader ? error_code::not_coordinator : error_code::coordinator_not_available;
 }
 
+// As in Kafka. Clients do not retry after either error.
+error_code too_large_code(const std::vector<metadata::record>& records) {
+  const bool has_offsets = std::holds_alternative<metadata::offsets_committed>(records.back()) ||
+                           std::holds_alternative<metadata::offsets_pending>(records.back());
+  return has_offsets ? error_code::invalid_commit_offset_size : error_code::unknown_server_error;
+}
+
 }  // namespace
 
 active_coordinator::active_coordinator(const coordinator_host& host, metadata::image_ptr image,
@@ -43,7 +50,11 @@ active_coordinator::active_coordinator(const coordinator_host& host, metadata::i
       write_markers_(markers),
       broker_settings_(coordinator::settings_of_brokers(*image)),
       core_(settings_by(*image), committed, host.now()),
-      image_(std::move(image)) {
+      image_(std::move(image)),
+      topics_{&active_coordinator::sweep_topics},
+      shares_{&active_coordinator::sweep_shares},
+      expired_{&active_coordinator::sweep_expired<&coordinator::group_coordinator::offsets>, &retention_expired},
+      transactional_ids_{&active_coordinator::sweep_expired<&coordinator::group_coordinator::transactions>} {
   coordinator::coordinator_effects effects;
   core_.transactions.resume(host_.now(), effects);
   perform(std::move(effects));
@@ -104,13 +115,16 @@ void active_coordinator::perform(coordinator::coordinator_effects effects, const
 void active_coordinator::propose(coordinator::proposal p, events::event_list derived) {
   JD_ASSERT(p.records && !p.records->empty() && p.id > last_proposed_, p.id, last_proposed_);
   last_proposed_ = p.id;
-  log_.append(std::move(p.records), std::move(derived),
-              [this, id = p.id, alive = std::weak_ptr<char>(alive_)](const result<void>& outcome) mutable {
-                if (alive.expired()) return;
-                coordinator::coordinator_effects effects;
-                core_.finished(id, code_of(outcome), host_.now(), effects);
-                perform(std::move(effects));
-              });
+  const auto if_too_large = too_large_code(*p.records);
+  log_.append(
+      std::move(p.records), std::move(derived),
+      [this, id = p.id, if_too_large, alive = std::weak_ptr<char>(alive_)](const result<void>& outcome) mutable {
+        if (alive.expired()) return;
+        coordinator::coordinator_effects effects;
+        const bool is_too_large = !outcome && outcome.error().code == errc::too_large;
+        core_.finished(id, is_too_large ? if_too_large : code_of(outcome), host_.now(), effects);
+        perform(std::move(effects));
+      });
 }
 
 // ---- members
@@ -187,15 +201,6 @@ void active_coordinator::on_wake() {
   perform(std::move(effects));
 }
 
-// A later sweep finds again what this one couldn't remove.
-coordinator::waiter active_coordinator::wait_for_sweep() {
-  return waiting_.add<rows_answer>([this](const rows_answer& a) {
-    if (a.error == error_code::none || a.error == error_code::not_coordinator) return;
-    host_.log(log_level::warning,
-              fmt::format("Failed to remove expired group and transaction state: {}", protocol::name_of(a.error)));
-  });
-}
-
 void active_coordinator::cluster_changed(metadata::image_ptr image, topics_effect topics) {
   const bool are_brokers_others = !image->brokers().is_same(image_->brokers());
   core_.groups.cluster_changed(image, topics != topics_effect::none);
@@ -206,34 +211,53 @@ void active_coordinator::cluster_changed(metadata::image_ptr image, topics_effec
     schedule_expiry();
   }
   if (topics != topics_effect::deleted) return;
-  topics_.again = shares_.again = true;
-  if (!std::exchange(topics_.is_running, true)) sweep_topics();
-  if (!std::exchange(shares_.is_running, true)) sweep_shares();
+  start_sweep(topics_);
+  start_sweep(shares_);
 }
 
-void active_coordinator::sweep_shares() {
-  if (std::exchange(shares_.again, false)) shares_.after.clear();
+// A running sweep finishes first: if it restarted, frequent deletions would keep it from reaching the last groups.
+void active_coordinator::start_sweep(sweep& s) {
+  s.again = s.position.has_value();
+  if (s.again) return;
+  s.position.emplace();
+  take_step(s);
+}
+
+void active_coordinator::take_step(sweep& s) {
+  const auto is_last = std::make_shared<bool>();
+  const auto w =
+      waiting_.add<rows_answer>([this, &s, is_last](const rows_answer& a) { step_finished(s, a.error, *is_last); });
   coordinator::coordinator_effects effects;
-  shares_.after = core_.share.forget_topics(*image_, shares_.after, groups_per_turn, wait_for_sweep(), effects);
-  perform(std::move(effects));
-  shares_.is_running = !shares_.after.empty() || shares_.again;
-  if (!shares_.is_running) return;
-  shares_.next = host_.timers().schedule(host_.after(pause_between_turns), [this] { sweep_shares(); });
+  s.position = (this->*s.step)(*s.position, w, effects);
+  if (!s.position && std::exchange(s.again, false)) s.position.emplace();
+  *is_last = !s.position;
+  perform(std::move(effects), s.from);
 }
 
-void active_coordinator::sweep_topics() {
-  JD_ASSERT(topics_.is_running && image_ != nullptr, topics_.after);
-  if (std::exchange(topics_.again, false)) topics_.after.clear();
+// A later sweep finds again what this one couldn't remove.
+void active_coordinator::step_finished(sweep& s, code outcome, bool is_last) {
+  if (outcome != error_code::none && outcome != error_code::not_coordinator) {
+    host_.log(log_level::warning,
+              fmt::format("Failed to remove expired group and transaction state: {}", protocol::name_of(outcome)));
+  }
+  if (is_last || !alive_) return;
+  s.next = host_.timers().schedule(host_.after(pause_between_turns), [this, &s] { take_step(s); });
+}
+
+coordinator::sweep_progress active_coordinator::sweep_shares(const coordinator::sweep_position& from,
+                                                             coordinator::waiter w,
+                                                             coordinator::coordinator_effects& out) {
+  return core_.share.forget_topics(*image_, from, w, out);
+}
+
+coordinator::sweep_progress active_coordinator::sweep_topics(const coordinator::sweep_position& from,
+                                                             coordinator::waiter w,
+                                                             coordinator::coordinator_effects& out) {
   const auto is_gone = [this](const coordinator::offset_key& key, const coordinator::stored_offset& o) {
     const auto* topic = image_->find_topic(key.topic);
     return topic == nullptr || (!o.topic_id.is_zero() && o.topic_id != topic->id());
   };
-  coordinator::coordinator_effects effects;
-  topics_.after = core_.offsets.forget_if(is_gone, topics_.after, groups_per_turn, wait_for_sweep(), effects);
-  perform(std::move(effects));
-  topics_.is_running = !topics_.after.empty() || topics_.again;
-  if (!topics_.is_running) return;
-  topics_.next = host_.timers().schedule(host_.after(pause_between_turns), [this] { sweep_topics(); });
+  return core_.offsets.forget_if(is_gone, from, w, out);
 }
 
 // Looks that wait are put off if the interval has changed.
@@ -255,23 +279,11 @@ void active_coordinator::repeat_look(periodic_look& p, std::int64_t interval_ms,
 }
 
 void active_coordinator::expire_offsets() {
-  if (host_.may_expire() && !std::exchange(expired_.is_running, true)) expire_some(expired_, core_.offsets);
+  if (host_.may_expire() && !expired_.position) start_sweep(expired_);
 }
 
 void active_coordinator::expire_transactional_ids() {
-  if (host_.may_expire() && !std::exchange(transactional_ids_.is_running, true))
-    expire_some(transactional_ids_, core_.transactions);
-}
-
-template <class Part>
-void active_coordinator::expire_some(sweep& s, Part& part) {
-  JD_ASSERT(s.is_running, s.after);
-  coordinator::coordinator_effects effects;
-  s.after = part.expire(s.after, groups_per_turn, wait_for_sweep(), host_.now(), effects);
-  perform(std::move(effects), &retention_expired);
-  s.is_running = !s.after.empty();
-  if (!s.is_running) return;
-  s.next = host_.timers().schedule(host_.after(pause_between_turns), [this, &s, &part] { expire_some(s, part); });
+  if (host_.may_expire() && !transactional_ids_.position) start_sweep(transactional_ids_);
 }
 
 }  // namespace jackdaw::broker

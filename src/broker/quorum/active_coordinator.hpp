@@ -94,13 +94,17 @@ class active_coordinator {
   time_point now() const noexcept { return host_.now().steady; }
 
  private:
-  // Groups, or transactional ids, that are looked at before elections and other clients have their turn.
+  // Groups that are looked at before elections and other clients have their turn.
   static constexpr std::size_t groups_per_turn = 256;
 
   struct sweep {
-    bool is_running = false;
-    bool again = false;  // from the start: something changed meanwhile
-    std::string after;   // the last group that was looked at
+    using step_function = coordinator::sweep_progress (active_coordinator::*)(const coordinator::sweep_position&,
+                                                                              coordinator::waiter,
+                                                                              coordinator::coordinator_effects&);
+    step_function step;
+    const events::origin* from = nullptr;
+    coordinator::sweep_progress position{};  // empty while the sweep is not running
+    bool again = false;                      // something changed behind `position`
     timer_queue::handle next{};
   };
   struct turns;
@@ -116,7 +120,6 @@ class active_coordinator {
   void expire_offsets();
   void expire_transactional_ids();
   void take_turn(const std::shared_ptr<turns>& t);
-  coordinator::waiter wait_for_sweep();
   // Lets the core work on one group or transaction by `ask(effects)`. If its state makes no sense, its clients get an
   // error, and all other groups go on.
   template <class Ask>
@@ -129,11 +132,19 @@ class active_coordinator {
   void tell_of(const coordinator::broken_part& b);
   void perform(coordinator::coordinator_effects effects, const events::origin* from = nullptr);
   void propose(coordinator::proposal p, events::event_list derived);
-  void sweep_topics();
-  void sweep_shares();
-  // Removes what has expired in a part of the core, a few groups at a time.
-  template <class Part>
-  void expire_some(sweep& s, Part& part);
+  void start_sweep(sweep& s);
+  // The next step starts when this one is committed, so a sweep has only one step in flight.
+  void take_step(sweep& s);
+  void step_finished(sweep& s, code outcome, bool is_last);
+  coordinator::sweep_progress sweep_topics(const coordinator::sweep_position& from, coordinator::waiter w,
+                                           coordinator::coordinator_effects& out);
+  coordinator::sweep_progress sweep_shares(const coordinator::sweep_position& from, coordinator::waiter w,
+                                           coordinator::coordinator_effects& out);
+  template <auto part>
+  coordinator::sweep_progress sweep_expired(const coordinator::sweep_position& from, coordinator::waiter w,
+                                            coordinator::coordinator_effects& out) {
+    return (core_.*part).expire(from, w, host_.now(), out);
+  }
 
   coordinator_host host_;
   coordinator::group_table& committed_;

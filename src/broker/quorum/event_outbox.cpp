@@ -1,5 +1,6 @@
 #include "event_outbox.hpp"
 
+#include "entry_limit.hpp"
 #include "jackdaw/events/codec.hpp"
 
 namespace jackdaw::broker {
@@ -35,8 +36,16 @@ events::event_list event_outbox::take() {
 }
 
 result<raft::log_position> event_outbox::propose(std::vector<std::byte> records, events::event_list derived) {
+  if (!quorum_.is_open()) return fail(errc::closed, "the broker is shutting down");
+  // Checked here too, so that rejected records leave no events.
+  if (auto fits = check_entry_size(shard_, *quorum_.raft(), records.size()); !fits) return fits.error();
   for (auto& e : derived) enqueue(std::move(e));
-  if (!waiting_.empty()) metadata::attach_events(records, events::encode(take()));
+  // Twice the estimate covers the encoding. Events that may not fit go into the next entry.
+  if (!waiting_.empty() && records.size() + 2 * bytes_ > entry_bytes_max(shard_, *quorum_.raft())) {
+    flush_later();
+  } else if (!waiting_.empty()) {
+    metadata::attach_events(records, events::encode(take()));
+  }
   return quorum_.propose(raft::make_payload(std::move(records)));
 }
 

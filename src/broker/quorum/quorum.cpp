@@ -6,6 +6,7 @@
 #include <set>
 
 #include "context/node_pools.hpp"
+#include "entry_limit.hpp"
 #include "first_voters.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/initial_controllers.hpp"
@@ -123,6 +124,7 @@ void quorum::fail(const error& why) {
 
 result<raft::log_position> quorum::propose(raft::payload_ptr payload) {
   if (!is_open()) return jackdaw::fail(errc::closed, "the broker is shutting down");
+  if (auto fits = check_entry_size(shard_, *raft_, payload->size()); !fits) return fits.error();
   return raft_->propose({std::move(payload)}, shard_.now.steady);
 }
 

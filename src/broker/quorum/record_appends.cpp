@@ -3,13 +3,26 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "entry_limit.hpp"
 #include "jackdaw/base/assert.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
-// An entry that has so many bytes takes no more records.
+// Batches share an entry up to this size. A larger batch has an entry of its own.
 constexpr std::size_t entry_bytes = 4 << 20;
+
+// A transaction must be able to end, which takes a record for each of its groups.
+std::size_t bytes_to_end_transactions(const std::vector<metadata::record>& records) {
+  constexpr std::size_t record_overhead = 64;
+  std::size_t bytes = 0;
+  for (const auto& r : records) {
+    const auto* t = std::get_if<metadata::transaction_stored>(&r);
+    if (t != nullptr && t->state == metadata::transaction_state::ongoing)
+      bytes += record_overhead * (t->groups.size() + 1);
+  }
+  return bytes;
+}
 
 }  // namespace
 
@@ -23,8 +36,8 @@ std::optional<error> record_appends::refusal() const {
   return std::nullopt;
 }
 
-record_appends::entry& record_appends::next_entry() {
-  if (waiting_.empty() || waiting_.back().roughly_bytes >= entry_bytes) waiting_.emplace_back();
+record_appends::entry& record_appends::next_entry(std::size_t bytes) {
+  if (waiting_.empty() || waiting_.back().bytes + bytes > entry_bytes) waiting_.emplace_back();
   return waiting_.back();
 }
 
@@ -46,10 +59,15 @@ void record_appends::append(metadata::record_batch records, events::event_list d
   JD_ASSERT(records && !records->empty());
   if (const auto refused = refusal()) return done(*refused);
   if (const auto& trouble = quorum_.disk_trouble()) return done(error(*trouble));
-  auto& last = next_entry();
-  for (const auto& r : *records) last.roughly_bytes += metadata::roughly_bytes(r);
+  // Rejected now, before later decisions can build on these records.
+  const auto encoded = metadata::encode_batches({&records, 1});
+  const auto fits = check_entry_size(shard_, *quorum_.raft(), encoded.size() + bytes_to_end_transactions(*records));
+  if (!fits) return done(fits);
+  auto& last = next_entry(encoded.size());
+  last.encoded.insert(last.encoded.end(), encoded.begin(), encoded.end());
+  last.bytes += encoded.size();
   for (auto& e : derived) {
-    last.roughly_bytes += e.bytes();
+    last.bytes += e.bytes();
     last.derived.push_back(std::move(e));
   }
   last.records.push_back(std::move(records));
@@ -83,7 +101,7 @@ void record_appends::before_work() {
 void record_appends::propose_waiting() {
   for (auto& e : std::exchange(waiting_, {})) {
     JD_ASSERT(!e.done.empty() && e.records.size() <= e.done.size(), e.records.size(), e.done.size());
-    auto proposed = outbox_.propose(metadata::encode_batches(e.records), std::move(e.derived));
+    auto proposed = outbox_.propose(std::move(e.encoded), std::move(e.derived));
     if (!proposed) {
       for (auto& done : e.done) done(proposed.error());
       continue;

@@ -24,7 +24,8 @@ class record_appends final : public proposer {
   ~record_appends();
 
   // `done` runs once, at once or later: when the records are replayed, or with why they can't be: errc::not_leader
-  // (they may still become committed under the next leader), errc::closed, errc::io, errc::no_space.
+  // (they may still become committed under the next leader), errc::closed, errc::io, errc::no_space,
+  // errc::too_large.
   void append(metadata::record_batch records, events::event_list derived,
               unique_function<void(result<void>)> done) override;
   void report(events::event e) override { outbox_.add(std::move(e)); }
@@ -52,11 +53,12 @@ class record_appends final : public proposer {
     std::vector<metadata::record_batch> records;
     std::vector<unique_function<void(result<void>)>> done;
     events::event_list derived;
-    std::size_t roughly_bytes = 0;
+    std::vector<std::byte> encoded;  // concatenated payloads are a payload
+    std::size_t bytes = 0;           // including the events
   };
 
   std::optional<error> refusal() const;
-  entry& next_entry();
+  entry& next_entry(std::size_t bytes = 0);
   std::size_t waiting() const noexcept;
   bool must_wait();
 

@@ -6,6 +6,7 @@
 #include "jackdaw/base/utf8.hpp"
 #include "jackdaw/coordinator/offsets/offset_requests.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
+#include "jackdaw/coordinator/runtime/sweep.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 
 namespace jackdaw::coordinator {
@@ -73,6 +74,31 @@ bool accepts_mirrored_offsets(const group_runtime& runtime, std::string_view gro
   return (live == nullptr || is_idle(*live)) && stored_as<stored_share_group>(runtime.newest().find(group)) == nullptr;
 }
 
+// Proposes all but the last of the batches into which the offsets are divided, and returns the last one.
+std::vector<metadata::record> propose_in_batches(group_runtime& runtime, std::vector<metadata::record> records,
+                                                 coordinator_effects& out) {
+  std::vector<metadata::record> batch;
+  sweep_budget budget;
+  for (auto& r : records) {
+    auto& whole = std::get<metadata::offsets_committed>(r);
+    metadata::offsets_committed* part = nullptr;
+    for (auto& o : whole.offsets) {
+      if (budget.is_spent()) {
+        runtime.propose(std::exchange(batch, {}), out);
+        budget = {};
+        part = nullptr;
+      }
+      if (part == nullptr) {
+        part = &std::get<metadata::offsets_committed>(batch.emplace_back(metadata::offsets_committed{whole.group, {}}));
+        budget.visit_group(whole.group);
+      }
+      budget.add_item(o.topic.size() + o.metadata.size());
+      part->offsets.push_back(std::move(o));
+    }
+  }
+  return batch;
+}
+
 }  // namespace
 
 void offset_mirroring::step(group_runtime& runtime, waiter w, now_t now, coordinator_effects& out) {
@@ -91,7 +117,7 @@ void offset_mirroring::step(group_runtime& runtime, waiter w, now_t now, coordin
   }
   // An offset that seems unchanged may still be in flight.
   if (records.empty()) return runtime.answer_when_stored(w, rows_answer{}, out);
-  runtime.propose(std::move(records), w, rows_answer{}, out);
+  runtime.propose(propose_in_batches(runtime, std::move(records), out), w, rows_answer{}, out);
 }
 
 void offset_mirroring::rewind_some(const group_runtime& runtime, timestamp_ms now,

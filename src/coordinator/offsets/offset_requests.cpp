@@ -27,18 +27,20 @@ offsets_use use_of(const group_kind* kind) {
   return std::visit([](const auto& g) { return use_of_offsets(g); }, *kind);
 }
 
-// Calls `visit(name, entry)` for up to `count` groups from `after` on. Where to go on; empty after the last.
-template <class Visit>
-std::string walk(const group_table& table, const std::string& after, std::size_t count, const Visit& visit) {
-  JD_ASSERT(count > 0, after);
-  auto at = table.groups().lower_bound(after);
-  if (at != table.groups().end() && at.key() == after) ++at;
-  for (; at != table.groups().end(); ++at) {
-    JD_ASSERT(at.key() > after, at.key(), after);  // or a sweep would never end
-    visit(at.key(), *at.value());
-    if (--count == 0) return at.key();
+// Calls `visit(key, offset)` from `from` on. Returns the next key if the budget runs out first.
+template <class Map, class Key, class Visit>
+std::optional<Key> visit_offsets(const Map& offsets, const Key& from, sweep_budget& budget, const Visit& visit) {
+  for (auto at = offsets.lower_bound(from); at != offsets.end(); ++at) {
+    if (budget.is_spent()) return at.key();
+    budget.visit_item();
+    visit(at.key(), at.value());
   }
-  return {};
+  return std::nullopt;
+}
+
+void add_removal(metadata::offsets_removed& record, const offset_key& key, sweep_budget& budget) {
+  record.offsets.push_back({key.topic, key.partition});
+  budget.add_item(key.topic.size());
 }
 
 }  // namespace
@@ -128,54 +130,64 @@ std::optional<timestamp_ms> empty_since(const group_entry& entry) {
 }  // namespace
 
 // An offset's retention counts from when the group stops using the offset (KIP-211).
-void offset_requests::expire_group(const std::string& name, const group_entry& entry, now_t now,
+bool offset_requests::expire_group(const group_entry& entry, sweep_position& position, sweep_budget& budget, now_t now,
                                    std::vector<metadata::record>& out) {
-  const auto* kind = std::as_const(runtime_).find(name);
+  const auto* kind = std::as_const(runtime_).find(position.name);
   const auto use = use_of(kind);
   const auto since = use.has_members ? std::nullopt : empty_since(entry);
   metadata::offsets_removed gone;
-  gone.group = name;
+  gone.group = position.name;
   timestamp_ms newest;
-  for (const auto& [key, o] : entry.offsets()) {
+  const auto next = visit_offsets(entry.offsets(), position.offset, budget, [&](const auto& key, const auto& o) {
     const bool may_be_read = use.has_members && (!use.is_by_topic || !use.is_settled || use.has_topic(key.topic));
-    if (may_be_read || entry.is_unstable(key)) continue;
+    if (may_be_read || entry.is_unstable(key)) return;
     // Offsets may be set for a group that has stopped long ago.
     const auto base = std::max(since.value_or(o.committed_at), o.committed_at);
     const auto ends = o.expires_at.value >= 0 ? o.expires_at : add_ms(base, runtime_.settings().offsets_retention_ms);
-    if (now.wall < ends) continue;
-    gone.offsets.push_back({key.topic, key.partition});
+    if (now.wall < ends) return;
+    add_removal(gone, key, budget);
     newest = std::max(newest, o.committed_at);
-  }
+  });
   const bool all_gone = gone.offsets.size() == entry.offsets().size();
   gone.committed_until = newest;
   if (!gone.offsets.empty()) out.emplace_back(std::move(gone));
   const bool is_idle = !kind || std::visit([](const auto& g) { return g.is_idle(); }, *kind);
-  if (all_gone && is_idle && !has_progress(entry.kind())) out.emplace_back(metadata::group_removed{name, true});
+  if (all_gone && is_idle && !has_progress(entry.kind()))
+    out.emplace_back(metadata::group_removed{position.name, true});
+  if (next) position.offset = *next;
+  return !next;
 }
 
-std::string offset_requests::expire(const std::string& after, std::size_t count, waiter w, now_t now,
-                                    coordinator_effects& out) {
+sweep_progress offset_requests::expire(const sweep_position& from, waiter w, now_t now, coordinator_effects& out) {
   std::vector<metadata::record> records;
-  auto next = walk(runtime_.newest(), after, count,
-                   [&](const std::string& name, const group_entry& entry) { expire_group(name, entry, now, records); });
+  const auto visit = [&](const group_entry& entry, sweep_position& position, sweep_budget& budget) {
+    return expire_group(entry, position, budget, now, records);
+  };
+  auto next = sweep_step(runtime_.newest().groups(), from, visit);
   runtime_.propose(std::move(records), w, rows_answer{}, out);
   return next;
 }
 
-std::string offset_requests::forget_if(const gone_function& is_gone, const std::string& after, std::size_t count,
-                                       waiter w, coordinator_effects& out) {
+sweep_progress offset_requests::forget_if(const gone_function& is_gone, const sweep_position& from, waiter w,
+                                          coordinator_effects& out) {
   std::vector<metadata::record> records;
-  auto next = walk(runtime_.newest(), after, count, [&](const std::string& name, const group_entry& entry) {
+  const auto visit = [&](const group_entry& entry, sweep_position& position, sweep_budget& budget) {
     metadata::offsets_removed gone;
-    gone.group = name;
-    for (const auto& [key, o] : entry.offsets()) {
-      if (is_gone(key, o)) gone.offsets.push_back({key.topic, key.partition});
-    }
-    for (const auto& [key, o] : entry.pending()) {
-      if (is_gone(key.offset_of, o)) gone.offsets.push_back({key.offset_of.topic, key.offset_of.partition});
+    gone.group = position.name;
+    const auto check = [&](const offset_key& key, const stored_offset& o) {
+      if (is_gone(key, o)) add_removal(gone, key, budget);
+    };
+    const auto next = position.pending ? std::nullopt : visit_offsets(entry.offsets(), position.offset, budget, check);
+    if (next) {
+      position.offset = *next;
+    } else {
+      position.pending = visit_offsets(entry.pending(), position.pending.value_or(pending_key{}), budget,
+                                       [&](const auto& key, const auto& o) { check(key.offset_of, o); });
     }
     if (!gone.offsets.empty()) records.emplace_back(std::move(gone));
-  });
+    return !next && !position.pending;
+  };
+  auto next = sweep_step(runtime_.newest().groups(), from, visit);
   runtime_.propose(std::move(records), w, rows_answer{}, out);
   return next;
 }

@@ -5,6 +5,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
+#include "jackdaw/coordinator/runtime/sweep.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -256,7 +257,8 @@ bool group_runtime::refuse_for_memory() noexcept {
 // ---- time
 
 void group_runtime::on_time(now_t now, coordinator_effects& out) {
-  while (!deadlines_.empty() && deadlines_.begin()->first <= now.steady) {
+  for (auto left = deadlines_per_turn; left > 0 && !deadlines_.empty() && deadlines_.begin()->first <= now.steady;
+       --left) {
     const auto at = live_.find(deadlines_.begin()->second);
     deadlines_.erase(deadlines_.begin());
     JD_ASSERT(at != live_.end());

@@ -27,7 +27,8 @@ newest_groups::batch_id newest_groups::append(metadata::record_batch records) {
   }
   replayed_ += records->size();
   batches_.push_back({++last_id_, std::move(records)});
-  if (replayed_ >= replayed_max) {
+  // A rebuild replays all batches in flight, so a long backlog makes it wait longer.
+  if (replayed_ >= std::max(replayed_max, 4 * batches_.size())) {
     ++rebuilds_;
     rebuild();
   }

@@ -243,28 +243,32 @@ share_description share_requests::describe(const std::string& group) const {
 
 // ---- topics that are gone
 
-std::string share_requests::forget_topics(const metadata::image& image, const std::string& after, std::size_t count,
-                                          waiter w, coordinator_effects& out) {
+sweep_progress share_requests::forget_topics(const metadata::image& image, const sweep_position& from, waiter w,
+                                             coordinator_effects& out) {
   std::vector<metadata::record> records;
-  std::string last;
-  const auto& groups = runtime_.newest().groups();
-  auto at = groups.lower_bound(after);
-  if (at != groups.end() && at.key() == after) ++at;
-  for (; at != groups.end() && last.empty(); ++at) {
-    if (--count == 0) last = at.key();
-    const auto* state = stored_as<stored_share_group>(at.value().get());
-    if (!state) continue;
+  const auto visit = [&](const group_entry& entry, sweep_position& position, sweep_budget& budget) {
+    const auto* state = stored_as<stored_share_group>(&entry);
+    if (!state) return true;
+    const auto& partitions = state->partitions();
     std::vector<share_partition_change> gone;
-    for (const auto& [key, p] : state->partitions()) {
-      if (image.find_topic(key.topic) != nullptr) continue;
-      auto& g = gone.emplace_back(*p);
+    auto at = partitions.lower_bound(share_partition_key{position.share_topic, position.share_partition});
+    for (; at != partitions.end() && !budget.is_spent(); ++at) {
+      budget.visit_item();
+      if (image.find_topic(at.key().topic) != nullptr) continue;
+      auto& g = gone.emplace_back(*at.value());
       g.what = share_partition_change::kind::gone;
       g.batches.clear();
+      budget.add_item(sizeof(uuid));
     }
-    for (auto& r : records_of(at.key(), state, std::move(gone))) records.push_back(std::move(r));
-  }
+    for (auto& r : records_of(position.name, state, std::move(gone))) records.push_back(std::move(r));
+    if (at == partitions.end()) return true;
+    position.share_topic = at.key().topic;
+    position.share_partition = at.key().partition;
+    return false;
+  };
+  auto next = sweep_step(runtime_.newest().groups(), from, visit);
   runtime_.propose(std::move(records), w, rows_answer{}, out);
-  return last;
+  return next;
 }
 
 }  // namespace jackdaw::coordinator

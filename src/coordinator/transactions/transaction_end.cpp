@@ -32,11 +32,6 @@ std::int16_t marker_version(const stored_transaction& t) {
   return has_risen ? t.version : std::int16_t{0};
 }
 
-marker_order order_for(const stored_transaction& t) {
-  JD_ASSERT(is_prepared(t.state) && !t.partitions.empty(), t.transactional_id);
-  return {t.transactional_id, t.producer_id, t.producer_epoch, marker_version(t), was_committed(t.state), t.partitions};
-}
-
 // The answer to an end was lost: the producer gets it again. One whose transaction took too long at its last epoch has
 // no next one yet, and gets another id.
 void answer_new_epoch(group_runtime& runtime, const stored_transaction& t, producer_id new_id, waiter w,
@@ -52,6 +47,11 @@ void answer_new_epoch(group_runtime& runtime, const stored_transaction& t, produ
 
 }  // namespace
 
+marker_order order_for(const stored_transaction& t) {
+  JD_ASSERT(is_prepared(t.state) && !t.partitions.empty(), t.transactional_id);
+  return {t.transactional_id, t.producer_id, t.producer_epoch, marker_version(t), was_committed(t.state), t.partitions};
+}
+
 void complete(stored_transaction& t, timestamp_ms now) {
   t.state = was_committed(t.state) ? transaction_state::complete_commit : transaction_state::complete_abort;
   if (t.next_id != producer_id{}) {
@@ -62,42 +62,13 @@ void complete(stored_transaction& t, timestamp_ms now) {
   t.changed_at = now;
 }
 
-transaction_requests::transaction_requests(group_runtime& runtime, now_t now) : runtime_(runtime) {
-  for (const auto& [id, t] : runtime.committed().transactions().all()) {
-    if (t->state != transaction_state::ongoing) continue;
-    schedule_check(id, now.steady + duration_of_ms(t->timeout_ms));
-    timeouts_.at(id).is_whole_again = true;
-  }
-}
-
-void transaction_requests::go_by_clock(now_t now) {
-  for (const auto& [id, at] : timeouts_) {
-    const auto* t = at.is_whole_again ? find(id) : nullptr;
-    if (t != nullptr && t->state == transaction_state::ongoing) schedule(*t, now);
-  }
-}
-
-void transaction_requests::resume(now_t now, coordinator_effects& out) {
-  std::vector<metadata::record> ended;
-  for (const auto& [id, t] : runtime_.committed().transactions().all()) {
-    if (!is_prepared(t->state)) continue;
-    if (!t->partitions.empty()) {
-      out.markers.push_back(order_for(*t));
-      continue;
-    }
-    stored_transaction next = *t;
-    complete(next, now.wall);
-    ended.emplace_back(std::move(next));
-  }
-  if (!ended.empty()) runtime_.propose(std::move(ended), out);
-}
-
 void transaction_requests::end(coordinator_effects& out) {
   for (auto& [id, e] : std::exchange(endings_, {}))
     out.answers.emplace_back(e.w, producer_answer{error_code::not_coordinator});
   prepared_.clear();
   completed_.clear();
   forgotten_.clear();
+  timeouts_from_ = markers_from_ = std::nullopt;
   deadlines_.clear();
   timeouts_.clear();
 }
@@ -166,12 +137,6 @@ void transaction_requests::end(end_request r, waiter w, now_t now, coordinator_e
   runtime_.answer_when_stored(w, producer_answer{}, out);
 }
 
-// Whether the decision to end the transaction is still on its way to the log.
-bool transaction_requests::is_in_flight(const std::string& transactional_id) const {
-  return std::any_of(prepared_.begin(), prepared_.end(),
-                     [&transactional_id](const auto& p) { return p.second == transactional_id; });
-}
-
 void transaction_requests::finished(newest_groups::batch_id id, error_code outcome, now_t now,
                                     coordinator_effects& out) {
   if (const auto completed = completed_.extract(id)) {
@@ -185,6 +150,7 @@ void transaction_requests::finished(newest_groups::batch_id id, error_code outco
   const auto transactional_id = std::move(at->second);
   prepared_.erase(at);
   if (outcome != error_code::none) return answer_ending(transactional_id, outcome, out);
+  if (const auto waits = endings_.find(transactional_id); waits != endings_.end()) waits->second.is_stored = true;
   const auto order = [&] {
     const auto* t = runtime_.committed().transactions().find(transactional_id);
     JD_ASSERT(t != nullptr && is_prepared(t->state), transactional_id);
@@ -234,8 +200,8 @@ void transaction_requests::schedule_check(const std::string& transactional_id, t
 
 // The producer needn't wait longer for the markers: once the decision is stored, it stands.
 void transaction_requests::answer_late(const std::string& id, now_t now, coordinator_effects& out) {
-  if (!is_in_flight(id)) return answer_ending(id, error_code::none, out);
   auto& e = endings_.at(id);
+  if (e.is_stored) return answer_ending(id, error_code::none, out);
   e.answer_by = now.steady + answer_after;
   deadlines_.insert({e.answer_by, id});
 }
@@ -255,7 +221,10 @@ void transaction_requests::complete_again(const std::string& id, now_t now, coor
 }
 
 void transaction_requests::on_time(now_t now, coordinator_effects& out) {
-  while (!deadlines_.empty() && deadlines_.begin()->first <= now.steady) {
+  if (timeouts_from_) restore_timeouts(now);
+  if (markers_from_) restore_markers(now, out);
+  for (auto left = deadlines_per_turn; left > 0 && !deadlines_.empty() && deadlines_.begin()->first <= now.steady;
+       --left) {
     const auto id = deadlines_.begin()->second;
     deadlines_.erase(deadlines_.begin());
     runtime_.contain(
@@ -285,27 +254,6 @@ void transaction_requests::check_timeout(timeout_map::iterator known, now_t now,
   const bool is_stored = stored == newest || (stored != nullptr && newest != nullptr && *stored == *newest);
   if (is_stored && (stored == nullptr || stored->state != transaction_state::ongoing)) return;
   schedule_check(id, is_due ? now.steady + answer_after : at.due);
-}
-
-std::string transaction_requests::expire(const std::string& after, std::size_t count, waiter w, now_t now,
-                                         coordinator_effects& out) {
-  const auto& all = runtime_.newest().transactions().all();
-  const auto limit = subtract_ms(now.wall, runtime_.settings().transactions.id_expiration_ms);
-  std::vector<metadata::record> records;
-  std::string next;
-  auto at = all.lower_bound(after);
-  if (at != all.end() && at.key() == after) ++at;
-  for (; at != all.end(); ++at) {
-    const auto& t = *at.value();
-    const bool is_in_use = t.state == transaction_state::ongoing || is_prepared(t.state);
-    if (!is_in_use && t.changed_at < limit) records.emplace_back(metadata::transaction_removed{at.key()});
-    if (--count == 0) {
-      next = at.key();
-      break;
-    }
-  }
-  runtime_.propose(std::move(records), w, rows_answer{}, out);
-  return next;
 }
 
 }  // namespace jackdaw::coordinator

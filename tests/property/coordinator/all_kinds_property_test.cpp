@@ -191,7 +191,7 @@ class world : private late_world {
     if (random_.one_in(3)) return core_->offsets.remove(name, {{"lines", partition_id{0}}}, waits(), out);
     generations_.clear();
     if (random_.one_in(2)) return core_->groups.remove_groups({name, name}, waits(), out);
-    core_->offsets.expire("", 10, waits(), now_, out);
+    core_->offsets.expire({}, waits(), now_, out);
   }
   void transact(coordinator_effects& out) {
     const auto& name = one_of(producer_names);

@@ -125,8 +125,9 @@ TEST_F(active_coordinator_test, what_it_goes_on_with_later_ends_with_it) {
   log.commit_next();
   groups = lead();
   groups->cluster_changed(metadata::image::empty(), broker::topics_effect::deleted);
-  for (int i = 0; i < 10; ++i) b.advance(1);
-  while (!log.waiting.empty()) log.commit_next();
+  for (int i = 0; i < 10; ++i, b.advance(1)) {
+    while (!log.waiting.empty()) log.commit_next();
+  }
   for (int i = 0; i < 600; ++i) EXPECT_TRUE(log.table.find("g" + std::to_string(i))->offsets().empty());
 }
 

@@ -89,13 +89,13 @@ class coordinator_fixture : public ::testing::Test {
   }
   std::string expire() {
     coordinator_effects out;
-    auto next = core->offsets.expire("", 10, ++last, now, out);
+    auto next = core->offsets.expire({}, ++last, now, out);
     take(out);
-    return next;
+    return next ? next->name : "";
   }
   void forget_all() {
     coordinator_effects out;
-    core->offsets.forget_if([](const auto&, const auto&) { return true; }, "", 10, ++last, out);
+    core->offsets.forget_if([](const auto&, const auto&) { return true; }, {}, ++last, out);
     take(out);
   }
   void advance(std::int64_t ms) {

@@ -297,7 +297,7 @@ TEST_F(share_groups, deleted_topics_are_forgotten) {
   told("a", 0, {{"t"}});
   begin_to_lead(0, 1);
   set_topics({});
-  const auto w = ask([&](auto& s, waiter me, auto& out) { EXPECT_EQ(s.forget_topics(*image, "", 10, me, out), ""); });
+  const auto w = ask([&](auto& s, waiter me, auto& out) { EXPECT_FALSE(s.forget_topics(*image, {}, me, out)); });
   store();
   EXPECT_EQ(outcome(w), error_code::none);
   EXPECT_TRUE(stored()->partitions().empty());

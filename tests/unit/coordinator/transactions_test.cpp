@@ -265,6 +265,7 @@ TEST_F(transactions, that_end_by_the_older_protocol_have_markers_of_it) {
   auto as_stored_before = stored();
   as_stored_before.version = epoch_per_transaction;
   table.replay(as_stored_before);
+  lead();
   coordinator_effects out;
   core->transactions.resume(now, out);
   EXPECT_EQ(out.markers.at(0).version, 0);
@@ -282,13 +283,13 @@ TEST_F(transactions, ids_that_nobody_uses_are_forgotten) {
   init();
   const auto expire_ids = [&] {
     coordinator_effects out;
-    const auto next = core->transactions.expire("", 1, ++last, now, out);
+    auto next = core->transactions.expire({}, ++last, now, out);
     take(out);
     store();
     return next;
   };
   now.wall.value += settings.transactions.id_expiration_ms;
-  EXPECT_EQ(expire_ids(), "tx") << "there may be more";
+  EXPECT_FALSE(expire_ids());
   EXPECT_NE(table.transactions().find("tx"), nullptr);
   now.wall.value += 1;
   expire_ids();

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "jackdaw/coordinator/runtime/group_runtime.hpp"
+#include "jackdaw/coordinator/runtime/sweep.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -36,17 +37,18 @@ class offset_requests {
   void commit(commit_request request, waiter w, now_t now, coordinator_effects& out);
   void remove(const std::string& group, const std::vector<offset_key>& offsets, waiter w, coordinator_effects& out);
 
-  // Removes offsets and groups that are past their retention, among up to `count` groups after the group `after`.
-  // Returns the group to go on from, empty after the last one. The waiter is answered once they are removed.
-  std::string expire(const std::string& after, std::size_t count, waiter w, now_t now, coordinator_effects& out);
+  // One step of the sweep that removes offsets and groups past their retention. The waiter is answered once the step's
+  // records are stored.
+  sweep_progress expire(const sweep_position& from, waiter w, now_t now, coordinator_effects& out);
   // Removes offsets for which `is_gone` holds, as their topics were deleted, in the same way.
   using gone_function = std::function<bool(const offset_key&, const stored_offset&)>;
-  std::string forget_if(const gone_function& is_gone, const std::string& after, std::size_t count, waiter w,
-                        coordinator_effects& out);
+  sweep_progress forget_if(const gone_function& is_gone, const sweep_position& from, waiter w,
+                           coordinator_effects& out);
 
  private:
   protocol::error_code check_commit(const commit_request& r, now_t now);
-  void expire_group(const std::string& name, const group_entry& entry, now_t now, std::vector<metadata::record>& out);
+  bool expire_group(const group_entry& entry, sweep_position& position, sweep_budget& budget, now_t now,
+                    std::vector<metadata::record>& out);
 
   group_runtime& runtime_;
 };

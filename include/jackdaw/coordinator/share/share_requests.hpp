@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "jackdaw/coordinator/runtime/group_runtime.hpp"
+#include "jackdaw/coordinator/runtime/sweep.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -50,10 +51,9 @@ class share_requests {
   // Describes the committed state.
   share_description describe(const std::string& group) const;
 
-  // Removes the progress in deleted topics, of up to `count` groups after the group `after`. Returns the group to go on
-  // from, empty after the last one.
-  std::string forget_topics(const metadata::image& image, const std::string& after, std::size_t count, waiter w,
-                            coordinator_effects& out);
+  // One step of the sweep that removes the progress in deleted topics.
+  sweep_progress forget_topics(const metadata::image& image, const sweep_position& from, waiter w,
+                               coordinator_effects& out);
 
  private:
   const stored_share_group* newest(std::string_view group) const noexcept;

@@ -17,9 +17,13 @@
 #include <vector>
 
 #include "jackdaw/coordinator/runtime/group_runtime.hpp"
+#include "jackdaw/coordinator/runtime/sweep.hpp"
 #include "jackdaw/coordinator/transactions/transaction_messages.hpp"
 
 namespace jackdaw::coordinator {
+
+// The markers of a prepared transaction that has partitions.
+marker_order order_for(const stored_transaction& t);
 
 // Lives no longer than its runtime, and gets the same events.
 class transaction_requests {
@@ -28,7 +32,8 @@ class transaction_requests {
 
   // Goes on with the transactions that were ongoing when the coordinator before this one ended. resume() yields the
   // markers of transactions whose end was decided. A wrong clock could end open transactions: they get their whole
-  // timeouts again until go_by_clock() says that the clock is right, and from then on the rest.
+  // timeouts again until go_by_clock() says that the clock is right, and from then on the rest. With many
+  // transactional IDs, on_time() continues both the constructor's work and resume() in steps.
   transaction_requests(group_runtime& runtime, now_t now);
   void go_by_clock(now_t now);
   void resume(now_t now, coordinator_effects& out);
@@ -52,13 +57,13 @@ class transaction_requests {
   // ---- time and the log
   void on_time(now_t now, coordinator_effects& out);
   time_point next_deadline() const noexcept {
+    if (timeouts_from_ || markers_from_) return started_at_;
     return deadlines_.empty() ? time_point::max() : deadlines_.begin()->first;
   }
   // Called after the runtime's finished().
   void finished(newest_groups::batch_id id, protocol::error_code outcome, now_t now, coordinator_effects& out);
-  // Removes transactional ids that have long been unused, among up to `count` ids after `after`. Returns the id to go
-  // on from, empty after the last one.
-  std::string expire(const std::string& after, std::size_t count, waiter w, now_t now, coordinator_effects& out);
+  // One step of the sweep that removes transactional IDs that have long been unused.
+  sweep_progress expire(const sweep_position& from, waiter w, now_t now, coordinator_effects& out);
 
  private:
   // A producer that waits for the markers of a transaction whose end is decided.
@@ -66,6 +71,7 @@ class transaction_requests {
     waiter w = no_waiter;
     producer_answer then;
     time_point answer_by{};
+    bool is_stored = false;  // the decision
   };
 
   // When an ongoing transaction is aborted. Each id has one deadline, which may be that of an earlier transaction:
@@ -96,7 +102,8 @@ class transaction_requests {
     waiter w = no_waiter;
   };
   void decide_end(const stored_transaction& t, const decision& how, now_t now, coordinator_effects& out);
-  bool is_in_flight(const std::string& transactional_id) const;
+  void restore_timeouts(now_t now);
+  void restore_markers(now_t now, coordinator_effects& out);
   void schedule(const stored_transaction& t, now_t now);
   void complete_again(const std::string& transactional_id, now_t now, coordinator_effects& out);
   void schedule_check(const std::string& transactional_id, time_point due);
@@ -105,6 +112,11 @@ class transaction_requests {
   void answer_ending(const std::string& transactional_id, protocol::error_code error, coordinator_effects& out);
 
   group_runtime& runtime_;
+  time_point started_at_;
+  bool is_clock_known_ = false;
+  // The transactions of the previous coordinator that have yet to be visited.
+  sweep_progress timeouts_from_ = sweep_position{};
+  sweep_progress markers_from_;
   // Batches on their way to the log, with their transactional ids: decisions to end a transaction, and records that its
   // markers are written.
   std::map<newest_groups::batch_id, std::string> prepared_;
