@@ -42,6 +42,7 @@ std::span<const fault_kind> network_faults();
 std::span<const fault_kind> infrastructure_faults();
 std::span<const fault_kind> quorum_faults();
 std::span<const fault_kind> disk_faults();
+std::span<const fault_kind> metadata_disk_faults();
 std::span<const fault_kind> directory_faults();
 std::span<const fault_kind> lost_disk_faults();
 std::span<const fault_kind> last_copy_faults();

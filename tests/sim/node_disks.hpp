@@ -32,6 +32,9 @@ class node_disks {
   bool is_on_dead_disk(const std::string& path) const;
   // What else fails, on any of them.
   void set_fault(testing::sim_disk::fault_hook fault) { fault_ = std::move(fault); }
+  // The quorum's worker jobs, such as fsyncs and snapshot transfers, wait until the disk recovers.
+  void set_metadata_hung(bool is_hung) noexcept { is_metadata_hung_ = is_hung; }
+  bool is_metadata_hung() const noexcept { return is_metadata_hung_; }
 
  private:
   testing::sim_disk& files_;
@@ -39,6 +42,7 @@ class node_disks {
   std::string metadata_directory_;
   std::set<std::string> dead_;
   testing::sim_disk::fault_hook fault_;
+  bool is_metadata_hung_ = false;
 };
 
 }  // namespace jackdaw::sim

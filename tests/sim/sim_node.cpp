@@ -196,6 +196,10 @@ void sim_node::after_on_cpu(timeline::task t) {
 }
 
 void sim_node::after_on_disk(broker::work_class what, timeline::task t) {
+  if (what == broker::work_class::quorum && disks_.is_metadata_hung()) {
+    return at_time(world_.time.now() + std::chrono::milliseconds(100),
+                   [this, what, t = std::move(t)]() mutable { after_on_disk(what, std::move(t)); });
+  }
   const bool is_sync = what == broker::work_class::quorum || what == broker::work_class::sync;
   auto us = is_sync ? 100 + random_.below(600) : 20 + random_.below(300);
   if (random_.one_in(100)) us += random_.below(10'000);
